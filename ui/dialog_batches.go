@@ -15,7 +15,7 @@ import (
 // batches takes the place of a preview that was confirmed. Its bars follow the leaders, and it can stop the change.
 type batches struct {
 	plan     *model.Plan          // nil in the lab
-	goal     []model.LeaderCount  // as previewed; may be nil
+	start    []model.LeaderCount  // as previewed, or else of the whole cluster
 	led      map[int32]int        // by each broker at the start
 	before   *model.BatchProgress // of the change before this one
 	progress *model.BatchProgress // nil until it has begun, and for a single election in the lab
@@ -24,8 +24,11 @@ type batches struct {
 }
 
 // newBatches is for a change that is about to begin.
-func newBatches(d *dashboard, plan *model.Plan, goal []model.LeaderCount) *batches {
-	b := &batches{plan: plan, goal: goal, led: map[int32]int{}, before: d.frame.Batches, seen: d.seen, reached: goalReached(d.frame)}
+func newBatches(d *dashboard, plan *model.Plan, start []model.LeaderCount) *batches {
+	if start == nil {
+		start = leadersNow(d.frame)
+	}
+	b := &batches{plan: plan, start: start, led: map[int32]int{}, before: d.frame.Batches, seen: d.seen, reached: goalReached(d.frame)}
 	for _, broker := range d.frame.Brokers {
 		b.led[broker.ID] = broker.Leads
 	}
@@ -77,13 +80,11 @@ func (b *batches) status(d *dashboard) span {
 	return span{strong, cmp.Or(sentence(d.toldSince(b.seen, model.Info)), "Starting …")}
 }
 
-// leaders are the bars of the preview, from where each broker is now.
+// leaders are the bars of the preview, from where each broker began to where it is now.
 func (b *batches) leaders(f *model.Frame) (counts []model.LeaderCount) {
-	if b.goal == nil {
-		return leadersNow(f)
-	}
-	for _, c := range b.goal {
-		counts = append(counts, leaderCount(c.Broker, max(0, c.Before+f.Cluster().Leads(c.Broker)-b.led[c.Broker]), c.After()))
+	for _, c := range b.start {
+		gain := f.Cluster().Leads(c.Broker) - b.led[c.Broker]
+		counts = append(counts, leaderCount(c.Broker, c.Before, max(0, c.Before+gain)))
 	}
 	return counts
 }
@@ -106,7 +107,7 @@ func (b *batches) draw(a area, d *dashboard) {
 	status := b.status(d)
 	lines = append(lines, wrapText(status.st, status.text, a.w-1, 0)...)
 	a.take(len(lines) + 1).putLines(indented(" ", lines))
-	drawLeaders(a, d.frame, b.leaders(d.frame))
+	drawLeaders(a, d.frame, "before → now", b.leaders(d.frame))
 }
 
 var stopKey = key.Help{Key: "s", Desc: "stop after this batch"}

@@ -85,7 +85,10 @@ type basis struct {
 // changed in batches, it shows that instead.
 func newElection(d *dashboard) dialog {
 	if p := d.frame.Batches; p != nil && !p.Over {
-		return &batches{reached: true}
+		running := newBatches(d, nil, nil)
+		running.before = nil
+		running.reached = true
+		return running
 	}
 	return electionOf(d, undecided, scopesOf(d.row())[0])
 }

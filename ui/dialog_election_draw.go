@@ -22,7 +22,7 @@ func (e *election) draw(a area, d *dashboard) {
 	switch {
 	case e.lacksTarget():
 		a.putLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
-		drawLeaders(body(2), d.frame, leadersNow(d.frame))
+		drawLeaders(body(2), d.frame, nowAndAfter, leadersNow(d.frame))
 		return
 	case c == nil:
 		d.drawAwaited(a, "computing the preview …", e.asked.notice)
@@ -106,7 +106,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 		c.leaders = leadersNow(d.frame)
 	}
 	if len(c.groups) == 0 {
-		drawLeaders(a, d.frame, c.leaders)
+		drawLeaders(a, d.frame, nowAndAfter, c.leaders)
 		return
 	}
 	e.group = min(e.group, len(c.groups)-1)
@@ -118,7 +118,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 		var side area
 		a, side = a.split(a.w * 11 / 20)
 		brokers = min(brokers, side.h-reasonsRows)
-		drawLeaders(side.sub(0, 0, side.w, brokers-1), d.frame, c.leaders)
+		drawLeaders(side.sub(0, 0, side.w, brokers-1), d.frame, nowAndAfter, c.leaders)
 		drawReasons(side.below(brokers), &row)
 	case e.explains:
 		h := min(reasonsRows, len(row.why)+2, a.h*3/5)
@@ -128,7 +128,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 		if brokers > min(reasonsRows, a.h-leastGrid) { // a few are shown in full
 			brokers = min(brokers, a.h*2/5)
 		}
-		drawLeaders(a.sub(0, 0, a.w, brokers-1), d.frame, c.leaders)
+		drawLeaders(a.sub(0, 0, a.w, brokers-1), d.frame, nowAndAfter, c.leaders)
 		a = a.below(brokers)
 	}
 	e.drawGroups(a, d)
@@ -268,10 +268,12 @@ func leaderCount(broker int32, before, after int) model.LeaderCount {
 
 func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }
 
-// drawLeaders shows how many partitions each broker leads now and afterwards. If not all fit, it shows those that
+const nowAndAfter = "now → after"
+
+// drawLeaders shows how many partitions each broker leads at two times. If not all fit, it shows those that
 // change most, and sums up the others.
-func drawLeaders(a area, f *model.Frame, all []model.LeaderCount) {
-	a = a.title("Leaders per broker: now → after", false, "")
+func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
+	a = a.title("Leaders per broker: "+times, false, "")
 	shown, most := all, 1
 	if len(all) > a.h && a.h > 0 {
 		size := func(c model.LeaderCount) int { return max(leaderGain(c), -leaderGain(c)) }

@@ -32,7 +32,7 @@ const (
 )
 
 // sceneOf is what the graphs show of a story. If the screen is held, only the last phase is lit, however old it is.
-func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool) *scene {
+func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool, size model.Grain) *scene {
 	out := &scene{of: s.Topic, view: f.Cluster(), Census: w.Census(f, s.Topic)}
 	if s.Topic == "" {
 		out.remark = partitionRemark(f.Cluster())
@@ -41,6 +41,12 @@ func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool) *sce
 	done := s.Phases[:s.Done(f)]
 	if last.Kind.Deleted && len(done) > 1 { // one key takes both
 		last, done = done[len(done)-2], done[:len(done)-1]
+	}
+	if held && (size == model.TransitionGrain || size == model.IOGrain) { // the sentences name one member
+		next = s.Single(nextRecord(f))
+		if last.Count > 0 {
+			last = s.Single(f.History.Record(last.Last))
+		}
 	}
 	for i := max(0, len(done)-phasesLit); i < len(done) && !held; i++ {
 		if p := &done[i]; f.Now-p.At < fadedMillis && (p.First != last.First || f.Now-p.At >= brightMillis) {
@@ -115,8 +121,8 @@ func (s *scene) drawPicture(a area, p *graph.Picture, title, remark string, offe
 	for _, t := range s.traffic {
 		lightEdge(a, p, t)
 	}
-	for i, t := range s.traffic { // an edge that is being taken says how many have taken it so far
-		if t.n > 0 && !slices.ContainsFunc(s.traffic[:i], func(x traffic) bool { return x.Edge == t.Edge && x.st == lastEdge }) {
+	for i, t := range s.traffic { // an edge has the number of the stroke that lies on top
+		if t.n > 0 && !slices.ContainsFunc(s.traffic[i+1:], func(x traffic) bool { return x.Edge == t.Edge }) {
 			labelEdge(a, p, t)
 		}
 	}

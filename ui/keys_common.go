@@ -38,7 +38,7 @@ var grainKeys = []struct {
 	{model.BatchGrain, "batch", "b", "B", "batch: where requests to brokers are collected or sent"},
 	{model.PhaseGrain, "phase", "p", "P", "phase: all that go to one state together"},
 	{model.TransitionGrain, "transition", "t", "T", "transition"},
-	{model.IOGrain, "step", "i", "I", "step: every read, write and request"},
+	{model.IOGrain, "call", "i", "I", "call: every read, write and request"},
 	{model.NoteGrain, "note", ",", "<", "note: a log line, a mark or an election"},
 }
 

@@ -5,8 +5,11 @@ import "kstate/ui/internal/graph"
 // leastGrid is a header and three partitions.
 const leastGrid = 4
 
-// drawStepView shows the deletion queue above the graphs, the replicas below them, and at the bottom the
-// steps in sentences. A wide screen lists the steps on the right.
+// farBelow is the number of rows between the graphs and the sentences from which they no longer read as one.
+const farBelow = 10
+
+// drawStepView shows the deletion queue above the graphs, and below them the replicas and the steps in
+// sentences. On a tall screen the sentences come first. A wide screen lists the steps on the right.
 func (d *dashboard) drawStepView(a area) {
 	f := d.frame
 	spare := a.h - narrationHeight - leastGrid - graph.Tiny().Height()
@@ -18,19 +21,22 @@ func (d *dashboard) drawStepView(a area) {
 	}
 	d.drawView(a.take(min(d.deletion.height(f, topics, details), a.h-narrationHeight-countsHeight)), &d.deletion)
 
-	narration := a.takeLast(narrationHeight)
+	room := a.h - narrationHeight
 	grid := leastGrid
 	if d.following.Topic() == "" {
 		grid = 0
 	}
-	g, graphs := graphsBeside(a.w, a.h-grid)
+	g, graphs := graphsBeside(a.w, room-grid)
 	if g == nil {
-		g, graphs = graphsBeside(a.w, a.h)
+		g, graphs = graphsBeside(a.w, room)
 	}
-	if a.h > graphs+grid {
-		a.takeLast(1).fill(0, 0, a.w, border, "─")
+	tall := room-graphs >= farBelow
+	if !tall {
+		d.drawNarration(a.takeLast(narrationHeight))
+		if room > graphs+grid {
+			a.takeLast(1).fill(0, 0, a.w, border, "─")
+		}
 	}
-	d.drawNarration(narration)
 	beside := g != nil && a.w > g.Width()+narrowSide
 	if beside {
 		var side area
@@ -38,6 +44,10 @@ func (d *dashboard) drawStepView(a area) {
 		d.drawStepsAndDetails(side)
 	}
 	d.drawView(a.take(graphs), &d.graphs)
+	if tall {
+		a.take(1).fill(0, 0, a.w, border, "─")
+		d.drawNarration(a.take(narrationHeight))
+	}
 	d.drawBelowGraphs(a, beside)
 }
 

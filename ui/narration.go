@@ -202,10 +202,10 @@ func (d *dashboard) drawNarration(a area) {
 		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
 	case ending != nil && !d.goesOn():
 		row(2, strong, "Now", append(ending, span{plain, "."}))
-	case ending != nil:
-		row(2, strong, "Then", append(ending, span{plain, "."}))
 	case then != "":
 		row(2, strong, "Then", line{{plain, then + "."}})
+	case ending != nil:
+		row(2, strong, "Then", append(ending, span{plain, "."}))
 	}
 	a.sub(0, 2, a.w, 1).offerKeys()
 }

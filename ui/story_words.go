@@ -2,6 +2,7 @@ package ui
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -80,6 +81,9 @@ func membersText(p *story.Phase) string {
 	return model.Plural(p.Count, t.To.Noun())
 }
 
+// failedElection is the part of a refusal that only repeats the step. The reason follows it.
+var failedElection = regexp.MustCompile(`^failed to elect leader for partition \S+ under strategy [^:]+: `)
+
 // phaseSentence says what the phase does, without a full stop.
 func phaseSentence(p *story.Phase, when tense) string {
 	brokers, on := "the brokers", ""
@@ -93,7 +97,7 @@ func phaseSentence(p *story.Phase, when tense) string {
 	}
 	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
 	if t := p.Member; t.Refused && t.Reason != "" {
-		text += ": " + t.Reason
+		text += ": " + failedElection.ReplaceAllString(t.Reason, "")
 	}
 	return marked(text, p.Inferred)
 }

@@ -16,9 +16,10 @@ type healthCount struct {
 	counts      func(query.Partition) bool
 	trend       string // may be empty
 	view        view   // that lists it, if it does not count partitions
+	always      bool   // it is shown even if it is zero
 }
 
-// healthCounts are those that are not zero, worst first.
+// healthCounts are those that the strip shows, worst first.
 func (d *dashboard) healthCounts() []healthCount {
 	a := d.frame.Attention
 	if a == nil {
@@ -43,13 +44,13 @@ func (d *dashboard) healthCounts() []healthCount {
 		trends = healthTrends{}
 	}
 	return slices.DeleteFunc([]healthCount{
-		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), trend: trends.offline.sparkline()},
+		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), trend: trends.offline.sparkline(), always: true},
 		{n: services.Refusing(), st: bad, text: refusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
-		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, trend: trends.underReplicated.sparkline()},
+		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, trend: trends.underReplicated.sparkline(), always: true},
 		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
 		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
 		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not pref.", counts: query.Partitions.Find("not-preferred").Flag},
-	}, func(c healthCount) bool { return c.n == 0 })
+	}, func(c healthCount) bool { return c.n == 0 && !c.always })
 }
 
 // alsoDeleting accounts for the rest of OfflinePartition in the graph.
@@ -73,7 +74,7 @@ func (c healthCount) open(d *dashboard) {
 
 // nextCount is the count of partitions after the one that is listed, or the first.
 func (d *dashboard) nextCount() (c healthCount, ok bool) {
-	list := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return c.view != nil })
+	list := slices.DeleteFunc(d.healthCounts(), func(c healthCount) bool { return c.view != nil || c.n == 0 })
 	if len(list) == 0 {
 		return c, false
 	}
@@ -97,6 +98,16 @@ var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offli
 	},
 	run: func(d *dashboard) { c, _ := d.nextCount(); c.open(d) }}
 
+// midEvent tells that the screen stands within an event. The graphs then show the controller's memory, which is
+// ahead of the znodes that the strip counts, or behind them.
+func (d *dashboard) midEvent() bool {
+	switch d.frame.At.(type) {
+	case nil, *model.End:
+		return false
+	}
+	return d.pace.stands(d.frame) && !d.frame.Mode.Beside()
+}
+
 // drawStrip says in one row how the cluster is.
 func (d *dashboard) drawStrip(a area) {
 	f, counts := d.frame, d.healthCounts()
@@ -108,13 +119,10 @@ func (d *dashboard) drawStrip(a area) {
 		x, counts = a.put(x, 0, warn, "health not known: this is how it was at "+d.clock(f.Connection.Since)), nil
 	case f.Attention.Unknown != "":
 		x, counts = a.put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
-	case len(counts) == 0:
-		x = a.put(x, 0, faint, "0 offline"+d.alsoDeleting("being deleted")+"  0 under-replicated  ")
-		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
-			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
-		}
+	case d.midEvent():
+		x = a.put(x, 0, faint, "in ZooKeeper: ")
 	}
-	if len(counts) > 0 && f.Attention.Offline > 0 { // it is the first
+	if len(counts) > 0 { // the offline partitions come first
 		counts[0].text += d.alsoDeleting("being deleted")
 		counts[0].short += d.alsoDeleting("deleting")
 	}
@@ -134,12 +142,20 @@ func (d *dashboard) drawStrip(a area) {
 		if x+width(text) > a.w && i > 0 {
 			text = ellipsis
 		}
+		if c.n == 0 || d.midEvent() {
+			c.st = faint
+		}
 		end := a.put(x, 0, c.st, text)
 		a.sub(x, 0, end-x, 1).onClick(c.open)
 		if text == ellipsis {
 			return
 		}
 		x = end + keyGap
+	}
+	if counts != nil && !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 }) {
+		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
+			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
+		}
 	}
 	if size := sizeText(f); x+width(size) < a.w {
 		a.putRight(a.w, 0, faint, size)

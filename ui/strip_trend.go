@@ -50,12 +50,13 @@ func (t trend) advanced(periods int64, count int) trend {
 	return t[max(0, len(t)-trendCells):]
 }
 
-// sparkline begins with a space. It is empty until the count has changed, or a period has passed.
+// sparkline begins with a space. It is empty until the count has changed, or a period has passed,
+// and if it was zero all the time.
 func (t trend) sparkline() string {
-	if len(t) == 0 || len(t) == 2 && t[0] == t[1] {
+	if len(t) == 0 || len(t) == 2 && t[0] == t[1] || slices.Max(t) == 0 {
 		return ""
 	}
-	levels, most := []rune("▁▂▃▄▅▆"), max(1, slices.Max(t))
+	levels, most := []rune("▁▂▃▄▅▆"), slices.Max(t)
 	cells := []rune{' '}
 	for _, n := range t {
 		cells = append(cells, levels[(n*(len(levels)-1)+most-1)/most])

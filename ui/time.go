@@ -86,13 +86,9 @@ func atReplayEnd(f *model.Frame) bool {
 
 // drawTimeline shows where the moment is among the records, and where there was trouble. A click goes there.
 func (d *dashboard) drawTimeline(a area) {
-	const textWidth = 26
 	p, h := d.frame.Past, d.frame.History
-	if p.Behind > 0 {
-		a.putRight(a.w, 0, warn, model.Plural(p.Behind, "step")+" behind")
-	}
 	x := a.put(0, 0, faint, d.clock(h.At(0).At)+" ")
-	w := a.w - x - textWidth - 5
+	w := a.w - 2*x // a time at each end
 	cell := func(record int) int { return (record - h.First) * (w - 1) / max(h.N-1, 1) }
 	at := cell(p.Record)
 	a.fill(x, 0, w, border, "─")

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// episodeList is the folded log: a line for each cause, with its effects below it.
+// episodeList is the folded log: a line for each cause, with its outcome.
 type episodeList struct {
 	finder[int, episodeRow] // by the first record
 	zone                    *time.Location
@@ -28,6 +28,9 @@ var episodeRows = &rowKind[int, episodeRow]{
 		{Name: "broker", About: "a broker that had a part in it", One: true, Brokers: func(e episodeRow) (ids []int32) {
 			for i := range e.Effects {
 				ids = append(ids, e.Effects[i].Brokers...)
+			}
+			for _, c := range e.ISRChanges {
+				ids = append(ids, c.Broker)
 			}
 			return ids
 		}},
@@ -59,52 +62,25 @@ func (s episodeSource) before(k int) (int, bool) { return s.at(s.Search(k) - 1) 
 
 func (e episodeRow) bad() bool { return e.Trouble }
 
-// summary is the cause and its effects in one line.
+// summary is the cause and its outcomes in one line.
 func (e episodeRow) summary() line {
 	l := line{{strong, episodeTitle(e.Episode)}}
-	for i, x := range effectLines(e.Episode) {
-		l = append(l, span{faint, [...]string{": ", "; "}[min(i, 1)]}, x[0])
+	separator := ": "
+	for _, x := range outcomesOf(e.Episode) {
+		l = append(l, span{plain, separator}, x)
+		separator = ", "
 	}
 	return l
 }
 
-// brief is the summary with the effects that fit into w columns. It counts the others.
+// brief is the summary with the outcomes that fit into w columns.
 func (e episodeRow) brief(w int) line {
-	l := e.summary()
-	for n := len(l); n > 1; n -= 2 { // each effect has a separator
-		short := slices.Clip(l[:n])
-		if n < len(l) {
-			short = append(short, span{faint, "; " + itoa((len(l)-n)/2) + " more"})
-		}
-		if width(short.text()) <= w {
-			return short
-		}
+	whole := e.summary()
+	l := whole
+	for n := len(whole) - 2; n > 0 && width(l.text()) > w; n -= 2 { // each outcome has a separator
+		l = append(slices.Clip(whole[:n]), span{faint, " " + ellipsis})
 	}
-	counted := line{l[0], {faint, ": " + model.Plural(len(l)/2, "effect")}}
-	if len(l) > 1 && width(counted.text()) <= w {
-		return counted
-	}
-	return l[:1]
-}
-
-// block is the cause with its effects below it. Without allReasons, it has only those that take no further row.
-func (e episodeRow) block(clock span, w int, allReasons bool) []line {
-	out, effects := wrap(line{clock, {strong, episodeTitle(e.Episode)}}, w, len(clock.text)), effectLines(e.Episode)
-	for i, x := range effects {
-		branch := "├ "
-		if i == len(effects)-1 {
-			branch = "╰ "
-		}
-		margin := span{faint, pad("", len(clock.text)) + branch}
-		rows := wrap(line{margin, x[0]}, w, width(margin.text))
-		if strings.TrimSpace(x[1:].text()) != "" {
-			if whole := wrap(append(line{margin}, x...), w, width(margin.text)); allReasons || len(whole) == len(rows) {
-				rows = whole
-			}
-		}
-		out = append(out, rows...)
-	}
-	return out
+	return l
 }
 
 // searched also has the records, because an effect names only the first of its partitions.
@@ -148,7 +124,7 @@ func unfold(d *dashboard) {
 
 func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-// effectsHeight is the least height at which effects have rows of their own.
+// effectsHeight is the least height at which the outcomes of an event may take several rows.
 const effectsHeight = 10
 
 func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
@@ -169,10 +145,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		if a.h < effectsHeight {
 			return wrap(append(line{clock}, e.brief(a.w-len(clock.text))...), a.w, len(clock.text))
 		}
-		if whole := e.block(clock, a.w, focused); !focused || len(whole) <= a.h {
-			return whole
-		}
-		return e.block(clock, a.w, false)
+		return wrap(append(line{clock}, e.summary()...), a.w, len(clock.text))
 	})
 	if f.Mode.Replays() {
 		l.drawEmpty(a, "no event was recorded")

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
 )
 
 // episodeTitle says what has caused an episode.
@@ -15,6 +14,8 @@ func episodeTitle(e *model.Episode) string {
 	switch {
 	case e.Event != nil:
 		text = eventTitle(e)
+	case e.ISRChanges != nil && seenInISRs(e.Input) && e.Seen > 1:
+		text = isrText(e.ISRChanges)
 	case e.Input != nil:
 		text = inputText(e)
 	case e.Resigned:
@@ -102,7 +103,7 @@ func eventTitle(e *model.Episode) string {
 	case *model.IsrChangeNotification:
 		return isrChanges(e)
 	case *model.AlterPartitionReceived:
-		if e.Folded > 0 {
+		if e.Folded > 0 || e.ISRChanges != nil {
 			return isrChanges(e)
 		}
 		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
@@ -130,11 +131,43 @@ func brokerChange(e *model.Episode) string {
 	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed")
 }
 
+// isrChanges also names a change of another znode that came at the same time, which has no event of its own.
 func isrChanges(e *model.Episode) string {
-	if e.Folded == 0 {
-		return "ISR change"
+	text := cmp.Or(isrText(e.ISRChanges), "leaders reported their ISRs")
+	if e.Input != nil && !seenInISRs(e.Input) {
+		return inputText(e) + "; " + text
 	}
-	return "ISR changes (" + model.Plural(e.Folded+1, "event") + ")"
+	return text
+}
+
+// seenInISRs tells that an input is a change of the znodes that a new ISR changes.
+func seenInISRs(in model.Input) bool {
+	other := func(path string) bool {
+		kind := model.ParsePath(path).Kind
+		return kind != model.PartitionStateZnode && kind != model.IsrChangeZnode
+	}
+	switch in := in.(type) {
+	case *model.ZnodeSeen:
+		return !other(in.Path)
+	case *model.Written:
+		return !slices.ContainsFunc(in.Paths, other)
+	}
+	return false
+}
+
+func isrText(changes []model.ISRChange) string {
+	const named = 4
+	var parts []string
+	for _, c := range changes {
+		verb := " rejoined "
+		if c.Left {
+			verb = " left "
+		} else if c.Adding {
+			verb = " joined "
+		}
+		parts = append(parts, "broker "+itoa(c.Broker)+verb+model.Plural(c.Count, "ISR"))
+	}
+	return model.FirstOf(parts, named, ", ")
 }
 
 func topicChange(e *model.Episode) string {
@@ -174,109 +207,4 @@ func deletionAnswer(ev *model.TopicDeletionStopReplicaResponseReceived) string {
 		return "broker " + itoa(ev.Broker) + " failed to delete " + model.Plural(failed, "replica")
 	}
 	return "broker " + itoa(ev.Broker) + " deleted " + model.Plural(len(ev.Partitions), "replica")
-}
-
-// effectLines has a line for each effect: what happened, then why it did to the first subject. Writes
-// and requests share a line, and the changes from which an event was inferred come last.
-func effectLines(e *model.Episode) (out []line) {
-	var io []string
-	for i := range e.Effects {
-		x := &e.Effects[i]
-		switch x.Step.(type) {
-		case *model.Link:
-		case *model.Call:
-			io = slices.Insert(io, 0, model.Plural(x.Count, "write")+" to ZooKeeper")
-		case *model.Send:
-			io = append(io, marked(model.Plural(x.Count, "request")+" to "+brokersText(x.Brokers), x.Inferred))
-		default:
-			st := plain
-			if e.Trouble && model.IsBadStep(x.Step) {
-				st = warn
-			}
-			what, why := effectText(e, x)
-			out = append(out, line{{st, marked(what, x.Inferred)}, {faint, "  " + why}})
-		}
-	}
-	if io != nil {
-		out = append(out, line{{faint, strings.Join(io, ", ")}})
-	}
-	if _, brokers := e.Event.(*model.BrokerChange); e.Event != nil && e.Input != nil && !(brokers && e.Seen == 1) { // that title says the same
-		out = append(out, line{{faint, "seen: " + inputText(e)}})
-	}
-	return out
-}
-
-// effectText says in few words what has happened, and why it did to the first subject.
-func effectText(e *model.Episode, x *model.Effect) (what, why string) {
-	who := func(first string) string {
-		if t, moves := graph.TransitionOf(x.Step); moves && x.Topics > 1 {
-			return byTopic(x, t.To.Noun()) + " "
-		} else if x.Topics > 1 {
-			return byTopic(x, "partition") + " "
-		}
-		if x.Count > 1 {
-			return first + " and " + itoa(x.Count-1) + " more "
-		}
-		return first + " "
-	}
-	switch s := x.Step.(type) {
-	case *model.Elect:
-		if s.Verdict.Leader == model.NoLeader {
-			return who(s.TopicPartition.String()) + "found no leader", s.Verdict.Why
-		}
-		return electedText(e, s, x)
-	case *model.Mark:
-		if s.On {
-			return who(s.Topic) + markWords[s.Set].on, s.Reason
-		}
-		return who(s.Topic) + markWords[s.Set].off, s.Reason
-	case *model.Log:
-		if x.Count > 1 {
-			return model.Plural(x.Count, s.Level.String()+" line") + ", first: " + s.Text, ""
-		}
-		return s.Level.String() + " " + s.Text, ""
-	}
-	switch t, moves := graph.TransitionOf(x.Step); {
-	case !moves:
-		return x.Step.String(), ""
-	case t.Refused:
-		return who(graph.MemberName(t.Subject)) + "can't go " + graph.EdgeText(t.Edge), t.Reason
-	case t.From == t.To && t.To.Replica == model.OnlineReplica:
-		return model.Plural(x.Count, "replica") + " confirmed online", t.Reason
-	default:
-		return who(graph.MemberName(t.Subject)) + graph.EdgeText(t.Edge), t.Reason
-	}
-}
-
-func byTopic(x *model.Effect, noun string) string {
-	return model.Plural(x.Count, noun) + " of " + model.Plural(x.Topics, "topic")
-}
-
-// electedText words some elections. A choice counts only once it is written, and the partition is online.
-func electedText(e *model.Episode, s *model.Elect, all *model.Effect) (what, why string) {
-	name, n := s.TopicPartition.String(), all.Count
-	verb := " was chosen to lead "
-	if slices.ContainsFunc(e.Effects, func(x model.Effect) bool {
-		move, ok := x.Step.(*model.MovePartition)
-		return ok && move.From != model.NewPartition && move.To == model.OnlinePartition && x.Count >= n
-	}) {
-		verb = " now leads "
-	}
-	what = "broker " + itoa(s.Verdict.Leader) + verb + name
-	if all.Topics > 1 {
-		what = "leaders chosen for " + byTopic(all, "partition")
-	} else if n > 1 {
-		what, why = "leaders chosen for "+model.Plural(n, "partition"), what
-	}
-	if s.Verdict.Unclean {
-		what = "UNCLEAN: " + what
-	}
-	return what, why
-}
-
-// markWords say that a topic enters or leaves one of the controller's sets.
-var markWords = map[model.DeletionSet]struct{ on, off string }{
-	model.ToBeDeleted:           {"queued for deletion", "removed from the deletion queue"},
-	model.DeletionStarted:       {"being deleted", "no longer being deleted"},
-	model.IneligibleForDeletion: {"blocked from deletion", "no longer blocked"},
 }

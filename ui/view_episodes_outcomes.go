@@ -1,0 +1,150 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// outcomesOf says what an episode has changed: for partitions, then for topics, then for replicas. How the
+// controller got there is in its records.
+func outcomesOf(e *model.Episode) []span {
+	o := &outcomes{Episode: e}
+	o.addLeaders()
+	o.addTopics()
+	o.addFailures()
+	o.addReplicas()
+	return o.list
+}
+
+// outcomes collects those of an episode.
+type outcomes struct {
+	*model.Episode
+	list []span
+}
+
+// add leaves out what has happened to nobody.
+func (o *outcomes) add(x model.Effect, st style, what string) {
+	if x.Count > 0 {
+		o.list = append(o.list, span{st, marked(what, x.Inferred && !o.Assumed)})
+	}
+}
+
+// sumOf adds up the effects of an episode whose first step is a wanted S. first is nil if there is none.
+func sumOf[S model.Step](e *model.Episode, wanted func(S) bool) (sum model.Effect, first S) {
+	for _, x := range e.Effects {
+		s, ok := x.Step.(S)
+		if !ok || !wanted(s) {
+			continue
+		}
+		if sum.Count == 0 {
+			first = s
+		}
+		sum.Count += x.Count
+		sum.Brokers = append(sum.Brokers, x.Brokers...)
+		sum.Inferred = sum.Inferred || x.Inferred
+	}
+	slices.Sort(sum.Brokers)
+	sum.Brokers = slices.Compact(sum.Brokers)
+	return sum, first
+}
+
+func (o *outcomes) onlineFrom(from model.PartitionState) model.Effect {
+	x, _ := sumOf(o.Episode, func(s *model.MovePartition) bool { return s.From == from && s.To == model.OnlinePartition })
+	return x
+}
+
+// addLeaders counts transitions, because a choice counts only once it is written.
+func (o *outcomes) addLeaders() {
+	created := o.onlineFrom(model.NewPartition)
+	o.add(created, plain, model.Plural(created.Count, "new partition")+" online")
+
+	moved := o.onlineFrom(model.OnlinePartition)
+	back := o.onlineFrom(model.OfflinePartition)
+	elected, first := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
+	unclean, _ := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean })
+	if moved.Count+back.Count > 0 {
+		o.add(unclean, bad, model.Plural(unclean.Count, "UNCLEAN election"))
+	}
+	if elected.Count == 1 && moved.Count+back.Count == 1 {
+		o.add(elected, plain, "broker "+itoa(first.Verdict.Leader)+" now leads "+first.TopicPartition.String())
+	} else {
+		moved.Count += o.Failovers
+		moved.Inferred = moved.Inferred || back.Inferred
+		back.Count -= o.Failovers
+		o.add(moved, plain, model.Plural(moved.Count, "leader")+o.movedVerb())
+		o.add(back, plain, model.Plural(back.Count, "partition")+" back online")
+	}
+
+	offline, _ := sumOf(o.Episode, func(s *model.MovePartition) bool { return s.To == model.OfflinePartition })
+	offline.Count = o.Offline
+	o.add(offline, bad, model.Plural(offline.Count, "partition")+" offline")
+	if offline.Count == 0 {
+		failed, _ := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Leader == model.NoLeader })
+		o.add(failed, warn, model.Plural(failed.Count, "election")+" found no leader")
+	}
+}
+
+// movedVerb allows for the strategies that elect the same leader again, if the operator runs them.
+func (o *outcomes) movedVerb() string {
+	if ev, ok := o.Event.(*model.OperatorElection); ok && ev.Strategy != model.PreferredStrategy {
+		return " elected"
+	}
+	return " moved"
+}
+
+func (o *outcomes) addTopics() {
+	for _, x := range o.Effects {
+		mark, ok := x.Step.(*model.Mark)
+		if !ok {
+			continue
+		}
+		who := mark.Topic
+		if x.Count > 1 {
+			who = model.Plural(x.Count, "topic")
+		}
+		switch {
+		case mark.Set == model.ToBeDeleted && !mark.On:
+			o.add(x, plain, who+" gone")
+		case mark.Set == model.IneligibleForDeletion && mark.On:
+			o.add(x, warn, "deletion of "+who+" blocked")
+		}
+	}
+}
+
+// addFailures leaves out the transitions that fail with an election, which addLeaders has counted.
+func (o *outcomes) addFailures() {
+	for _, x := range o.Effects {
+		if t, _ := graph.TransitionOf(x.Step); t.Refused && !failedElection.MatchString(t.Reason) {
+			o.add(x, warn, model.Plural(x.Count, t.To.Noun())+" can't go "+graph.EdgeText(t.Edge))
+		}
+		switch s, logged := x.Step.(*model.Log); {
+		case logged && x.Count > 1:
+			o.add(x, warn, model.Plural(x.Count, s.Level.String()+" line")+", first: "+s.Text)
+		case logged:
+			o.add(x, warn, s.Level.String()+" "+s.Text)
+		}
+	}
+}
+
+func (o *outcomes) addReplicas() {
+	add := func(what string, wanted func(*model.MoveReplica) bool) {
+		x, _ := sumOf(o.Episode, wanted)
+		o.add(x, plain, model.Plural(x.Count, "replica")+" on "+brokersText(x.Brokers)+what)
+	}
+	deleted := func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted }
+	if o.onlineFrom(model.NewPartition).Count == 0 {
+		add(" added", func(s *model.MoveReplica) bool { return s.To == model.NewReplica })
+	}
+	add(" back online", func(s *model.MoveReplica) bool { return s.From == model.OfflineReplica && s.To == model.OnlineReplica })
+	if x, _ := sumOf(o.Episode, deleted); x.Count > 0 { // they go offline on their way
+		add(" to be deleted", deleted)
+	} else {
+		add(" offline", func(s *model.MoveReplica) bool { return s.From == model.OnlineReplica && s.To == model.OfflineReplica })
+	}
+	if _, brokers := o.Event.(*model.BrokerChange); brokers { // an observer may see a quick broker's ISRs with its start
+		joins := slices.DeleteFunc(slices.Clone(o.ISRChanges), func(c model.ISRChange) bool { return c.Left })
+		o.add(model.Effect{Count: len(joins)}, plain, isrText(joins))
+	}
+}
