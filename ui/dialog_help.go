@@ -26,7 +26,7 @@ type helpEntry struct{ keys, does string }
 var (
 	lookHelp = helpGroup{"Look", []helpEntry{
 		{"1-5", "go to a view, or its pages"},
-		{"enter", "inspect the selected row"},
+		{"enter", "open the selected row"},
 		{"w", "explain what is wrong"},
 		{"f", "fix it"},
 		{"!", "list partitions in trouble"},

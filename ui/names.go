@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,20 +9,31 @@ import (
 	"kstate/model"
 )
 
-// shortName fits the name of a topic into w columns. It leaves out what tells it from no other topic, from the
-// left, so that prod.eu-west-1.checkout.cart-abandoned.v1 may become prod.eu…checkout.cart-abandoned.v1.
+// shortName fits the name of a topic into w columns, with one ellipsis. That goes where the rest still tells the
+// topic from similar ones, and otherwise after a third: the end of a name says most about a topic.
 func shortName(v *model.View, name string, w int) string {
-	if width(name) <= w || width(name) != len(name) {
+	const leastTail = len(".v1")
+	kept := w - 1
+	if width(name) <= w || width(name) != len(name) || kept <= leastTail {
 		return shortMiddle(name, w)
 	}
-	c := nameCut{name: name, dropped: make([]bool, len(name))}
-	letters := distinctLetters(v, name)
-	c.dropWords(wordsAround(name, letters), w)
-	for i := max(0, len(name)-len(".v1")); i < len(name); i++ {
-		letters[i] = true
+	similar := similarNames(v, name)
+	cost := func(head int) int {
+		n := max(head-kept/3, kept/3-head)
+		for _, other := range similar {
+			if strings.HasPrefix(other, name[:head]) && strings.HasSuffix(other, name[len(name)-kept+head:]) {
+				n += kept
+			}
+		}
+		return n
 	}
-	c.dropLetters(letters, w)
-	return shortMiddle(c.String(), w)
+	best := 1
+	for head := 2; head <= kept-leastTail; head++ {
+		if cost(head) < cost(best) {
+			best = head
+		}
+	}
+	return name[:best] + ellipsis + name[len(name)-kept+best:]
 }
 
 // shortPartition is shortName with the number of a partition.
@@ -32,103 +42,44 @@ func shortPartition(v *model.View, tp model.TopicPartition, w int) string {
 	return shortName(v, tp.Topic, max(1, w-len(number))) + number
 }
 
-// distinctLetters marks each place at which another topic begins to differ from the name. Topics are sorted, so
-// that takes two lookups for each such place.
-func distinctLetters(v *model.View, name string) []bool {
-	marks := make([]bool, len(name))
+// similarNames are a few topics that a cut name could be taken for: for each place at which other topics begin to
+// differ, the nearest ones, and those that differ only in some words there. Topics are sorted, so none is searched.
+func similarNames(v *model.View, name string) (similar []string) {
 	for prefix := name; prefix != ""; {
 		shared := 0
 		for _, t := range []*model.Topic{v.TopicBefore(prefix), v.TopicAfter(prefix + "\xff")} {
+			if t == nil {
+				continue
+			}
 			n := 0
-			for t != nil && n < min(len(t.Name), len(prefix)-1) && t.Name[n] == prefix[n] {
+			for n < min(len(t.Name), len(prefix)-1) && t.Name[n] == prefix[n] {
 				n++
 			}
 			shared = max(shared, n)
-		}
-		marks[shared], prefix = true, prefix[:shared]
-	}
-	return marks
-}
-
-// wordsAround extends the marks to whole words.
-func wordsAround(name string, letters []bool) []bool {
-	const separators = ".-_"
-	words := slices.Clone(letters)
-	for at, marked := range letters {
-		if !marked {
-			continue
-		}
-		for i := strings.LastIndexAny(name[:at], separators) + 1; i < len(name) && strings.IndexByte(separators, name[i]) < 0; i++ {
-			words[i] = true
-		}
-	}
-	return words
-}
-
-// nameCut is a name of which letters are left out. An ellipsis stands for each run of them.
-type nameCut struct {
-	name    string
-	dropped []bool
-}
-
-func (c *nameCut) String() string {
-	var b strings.Builder
-	for i, dropped := range c.dropped {
-		if !dropped {
-			b.WriteByte(c.name[i])
-		} else if i == 0 || !c.dropped[i-1] {
-			b.WriteString(ellipsis)
-		}
-	}
-	return b.String()
-}
-
-func (c *nameCut) width() (w int) {
-	for i, dropped := range c.dropped {
-		if !dropped || i == 0 || !c.dropped[i-1] {
-			w++
-		}
-	}
-	return w
-}
-
-// dropWords drops whole gaps between the words that must stay. The end of the name says most about a topic, and stays.
-func (c *nameCut) dropWords(keep []bool, w int) {
-	for from, to := range gapsIn(keep) {
-		if to == len(keep) || c.width() <= w {
-			return
-		}
-		for i := from; i < to; i++ {
-			c.dropped[i] = true
-		}
-	}
-}
-
-// dropLetters shortens one gap after the other from its end, as far as needed.
-func (c *nameCut) dropLetters(keep []bool, w int) {
-	for from, to := range gapsIn(keep) {
-		const word = 6 // half of a short word is harder to read than none
-		whole := to-from <= word && c.width() > w
-		for i := to - 1; i >= from && (whole || c.width() > w); i-- {
-			c.dropped[i] = true
-		}
-	}
-}
-
-// gapsIn yields the runs without a mark that are longer than an ellipsis.
-func gapsIn(marks []bool) iter.Seq2[int, int] {
-	return func(yield func(from, to int) bool) {
-		from := 0
-		for i := range len(marks) + 1 {
-			if i < len(marks) && !marks[i] {
-				continue
+			similar = append(similar, t.Name)
+			for _, theirs := range wordEnds(t.Name, n) {
+				for _, ours := range wordEnds(name, n) {
+					if twin := t.Name[:theirs] + name[ours:]; twin != name && v.KnowsTopic(twin) {
+						similar = append(similar, twin)
+					}
+				}
 			}
-			if i-from > 1 && !yield(from, i) {
-				return
-			}
-			from = i + 1
+		}
+		prefix = prefix[:shared]
+	}
+	slices.Sort(similar)
+	return slices.Compact(similar)
+}
+
+// wordEnds are the places of the next separators in a name.
+func wordEnds(name string, from int) (ends []int) {
+	const maxWords = 3 // as in eu-west-1
+	for i := from; i < len(name) && len(ends) < maxWords; i++ {
+		if strings.IndexByte(".-_", name[i]) >= 0 {
+			ends = append(ends, i)
 		}
 	}
+	return ends
 }
 
 // leastName is the width up to which a name counts as short.
@@ -173,6 +124,7 @@ func withoutTopic(l line, topic string, w int) line {
 			}
 			return name
 		})
+		l[i].text = strings.ReplaceAll(l[i].text, "topic the topic", "the topic")
 	}
 	return l
 }

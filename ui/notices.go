@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 
 	"charm.land/bubbles/v2/key"
 
@@ -77,7 +76,7 @@ func (d *dashboard) drawNotice(a area) {
 	more := key.Help{Key: "N", Desc: "shows it all"}
 	text := d.notice.text
 	if d.showsSteps() { // the view names the topic, so the room goes to what has happened to it
-		text = strings.ReplaceAll(withoutTopic(line{{plain, text}}, d.following.Topic(), a.w).text(), "topic the topic", "the topic")
+		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.w).text()
 	}
 	if width(text) > a.w && len(d.dialogs) == 0 {
 		w := a.w - helpWidthOf(more) - 1

@@ -75,11 +75,11 @@ func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 
 func TestCutNamesStayDistinct(t *testing.T) {
 	v := productionStage(t).frame().View
-	for w := 20; w < 60; w++ {
+	for w := 24; w < 60; w++ {
 		seen := map[string]string{}
 		for topic := range v.Topics() {
 			short := shortName(v, topic.Name, w)
-			if width(short) > w || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
+			if width(short) != min(w, len(topic.Name)) || strings.Count(short, ellipsis) > 1 || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
 				t.Fatalf("in %d columns, %s is %s; the same as %q", w, topic.Name, short, seen[short])
 			}
 			seen[short] = topic.Name

@@ -300,13 +300,13 @@ func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 		c.source(f)
 		c.change(f)
 		row := statusRow(f, c.width)
-		holds(t, fmt.Sprintf("%d columns, %s", c.width, f.Source), row, append(c.want, "1000 (self) epoch 1 ")...)
+		holds(t, fmt.Sprintf("%d columns, %s", c.width, f.Source), row, append(c.want, "kstate epoch 1 ")...)
 	}
 }
 
 // The status row says how old the data is.
 func TestTheAgeOfTheDataIsInTheStatusLine(t *testing.T) {
-	for w, want := range map[int]string{80: "connected, <10s", 160: "connected, 13 s old"} {
+	for w, want := range map[int]string{80: "connected", 160: "connected, 13 s old"} {
 		f := labFrame()
 		f.Mode, f.ReadOnly, f.Source = model.ObserveMode, true, "zookeeper-1.example.org:2181/kafka"
 		f.Controller = model.ControllerStatus{Status: "active", ID: 1, Epoch: 3}
@@ -325,7 +325,7 @@ func TestDeletionOffIsInTheStatusLine(t *testing.T) {
 			f := labFrame()
 			f.Mode, f.Journal, f.Settings = model.ControlMode, &model.JournalStatus{}, []model.SettingValue{{Name: "delete.topic.enable", Value: value}}
 			row := statusRow(f, w)
-			if strings.Contains(row, " delete off ") != (value == "false") || !strings.Contains(row, "connected") || !strings.Contains(row, "(self) epoch") {
+			if strings.Contains(row, " delete off ") != (value == "false") || !strings.Contains(row, "connected") || !strings.Contains(row, "kstate epoch") {
 				t.Errorf("delete.topic.enable=%s, width %d: %q", value, w, row)
 			}
 		}

@@ -88,21 +88,15 @@ func (d *dashboard) linkText(short bool) (string, style) {
 		return d.pastText(), alarm
 	case !f.Connection.Connected:
 		return " STALE " + since + d.clock(f.Connection.Since) + " ", alarm
-	case f.Connection.Heard == 0:
+	case f.Connection.Heard == 0 || f.Now-f.Connection.Heard < pingMillis:
 		return "connected", good
-	default: // the server is heard only now and then
-		return "connected, " + age(f) + unit, good
+	default:
+		return "connected, " + itoa((f.Now-f.Connection.Heard)/1000) + unit, good
 	}
 }
 
-// age says how many seconds old the data may be.
-func age(f *model.Frame) string {
-	const usual = 10 // counting from one ping to the next would keep a quiet screen busy
-	if seconds := (f.Now - f.Connection.Heard) / 1000; seconds >= usual {
-		return fmt.Sprint(seconds)
-	}
-	return fmt.Sprintf("<%d", usual)
-}
+// pingMillis is for how long a server may be silent on a sound connection.
+const pingMillis = 10_000
 
 // deletionOff tells that delete.topic.enable is false: no topic can be deleted.
 func deletionOff(f *model.Frame) bool {
@@ -138,7 +132,7 @@ func controllerText(f *model.Frame, noun string) string {
 	who := "no " + noun
 	switch {
 	case c.ID >= 0 && c.Self:
-		who = fmt.Sprintf("%s %d (self)", noun, c.ID)
+		who = noun + " kstate"
 	case c.ID >= 0:
 		who = fmt.Sprintf("%s %d", noun, c.ID)
 	}

@@ -20,6 +20,8 @@ type brokerRow struct {
 	rack  string
 	gone  model.Departure // zero unless kstate saw it go down
 	drain model.Drain     // zero unless it is drained
+
+	controller bool
 }
 
 func brokerRowOf(f *model.Frame, id int32) *brokerRow {
@@ -31,6 +33,7 @@ func brokerRowOf(f *model.Frame, id int32) *brokerRow {
 
 func newBrokerRow(f *model.Frame, b *model.BrokerStatus) *brokerRow {
 	row := &brokerRow{BrokerStatus: b, said: reportOf(f, b.ID)}
+	row.controller = f.Controller.ID == b.ID && f.Controller.Status == model.ControllerActive
 	row.gone, _ = departureOf(f, b.ID)
 	row.rack = cmp.Or(rackOf(f, b.ID), row.gone.Broker.Rack)
 	if f.Attention != nil {
@@ -87,7 +90,7 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "disks", About: "how full each log directory's disk is, or failed", Text: disks},
 		{Name: "endpoints", About: "its addresses; of one that is down, the last ones", Text: endpoints},
 	},
-	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", nil},
+	columns: []gridColumn[*brokerRow]{{"BROKER", "broker", nil}, {"STATE", "state", (*brokerRow).stateAndRole},
 		{"RACK", "rack", nil}, {"LEADS", "leads", nil}, {"REPLICAS", "replicas", nil}, {"ANSWERS", "answers", nil}, {"DISKS", "disks", nil}, {"ENDPOINTS", "endpoints", nil}},
 	optional: []string{"rack", "answers", "disks"},
 	spare:    []string{"replicas"},
@@ -172,6 +175,13 @@ func (b *brokerRow) state() string {
 	default:
 		return text
 	}
+}
+
+func (b *brokerRow) stateAndRole() string {
+	if b.controller {
+		return b.state() + ", controller"
+	}
+	return b.state()
 }
 
 func endpoints(b *brokerRow) string {

@@ -37,6 +37,60 @@ func (t topicRow) offline() bool         { return t.service.Counts[model.Service
 func (t topicRow) refusing() bool        { return t.service.Counts.Refusing() > 0 }
 func (t topicRow) underReplicated() bool { return t.service.UnderReplicated > 0 }
 
+// replicationFactor is the least and the greatest of its partitions, without the replicas that are being removed.
+func (t topicRow) replicationFactor() (least, greatest int) {
+	searched := 0
+	for _, p := range t.Partitions() {
+		n := len(p.Assignment.Target())
+		if searched == 0 {
+			least = n
+		}
+		least = min(least, n)
+		greatest = max(greatest, n)
+		searched++
+		if searched == partitionsSearched || searched >= partitionsSampled && n*t.PartitionCount() == replicaCount(t.Topic) {
+			break
+		}
+	}
+	return least, greatest
+}
+
+// partitionsSampled is how many partitions stand for a topic that looks uniform, so that a frame stays cheap.
+const partitionsSampled = 16
+
+func (t topicRow) leastFactor() int {
+	least, _ := t.replicationFactor()
+	return least
+}
+
+func (t topicRow) factorText() string {
+	least, greatest := t.replicationFactor()
+	if least < greatest {
+		return itoa(least) + "-" + itoa(greatest)
+	}
+	return numberIf(least > 0, int32(least))
+}
+
+// minISR is 0 if it is not known. Unless the topic has a value of its own, each leader's applies.
+func (t topicRow) minISR() (n int) {
+	searched := 0
+	for _, p := range t.Partitions() {
+		if t.found == nil || searched == partitionsSampled {
+			break
+		}
+		n = max(n, t.found.MinISR.Of(t.Name, p))
+		searched++
+	}
+	return n
+}
+
+func (t topicRow) minISRText() string {
+	if n := t.minISR(); n > 0 {
+		return itoa(n)
+	}
+	return "?"
+}
+
 var topicRows = &rowKind[string, topicRow]{
 	noun: "topic",
 	fields: query.Fields[topicRow]{
@@ -47,6 +101,8 @@ var topicRows = &rowKind[string, topicRow]{
 		{Name: "reassigning", About: "one of its partitions is being reassigned", Flag: func(t topicRow) bool { return t.Reassigning > 0 }},
 		{Name: "deleting", About: "it is being deleted", Flag: topicRow.deleting},
 		{Name: "partitions", About: "how many it has", Number: topicRow.PartitionCount},
+		{Name: "rf", About: "its replication factor; the least, if its partitions differ", Number: topicRow.leastFactor},
+		{Name: "min-isr", About: "the min.insync.replicas in effect; 0 if that is not known", Number: topicRow.minISR},
 		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t topicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
 		{Name: "replicas", About: "how many it has", Number: func(t topicRow) int { return replicaCount(t.Topic) }},
 		{Name: "down", About: "how many are in OfflineReplica", Number: func(t topicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
@@ -59,8 +115,8 @@ var topicRows = &rowKind[string, topicRow]{
 		}},
 	},
 	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
-		{"REPLICAS", "replicas", nil}, {"DOWN", "down", nil}, {"NOTES", "notes", nil}},
-	spare: []string{"leaderless", "down", "replicas", "partitions"},
+		{"RF", "rf", topicRow.factorText}, {"MIN ISR", "min-isr", topicRow.minISRText}, {"NOTES", "notes", nil}},
+	spare: []string{"leaderless", "partitions"},
 	short: shortName,
 	rank: func(k *rowKind[string, topicRow], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster(), by} }
@@ -72,7 +128,8 @@ var topicRows = &rowKind[string, topicRow]{
 }
 
 func (l *topicList) keys() []binding {
-	return []binding{{Binding: bind("partitions", "right", "l"), does: "go to the topic's partitions", footer: viewing, disabled: noRow, run: showPartitions}}
+	return []binding{{Binding: bind("partitions", "enter", "right", "l"), does: "list the topic's partitions",
+		footer: viewing, disabled: noRow, run: showPartitions}}
 }
 
 func (l *topicList) chosen(f *model.Frame) model.Subject {
@@ -85,8 +142,9 @@ func (l *topicList) chosen(f *model.Frame) model.Subject {
 // showPartitions goes from a topic to its partitions.
 func showPartitions(d *dashboard) {
 	t, _ := d.topics.current(d.frame)
-	first, _ := partitionSource(worstFirst(d.frame)).firstOf(t.Name)
-	d.reveal(model.PartitionAsSubject(first))
+	ofTopic := func(p query.Partition) bool { return p.Name.Topic == t.Name }
+	d.partitions.replica = nil
+	d.goTo(&d.partitions, d.partitions.narrow(scopeOf(t.Name, ofTopic)))
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {

@@ -40,7 +40,7 @@ func tabTable(d *dashboard) []tab {
 	return []tab{
 		{"1", "Home", "what needs attention, the graphs, the deletion queue, and what just happened", []page{{"Home", &d.home}}},
 		{"2", "Topics", "all topics; again: their partitions, and the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
-		{"3", "Brokers", "all brokers; again: the controller's requests to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
+		{"3", "Brokers", "all brokers; again: the requests of kstate's own controller to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
 		{"4", "Step", "the graphs, the deletion queue and the steps; again: choose a topic in the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
 		{"5", "Log", "what happened, with its effects; again: every record", []page{{"Events", &d.episodes}, {"Records", &d.records}}},
 	}
@@ -59,9 +59,17 @@ func (t *tab) index(v view) int {
 	return slices.IndexFunc(t.pages, func(p page) bool { return p.view == v })
 }
 
+// following are the pages after the open one, and around. Nobody sees the requests of Kafka's own controller.
+func (t *tab) following(d *dashboard) []page {
+	at := t.index(d.view)
+	return slices.DeleteFunc(slices.Concat(t.pages[at+1:], t.pages[:max(at, 0)]), func(p page) bool {
+		return p.view == &d.requests && d.frame.Mode.Beside()
+	})
+}
+
 // open shows the first page, or the next one if the tab is open already.
 func (t *tab) open(d *dashboard) {
-	d.show(t.pages[(t.index(d.view)+1)%len(t.pages)].view)
+	d.show(append(t.following(d), t.pages[0])[0].view)
 }
 
 // currentTab is the index of the open tab, or of the one under the inspector.
@@ -100,11 +108,10 @@ func (d *dashboard) drawTabs(a area) {
 
 // drawPages says where the key of the open tab leads next.
 func (d *dashboard) drawPages(a area, t *tab) {
-	at := t.index(d.view)
-	if len(t.pages) == 1 || at < 0 {
+	others := t.following(d)
+	if len(others) == 0 || t.index(d.view) < 0 {
 		return
 	}
-	others := slices.Concat(t.pages[at+1:], t.pages[:at])
 	names := make([]string, len(others))
 	for i, p := range others {
 		names[i] = strings.ToLower(p.name)
