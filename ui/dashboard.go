@@ -303,8 +303,9 @@ func (d *dashboard) settle(o outcome) {
 	d.follow()
 }
 
+// quit asks first if something would be lost: a controller, or the copy of a moment that does not come again.
 func (d *dashboard) quit() {
-	if d.hasFrame() && !d.frame.Mode.Beside() && !d.frame.Mode.Replays() {
+	if d.controls() || d.frame.Original != nil || d.frame.ForkOf != nil {
 		d.dialogs = append(d.dialogs, newQuit(d))
 		return
 	}

@@ -37,7 +37,7 @@ type outcome struct {
 	then    action // anything else, at the end
 	quit    bool
 
-	confirmed bool // the operator has typed the name that the command needs
+	confirmed bool // the operator has answered the command's guard
 }
 
 const frameWidth = 4 // border and margin on both sides

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/model"
@@ -28,23 +27,16 @@ func (s *sight) agrees() bool {
 	return false
 }
 
-// newHarm asks for the name of what is harmed, before a command is given.
-func newHarm(c model.Command, deed, name, harm string) dialog {
-	name = clean(name)
-	return &form{name: "Are you sure?", yes: deed, confirms: true, fields: []formField{{label: "name", input: newInput(""), long: true}},
-		about: []string{strings.TrimSpace(harm), "To " + deed + ", type " + name + "."},
-		build: func(_ *dashboard, v []string) (model.Command, error) {
-			if v[0] != name {
-				return nil, fmt.Errorf("type %s to %s", name, deed)
-			}
-			return c, nil
-		}}
+// newHarm says what a command of the lab destroys, before it is given.
+func newHarm(c model.Command, deed, harm string) dialog {
+	return &question{name: "Are you sure?", yes: deed, lines: append(describeChange(c), harm),
+		do: outcome{close: 1, command: c, confirmed: true}}
 }
 
 // guard is the dialog that has to come before a command of the lab, from whichever key or menu; nil if none has to.
 func guard(f *model.Frame, c model.Command) dialog {
-	if deletion, ok := c.(model.DeleteTopic); ok {
-		return newHarm(c, "delete it", deletion.Topic, deletionMeans)
+	if _, ok := c.(model.DeleteTopic); ok {
+		return newHarm(c, "delete", deletionMeans)
 	}
 	s, ok := c.(model.ChangeSetting)
 	if !ok || s.Name != model.UncleanSetting {
@@ -54,18 +46,18 @@ func guard(f *model.Frame, c model.Command) dialog {
 	if s.Unset && (s.Topic == "" || !byDefault) || !s.Unset && !model.IsOn(s.Value) {
 		return nil
 	}
-	name, scope := "all", "all topics"
+	scope := "all topics"
 	if s.Topic != "" {
-		name, scope = s.Topic, "topic "+s.Topic
+		scope = "topic " + s.Topic
 	}
 	harm := "This allows unclean elections for " + scope + ". They lose records when all in-sync replicas of a partition are down."
 	if lossy := offlineIn(f.Cluster(), topicSubject(s.Topic)).lossy; lossy != nil {
 		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
-	return newHarm(c, "change the config", name, harm)
+	return newHarm(c, "change the config", harm)
 }
 
-// needsYes tells that an outcome changes the cluster, and that neither a plan nor a typed name confirms it.
+// needsYes tells that an outcome changes the cluster, and that neither a plan nor its guard confirms it.
 func (d *dashboard) needsYes(o outcome) bool {
 	return describeChange(o.command) != nil && !o.confirmed && !planned(d, o.command) && guard(d.frame, o.command) == nil
 }

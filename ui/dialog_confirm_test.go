@@ -41,6 +41,7 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 	if len(s.commands) > 0 || s.typed("y").given() == nil {
 		t.Errorf("the fix does not wait for y: %#v", s.commands)
 	}
+	s.frame.ForkOf = &model.ForkOrigin{}
 	if s.typed("q").press(keyPress("enter")) != nil || !s.quitting() {
 		t.Error("enter answers whether to quit")
 	}

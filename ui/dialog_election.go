@@ -47,8 +47,9 @@ const undecided = -1
 
 // election shows what a change of leaders would do, and runs it on y.
 type election struct {
-	method int
-	scopes []model.Scope
+	method  int
+	advises bool // the dialog chooses the method, until the operator presses a key
+	scopes  []model.Scope
 	// Which of them is chosen: for the methods that spread leaders, and for the others.
 	wideScope, rowScope int
 	targets
@@ -95,7 +96,7 @@ func newElection(d *dashboard) dialog {
 
 // electionOf begins on a method and a scope.
 func electionOf(d *dashboard, method int, scope model.Scope) *election {
-	e := &election{method: method, scopes: scopesOf(d.row()), targets: targetsOf(d.row())}
+	e := &election{method: method, advises: method == undecided, scopes: scopesOf(d.row()), targets: targetsOf(d.row())}
 	e.wideScope = len(e.scopes) - 1
 	e.choose(scope)
 	return e
@@ -197,6 +198,9 @@ func (e *election) follow(d *dashboard) {
 		e.take(f)
 	case p != nil && p != e.forecast.of && e.wants(p): // the brokers have answered
 		e.show(forecastOf(f, p))
+	}
+	if e.advises && e.forecast != nil && e.forecast.better != nil {
+		e.electBetter()
 	}
 	if e.requestPlan(d); e.consent != nil {
 		return
@@ -301,12 +305,10 @@ func (e *election) targeted() bool {
 
 func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
+	e.advises = false
 	switch s := k.String(); {
 	case s == "esc", s == "q":
-		if e.consent != nil {
-			return e.consent.cancel()
-		}
-		return outcome{close: 1}
+		return e.cancel()
 	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
 		return outcome{open: e.targetForm()}
 	case s == "y":
@@ -331,6 +333,12 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		return outcome{close: 1, open: e.consent}
 	case s == "w":
 		e.explains = !e.explains
+	case s == "b" && e.forecast.better != nil:
+		e.electBetter()
+	case s == "f" && e.forecast.rescues(d.frame) != nil:
+		o := e.cancel()
+		o.open = newFix(d, e.forecast.rescues(d.frame)[0])
+		return o
 	case s == "f" && e.startable(d) != model.NoBroker:
 		return outcome{command: model.StartBroker{Broker: e.startable(d)}}
 	case s == "enter" && len(e.forecast.groups) > 1:
@@ -339,6 +347,13 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		e.rows.move(e.forecast.groups[e.group].rows, movementOf(k))
 	}
 	return outcome{}
+}
+
+func (e *election) cancel() outcome {
+	if e.consent != nil {
+		return e.consent.cancel()
+	}
+	return outcome{close: 1}
 }
 
 func (e *election) nextScope() model.Scope { return e.scopes[(*e.scope()+1)%len(e.scopes)] }
@@ -368,13 +383,10 @@ func (e *election) run(d *dashboard) outcome {
 		return e.confirm(d)
 	case c.run == nil:
 		e.message = span{plain, "There is nothing to do."}
-	case c.harm == "" && d.frame.Run == model.Paused: // nothing happens until the operator steps
+	case d.frame.Run == model.Paused: // nothing happens until the operator steps
 		return outcome{close: 1, command: c.run}
-	case c.harm == "":
-		return outcome{close: 1, command: c.run, open: newBatches(d, nil, c.leaders)}
 	default:
-		name := cmp.Or(e.scopes[*e.scope()].Subject.Name(), "all")
-		return outcome{close: 1, open: newHarm(c.run, "run the election", name, c.harm)}
+		return outcome{close: 1, command: c.run, open: newBatches(d, nil, c.leaders)}
 	}
 	return outcome{}
 }
@@ -416,6 +428,12 @@ func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen
 
 // keys are in the order of their use, because a narrow screen drops the last ones.
 func (e *election) keys(d *dashboard) (keys []key.Help) {
+	if c := e.forecast; c != nil && c.rescues(d.frame) != nil {
+		keys = append(keys, key.Help{Key: "f", Desc: "lose nothing"})
+	}
+	if c := e.forecast; c != nil && c.better != nil {
+		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
+	}
 	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.consent == nil || e.consent.asking()) {
 		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
 	}

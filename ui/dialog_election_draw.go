@@ -41,7 +41,8 @@ func (e *election) draw(a area, d *dashboard) {
 // head is the outcome, the risk, and the warnings that fit.
 func (e *election) head(d *dashboard, w, h int) []line {
 	risk, warnings := e.verdict(d)
-	lines := wrap(slices.Concat(e.forecast.outcome, risk), w, 0)
+	lines := e.forecast.rescueLines(d.frame, w)
+	lines = append(lines, wrap(slices.Concat(e.forecast.outcome, risk), w, 0)...)
 	if remark := e.remark(d); remark.text != "" {
 		lines = append(lines, wrapText(remark.st, remark.text, w, 0)...)
 	}

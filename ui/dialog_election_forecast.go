@@ -20,7 +20,10 @@ type forecast struct {
 
 	run  model.Command // nil if there is nothing to do
 	verb string        // what that does
-	harm string        // why it needs a typed name; empty if y is enough
+	harm string        // what it loses or breaks; empty if nothing
+
+	atRisk []model.TopicPartition // a few of those that lose records
+	better *model.PreviewResult   // the first for which another replica would lose less; may be nil
 }
 
 // forecastGroup are partitions with the same outcome.
@@ -108,7 +111,12 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	if again > 0 {
 		c.outcome = append(c.outcome, span{plain, "A new leader epoch is written for " + itoa(again) + " of them. "})
 	}
-	c.run = model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	run := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	c.compareLogs(f, p)
+	if changes+again == 1 && len(c.atRisk) == 1 { // it is confirmed by its name, and no other may join it
+		run.Scope = model.Scope{Subject: model.PartitionAsSubject(c.atRisk[0])}
+	}
+	c.run = run
 	for i := range p.Results {
 		r := &p.Results[i]
 		if why := reportOf(f, r.Verdict.Leader).UnfitFor[r.TopicPartition]; why != "" && r.Effect() == model.ChangesLeader {

@@ -30,7 +30,7 @@ func (e *election) move() (c model.MoveLeaders, complete bool) {
 	case model.DrainLeaders:
 		c.Brokers, c.Rack = e.drained, e.rack
 		return c, c.Brokers != nil || c.Rack != ""
-	case model.NamedLeader: // the preview shows a loss, and that needs a typed name
+	case model.NamedLeader: // the preview shows a loss before it is confirmed
 		c.Leader, c.Unclean = e.leader, true
 		return c, c.Leader != model.NoBroker
 	}
@@ -112,6 +112,11 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 	}
 	for _, b := range p.Brokers {
 		c.leaders = append(c.leaders, leaderCount(b.Broker, b.Before, b.After))
+	}
+	for i := range p.Changes {
+		if p.Changes[i].Unclean {
+			c.noteLoss(f.Cluster(), p.Changes[i].TopicPartition)
+		}
 	}
 	tally, reordered := c.addChanges(p)
 	for _, s := range p.Skips {

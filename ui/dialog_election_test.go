@@ -73,7 +73,7 @@ func onlyUncleanHelps() *model.Frame {
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
 	s := newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed()
 	holds(t, "the strategy that helps", s.text(), "[unclean]")
-	holds(t, "3 and y", s.typed("3", "y").text(), "Are you sure?")
+	holds(t, "3 and y", s.typed("3", "y").text(), "Changing leaders")
 }
 
 func TestTheElectionDialog(t *testing.T) {
@@ -155,16 +155,17 @@ func TestThePreviewFollowsTheCluster(t *testing.T) {
 }
 
 // A preview of very many partitions does not hide the last one, which loses records.
-func TestALossNeedsTheName(t *testing.T) {
+func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
 	c := labCluster()
 	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
 	s := newScreen(frameWith(c), 80, 24).typed("V", "3").previewed()
 	holds(t, "the rest", s.typed("enter", "end").text(), "2999 more are not listed")
-	holds(t, "y", s.typed("y", "y", "enter").text(), "wide-2999 loses records.", "type all to run the election")
-	if s.typed("ctrl+u", "'all", "enter"); s.given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy}) {
-		t.Errorf("the name gives %#v", s.given())
+	holds(t, "the loss", s.text(), "wide-2999 loses records.")
+	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
+	if s.typed("y").given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
+		t.Errorf("y gives %#v", s.given())
 	}
 }
 
@@ -194,13 +195,13 @@ func TestPreviewInReadOnlyMode(t *testing.T) {
 	}
 }
 
-// However it is reached, a setting that allows unclean elections needs a name.
-func TestTheUncleanSettingNeedsTheName(t *testing.T) {
+// However it is reached, a setting that allows unclean elections has to be confirmed.
+func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.settle(outcome{command: on})
-	holds(t, "the question", s.text(), "the case for orders-0.", "type orders")
-	if s.typed("y", "enter"); len(s.commands) > 0 || s.typed("ctrl+u", "'orders", "enter").given() != model.Command(on) {
+	holds(t, "the question", s.text(), "the case for orders-0.", "y change the config")
+	if s.typed("enter"); len(s.commands) > 0 || s.typed("y").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	f := labFrame()

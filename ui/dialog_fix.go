@@ -236,8 +236,8 @@ func cannotAct(d *dashboard, act []model.Command) string {
 	return ""
 }
 
-// applyFix takes the same way as the key for that command would: an election has its preview, a change
-// of a live cluster its plan, and a loss of records needs a name typed.
+// applyFix takes the same way as the key for that command would: an election has its preview, and a change
+// of a live cluster its plan.
 func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	now := d.frame.Attention.Find(key)
 	if key == "" { // of an explanation
@@ -251,12 +251,8 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	if len(x.Act) > 1 {
 		c = model.Sequence{Commands: x.Act}
 	}
-	switch preview := previewOf(d, c); {
-	case preview != nil:
+	if preview := previewOf(d, c); preview != nil {
 		return outcome{open: preview}
-	case planned(d, c):
-	case len(x.Loses) > 0:
-		return outcome{open: newHarm(c, "apply the fix", x.Loses[0], "This "+fixCost(x, now).text+".")}
 	}
 	return outcome{command: c}
 }

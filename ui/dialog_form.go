@@ -27,7 +27,6 @@ type form struct {
 
 	wide     bool // the fields are for long texts, and have no hints
 	ofBroker bool // its only field is a broker
-	confirms bool // it asks for the name that its command needs
 }
 
 // formField is one line of a form. The hint comes after the field.
@@ -36,7 +35,6 @@ type formField struct {
 	input       input
 	long        bool    // it takes the whole width, and shows its hint only while it is empty
 	picker      *picker // may be nil
-	picked      bool    // its text is from the list
 }
 
 const (
@@ -182,9 +180,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			p.move(map[string]int{"up": -1, "down": 1, "pgup": -pickerRows, "pgdown": pickerRows}[s])
 			return outcome{}
 		case "enter", "tab", "shift+tab":
-			if x := &f.fields[f.at]; p.accept(&x.input) {
-				x.picked = true
-			}
+			p.accept(&f.fields[f.at].input)
 		}
 	}
 	switch k.String() {
@@ -204,7 +200,7 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			f.err = err.Error()
 			return outcome{}
 		}
-		return outcome{close: 1, command: c, confirmed: f.confirms && !f.fields[0].picked, then: f.then}
+		return outcome{close: 1, command: c, then: f.then}
 	default:
 		f.err = ""
 		f.fields[f.at].input.press(k)

@@ -78,7 +78,7 @@ func TestWritingAZnodeBeginsWithTheSelectedOne(t *testing.T) {
 func TestUntilIsABreakpoint(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
-	o.play(`U|'ReplicaDeletionStarted|enter|~\*1|space|~PAUSED|space|~RUNNING.*\*1|D|'orders|enter|~PAUSED.*ReplicaDeletionStarted`)
+	o.play(`U|'ReplicaDeletionStarted|enter|~\*1|space|~PAUSED|space|~RUNNING.*\*1|D|'orders|enter|y|~PAUSED.*ReplicaDeletionStarted`)
 	if m, ok := o.frame.At.(*model.MoveReplica); o.frame.StopReason != "breakpoint 1: ReplicaDeletionStarted" || ok && m.To != model.ReplicaDeletionStarted {
 		t.Errorf("paused at %v: %s", o.frame.At, o.frame.StopReason)
 	}

@@ -69,8 +69,25 @@ func (c *consent) takePlan(f *model.Frame) bool {
 	}
 	c.plan, c.sight.drawn, c.typed = p, false, newInput("")
 	summary, details := planTexts(f, p)
+	if deletion, ok := c.command.(model.DeleteTopic); ok && c.writable() {
+		summary = deletionSummary(summary, deletion.Topic)
+	}
 	c.summary, c.details = planPages(summary), planPages(details)
 	return true
+}
+
+// deletionSummary leaves out the risk, which a warning says exactly, and a long name, which the question has.
+func deletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
+	for _, l := range summary {
+		if l.Text == model.MayLoseData.String() {
+			continue
+		}
+		if !strings.Contains(l.Text, " --") { // a command must stay as it is
+			l.Text = withoutTopic(line{{plain, l.Text}}, topic, 0).text()
+		}
+		short = append(short, l)
+	}
+	return short
 }
 
 // planTexts sums up the warnings about unknown settings in one line, and moves them to the details.
@@ -164,15 +181,48 @@ func (c *consent) asking() bool { return c.writable() && !c.given }
 // needsName tells that y is not enough.
 func (c *consent) needsName() bool { return c.asking() && c.plan.Risk != model.NoDataLoss }
 
+// name is what the operator is asked to type: the partition if the change is of only one, or else the plan's subject.
+func (c *consent) name() string {
+	var scope model.Scope
+	switch command := c.command.(type) {
+	case model.RunElection:
+		scope = command.Scope
+	case model.MoveLeaders:
+		scope = command.Scope
+	}
+	if scope.Subject.Kind == model.PartitionSubject {
+		return clean(scope.Subject.Name())
+	}
+	return clean(c.plan.Confirm)
+}
+
+// askName has the whole name, however long it is.
+func (c *consent) askName(w int) []line {
+	return wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)
+}
+
+// verb is what agreeing does.
+func (c *consent) verb() string {
+	switch c.command.(type) {
+	case model.DeleteTopic:
+		return "delete"
+	case model.CreateTopic:
+		return "create"
+	case model.RunElection:
+		return "elect"
+	}
+	return "apply"
+}
+
 const consentWidth = 100
 
 // footRows are a rule, and the question or the outcome below it.
-func (c *consent) footRows() int {
+func (c *consent) footRows(w int) int {
 	switch {
 	case c.given:
 		return 6
 	case c.needsName():
-		return 4
+		return len(c.askName(w)) + 3
 	case c.asking():
 		return 3
 	}
@@ -183,7 +233,8 @@ func (c *consent) size(d *dashboard) (w, h int) {
 	if c.plan == nil {
 		return consentWidth, 6
 	}
-	return consentWidth, len(c.body().broken(min(consentWidth, d.w-frameWidth))) + c.footRows()
+	inside := min(consentWidth, d.w-frameWidth)
+	return consentWidth, len(c.body().broken(inside)) + c.footRows(inside)
 }
 
 func (c *consent) draw(a area, d *dashboard) {
@@ -192,7 +243,7 @@ func (c *consent) draw(a area, d *dashboard) {
 		return
 	}
 	c.sight.drawn = true
-	foot := a.below(a.h - c.footRows())
+	foot := a.below(a.h - c.footRows(a.w))
 	c.body().draw(a.sub(0, 0, a.w, a.h-foot.h), d)
 	foot.fill(0, 0, a.w, border, "─")
 	c.drawFoot(foot.below(1), d)
@@ -204,14 +255,9 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 	case c.given:
 		a.putLines(c.outcomeLines(d, a.w, a.h))
 	case c.needsName():
-		x := a.put(0, 0, plain, "To confirm, type ")
-		x = a.put(x, 0, strong, c.plan.Confirm)
-		x = a.put(x, 0, plain, ": ")
-		if room := a.w - x; room >= len(c.plan.Confirm)+2 {
-			c.typed.draw(a.sub(x, 0, room, 1), true)
-		} else {
-			c.typed.draw(a.sub(0, 1, a.w, 1), true)
-		}
+		question := c.askName(a.w)
+		a.putLines(question)
+		c.typed.draw(a.sub(0, len(question), a.w, 1), true)
 	case c.asking():
 		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to confirm."}})
 	}
@@ -267,10 +313,10 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case !c.needsName():
 	case s != "enter":
 		c.typed.press(k)
-	case c.typed.value() == c.plan.Confirm, c.typed.value() == clean(c.plan.Confirm):
+	case c.typed.value() == c.plan.Confirm, c.typed.value() == c.name():
 		return c.agree(d, c.plan.Confirm)
 	default:
-		c.err = "Type " + clean(c.plan.Confirm) + " to confirm."
+		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).text()
 	}
 	return outcome{}
 }
@@ -310,20 +356,22 @@ func (c *consent) paste(text string) {
 }
 
 func (c *consent) keys(d *dashboard) []key.Help {
-	other, scrolling := key.Help{Key: "tab", Desc: "exact write"}, key.Help{Key: "↑ ↓", Desc: "scroll"}
+	other, scrolling := key.Help{Key: "tab", Desc: "show znodes"}, key.Help{Key: "↑ ↓", Desc: "scroll"}
 	switch {
 	case c.exact:
 		other.Desc = "outcome"
 	case !c.writable():
 		other.Desc = "checks"
+	case len(c.plan.Writes) == 0:
+		other.Desc = "show request"
 	}
 	switch {
 	case c.plan == nil:
 		return []key.Help{cancelKey}
 	case c.needsName():
-		return []key.Help{{Key: "enter", Desc: "write"}, other, scrolling, cancelKey}
+		return []key.Help{{Key: "enter", Desc: c.verb()}, other, scrolling, cancelKey}
 	case c.asking():
-		return []key.Help{{Key: "y", Desc: "write"}, other, scrolling, cancelKey}
+		return []key.Help{{Key: "y", Desc: c.verb()}, other, scrolling, cancelKey}
 	case c.given && !c.done:
 		return []key.Help{other, {Key: "esc", Desc: "close; kstate keeps watching"}}
 	}

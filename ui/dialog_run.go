@@ -20,7 +20,7 @@ func newQuit(d *dashboard) dialog {
 	case !d.controls() && d.frame.Original != nil:
 		means = "If you quit, kstate ends. To leave only the copy, press esc and L."
 	case !d.controls():
-		means = "If you quit, the lab ends."
+		means = "If you quit, this copy of the cluster is lost."
 	case liveFrame(d.frame).Controller.Self:
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
 		if liveFrame(d.frame).At != nil {

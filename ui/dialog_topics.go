@@ -207,7 +207,7 @@ func buildAddPartitions(d *dashboard, v []string) (model.Command, error) {
 
 const deletionMeans = "This deletes its data on all brokers, then its znodes."
 
-// deleteTopic asks which topic. Its name is typed once: below the plan, or in the lab here or after it was picked.
+// deleteTopic asks which topic. On a real cluster, its name is then typed below the plan.
 func deleteTopic(d *dashboard) {
 	topic := d.row().Topic
 	switch {
@@ -216,7 +216,7 @@ func deleteTopic(d *dashboard) {
 	case topic != "" && !d.frame.Mode.Plans():
 		d.settle(outcome{command: model.DeleteTopic{Topic: topic}})
 	default:
-		d.settle(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, "delete"), about: []string{deletionMeans}, confirms: true,
+		d.settle(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, toQuestion), about: []string{deletionMeans},
 			fields: []formField{newField("topic", topic, "a part of its name").picking(offerTopics)},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				if v[0] == clean(topic) {

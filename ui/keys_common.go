@@ -94,7 +94,7 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: cannotWrite, run: open(newCreateTopic)},
 		{Binding: bind("add partitions", "A"), does: "add partitions to a topic", near: &d.topics,
 			disabled: cannotWrite, run: open(newAddPartitions)},
-		{Binding: bind("delete", "D"), does: "delete a topic; you type its name to confirm", footer: often, near: &d.topics,
+		{Binding: bind("delete", "D"), does: "delete a topic; on a real cluster, you type its name to confirm", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: deleteTopic},
 		{Binding: bind("reassign", "R"), does: "reassign a partition: move its replicas to other brokers, or cancel its reassignment", near: &d.partitions,
 			disabled: cannotWrite, run: open(newReassign)},
@@ -190,6 +190,6 @@ func screenKeys() []binding {
 		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: tells(tea.ClearScreen)},
 		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
 			disabled: cannotSuspend, run: tells(tea.Suspend)},
-		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in the lab", footer: always, run: (*dashboard).quit},
+		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in a copy of a cluster", footer: always, run: (*dashboard).quit},
 	}
 }

@@ -102,7 +102,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 	t.Parallel()
 	const inSync = "~restarted|in sync"
 	ways := map[string]string{
-		"delete-topic":                 "D|'orders|enter",
+		"delete-topic":                 "D|'orders|enter|y",
 		"deletion-dead-broker":         "~f start broker 3|f|y",
 		"deletion-failed-log-dir":      "~f repair or replace|f|y",
 		"deletion-silent-broker":       "~f get broker 2 to answer|f|y",
@@ -111,8 +111,8 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"deletion-partitions-added":    "~f start broker 3|f|y",
 		"recreation":                   "~f start broker 2|f|y|~0 topics.*Nothing is wrong|C|'orders|tab|'3|tab|'3|enter|y",
 		"offline-restart":              "~1 offline.*f start broker 1|f|y",
-		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|'orders-0|enter|~1 leader changed: broker 2 now leads orders-0",
-		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|'orders|enter",
+		"offline-unclean-election":     "~1 offline|!|w|~Fix: .*unclean|f|down|enter|~will change|y|~1 leader changed: broker 2 now leads orders-0",
+		"offline-unclean-setting":      "2|O|enter|~the case for orders-0|y",
 		"unclean-loses":                "~f get broker 2 to replicate|f|y|~f save a copy .*then start broker 1|f|y",
 		"preferred-election":           "~f elect the preferred|f|y|~will change|y|~1 leader changed: broker 1 now leads orders-0",
 		"balancer":                     ":|'auto|enter|y",
@@ -124,8 +124,8 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"migration-left-behind":        "~f remove /migration|f|y",
 		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~2. write 9|f|y",
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|y",
-		"unclean-choice":               ">Partitions|R|'2,1,3|enter|y|~2,1,3|V|~its log ends at 400|y|'orders-0|enter",
-		"stray-log":                    "~orders-0 is refused by its leader|D|'orders|enter|~orders is deleted|C|'orders|tab|tab|'3|enter|y",
+		"unclean-choice":               "V|~Make broker 2 the leader.*will change|y",
+		"stray-log":                    "~orders-0 is refused by its leader|2|D|y|~orders is deleted|C|'orders|tab|tab|'3|enter|y",
 		"production":                   "2|~refuse acks=all|1|~f start broker 5|f|y",
 		"session-expires":              "space",
 		"half-deleted-topic":           "~f remove adding|f|y|~set /brokers|space",
@@ -155,7 +155,7 @@ func TestTheNextScenario(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("delete-topic")
 	o, _ := openScenario(t, "delete-topic", text)
-	o.play("D|'orders|enter|~Goal reached.*x next|5|enter|x|y|~Goal: Unblock the deletion|esc")
+	o.play("D|'orders|enter|y|~Goal reached.*x next|5|enter|x|y|~Goal: Unblock the deletion|esc")
 	o.until("the situation", func() bool { return o.frame.Scenario.Ready })
 	o.play("~1 deletion blocked|~f start broker 3|f|y|~Goal reached")
 }
@@ -194,7 +194,7 @@ func TestTheTour(t *testing.T) {
 	}
 	o, _ := openScenario(t, "tour", string(text))
 	o.play("K|'3|y|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
-	o.play("4|idle|space|~PAUSED|D|'clicks|enter|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
+	o.play("4|idle|space|~PAUSED|D|'clicks|enter|y|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
 	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
 	o.play("space|~RUNNING|f|y|~clicks is deleted|1")
 	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })

@@ -91,13 +91,13 @@ func TestCutNamesStayDistinct(t *testing.T) {
 	}
 }
 
-func TestAPickedTopicNeedsItsNameOnce(t *testing.T) {
+func TestAPickedTopicNeedsOnlyY(t *testing.T) {
 	s := newScreen(productionFrame(t), 80, 24).typed("D", "'prod eu-west abandoned", "enter", "enter")
 	if len(s.commands) > 0 {
-		t.Fatalf("without the name: %#v", s.commands)
+		t.Fatalf("without y: %#v", s.commands)
 	}
-	if s.typed("'"+cartTopic, "enter"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || !s.showsSteps() {
-		t.Errorf("the name gives %#v:\n%s", s.commands, s.text())
+	if s.typed("y"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || !s.showsSteps() {
+		t.Errorf("y gives %#v:\n%s", s.commands, s.text())
 	}
 	holds(t, "before its first step", s.text(), "No step yet")
 }

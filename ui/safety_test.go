@@ -13,7 +13,9 @@ import (
 )
 
 func TestNoKeyActsUnseen(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("3", "K")
+	f := labFrame()
+	f.ForkOf = &model.ForkOrigin{}
+	s := newScreen(f, 80, 24).typed("3", "K")
 	s.resize(59, 24)
 	s.typed("enter", "esc", "r", "space").paste("2")
 	if len(s.commands) > 0 {
@@ -44,13 +46,13 @@ func TestRemediesAreGuarded(t *testing.T) {
 	}
 	lossy, late := fix(model.LabMode, "audit-0").typed("enter", "enter"), fix(model.LabMode)
 	late.setFrame(lossy.frame)
-	for want, s := range map[string]*screen{"type audit-0 to apply the fix": lossy, "the cluster has changed": late.typed("enter"), "clipboard": fix(model.ObserveMode).typed("enter")} {
+	for want, s := range map[string]*screen{"y apply": lossy, "the cluster has changed": late.typed("enter"), "clipboard": fix(model.ObserveMode).typed("enter")} {
 		if holds(t, "a remedy", s.text(), want); len(s.commands) > 0 {
 			t.Errorf("%s: %v", want, s.commands)
 		}
 	}
-	if lossy.typed("'audit-0", "enter"); len(lossy.commands) != 1 {
-		t.Errorf("with the name: %v", lossy.commands)
+	if lossy.typed("y"); len(lossy.commands) != 1 {
+		t.Errorf("after y: %v", lossy.commands)
 	}
 	holds(t, "admin mode", fix(model.AdminMode).typed("enter").text(), "making a plan")
 }

@@ -23,7 +23,7 @@ func nextIs(badge, text string) string { return "before " + badge + " " + text }
 func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
-	o.play("idle|space|~PAUSED|D|'orders|enter|before PAUSED begin")
+	o.play("idle|space|~PAUSED|D|'orders|enter|y|before PAUSED begin")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
 		o.play("p|" + nextIs("PAUSED", phase))
@@ -62,7 +62,7 @@ func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stops", deadBroker)
 	o.play(`4|down|down|*|~stop at from=NonExistentPartition state=NewPartition|enter|~\*1|C|'late|tab|'4|~leaders on each broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
-	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
+	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|y|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
 	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
 
@@ -162,7 +162,7 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 		hangs := func() bool {
 			return o.frame.At == nil && o.frame.View.ReplicaCounts[model.ReplicaDeletionSuccessful] >= 6
 		}
-		o.play("~" + shown + "|D|'orders|enter|1")
+		o.play("~" + shown + "|D|'orders|enter|y|1")
 		o.until("the deletion", hangs)
 		o.play("L|~COPY.*" + shown)
 		o.until("the deletion in the copy", hangs)
@@ -292,7 +292,7 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 
 func TestACopyOfASlowedLabBeginsPaused(t *testing.T) {
 	o, _ := openScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
-	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|before RUNNING move partition|L|~COPY.*PAUSED")
+	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|y|before RUNNING move partition|L|~COPY.*PAUSED")
 }
 
 func TestADialogThatACopyClosesSaysSo(t *testing.T) {

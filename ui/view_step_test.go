@@ -54,7 +54,7 @@ func TestTheFirstScreenKillsABroker(t *testing.T) {
 func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "told", deadBroker)
-	o.play("4|space|~PAUSED|D|'orders|enter|~Next ═  Handle the event")
+	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle the event")
 	steps := []string{
 		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +orders will wait for broker 3; f `,
 		`━3━► Offline 3 ●●● ═3═►.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
@@ -157,7 +157,7 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 func TestABurstOfArrows(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "burst", deadBroker)
-	o.play("4|space|~PAUSED|D|'orders|enter|~► orders.*○ queued.*Next ═  Handle|right|right|right|~Next ═  Set aside")
+	o.play("4|space|~PAUSED|D|'orders|enter|y|~► orders.*○ queued.*Next ═  Handle|right|right|right|~Next ═  Set aside")
 	o.play("left|left|right|right|right|~Last ━  Set aside.*PAUSED")
 }
 
@@ -165,7 +165,7 @@ func TestABurstOfArrows(t *testing.T) {
 func TestTwoDeletionsAtOnce(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
-	o.play("4|space|~PAUSED|D|'clicks|enter|~clicks marked|D|'orders|enter|~orders marked|~Next ═  Handle")
+	o.play("4|space|~PAUSED|D|'clicks|enter|y|~clicks marked|D|'orders|enter|y|~orders marked|~Next ═  Handle")
 	o.play("right|~Next ═  Take 3 partitions offline|right|~Last ━  Took 3 partitions offline")
 	o.play("right|right|right|right|~Next ═  Remove 2 replicas of clicks from memory")
 }

@@ -1,0 +1,46 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/internal/lab/script"
+	"kstate/model"
+)
+
+func TestTheElectionOpensOnTheReplicaThatLosesLeast(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("unclean-choice")
+	o, _ := openScenario(t, "unclean-choice", text)
+	o.play(`V|~Make broker 2 the leader.*To lose nothing, start broker 3.*will change.*\(key 3\) takes broker 1`)
+	o.play(`3|~Another replica would lose less.*goes to broker 1.*b best replica|b|~goes to broker 2`)
+}
+
+func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("offline-restart")
+	o, _ := openScenario(t, "offline-restart", text)
+	o.play("V|~To lose nothing, start broker 1 if it still has its data.*loses records.*f lose nothing|f|y|~Goal reached")
+}
+
+func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {
+	c := onlyUncleanHelps().View.Thaw()
+	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
+	text := newScreen(frameWith(c), 80, 24).typed("V").previewed().text()
+	holds(t, "two replicas that were not asked", text, "It is not known which replica has the most records of orders-0")
+}
+
+func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
+	f := onlyUncleanHelps()
+	f.Mode = model.AdminMode
+	s := newScreen(f, 80, 24).typed("V").previewed()
+	withPlan := *s.frame
+	withPlan.Plan = &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}
+	s.setFrame(&withPlan)
+	holds(t, "y", s.typed("y").text(), "To confirm, type orders-0", "enter elect")
+	if _, agreed := s.typed("'all", "enter").given().(model.Consent); agreed {
+		t.Fatal("another name confirms it")
+	}
+	if got := s.typed("ctrl+u", "'orders-0", "enter").given(); got != model.Command(model.Consent{Number: 1, Typed: "orders"}) {
+		t.Errorf("the name gives %#v", got)
+	}
+}
