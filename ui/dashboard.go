@@ -30,7 +30,7 @@ type dashboard struct {
 
 	following story.Following
 	stepper   stepper
-	slowed    string // the topic whose deletion is shown in slow motion
+	demo      *demoRun // nil if none runs
 
 	home       home
 	episodes   episodeList
@@ -143,7 +143,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	}
 	d.reopenRefused()
 	d.catchUp()
-	d.endSlowMotion()
+	d.followDemo()
 	d.follow()
 	d.notice.expire(f.Present().Now)
 }
@@ -155,7 +155,9 @@ func (d *dashboard) changeCluster() {
 	d.records.narrow(nil)
 	d.following.Restart()
 	d.stepper.forget()
-	d.slowed = ""
+	if !d.inDemo(productionDemo) { // which begins with a reset
+		d.demo = nil
+	}
 	d.trends = healthTrends{}
 	for _, p := range d.pages() {
 		if v, ok := p.view.(searchable); ok {

@@ -115,6 +115,8 @@ var stopKey = key.Help{Key: "s", Desc: "stop after this batch"}
 // press leaves the keys of the tabs and V to the view, so that nobody has to close a result first.
 func (b *batches) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch s := k.String(); {
+	case s == "enter" && d.inDemo(electionDemo):
+		return outcome{close: 1, then: func(d *dashboard) { d.startDemo(productionDemo) }}
 	case s == "esc", s == "q", s == "enter":
 		return outcome{close: 1}
 	case s == stopKey.Key && b.running():
@@ -125,7 +127,10 @@ func (b *batches) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (b *batches) keys(*dashboard) []key.Help {
+func (b *batches) keys(d *dashboard) []key.Help {
+	if d.inDemo(electionDemo) {
+		return []key.Help{{Key: "enter", Desc: "next demo: find what is wrong, in a new lab"}, closeKey}
+	}
 	if b.running() {
 		return []key.Help{stopKey, {Key: "esc", Desc: "close; V shows it again"}}
 	}

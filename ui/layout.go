@@ -56,6 +56,9 @@ func (d *dashboard) drawFrame(a area) {
 	if d.frame.Scenario != nil {
 		drawBanner(&a, d.frame)
 	}
+	if hint := d.demoHint(); hint != nil {
+		a.take(1).putLine(0, hint)
+	}
 	if !d.showsSteps() || d.h > usualHeight+4 { // the Step view needs every row
 		d.drawStrip(a.take(1))
 	}

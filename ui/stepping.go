@@ -63,7 +63,7 @@ func cannotGoOn(d *dashboard) string {
 	if why == "" {
 		return why
 	}
-	if d.stepper.backs > 0 || d.slowed != "" { // the frame is behind the keys
+	if d.stepper.backs > 0 || d.demoDeletes() { // the frame is behind the keys
 		return ""
 	}
 	if d.frame.Mode.Beside() {
@@ -98,7 +98,7 @@ func (d *dashboard) stepOn(g model.Grain) {
 	case f.Past != nil || s.backs > 0:
 		s.backs = max(0, s.backs-1)
 		d.travel(g, false)
-	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting && (f.Run == model.Paused || d.slowed == ""):
+	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting && (f.Run == model.Paused || !d.demoDeletes()):
 		d.sayIdle()
 		s.wait(f, g)
 	case f.Mode != model.LabMode:

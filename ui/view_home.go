@@ -11,7 +11,8 @@ import (
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
 type home struct {
 	finder[string, *model.Concern]
-	demo int // the selected one, while the lab offers them
+	demo    demo // the selected one, while the lab offers them
+	onNotes bool // the cursor is on the findings below them
 }
 
 var concernRows = &rowKind[string, *model.Concern]{
@@ -61,48 +62,57 @@ func (h *home) keys() []binding {
 }
 
 func homeEnterLabel(d *dashboard) string {
-	if welcomes(d.frame) {
+	if d.welcoming() {
 		return "start"
 	}
 	return "open"
 }
 
 func nothingOnHome(d *dashboard) string {
-	if welcomes(d.frame) {
+	if d.welcoming() {
 		return ""
 	}
 	return noRow(d)
 }
 
 func homeEnter(d *dashboard) {
-	if welcomes(d.frame) {
-		demos(d.frame)[d.home.demo].run(d)
+	if d.welcoming() {
+		d.startDemo(d.home.demo)
 	} else {
 		openConcern(d)
 	}
 }
 
 func (h *home) move(f *model.Frame, m movement) {
-	n := len(demos(f))
 	switch {
-	case !welcomes(f):
+	case !h.inMenu(f):
+		before := h.concern(f)
 		h.finder.move(f, m)
+		h.onNotes = welcomes(f) && (m != moveUp || h.concern(f) != before)
 	case m == moveDown:
-		h.demo = min(h.demo+1, n-1)
+		h.onNotes = h.demo == moreExercises && hasConcerns(f)
+		h.demo = min(h.demo+1, moreExercises)
 	case m == moveUp:
 		h.demo = max(h.demo-1, 0)
 	case m == moveHome || m == movePageUp:
 		h.demo = 0
 	default:
-		h.demo = n - 1
+		h.demo = moreExercises
 	}
 }
 
 // height is how many rows the pane would like to have in w columns.
 func (h *home) height(f *model.Frame, w int) int {
-	if welcomes(f) {
-		return welcomeHeight
+	switch {
+	case !welcomes(f):
+		return h.findingsHeight(f, w)
+	case hasConcerns(f):
+		return welcomeHeight + h.findingsHeight(f, w)
 	}
+	return welcomeHeight
+}
+
+func (h *home) findingsHeight(f *model.Frame, w int) int {
 	rows, opened := 0, selectedRows
 	for c := range f.Attention.All {
 		b := concernBlock{Concern: c, frame: f, w: w, margin: "  ", whole: true}
@@ -182,10 +192,18 @@ func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
 const selectedRows = 2
 
 func (h *home) draw(a area, f *model.Frame, focused bool) {
-	if welcomes(f) {
+	switch {
+	case !welcomes(f):
+		h.drawFindings(a, f, focused)
+	case hasConcerns(f):
+		h.drawWelcome(a.take(welcomeHeight), f, focused)
+		h.drawFindings(a, f, focused && h.onNotes)
+	default:
 		h.drawWelcome(a, f, focused)
-		return
 	}
+}
+
+func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	s, f := h.shown(f)
 	h.set = h.set && h.moved
 	h.settle(s)
@@ -199,7 +217,7 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 	}
 	a = a.title("Needs attention", focused, h.info(n)+", worst first")
 	spare := max(1, a.h-len(f.Attention.Concerns)-1) // the selected cause shows only so many effects that the others stay in sight
-	tight, fits := n+selectedRows > a.h && h.query == "", h.height(f, a.w) <= a.h+1
+	tight, fits := n+selectedRows > a.h && h.query == "", h.findingsHeight(f, a.w) <= a.h+1
 	unfolded := unfoldedCauses(f.Attention, causeOf(f.Attention, open), spare)
 	h.drawBlocks(a, s, focused, func(key string) []line {
 		c := f.Attention.Find(key)

@@ -30,19 +30,25 @@ func graphsEnterLabel(d *dashboard) string {
 	if d.graphs.hasSelection() {
 		return "members"
 	}
+	if d.offersElection() {
+		return "next demo"
+	}
 	return "details"
 }
 
 func graphsEnter(d *dashboard) {
-	if d.graphs.hasSelection() {
+	switch {
+	case d.graphs.hasSelection():
 		d.listMembers(d.graphs.selected, d.following.Topic())
-	} else {
+	case d.offersElection():
+		d.startDemo(electionDemo)
+	default:
 		open(newStepDetail)(d)
 	}
 }
 
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && !d.graphs.hasSelection() {
+	if d.frame.At == nil && !d.graphs.hasSelection() && !d.offersElection() {
 		return "there is no next step: the controller is idle"
 	}
 	return ""

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,17 +24,17 @@ func plainLab(t *testing.T) *operator {
 	l.AwaitController(t.Context())
 	o := newOperator(t, l.Screen(t.Context()))
 	o.until("the first findings", func() bool { return o.frame.Attention != nil })
-	holds(t, "the first screen", o.text(), "► Watch a topic being deleted")
-	o.play("~kstate.*Nothing is wrong.*Watch a topic being deleted.*kstate observe --zookeeper.*6 ●●●●●●.*15 ●")
+	holds(t, "the first screen", o.text(), "► Step through a deletion")
+	o.play("~kstate.*Nothing is wrong.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ●")
 	return o
 }
 
-// One key starts a deletion in slow motion, and → alone takes it to its end, however quickly it is pressed.
+// One key starts a deletion that waits, and → alone takes it to its end, however quickly it is pressed.
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("enter|" + strings.Repeat("right|", 10) + `~9 of 9 +deleted.*orders is deleted|~RUNNING  `)
-	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove 9 replicas from memory|.|~RUNNING|1|~Watch a topic")
+	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove 9 replicas from memory|.|~RUNNING|1|~► Elect the preferred")
 }
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
@@ -45,9 +46,28 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }
 
-func TestTheFirstScreenKillsABroker(t *testing.T) {
+// Each key is on the screen before it is pressed.
+func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	t.Parallel()
-	plainLab(t).play(`down|down|enter|~Needs attention.*broker \d is down.*f start broker|f|y|~3 brokers.*not led by`)
+	o := plainLab(t)
+	o.play("~enter start|enter|~Demo 1 of 3: press →.*No step yet.*Next ═  Handle.*PAUSED|" + strings.Repeat("right|", 10) + "~orders is deleted")
+	o.play(`~press enter for the next demo|enter|~y elect|y|~changed.*before → now.*0 → [1-9].*enter next demo|enter`)
+	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~Goal reached.*the last demo")
+	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
+	if o.press(keyPress("q")) == nil {
+		t.Errorf("q does not quit:\n%s", o.text())
+	}
+}
+
+func TestNotesStandBelowTheDemos(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	f := s.start(4).run(nil)
+	f.Scenarios = make([]model.Scenario, 2)
+	screen := newScreen(f, 80, 24)
+	holds(t, "Home", screen.text(), "► Step through a deletion", "broker 4 has no replicas")
+	holds(t, "the note", screen.typed("end", "down", "enter").text(), "Why ─ broker 4")
+	holds(t, "back in the menu", screen.typed("esc", "up").text(), "► 2 exercises")
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
@@ -56,7 +76,7 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	o, _ := openScenario(t, "told", deadBroker)
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle the event")
 	steps := []string{
-		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +orders will wait for broker 3; f `,
+		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +Only in the controller's memory`,
 		`━3━► Offline 3 ●●● ═3═►.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
 		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Set aside 3 replicas on broker 3,`,
 		`╞═ 6 ═►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
@@ -206,5 +226,57 @@ func TestKeysOutlastSlowStepsAndSlowBrokers(t *testing.T) {
 	later(4, f.At)
 	if len(s.commands) != 2 {
 		t.Errorf("an old key steps a new event: %v", s.commands)
+	}
+}
+
+// At each transition of a deletion and at either size, the edges of the next step add up to its sentence.
+func TestTheEdgesCountWhatTheSentenceCounts(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	onEdge := regexp.MustCompile(`[═╞] ?(\d+) ?[═►]`)
+	compared := 0
+	s.deleteTopic("orders").run(func() {
+		screen := newScreen(s.frame(), 120, 36)
+		for _, key := range []string{"4", "u"} {
+			if m := onEdge.FindStringSubmatch(screen.typed(key).text()); m != nil {
+				compared++
+				if m[1] != itoa(screen.nextPhase().Count) {
+					t.Fatalf("the edge has %s:\n%s", m[1], screen.text())
+				}
+			}
+		}
+	})
+	if compared < 20 {
+		t.Errorf("only %d edges had a number", compared)
+	}
+}
+
+func TestAnObserverCountsISRChanges(t *testing.T) {
+	t.Parallel()
+	_, live := openScenario(t, "live", "brokers 3\ntopic orders 6x3\nstart:\n wait idle\n")
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
+		o := newOperator(t, s)
+		o.resize(160, 50)
+		o.play("~1 topic|3|3|~ENDPOINTS|5")
+		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		live.Session().Do(model.KillBroker{Broker: 2})
+		o.play("~broker 2 went down.*2 leaders moved")
+		live.Session().Do(model.StartBroker{Broker: 2})
+		o.until("six ISRs, in one event or several", func() bool {
+			sum := 0
+			for _, m := range regexp.MustCompile(`broker 2 rejoined (\d) ISR`).FindAllStringSubmatch(o.text(), -1) {
+				sum += int(m[1][0] - '0')
+			}
+			return sum == 6
+		})
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }
