@@ -55,7 +55,12 @@ func (p *planner) balance() {
 		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("if you have drained %s, this undoes it; kstate elect restore puts the earlier order back instead", state.NameBrokers(drained)))
 	}
 	for _, id := range slices.Sorted(maps.Keys(behind)) {
-		p.plan.Warnings = append(p.plan.Warnings, fmt.Sprintf("broker %d is not in sync for %s, so it may get too few leaders: better wait until it is", id, model.Plural(behind[id], "partition")))
+		text := fmt.Sprintf("broker %d is down, so it gets no leaders: better wait until it is back", id)
+		if p.View.IsLiveOrShuttingDown(id) {
+			text = fmt.Sprintf("broker %d is not in sync for %s, so it may get too few leaders: better wait until it is",
+				id, model.Plural(behind[id], "partition"))
+		}
+		p.plan.Warnings = append(p.plan.Warnings, text)
 	}
 }
 

@@ -15,6 +15,8 @@ type opening struct {
 	well  state.Verdict
 	words string
 	link  link // to the first cause, if the words don't name it
+	// flawless takes the place of the words if nothing at all was found; it may be empty.
+	flawless string
 }
 
 // link continues an answer with a cause.
@@ -29,7 +31,7 @@ const (
 var noSuchSubject opening
 
 func well(format string, args ...any) opening {
-	return opening{state.Yes, fmt.Sprintf(format, args...), but}
+	return opening{well: state.Yes, words: fmt.Sprintf(format, args...), link: but}
 }
 
 func unwell(format string, args ...any) opening {
@@ -65,6 +67,12 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 	e.Found = o.well == state.No || hasError || told.faults != nil
 	e.Undecided = !e.Found && (o.well == state.Undecided || lack != nil)
 
+	if o.flawless != "" && !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0 {
+		o.words = o.flawless
+		if !e.answers().Asked() || len(e.NotKnown) > 0 {
+			o.words += ", as far as kstate can see"
+		}
+	}
 	answer, named := o.words+told.remark, ""
 	if hasError && o.well == state.Undecided {
 		o.link = besides

@@ -159,6 +159,9 @@ func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []mode
 		} else if x.OfflineDir || c.answers().Knows(x.Broker, state.AboutLeaders) {
 			v.OfflineDir = new(x.OfflineDir)
 		}
+		if !x.Registered && !x.OfflineDir { // nobody has seen its disks
+			v.OfflineDir = nil
+		}
 		out = append(out, v)
 	}
 	return out
