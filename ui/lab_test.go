@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -183,22 +182,6 @@ func TestAFork(t *testing.T) {
 	if _, code := live.Cluster().Store().Exists("/brokers/topics/orders"); err != nil || code != model.CodeOK {
 		t.Errorf("the topic of the live cluster: %s, %v", code, err)
 	}
-}
-
-// docs/tour.md, key by key.
-func TestTheTour(t *testing.T) {
-	t.Parallel()
-	text, err := os.ReadFile("../docs/tour.kstate")
-	if err != nil {
-		t.Fatal(err)
-	}
-	o, _ := openScenario(t, "tour", string(text))
-	o.play("K|'3|y|~1 offline.* 5 under-replicated|down|w|~Fix: start broker 3|2|2|/|'isr<2|enter|~3 of 6")
-	o.play("4|idle|space|~PAUSED|D|'clicks|enter|y|before PAUSED begin TopicDeletion|" + strings.Repeat("right|", 9) + "~2 of 4.*clicks waits for broker 3; f starts it")
-	o.play("left|~ PAST |.|~PAUSED|down|~NonExistentPartition: it|esc|w|~Fix: start broker 3|f|~if broker 3 has lost.*loses records of audit-0|esc|esc")
-	o.play("space|~RUNNING|f|y|~clicks is deleted|1")
-	o.until("all replicas in sync", func() bool { a := o.frame.Attention; return a.Offline+a.UnderReplicated == 0 })
-	o.play("~2 topics.*f elect the preferred|V|~1 leader will change|y|~1 leader changed: broker 3 now leads orders-2|esc|~Nothing is wrong")
 }
 
 func TestNoMessageIsLeftFromTheSetup(t *testing.T) {

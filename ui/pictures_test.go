@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/audit"
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
@@ -17,53 +15,59 @@ import (
 // The pictures of README.md and docs/tour.md are what the screen draws.
 func TestPictures(t *testing.T) {
 	picture := func(name string, screens ...*screen) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(screens)) }
-	picture("home-wide", newScreen(troubleFrame(), 160, 50))
-
-	picture("production", newScreen(productionFrame(t), 100, 24).typed("2"))
+	production := productionStage(t)
+	outage := newScreen(production.frame(), 120, 24)
+	outage.setFrame(production.kill(5).run(nil))
+	picture("outage", outage)
+	picture("production", outage.typed("2"))
+	production.start(5).rest()
+	picture("election", newScreen(production.catchUp().run(nil), 120, 24).typed("V").previewed())
 
 	s := newStage()
 	defer s.engine.Close()
-	f := s.kill(3).run(nil)
-	file := state.SnapshotOf(s.Store.Znodes(), nil)
-	var err error
-	audited, err := audit.New(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if f.Explanation, err = audited.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "audit"}); err != nil {
-		t.Fatal(err)
-	}
-	picture("broker-down", newScreen(f, 80, 24))
-	picture("why", newScreen(f, 80, 24).typed("down", "w"))
+	home := newScreen(s.frame(), 80, 24)
+	home.setFrame(s.kill(3).run(nil))
+	picture("broker-down", home)
 
 	var film []*screen
 	var last model.Phase
 	shoot := func() { // once for each phase, and at rest
 		if r := (&model.Record{Step: s.engine.At(), EventSeq: s.engine.EventSeq()}); r.Step != nil {
-			if t, _ := graph.TransitionOf(r.Step); t.Subject.Topic != "clicks" || r.Phase() == last {
+			if t, _ := graph.TransitionOf(r.Step); t.Subject.Topic != "orders" || r.Phase() == last {
 				return
 			}
 			last = r.Phase()
 		}
 		f := s.frame()
 		f.Run = model.Paused
-		film = append(film, newScreen(f, 80, 24))
-		film[len(film)-1].following.Follow(f, "clicks", true)
+		film = append(film, newScreen(f, 120, 36))
+		film[len(film)-1].following.Follow(f, "orders", true)
 		film[len(film)-1].typed("4")
 	}
-	s.deleteTopic("clicks").run(shoot)
+	s.deleteTopic("orders").run(shoot)
 	shoot()
 	s.start(3).run(shoot)
 	shoot()
-	picture("deletion", film...)
+	const poster = 4 // the loop begins in the middle, for viewers that show only its first picture
+	picture("deletion", slices.Concat(film[poster:], film[:poster])...)
+}
 
-	for n, p := range s.engine.View().Topic("orders").Partitions() { // broker 3 catches up
-		l := p.Leadership
-		s.Push(&model.Asked{ID: uint64(n + 1), Request: &model.AlterPartition{Version: 1, BrokerID: l.Leader, BrokerEpoch: s.engine.View().Broker(l.Leader).Epoch,
-			Partitions: []model.AlterPartitionEntry{{TopicPartition: model.TP("orders", n), ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}}})
+// catchUp lets the leaders take all replicas into their ISRs.
+func (s *stage) catchUp() *stage {
+	v := s.engine.View()
+	for _, b := range v.Brokers() {
+		request := &model.AlterPartition{Version: 1, BrokerID: b.ID, BrokerEpoch: b.Epoch}
+		for t := range v.Topics() {
+			for n, p := range t.Partitions() {
+				if l := p.Leadership; l.Leader == b.ID && p.IsUnderReplicated() {
+					request.Partitions = append(request.Partitions, model.AlterPartitionEntry{TopicPartition: model.TP(t.Name, n),
+						ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
+				}
+			}
+		}
+		s.Push(&model.Asked{ID: uint64(b.ID), Request: request})
 	}
-	election := newScreen(s.run(nil), 80, 24).typed("V")
-	picture("election", election.previewed())
+	return s
 }
 
 const (

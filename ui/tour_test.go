@@ -1,0 +1,64 @@
+package ui
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var (
+	tourTable = regexp.MustCompile(`\| press \| and see \|\n.*\n((?:\|.*\n)+)`)
+	tourKey   = regexp.MustCompile("(type )?`([^`]+)`")
+	tourQuote = regexp.MustCompile(`"([^"]+)"`)
+)
+
+// The keys come from the tables of docs/tour.md, and the screen must then show all that their row quotes.
+func TestTheTour(t *testing.T) {
+	t.Parallel()
+	read := func(name string) string {
+		text, err := os.ReadFile("../docs/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	o, _ := openScenario(t, "tour", read("tour.kstate"))
+	tables := tourTable.FindAllStringSubmatch(read("tour.md"), -1)
+	if len(tables) != 3 {
+		t.Fatalf("%d tables of keys, want one for each use", len(tables))
+	}
+	for _, table := range tables {
+		for row := range strings.Lines(table[1]) {
+			cells := strings.Split(row, "|")
+			o.followTour(cells[1], cells[2])
+		}
+	}
+}
+
+func (o *operator) followTour(press, see string) {
+	o.t.Helper()
+	arrows := strings.NewReplacer("→", "right", "←", "left", "↓", "down")
+	for _, key := range tourKey.FindAllStringSubmatch(press, -1) {
+		switch {
+		case key[1] != "":
+			o.typed("'" + key[2])
+		case key[2] == "space" && !o.pace.held: // a reader is slower than the brokers
+			o.play("idle|space")
+		default:
+			o.typed(arrows.Replace(key[2]))
+		}
+	}
+	quotes := tourQuote.FindAllStringSubmatch(see, -1)
+	if quotes == nil {
+		o.t.Fatalf("the tour quotes nothing after%s", press)
+	}
+	o.until(see, func() bool {
+		for _, quote := range quotes {
+			if !strings.Contains(o.text(), quote[1]) {
+				return false
+			}
+		}
+		return true
+	})
+}
