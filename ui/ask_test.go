@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -59,7 +60,7 @@ func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
 	o.play("~broker 3 does not hear|2|/|'orders|enter|V|~Not advised.*in sync; but broker 3 does not hear from the controller")
-	o.play("y|~nobody could write to 1 partition afterwards.*type orders")
+	o.play(strings.ReplaceAll("~nobody could write to 1 partition afterwards", " ", `\s+`))
 }
 
 func TestVerdictsSayWhatWasLookedAt(t *testing.T) {

@@ -71,7 +71,7 @@ func (e *election) remark(d *dashboard) span {
 		return span{warn, "Only a preview: observe mode is read-only. To do it, run kstate admin."}
 	case cannotWrite(d) != "":
 		return span{warn, "Only a preview: " + cannotWrite(d) + "."}
-	case d.frame.Asking != nil && !d.frame.Asking.On:
+	case d.frame.Asking != nil && !d.frame.Asking.On && d.frame.Mode != model.ControlMode: // whose plans always ask
 		return span{faint, "The brokers were not asked. To ask them, close this and press a."}
 	}
 	return span{}

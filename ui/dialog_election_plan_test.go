@@ -57,7 +57,7 @@ func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
 func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 6x3\ntopic audit assignment 3\nstart:\n wait idle\n")
-	o.play("3|G|V|7|~2 leaders will change|y|~changed as planned.*broker 3 +1 → 1|3|3|~up, drained")
+	o.play("3|G|V|7|~2 leaders will change|y|~changed as planned.*broker 3 +3 → 1|3|3|~up, drained")
 	o.play("1|~broker 3 is drained since .*stopping it takes 1 partition.*f restore|f|~2 leaders will change|y|~changed as planned")
 	o.play("5|~broker 3 drained: 2 leaders moved.*broker 3 restored: 2 leaders moved")
 	if text := o.text(); strings.Contains(text, "reassignment") || strings.Contains(text, "election") {

@@ -56,16 +56,16 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	leads(0, 0, 12)
 }
 
-// A named leader may lose records only after the preview has shown that, and the name was typed.
+// A named leader may lose records only after the preview has shown that.
 func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
 	s := newScreen(frameWith(labCluster()), 80, 24).typed("V", "9", "'2", "enter").planned().typed("y")
 	if c := s.given().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
 		t.Errorf("in sync: %+v", c)
 	}
-	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9", "'1", "enter").planned().typed("y")
-	holds(t, "not in sync", s.text(), "orders-0 loses records.", "type all")
-	if c := s.typed("'all", "enter").given().(model.MoveLeaders); !c.Unclean {
-		t.Errorf("with the name: %+v", c)
+	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9", "'1", "enter").planned()
+	holds(t, "not in sync", s.text(), "orders-0 loses records.")
+	if c := s.typed("y").given().(model.MoveLeaders); !c.Unclean {
+		t.Errorf("after y: %+v", c)
 	}
 }
 

@@ -79,17 +79,16 @@ func (p *picker) narrow(f *model.Frame, in *input) {
 
 func (p *picker) move(by int) { p.at = min(max(p.at+by, 0), len(p.choices)-1) }
 
-// accept puts the selected choice into the field. It is false if that changes nothing.
-func (p *picker) accept(in *input) bool {
+// accept puts the selected choice into the field.
+func (p *picker) accept(in *input) {
 	if p.at < 0 || p.choices[p.at].value == p.typed {
-		return false
+		return
 	}
 	kept, _ := p.split(in)
 	if in.proposed {
 		kept = ""
 	}
 	*in = newInput(kept + clean(p.choices[p.at].value))
-	return true
 }
 
 func (p *picker) draw(a area, v *model.View) {

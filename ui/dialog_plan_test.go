@@ -187,3 +187,18 @@ func TestNoPlanComes(t *testing.T) {
 		t.Errorf("commands %#v", s.commands)
 	}
 }
+
+func TestALongNameIsShownWholeAndOnce(t *testing.T) {
+	for _, length := range []int{40, 76, 249} {
+		f, plan, name := adminFrame(), samplePlan(2), strings.Repeat("Q", length)
+		plan.What = "delete topic " + name
+		plan.Confirm = name
+		s := newScreen(f, 80, 24)
+		s.settle(outcome{command: model.DeleteTopic{Topic: name}})
+		s.setFrame(with(f, plan, nil))
+		holds(t, "the plan", s.text(), "delete the topic", "enter delete")
+		if n := strings.Count(s.text(), "Q"); n != length {
+			t.Errorf("%d letters of %d:\n%s", n, length, s.text())
+		}
+	}
+}

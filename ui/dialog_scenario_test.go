@@ -132,7 +132,7 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || !got.Delete {
 		t.Errorf("%#v", s.given())
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).typed("O", "enter", "'all", "enter").given(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
+	if got := newScreen(scenarioFrame(), 80, 24).typed("O", "enter", "y").given(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
 		t.Errorf("%#v", got)
 	}
 	s = newScreen(scenarioFrame(), 80, 24).typed("2", "down", "O", "down", "down", "down", "enter")

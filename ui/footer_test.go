@@ -16,8 +16,8 @@ func TestFooterByView(t *testing.T) {
 	}{
 		{"Home", nil, []string{"w why", "← → step", "space continue"}},
 		{"Step", nil, []string{"← → step  space continue  enter details  w why"}},
-		{"Topics", nil, []string{"enter inspect", "w why", "/ filter"}},
-		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter inspect", "esc show all"}},
+		{"Topics", nil, []string{"enter partitions", "w why", "/ filter"}},
+		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter partitions", "esc show all"}},
 		{"Partitions", nil, []string{"enter inspect", "/ filter"}},
 		{"Brokers", nil, []string{"enter inspect", "w why"}},
 		{"Queue", nil, []string{"← → step", "enter inspect"}},
@@ -49,7 +49,7 @@ func TestTabs(t *testing.T) {
 	for _, c := range [][2]string{{"─ Topics ─", "2 again: partitions, map"}, {"─ Partitions ─", "2 again: map, topics"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
 		holds(t, "2", s.typed("2").text(), c[0], c[1])
 	}
-	holds(t, "the inspector", s.typed("enter").text(), "─ Inspector ─", "[2 Topics]")
+	holds(t, "the inspector", s.typed("enter", "enter").text(), "─ Inspector ─", "[2 Topics]")
 }
 
 // Every key in the footer works.
@@ -125,5 +125,5 @@ func TestObserveCannotHold(t *testing.T) {
 func TestTheNextStepIsWhole(t *testing.T) {
 	f := paused()
 	f.At.(*model.MoveReplica).Topic = oddNames[0]
-	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted the replica of an.extr", "xx-0\n")
+	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted the replica of an.ext", "xx-0\n")
 }

@@ -94,7 +94,7 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: cannotWrite, run: open(newCreateTopic)},
 		{Binding: bind("add partitions", "A"), does: "add partitions to a topic", near: &d.topics,
 			disabled: cannotWrite, run: open(newAddPartitions)},
-		{Binding: bind("delete", "D"), does: "delete a topic; on a real cluster, you type its name to confirm", footer: often, near: &d.topics,
+		{Binding: bind("delete", "D"), does: "delete a topic", footer: often, near: &d.topics,
 			disabled: cannotWrite, run: deleteTopic},
 		{Binding: bind("reassign", "R"), does: "reassign a partition: move its replicas to other brokers, or cancel its reassignment", near: &d.partitions,
 			disabled: cannotWrite, run: open(newReassign)},

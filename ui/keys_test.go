@@ -60,13 +60,13 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"create with an assignment", running, []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter", "y"}, model.CreateTopic{Topic: "a", Partitions: 2, ReplicationFactor: 2,
 			Assignment: [][]int32{{1, 2}, {2, 3}}, Config: map[string]string{"k": "v", "x": "y"}}},
 		{"add partitions", running, []string{"2", "down", "A", "backspace", "'6", "enter", "y"}, model.AddPartitions{Topic: "orders", Total: 6}},
-		{"delete the chosen topic", running, []string{"2", "down", "D", "'orders", "enter"}, model.DeleteTopic{Topic: "orders"}},
-		{"delete a typed topic", running, []string{"D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
-		{"delete a partition's topic", running, []string{">Partitions", "D", "'clicks", "enter"}, model.DeleteTopic{Topic: "clicks"}},
+		{"delete the chosen topic", running, []string{"2", "down", "D", "y"}, model.DeleteTopic{Topic: "orders"}},
+		{"delete a typed topic", running, []string{"D", "'clicks", "enter", "y"}, model.DeleteTopic{Topic: "clicks"}},
+		{"delete a partition's topic", running, []string{">Partitions", "D", "y"}, model.DeleteTopic{Topic: "clicks"}},
 		{"reassign the chosen partition", running, []string{">Partitions", "down", "R", "ctrl+u", "'3, 1", "enter", "y"}, model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}}},
 		{"take a move back", offlineFrame(), []string{"R", "'orders-0", "enter", "y"}, model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true}},
 		{"reset", running, []string{"X", "y"}, model.ResetLab{}},
-		{"inspect a topic", running, []string{"2", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "clicks"}}},
+		{"drill down from a topic", running, []string{"2", "down", "enter", "home", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "orders"}}},
 		{"inspect a partition", running, []string{">Partitions", "j", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "clicks", Partition: 1}}},
 		{"inspect a replica", running, []string{">Partitions", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
 		{"inspect a broker", running, []string{"3", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
@@ -149,7 +149,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"graphs", []string{"2"}, "4", "DeletionSuccessful"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
 		{"deletion", nil, ">Queue", "a replica is offline"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
-		{"log", nil, "5", "├ orders"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
+		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},
 		{"messages", []string{"Y"}, "N", "Y does nothing here"},
@@ -217,8 +217,8 @@ func TestQuitKeys(t *testing.T) {
 			t.Errorf("%s and y do not quit control mode", key)
 		}
 	}
-	if s := newScreen(labFrame(), 80, 24); s.press(keyPress("q")) != nil || s.press(keyPress("y")) == nil {
-		t.Error("q does not ask before it ends the lab")
+	if s := newScreen(labFrame(), 80, 24); s.press(keyPress("q")) == nil {
+		t.Error("q does not end the lab at once")
 	}
 	// From within a dialog, too.
 	if s := newScreen(labFrame(), 80, 24).typed("C"); s.press(keyPress("ctrl+c")) == nil {
@@ -262,7 +262,7 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"C", "'a", "up", "'novalue", "enter"}, "is not key=value"},
 		{[]string{"A", "'nope", "enter"}, "there is no topic nope"},
 		{[]string{"2", "down", "A", "ctrl+u", "'3", "enter"}, "number of at least 4"},
-		{[]string{"2", "down", "D", "'order", "enter"}, "type orders to delete it"},
+		{[]string{"2", "down", "D", "enter"}, "delete topic orders"},
 		{[]string{"D", "enter"}, "enter the name of a topic"},
 		{[]string{"R", "'nope", "enter"}, "is not a partition"},
 		{[]string{"R", "'orders-9", "tab", "'1", "enter"}, "there is no partition orders-9"},
@@ -285,7 +285,7 @@ func TestFormsRefuse(t *testing.T) {
 func TestPasteIntoAForm(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("D")
 	s.paste("clicks\n")
-	s.typed("enter")
+	s.typed("enter", "y")
 	if len(s.commands) != 1 || s.commands[0] != (model.DeleteTopic{Topic: "clicks"}) {
 		t.Errorf("commands %#v", s.commands)
 	}

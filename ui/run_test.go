@@ -137,11 +137,11 @@ func TestRunDrawsAndGivesCommands(t *testing.T) {
 	r.press("\x1b[200~K1\r\x1b[201~") // a paste
 	r.press("\x1b[<0;20;1M")          // a click on the second tab
 	r.drawn("LEADERLESS")
-	r.press("Dclicks\r")
+	r.press("Dy")
 	if c := r.command(); c != (model.DeleteTopic{Topic: "clicks"}) {
 		t.Errorf("D gives %#v", c)
 	}
-	r.press("qy")
+	r.press("q")
 	if err := r.end(); err != nil {
 		t.Errorf("q ends with %v", err)
 	}

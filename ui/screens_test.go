@@ -288,13 +288,13 @@ func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 	}{
 		{80, named, func(*model.Frame) {}, []string{" zookeeper-1.", "…", ":2181/kafka "}},
 		{200, named, func(*model.Frame) {}, []string{" " + long + " "}},
-		{80, forkOf(long), func(*model.Frame) {}, []string{" COPY of zoo…fka " + at + " "}},
+		{80, forkOf(long), func(*model.Frame) {}, []string{" COPY of zookee…kafka " + at + " "}},
 		{120, forkOf(long), func(*model.Frame) {}, []string{" COPY of zookeeper-1.", "…", ":2181/kafka " + at + " "}},
 		{200, forkOf(long), func(*model.Frame) {}, []string{" " + fork + " "}},
-		{80, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" COPY of 127…181 " + at + " "}},
+		{80, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" COPY of 127.0.…:2181 " + at + " "}},
 		{100, forkOf("127.0.0.1:2181"), func(*model.Frame) {}, []string{" COPY of 127.0.0.1:2181 " + at + " "}},
 		{80, forkOf(long), func(f *model.Frame) { f.Connection = model.Connection{Since: testNow} }, []string{" COPY " + at + " ", " STALE 18:"}},
-		{80, forkOf("字字字字字字"), func(f *model.Frame) { f.Journal = &model.JournalStatus{} }, []string{" COPY " + at + " ", " rec "}},
+		{75, forkOf("字字字字字字"), func(f *model.Frame) { f.Journal = &model.JournalStatus{} }, []string{" COPY " + at + " ", " rec "}},
 	} {
 		f := labFrame()
 		c.source(f)

@@ -16,7 +16,7 @@ type healthCount struct {
 	counts      func(query.Partition) bool
 	trend       string // may be empty
 	view        view   // that lists it, if it does not count partitions
-	always      bool   // it is shown even if it is zero
+	reassures   bool   // it is shown even if it is zero, and has been
 }
 
 // healthCounts are those that the strip shows, worst first.
@@ -43,14 +43,15 @@ func (d *dashboard) healthCounts() []healthCount {
 	if d.frame.Past != nil {
 		trends = healthTrends{}
 	}
+	calm := a.Offline+services.Refusing()+a.UnderReplicated+a.BrokersDown+a.DeletionsWaiting == 0
 	return slices.DeleteFunc([]healthCount{
-		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), trend: trends.offline.sparkline(), always: true},
+		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), trend: trends.offline.sparkline(), reassures: calm},
 		{n: services.Refusing(), st: bad, text: refusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
-		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, trend: trends.underReplicated.sparkline(), always: true},
+		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, trend: trends.underReplicated.sparkline(), reassures: calm},
 		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
 		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
 		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not pref.", counts: query.Partitions.Find("not-preferred").Flag},
-	}, func(c healthCount) bool { return c.n == 0 && !c.always })
+	}, func(c healthCount) bool { return c.n == 0 && !c.reassures && c.trend == "" })
 }
 
 // alsoDeleting accounts for the rest of OfflinePartition in the graph.
@@ -122,7 +123,7 @@ func (d *dashboard) drawStrip(a area) {
 	case d.midEvent():
 		x = a.put(x, 0, faint, "in ZooKeeper: ")
 	}
-	if len(counts) > 0 { // the offline partitions come first
+	if len(counts) > 0 && counts[0].text == "offline" {
 		counts[0].text += d.alsoDeleting("being deleted")
 		counts[0].short += d.alsoDeleting("deleting")
 	}

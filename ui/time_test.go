@@ -47,7 +47,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
-	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.*steps behind|>Partitions|G|enter|~\"leader\": ?3")
+	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~\"leader\": ?3")
 	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done, because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
@@ -245,7 +245,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
-	o.play(`5|~production-v2-0@3\s+and\s+2\s+more\s+Online → Offline|4|u|~Took the replica of \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
+	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline|4|u|~Took the replica of \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions|w|~Why[^\n]*v2-0`)
 }
 
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {

@@ -64,21 +64,21 @@ func (e episodeRow) bad() bool { return e.Trouble }
 
 // summary is the cause and its outcomes in one line.
 func (e episodeRow) summary() line {
-	l := line{{strong, episodeTitle(e.Episode)}}
+	l := append(line{{strong, episodeTitle(e.Episode)}}, outcomesOf(e.Episode)...)
 	separator := ": "
-	for _, x := range outcomesOf(e.Episode) {
-		l = append(l, span{plain, separator}, x)
+	for i := range len(l) - 1 {
+		l[i].text += separator
 		separator = ", "
 	}
 	return l
 }
 
-// brief is the summary with the outcomes that fit into w columns.
+// brief is the summary with the outcomes that fit into w columns, and at least the first.
 func (e episodeRow) brief(w int) line {
 	whole := e.summary()
 	l := whole
-	for n := len(whole) - 2; n > 0 && width(l.text()) > w; n -= 2 { // each outcome has a separator
-		l = append(slices.Clip(whole[:n]), span{faint, " " + ellipsis})
+	for n := len(whole) - 1; n > 1 && width(l.text()) > w; n-- {
+		l = append(slices.Clip(whole[:n]), span{faint, ellipsis})
 	}
 	return l
 }

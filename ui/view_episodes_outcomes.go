@@ -15,6 +15,7 @@ func outcomesOf(e *model.Episode) []span {
 	o.addTopics()
 	o.addFailures()
 	o.addReplicas()
+	o.addJoins()
 	return o.list
 }
 
@@ -131,7 +132,11 @@ func (o *outcomes) addFailures() {
 func (o *outcomes) addReplicas() {
 	add := func(what string, wanted func(*model.MoveReplica) bool) {
 		x, _ := sumOf(o.Episode, wanted)
-		o.add(x, plain, model.Plural(x.Count, "replica")+" on "+brokersText(x.Brokers)+what)
+		who := model.Plural(x.Count, "replica")
+		if _, named := o.Event.(*model.BrokerChange); !named {
+			who += " on " + brokersText(x.Brokers)
+		}
+		o.add(x, plain, who+what)
 	}
 	deleted := func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted }
 	if o.onlineFrom(model.NewPartition).Count == 0 {
@@ -141,10 +146,19 @@ func (o *outcomes) addReplicas() {
 	if x, _ := sumOf(o.Episode, deleted); x.Count > 0 { // they go offline on their way
 		add(" to be deleted", deleted)
 	} else {
-		add(" offline", func(s *model.MoveReplica) bool { return s.From == model.OnlineReplica && s.To == model.OfflineReplica })
+		add(" went offline", func(s *model.MoveReplica) bool { return s.From == model.OnlineReplica && s.To == model.OfflineReplica })
 	}
-	if _, brokers := o.Event.(*model.BrokerChange); brokers { // an observer may see a quick broker's ISRs with its start
-		joins := slices.DeleteFunc(slices.Clone(o.ISRChanges), func(c model.ISRChange) bool { return c.Left })
-		o.add(model.Effect{Count: len(joins)}, plain, isrText(joins))
+}
+
+// addJoins is for an observer, who may see ISRs grow together with the cause of another event.
+func (o *outcomes) addJoins() {
+	switch o.Event.(type) {
+	case nil, *model.AlterPartitionReceived, *model.IsrChangeNotification: // the title has them
+		return
 	}
+	if unclean, _ := sumOf(o.Episode, func(s *model.Elect) bool { return s.Verdict.Unclean }); unclean.Count > 0 {
+		return // its leader enters the ISR without having caught up
+	}
+	joins := slices.DeleteFunc(slices.Clone(o.ISRChanges), func(c model.ISRChange) bool { return c.Left })
+	o.add(model.Effect{Count: len(joins)}, plain, isrText(joins))
 }

@@ -14,8 +14,8 @@ func episodeTitle(e *model.Episode) string {
 	switch {
 	case e.Event != nil:
 		text = eventTitle(e)
-	case e.ISRChanges != nil && seenInISRs(e.Input) && e.Seen > 1:
-		text = isrText(e.ISRChanges)
+	case e.ISRChanges != nil && e.Seen > 1:
+		text = isrChanges(e)
 	case e.Input != nil:
 		text = inputText(e)
 	case e.Resigned:

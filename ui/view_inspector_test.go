@@ -50,7 +50,7 @@ func TestInspector(t *testing.T) {
 func TestInspectionOfAnotherSubject(t *testing.T) {
 	f := inspectedFrame()
 	f.StepZnodes, f.At = nil, nil
-	s := newScreen(f, 80, 24).typed("2", "enter")
+	s := newScreen(f, 80, 24).typed("2", "enter", "enter")
 	if text := s.text(); !strings.Contains(text, "reading the znodes") || strings.Contains(text, "≠ znode") {
 		t.Errorf("another subject's znodes are shown:\n%s", text)
 	}

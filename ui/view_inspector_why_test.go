@@ -73,7 +73,7 @@ func TestWhyKeys(t *testing.T) {
 	}{
 		{[]string{"2", "w"}, []model.Command{model.Explain{Subject: topic}}, "─ Why ─ topic clicks"},
 		{[]string{"2", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, model.Inspect{Subject: topic}}, "─ Inspector ─ topic clicks"},
-		{[]string{"2", "enter", "w"}, []model.Command{model.Inspect{Subject: topic}, model.Explain{Subject: topic}}, "─ Why ─"},
+		{[]string{"2", "w", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, model.Inspect{Subject: topic}, model.Explain{Subject: topic}}, "─ Why ─"},
 		{[]string{"w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}}, "─ Why ─ controller"},
 		{[]string{"w", "w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}, model.Explain{}, model.Inspect{}}, "Needs attention"},
 		{[]string{"3", "W"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}}, "─ Why ─ leadership"},
