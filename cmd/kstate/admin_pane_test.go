@@ -30,7 +30,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.keys("2")
 	p.await(testTimeout, "the topics", holding("clicks", "orders"))
 	p.asked("D", "Delete a topic", "Enter")
-	p.await(testTimeout, "the risk", holding("Confirm", "This can lose data.", "on cluster "+lab.ClusterID, "type clicks"))
+	p.await(testTimeout, "the risk", holding("Confirm", "all records of the topic are lost", "on cluster "+lab.ClusterID, "type clicks"))
 	p.keys("Tab")
 	p.await(testTimeout, "the exact write", holding("create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0"))
 	p.keys("orders", "Enter")

@@ -15,7 +15,7 @@ func TestFaultsInControlMode(t *testing.T) {
 	l := keeper(t)
 	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--allow-faults",
 		"--override", "auto.leader.rebalance.enable=false")
-	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller 1000 (self) epoch 1"))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate epoch 1"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
@@ -34,7 +34,7 @@ func TestFaultsInControlMode(t *testing.T) {
 	p.asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
 	p.await(testTimeout, "the fault armed", holding("faults: 1"))
 	create("a")
-	p.await(testTimeout, "the next term", holding("controller 1000 (self) epoch 2"))
+	p.await(testTimeout, "the next term", holding("controller kstate epoch 2"))
 	awaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
 	p.asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
 	p.await(testTimeout, "the fault armed", holding("faults: 1"))
@@ -50,7 +50,7 @@ func TestNoFaultsWithoutTheFlag(t *testing.T) {
 	t.Parallel()
 	l := keeper(t)
 	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t))
-	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller 1000 (self)"))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate"))
 	p.keys("F")
 	p.await(testTimeout, "why not", holding("--allow-faults"))
 	p.keys("q")

@@ -23,7 +23,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	l := keeper(t)
 	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "3",
 		"--override", "auto.leader.rebalance.enable=false")
-	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller 1000 (self)"))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	for id := int32(1); id <= 3; id++ {

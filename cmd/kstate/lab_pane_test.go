@@ -176,7 +176,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
 			p.asked("K", "Kill a broker", clear, "3", "y")
 			p.agrees(addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
-			p.asked("D", "Delete a topic", "orders", "Enter", "1")
+			p.asked("D", "Delete a topic", "orders", "Enter", "y", "1")
 			awaitState(t, addr, "orders is queued", func(st *clusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
 			st, err := liveState(t, addr)
 			if err != nil {
@@ -224,9 +224,9 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
-	p.await(testTimeout, "the first screen", holding("► Watch a topic being deleted"))
+	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
 	p.keys("Enter")
-	p.await(testTimeout, "the deletion", holding("[4 Step]", "0 of 9", "Next ═  Take"))
+	p.await(testTimeout, "the deletion", holding("[4 Step]", "0 of 9", "Next ═  Handle", "PAUSED"))
 	most, last := map[string]int{}, ""
 	p.await(testTimeout, "its end", func(text string) bool {
 		_, told, _ := strings.Cut(text, "Last ━")
@@ -252,7 +252,7 @@ func TestADeletionByKeys(t *testing.T) {
 func TestThePlainLabHasNoBalancer(t *testing.T) {
 	t.Parallel()
 	p, _ := openLab(t, 120, 36)
-	p.await(testTimeout, "the first screen", holding("► Watch a topic being deleted"))
+	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
 	p.keys("8")
 	p.await(testTimeout, "the controller's settings", holding("auto.leader.rebalance.enable=false"))
 }
@@ -279,7 +279,7 @@ func TestAnElectionByKeys(t *testing.T) {
 	p.keys("Home")
 	p.asked("V", "Elect leaders", "3")
 	p.await(testTimeout, "the preview", holding("[unclean]", "none → 2", "clicks-0 loses records"))
-	p.asked("y", "Are you sure?", "clicks-0", "Enter")
+	p.keys("y")
 	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
 		for i := range st.Partitions {
 			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {
@@ -375,7 +375,7 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 		end  func(p *pane, pid int) error
 		says []string
 	}{
-		"q":                       {key("q", "y"), []string{"\nended 0"}},
+		"q":                       {key("q"), []string{"\nended 0"}},
 		"ctrl-c":                  {key("C-c"), []string{"\nended 0"}},
 		"SIGTERM":                 {toParent(syscall.SIGTERM), []string{"\nended 0"}},
 		"SIGINT":                  {toParent(syscall.SIGINT), []string{"\nended 0"}},
@@ -466,7 +466,7 @@ func TestATerminalWithoutColour(t *testing.T) {
 		if got := colour.MatchString(p.tmux("capture-pane", "-e", "-p")); got != c.want {
 			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
 		}
-		p.keys("q", "y")
+		p.keys("q")
 		p.await(testTimeout, "the shell", func(text string) bool { return graphCounts(text) == nil })
 	}
 }

@@ -146,7 +146,7 @@ func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *changer) {
 	p.await(testTimeout, "its end", holding("Done: 1 of 1 partition elected"))
 	p.leaveDialogs()
 	p.asked("D", "Delete a topic", "Enter")
-	p.await(testTimeout, "the plan", holding("Confirm", "This can lose data.", "type changed"))
+	p.await(testTimeout, "the plan", holding("Confirm", "all records of the topic are lost", "type changed"))
 	p.keys("changed", "Enter")
 	p.await(testTimeout, "its end", holding("[4 Step]", "changed is deleted"))
 	p.leaveDialogs()

@@ -139,7 +139,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.CreateTopic("held", [][]int32{{1, 2}, {2, 3}}, nil)
 	p := openPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
-	p.await(time.Minute, "that it is the controller", holding("CONTROL", "(self)", "RUNNING", "idle"))
+	p.await(time.Minute, "that it is the controller", holding("CONTROL", "kstate epoch", "RUNNING", "idle"))
 	p.keys("Space")
 	p.await(testTimeout, "that it is paused", holding("PAUSED"))
 	c.Put(model.DeleteTopicPath("held"), "")

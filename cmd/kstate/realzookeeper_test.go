@@ -212,8 +212,8 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected"))
 	p.keys("2")
 	p.await(testTimeout, "the topics", holding("orders"))
-	p.keys("Enter") // inspecting a topic must not hang
-	p.await(testTimeout, "a topic's znode", holding("/brokers/topics/", "czxid"))
+	p.keys("Enter", "Enter") // inspecting a partition must not hang
+	p.await(testTimeout, "its znodes", holding("/brokers/topics/", "czxid"))
 
 	before := time.Now()
 	r.zk.Pause()

@@ -25,7 +25,7 @@ func TestAScenarioInATerminal(t *testing.T) {
 		if text, _ := p.capture(); strings.Contains(text, "faults: 1") {
 			t.Errorf("a spent fault still counts:\n%s", text)
 		}
-		p.keys("q", "y")
+		p.keys("q")
 	}
 }
 
@@ -41,10 +41,10 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	p.await(testTimeout, "the disk", holding("log directories", "/lab/broker-1/0", "orders-0"))
 	p.asked("O", "Configuration", "Down", "y") // delete.topic.enable
 	p.await(testTimeout, "the restart", holding("the controller was restarted, because Kafka"))
-	p.await(testTimeout, "the controller again", holding("(self) epoch 2"))
+	p.await(testTimeout, "the controller again", holding("kstate epoch 2"))
 	p.keys("2")
-	p.asked("D", "type clicks", "clicks", "Enter")
+	p.asked("D", "delete topic clicks", "y")
 	p.keys("v")
 	p.await(testTimeout, "that the marker is dropped", holding("removing topics [clicks] since delete topic is disab"))
-	p.keys("q", "y")
+	p.keys("q")
 }
