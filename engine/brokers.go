@@ -167,7 +167,10 @@ func (e *Engine) welcome(bs []model.Broker) error {
 	for _, b := range e.compatible(bs) {
 		e.ctx.PutBroker(b)
 	}
-	return e.onBrokerStartup(model.BrokerIDs(bs))
+	if err := e.onBrokerStartup(model.BrokerIDs(bs)); err != nil {
+		return err
+	}
+	return e.registerOutsider()
 }
 
 func (e *Engine) dismiss(ids []int32) error {

@@ -96,6 +96,9 @@ func (e *Engine) settleRegistration(path string) (done bool, err error) {
 // controller then.
 // Kafka: KafkaController.processExpire.
 func (e *Engine) processExpire() error {
+	if e.registersForTerm() {
+		e.cfg.Registration = nil // it has gone with the session
+	}
 	e.active = NoController
 	e.resign()
 	return nil
@@ -295,6 +298,7 @@ func (e *Engine) triggerControllerMove() error {
 	}
 	e.active = id
 	if !e.IsActive() {
+		e.unregisterOutsider()
 		e.logf(controllerLogger, model.Warn, "controller has already moved when trying to trigger controller movement")
 		return nil
 	}
@@ -333,6 +337,7 @@ func (e *Engine) handleIllegalState(err error) error {
 // Kafka: KafkaController.onControllerResignation.
 func (e *Engine) resign() {
 	e.logf(controllerLogger, model.Debug, "resigning")
+	e.unregisterOutsider()
 	e.ignoreChild(model.IsrChangeNotificationPath)
 	e.ignoreNode(model.ReassignPartitionsPath)
 	e.ignoreNode(model.PreferredReplicaElectionPath)

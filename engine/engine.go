@@ -30,7 +30,7 @@ type Config struct {
 	Self *model.Broker
 	// RegisterForOldBrokers lets a process that is not a broker register as one while the
 	// inter-broker protocol is older than 3.0, since such brokers look for the controller
-	// there.
+	// there. The registration lasts for its term.
 	RegisterForOldBrokers bool
 	// TakeOver means: if another process is the controller, take its place. This happens
 	// only once.

@@ -15,9 +15,6 @@ func (e *Engine) failover() error {
 	if err := e.setUpFeatureVersioning(); err != nil {
 		return err
 	}
-	if err := e.registerOutsider(); err != nil {
-		return err
-	}
 	e.logf(controllerLogger, model.Info, "registering handlers")
 	for _, path := range []string{model.BrokerIDsPath, model.TopicsPath, model.DeleteTopicsPath, model.LogDirEventNotificationPath, model.IsrChangeNotificationPath} {
 		e.listenChild(path)
@@ -36,6 +33,9 @@ func (e *Engine) failover() error {
 	}
 	e.logf(controllerLogger, model.Info, "initializing controller context")
 	if err := e.initializeContext(); err != nil {
+		return err
+	}
+	if err := e.registerOutsider(); err != nil {
 		return err
 	}
 	e.logf(controllerLogger, model.Info, "fetching topic deletions in progress")

@@ -44,8 +44,9 @@ func (e *Engine) process(ev model.Event) error {
 		return e.processExpire()
 	case *model.ShutdownEventThread:
 		e.answerPreempted()
+		err := e.repairAssignments()
 		e.resign()
-		return nil
+		return err
 	case *model.ReplicaLeaderElection:
 		return e.processReplicaLeaderElection(ev)
 	case *model.ControlledShutdownEvent:

@@ -85,9 +85,6 @@ func (e *Engine) processProtocolSettled(v model.InterBrokerProtocol) error {
 	if err := e.setUpFeatureVersioning(); err != nil {
 		return err
 	}
-	if err := e.registerOutsider(); err != nil {
-		return err
-	}
 	var without []newTopic
 	for t := range e.ctx.Topics() {
 		if !t.ID.IsZero() {
@@ -105,17 +102,49 @@ func (e *Engine) processProtocolSettled(v model.InterBrokerProtocol) error {
 	return e.processBrokerChange()
 }
 
-// registerOutsider registers this process as a broker if old brokers look for the
-// controller there. It does not count as a live broker.
+// registersForTerm tells whether the registration of this process lasts only as long as it is the controller.
+func (e *Engine) registersForTerm() bool { return e.outside() && e.cfg.RegisterForOldBrokers }
+
+// registerOutsider registers this process as a broker if old brokers look for the controller there. It does not
+// count as a live broker. If the brokers' racks have changed, it registers again.
 func (e *Engine) registerOutsider() error {
-	if !e.cfg.RegisterForOldBrokers || !e.outside() || e.cfg.IBP == model.NoIBP || e.cfg.IBP.AtLeast(firstProtocolWithoutLookup) {
+	if !e.registersForTerm() || e.cfg.IBP == model.NoIBP || e.cfg.IBP.AtLeast(firstProtocolWithoutLookup) {
 		return nil
 	}
 	self := e.selfWithRack()
+	present, err := model.DecodeBroker(model.BrokerIDPath(e.cfg.ID), e.cfg.Registration)
+	if err == nil && present.Rack == self.Rack {
+		return nil
+	}
+	e.unregisterOutsider()
 	e.cfg.Registration = model.EncodeBroker(&self, e.cfg.IBP.BrokerZnodeVersion(), -1, e.now)
-	err := e.registerBroker()
+	err = e.registerBroker()
 	if keeperCode(err) == model.CodeNodeExists {
 		return &idTaken{e.cfg.ID}
+	}
+	return err
+}
+
+// unregisterOutsider removes the registration, which another controller would take for a live broker's.
+func (e *Engine) unregisterOutsider() {
+	if !e.registersForTerm() || e.cfg.Registration == nil {
+		return
+	}
+	e.cfg.Registration = nil
+	if err := e.deleteOwnRegistration(); err != nil {
+		e.logf(controllerLogger, model.Warn, "the registration stays until the session ends: %v", err)
+	}
+}
+
+func (e *Engine) deleteOwnRegistration() error {
+	path := model.BrokerIDPath(e.cfg.ID)
+	_, stat, present, err := e.get("get_broker", path)
+	if err != nil || !present || stat.EphemeralOwner != e.session {
+		return err
+	}
+	r, err := e.call("delete_broker", []model.Op{{Kind: model.OpDelete, Path: path, Version: stat.Version}})
+	if err == nil && r[0].Code != model.CodeOK && r[0].Code != model.CodeNoNode {
+		return &keeperError{r[0].Code, "delete " + path}
 	}
 	return err
 }
@@ -132,118 +161,16 @@ func (e *Engine) isOutsider(id int32, st model.Stat) (bool, error) {
 	return true, nil
 }
 
-// selfWithRack is Self with the rack of some broker. If one broker in the list had no
-// rack, brokers would refuse to place replicas by rack.
+// selfWithRack is Self in one of the brokers' racks, or in none if they have none. Brokers refuse to place
+// replicas if only some have a rack, and would put a replica of every partition into an extra rack.
 func (e *Engine) selfWithRack() model.Broker {
 	self := *e.cfg.Self
-	if self.Rack != "" {
-		return self
-	}
-	for _, b := range e.ctx.Brokers() {
-		if b.Rack != "" {
-			self.Rack = b.Rack
-			break
-		}
+	brokers := e.ctx.Brokers()
+	sharesRack := slices.ContainsFunc(brokers, func(b model.Broker) bool { return b.Rack == self.Rack })
+	if len(brokers) > 0 && !sharesRack {
+		self.Rack = brokers[0].Rack
 	}
 	return self
-}
-
-// leaveOutSelf moves replicas away from this process. They can be here because brokers
-// sometimes create topics by themselves, and choose among all listed brokers. Another
-// live broker takes the replica, or nobody if there is none. This happens before the
-// partitions leave NonExistent.
-func (e *Engine) leaveOutSelf(ts []newTopic) error {
-	if !e.outside() {
-		return nil
-	}
-	for {
-		var ops []model.Op
-		var at []int
-		for i := range ts {
-			if e.replaceSelf(&ts[i]) {
-				ops = append(ops, model.Op{Kind: model.OpSet, Path: model.TopicPath(ts[i].topic), Version: ts[i].version, Data: model.EncodeTopic(ts[i].TopicAssignment)})
-				at = append(at, i)
-			}
-		}
-		results, err := e.fenced("leave_out_controller", ops)
-		if err != nil {
-			return err
-		}
-		again := false
-		for k, i := range at {
-			switch results[k].Code {
-			case model.CodeOK:
-				ts[i].version = results[k].Stat.Version
-			case model.CodeNoNode, model.CodeBadVersion:
-				again = true
-				if err := e.readTopicAgain(&ts[i]); err != nil {
-					return err
-				}
-			default:
-				return &keeperError{results[k].Code, "set " + ops[k].Path}
-			}
-		}
-		if !again {
-			return nil
-		}
-	}
-}
-
-func (e *Engine) readTopicAgain(t *newTopic) error {
-	path := model.TopicPath(t.topic)
-	data, stat, present, err := e.get("get_topic", path)
-	if err != nil {
-		return err
-	}
-	*t = newTopic{topic: t.topic}
-	if !present {
-		return nil
-	}
-	t.version = stat.Version
-	t.TopicAssignment, _, err = model.DecodeTopic(path, data)
-	return err
-}
-
-// replaceSelf changes the assignment of one topic in memory, and tells whether anything
-// changed.
-func (e *Engine) replaceSelf(t *newTopic) bool {
-	load := map[int32]int{}
-	named := false
-	for _, p := range t.Partitions {
-		named = named || slices.Contains(p.Replicas, e.cfg.ID)
-		for _, b := range p.Replicas {
-			load[b]++
-		}
-	}
-	if !named {
-		return false
-	}
-	live := model.Without(e.ctx.LiveOrShuttingDown(), e.ctx.ShuttingDown())
-	t.Partitions = slices.Clone(t.Partitions)
-	changed := false
-	for i := range t.Partitions {
-		p := &t.Partitions[i]
-		at := slices.Index(p.Replicas, e.cfg.ID)
-		if at < 0 {
-			continue
-		}
-		p.Replicas = slices.Clone(p.Replicas)
-		free := model.Without(live, p.Replicas)
-		switch {
-		case len(free) > 0:
-			instead := slices.MinFunc(free, func(a, b int32) int { return load[a] - load[b] }) // the first one, if several have the same load
-			load[instead]++
-			p.Replicas[at] = instead
-		case len(p.Replicas) > 1:
-			p.Replicas = slices.Delete(p.Replicas, at, at+1)
-		default:
-			e.logf(controllerLogger, model.Warn, "%s-%d is assigned only to this controller, and no broker can replace it", t.topic, p.Partition)
-			continue
-		}
-		changed = true
-		e.logf(controllerLogger, model.Info, "%s-%d was assigned to this controller, which has no replicas; it is now on [%s]", t.topic, p.Partition, model.JoinIDs(p.Replicas))
-	}
-	return changed
 }
 
 // processOperatorTakeover is an election that does not yield to the current controller.

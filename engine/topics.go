@@ -47,7 +47,7 @@ func (e *Engine) readNewTopics(topics []string) ([]newTopic, error) {
 			return nil, &keeperError{results[i].Code, "get " + model.TopicPath(t)}
 		}
 	}
-	return out, e.leaveOutSelf(out)
+	return out, e.leaveOutSelf(out, e.ctx.Brokers())
 }
 
 // assignTopicIDs gives an id to each topic that has none, if the inter-broker protocol
@@ -205,7 +205,7 @@ func (e *Engine) processPartitionModifications(topic string) error {
 		return nil
 	}
 	grown := []newTopic{{topic: topic, TopicAssignment: a, version: r[0].Stat.Version}}
-	if err := e.leaveOutSelf(grown); err != nil {
+	if err := e.leaveOutSelf(grown, e.ctx.Brokers()); err != nil {
 		return err
 	}
 	a = grown[0].TopicAssignment

@@ -1,0 +1,167 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/model"
+)
+
+// repairAssignments is the last work of a term of a controller that is not a broker. The events that would have
+// moved replicas away from it were dropped, and its successor would take it for a broker that is down.
+func (e *Engine) repairAssignments() error {
+	if !e.outside() || !e.IsActive() {
+		return nil
+	}
+	e.ignoreChild(model.BrokerIDsPath) // no event may follow the shutdown
+	e.unregisterOutsider()
+	brokers, err := e.getBrokers() // a BrokerChange may have been dropped too
+	if err != nil {
+		return err
+	}
+	topics, err := e.children(model.TopicsPath, false)
+	if err != nil {
+		return err
+	}
+	var added, known []string
+	for _, topic := range topics {
+		if e.ctx.KnowsTopic(topic) {
+			known = append(known, topic)
+		} else {
+			added = append(added, topic)
+		}
+	}
+	// The caller may not wait for the end, so the few likely topics come first.
+	if err := e.repairTopics(added, brokers); err != nil {
+		return err
+	}
+	return e.repairTopics(known, brokers)
+}
+
+// repairTopics passes over a topic that cannot be read, so that the others are still repaired.
+func (e *Engine) repairTopics(topics []string, brokers []model.Broker) error {
+	ops := make([]model.Op, len(topics))
+	for i, topic := range topics {
+		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(topic)}
+	}
+	results, err := e.call("get_topic", ops)
+	if err != nil {
+		return err
+	}
+	var read []newTopic
+	for i, r := range results {
+		a, _, err := model.DecodeTopic(ops[i].Path, r.Data)
+		if r.Code == model.CodeOK && err == nil {
+			read = append(read, newTopic{topic: topics[i], TopicAssignment: a, version: r.Stat.Version})
+		}
+	}
+	return e.leaveOutSelf(read, brokers)
+}
+
+// leaveOutSelf moves replicas away from this process. They can be here because brokers
+// sometimes create topics by themselves, and choose among all listed brokers. Another
+// live broker takes the replica, or nobody if there is none. This happens before the
+// partitions leave NonExistent.
+func (e *Engine) leaveOutSelf(ts []newTopic, brokers []model.Broker) error {
+	if !e.outside() {
+		return nil
+	}
+	for {
+		var ops []model.Op
+		var at []int
+		for i := range ts {
+			if e.replaceSelf(&ts[i], brokers) {
+				ops = append(ops, model.Op{Kind: model.OpSet, Path: model.TopicPath(ts[i].topic), Version: ts[i].version, Data: model.EncodeTopic(ts[i].TopicAssignment)})
+				at = append(at, i)
+			}
+		}
+		results, err := e.fenced("leave_out_controller", ops)
+		if err != nil {
+			return err
+		}
+		again := false
+		for k, i := range at {
+			switch results[k].Code {
+			case model.CodeOK:
+				ts[i].version = results[k].Stat.Version
+			case model.CodeNoNode, model.CodeBadVersion:
+				again = true
+				if err := e.readTopicAgain(&ts[i]); err != nil {
+					return err
+				}
+			default:
+				return &keeperError{results[k].Code, "set " + ops[k].Path}
+			}
+		}
+		if !again {
+			return nil
+		}
+	}
+}
+
+func (e *Engine) readTopicAgain(t *newTopic) error {
+	path := model.TopicPath(t.topic)
+	data, stat, present, err := e.get("get_topic", path)
+	if err != nil {
+		return err
+	}
+	*t = newTopic{topic: t.topic}
+	if !present {
+		return nil
+	}
+	t.version = stat.Version
+	t.TopicAssignment, _, err = model.DecodeTopic(path, data)
+	return err
+}
+
+// replaceSelf changes the assignment of one topic in memory, and tells whether anything
+// changed.
+func (e *Engine) replaceSelf(t *newTopic, brokers []model.Broker) bool {
+	load := map[int32]int{}
+	named := false
+	for _, p := range t.Partitions {
+		named = named || slices.Contains(p.Replicas, e.cfg.ID)
+		for _, b := range p.Replicas {
+			load[b]++
+		}
+	}
+	if !named {
+		return false
+	}
+	live := model.Without(model.BrokerIDs(brokers), e.ctx.ShuttingDown())
+	racks := map[int32]string{}
+	for _, b := range brokers {
+		racks[b.ID] = b.Rack
+	}
+	t.Partitions = slices.Clone(t.Partitions)
+	changed := false
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		at := slices.Index(p.Replicas, e.cfg.ID)
+		if at < 0 || p.IsBeingReassigned() { // where a reassignment goes is the operator's choice
+			continue
+		}
+		p.Replicas = slices.Clone(p.Replicas)
+		free := model.Without(live, p.Replicas)
+		switch {
+		case len(free) > 0:
+			inRack := map[string]int{}
+			for _, b := range p.Replicas {
+				inRack[racks[b]]++
+			}
+			instead := slices.MinFunc(free, func(a, b int32) int { // the first one, if several are equal
+				return cmp.Or(inRack[racks[a]]-inRack[racks[b]], load[a]-load[b])
+			})
+			load[instead]++
+			p.Replicas[at] = instead
+		case len(p.Replicas) > 1:
+			p.Replicas = slices.Delete(p.Replicas, at, at+1)
+		default:
+			e.logf(controllerLogger, model.Warn, "%s-%d is assigned only to this controller, and no broker can replace it", t.topic, p.Partition)
+			continue
+		}
+		changed = true
+		e.logf(controllerLogger, model.Info, "%s-%d was assigned to this controller, which has no replicas; it is now on [%s]", t.topic, p.Partition, model.JoinIDs(p.Replicas))
+	}
+	return changed
+}
