@@ -54,10 +54,8 @@ func TestATopicThatGoes(t *testing.T) {
 		s.remove(path)
 	}
 	s.pass(3_000)
-	for _, text := range []string{"t-0@1 ReplicaDeletionSuccessful>NonExistentReplica", "t-0@2 OfflineReplica>NonExistentReplica"} {
-		if !s.marks(text) {
-			t.Errorf("%s: told as seen", text)
-		}
+	if len(s.told) > 0 {
+		t.Errorf("broker 2 still has its replica, and the controller has done nothing, but told: %v", s.told)
 	}
 	if s.f.eng.View().KnowsTopic("t") {
 		t.Error("the topic is remembered")

@@ -18,6 +18,7 @@
 //     starts again from the tree.
 //   - It deletes replicas: the shadow assumes that the brokers confirm. If the topic is
 //     still there after 15 s, it takes that back.
+//   - It is further in a deletion than the engine has reported: the steps between are filled in.
 //
 // Records that rest on such an assumption are marked as inferred.
 //

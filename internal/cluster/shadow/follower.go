@@ -86,6 +86,8 @@ type follower struct {
 	held           []held
 	doubted        map[string]bool // topics whose replicas are no longer assumed to be deleted
 	early          map[string]bool // topics whose deletion began before the engine knew of it
+	deletions      map[string]*deletion
+	deletionsDue   map[string]bool // those that may have finished
 	deleteOff      bool            // the controller drops requests to delete a topic
 	guessed        map[string]bool // znodes in the tree that have what the engine has proposed, and nobody has read
 	dirEvent       dirEvent
@@ -112,6 +114,7 @@ type currentEvent struct {
 
 func newFollower() *follower {
 	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, mostListed: mostListed,
+		deletions: map[string]*deletion{}, deletionsDue: map[string]bool{},
 		guessed: map[string]bool{}, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
 }
 
@@ -125,6 +128,10 @@ func (f *follower) feed(list []Update, now int64) {
 			f.letIn()
 			if f.synced = true; c.Tree != nil {
 				f.tree = *c.Tree
+			}
+			for topic, d := range f.deletions {
+				f.noteBrokers(d)
+				f.deletionsDue[topic] = true
 			}
 		case c.Mark == Lost:
 			f.stop()
@@ -170,6 +177,7 @@ func (f *follower) letIn() {
 
 // enter applies a pending change to the tree.
 func (f *follower) enter(p *pending) {
+	f.noteDeletion(p)
 	f.changes.take(p)
 	if isRole(p.ref.Kind) {
 		f.roles--
@@ -219,6 +227,7 @@ func (f *follower) step() bool {
 
 // idle is what happens between two events.
 func (f *follower) idle() bool {
+	f.finishDeletions()
 	switch {
 	case !f.eng.IsActive():
 		f.breakOff()
@@ -226,6 +235,9 @@ func (f *follower) idle() bool {
 	case !f.adopting && f.deliverHeld(), f.rereadStates():
 		return true
 	case f.quiet:
+		for topic := range f.eng.View().TopicsToBeDeleted.All() {
+			f.trackDeletion(topic)
+		}
 		if f.quiet = false; f.origins {
 			f.eng.TraceOrigins()
 		}
@@ -245,6 +257,7 @@ func (f *follower) idle() bool {
 
 // withoutEngine applies changes until there is a controller to follow.
 func (f *follower) withoutEngine() bool {
+	f.finishDeletions()
 	if f.ready() {
 		_, epoch, _ := f.role()
 		return f.start(!f.began || epoch == f.term)

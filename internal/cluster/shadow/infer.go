@@ -239,8 +239,6 @@ func reassigned(p *pending, z *znodes.Node) model.Request {
 func (f *follower) adopt(p *pending) {
 	v := f.eng.View()
 	switch {
-	case p.Znode.Missing && p.ref.Kind == model.TopicZnode:
-		f.gone(v, p.ref.Topic)
 	case p.Znode.Missing && p.ref.Kind == model.DeleteTopicZnode:
 		f.markerGone(v, p.ref.Topic)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
@@ -252,27 +250,6 @@ func (f *follower) adopt(p *pending) {
 		f.unforeseen(p, fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, content(p.Znode.Path, p.Znode.Data)))
 	}
 	f.enter(p)
-}
-
-// gone: the topic is gone, although for the engine its deletion was still running. So the
-// replicas that were left have been deleted.
-func (f *follower) gone(v *model.View, topic string) {
-	t := v.Topic(topic)
-	if t == nil || !t.Known || !v.IsQueued(topic) {
-		return
-	}
-	const reason = "the topic is gone"
-	for n, p := range t.Partitions() {
-		for _, b := range p.Assignment.Replicas {
-			r := model.Replica{TopicPartition: model.TP(topic, n), Broker: b}
-			from := v.ReplicaState(r)
-			if from == model.ReplicaDeletionStarted {
-				f.moved(r, from, model.ReplicaDeletionSuccessful, reason)
-				from = model.ReplicaDeletionSuccessful
-			}
-			f.moved(r, from, model.NonExistentReplica, reason)
-		}
-	}
 }
 
 // markerGone: the request to delete a topic is gone, and the topic is still there. Either

@@ -286,7 +286,7 @@ func (f *follower) inferred(tp model.TopicPartition) bool {
 
 // publish reports the steps that were kept.
 func (f *follower) publish() {
-	f.news.Records = append(f.news.Records, f.event.records...)
+	f.report(f.event.records)
 	f.event.records = nil
 }
 
@@ -301,11 +301,6 @@ func (f *follower) endEvent() {
 		f.publish()
 	}
 	f.event = currentEvent{}
-}
-
-// moved reports a transition that follows from the tree, without the engine.
-func (f *follower) moved(r model.Replica, from, to model.ReplicaState, reason string) {
-	f.news.Records = append(f.news.Records, model.Record{At: f.now, Inferred: true, Step: &model.MoveReplica{Replica: r, From: from, To: to, Reason: reason}})
 }
 
 // String is for messages.
