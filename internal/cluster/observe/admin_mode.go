@@ -55,7 +55,7 @@ type Administration struct {
 	by       Administrator // nil in observe mode
 	news     chan AdminResult
 	busy     string        // what runs beside the loop; empty if nothing does
-	wanted   model.Command // to be planned when that has ended; nil if there is none
+	wanted   model.Command // to be planned when that has ended and the cluster is read; nil if there is none
 	planned  model.Command // of plan
 	moving   *model.Plan   // the change of leaders under way, or nil
 	change   Operation     // planned, but neither written nor withdrawn
@@ -128,6 +128,7 @@ func (a *Administration) Command(c model.Command) bool {
 	case a.busy != "": // a preview may ask for one plan after the other
 		a.wanted = c
 	case a.host.Survey() == nil:
+		a.wanted = c
 		a.host.Notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
 	default:
 		a.startPlan(c)
@@ -244,8 +245,11 @@ func (a *Administration) show(f *followed) {
 	a.host.Changed()
 }
 
-// Follow looks at the changes that were written.
+// Follow looks at the changes that were written, and starts a plan that has waited for the cluster to be read.
 func (a *Administration) Follow() {
+	if a.wanted != nil && a.busy == "" && a.host.Survey() != nil {
+		a.startPlan(a.wanted)
+	}
 	now := time.Now()
 	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.looked) < changePeriod {
 		return

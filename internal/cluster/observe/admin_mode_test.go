@@ -254,3 +254,19 @@ func TestObserveTakesNoChange(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlanWaitsUntilTheClusterIsRead(t *testing.T) {
+	d := newDesk(t)
+	d.synced = false
+	d.command(model.MoveController{})
+	d.admin.Follow()
+	if d.admin.busy != "" {
+		t.Fatal("it plans on half a cluster")
+	}
+	d.synced = true
+	d.admin.Follow()
+	d.settle()
+	if d.admin.planned != (model.MoveController{}) {
+		t.Errorf("the plan is for %#v", d.admin.planned)
+	}
+}
