@@ -68,15 +68,15 @@ func TestOnlyAStepExtendsAnUrgentPause(t *testing.T) {
 		"an ISR change waits":             &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.IsrChangeNotificationPath},
 		"broker 1 is shutting down":       &model.Asked{ID: 1, Request: &model.ControlledShutdown{BrokerID: 1}},
 	} {
-		o, f, clock := controlled(t, 20*time.Second)
+		_, f, clock := controlled(t, 20*time.Second)
 		left := func(ms int64) func(*model.Frame) bool {
 			return func(x *model.Frame) bool { return held(x) && x.Urgent == want && x.ContinuesAt-x.Now == ms }
 		}
 		f.Do(model.Pause{})
 		f.await("it is paused", paused)
-		o.change(func() { o.createTopic("late") })
+		f.Input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath})
 		if x := f.await("the event is held", held); x.Urgent != "" {
-			t.Errorf("a new topic is urgent: %s", x.Urgent)
+			t.Errorf("an event that adds no topic is urgent: %s", x.Urgent)
 		}
 		f.Input(input)
 		f.await(want, left(20_000))

@@ -111,7 +111,9 @@ type Session struct {
 	commandedAt    int64                 // when the operator last extended a pause
 	continuedAt    int64                 // see model.Frame
 	deferred       deferredPause
-	ranDry         bool // the step under way has emptied the event queue
+	deposed        bool   // see noteDeposition
+	addsTopic      uint64 // the last event that was seen to add a topic
+	ranDry         bool   // the step under way has emptied the event queue
 	resigning      bool
 	resigned       chan struct{}
 	generation     int // one more with each reset, so that late results of an old engine are dropped
@@ -347,6 +349,7 @@ func (s *Session) accept(in model.TimedInput) {
 		return
 	}
 	r := s.record(model.Record{At: in.At, Input: in.Of})
+	s.noteDeposition(in.Of)
 	s.opt.Engine.Accept(in)
 	s.checkBreakpoints(&r)
 }
@@ -496,6 +499,7 @@ func (s *Session) settle(at model.Step, r model.Result) {
 		close(s.resigned)
 	}
 	s.ranDry = s.mode == stepping && s.opt.Engine.At() == nil
+	s.settleDeposition(end.Event.Event)
 	s.noteTakeover()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }

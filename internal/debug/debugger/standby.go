@@ -18,7 +18,30 @@ type deferredPause struct {
 }
 
 func (s *Session) onStandby() bool {
-	return s.opt.Mode == model.ControlMode && !s.opt.Engine.IsActive()
+	return s.opt.Mode == model.ControlMode && (s.deposed || !s.opt.Engine.IsActive())
+}
+
+// noteDeposition notes that the role is gone before the engine does. Held until then, kstate would stay
+// registered, and answer clients from a view that nobody updates.
+func (s *Session) noteDeposition(in model.Input) {
+	lost := false
+	switch in := in.(type) {
+	case *model.SessionExpired:
+		lost = true
+	case *model.WatchFired:
+		lost = in.Path == model.ControllerPath && in.Kind != model.NodeCreated
+	}
+	if lost && s.opt.Engine.IsActive() {
+		s.deposed = true
+	}
+}
+
+// settleDeposition leaves the answer to the engine again, after an event in which it has checked its role.
+func (s *Session) settleDeposition(ended model.Event) {
+	switch ended.(type) {
+	case *model.Reelect, *model.ControllerChange, *model.Expire:
+		s.deposed = false
+	}
 }
 
 // deferPause lets a controller on standby run, and pauses it again once the brokers have answered its takeover.

@@ -48,7 +48,7 @@ func (s *Session) checkBreakpoints(r *model.Record) {
 
 // paceWait is how long the next step has to wait because of slow motion.
 func (s *Session) paceWait() time.Duration {
-	if s.pace == 0 || s.mode == paused || s.mode == stepping || !s.next.IsTransition() {
+	if s.pace == 0 || s.mode == paused || s.mode == stepping || !s.next.IsTransition() || s.onStandby() {
 		return 0
 	}
 	return time.Duration(max(0, s.movedAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -24,11 +25,37 @@ func (s *Session) urgent() string {
 		if first == "" {
 			first = urgency(q.Event)
 		}
+		if first == "" && s.createsTopic(q) {
+			first = "a new topic waits for its first leader"
+		}
 	}
 	if !s.opt.Env.Connection().Connected { // a broker could fail unnoticed
 		return "ZooKeeper is unreachable"
 	}
 	return first
+}
+
+// createsTopic tells the TopicChange of a new topic from the one that follows each deletion.
+func (s *Session) createsTopic(q model.QueuedEvent) bool {
+	if _, ok := q.Event.(*model.TopicChange); !ok || s.opt.Znodes == nil {
+		return false
+	}
+	v := s.opt.Engine.View()
+	unread := countTopics(s.opt.Znodes()) > v.TopicCount
+	electing := q.Seq == s.opt.Engine.EventSeq() && v.PartitionCounts[model.NewPartition] > 0
+	if unread || electing {
+		s.addsTopic = q.Seq // between these two stages, no count shows the topic
+	}
+	return s.addsTopic == q.Seq
+}
+
+// countTopics is 0 if the znodes are not known.
+func countTopics(z model.Znodes) int {
+	tree, ok := z.(*znodes.Tree)
+	if !ok || !tree.HasChildren(model.TopicsPath) {
+		return 0
+	}
+	return tree.Find(model.TopicsPath).Len()
 }
 
 func urgency(e model.Event) string {
@@ -41,8 +68,6 @@ func urgency(e model.Event) string {
 		return "a log directory has failed"
 	case *model.AllocateProducerIDsEvent:
 		return "new producers wait for ids"
-	case *model.Expire:
-		return "the ZooKeeper session has expired"
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.ProtocolSettled:
 		return "a controller failover waits"
 	}
