@@ -88,10 +88,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	ann := dial("hush")
 	await(t, "a topic", func() bool {
 		made, err := ann.CreateTopic(soon(t), 2, 1, nil, "over-tls")
-		if err != nil && made.Err == nil {
-			t.Fatal(err)
-		}
-		return made.Err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
+		return err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 	})
 	awaitState(t, l.Addr(), "the topic", func(st *clusterState) bool { return onlineIn(st, 2, 2) })
 	if a, err := ann.AlterUserSCRAMs(soon(t), nil, []kadm.UpsertSCRAM{{User: "ann", Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "hush hush"}}); err != nil || a["ann"].Err != nil {

@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"kstate/internal/kafka/wire"
 	"kstate/model"
@@ -20,10 +21,10 @@ type brokers struct {
 	ctx      context.Context
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
+	dials    atomic.Uint64 // of dialAny
 
 	mu      sync.Mutex
 	known   map[int32]*known
-	next    int                // index of the next one to ask: they take turns
 	probing context.CancelFunc // ends the running Probe
 }
 
@@ -87,22 +88,28 @@ func (b *brokers) versions() map[int16]model.VersionRange {
 	return wire.AllTake(of)
 }
 
-// dialAny connects to a broker's endpoint of a listener, to the next broker with each call.
-func (b *brokers) dialAny(ctx context.Context, listener string) (net.Conn, error) {
+// answering are the brokers that have told their versions, by id.
+func (b *brokers) answering() (list []model.Broker) {
 	b.mu.Lock()
-	var choices []model.Endpoint
+	defer b.mu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(b.known)) {
-		if e, ok := b.known[id].broker.Endpoint(listener); ok && b.known[id].versions != nil {
-			choices = append(choices, e)
+		if k := b.known[id]; k.versions != nil {
+			list = append(list, k.broker)
 		}
 	}
-	b.next++
-	at := b.next
-	b.mu.Unlock()
+	return list
+}
+
+// dialAny connects to a broker, to the next one with each call, and returns its id.
+func (b *brokers) dialAny(ctx context.Context) (net.Conn, int32, error) {
+	choices := b.answering()
 	if len(choices) == 0 {
-		return nil, fmt.Errorf("no registered broker has an endpoint for listener %s", listener)
+		return nil, model.NoBroker, fmt.Errorf("no registered broker has answered on listener %s", b.listener)
 	}
-	return b.dial(ctx, choices[at%len(choices)])
+	chosen := choices[b.dials.Add(1)%uint64(len(choices))]
+	e, _ := chosen.Endpoint(b.listener) // linked has checked it
+	conn, err := b.dial(ctx, e)
+	return conn, chosen.ID, err
 }
 
 // ask finds the newest protocol that fits all brokers. It replaces the call before.

@@ -21,11 +21,12 @@ import (
 type Options struct {
 	ZooKeeper      zkwatch.Options // Dial sets its OnInput
 	ControllerID   int32
-	Listener       string     // name of the listener for requests to brokers
-	Listeners      []Listener // where to listen for brokers and clients; by default Listener on 127.0.0.1:0
-	ClusterID      string     // by default that of /cluster/id
-	Rack           string     // of this process, for brokers and clients
-	Relay          bool       // pass on to brokers what any of them can answer, and apply clients' quotas
+	Listener       string      // name of the listener for requests to brokers
+	Listeners      []Listener  // where to listen for brokers and clients; by default Listener on 127.0.0.1:0
+	ClusterID      string      // by default that of /cluster/id
+	Rack           string      // of this process, for brokers and clients
+	Relay          bool        // pass on to brokers what any of them can answer, and apply clients' quotas
+	NoAuthorizer   func() bool // with Relay: see wire.Relay
 	RequestTimeout time.Duration
 	Configs        bool // tell the controller when unclean election is switched on
 	Unclean        bool // with Configs: whether the controller starts with it on by default
@@ -62,7 +63,7 @@ type Live struct {
 	self     model.Broker
 	open     []string // listeners where everybody may do everything
 
-	view      atomic.Pointer[seen]
+	view      atomic.Pointer[model.View] // nil without the role
 	clusterID atomic.Pointer[string]
 	brokers   *brokers
 	scram     scramUsers
@@ -81,15 +82,9 @@ type follower interface {
 	run(context.Context)
 }
 
-type seen struct {
-	view       *model.View
-	controller int32
-}
-
 // Dial connects to ZooKeeper and opens the listener.
 func Dial(ctx context.Context, opt Options) (*Live, error) {
 	o := &Live{opt: opt, alarms: map[string]func() bool{}}
-	o.view.Store(&seen{controller: -1})
 	o.clusterID.Store(&opt.ClusterID)
 	calls := &dialer{settings: opt.BrokerConfig}
 	o.brokers = newBrokers(calls.dial, opt.Listener)
@@ -103,8 +98,9 @@ func Dial(ctx context.Context, opt Options) (*Live, error) {
 	do := func(c *model.Call) model.Result { return o.Conn.Do(c) } // Conn is set last
 	o.scram = scramUsers{do}
 	server := wire.ServerOptions{OnInput: opt.OnInput, QueuedBytes: opt.QueuedBytes, NextID: opt.NextID, Clock: opt.Clock, Cluster: o.cluster, OnFailure: func(from string, err error) { failed("connection of "+from, err) }}
+	server.Channels = o.channels
 	if opt.Relay {
-		server.Relay = &wire.Relay{Versions: o.brokers.versions, Dial: o.brokers.dialAny}
+		server.Relay = &wire.Relay{Versions: o.brokers.versions, Dial: o.brokers.dialAny, Listener: opt.Listener, NoAuthorizer: opt.NoAuthorizer}
 		server.Quota = o.quota
 		server.AlterScram = o.scram.alter
 	}
@@ -215,8 +211,14 @@ func (o *Live) Self() model.Broker { return o.self }
 func (o *Live) Unprotected() []string { return o.open }
 
 func (o *Live) cluster() wire.Cluster {
-	s := o.view.Load()
-	return wire.Cluster{View: s.view, ControllerID: s.controller, ClusterID: *o.clusterID.Load(), Self: &o.self}
+	c := wire.Cluster{ControllerID: o.opt.ControllerID, ClusterID: *o.clusterID.Load(), Self: &o.self}
+	switch {
+	case o.Conn.State().Phase != zkwatch.Connected: // the term may be over
+	case o.opt.Relay && len(o.brokers.answering()) == 0: // a client would conclude that its requests are unsupported
+	default:
+		c.View = o.view.Load()
+	}
+	return c
 }
 
 // EventEnded passes on the controller's memory, for metadata requests.
@@ -224,11 +226,10 @@ func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 	if _, expire := e.(*model.Expire); expire {
 		o.Conn.Proceed()
 	}
-	s := &seen{view: v, controller: -1}
-	if active {
-		s.controller = o.opt.ControllerID
+	if !active {
+		v = nil
 	}
-	o.view.Store(s)
+	o.view.Store(v)
 	o.Server.Viewed()
 }
 

@@ -21,6 +21,7 @@ const (
 const (
 	errLeaderNotAvailable                 model.KafkaError = 5
 	errReplicaNotAvailable                model.KafkaError = 9
+	errCoordinatorNotAvailable            model.KafkaError = 15
 	errNotCoordinator                     model.KafkaError = 16
 	errListenerNotFound                   model.KafkaError = 72
 	errUnsupportedSaslMechanism           model.KafkaError = 33
@@ -71,6 +72,7 @@ func served() []api {
 		alterPartitionAPI(),
 		updateFeaturesAPI(),
 		describeClusterAPI(),
+		listTransactionsAPI(),
 		allocateProducerIDsAPI(),
 	}
 }

@@ -17,14 +17,11 @@ import (
 func alterUserScramCredentialsAPI() api {
 	return local(0, 0, func(c *call, q *kmsg.AlterUserSCRAMCredentialsRequest) kmsg.Response {
 		server := c.conn.server
-		cluster := server.opt.Cluster()
 		out := q.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 		changes := scramChanges(q)
 		for _, user := range slices.Sorted(maps.Keys(changes)) {
 			code, text := changes[user].refused, changes[user].why
 			switch {
-			case cluster.Self != nil && cluster.ControllerID != cluster.Self.ID:
-				code, text = model.ErrNotController, ""
 			case !c.mayCluster(security.Alter):
 				code, text = model.ErrClusterAuthorizationFailed, *clusterDeniedText
 			case code == model.ErrNone:

@@ -23,7 +23,7 @@ func TestAlterUserScramCredentials(t *testing.T) {
 		q.Upsertions = append(q.Upsertions, kmsg.AlterUserSCRAMCredentialsRequestUpsertion{Name: x.user, Mechanism: x.mechanism, Iterations: x.iterations, Salt: []byte("salt"), SaltedPassword: salted})
 	}
 	q.Deletions = []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: "eve", Mechanism: 1}}
-	const unacceptable, duplicate, unsupported, notController = 93, 92, 33, int16(model.ErrNotController)
+	const unacceptable, duplicate, unsupported = 93, 92, 33
 	for name, x := range map[string]struct {
 		change  func(*ServerOptions)
 		codes   []int16 // of "", ann, bob, cat, dan, eve, fay
@@ -32,9 +32,6 @@ func TestAlterUserScramCredentials(t *testing.T) {
 		"allowed": {nil, []int16{unacceptable, 0, unacceptable, unsupported, duplicate, 0, unacceptable}, 2},
 		"denied": {func(o *ServerOptions) { o.Rules = func() *security.Rules { return security.NewRules(nil, nil, false) } },
 			[]int16{denied, denied, denied, denied, denied, denied, denied}, 0},
-		"not the controller": {func(o *ServerOptions) {
-			o.Cluster = func() Cluster { return Cluster{Self: &model.Broker{ID: 1000}, ControllerID: 1} }
-		}, []int16{notController, notController, notController, notController, notController, notController, notController}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			altered := map[string]map[security.Mechanism]string{}

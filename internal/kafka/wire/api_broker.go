@@ -25,13 +25,26 @@ func listGroupsAPI() api {
 	return local(0, 5, func(_ *call, q *kmsg.ListGroupsRequest) kmsg.Response { return q.ResponseKind() })
 }
 
-// describeLogDirsAPI: there are no log directories.
+// listTransactionsAPI: no transaction is coordinated here.
+func listTransactionsAPI() api {
+	return local(0, 1, func(_ *call, q *kmsg.ListTransactionsRequest) kmsg.Response { return q.ResponseKind() })
+}
+
+// emptyLogDir is the name of the log directory that this process reports.
+const emptyLogDir = "/kstate-has-no-logs"
+
+// describeLogDirsAPI reports one empty directory, because Java's client takes none for a refusal.
+// Kafka: KafkaAdminClient.describeLogDirs.
 func describeLogDirsAPI() api {
 	return local(0, 4, func(c *call, q *kmsg.DescribeLogDirsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 		if !c.mayCluster(security.Describe) {
 			out.ErrorCode = clusterDenied
+			return out
 		}
+		dir := kmsg.NewDescribeLogDirsResponseDir()
+		dir.Dir = emptyLogDir
+		out.Dirs = append(out.Dirs, dir)
 		return out
 	})
 }

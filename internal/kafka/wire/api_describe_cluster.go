@@ -23,7 +23,7 @@ func describeClusterAPI() api {
 			out.ErrorCode, out.ErrorMessage = int16(code), &text
 			return out
 		}
-		cluster := c.conn.server.opt.Cluster()
+		cluster := c.cluster
 		out.EndpointType = brokers
 		out.ClusterID = cluster.ClusterID
 		out.ControllerID = -1

@@ -22,7 +22,7 @@ func metadataAPI() api {
 			}
 			return out
 		}
-		cluster := c.conn.server.opt.Cluster()
+		cluster := c.cluster
 		m := metadata{call: c, cluster: &cluster, version: q.Version, alive: map[int32]bool{}}
 		for _, n := range cluster.nodes(c.conn.listener) {
 			b := kmsg.NewMetadataResponseBroker()
@@ -68,14 +68,12 @@ func (m *metadata) topics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic 
 	view := m.cluster.View
 	if q.Topics == nil || q.Version == 0 && len(q.Topics) == 0 {
 		var out []kmsg.MetadataResponseTopic
-		if view != nil {
-			for t := range view.Topics() {
-				if !m.call.mayTopic(security.Describe, t.Name) {
-					continue
-				}
-				if known, ok := m.topic(t); ok {
-					out = append(out, known)
-				}
+		for t := range view.Topics() {
+			if !m.call.mayTopic(security.Describe, t.Name) {
+				continue
+			}
+			if known, ok := m.topic(t); ok {
+				out = append(out, known)
 			}
 		}
 		return out
@@ -104,10 +102,8 @@ func (m *metadata) topicByName(name string) kmsg.MetadataResponseTopic {
 		t.Topic, t.ErrorCode = &name, int16(model.ErrTopicAuthorizationFailed)
 		return t
 	}
-	if m.cluster.View != nil {
-		if t, ok := m.topic(m.cluster.View.Topic(name)); ok {
-			return t
-		}
+	if t, ok := m.topic(m.cluster.View.Topic(name)); ok {
+		return t
 	}
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.IsInternal = &name, model.IsInternalTopic(name)
@@ -121,10 +117,8 @@ func (m *metadata) topicByName(name string) kmsg.MetadataResponseTopic {
 // topicsByID: if one topic is given by id, all names are ignored.
 func (m *metadata) topicsByID(asked []kmsg.MetadataRequestTopic) []kmsg.MetadataResponseTopic {
 	byID := map[model.Uuid]*model.Topic{}
-	if m.cluster.View != nil {
-		for t := range m.cluster.View.Topics() {
-			byID[t.ID] = t
-		}
+	for t := range m.cluster.View.Topics() {
+		byID[t.ID] = t
 	}
 	var out []kmsg.MetadataResponseTopic
 	seen := map[model.Uuid]bool{{}: true}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/binary"
-	"errors"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -153,10 +152,10 @@ func TestWhatIsHandedOnIsJudgedHere(t *testing.T) {
 				}
 				return all
 			},
-			Dial: func(context.Context, string) (net.Conn, error) {
+			Dial: func(context.Context) (net.Conn, int32, error) {
 				near, far := net.Pipe()
 				go configures(far, &asked)
-				return near, nil
+				return near, 1, nil
 			},
 		}
 	})
@@ -220,11 +219,7 @@ func TestARefusalIsInTheAnswerForOwnConfigs(t *testing.T) {
 	set := security.NewRules(list, nil, false)
 	ts := newTestServer(t, func(o *ServerOptions) {
 		o.Rules = func() *security.Rules { return set }
-		o.Cluster = func() Cluster { return Cluster{Self: &model.Broker{ID: 1000}} }
-		o.Relay = &Relay{
-			Versions: func() map[int16]model.VersionRange { return map[int16]model.VersionRange{32: {Max: 4}} },
-			Dial:     func(context.Context, string) (net.Conn, error) { return nil, errors.New("handed on") },
-		}
+		forwardToBroker1(o, new(atomic.Int32))
 	})
 	q := kmsg.NewPtrDescribeConfigsRequest()
 	q.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1000"}, {ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "closed"}}
@@ -249,7 +244,7 @@ func configures(c net.Conn, asked *atomic.Int32) {
 		q.SetVersion(int16(binary.BigEndian.Uint16(frame[2:])))
 		in := &call{}
 		body, err := in.readClientID(frame[minRequestFrame:])
-		if err == nil {
+		if err == nil && q.IsFlexible() {
 			body, err = skipTags(body)
 		}
 		if err != nil || q.ReadFrom(body) != nil {
@@ -257,10 +252,17 @@ func configures(c net.Conn, asked *atomic.Int32) {
 		}
 		out := q.ResponseKind()
 		switch q := q.(type) {
+		case *kmsg.FindCoordinatorRequest:
+			found := out.(*kmsg.FindCoordinatorResponse)
+			found.NodeID, found.Host = 2, "internal"
+			for i, key := range q.CoordinatorKeys {
+				found.Coordinators = append(found.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: int32(i + 2), Host: "internal"})
+			}
 		case *kmsg.DescribeConfigsRequest:
 			for _, resource := range q.Resources {
 				x := kmsg.NewDescribeConfigsResponseResource()
 				x.ResourceType, x.ResourceName = resource.ResourceType, resource.ResourceName
+				x.Configs = []kmsg.DescribeConfigsResponseResourceConfig{{Name: "asked.for", Value: &resource.ResourceName}}
 				out.(*kmsg.DescribeConfigsResponse).Resources = append(out.(*kmsg.DescribeConfigsResponse).Resources, x)
 			}
 		case *kmsg.IncrementalAlterConfigsRequest:

@@ -162,6 +162,23 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 	return nil
 }
 
+// AfterDelivery calls f once: when the broker has answered the requests that are queued for it now, or else after
+// the limit. It does not wait, and neither may f.
+func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
+	c.mu.Lock()
+	l := c.links[broker]
+	c.mu.Unlock()
+	once := sync.OnceFunc(f)
+	stop := c.opt.Clock.AfterFunc(limit, once)
+	delivered := func() {
+		stop()
+		once()
+	}
+	if l == nil || !l.afterQueue(delivered) {
+		delivered()
+	}
+}
+
 // sharedTopics finds the encoded part that this request shares with the one before.
 func (c *Channels) sharedTopics(r *model.UpdateMetadataRequest) *sharedTopics {
 	c.sharedMu.Lock()

@@ -8,13 +8,17 @@ import (
 
 // Cluster is the data for the answers to Metadata and DescribeCluster.
 type Cluster struct {
-	View         *model.View // frozen; nil until something is known
+	View         *model.View // frozen; nil unless this process is the controller, and has loaded the cluster
 	ControllerID int32       // -1 if not known
 	ClusterID    string
 	// Self is the controller if it is not a registered broker. It is listed among the
 	// brokers, so that clients can find it; nil if it need not be.
 	Self *model.Broker
 }
+
+// hasBrokers tells whether a client would learn of a real broker. A client replaces its list of brokers with the
+// answer, and never finds the cluster again if that has only this process.
+func (c *Cluster) hasBrokers() bool { return c.View != nil && len(c.View.Brokers()) > 0 }
 
 // node is a broker as a client sees it.
 type node struct {
@@ -47,10 +51,7 @@ func (c *Cluster) nodes(listener string) []node {
 
 // brokers are the registered brokers by id, with Self in its place.
 func (c *Cluster) brokers() []model.Broker {
-	var brokers []model.Broker
-	if c.View != nil {
-		brokers = c.View.Brokers()
-	}
+	brokers := c.View.Brokers()
 	if c.Self == nil {
 		return brokers
 	}

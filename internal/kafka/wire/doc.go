@@ -5,7 +5,7 @@
 //   - A Server accepts requests from brokers and clients. What is for the controller
 //     becomes an input, and the controller's reply is sent back. What any broker can
 //     answer is answered from a frozen view of the cluster, or passed on to a broker
-//     (Relay).
+//     (Relay). Without a view, such a request closes the connection.
 //
 // It decides nothing. The simulated brokers (internal/lab/broker) don't import it, so
 // that both do not make the same mistakes.

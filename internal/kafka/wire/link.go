@@ -18,7 +18,8 @@ import (
 type queued struct {
 	request model.ControlRequest
 	shared  *sharedTopics
-	at      int64 // ms since 1970
+	at      int64    // ms since 1970
+	then    []func() // are called when it is answered
 }
 
 // link is the channel to one broker. Its goroutine is run, and only that uses the
@@ -96,11 +97,27 @@ func (l *link) finish(q queued, answer model.ControlResponse) {
 		return
 	}
 	l.mu.Lock()
+	then := l.queue[0].then
 	l.queue[0] = queued{} // frees the request
 	l.queue = l.queue[1:]
 	l.headSince = l.opt.Now()
 	l.mu.Unlock()
 	l.opt.OnInput(&model.Responded{Broker: l.broker, Request: q.request, Response: answer})
+	for _, f := range then {
+		f()
+	}
+}
+
+// afterQueue calls f when the requests that are queued now have been answered; false if there are none.
+func (l *link) afterQueue(f func()) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.queue) == 0 {
+		return false
+	}
+	last := &l.queue[len(l.queue)-1]
+	last.then = append(last.then, f)
+	return true
 }
 
 // drop ends the link. After it has returned, no more answers are passed on.

@@ -167,17 +167,23 @@ func TestClusterIsDescribed(t *testing.T) {
 	}
 }
 
-func TestNothingIsKnownYet(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Cluster = func() Cluster { return Cluster{ControllerID: -1} } })
-	c := ts.connect()
-	for _, q := range []*kmsg.MetadataRequest{kmsg.NewPtrMetadataRequest(), byName("a")} {
-		r := ask[*kmsg.MetadataResponse](c, q, 12)
-		if want := map[bool]string{true: "controller -1", false: "controller -1\na id=0 error=3"}[q.Topics == nil]; describe(r) != want {
-			t.Errorf("%s, want %s", describe(r), want)
-		}
-	}
-	if d := ask[*kmsg.DescribeClusterResponse](c, kmsg.NewPtrDescribeClusterRequest(), 0); d.ControllerID != -1 || len(d.Brokers) != 0 {
-		t.Errorf("cluster %+v", d)
+func TestWithoutAViewOfBrokersClientsGetNoAnswer(t *testing.T) {
+	for _, view := range []*model.View{nil, model.NewCluster().Freeze()} {
+		t.Run(fmt.Sprint("view ", view != nil), func(t *testing.T) {
+			ts := newTestServer(t, func(o *ServerOptions) {
+				o.Cluster = func() Cluster { return Cluster{View: view, Self: &model.Broker{ID: 1000}} }
+			})
+			for _, key := range []kmsg.Key{kmsg.Metadata, kmsg.DescribeCluster, kmsg.ApiVersions, kmsg.FindCoordinator,
+				kmsg.InitProducerID, kmsg.AlterUserSCRAMCredentials} {
+				c := ts.connect()
+				c.send(key.Request(), 0, 1)
+				if f := c.read(); f != nil {
+					t.Errorf("%s is answered %x", key.Name(), f)
+				}
+			}
+			ts.connect().send(kmsg.NewPtrAlterPartitionRequest(), 0, 1)
+			take(t, ts.asked, "question for the controller")
+		})
 	}
 }
 

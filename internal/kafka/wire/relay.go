@@ -17,18 +17,26 @@ import (
 )
 
 // Relay passes on to a registered broker what any broker can answer and the controller
-// does not. Both functions are called on connections' goroutines.
+// does not. Its functions are called on connections' goroutines.
 type Relay struct {
 	// Versions are those that every registered broker supports, by api key.
 	Versions func() map[int16]model.VersionRange
-	// Dial connects to a registered broker's endpoint for that listener.
-	Dial func(ctx context.Context, listener string) (net.Conn, error)
+	// Dial connects to a registered broker on Listener, and returns its id.
+	Dial func(ctx context.Context) (net.Conn, int32, error)
+	// Listener is the inter-broker listener, the only one for which this process has a login.
+	Listener string
+	// NoAuthorizer tells that the brokers are known to allow everything to every client.
+	NoAuthorizer func() bool
 }
 
 // relayed are the keys that are passed on. FindCoordinator, InitProducerId; ACLs:
 // describe, create, delete; settings: describe, alter, alter incrementally; client
 // quotas: describe, alter; SCRAM users: describe.
 var relayed = []int16{10, 22, 29, 30, 31, 32, 33, 44, 48, 49, 50}
+
+// relayedReads are those of them that change nothing.
+var relayedReads = []kmsg.Key{kmsg.FindCoordinator, kmsg.DescribeACLs, kmsg.DescribeConfigs, kmsg.DescribeClientQuotas,
+	kmsg.DescribeUserSCRAMCredentials}
 
 const (
 	relayTimeout = 30 * time.Second // to connect, and then for an answer
@@ -64,17 +72,22 @@ func (s *Server) find(key int16) (api, bool) {
 
 // handOn is one request on its way to a broker.
 type handOn struct {
+	call  *call
 	frame []byte
 	slot  chan<- reply
-	whole func(answer []byte) ([]byte, error) // changes the broker's answer for the client; may be nil
+	merge answerEdit // adds what this process has refused; may be nil
 }
+
+// answerEdit changes a broker's answer for the client.
+type answerEdit = func(kmsg.Response)
 
 // upstream is a client connection's own connection to a broker. It uses the client's
 // correlation ids, and answers come in the order of the requests.
 type upstream struct {
-	sc   *serverConn
-	todo chan handOn // has room for all that may be unanswered
-	r    *bufio.Reader
+	sc     *serverConn
+	todo   chan handOn // has room for all that may be unanswered
+	r      *bufio.Reader
+	broker int32 // at the other end of conn
 
 	mu    sync.Mutex
 	conn  net.Conn
@@ -84,22 +97,23 @@ type upstream struct {
 // relay answers requests that are about this process or not allowed, and passes on the
 // rest.
 func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
-	h := handOn{frame: frame, slot: slot}
-	var merge func(kmsg.Response)
-	if c.rules != nil {
+	h := handOn{call: c, frame: frame, slot: slot}
+	key := kmsg.Key(c.request.Key())
+	switch {
+	case c.rules != nil:
 		var refusal kmsg.Response
-		if refusal, merge = authorizeHandOn(c); refusal != nil {
+		refusal, h.merge = authorizeHandOn(c)
+		if refusal != nil {
 			slot <- reply{call: c, response: refusal}
 			return nil
 		}
-		if merge != nil {
-			h.frame = kmsg.NewRequestFormatter(kmsg.FormatterClientID(c.clientID)).AppendRequest(nil, c.request, c.correlationID)[4:]
-			h.whole = func(answer []byte) ([]byte, error) { return merged(c, answer, merge) }
-		}
+	case !slices.Contains(relayedReads, key) && !sc.server.opt.Relay.NoAuthorizer():
+		// An error code would be final. Without an answer, a client can ask a broker with its own rights.
+		return fmt.Errorf("%s was not forwarded: the brokers may have an authorizer, and kstate has none", key.Name())
 	}
-	if own := ownConfigs(c); own != nil {
-		if merge != nil {
-			merge(own)
+	if own := alterOwnConfigs(c); own != nil {
+		if h.merge != nil {
+			h.merge(own)
 		}
 		slot <- reply{call: c, response: own}
 		return nil
@@ -112,8 +126,8 @@ func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
 	return nil
 }
 
-// merged is a broker's answer together with what this process refuses.
-func merged(c *call, answer []byte, merge func(kmsg.Response)) ([]byte, error) {
+// edited is a broker's answer after the edits.
+func edited(c *call, answer []byte, edits []answerEdit) ([]byte, error) {
 	response := c.request.ResponseKind()
 	body := answer[4:]
 	if response.IsFlexible() {
@@ -125,7 +139,9 @@ func merged(c *call, answer []byte, merge func(kmsg.Response)) ([]byte, error) {
 	if err := response.ReadFrom(body); err != nil {
 		return nil, err
 	}
-	merge(response)
+	for _, edit := range edits {
+		edit(response)
+	}
 	return encodeResponse(response, c.correlationID)[4:], nil
 }
 
@@ -145,10 +161,7 @@ func (u *upstream) run() {
 		case <-u.sc.closing:
 			return
 		case h := <-u.todo:
-			answer, err := u.exchange(ctx, h.frame)
-			if err == nil && h.whole != nil {
-				answer, err = h.whole(answer)
-			}
+			answer, err := u.forward(ctx, h)
 			if err != nil {
 				u.sc.server.failed(u.sc.peer(), fmt.Errorf("pass on a request with key %d to a broker: %w", int16(binary.BigEndian.Uint16(h.frame)), err))
 				u.sc.close()
@@ -159,10 +172,26 @@ func (u *upstream) run() {
 	}
 }
 
-func (u *upstream) exchange(ctx context.Context, frame []byte) ([]byte, error) {
+// forward returns a broker's answer as this process would have given it.
+func (u *upstream) forward(ctx context.Context, h handOn) ([]byte, error) {
 	if err := u.connect(ctx); err != nil {
 		return nil, err
 	}
+	c := h.call
+	edits := []answerEdit{borrowConfigs(c, u.broker), translateCoordinators(c), h.merge}
+	edits = slices.DeleteFunc(edits, func(edit answerEdit) bool { return edit == nil })
+	if len(edits) == 0 {
+		return u.exchange(h.frame)
+	}
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(c.clientID))
+	answer, err := u.exchange(formatter.AppendRequest(nil, c.request, c.correlationID)[4:])
+	if err != nil {
+		return nil, err
+	}
+	return edited(c, answer, edits)
+}
+
+func (u *upstream) exchange(frame []byte) ([]byte, error) {
 	if err := u.conn.SetDeadline(time.Now().Add(relayTimeout)); err != nil {
 		return nil, err
 	}
@@ -193,7 +222,7 @@ func (u *upstream) connect(ctx context.Context) error {
 		}
 		var c net.Conn
 		dial, cancel := context.WithTimeout(ctx, relayTimeout)
-		c, err = u.sc.server.opt.Relay.Dial(dial, u.sc.listener)
+		c, u.broker, err = u.sc.server.opt.Relay.Dial(dial)
 		cancel()
 		if err == nil {
 			err = u.use(c)

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,17 +24,15 @@ func relayTo(t *testing.T, refusals int) (*testServer, <-chan net.Conn) {
 			Versions: func() map[int16]model.VersionRange {
 				return map[int16]model.VersionRange{10: {Min: 1, Max: 4}, 32: {Min: 1, Max: 2}, 50: {Max: 0}, 99: {Max: 3}}
 			},
-			Dial: func(_ context.Context, listener string) (net.Conn, error) {
+			Listener: "PLAINTEXT",
+			Dial: func(context.Context) (net.Conn, int32, error) {
 				if refusals > 0 {
 					refusals--
-					return nil, errors.New("refused")
-				}
-				if listener != "PLAINTEXT" {
-					return nil, errors.New("dialled for listener " + listener)
+					return nil, 0, errors.New("refused")
 				}
 				near, distant := net.Pipe()
 				far <- distant
-				return near, nil
+				return near, 1, nil
 			},
 		}
 	}), far
@@ -96,21 +95,68 @@ func TestRelay(t *testing.T) {
 	}
 }
 
-// Tools ask each broker that is listed about its settings: the controller has none.
-func TestOwnConfigs(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) {
-		o.Cluster = func() Cluster { return Cluster{Self: &model.Broker{ID: 1000}} }
-		o.Relay = &Relay{
-			Versions: func() map[int16]model.VersionRange { return map[int16]model.VersionRange{32: {Max: 4}, 44: {Max: 1}} },
-			Dial:     func(context.Context, string) (net.Conn, error) { return nil, errors.New("handed on") },
+// forwardToBroker1 relays to a broker without an authorizer, on another listener than the client's.
+func forwardToBroker1(o *ServerOptions, asked *atomic.Int32) {
+	o.Cluster = func() Cluster { return Cluster{View: goldenCluster().View, Self: &model.Broker{ID: 1000}} }
+	versions := map[int16]model.VersionRange{}
+	for _, key := range relayed {
+		versions[key] = model.VersionRange{Max: 4}
+	}
+	o.Relay = &Relay{
+		Listener:     "INTERNAL",
+		Versions:     func() map[int16]model.VersionRange { return versions },
+		NoAuthorizer: func() bool { return true },
+		Dial: func(context.Context) (net.Conn, int32, error) {
+			near, far := net.Pipe()
+			go configures(far, asked)
+			return near, 1, nil
+		},
+	}
+}
+
+func TestCoordinatorsHaveTheirAddressOnTheClientsListener(t *testing.T) {
+	c := newTestServer(t, func(o *ServerOptions) { forwardToBroker1(o, new(atomic.Int32)) }).connect()
+	q := kmsg.NewPtrFindCoordinatorRequest()
+	q.CoordinatorKeys = []string{"on broker 2", "on an unknown broker"}
+	for v := range int16(4) {
+		if a := ask[*kmsg.FindCoordinatorResponse](c, q, v); a.ErrorCode != 0 || a.Host != "two" || a.Port != 9092 {
+			t.Errorf("version %d: %+v", v, a)
 		}
+	}
+	found := ask[*kmsg.FindCoordinatorResponse](c, q, 4).Coordinators
+	if found[0].Host != "two" || found[1].Host != "" || found[1].ErrorCode != int16(errCoordinatorNotAvailable) {
+		t.Errorf("version 4: %+v", found)
+	}
+}
+
+func TestNoUncheckedChangeIsForwardedPastAnAuthorizer(t *testing.T) {
+	var asked atomic.Int32
+	ts := newTestServer(t, func(o *ServerOptions) {
+		forwardToBroker1(o, &asked)
+		o.Relay.NoAuthorizer = func() bool { return false }
 	})
+	for _, key := range relayed {
+		name := kmsg.NameForKey(key)
+		reads := strings.HasPrefix(name, "Describe") || strings.HasPrefix(name, "Find")
+		c := ts.connect()
+		c.send(kmsg.RequestForKey(key), 0, 1)
+		answered := c.read() != nil
+		forwarded := asked.Swap(0) > 0
+		if answered != reads || forwarded != reads {
+			t.Errorf("%s: answered %v, forwarded %v", name, answered, forwarded)
+		}
+	}
+}
+
+// Tools ask each broker that is listed about its settings: the controller shows those of a broker.
+func TestOwnConfigs(t *testing.T) {
+	ts := newTestServer(t, func(o *ServerOptions) { forwardToBroker1(o, new(atomic.Int32)) })
 	c := ts.connect()
 	for v := range int16(5) {
 		q := kmsg.NewPtrDescribeConfigsRequest()
 		q.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1000"}}
 		a := ask[*kmsg.DescribeConfigsResponse](c, q, v)
-		if len(a.Resources) != 1 || a.Resources[0].ResourceName != "1000" || a.Resources[0].ErrorCode != 0 || len(a.Resources[0].Configs) > 0 {
+		if len(a.Resources) != 1 || a.Resources[0].ResourceName != "1000" || a.Resources[0].ErrorCode != 0 || *a.Resources[0].Configs[0].Value != "1" {
 			t.Errorf("version %d: %+v", v, a)
 		}
 	}
@@ -129,12 +175,8 @@ func TestOwnConfigs(t *testing.T) {
 	}
 	q := kmsg.NewPtrDescribeConfigsRequest()
 	q.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1"}}
-	c.send(q, 4, 1)
-	if f := c.read(); f != nil {
-		t.Errorf("about another broker it is answered %x", f)
-	}
-	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "handed on") {
-		t.Error(err)
+	if a := ask[*kmsg.DescribeConfigsResponse](c, q, 4); a.Resources[0].ResourceName != "1" {
+		t.Errorf("about another broker: %+v", a)
 	}
 }
 
@@ -186,8 +228,11 @@ func TestProduceAndFetch(t *testing.T) {
 			t.Errorf("Fetch version %d: %+v", v, a)
 		}
 	}
-	if a := ask[*kmsg.DescribeLogDirsResponse](c, kmsg.NewPtrDescribeLogDirsRequest(), 4); len(a.Dirs) > 0 || a.ErrorCode != 0 {
+	if a := ask[*kmsg.DescribeLogDirsResponse](c, kmsg.NewPtrDescribeLogDirsRequest(), 4); len(a.Dirs) != 1 || len(a.Dirs[0].Topics) > 0 || a.ErrorCode != 0 {
 		t.Errorf("log dirs %+v", a)
+	}
+	if a := ask[*kmsg.ListTransactionsResponse](c, kmsg.NewPtrListTransactionsRequest(), 1); a.ErrorCode != 0 {
+		t.Errorf("transactions %+v", a)
 	}
 	produce.Acks = 0
 	c.send(produce, 9, 1)

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kstate/internal/clock"
 	"kstate/internal/kafka/security"
 	"kstate/model"
@@ -18,14 +20,16 @@ const (
 	DefaultIdle          = 10 * time.Minute
 	frameTimeout         = time.Minute // to receive the rest of a frame, and to send an answer
 	acceptPause          = 100 * time.Millisecond
+	stopReplicaTimeout   = 3 * time.Second // far below the 30 s that a broker waits for its controlled shutdown
 	closeTimeout         = 5 * time.Second
 )
 
 // ServerOptions of a Server. OnInput and Cluster are required.
 type ServerOptions struct {
-	OnInput func(model.Input) // gets each *model.Asked, and a *model.ClientLeft if nobody waits for its Reply any more
-	Cluster func() Cluster    // the newest data; called on connections' goroutines
-	Relay   *Relay            // nil if nothing is passed on to brokers
+	OnInput  func(model.Input) // gets each *model.Asked, and a *model.ClientLeft if nobody waits for its Reply any more
+	Cluster  func() Cluster    // the newest data; called on connections' goroutines
+	Relay    *Relay            // nil if nothing is passed on to brokers
+	Channels *Channels         // the controller's, which the answer to a controlled shutdown must not overtake; may be nil
 	// Quota says under which name a client's topic requests are counted, and its
 	// controller_mutation_rate, 0 for none. It may take long. Nil if there are no quotas.
 	Quota func(user, clientID string) (from string, rate float64)
@@ -246,9 +250,18 @@ func (s *Server) Reply(r *model.Reply) {
 	q := s.pending[r.RequestID]
 	delete(s.pending, r.RequestID)
 	s.mu.Unlock()
-	if q != nil {
-		s.answer(r.RequestID, q, r.Response)
+	if q == nil {
+		return
 	}
+	answer := func() { s.answer(r.RequestID, q, r.Response) }
+	shutdown, ok := q.call.request.(*kmsg.ControlledShutdownRequest)
+	if !ok || s.opt.Channels == nil {
+		answer()
+		return
+	}
+	// With the answer, a broker stops handling requests. If it missed its StopReplica, it would go on fetching,
+	// and its leaders would take it back into the ISR.
+	s.opt.Channels.AfterDelivery(shutdown.BrokerID, stopReplicaTimeout, answer)
 }
 
 // Close stops listening, closes all connections and waits until their goroutines have

@@ -65,6 +65,7 @@ type call struct {
 	clientID      string
 	user          string          // the client's user name
 	rules         *security.Rules // nil allows everything
+	cluster       Cluster         // when the request came
 }
 
 // from names the client: its id and address. The client chooses its id, so unprintable
@@ -214,6 +215,10 @@ func (sc *serverConn) handle(frame []byte, slot chan reply) error {
 	c, a, err := sc.parse(frame)
 	if err != nil {
 		return err
+	}
+	c.cluster = sc.server.opt.Cluster()
+	if a.ask == nil && !c.cluster.hasBrokers() { // the controller itself can answer NOT_CONTROLLER
+		return net.ErrClosed // the client turns to a broker
 	}
 	if a.key < 0 { // not served
 		response, err := refuse(c)

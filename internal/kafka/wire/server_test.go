@@ -289,7 +289,7 @@ func TestApiVersionsListsWhatIsServed(t *testing.T) {
 		}
 		want := []string{"Produce 0-11", "Fetch 0-17", "Metadata 0-12", "ControlledShutdown 0-3", "JoinGroup 0-9", "ListGroups 0-5", "SASLHandshake 0-1", "ApiVersions 0-4",
 			"CreateTopics 0-7", "DeleteTopics 0-6", "DescribeLogDirs 0-4", "SASLAuthenticate 0-2", "CreatePartitions 0-3", "ElectLeaders 0-2", "AlterPartitionAssignments 0-0",
-			"ListPartitionReassignments 0-0", "AlterPartition 0-3", "UpdateFeatures 0-2", "DescribeCluster 0-1", "AllocateProducerIDs 0-0"}
+			"ListPartitionReassignments 0-0", "AlterPartition 0-3", "UpdateFeatures 0-2", "DescribeCluster 0-1", "ListTransactions 0-1", "AllocateProducerIDs 0-0"}
 		if a.ErrorCode != 0 || !slices.Equal(got, want) || a.FinalizedFeaturesEpoch != -1 {
 			t.Errorf("version %d: error %d, %q, features of epoch %d", v, a.ErrorCode, got, a.FinalizedFeaturesEpoch)
 		}

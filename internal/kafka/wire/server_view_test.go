@@ -16,6 +16,7 @@ func TestAnswersWaitForTheView(t *testing.T) {
 	var now atomic.Pointer[model.View]
 	show := func(topic string, partitions int32) {
 		c := model.NewCluster()
+		c.PutBroker(brokerWith(1))
 		c.AddTopic(topic)
 		for p := range partitions {
 			c.UpdateAssignment(model.TP(topic, p), model.ReplicaAssignment{Replicas: []int32{1}})
