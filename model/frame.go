@@ -456,6 +456,8 @@ type Frame struct {
 	Doubts   int // how many parts of a replayed past are damaged or missing
 	Open     *OpenRequests
 	Channels []Channel
+	// ReachedBy are the brokers that have sent a request to kstate's listener, in control mode.
+	ReachedBy []int32
 
 	Inspection  *Inspection
 	Explanation *Explanation // see the command Explain; nil until it is ready

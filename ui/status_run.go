@@ -146,8 +146,22 @@ func idleText(f *model.Frame) span {
 		return span{faint, followingText(f.Following)}
 	case f.OnStandby():
 		return span{warn, standbyText(f)}
+	case f.Mode == model.ControlMode:
+		return listenerText(f)
 	}
 	return span{faint, "idle"}
+}
+
+// listenerText says whether brokers have reached kstate. They connect only when they need the controller, as for an
+// ISR change.
+func listenerText(f *model.Frame) span {
+	switch a := f.Attention; {
+	case len(f.ReachedBy) > 0:
+		return span{faint, "idle; kstate's listener was reached by " + model.Plural(len(f.ReachedBy), "broker")}
+	case a != nil && a.UnderReplicated > 0 && a.BrokersDown == 0:
+		return span{warn, "no broker has reached kstate's listener; if ISRs do not grow, quit"}
+	}
+	return span{faint, "idle; no broker has reached kstate's listener yet"}
 }
 
 // followingText is empty while the cluster's own controller is followed without a surprise.

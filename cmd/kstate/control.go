@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/app"
+	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/debug/env"
 	"kstate/internal/kafka/security"
@@ -36,7 +37,7 @@ To step through a topic deletion:
   2. 4 opens the Step view, and space pauses the controller.
   3. D lists the topics. Choose one, press enter, and type its name to confirm.
   4. The right arrow takes a step. The step that destroys the data is marked.
-  5. space continues. V previews a preferred election, and y runs it.
+  5. space continues. V previews a preferred election, y runs it, and esc closes.
   6. q and y quit, and a broker takes over.
 
 A paused controller does not react when a broker fails, so it continues by itself after 20 seconds without a key. If something urgent waits, only a step extends the pause.
@@ -84,6 +85,7 @@ func runControl(inv *invocation) error {
 	if opt.ZooKeeper, err = controlledZooKeeper(inv, s); err != nil {
 		return err
 	}
+	opt.ClusterFlags = clusterFlags(inv, source.Live{ZooKeeper: opt.ZooKeeper})
 	if opt.Rules, err = authorization(inv, s); err != nil {
 		return err
 	}
@@ -119,6 +121,7 @@ func runControl(inv *invocation) error {
 // listeners reads --listener.
 func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 	var out []env.Listener
+	var missing, unmapped []string
 	names := []string{}
 	for _, text := range inv.given["listener"] {
 		name, address, named := strings.Cut(text, "://")
@@ -133,26 +136,39 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 		if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
 			return nil, inv.misuse("--listener %s: brokers and clients are told this address, so it needs a host that they can reach", text)
 		}
-		protocol, err := listenerProtocol(s, name)
-		if err != nil {
-			return nil, inv.misuse("--listener %s: %v", text, err)
-		}
 		if slices.Contains(names, name) {
 			return nil, inv.misuse("--listener %s: the name %s is given twice", text, name)
 		}
 		names = append(names, name)
-		out = append(out, env.Listener{Name: name, Address: address, Protocol: protocol})
+		protocol, err := listenerProtocol(s, name)
+		switch {
+		case err != nil:
+			missing = append(missing, fmt.Sprintf("--listener %s: %v", text, err))
+		case protocol == "":
+			unmapped = append(unmapped, name+":PLAINTEXT")
+		default:
+			out = append(out, env.Listener{Name: name, Address: address, Protocol: protocol})
+		}
 	}
-	if len(out) == 0 {
+	if len(names) == 0 {
 		return nil, inv.misuse("where can brokers and clients reach kstate? Give --listener")
 	}
-	if want := s.Engine.InterBrokerListener; !slices.Contains(names, want) {
-		return nil, inv.misuse("brokers connect to each other on the listener %s (inter.broker.listener.name): give a --listener with that name, not only %s", want, strings.Join(names, ", "))
+	if len(unmapped) > 0 {
+		missing = append(missing, fmt.Sprintf("which security protocol has each --listener? Give a broker's server.properties with --properties, "+
+			"or --override listener.security.protocol.map=%s (or other protocols, with their ssl.* and sasl.* settings)", strings.Join(unmapped, ",")))
 	}
-	return out, checkSecurity(inv, s, out)
+	if want := s.Engine.InterBrokerListener; !slices.Contains(names, want) {
+		missing = append(missing, fmt.Sprintf("kstate takes %s for the inter-broker listener: give a --listener with that name, not only %s, "+
+			"or --override inter.broker.listener.name=NAME", want, strings.Join(names, ", ")))
+	}
+	missing = append(missing, missingSecurity(s, out)...)
+	if len(missing) > 0 {
+		return nil, inv.misuse("%s", strings.Join(missing, ". Also: "))
+	}
+	return out, nil
 }
 
-// listenerProtocol is the security protocol of a listener.
+// listenerProtocol is the security protocol of a listener; empty if the settings do not say.
 // Kafka: listener.security.protocol.map.
 func listenerProtocol(s *config.Controller, name string) (security.Protocol, error) {
 	if s.SecurityProtocols == nil {
@@ -162,7 +178,7 @@ func listenerProtocol(s *config.Controller, name string) (security.Protocol, err
 	}
 	mapped, ok := s.SecurityProtocols[name]
 	if !ok {
-		return "", fmt.Errorf("which security protocol? Give listener.security.protocol.map=%s:PLAINTEXT (or another) with --properties or --override", name)
+		return "", nil
 	}
 	p, err := security.ParseProtocol(mapped)
 	if err != nil {
@@ -171,28 +187,27 @@ func listenerProtocol(s *config.Controller, name string) (security.Protocol, err
 	return p, err
 }
 
-// checkSecurity checks the TLS and SASL settings of all listeners, and those for
+// missingSecurity checks the TLS and SASL settings of all listeners, and those for
 // connections to brokers, before anything starts.
-func checkSecurity(inv *invocation, s *config.Controller, listeners []env.Listener) error {
+func missingSecurity(s *config.Controller, listeners []env.Listener) (missing []string) {
 	unasked := func(string, security.Mechanism) (security.ScramCredential, bool, error) {
 		return security.ScramCredential{}, false, nil
 	}
 	for _, l := range listeners {
+		host, _, _ := splitPort(l.Address) // it has been checked
 		how, err := security.NewListener(l.Name, l.Protocol, s.Security, unasked)
 		if err != nil {
-			return inv.misuse("--listener %s://%s (%s): %v", l.Name, l.Address, l.Protocol, err)
-		}
-		host, _, _ := splitPort(l.Address) // it has been checked
-		if err := how.CheckHost(host); err != nil {
-			return inv.misuse("--listener %s://%s: %v", l.Name, l.Address, err)
+			missing = append(missing, fmt.Sprintf("--listener %s://%s (%s): %v", l.Name, l.Address, l.Protocol, err))
+		} else if err := how.CheckHost(host); err != nil {
+			missing = append(missing, fmt.Sprintf("--listener %s://%s: %v", l.Name, l.Address, err))
 		}
 		if l.Name == s.Engine.InterBrokerListener {
 			if _, err := security.BrokerChannel(s.Security, l.Name, l.Protocol); err != nil {
-				return inv.misuse("cannot connect to brokers on listener %s (%s): %v", l.Name, l.Protocol, err)
+				missing = append(missing, fmt.Sprintf("cannot connect to brokers on listener %s (%s): %v", l.Name, l.Protocol, err))
 			}
 		}
 	}
-	return nil
+	return missing
 }
 
 // authorization reads --authorization. It returns nil without that flag, and then the

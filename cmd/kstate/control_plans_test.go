@@ -57,16 +57,21 @@ func (d controlDesk) confirm(p *model.Plan) string {
 	return o.Lines[len(o.Lines)-1].Text
 }
 
-// onStandby runs control mode beside the controller of a lab.
-func onStandby(t *testing.T, l *labtest.Lab, operate func(controlDesk)) (auditLog string) {
+// controlOptions are for control mode beside the controller of a lab.
+func controlOptions(t *testing.T, l *labtest.Lab) app.ControlOptions {
 	settings, err := new(config.Broker).With(config.OverrideSource, config.AutoRebalance, "false").Controller()
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	opt := app.ControlOptions{ZooKeeper: zkwatch.Options{Servers: l.Cluster().Addr(), SessionTimeout: 30 * time.Second}, Settings: settings, ID: -1,
+	return app.ControlOptions{ZooKeeper: zkwatch.Options{Servers: l.Cluster().Addr(), SessionTimeout: 30 * time.Second}, Settings: settings, ID: -1,
 		Listeners: []env.Listener{{Name: "PLAINTEXT", Address: "127.0.0.1:0"}}, Time: app.TimeOptions{HistoryBytes: 1 << 24},
 		Journal: journal.Options{Path: filepath.Join(dir, "journal")}, AuditLog: filepath.Join(dir, "audit.log"), Say: func(string) {}}
+}
+
+// onStandby runs control mode beside the controller of a lab.
+func onStandby(t *testing.T, l *labtest.Lab, operate func(controlDesk)) (auditLog string) {
+	opt := controlOptions(t, l)
 	c, err := app.NewControl(t.Context(), opt)
 	if err == nil {
 		err = c.Run(t.Context(), func(_ context.Context, s app.Screen) error {

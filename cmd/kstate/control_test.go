@@ -233,10 +233,12 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 // askMetadata asks the controller directly, because the client would use its cache.
 func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 	t.Helper()
-	m, err := kmsg.NewPtrMetadataRequest().RequestWith(soon(t), client.SeedBrokers()[0])
-	if err != nil {
-		t.Fatal(err)
-	}
+	var m *kmsg.MetadataResponse
+	await(t, "metadata, which the controller withholds until it knows a broker", func() bool {
+		var err error
+		m, err = kmsg.NewPtrMetadataRequest().RequestWith(soon(t), client.SeedBrokers()[0])
+		return err == nil
+	})
 	return m
 }
 
@@ -396,6 +398,10 @@ func TestControlRefuses(t *testing.T) {
 		{"/held", "--id 4", exitUsage, "a broker with this id has replicas, for example of t-0"},
 		{"/held", "--id 5", exitUsage, "a broker with this id is registered"},
 		{"/held", "--listener OTHER://127.0.0.1:0 --override inter.broker.listener.name=other --override listener.security.protocol.map=OTHER:PLAINTEXT", exitError, "broker 5 has no listener OTHER"},
+		{"/held", "--listener A://127.0.0.1:0 --override inter.broker.listener.name=A --override listener.security.protocol.map=A:PLAINTEXT", exitError,
+			"Give --listener PLAINTEXT://HOST:PORT, and a broker's server.properties"},
+		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", exitUsage, "map=A:PLAINTEXT,B:PLAINTEXT"},
+		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", exitUsage, "--override inter.broker.listener.name=NAME"},
 		{"/broken", "", exitError, "no controller can start on this tree: /broken"},
 		{"/oddid", "", exitError, `"five" is not a broker id`},
 		{"/noepoch", "", exitError, "no controller can start on this tree"},

@@ -34,6 +34,7 @@ const noFaults = "to inject faults into a live cluster, start kstate control wit
 type ControlOptions struct {
 	ZooKeeper      zkwatch.Options // how to connect; Gate is set here
 	Context        string          // see model.Frame
+	ClusterFlags   string          // name the cluster in suggested commands; each begins with a space
 	Settings       *config.Controller
 	Listeners      []env.Listener  // where brokers and clients reach the controller
 	Rules          *security.Rules // who may do what; nil to use the authorizer from Settings
@@ -65,6 +66,9 @@ type Control struct {
 	admin        *admin.Administrator
 	settings     clusterSettings
 	term         atomic.Pointer[term] // nil on standby
+	served       atomic.Bool          // it has had a term
+	traffic      brokerTraffic
+	end          context.CancelCauseFunc // makes Run return
 	headless     bool
 	znodes       func() model.Znodes // nil if headless
 
@@ -76,6 +80,8 @@ type Control struct {
 // it, and creates the recording. Call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
+	c.settings.survey.Store(&brokerSurvey{})
+	c.traffic.deniedSince = map[int32]time.Time{}
 	clusterID, err := c.prepare(ctx)
 	if err != nil {
 		return nil, err
@@ -103,6 +109,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	}()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+	c.end = cancel
 	c.headless = show == nil
 	c.admin = &admin.Administrator{Ctx: ctx, Engine: ownEngine{c}, Probe: c.opt.Probe}
 	defer c.admin.Close()
@@ -124,7 +131,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		znodes = startMirror(ctx, c.opt.ZooKeeper, ownEngine{c}.Settings)
 		c.znodes = znodes.znodes
 	}
-	session := c.start(self, cancel)
+	session := c.start(self)
 	if err := c.announce(); err != nil || ctx.Err() != nil {
 		c.outside.Close()
 		return err
@@ -132,16 +139,20 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	go c.followSettings(ctx)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
 	defer stop()
+	stepDown := sync.OnceValue(c.stepDown)
+	context.AfterFunc(ctx, func() { stepDown() }) // a terminal that does not read can hold this goroutine for ever
 	var err error
 	if c.headless {
-		newStatusPrinter(c.opt.Say, self).print(ctx, session.Frames())
+		newStatusPrinter(c.opt.Say, self, c.settings.survey.Load().brokers()).print(ctx, session.Frames())
 	} else {
 		opt := c.opt.Time
 		opt.controller, opt.brokers = session.Config, c.opt.Poller
 		err = show(ctx, withForks(ctx, c.withPlans(ctx, znodes), znodes.snapshot, opt))
 	}
-	c.admin.StopBatches()
-	c.resign(session)
+	cancel(nil)
+	for _, line := range stepDown() {
+		c.opt.Say(line)
+	}
 	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) {
 		err = why
 	}
@@ -165,6 +176,7 @@ func (c *Control) connect(ctx context.Context) error {
 	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.Security, Rules: c.opt.Rules,
 		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(static[model.UncleanSetting]),
 		RequestTimeout: s.RequestTimeout, OnInput: func(in model.Input) { c.onInput(ctx, in) }, OnFailure: c.failed}
+	opt.NoAuthorizer = func() bool { return c.settings.survey.Load().noAuthorizer() }
 	if c.opt.Rules == nil && s.Authorizer != "" {
 		opt.Authorizer = &env.Authorizer{SuperUsers: s.SuperUsers, EveryoneIfNone: s.EveryoneIfNone}
 	}
@@ -189,11 +201,11 @@ func (c *Control) connect(ctx context.Context) error {
 	return nil
 }
 
-func (c *Control) start(self model.Broker, cancel context.CancelCauseFunc) *debugger.Session {
+func (c *Control) start(self model.Broker) *debugger.Session {
 	cfg := c.settings.current.Load().Engine
 	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers = c.id, c.brokerConfig, &self, true
 	eng := engine.New(cfg)
-	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng, cancel}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
+	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
@@ -211,7 +223,20 @@ type controlEnvironment struct {
 	*env.Live
 	control *Control
 	engine  *engine.Engine
-	end     context.CancelCauseFunc
+}
+
+// Perform implements debugger.Environment.
+func (e *controlEnvironment) Perform(s model.Step) model.Result {
+	if joinsElection(s) && e.control.awaitFitness(e.control.admin.Ctx) != nil {
+		return model.Result{At: time.Now().UnixMilli(), Code: model.CodeSessionExpired} // kstate is about to close it
+	}
+	return e.Live.Perform(s)
+}
+
+// joinsElection tells whether a step claims a vacant /controller.
+func joinsElection(s model.Step) bool {
+	call, ok := s.(*model.Call)
+	return ok && len(call.Ops) > 0 && call.Ops[0].Kind == model.OpCreate && call.Ops[0].Path == model.ControllerPath
 }
 
 // EventEnded implements debugger.Environment.
@@ -222,7 +247,7 @@ func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bo
 		replace(e.control.settings.wake, struct{}{})
 	}
 	if why := hopeless(e.engine); why != nil {
-		e.end(why)
+		e.control.end(why)
 	}
 }
 

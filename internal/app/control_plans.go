@@ -3,7 +3,6 @@ package app
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"kstate/engine"
@@ -30,6 +29,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 				return
 			case f := <-session.Frames():
 				changes.Attach(&f)
+				f.ReachedBy = c.traffic.reachedBy()
 				replace(out, f)
 			case command := <-commands:
 				m.mu.Lock()
@@ -59,14 +59,19 @@ func (e ownEngine) ID() int32 { return e.id }
 
 func (e ownEngine) Settings() *config.Broker { return e.settings.current.Load().InForce() }
 
-func (e ownEngine) Terms() (notes, warnings []string) {
+func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 	known := e.settings.current.Load()
 	notes = known.Origins()
 	z, _ := (&znodeReader{e.admin.Conn}).get(model.BrokerConfigPath(e.id), model.BrokerDefaultConfigPath()) // prepare has read them
 	if value, path := model.FindSetting(model.UncleanSetting, "", e.id, func(path string) []byte { return z[path].Data }); path != "" {
 		notes = append(notes, "the dynamic setting in "+path+" wins: "+model.UncleanSetting+"="+value)
 	}
-	return notes, slices.Clone(known.warnings)
+	survey := e.freshSurvey(e.admin.Ctx)
+	warnings = append(survey.warnings(e.outside.Self()), known.warnings...)
+	if doubt := e.authorizerDoubt(survey); doubt != "" {
+		warnings = append(warnings, doubt)
+	}
+	return notes, warnings, survey.unfit()
 }
 
 func (e ownEngine) Urgent(ctx context.Context) (string, error) {

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"kstate/engine"
 	"kstate/internal/cluster/source"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -153,6 +155,20 @@ func (zr *znodeReader) children(path string) ([]string, error) {
 	return nil, source.Unknown(fmt.Errorf("%s: children of %s: ZooKeeper answered %s", zr.conn.Address(), path, r.Code))
 }
 
+// topics reads the znodes of all topics, in the order of their names.
+func (zr *znodeReader) topics() ([]model.Znode, error) {
+	names, err := zr.children(model.TopicsPath)
+	if err != nil {
+		return nil, err
+	}
+	paths := make([]string, len(names))
+	for i, name := range names {
+		paths[i] = model.TopicPath(name)
+	}
+	znodes, err := zr.get(paths...)
+	return slices.SortedFunc(maps.Values(znodes), func(a, b model.Znode) int { return strings.Compare(a.Path, b.Path) }), err
+}
+
 // refuseKRaft returns an error if a KRaft controller has the cluster or is taking it over,
 // because it must not have a ZooKeeper controller then. It also checks that a controller
 // can read the znodes.
@@ -232,30 +248,18 @@ func unstartable(err error) error {
 // could start, it returns an error.
 func (zr *znodeReader) takenIDs(interBrokerListener string) (map[int32]string, error) {
 	out := map[int32]string{}
-	topics, err := zr.children(model.TopicsPath)
+	topics, err := zr.topics()
 	if err != nil {
 		return nil, err
 	}
-	paths := make([]string, len(topics))
-	for i, t := range topics {
-		paths[i] = model.TopicPath(t)
-	}
-	z, err := zr.get(paths...)
-	if err != nil {
-		return nil, err
-	}
-	for i, path := range paths {
-		r, ok := z[path]
-		if !ok {
-			continue
-		}
-		a, _, err := model.DecodeTopic(path, r.Data)
+	for _, z := range topics {
+		a, _, err := model.DecodeTopic(z.Path, z.Data)
 		if err != nil {
 			return nil, unstartable(err)
 		}
 		for _, p := range a.Partitions {
 			for _, b := range p.Replicas {
-				out[b] = fmt.Sprintf("a broker with this id has replicas, for example of %s-%d", topics[i], p.Partition)
+				out[b] = fmt.Sprintf("a broker with this id has replicas, for example of %s-%d", model.ChildName(z.Path), p.Partition)
 			}
 		}
 	}
@@ -289,11 +293,29 @@ func (zr *znodeReader) registeredIDs(out map[int32]string, interBrokerListener s
 			return unstartable(err)
 		}
 		if _, ok := reg.Endpoint(interBrokerListener); !ok {
-			return unstartable(fmt.Errorf("broker %d has no listener %s (inter.broker.listener.name), only %s", id, interBrokerListener, endpoints(reg.Broker)))
+			return wrongListeners(id, reg.Broker, interBrokerListener)
 		}
 		out[id] = "a broker with this id is registered"
 	}
 	return nil
+}
+
+// wrongListeners names all that it takes to be the controller of a broker with other listeners.
+func wrongListeners(id int32, b model.Broker, interBrokerListener string) error {
+	var flags, protocols []string
+	secured := false
+	for _, e := range b.Endpoints {
+		flags = append(flags, "--listener "+e.Listener+"://HOST:PORT")
+		protocols = append(protocols, e.Listener+":"+e.Protocol)
+		secured = secured || security.Protocol(e.Protocol) != security.Plaintext
+	}
+	settings := "a broker's server.properties with --properties"
+	if !secured {
+		settings += fmt.Sprintf(", or else --override listener.security.protocol.map=%s --override inter.broker.listener.name=NAME",
+			strings.Join(protocols, ","))
+	}
+	return fmt.Errorf("broker %d has no listener %s (inter.broker.listener.name), only %s. Give %s, and %s",
+		id, interBrokerListener, endpoints(b), strings.Join(flags, " "), settings)
 }
 
 // makeChroot creates the chroot, as the first broker of a cluster does. It uses a

@@ -3,21 +3,11 @@ package app
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"kstate/engine"
-	"kstate/internal/debug/debugger"
 	"kstate/internal/ops/admin"
 	"kstate/model"
-	"kstate/zkwatch"
 )
-
-// resignTimeout is how long the controller may take to resign properly. After that, closing
-// the session has the same effect.
-const resignTimeout = 5 * time.Second
-
-// successorTimeout is how long kstate waits at its end for a broker to take over.
-const successorTimeout = 3 * time.Second
 
 // maxExpected is how many lines of what a takeover changes are printed.
 const maxExpected = 40
@@ -31,7 +21,7 @@ type term struct {
 // announce says what kstate will do as the controller. If it takes over at once, that is a change like any other,
 // except that the operator has agreed by starting kstate.
 func (c *Control) announce() error {
-	notes, warnings := ownEngine{c}.Terms()
+	notes, warnings, refusal := ownEngine{c}.Terms()
 	for _, warning := range warnings {
 		notes = append(notes, "WARNING: "+warning)
 	}
@@ -43,7 +33,15 @@ func (c *Control) announce() error {
 		return err
 	}
 	vacant := holder == engine.NoController
-	if vacant || c.opt.TakeOver {
+	switch {
+	case refusal != nil && c.opt.TakeOver:
+		for _, warning := range c.settings.survey.Load().warnings(c.outside.Self()) {
+			c.opt.Say("WARNING: " + warning)
+		}
+		return fmt.Errorf("cannot take over: %w", refusal)
+	case refusal != nil:
+		c.Session().Notify(model.Warn, model.Printable("WARNING: kstate cannot take over: "+refusal.Error()))
+	case vacant || c.opt.TakeOver:
 		err := c.takeOver(vacant)
 		if err == nil || !vacant {
 			return err
@@ -92,11 +90,18 @@ func (c *Control) noteRole(active bool, epoch int32) {
 	case active && t == nil:
 		ctx, end := context.WithCancel(context.Background())
 		c.term.Store(&term{ctx, end})
+		c.served.Store(true)
+		go func() {
+			if why := c.watchFitness(ctx); why != nil {
+				c.end(fmt.Errorf("resigned as the controller: %w", why))
+			}
+		}()
 		c.auditRole("become the controller", fmt.Sprintf("done: kstate is the controller, with id %d and epoch %d", c.id, epoch))
 	case !active && t != nil:
 		t.end()
 		c.term.Store(nil)
 		c.auditRole("lose the controller's role", errNotController.Error())
+		go c.notifyOfLeftovers()
 	}
 }
 
@@ -105,92 +110,4 @@ func (c *Control) auditRole(what, outcome string) {
 	if err := c.admin.Audit.End(p, c.outside.Conn.State().SessionID, outcome); err != nil {
 		c.failed(err)
 	}
-}
-
-// resign gives up the controller's role. If that takes too long, closing the session has
-// the same effect.
-func (c *Control) resign(s *debugger.Session) {
-	if t := c.term.Load(); t != nil {
-		defer t.end()
-		defer c.reportSuccessor()
-	} else {
-		defer c.opt.Say("stopped; kstate is not the controller")
-	}
-	defer c.outside.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), resignTimeout)
-	defer cancel()
-	if err := s.Resign(ctx); err != nil {
-		c.opt.Say(fmt.Sprintf("the controller did not stop within %s; its session is closed anyway", resignTimeout))
-		return
-	}
-	left := make(chan error, 1)
-	go func() { left <- c.leave() }() // if the connection is lost, this waits until it is closed
-	var err error
-	select {
-	case err = <-left:
-	case <-ctx.Done():
-		err = fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignTimeout)
-	}
-	if err != nil {
-		c.opt.Say(err.Error() + "; it will disappear with the session")
-	}
-}
-
-// leave deletes /controller if it belongs to this session, so that the brokers elect a new
-// controller at once. ZooKeeper might notice the end of the session only later. The check
-// of the epoch makes sure that we don't delete the znode of a successor.
-func (c *Control) leave() error {
-	conn := c.outside.Conn
-	if st := conn.State(); st.Phase != zkwatch.Connected {
-		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, st.Phase)
-	}
-	r := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{{Kind: model.OpGet, Path: model.ControllerEpochPath}, {Kind: model.OpExists, Path: model.ControllerPath}}})
-	if len(r.Ops) != 2 || r.Ops[1].Code != model.CodeOK || r.Ops[1].Stat.EphemeralOwner != conn.State().SessionID {
-		return nil // there is none, or it belongs to somebody else
-	}
-	r = conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
-		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: r.Ops[0].Stat.Version},
-		{Kind: model.OpDelete, Path: model.ControllerPath, Version: r.Ops[1].Stat.Version}}})
-	if len(r.Ops) != 2 {
-		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, r.Code)
-	}
-	if code := r.Ops[1].Code; code != model.CodeOK {
-		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, code)
-	}
-	return nil
-}
-
-// reportSuccessor says which broker has taken over from kstate.
-func (c *Control) reportSuccessor() {
-	ctx, cancel := context.WithTimeout(context.Background(), successorTimeout)
-	defer cancel()
-	found := make(chan string, 1)
-	go func() { found <- c.awaitSuccessor(ctx) }() // if the connection is lost, this waits until it is closed
-	outcome := unknownSuccessor
-	select {
-	case outcome = <-found:
-	case <-time.After(successorTimeout + time.Second):
-	}
-	c.auditRole("resign as the controller", outcome)
-	c.opt.Say("stopped; " + outcome)
-}
-
-const unknownSuccessor = "ZooKeeper does not answer, so it is not known which broker takes over"
-
-func (c *Control) awaitSuccessor(ctx context.Context) string {
-	const pollPeriod = 50 * time.Millisecond
-	zr := &znodeReader{c.admin.Conn}
-	for ; ctx.Err() == nil; time.Sleep(pollPeriod) {
-		holder, err := zr.holder()
-		if err != nil {
-			return unknownSuccessor
-		}
-		if holder != engine.NoController && holder != c.id {
-			return fmt.Sprintf("broker %d is the controller now", holder)
-		}
-		if brokers, err := zr.children(model.BrokerIDsPath); err == nil && len(brokers) == 0 {
-			return "kstate is not the controller, and no broker is registered that could take over"
-		}
-	}
-	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", successorTimeout)
 }

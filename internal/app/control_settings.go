@@ -1,36 +1,25 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"net"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"kstate/internal/config"
-	"kstate/internal/kafka/client"
-	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
 const (
-	describeTimeout = 3 * time.Second
-	// maxDescribed is how many brokers are asked at once, in case the first does not answer.
-	maxDescribed = 3
 	// The brokers are asked again, at growing intervals, while their settings are unknown or kstate is on standby.
 	minDescribePause = time.Second
 	maxDescribePause = 30 * time.Second
 )
-
-var errNoBroker = errors.New("no broker is registered yet")
 
 // clusterSettings gives kstate's controller the settings of the cluster's own.
 type clusterSettings struct {
@@ -39,6 +28,7 @@ type clusterSettings struct {
 	wake     chan struct{} // a broker has registered
 	asking   sync.Mutex    // from a question until its answer is applied
 	current  atomic.Pointer[knownSettings]
+	survey   atomic.Pointer[brokerSurvey] // the newest; never nil
 }
 
 // knownSettings are what the last answer has led to.
@@ -49,17 +39,22 @@ type knownSettings struct {
 	warnings []string
 }
 
-// ask asks the controller, or else the broker that registered first.
+// describe surveys the brokers. It returns the settings of the controller, or else of the broker that registered first.
+func (s *clusterSettings) describe(ctx context.Context, zr *znodeReader) (config.Reported, error) {
+	survey, err := surveyBrokers(ctx, zr, s.given)
+	if err != nil {
+		return config.Reported{}, err
+	}
+	s.survey.Store(survey)
+	return survey.reported()
+}
+
 func (s *clusterSettings) ask(ctx context.Context, zr *znodeReader) *knownSettings {
-	reported, err := s.describeAny(ctx, zr)
+	reported, err := s.describe(ctx, zr)
 	if err == nil {
 		err = zr.dropDynamicUnclean(reported.Values)
 	}
 	k := &knownSettings{Adopted: s.given.Adopt(reported), broker: reported.Broker, err: err, warnings: s.given.Unenforced(reported, s.ownRules)}
-	refusal, refused := errors.AsType[*client.NodeError](err)
-	if refused && refusal.Code == model.ErrClusterAuthorizationFailed && s.given.Authorizer == "" && !s.ownRules {
-		k.warnings = append(k.warnings, "the brokers have an authorizer that refuses kstate, so they may refuse its requests as the controller too. "+config.NoAuthorizer)
-	}
 	if assumed := k.Assumed(); assumed != nil {
 		why := fmt.Sprintf("broker %d does not report them", k.broker)
 		if err != nil {
@@ -69,91 +64,6 @@ func (s *clusterSettings) ask(ctx context.Context, zr *znodeReader) *knownSettin
 			why, strings.Join(assumed, ", ")))
 	}
 	return k
-}
-
-func (s *clusterSettings) describeAny(ctx context.Context, zr *znodeReader) (config.Reported, error) {
-	brokers, err := zr.brokersToAsk()
-	if err != nil || len(brokers) == 0 {
-		return config.Reported{}, cmp.Or(err, errNoBroker)
-	}
-	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
-	defer cancel()
-	type answer struct {
-		config.Reported
-		err error
-	}
-	var answers []chan answer
-	for _, b := range brokers[:min(len(brokers), maxDescribed)] {
-		from := make(chan answer, 1)
-		answers = append(answers, from)
-		go func() {
-			values, err := s.describe(ctx, b)
-			from <- answer{config.Reported{Broker: b.ID, Values: values}, err}
-		}()
-	}
-	for _, from := range answers {
-		a := <-from
-		if a.err == nil {
-			return a.Reported, nil
-		}
-		if err == nil {
-			err = fmt.Errorf("broker %d: %w", a.Broker, a.err)
-		}
-	}
-	return config.Reported{}, err
-}
-
-// describe connects as the controller will.
-func (s *clusterSettings) describe(ctx context.Context, b model.Broker) (map[string]string, error) {
-	e, ok := b.Endpoint(s.given.Engine.InterBrokerListener)
-	if !ok {
-		return nil, fmt.Errorf("it has no listener %s", s.given.Engine.InterBrokerListener)
-	}
-	channel, err := security.BrokerChannel(s.given.Security, e.Listener, security.Protocol(e.Protocol))
-	if err != nil {
-		return nil, err
-	}
-	node, err := client.NewNode(net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))), channel, describeTimeout)
-	if err != nil {
-		return nil, err
-	}
-	defer node.Close()
-	values, err := node.Settings(ctx, b.ID)
-	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("no answer within %v", describeTimeout)
-	}
-	return values, err
-}
-
-// brokersToAsk are the registered brokers: the controller, and then the others in the order of their registration.
-func (zr *znodeReader) brokersToAsk() (brokers []model.Broker, err error) {
-	names, err := zr.children(model.BrokerIDsPath)
-	if err != nil {
-		return nil, err
-	}
-	paths := []string{model.ControllerPath}
-	for _, name := range names {
-		paths = append(paths, model.BrokerIDsPath+"/"+name)
-	}
-	znodes, err := zr.get(paths...)
-	if err != nil {
-		return nil, err
-	}
-	controller, noController := model.DecodeControllerRegistration(model.ControllerPath, znodes[model.ControllerPath].Data)
-	delete(znodes, model.ControllerPath)
-	for _, z := range slices.SortedFunc(maps.Values(znodes), func(a, b model.Znode) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) }) {
-		registration, err := model.DecodeBroker(z.Path, z.Data)
-		b := registration.Broker
-		b.ID = model.ParsePath(z.Path).Broker
-		switch {
-		case err != nil:
-		case noController != nil || b.ID != controller.Broker:
-			brokers = append(brokers, b)
-		case !controller.Outsider:
-			brokers = slices.Insert(brokers, 0, b)
-		}
-	}
-	return brokers, nil
 }
 
 // dropDynamicUnclean keeps a cluster-wide dynamic value from being taken for that of server.properties, where it
@@ -189,11 +99,12 @@ func (c *Control) learnSettings(ctx context.Context) {
 	s.asking.Lock()
 	defer s.asking.Unlock()
 	was := s.current.Load()
-	if was.err == nil && c.term.Load() != nil {
+	keep := was.err == nil && c.term.Load() != nil
+	if _, unanswered := s.survey.Load().reported(); keep && unanswered == nil {
 		return
 	}
 	now := s.ask(ctx, &znodeReader{c.admin.Conn})
-	if now.err != nil && was.err == nil || ctx.Err() != nil {
+	if keep || now.err != nil && was.err == nil || ctx.Err() != nil {
 		return
 	}
 	s.current.Store(now)
@@ -219,6 +130,7 @@ func (c *Control) learnSettings(ctx context.Context) {
 // onInput passes an input to the controller. That begins to work with the first brokers when it has their protocol,
 // so it must have their settings by then.
 func (c *Control) onInput(ctx context.Context, in model.Input) {
+	c.traffic.note(in)
 	if learned, ok := in.(*model.ProtocolLearned); ok {
 		c.learnSettings(ctx)
 		if configured := c.settings.current.Load().Engine.IBP; configured != model.NoIBP {

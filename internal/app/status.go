@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/engine"
 	"kstate/internal/kafka/wire"
@@ -32,11 +31,12 @@ type statusPrinter struct {
 	self    model.Broker
 	status  model.ControllerStatus
 	linked  bool
-	missing []string
+	missing []string // listeners that have been named
 }
 
-func newStatusPrinter(say func(string), self model.Broker) *statusPrinter {
-	return &statusPrinter{notices: notices{say: say}, self: self, linked: true, status: model.ControllerStatus{ID: engine.NoController}}
+func newStatusPrinter(say func(string), self model.Broker, announced []model.Broker) *statusPrinter {
+	return &statusPrinter{notices: notices{say: say}, self: self, linked: true, missing: wire.Missing(announced, self),
+		status: model.ControllerStatus{ID: engine.NoController}}
 }
 
 // print prints the changes in the frames until ctx ends.
@@ -70,9 +70,9 @@ func (p *statusPrinter) see(f *model.Frame) {
 	p.notices.see(f)
 	missing := wire.Missing(f.View.Brokers(), p.self)
 	if !slices.Equal(missing, p.missing) && len(missing) > 0 {
-		p.say(fmt.Sprintf("clients on these listeners cannot find the controller: %s; give kstate a --listener for each", strings.Join(missing, ", ")))
+		p.say(missingListeners(missing))
+		p.missing = missing
 	}
-	p.missing = missing
 }
 
 func (p *statusPrinter) holder(c model.ControllerStatus) string {

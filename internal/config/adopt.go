@@ -38,6 +38,9 @@ type Reported struct {
 	Values map[string]string
 }
 
+// Authorizer is the class of the broker's authorizer; empty if it has reported none.
+func (r Reported) Authorizer() string { return strings.TrimSpace(r.Values[authorizerClass]) }
+
 // Adopted are the settings of a controller of kstate's that stands in for a cluster's own.
 type Adopted struct {
 	Engine engine.Config
@@ -126,14 +129,15 @@ func (a Adopted) bySource() (sources []string, settings map[string][]string) {
 }
 
 // NoAuthorizer ends a warning that the brokers have an authorizer and kstate has none.
-const NoAuthorizer = "kstate was not given its settings and checks no ACLs: every client that can connect may create, change and delete topics. " +
+const NoAuthorizer = "kstate was not given its settings and checks no ACLs: every client that can connect may create, change and delete topics and SCRAM users. " +
+	"It forwards reads under the brokers' login, but no change of configs, ACLs or quotas. " +
 	"Give a broker's server.properties with --properties, or rules with --authorization"
 
 // Unenforced warns of the rules that the cluster's own controller enforces and kstate does not. ownRules tells
 // that the operator has given rules with --authorization.
 func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
 	_, hasSuperUsers := c.Given.Lookup(superUsers)
-	switch class := strings.TrimSpace(r.Values[authorizerClass]); {
+	switch class := r.Authorizer(); {
 	case ownRules:
 	case class != "" && c.Authorizer == "":
 		warnings = append(warnings, fmt.Sprintf("the brokers have an authorizer (%s). %s", class, NoAuthorizer))

@@ -60,8 +60,8 @@ func (a localAddress) String() string {
 	return fmt.Sprintf("broker %d advertises %s for listener %s, where clients on other machines cannot reach it", a.broker, addressOf(a.Endpoint), model.Printable(a.Listener))
 }
 
-// isLocal recognises hosts that never lead to another machine, or not through a router.
-func isLocal(host string) bool {
+// IsLocalHost recognises hosts that never lead to another machine, or not through a router.
+func IsLocalHost(host string) bool {
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return !ip.Unmap().IsGlobalUnicast() // which private addresses are
 	}
@@ -78,14 +78,14 @@ func (c *Checker) findLocalAddresses() map[int32]localAddress {
 	for _, b := range c.view.Brokers() {
 		for _, e := range b.Endpoints {
 			madeUp := strings.HasSuffix(e.Host, ".invalid") // by a copy, for a broker that it starts
-			routable[e.Listener] = routable[e.Listener] || !isLocal(e.Host) && !madeUp
+			routable[e.Listener] = routable[e.Listener] || !IsLocalHost(e.Host) && !madeUp
 		}
 	}
 	found := map[int32]localAddress{}
 	for _, b := range c.view.Brokers() {
-		allLocal := !slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool { return !isLocal(e.Host) })
+		allLocal := !slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool { return !IsLocalHost(e.Host) })
 		for _, e := range b.Endpoints {
-			if routable[e.Listener] && isLocal(e.Host) && !found[b.ID].interBroker {
+			if routable[e.Listener] && IsLocalHost(e.Host) && !found[b.ID].interBroker {
 				found[b.ID] = localAddress{b.ID, e, allLocal || e.Listener == c.interBrokerListener()}
 			}
 		}

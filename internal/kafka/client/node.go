@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"strconv"
 	"strings"
@@ -84,6 +85,21 @@ func (n *Node) APIVersions(ctx context.Context) (*kmsg.ApiVersionsResponse, erro
 	return a, nil
 }
 
+// Brokers returns the host:port of each broker that the node lists, by id.
+func (n *Node) Brokers(ctx context.Context) (map[int32]string, error) {
+	q := kmsg.NewPtrMetadataRequest()
+	q.Topics = []kmsg.MetadataRequestTopic{} // brokers only
+	a, err := q.RequestWith(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	listed := map[int32]string{}
+	for _, b := range a.Brokers {
+		listed[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+	}
+	return listed, nil
+}
+
 // Settings asks the node, which has this id, for its settings. Secrets are never among them.
 func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error) {
 	q := kmsg.NewPtrDescribeConfigsRequest()
@@ -159,15 +175,9 @@ func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 	found := map[int32]string{}
 	var last error
 	for _, address := range c.bootstrap {
-		q := kmsg.NewPtrMetadataRequest()
-		q.Topics = []kmsg.MetadataRequestTopic{} // brokers only
-		r, err := c.AskAt(ctx, address, q)
-		if last = cmp.Or(err, last); err != nil {
-			continue
-		}
-		for _, b := range r.(*kmsg.MetadataResponse).Brokers {
-			found[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
-		}
+		known, err := askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[int32]string, error) { return n.Brokers(ctx) })
+		last = cmp.Or(err, last)
+		maps.Copy(found, known)
 	}
 	if len(found) == 0 {
 		return nil, last

@@ -17,7 +17,8 @@ type Engine interface {
 	// Settings are those in force while it is the controller.
 	Settings() *config.Broker
 	// Terms say where its settings come from, and warn of where it differs from the cluster's own controller.
-	Terms() (notes, warnings []string)
+	// With a refusal, it could not do a controller's work.
+	Terms() (notes, warnings []string, refusal error)
 	// Urgent is model.Frame.Urgent.
 	Urgent(context.Context) (string, error)
 	// TakeOver starts to replace a controller.

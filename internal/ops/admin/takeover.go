@@ -36,12 +36,17 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 func (d *draft) takeOver(e Engine) (holder int32) {
 	p := d.plan
 	p.takeover = true
-	p.Notes, p.Warnings = e.Terms() // in place of the warning that nothing happens without a controller
+	var refusal error
+	p.Notes, p.Warnings, refusal = e.Terms() // in place of the warning that nothing happens without a controller
 	holder, how := engine.NoController, "create "+model.ControllerPath
 	if z := d.get(model.ControllerPath); !z.Missing {
 		holder, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
 		p.What = fmt.Sprintf("take over from broker %d as the controller", holder)
 		how = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
+	}
+	if refusal != nil {
+		d.check("a broker accepts kstate", false, "%v", refusal)
+		return holder
 	}
 	p.Request = []string{fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()), how, "raise " + model.ControllerEpochPath}
 	p.recorded = p.Request

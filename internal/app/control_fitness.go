@@ -1,0 +1,165 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/kafka/security"
+	"kstate/internal/kafka/wire"
+	"kstate/model"
+)
+
+const (
+	// surveyLifetime lets the stages of one takeover share a survey.
+	surveyLifetime = 2 * time.Second
+	// rejectedLimit is how long kstate keeps the role while every broker rejects its login or its requests.
+	rejectedLimit = 10 * time.Second
+	// unreachableLimit is the same if they do not answer. Brokers that have died lose their registration sooner.
+	unreachableLimit = 30 * time.Second
+	// maxReasons is how many different refusals a message names.
+	maxReasons = 3
+)
+
+// refusals says which brokers do not accept kstate, and why; empty if all do.
+func (s *brokerSurvey) refusals() string {
+	var reasons []string
+	by := map[string][]int32{}
+	for _, c := range s.contacts {
+		if c.refusal == nil {
+			continue
+		}
+		reason := c.refusal.Error()
+		if login, ok := errors.AsType[*security.LoginError](c.refusal); ok {
+			reason = login.Error()
+		}
+		if by[reason] == nil && len(reasons) >= maxReasons {
+			reason = "other errors"
+		}
+		if by[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		by[reason] = append(by[reason], c.ID)
+	}
+	for i, reason := range reasons {
+		slices.Sort(by[reason])
+		reasons[i] = state.NameBrokers(by[reason]) + ": " + reason
+	}
+	return strings.Join(reasons, "; ")
+}
+
+// unfit says why kstate could not do a controller's work: brokers are registered, and none accepts it.
+func (s *brokerSurvey) unfit() error {
+	accepts := func(c brokerContact) bool { return c.refusal == nil }
+	if len(s.contacts) == 0 || slices.ContainsFunc(s.contacts, accepts) {
+		return nil
+	}
+	return fmt.Errorf("no broker accepts kstate (%s). It must reach their inter-broker listener, with the login from a broker's --properties",
+		s.refusals())
+}
+
+// patience is how long a controller that is unfit keeps the role.
+func (s *brokerSurvey) patience() time.Duration {
+	for _, c := range s.contacts {
+		_, login := errors.AsType[*security.LoginError](c.refusal)
+		if login || c.refusal == errNoClusterAction {
+			return rejectedLimit
+		}
+	}
+	return unreachableLimit
+}
+
+// warnings name what would not work with self as the controller.
+func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
+	if refusals := s.refusals(); refusals != "" && s.unfit() == nil {
+		warnings = append(warnings, fmt.Sprintf("some brokers do not accept kstate, and will learn of no new leader from it (%s)", refusals))
+	}
+	brokers := s.brokers()
+	if missing := wire.Missing(brokers, self); len(missing) > 0 {
+		warnings = append(warnings, missingListeners(missing))
+	}
+	for _, own := range self.Endpoints {
+		remote := slices.IndexFunc(brokers, func(b model.Broker) bool {
+			e, ok := b.Endpoint(own.Listener)
+			return ok && !rules.IsLocalHost(e.Host)
+		})
+		if remote >= 0 && rules.IsLocalHost(own.Host) {
+			warnings = append(warnings, fmt.Sprintf("%s is a loopback or link-local address, unlike that of broker %d: "+
+				"brokers and clients on other machines cannot reach the controller. Give --listener a host that they can reach",
+				own, brokers[remote].ID))
+		}
+	}
+	return warnings
+}
+
+func missingListeners(names []string) string {
+	return fmt.Sprintf("clients on these listeners cannot find the controller: %s; give kstate a --listener for each", strings.Join(names, ", "))
+}
+
+// authorizerDoubt warns of an authorizer that the reported settings neither show nor rule out; empty if they do.
+func (c *Control) authorizerDoubt(s *brokerSurvey) string {
+	reported, err := s.reported()
+	hasOwn := c.opt.Rules != nil || c.opt.Settings.Authorizer != ""
+	if hasOwn || s.noAuthorizer() || reported.Authorizer() != "" || errors.Is(err, errNoBroker) {
+		return ""
+	}
+	return "the brokers may have an authorizer. " + config.NoAuthorizer
+}
+
+// freshSurvey is the last survey if ZooKeeper does not answer.
+func (c *Control) freshSurvey(ctx context.Context) *brokerSurvey {
+	if time.Since(c.settings.survey.Load().at) > surveyLifetime {
+		survey, err := surveyBrokers(ctx, &znodeReader{c.admin.Conn}, c.opt.Settings)
+		if err == nil {
+			c.settings.survey.Store(survey)
+		}
+	}
+	return c.settings.survey.Load()
+}
+
+// awaitFitness keeps kstate out of the election for a vacant /controller while no broker accepts it. It returns
+// when one does, or when another controller has won, so that kstate's attempt will fail.
+func (c *Control) awaitFitness(ctx context.Context) error {
+	why := c.settings.survey.Load().unfit()
+	if why == nil {
+		return nil
+	}
+	c.Session().Notify(model.Warn, model.Printable("staying out of the election: "+why.Error()))
+	for ; ctx.Err() == nil; time.Sleep(followPeriod) {
+		holder, _ := (&znodeReader{c.admin.Conn}).holder() // NoController if it cannot be read
+		if holder != engine.NoController || c.freshSurvey(ctx).unfit() == nil {
+			return nil
+		}
+	}
+	return ctx.Err()
+}
+
+// watchFitness returns when no broker has accepted the controller's requests for too long, or with nil at the end of
+// the term.
+func (c *Control) watchFitness(term context.Context) error {
+	for ; term.Err() == nil; time.Sleep(time.Second) {
+		channels := c.outside.Channels()
+		failing, denied := c.traffic.failingFor(channels, time.Now())
+		if failing < rejectedLimit {
+			continue
+		}
+		survey := *c.freshSurvey(term) // a broker that is only busy with a large request answers this
+		survey.contacts = slices.Clone(survey.contacts)
+		for i, contact := range survey.contacts {
+			if slices.Contains(denied, contact.ID) {
+				survey.contacts[i].refusal = errNoClusterAction
+			}
+		}
+		if why := survey.unfit(); why != nil && failing >= survey.patience() && term.Err() == nil {
+			return why
+		}
+	}
+	return nil
+}

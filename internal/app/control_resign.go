@@ -1,0 +1,115 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"kstate/engine"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// resignTimeout is how long the controller may take to repair assignments and resign. After that, closing
+// the session ends its term.
+const resignTimeout = 5 * time.Second
+
+// successorTimeout is how long kstate waits after its term for a broker to take over, and then for the others to
+// learn of that.
+const successorTimeout = 3 * time.Second
+
+const successorPollPeriod = 50 * time.Millisecond
+
+// within gives up on work that takes too long: a call to ZooKeeper waits for a lost connection until that is closed.
+func within[T any](limit time.Duration, late T, work func() T) T {
+	done := make(chan T, 1)
+	go func() { done <- work() }()
+	select {
+	case result := <-done:
+		return result
+	case <-time.After(limit):
+		return late
+	}
+}
+
+// stepDown ends control mode, and returns what to tell the operator. It prints nothing, because the terminal may
+// have stopped reading.
+func (c *Control) stepDown() (report []string) {
+	c.admin.StopBatches()
+	if err := c.resign(); err != nil {
+		report = append(report, err.Error())
+	}
+	c.outside.Close()
+	outcome := "kstate is not the controller"
+	if t := c.term.Load(); t != nil {
+		t.end()
+		outcome = within(successorTimeout+time.Second, unknownSuccessor, c.awaitSuccessor)
+		c.auditRole("resign as the controller", outcome)
+	}
+	report = append(report, "stopped; "+outcome)
+	switch {
+	case outcome == unknownSuccessor:
+		report = append(report, c.unknownLeftovers(errNoAnswer)...)
+	case c.served.Load():
+		report = append(report, within(leftoversTimeout, c.unknownLeftovers(errNoAnswer), c.findLeftovers)...)
+	}
+	return report
+}
+
+// resign gives up the controller's role. After an error, closing the session has the same effect.
+func (c *Control) resign() error {
+	ctx, cancel := context.WithTimeout(context.Background(), resignTimeout)
+	defer cancel()
+	if err := c.Session().Resign(ctx); err != nil {
+		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", resignTimeout)
+	}
+	late := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignTimeout)
+	if err := within(resignTimeout, late, c.leave); err != nil {
+		return fmt.Errorf("%w; it will disappear with the session", err)
+	}
+	return nil
+}
+
+// leave deletes /controller if it belongs to this session, so that the brokers elect a new
+// controller at once. ZooKeeper might notice the end of the session only later. The check
+// of the epoch makes sure that we don't delete the znode of a successor.
+func (c *Control) leave() error {
+	conn := c.outside.Conn
+	if st := conn.State(); st.Phase != zkwatch.Connected {
+		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, st.Phase)
+	}
+	r := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{{Kind: model.OpGet, Path: model.ControllerEpochPath}, {Kind: model.OpExists, Path: model.ControllerPath}}})
+	if len(r.Ops) != 2 || r.Ops[1].Code != model.CodeOK || r.Ops[1].Stat.EphemeralOwner != conn.State().SessionID {
+		return nil // there is none, or it belongs to somebody else
+	}
+	r = conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
+		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: r.Ops[0].Stat.Version},
+		{Kind: model.OpDelete, Path: model.ControllerPath, Version: r.Ops[1].Stat.Version}}})
+	if len(r.Ops) != 2 {
+		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, r.Code)
+	}
+	if code := r.Ops[1].Code; code != model.CodeOK {
+		return fmt.Errorf("delete %s: ZooKeeper answered %s", model.ControllerPath, code)
+	}
+	return nil
+}
+
+const unknownSuccessor = "ZooKeeper does not answer, so it is not known which broker takes over"
+
+// awaitSuccessor says which broker has taken over from kstate.
+func (c *Control) awaitSuccessor() string {
+	zr := &znodeReader{c.admin.Conn}
+	for start := time.Now(); time.Since(start) < successorTimeout; time.Sleep(successorPollPeriod) {
+		holder, err := zr.holder()
+		if err != nil {
+			return unknownSuccessor
+		}
+		if holder != engine.NoController && holder != c.id {
+			return fmt.Sprintf("broker %d is the controller now", holder)
+		}
+		if brokers, err := zr.children(model.BrokerIDsPath); err == nil && len(brokers) == 0 {
+			return "kstate is not the controller, and no broker is registered that could take over"
+		}
+	}
+	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", successorTimeout)
+}
