@@ -105,6 +105,7 @@ const barrier = "barrier-"
 type stagehand struct {
 	t        *testing.T
 	zk       string // host:port
+	chroot   string
 	conn     *zk.Conn
 	brokers  *answerers
 	sessions map[int32]*zk.Conn // of the live brokers
@@ -124,7 +125,7 @@ func asksAsKafka(t *testing.T, zookeeper, release string, protocol model.InterBr
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &stagehand{t: t, zk: zookeeper, conn: realkafka.Dial(t, zookeeper), sessions: map[int32]*zk.Conn{}}
+	s := &stagehand{t: t, zk: zookeeper, chroot: requestsChroot, conn: realkafka.Dial(t, zookeeper), sessions: map[int32]*zk.Conn{}}
 	if err := json.Unmarshal(data, &s.golden); err != nil {
 		t.Fatal(err)
 	}
@@ -261,7 +262,7 @@ func standing(partitions map[string]realkafka.Partition) []string {
 // states reads the state znodes, except those of barriers.
 func (s *stagehand) states() map[string]realkafka.Partition {
 	s.t.Helper()
-	seen, err := realkafka.Snapshot(s.conn, requestsChroot)
+	seen, err := realkafka.Snapshot(s.conn, s.chroot)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -274,7 +275,7 @@ func (s *stagehand) up(id int32) {
 	s.t.Helper()
 	own := realkafka.Dial(s.t, s.zk)
 	data := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: s.brokers.ports[id]}}}, 5, -1, 1)
-	if _, err := own.Create(requestsChroot+model.BrokerIDPath(id), data, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
+	if _, err := own.Create(s.chroot+model.BrokerIDPath(id), data, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
 		s.t.Fatalf("register broker %d: %v", id, err)
 	}
 	s.sessions[id] = own
@@ -288,14 +289,23 @@ func (s *stagehand) down(id int32) {
 
 func (s *stagehand) create(path, data string, flags int32) {
 	s.t.Helper()
-	if _, err := s.conn.Create(requestsChroot+path, []byte(data), flags, zk.WorldACL(zk.PermAll)); err != nil {
+	if _, err := s.conn.Create(s.chroot+path, []byte(data), flags, zk.WorldACL(zk.PermAll)); err != nil {
 		s.t.Fatalf("create %s: %v", path, err)
 	}
 }
 
+func (s *stagehand) get(path string) []byte {
+	s.t.Helper()
+	data, _, err := s.conn.Get(s.chroot + path)
+	if err != nil {
+		s.t.Fatalf("get %s: %v", path, err)
+	}
+	return data
+}
+
 func (s *stagehand) set(path string, data []byte) {
 	s.t.Helper()
-	if _, err := s.conn.Set(requestsChroot+path, data, -1); err != nil {
+	if _, err := s.conn.Set(s.chroot+path, data, -1); err != nil {
 		s.t.Fatalf("set %s: %v", path, err)
 	}
 }
@@ -322,10 +332,7 @@ func (s *stagehand) rejoin(topic string, replicas ...[]int32) {
 	var told []string
 	for p, isr := range replicas {
 		tp := model.TP(topic, int32(p))
-		data, _, err := s.conn.Get(requestsChroot + model.TopicPartitionStatePath(tp))
-		if err != nil {
-			s.t.Fatalf("%s: %v", tp, err)
-		}
+		data := s.get(model.TopicPartitionStatePath(tp))
 		state, _, err := model.DecodePartitionState(model.TopicPartitionStatePath(tp), data)
 		if err != nil {
 			s.t.Fatal(err)
