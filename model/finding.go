@@ -46,6 +46,8 @@ type Finding struct {
 	OfFrame bool `json:"-"`
 	// Past tells that the harm is done, and that no remedy undoes it.
 	Past bool `json:"past,omitempty"`
+	// InProgress tells that it is about work which ends by itself. A text has one note for all of these.
+	InProgress bool `json:"in_progress,omitempty"`
 	// Since is when it was there at the latest, in ms since 1970; 0 if the source does not show that.
 	Since int64    `json:"since,omitempty"`
 	Try   []Remedy `json:"-"` // what may help against something that the znodes don't show

@@ -51,7 +51,7 @@ type BrokerAnswer struct {
 	Stale    []Belief           `json:"stale,omitempty"`    // what differs from what the controller has decided
 	Refusals []Refusal          `json:"refusals,omitempty"` // of partitions that it should lead
 	Stalls   []Stall            `json:"stalls,omitempty"`   // of partitions that it leads
-	Offline  map[string][]int32 `json:"offline,omitempty"`  // its replicas in failed directories, by topic
+	Offline  map[string][]int32 `json:"offline,omitempty"`  // its offline replicas, by topic; see Cluster.ShuttingDown
 	Strays   map[string][]int32 `json:"strays,omitempty"`   // its logs that are not assigned to it, by topic
 }
 
@@ -170,6 +170,11 @@ func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, foun
 		return Log{}, false
 	}
 	return b.FindLog(tp)
+}
+
+// HasFailedDir tells whether the broker has said that one of its log directories has failed.
+func (b *BrokerAnswer) HasFailedDir() bool {
+	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
 
 // FindLog finds the broker's log of a partition.

@@ -56,6 +56,8 @@ func (a BrokerAnswers) release() (r model.Release, known bool) {
 // offline. Their settings are part of the Config: see Snapshot.WithAnswers.
 func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	before := s.answers
+	s.ticker.changed = true
+	s.stopping = map[int32]Verdict{}
 	s.answers, s.doubts = a, doubtsOf(a)
 	for id := range before.Brokers {
 		if s.cluster.OnOfflineDirs(id) > 0 {
@@ -66,6 +68,10 @@ func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	for _, id := range a.IDs() {
 		b := s.Answer(id)
 		if b == nil || len(b.Offline) == 0 {
+			continue
+		}
+		s.stopping[id] = s.judgeShutdown(id, b)
+		if s.stopping[id] != No {
 			continue
 		}
 		for topic, partitions := range b.Offline {

@@ -26,6 +26,7 @@ const (
 	NotConnecting        // its address, TLS or authentication fails, and those of other brokers work
 	StaleMetadata        // it does not hear from the controller
 	TimingOut            // it answers clients, and another request has timed out, as with a hanging disk
+	Stopping             // it is shutting down, or may be
 	NotFetching          // it counts as in sync, and lacks records
 	NotServing           // it has a log, and does not count it as its replica
 	Disputed             // the controller goes by something else than the partition's znodes
@@ -51,6 +52,10 @@ func (s *Cluster) MayLead(id int32) Fitness {
 		return Fitness{Why: NotAsked}
 	case b == nil || s.answers.failedToAsk(b):
 		return Fitness{Why: fmt.Sprintf("broker %d could not be asked", id)}
+	case s.ShuttingDown(id) == Yes:
+		return unfit(Stopping, "broker %d is shutting down", id)
+	case s.ShuttingDown(id) == Undecided:
+		return unfit(Stopping, "broker %d may be shutting down", id)
 	case b.Contact == Silent:
 		return unfit(NotAnswering, "broker %d does not answer", id)
 	case b.Contact == Unreachable:

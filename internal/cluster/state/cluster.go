@@ -44,6 +44,14 @@ type Cluster struct {
 	elections  int                           // see NoteElections
 	ensemble   *model.Ensemble
 
+	changing Changing
+	pruned   map[string]bool // see Snapshot
+	timing   Timing
+	ticker   ticker
+	backlog  Backlog
+	flaps    Flaps
+	stopping map[int32]Verdict // see ShuttingDown
+
 	kept        cow.Map[*model.Znode] // these znodes are kept unchanged
 	znodeErrors map[string]ZnodeError
 	answered    bool // at least one znode with content could be read
@@ -92,6 +100,9 @@ type topic struct {
 	znodes  []int32         // partitions that have a znode, ascending
 	strays  map[int32]stray // state znodes of partitions that are not assigned
 
+	// The last writes of its znode, and of any below it, by ZooKeeper's clock.
+	written, writtenBelow int64
+
 	settings settings
 	hidden   string // why its states can't be seen, if their parent can't be read
 
@@ -126,6 +137,7 @@ func (s *Cluster) Apply(z model.Znode) { s.apply(model.ParsePath(z.Path), &z) }
 
 func (s *Cluster) apply(ref model.ZnodeRef, z *model.Znode) {
 	s.recordRead(ref.Kind, z)
+	s.ticker.note(ref.Kind, z)
 	switch ref.Kind {
 	case model.PartitionStateZnode:
 		s.applyState(ref.TopicPartition(), z)

@@ -28,5 +28,9 @@ func Decode(ctx context.Context, snap *Snapshot) *Cluster {
 	for _, was := range snap.Ended {
 		s.NoteEnded(was)
 	}
+	s.changing = snap.Changing
+	s.pruned = snap.Pruned
+	s.timing = snap.Timing
+	s.backlog = s.listBacklog().judged(&s.timing)
 	return s
 }

@@ -16,6 +16,8 @@ func (s *Cluster) Fork() *Cluster {
 	f.cluster = s.cluster.Fork()
 	f.registered, f.serving = maps.Clone(s.registered), maps.Clone(s.serving)
 	f.moveTargets, f.placements = maps.Clone(s.moveTargets), maps.Clone(s.placements)
+	f.stopping = maps.Clone(s.stopping)
+	f.pruned = maps.Clone(s.pruned)
 	f.znodeErrors = maps.Clone(s.znodeErrors)
 	f.ended, f.endedOrder = maps.Clone(s.ended), slices.Clone(s.endedOrder)
 	for name, list := range s.ended {

@@ -49,6 +49,7 @@ func (s *Cluster) applyTopic(name string, z *model.Znode) {
 		return
 	}
 	te.exists, te.version, te.czxid = true, z.Stat.Version, z.Stat.Czxid
+	te.written = z.Stat.Mtime
 	s.cluster.AddTopic(te.name)
 	assignment, err := decodeTopic(z)
 	why := ""
@@ -182,7 +183,9 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 	if z.Missing && s.znodeErrors[model.ParentPath(z.Path)].Refused {
 		st, exists = stray{unreadable: hiddenByPartition, unseen: true}, true
 	}
-	s.putState(s.topic(tp.Topic), tp.Partition, st, exists)
+	te := s.topic(tp.Topic)
+	te.writtenBelow = max(te.writtenBelow, z.Stat.Mtime)
+	s.putState(te, tp.Partition, st, exists)
 }
 
 func (s *Cluster) putState(te *topic, n int32, st stray, exists bool) {
@@ -298,6 +301,7 @@ func (s *Cluster) settle(tp model.TopicPartition) {
 func (s *Cluster) applyPartitionsZnode(name string, z *model.Znode) {
 	te := s.topic(name)
 	defer s.release(te)
+	te.writtenBelow = max(te.writtenBelow, z.Stat.Mtime)
 	was := te.hidden
 	if te.hadPartitions, te.hidden = !z.Missing, ""; z.Err != "" {
 		te.hidden = "its parent cannot be read: " + z.Err
@@ -317,6 +321,7 @@ const hiddenByPartition = "the znode of its partition cannot be read"
 // applyPartitionZnode remembers which partitions have a znode. One that can't be read hides the state below it.
 func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, z *model.Znode) {
 	te := s.topic(tp.Topic)
+	te.writtenBelow = max(te.writtenBelow, z.Stat.Mtime)
 	te.znodes = setMember(te.znodes, tp.Partition, !z.Missing)
 	switch p := s.cluster.Partition(tp); {
 	case z.Err != "" && !s.Lookup(model.TopicPartitionStatePath(tp)).Exists:

@@ -24,6 +24,7 @@ const (
 	answersFormat  = 3 // has broker_answers
 	pasteFormat    = 4 // has paste
 	symptomsFormat = 5 // has broker_answers.symptoms
+	movingFormat   = 6 // has changing, or the offline replicas of a broker that answers while it shuts down
 )
 
 // File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
@@ -31,6 +32,7 @@ type File struct {
 	Chroot     string // "" for none, else /a/b
 	Config     Config
 	Brokers    BrokerAnswers
+	Changing   Changing
 	DefaultACL []ACL   // for znodes that have none of their own
 	Znodes     []Znode // also those outside the chroot
 }
@@ -149,8 +151,8 @@ func (l *loader) field(name string) error {
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > symptomsFormat {
-			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, symptomsFormat)
+		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > movingFormat {
+			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, movingFormat)
 		}
 		l.hasFormat = true
 	case "chroot":
@@ -165,6 +167,8 @@ func (l *loader) field(name string) error {
 		return l.broken("field broker_settings: ", l.dec.Decode(&l.saved))
 	case "broker_answers":
 		return l.broken("field broker_answers: ", l.dec.Decode(&l.file.Brokers))
+	case "changing":
+		return l.broken("field changing: ", l.dec.Decode(&l.file.Changing))
 	case "paste":
 		return l.broken("field paste: ", l.dec.Decode(&l.paste))
 	case "default_acl":
@@ -272,7 +276,7 @@ func (l *loader) broken(where string, err error) error {
 // finish checks what needs the whole file, because its fields may come in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, symptomsFormat)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, movingFormat)
 	}
 	if !l.hasZnodes {
 		return nil, errors.New("the field znodes is missing")

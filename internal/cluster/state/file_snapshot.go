@@ -50,6 +50,7 @@ func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	release := s.Config.Inferred.Release
 	s.Config, s.defaultACL, s.readErrors = f.Config, b.defaultACL, b.readErrors
 	s.Config.Inferred.Release, s.Brokers = release, f.Brokers
+	s.Changing = slices.Sorted(slices.Values(f.Changing))
 	if f.Config.Pasted() { // kstate has chosen the formats of its znodes
 		s.Config.Inferred.Release = model.Release{}
 	}
@@ -71,6 +72,7 @@ func (f *File) Snapshot() *Snapshot {
 // File returns what a tree file can hold of a snapshot. That is neither times nor sessions.
 func (s *Snapshot) File() *File {
 	f := &File{Chroot: s.Chroot, Config: s.Config, Brokers: s.Brokers, DefaultACL: entries(s.defaultACL), Znodes: make([]Znode, 0, s.Znodes.Len())}
+	f.Changing = s.Changing
 	add := func(chroot string, t *znodes.Tree) {
 		t.Walk("/", func(path string, n *znodes.Node) bool {
 			z := Znode{Path: model.JoinChroot(chroot, path), Data: n.Data, Ephemeral: n.Owner != 0, Version: n.Version, Czxid: n.Czxid,

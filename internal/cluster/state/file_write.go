@@ -30,6 +30,9 @@ func Write(w io.Writer, f *File) error {
 	if !f.Brokers.Symptoms.IsZero() {
 		format = symptomsFormat
 	}
+	if f.Changing != nil || f.Brokers.showShutdown() {
+		format = movingFormat
+	}
 	out.line(`{"format": %d,`, format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {
@@ -43,6 +46,9 @@ func Write(w io.Writer, f *File) error {
 	}
 	if f.Brokers.Asked() {
 		out.field("broker_answers", f.Brokers)
+	}
+	if f.Changing != nil {
+		out.field("changing", f.Changing)
 	}
 	if len(f.DefaultACL) > 0 {
 		out.field("default_acl", f.DefaultACL)

@@ -31,7 +31,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 		return NoLeftover
 	case p.Unreadable != "":
 		return LostState
-	case !s.hasLogs(tp, p):
+	case s.IsBeingCreated(tp), s.changing.Partition(tp), !s.hasLogs(tp, p):
 		return NoLeftover
 	case len(s.entry(tp.Topic).znodes) > 0 || s.entry(tp.Topic).hadPartitions || v.Topic(tp.Topic).ID.IsZero():
 		return LostState
@@ -39,19 +39,35 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	return EarlierTopic
 }
 
+// IsBeingCreated tells that a partition has no state because the controller has not come to it yet.
+func (s *Cluster) IsBeingCreated(tp model.TopicPartition) bool {
+	status := s.backlog.Status(TaskID{Kind: CreateTopic, Topic: tp.Topic})
+	p := s.cluster.Partition(tp)
+	return (status == InProgress || status == Stuck) && p != nil && p.Leadership == nil && p.Unreadable == "" &&
+		slices.ContainsFunc(p.Assignment.Replicas, s.cluster.IsLive)
+}
+
 // hasLogs tells whether a broker that is up has a log of a partition that has no state znode.
 func (s *Cluster) hasLogs(tp model.TopicPartition, p *model.Partition) bool {
-	unknown := false
+	told := s.brokersHaveLogs(tp, p)
+	return told == Yes || told == Undecided && s.createsStates(tp.Topic)
+}
+
+// brokersHaveLogs is hasLogs by their answers alone.
+func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) Verdict {
+	told := No
 	for _, id := range p.Assignment.Replicas {
 		if !s.View().IsLive(id) {
 			continue
 		}
 		if _, found := s.answers.Log(id, tp); found {
-			return true
+			return Yes
 		}
-		unknown = unknown || !s.answers.Knows(id, AboutLogs)
+		if !s.answers.Knows(id, AboutLogs) {
+			told = Undecided
+		}
 	}
-	return unknown && s.createsStates(tp.Topic)
+	return told
 }
 
 // createsStates tells whether nothing else explains why the controller has given a topic no state.

@@ -25,6 +25,11 @@ type Snapshot struct {
 	// Unread are the topics that exist, and were not read because the question does not need them; sorted.
 	Unread []string
 
+	Changing Changing
+	Timing   Timing
+	// Pruned has the topics below which a znode was deleted at some time; nil if the source does not show that.
+	Pruned map[string]bool
+
 	Config  Config
 	Brokers BrokerAnswers
 	// Elections is how many controllers were elected just after the znodes were read. Only a live

@@ -1,0 +1,103 @@
+package state
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+// What happens flapLimit times within FlapWindow is flapping. An upgrade restarts each broker twice.
+const (
+	flapLimit  = 3
+	FlapWindow = 10 * time.Minute
+)
+
+// Flaps has the brokers and replicas that flap, with how often. It never changes.
+type Flaps struct {
+	Registrations map[int32]int
+	ISRExits      map[model.Replica]int
+}
+
+// FlapTracker counts what a single look can't see. The zero value is ready for use.
+type FlapTracker struct {
+	registrations occurrences[int32]
+	exits         occurrences[model.Replica]
+
+	counted, newest int64 // zxids: a look at the past brings the same changes again
+	due             int64 // when the Flaps must be worked out again
+}
+
+// occurrences has when something happened to each subject, in ms since 1970.
+type occurrences[K comparable] map[K][]int64
+
+// frequent forgets what is too long ago.
+func (o occurrences[K]) frequent(now int64) map[K]int {
+	counts := map[K]int{}
+	for subject, times := range o {
+		times = slices.DeleteFunc(times, func(at int64) bool { return now-at > FlapWindow.Milliseconds() })
+		o[subject] = times
+		switch {
+		case len(times) == 0:
+			delete(o, subject)
+		case len(times) >= flapLimit && times[flapLimit-1] <= now:
+			counts[subject] = len(times)
+		}
+	}
+	return counts
+}
+
+// NoteZnode takes a change that the cluster is about to get. Those before the first Update are not counted.
+func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
+	t.newest = max(t.newest, z.Stat.Mzxid)
+	if t.exits == nil || z.Stat.Mzxid <= t.counted {
+		return
+	}
+	switch ref := model.ParsePath(z.Path); ref.Kind {
+	case model.BrokerZnode:
+		if was, up := s.registered[ref.Broker]; !up || was.Epoch != z.Stat.Czxid {
+			t.registrations[ref.Broker] = append(t.registrations[ref.Broker], now)
+			t.due = 0
+		}
+	case model.PartitionStateZnode:
+		for _, id := range s.dropouts(ref.TopicPartition(), z) {
+			r := model.Replica{TopicPartition: ref.TopicPartition(), Broker: id}
+			t.exits[r] = append(t.exits[r], now)
+			if len(t.exits[r]) >= flapLimit {
+				t.due = 0
+			}
+		}
+	}
+}
+
+// dropouts are the followers that a leader removes from the ISR with a new state. When the controller removes one,
+// for a shutdown, a move or a deletion, it raises the leader epoch.
+func (s *Cluster) dropouts(tp model.TopicPartition, z *model.Znode) []int32 {
+	was := s.cluster.Leadership(tp)
+	now, _ := decodeState(z)
+	if was == nil || now.leadership == nil || was.LeaderEpoch != now.leadership.LeaderEpoch {
+		return nil
+	}
+	return model.Without(was.ISR, now.leadership.ISR)
+}
+
+// Update gives the cluster its Flaps, and tells whether they have changed.
+func (t *FlapTracker) Update(s *Cluster, now int64) (changed bool) {
+	const period = 10_000 // ms
+	if t.exits == nil {
+		t.registrations = occurrences[int32]{}
+		t.exits = occurrences[model.Replica]{}
+	}
+	t.counted = t.newest
+	if now < t.due && now >= t.due-period {
+		return false
+	}
+	t.due = now + period
+	was := s.flaps
+	s.flaps = Flaps{t.registrations.frequent(now), t.exits.frequent(now)}
+	return !maps.Equal(was.Registrations, s.flaps.Registrations) || !maps.Equal(was.ISRExits, s.flaps.ISRExits)
+}
+
+// Flaps is empty unless a FlapTracker follows the cluster.
+func (s *Cluster) Flaps() Flaps { return s.flaps }

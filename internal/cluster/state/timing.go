@@ -1,0 +1,148 @@
+package state
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+// Patience is how much time the controller gets.
+type Patience struct {
+	StuckAfter time.Duration // without advancing anything, while work waits for it
+	SecondLook time.Duration // for which kstate itself must have seen that
+}
+
+// DefaultPatience applies unless a test shortens it.
+var DefaultPatience = Patience{StuckAfter: 90 * time.Second, SecondLook: 3 * time.Second}
+
+type patienceKey struct{}
+
+// WithPatience sets it for all that is read or followed under ctx.
+func WithPatience(ctx context.Context, p Patience) context.Context {
+	return context.WithValue(ctx, patienceKey{}, p)
+}
+
+// PatienceOf is what WithPatience has set, or the default.
+func PatienceOf(ctx context.Context) Patience {
+	p, _ := ctx.Value(patienceKey{}).(Patience)
+	return cmp.Or(p, DefaultPatience)
+}
+
+// Timing places the znodes in time. Its times are by kstate's clock, in ms since 1970. The zero value is that of a
+// source without times.
+type Timing struct {
+	Patience
+	Now  int64
+	Skew int64 // how far ZooKeeper's clock was seen to be ahead
+	// Watched tells that kstate has looked for long enough to know Advanced.
+	Watched  bool
+	Advanced int64           // when kstate last saw the controller finish something; 0 if never
+	Departed map[int32]int64 // since when it has seen these brokers down; replaced, never changed
+	// Supervised tells that the controller is kstate's own, and is idle or held by the operator. Nothing is in
+	// progress then, however young it is.
+	Supervised bool
+}
+
+// local converts the time of a znode. It is 0 if that is not known.
+func (t *Timing) local(at int64) int64 {
+	if at <= 0 || t.Now == 0 {
+		return 0
+	}
+	return at - t.Skew
+}
+
+// since is not known for a time in the future, beyond what clocks usually differ by.
+func (t *Timing) since(at int64) (age time.Duration, known bool) {
+	const tolerance = 2 * time.Second
+	age = time.Duration(t.Now-at) * time.Millisecond
+	return max(age, 0), at > 0 && t.Now > 0 && age > -tolerance
+}
+
+// Age is how long ago a time of a znode was.
+func (s *Cluster) Age(at int64) (age time.Duration, known bool) {
+	return s.timing.since(s.timing.local(at))
+}
+
+// IsNewlyRegistered tells whether a broker has registered less than StuckAfter ago.
+func (s *Cluster) IsNewlyRegistered(id int32) bool {
+	age, known := s.Age(s.RegisteredAt(id))
+	return known && age < s.timing.StuckAfter
+}
+
+// NewlyRegistered lists all such brokers.
+func (s *Cluster) NewlyRegistered() []int32 {
+	return slices.DeleteFunc(slices.Clone(s.cluster.Live()), func(id int32) bool { return !s.IsNewlyRegistered(id) })
+}
+
+// Timing is that of the snapshot, or of the last Tick.
+func (s *Cluster) Timing() Timing { return s.timing }
+
+// CompareWith makes this cluster the second look at an earlier backlog.
+func (s *Cluster) CompareWith(first *Backlog) {
+	s.timing.Watched = true
+	if s.backlog.advancedSince(first) {
+		s.timing.Advanced = s.timing.Now
+	}
+	s.backlog = s.backlog.judged(&s.timing)
+}
+
+// ticker is what a cluster notes between two ticks.
+type ticker struct {
+	since    int64 // the first tick; 0 before it
+	newest   int64 // the latest time in any znode
+	written  bool  // newest has risen
+	changed  bool
+	finished bool // a znode is gone that the controller removes when it is done
+}
+
+func (t *ticker) note(kind model.ZnodeKind, z *model.Znode) {
+	t.changed = true
+	if z.Stat.Mtime > t.newest {
+		t.newest = z.Stat.Mtime
+		t.written = true
+	}
+	switch kind {
+	case model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode,
+		model.DeleteTopicZnode, model.PartitionStateZnode:
+		t.finished = t.finished || z.Missing
+	}
+}
+
+// Tick tells a cluster that is kept up to date what time it is, and judges its Backlog anew. Call it after each batch
+// of changes, and about once a second. See Timing for supervised.
+func (s *Cluster) Tick(now int64, p Patience, supervised bool) {
+	t := &s.timing
+	seen := s.ticker
+	if seen.since != 0 && seen.written {
+		t.Skew = seen.newest - now
+	}
+	if seen.since != 0 && seen.finished {
+		t.Advanced = now
+	}
+	s.ticker = ticker{since: cmp.Or(seen.since, now), newest: seen.newest}
+	t.Patience = p
+	t.Now = now
+	t.Supervised = supervised
+	t.Watched = now-s.ticker.since >= p.SecondLook.Milliseconds()
+	if seen.changed || seen.since == 0 {
+		s.noteDepartures()
+		s.backlog = s.listBacklog()
+	}
+	s.backlog = s.backlog.judged(t)
+}
+
+// Interrupt says that the changes until the next Tick have not happened just now.
+func (s *Cluster) Interrupt() { s.ticker.since = 0 }
+
+func (s *Cluster) noteDepartures() {
+	departed := map[int32]int64{}
+	for _, id := range s.cluster.Assigned() {
+		departed[id] = cmp.Or(s.timing.Departed[id], s.timing.Now)
+	}
+	maps.DeleteFunc(departed, func(id int32, _ int64) bool { return s.cluster.IsLive(id) })
+	s.timing.Departed = departed
+}
