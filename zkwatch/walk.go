@@ -90,8 +90,14 @@ func outermost(paths []string) (out []string) {
 	if paths == nil || slices.Contains(paths, "/") {
 		return []string{"/"}
 	}
+	roots := map[string]bool{}
 	for _, path := range slices.Sorted(slices.Values(paths)) {
-		if !slices.ContainsFunc(out, func(root string) bool { _, within := model.StripChroot(root, path); return within }) {
+		up := path
+		for up != "" && !roots[up] {
+			up = model.ParentPath(up)
+		}
+		if up == "" {
+			roots[path] = true
 			out = append(out, path)
 		}
 	}

@@ -118,6 +118,8 @@ func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, e
 	if snap.Source = p.String(); p.named || extent.Scope != ScopeAll {
 		snap.Outside = nil
 	}
+	// All these times are by one clock, and there is no later look to wait for.
+	snap.Timing = state.Timing{Patience: state.DefaultPatience, Now: p.Moment.Time, Watched: true}
 	return snap.With(p.Given), nil
 }
 

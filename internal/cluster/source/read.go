@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"slices"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -40,7 +41,8 @@ var (
 // sampledTopics is how many other topics are read to see in which format the cluster writes them.
 const sampledTopics = 20
 
-// ReadSnapshot reads a live cluster, without its access control lists.
+// ReadSnapshot reads a live cluster, without its access control lists. The znodes agree with each other, but for
+// those in Snapshot.Changing.
 func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*state.Snapshot, error) {
 	snap := state.NewSnapshot(conn.Address().Chroot)
 	var walk zkwatch.WalkOptions
@@ -51,16 +53,11 @@ func ReadSnapshot(ctx context.Context, conn *zkwatch.Conn, extent Extent) (*stat
 	if partial || extent.Scope == ScopeKafka {
 		walk.Reach = func(path string) zkwatch.Reach { return extent.reach(snap, path) }
 	}
-	err := conn.Walk(ctx, walk, func(read zkwatch.Znode) {
-		z := read.Model()
-		if z.Err != "" && z.Err == model.CodeNoAuth.String() {
-			z.Err = "NoAuth" // tree files spell it this way
-		}
-		snap.Apply(z)
-	})
+	err := (&reader{conn: conn, extent: extent, snap: snap}).read(ctx, walk)
 	if err != nil {
 		return nil, Unknown(err)
 	}
+	snap.Timing = state.Timing{Patience: state.PatienceOf(ctx), Now: time.Now().UnixMilli()}
 	snap.Source, snap.Config = conn.Address().String(), state.InferTree(&snap.Znodes)
 	controller := controllerOf(snap)
 	if partial && controller.View().KRaft { // then the states of all partitions show which brokers are up

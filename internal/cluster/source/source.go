@@ -76,10 +76,7 @@ const (
 func elections(ctx context.Context, conn *zkwatch.Conn, s *state.Cluster) (int, error) {
 	role, held := s.Znode(model.ControllerPath)
 	if !held || time.Since(time.UnixMilli(role.Stat.Ctime)) < settledAfter {
-		select {
-		case <-ctx.Done():
-		case <-time.After(electionPause):
-		}
+		sleep(ctx, electionPause)
 	}
 	before, there := s.Znode(model.ControllerEpochPath)
 	now, err := stats(conn, "count elections", model.ControllerEpochPath)

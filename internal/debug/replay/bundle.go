@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -113,6 +114,12 @@ func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 		return err
 	}
 	shown.Brokers = m.answers(b.Snapshot.Brokers)
+	for _, path := range b.Snapshot.Changing {
+		if masked, ok := m.znode(model.Znode{Path: path, Missing: true}); ok {
+			shown.Changing = append(shown.Changing, masked.znode().Path)
+		}
+	}
+	slices.Sort(shown.Changing)
 	b.Versions.describe(shown)
 	out := zip.NewWriter(w)
 	add := func(name string, write func(io.Writer) error) error {

@@ -57,6 +57,9 @@ func (a *Administrator) preflight(p *Plan) error {
 	}
 	before := decoded(a.Ctx, f.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.answers()))
 	a.reached(clusterRead)
+	if err := heldStill(p, before.cluster); err != nil {
+		return err
+	}
 	warnOfCopying(p, before.cluster)
 	return a.tryForAllValues(p, before)
 }

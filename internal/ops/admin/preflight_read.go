@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"fmt"
+
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -30,4 +32,23 @@ func (a *Administrator) concerned(p *Plan) (f *state.Snapshot, err error) {
 		return f, err
 	}
 	return f.OnlyTopics(extent.Topics), nil
+}
+
+// heldStill is an UnknownError if a plan depends on znodes that kept changing while they were read.
+func heldStill(p *Plan, s *state.Cluster) error {
+	if s.Changing() == nil {
+		return nil
+	}
+	topics := setOf(p.Topics)
+	changing := s.Changing().Only(func(ref model.ZnodeRef) bool {
+		if !p.movesController() {
+			return len(topics) == 0 || topics[ref.Topic]
+		}
+		t := s.View().Topic(ref.Topic) // a new controller leaves alone what has a leader
+		return t != nil && !s.View().IsQueued(ref.Topic) && t.PartitionCounts[model.OfflinePartition] > 0
+	})
+	if changing == nil || p.movesController() && len(changing) == 1 && changing.Members() { // that may be why it is moved
+		return nil
+	}
+	return source.Unknown(fmt.Errorf("cannot test the plan to %s: %s; try again", p.What, changing))
 }

@@ -1,0 +1,30 @@
+package source
+
+import (
+	"context"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
+)
+
+// Decode works out the cluster of a snapshot with the ControllerZnodes of a source. If that would blame a live
+// controller, it reads the cluster again a few seconds later, and returns that: ZooKeeper's clock may differ from
+// kstate's, and a znode that is deleted leaves no time at all.
+func Decode(ctx context.Context, from Source, snap *state.Snapshot) (*state.Snapshot, *state.Cluster, error) {
+	first := state.Decode(ctx, snap)
+	if _, live := from.(Live); !live || !first.Backlog().NeedsSecondLook() {
+		return snap, first, nil
+	}
+	earlier := first.Backlog()
+	waiting := progress.Begin(ctx, "waiting to see whether the controller works", progress.Nothing)
+	sleep(ctx, snap.Timing.SecondLook)
+	waiting.End()
+	snap, err := from.Snapshot(ctx, ControllerZnodes)
+	if err != nil {
+		return nil, nil, err
+	}
+	second := state.Decode(ctx, snap)
+	second.CompareWith(earlier)
+	snap.Timing = second.Timing()
+	return snap, second, nil
+}
