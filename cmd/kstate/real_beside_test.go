@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/observe"
+	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -144,22 +145,22 @@ func (b *beside) await(limit time.Duration, what string, holds func(observe.Even
 	}
 }
 
-// silentController stops the controller's process during a deletion. kstate must report
+// silentController holds the controller during a deletion. kstate must report
 // that, and the end of it.
 func silentController(t *testing.T, c *realkafka.Cluster, p *pane, headless *beside) {
 	t.Helper()
 	events := runBeside(t, "watch", "--zookeeper", c.Connect())
 	events.await(testTimeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent })
 	c.CreateTopic("still", [][]int32{{1, 2}, {2, 1}}, nil)
-	c.PauseBroker(c.ControllerID())
+	release := c.HoldController(func() {})
 	stopped := time.Now()
 	c.Put("/admin/delete_topics/still", "")
 	const words = "NOT ANSWERING"
-	p.await(testTimeout, "the alarm", holding(words))
+	p.await(state.DefaultPatience.StuckAfter+testTimeout, "the alarm", holding(words))
 	events.await(testTimeout, "alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "on" })
 	t.Logf("not answering was shown after %v", time.Since(stopped).Round(100*time.Millisecond))
-	time.Sleep(time.Until(stopped.Add(25 * time.Second))) // the controller must be away for that long in this test
-	c.ResumeBroker(c.ControllerID())
+	headless.awaitSaid(testTimeout, "is not answering")
+	release()
 	resumed := time.Now()
 	p.await(testTimeout, "the end of the alarm", func(text string) bool { return !strings.Contains(text, words) })
 	events.await(testTimeout, "end of the alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "off" })
@@ -170,7 +171,6 @@ func silentController(t *testing.T, c *realkafka.Cluster, p *pane, headless *bes
 	events.await(testTimeout, "transition after it", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "still" && e.To == model.NonExistentReplica.String()
 	})
-	headless.awaitSaid(testTimeout, "is not answering")
 	headless.awaitSaid(testTimeout, "answers again")
 	events.end()
 }

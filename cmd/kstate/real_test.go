@@ -21,8 +21,7 @@ import (
 // follow ZooKeeper. kstate state and the transitions of kstate observe must match the
 // recording after each step. At the end, the controller stops answering.
 func TestRealObserveAndStateBesideKafka(t *testing.T) {
-	// The controller's session must survive while it is silent.
-	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{OfBroker: map[int32]map[string]string{1: {"zookeeper.session.timeout.ms": "40000"}}})
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Debuggable: true})
 	w := watch(t, c.Connect(), 6*time.Second)
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
 	w.await(testTimeout, "the whole tree was read", synced)

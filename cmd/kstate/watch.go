@@ -23,7 +23,8 @@ func watchCommand() *cobra.Command {
 - recreated: a topic that was deleted while kstate watched was created again; topic, and from and to (its old and its new id, if it has one).
 - unclean_election: a replica that was not in sync has become the leader; topic, partition, leader, and isr (the brokers that were in sync, and may still have the lost records).
 - controller: who the controller is; status, controller, controller_epoch.
-- not_answering: what is on or off; reason says what the controller has not reacted to.
+- not_answering: what is on or off; reason says what the controller has not reacted to for 90 seconds.
+- flapping: what is broker or replica; it has registered, or dropped out of the ISR, three times within ten minutes.
 - connection: what is lost or synced.
 - following: what is on or off; transitions are reported only while it is on.
 - migration: what is the phase in words; migration has phases, brokers by mode, next and dangers, and is missing once nothing is left of it. The modes need --bootstrap-server.

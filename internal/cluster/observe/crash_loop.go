@@ -76,5 +76,5 @@ func (o *Observer) alert() string {
 	if o.elections.unstable {
 		return fmt.Sprintf("NO CONTROLLER WORKS: %d elected within %d s", o.elections.count(o.survey.Controller().Epoch), electionPeriod/1000)
 	}
-	return o.silence.alert
+	return o.stall.alert
 }

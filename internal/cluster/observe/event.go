@@ -15,6 +15,7 @@ const (
 	DivergedEvent     = "diverged"         // the controller did not do what was expected
 	ControllerEvent   = "controller"       // another controller, or none
 	NotAnsweringEvent = "not_answering"    // what: on, off
+	FlappingEvent     = "flapping"         // what: broker, replica
 	DeletionEvent     = "deletion"         // how far the deletion of a topic is
 	RecreatedEvent    = "recreated"        // a deleted topic was created again; from and to are its ids
 	UncleanEvent      = "unclean_election" // leader was not in isr, the ISR before

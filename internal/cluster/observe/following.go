@@ -109,7 +109,8 @@ func (o *Observer) checkRegularly() {
 	o.forgetDeletions()
 	o.remark(o.reorders.End(now))
 	o.checkElections(now)
-	o.checkSilence(now)
+	o.checkStall(now)
+	o.checkFlaps(now)
 	o.checkMigration(now)
 }
 

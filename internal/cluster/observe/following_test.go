@@ -50,7 +50,8 @@ func withController(t *testing.T) (*stage, *listener) {
 	l := &listener{}
 	s := newStageWith(t, func(o *Observer) {
 		o.opt.Reported = l.told
-		o.silence.limit, o.following.period = time.Second, 20*time.Millisecond
+		o.patience = state.Patience{StuckAfter: time.Second}
+		o.following.period = 20 * time.Millisecond
 	})
 	session, _ := s.store.CreateSession(time.Hour)
 	if r, _ := s.store.Apply(session, server.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral)); r.Code != server.OK {
@@ -67,11 +68,11 @@ func TestAControllerThatDoesNotAnswer(t *testing.T) {
 		answer     func(s *stage)
 		reason     string
 	}{
-		"deletion": {path: "/admin/delete_topics/t", reason: "has not begun to delete t",
+		"deletion": {path: "/admin/delete_topics/t", reason: "has not deleted t",
 			answer: func(s *stage) { s.set("/brokers/topics/t/partitions/0/state", leaderless) }},
-		"election": {path: "/admin/preferred_replica_election", data: `{"version":1,"partitions":[]}`, reason: "has not read /admin/preferred_replica_election",
+		"election": {path: "/admin/preferred_replica_election", data: `{"version":1,"partitions":[]}`, reason: "has not run the requested preferred election",
 			answer: func(s *stage) { s.write(server.Delete("/admin/preferred_replica_election", -1)) }},
-		"notification": {path: "/isr_change_notification/isr_change_0000000001", data: `{"version":1,"partitions":[]}`, reason: "has not read /isr_change_notification/isr_change_0000000001",
+		"notification": {path: "/isr_change_notification/isr_change_0000000001", data: `{"version":1,"partitions":[]}`, reason: "has not read /isr_change_notification",
 			answer: func(s *stage) { s.write(server.Delete("/isr_change_notification/isr_change_0000000001", -1)) }},
 		"topic": {path: "/brokers/topics/new", data: `{"version":1,"partitions":{"0":[1]}}`, reason: "has not brought all partitions of new online",
 			answer: func(s *stage) {
@@ -129,7 +130,7 @@ func TestWhatIsNoSilence(t *testing.T) {
 		if f.Alert != "" {
 			t.Fatalf("alarm: %s", f.Alert)
 		}
-		return time.Since(begin) > 2*s.o.silence.limit
+		return time.Since(begin) > 2*time.Second
 	})
 }
 

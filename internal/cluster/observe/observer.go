@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -87,7 +88,9 @@ type Observer struct {
 	following  following
 	deletions  deletions
 	reorders   shadow.ReorderLog // of other processes
-	silence    stallDetector
+	stall      stall
+	flaps      state.FlapTracker
+	patience   state.Patience
 	upkeep     dualWriteDetector
 	migration  *model.Migration
 	elections  crashLoopDetector
@@ -107,7 +110,7 @@ func New(opt Options) *Observer {
 	o := &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), copies: make(chan chan surveyCopy), done: make(chan struct{}),
 		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
 		progress:  &model.Progress{What: "connecting"},
-		following: newFollowing(&opt), deletions: newDeletions(), silence: newStallDetector()}
+		following: newFollowing(&opt), deletions: newDeletions()}
 	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentSurvey, Notice: o.notice, Remark: o.remark, Changed: func() { o.dirty = true }})
 	return o
 }
@@ -157,6 +160,7 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
 	defer close(o.done)
+	o.patience = cmp.Or(o.patience, state.PatienceOf(ctx))
 	o.send()
 	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: o.loading, Recycle: true})
 	if err != nil {
@@ -268,10 +272,9 @@ func (o *Observer) treeComplete(now int64) {
 	o.alarm = alarm{}
 	o.tell(Event{Type: ConnectionEvent, At: now, What: "synced"})
 	if first {
-		o.silence.begin(o.survey)
 		o.deletions.begin(o, now)
 	}
-	o.silence.moved = now
+	o.survey.Interrupt()
 	o.tellController(now)
 }
 
@@ -286,9 +289,6 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	}
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
-	if ref.Topic == "" {
-		o.silence.seen(ref, &z, nil, nil, now)
-	}
 }
 
 // applyZnode takes a later change.
@@ -298,7 +298,6 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.survey.Apply(z)
 		return
 	}
-	was := o.survey.View().Leadership(ref.TopicPartition())
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.goes(o, ref.Topic, now)
 	}
@@ -311,18 +310,13 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.record(r)
 	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
 	o.tellUncleanElection(&z, now)
+	o.flaps.NoteZnode(o.survey, &z, now)
 	before, wasBad := o.survey.ZnodeError(c.Path)
 	o.survey.Apply(z)
 	o.tree.Apply(&z)
 	o.moment = nil
-	var is *model.LeaderIsrAndControllerEpoch
-	if !z.Missing {
-		is = o.survey.View().Leadership(ref.TopicPartition())
-	}
-	o.silence.seen(ref, &z, was, is, now)
 	o.tellZnode(&z, ref, now, z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
-		o.silence.takeover(o.survey.View().PartitionCount(), now)
 		o.checkElections(now)
 		o.tellController(now)
 	}

@@ -36,6 +36,7 @@ type Options struct {
 	Hold       bool                        // don't start the brokers; the test calls StartBroker
 	Listener   string                      // a second listener as NAME://HOST:PORT, only for a single broker
 	Links      bool                        // clients use the listener CLIENT, and brokers INTERNAL, behind a Link
+	Debuggable bool                        // for HoldController
 	// AsInProduction starts the brokers with the options and log levels of Kafka's own
 	// start script, for measurements. Otherwise they start fast and log everything.
 	AsInProduction bool
@@ -185,7 +186,11 @@ func (c *Cluster) StartBroker(id int32) {
 	if c.procs[id].running() {
 		c.t.Fatalf("start broker %d: it runs", id)
 	}
-	c.procs[id] = launchJava(c.t, c.jars, brokerName(id), c.work, c.opts.Heap, "kafka.Kafka", c.settings(id), c.opts.AsInProduction)
+	jars := *c.jars
+	if c.opts.Debuggable {
+		jars.options = append(slices.Clip(jars.options), debuggerOption)
+	}
+	c.procs[id] = launchJava(c.t, &jars, brokerName(id), c.work, c.opts.Heap, "kafka.Kafka", c.settings(id), c.opts.AsInProduction)
 }
 
 // PID returns the process id of a running broker.
