@@ -135,7 +135,7 @@ func why(inv *invocation, kind model.SubjectKind) error {
 			return err
 		}
 	}
-	a, err := audit.Prepare(inv.ctx, f)
+	a, err := audit.Of(inv.ctx, from, f)
 	if err != nil {
 		return err
 	}

@@ -31,6 +31,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 	for _, tp := range sorted(s.partitions) {
 		p := r.view.Partition(tp)
 		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) || now.TopicCzxid(tp.Topic) != r.cluster.TopicCzxid(tp.Topic) {
+			r.noteHandover(tp, now.View().Partition(tp))
 			continue
 		}
 		unchanged[tp] = true
@@ -122,11 +123,12 @@ func (r *round) confirmStale(tp model.TopicPartition, decided *state.Belief) {
 	}
 }
 
-// confirmOffline believes the brokers that are not stale. A broker's own directories have the last word.
+// confirmOffline believes the brokers that are not stale. Replicas are offline in a failed directory, and
+// during a shutdown.
 func (r *round) confirmOffline(tp model.TopicPartition) {
 	for _, id := range model.Distinct(r.view.Assignment(tp).Replicas) {
 		b := r.byID[id]
-		if b == nil || b.Contact == state.Left || b.Dirs != nil && !slices.ContainsFunc(b.Dirs, func(d state.LogDir) bool { return d.Failed }) {
+		if b == nil || b.Contact == state.Left || b.Dirs != nil && !b.HasFailedDir() && !r.leftSinceStart(id, tp) {
 			continue
 		}
 		named, denied := false, false
@@ -136,8 +138,30 @@ func (r *round) confirmOffline(tp model.TopicPartition) {
 				named, denied = named || offline, denied || !offline
 			}
 		}
-		if named && (b.Dirs != nil || !denied) {
+		if named && (b.HasFailedDir() || !denied) {
 			b.Offline = addPartition(b.Offline, tp)
+		}
+	}
+}
+
+// leftSinceStart tells that a replica is out of sync, by a state that is newer than its broker's registration.
+// Otherwise the others may call it offline only because they have not heard of it since it was down.
+func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
+	written := r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Mzxid
+	p := r.view.Partition(tp)
+	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
+}
+
+// noteHandover finds the brokers that have begun to shut down since the znodes were read. That is why they don't answer.
+func (r *round) noteHandover(tp model.TopicPartition, now *model.Partition) {
+	if now == nil {
+		return
+	}
+	for _, id := range model.Without(r.view.Partition(tp).ISR(), now.ISR()) {
+		callsOffline := func(witness *broker) bool { return slices.Contains(witness.look.offline[tp], id) }
+		if b := r.byID[id]; b != nil && b.Contact != state.Answered && slices.ContainsFunc(r.brokers, callsOffline) {
+			b.Contact = state.Left
+			b.Err = "it began to shut down meanwhile"
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -97,6 +98,7 @@ func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
 func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func(func())) *Worker {
 	w := &Worker{snapshot: snapshot, spawn: spawn, changed: newSignal()}
 	d := &diagnosis{worker: w, ofFindings: trial{worker: w}, ofExplanation: trial{worker: w}}
+	d.monitor.Patience = state.PatienceOf(ctx)
 	for i, work := range []func(*job){w.lookUp, d.update} {
 		w.lanes[i] = &lane{due: newSignal(), urgent: newSignal(), done: true}
 		go w.run(ctx, w.lanes[i], work)

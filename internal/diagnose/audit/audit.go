@@ -34,6 +34,15 @@ func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
 	return ofCluster(ctx, snap, state.Decode(ctx, snap))
 }
 
+// Of is Prepare for a snapshot that was just read. It may read the source again: see source.Decode.
+func Of(ctx context.Context, from source.Source, snap *state.Snapshot) (*Audit, error) {
+	snap, cluster, err := source.Decode(ctx, from, snap)
+	if err != nil {
+		return nil, err
+	}
+	return ofCluster(ctx, snap, cluster)
+}
+
 // CountTries shows how often advice is tried on a copy from now on, until the task is ended.
 func (a *Audit) CountTries(ctx context.Context) *progress.Task {
 	a.tries = progress.Begin(ctx, "trying on a copy what helps", "attempt")
@@ -86,7 +95,7 @@ func RunWith(ctx context.Context, from source.Source, detail rules.Detail) (*Res
 	if err != nil {
 		return nil, err
 	}
-	a, err := Prepare(ctx, snap)
+	a, err := Of(ctx, from, snap)
 	if err != nil {
 		return nil, err
 	}

@@ -18,6 +18,8 @@ import (
 // the reports raise the kinds that are not here.
 var damage = map[rules.Kind]func(c *cluster){
 	rules.AddressNotRoutable:    advertising("localhost"),
+	rules.StillChanging:         keptChanging,
+	rules.BrokerStopping:        shuttingDown(state.Unreachable),
 	rules.BrokerIDNotInteger:    func(c *cluster) { c.put("/brokers/ids/one", "") },
 	rules.BrokerZnodePersistent: func(c *cluster) { c.put("/brokers/ids/3", registration(3)) },
 	rules.BrokerSuspect: func(c *cluster) {
@@ -92,6 +94,8 @@ const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controll
 // beyondTheZnodes are the kinds that no snapshot shows, each with the test that raises it.
 var beyondTheZnodes = map[rules.Kind]string{
 	rules.BrokerDrained:      "TestADrainIsRememberedAndIsOneEvent",
+	rules.BrokerFlapping:     "TestWhatFlapsIsNotElected",
+	rules.ReplicaFlapping:    "TestWhatFlapsIsNotElected",
 	rules.LogEndFell:         "TestALogEndThatFalls",
 	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"reflect"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -20,6 +21,8 @@ type Monitor struct {
 	Migration func(*state.Cluster) *model.Migration
 	// Decode makes the cluster of the first snapshot, if somebody has one nearly like it. It may be nil.
 	Decode func(*state.Snapshot) *state.Cluster
+	// Patience is state.DefaultPatience if it is not set.
+	Patience state.Patience
 
 	migration *model.Migration
 	snap      *state.Snapshot
@@ -29,6 +32,7 @@ type Monitor struct {
 	list      []model.Finding // of the znodes, until their remedies were tried
 	ofFrame   []model.Finding
 	tracker   state.LossTracker
+	flaps     state.FlapTracker
 	losses    []state.Loss
 	resets    int // of the last frame
 	minISR    *model.MinISR
@@ -46,10 +50,12 @@ type Monitor struct {
 // moment. The result is nil if nothing has changed. Otherwise it still has the remedies of the last
 // time: call Try for the new ones.
 func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
-	changed := m.update(snap)
+	changed := m.update(snap, f.Now)
 	if f.Resets != m.resets { // this is another cluster, with the same names
 		m.resets, m.tracker = f.Resets, state.LossTracker{}
+		m.flaps = state.FlapTracker{}
 	}
+	changed = m.tick(f) || changed
 	if changed {
 		m.losses = m.tracker.Losses(m.cluster, f.Now)
 	}
@@ -118,7 +124,40 @@ func (m *Monitor) ExplainBy(c *rules.Checker, subject model.Subject, try bool) (
 }
 
 // Jump says that the next look is at another time, so that nothing is carried over from the last one.
-func (m *Monitor) Jump() { m.last, m.brokers = nil, brokerMemory{} }
+func (m *Monitor) Jump() {
+	m.last = nil
+	m.brokers = brokerMemory{}
+	if m.cluster != nil {
+		m.cluster.Interrupt()
+	}
+}
+
+// tick gives the cluster the time of a frame, and tells whether that changes a judgement.
+func (m *Monitor) tick(f *model.Frame) (changed bool) {
+	if f.Mode.Beside() && !f.Connection.Connected { // what the controller does meanwhile is not seen
+		m.cluster.Interrupt()
+	}
+	was := m.cluster.Backlog()
+	started := m.cluster.NewlyRegistered()
+	m.cluster.Tick(f.Now, cmp.Or(m.Patience, state.DefaultPatience), isSupervised(f))
+	m.snap = m.snap.Fork()
+	m.snap.Timing = m.cluster.Timing()
+	flapped := m.flaps.Update(m.cluster, f.Now)
+	return flapped || !m.cluster.Backlog().Agrees(was) || !slices.Equal(started, m.cluster.NewlyRegistered())
+}
+
+// isSupervised is state.Timing.Supervised. In control mode, the znodes may be behind a controller that is idle.
+func isSupervised(f *model.Frame) bool {
+	held := f.Past != nil || f.Run == model.Paused || f.Pace > 0
+	idle := f.At == nil && f.QueueLen == 0
+	switch f.Mode {
+	case model.LabMode, model.ReplayMode:
+		return held || idle
+	case model.ControlMode:
+		return held
+	}
+	return false
+}
 
 // Try tries on copies what helps. Call it once after each Look that has found a change.
 func (m *Monitor) Try() *model.Attention {
@@ -129,7 +168,7 @@ func (m *Monitor) Try() *model.Attention {
 }
 
 // update brings the cluster up to date, and tells whether anything has changed.
-func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
+func (m *Monitor) update(snap *state.Snapshot, now int64) (changed bool) {
 	switch {
 	case m.cluster == nil && m.Decode != nil:
 		m.snap, m.cluster, m.sound, changed = snap, m.Decode(snap), map[string]bool{}, true
@@ -142,6 +181,7 @@ func (m *Monitor) update(snap *state.Snapshot) (changed bool) {
 	}
 	znodes.Diff(&m.snap.Znodes, &snap.Znodes, func(z model.Znode) {
 		m.tracker.NoteZnode(m.cluster, &z)
+		m.flaps.NoteZnode(m.cluster, &z, now)
 		m.cluster.Apply(z)
 		changed = true
 		switch ref := model.ParsePath(z.Path); {

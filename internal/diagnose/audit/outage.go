@@ -64,6 +64,7 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 		return nil, err
 	}
 	a.dropIgnored(o, d)
+	changing := a.dropChanging(d, brokers)
 	o.judge(d)
 	if o.Safe {
 		a.onlyCandidate(o)
@@ -73,6 +74,9 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	}
 	if !o.Safe {
 		return o, nil
+	}
+	if changing != nil {
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: %s; ask again", state.NameBrokers(brokers), changing))
 	}
 	if len(o.Ignored) > 0 {
 		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
@@ -84,6 +88,20 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 		return nil, source.Unknown(err)
 	}
 	return o, nil
+}
+
+// dropChanging keeps in a difference only what is certain, and returns what else the answer depends on.
+func (a *Result) dropChanging(d *whatif.Difference, brokers []int32) state.Changing {
+	changing := a.Cluster.Changing().Only(func(ref model.ZnodeRef) bool {
+		p := a.Cluster.View().Partition(ref.TopicPartition())
+		if ref.Kind == model.TopicZnode || p == nil || p.Assignment == nil {
+			return a.Cluster.View().KnowsTopic(ref.Topic) && !a.Cluster.View().IsQueued(ref.Topic)
+		}
+		return len(model.Without(brokers, slices.Concat(p.Assignment.Replicas, p.ISR()))) < len(brokers)
+	})
+	d.Offline = slices.DeleteFunc(d.Offline, changing.Partition)
+	d.Refusing = slices.DeleteFunc(d.Refusing, changing.Partition)
+	return changing
 }
 
 // stopOnCopy leaves out the topics that could not be read: what happens to the others is certain all the same.

@@ -27,8 +27,9 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 	}
 	for _, f := range open {
 		f.Fix = rules.SortAdvice(f.Advice)
+		untriedMove := f.InProgress && f.Fix == nil && f.Is(rules.ReassignmentInProgress, rules.ReassignmentThrottled)
 		for _, a := range f.Advice {
-			if !a.Tried && rules.Of(f).BeyondCopies {
+			if !a.Tried && (rules.Of(f).BeyondCopies || untriedMove) {
 				f.Fix = append(f.Fix, a.Remedy)
 			}
 		}

@@ -109,12 +109,16 @@ func (e *explainer) broker(id int32) opening {
 	}
 	e.State = string(model.BrokerDead)
 	switch {
-	case b != nil && !e.view.IsLive(id):
+	case b != nil && !e.view.IsLive(id), e.znodes.ShuttingDown(id) == state.Yes:
 		e.State = string(model.BrokerShuttingDown)
 	case b != nil:
 		e.State = string(model.BrokerLive)
 	}
-	e.Facts = append(e.Facts, e.registration(id, b))
+	registration := e.registration(id, b)
+	if b != nil {
+		registration.Says = strings.Replace(registration.Says, "registered", "registered"+e.registeredSince(id), 1)
+	}
+	e.Facts = append(e.Facts, registration)
 	if st := e.status(); st.ID == id {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 	}
@@ -123,7 +127,7 @@ func (e *explainer) broker(id int32) opening {
 		e.NotKnown = append(e.NotKnown, "which partitions are offline without it: "+w.uncounted.String()+" cannot be read")
 	}
 	if !e.knows(state.ControllerMemory) {
-		if see.Exists {
+		if see.Exists && e.znodes.ShuttingDown(id) != state.Yes {
 			e.NotKnown = append(e.NotKnown, "whether it is shutting down: ZooKeeper does not show that")
 		}
 		e.unlessAsked("whether it answers, and whether a log directory has failed")

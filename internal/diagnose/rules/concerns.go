@@ -72,6 +72,10 @@ func (b bundle) concern() model.Concern {
 	if first.Severity != b.rule.Severity { // those of the usual one have a line of their own
 		c.Key += " " + string(first.Severity)
 	}
+	if b.rule == workInProgress {
+		c.Key = b.rule.Label
+		c.Fix = alternatives(slices.DeleteFunc(slices.Clone(b.same), awaitsController))
+	}
 	c.Headline = b.headline()
 	if len(b.same) > 1 {
 		c.Label = cmp.Or(b.rule.Label, b.rule.Many)
@@ -91,6 +95,9 @@ func (b bundle) concern() model.Concern {
 		}
 	}
 	slices.SortFunc(c.Partitions, model.TopicPartition.Compare)
+	if b.rule == workInProgress { // a move and its throttle are two findings
+		c.Partitions = slices.Compact(c.Partitions)
+	}
 	slices.Sort(c.Topics)
 	return c
 }

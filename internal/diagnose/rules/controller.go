@@ -20,6 +20,9 @@ func (e *explainer) controller() opening {
 	e.addCauses(ControllerCannotStart, ControllerEpochMissing)
 	e.laterEpochs()
 	e.addCauses()
+	if len(e.Causes) == 0 && e.known.Lacks(state.AllFacts) == nil {
+		e.Causes = e.untimedWork()
+	}
 	e.pendingFacts()
 	e.queueFacts()
 	switch {

@@ -37,7 +37,7 @@ func (c *Checker) classifyController() Kind {
 	switch {
 	case c.lostWatch() != nil:
 		return ControllerWatchLost
-	case c.children(model.IsrChangeNotificationPath) >= backlog, c.lookup(model.PreferredReplicaElectionPath).Exists && c.idleDeletion():
+	case len(c.tasks(state.Stuck)) > 0, c.looksStuck():
 		return ControllerNotDraining
 	}
 	return ""

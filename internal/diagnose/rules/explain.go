@@ -60,7 +60,11 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	if s.Kind != model.LeadershipSubject { // its table names them
 		e.addCauses()
 	}
+	e.addStuckController()
 	told := e.fromBrokers()
+	if e.waitsForStuckController() {
+		o.well = state.No
+	}
 	e.warnOfLastController()
 	e.conclude(o, told, lacks(e.known.Unread(), s, needsOf(s.Kind)))
 	return e.Explanation, nil
@@ -96,6 +100,9 @@ func (e *explainer) fromState() opening {
 	}
 	if o := e.underKRaft(); o != noSuchSubject {
 		e.Facts = append(e.Facts, e.controllerEvidence())
+		return o
+	}
+	if o := e.inFlux(); o != noSuchSubject {
 		return o
 	}
 	switch s.Kind {

@@ -235,9 +235,16 @@ func (r *finder) checkTopic(t *model.Topic, rules topicChecks) {
 
 var worst = map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 1, model.SeverityInfo: 2}
 
-// result dates the findings, and puts the worst first.
+// result judges the findings by their age, dates them, and puts the worst first.
 func (r *finder) result() []model.Finding {
+	if r.znodes.Changing() != nil {
+		r.list = slices.DeleteFunc(r.list, func(f model.Finding) bool { return r.mayBeTorn(&f) })
+	}
+	pending := r.znodes.Backlog().Tasks(state.InProgress, state.Stuck) != nil
 	for i := range r.list {
+		if pending {
+			r.judgeWork(&r.list[i])
+		}
 		if f := &r.list[i]; r.facts.Written != nil && Of(f).Since != nil {
 			f.Since = r.lastWritten(Of(f).Since(r.Checker, f))
 		}

@@ -58,7 +58,11 @@ func paragraphs(list []model.Finding) []*paragraph {
 			continue
 		}
 		key := f.Because
-		if at[key] == nil {
+		switch {
+		case at[key] != nil:
+		case f.InProgress:
+			key = workInProgress.Label
+		default:
 			key = f.Kind + " " + string(f.Severity)
 		}
 		if at[key] == nil {
@@ -238,6 +242,9 @@ type bundle struct {
 // bundles are the findings of a paragraph, without the cause. Up to few of a kind get a line each.
 // A replica on a broker that is down gets none below that broker, which says how many it has.
 func (p *paragraph) bundles(few int) []bundle {
+	if p.cause == nil && p.effects[0].InProgress {
+		return []bundle{{p.effects, workInProgress}}
+	}
 	byKind := map[string][]*model.Finding{}
 	for _, f := range p.effects {
 		if p.cause == nil || KindOf(f) != ReplicaOnMissingBroker {
@@ -261,6 +268,9 @@ func (p *paragraph) bundles(few int) []bundle {
 
 // text is the line. names is how many subjects it names (0: all).
 func (b bundle) text(names int) string {
+	if b.rule == workInProgress {
+		return b.rule.Label + ": " + progressNote(b.same, func(sort bundle) string { return sort.text(names) + copiedInAll(sort.same) })
+	}
 	if len(b.same) == 1 {
 		return model.Printable(b.same[0].Text)
 	}
@@ -281,6 +291,9 @@ func (b bundle) text(names int) string {
 // spans is the line with its headline in a style, and with its time.
 func (b bundle) spans(style term.Style, names int) []term.Span {
 	text, headline := b.text(names), b.headline()
+	if b.rule == workInProgress {
+		headline = b.rule.Label
+	}
 	return []term.Span{style.Of(headline), term.Plain.Of(strings.TrimPrefix(text, headline)), term.Faint.Of(sinceText(b.since()))}
 }
 

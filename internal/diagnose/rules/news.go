@@ -28,6 +28,7 @@ func News(before, after []model.Finding, names int) []string {
 		f := &after[i]
 		if (f.Severity != model.SeverityInfo || KindOf(f) == ReassignmentInProgress) && !had[findingID{f.Kind, subjectOf(f)}] {
 			fresh = append(fresh, *f)
+			fresh[len(fresh)-1].InProgress = false // it has not begun
 		}
 	}
 	var out []string

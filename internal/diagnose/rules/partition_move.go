@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -47,6 +48,55 @@ func (c *Checker) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
 		m.stage = copied
 	}
 	return m
+}
+
+// copiesFreely tells that a move only needs time, as far as anything shows.
+func (c *Checker) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
+	return m.stage == copying && !slices.ContainsFunc(m.lagging, func(id int32) bool {
+		_, cut := c.cutOff(p, id)
+		return cut || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
+	})
+}
+
+func (c *Checker) allCopyFreely(moves []model.PartitionReassignment) bool {
+	return !slices.ContainsFunc(moves, func(e model.PartitionReassignment) bool {
+		p := c.view.Partition(e.TopicPartition)
+		m := c.moveOf(e.TopicPartition, p)
+		finishing := m.stage == copied && c.statusOf(state.TaskID{Kind: state.FinishMove, Topic: e.Topic}) == state.InProgress
+		return !finishing && !c.copiesFreely(e.TopicPartition, p, m)
+	})
+}
+
+// maxMoveTrials bounds the moves in progress, times the partitions of their topics, for which remedies are tried.
+// Each trial is a takeover of all these partitions, and only shows that a move ends once it has been copied.
+const maxMoveTrials = 500
+
+// finishMoves is the Proposer for reassignments.
+func finishMoves(c *Checker, same []*model.Finding) []Proposal {
+	partitions := 0
+	for t := range c.view.Topics() {
+		if t.Reassigning > 0 {
+			partitions += t.PartitionCount()
+		}
+	}
+	out := eachPartition((*Checker).finishMove)(c, same)
+	if c.view.ReassigningCount()*partitions <= maxMoveTrials {
+		return out
+	}
+	served := map[*model.Finding]bool{}
+	for i := range out {
+		if p := &out[i]; p.For.InProgress {
+			served[p.For] = true
+			p.Plan = p.withoutTrial()
+		}
+	}
+	for _, f := range same {
+		if tp := partitionOf(f); f.InProgress && !served[f] {
+			lagging := slices.Sorted(slices.Values(c.moveOf(tp, c.view.Partition(tp)).lagging))
+			out = append(out, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutTrial()})
+		}
+	}
+	return out
 }
 
 // explainMove is Rule.Explain for every finding about a move. They all come to the same cause.

@@ -41,7 +41,7 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 	if why := c.notElectable(tp); why != "" {
 		x.Subject += ", which cannot be elected: " + why
 		x.Resumes = advise(fmt.Sprintf("when broker %d is in sync, run a preferred election", head))
-		if c.outOfAction(head) != "" {
+		if c.outOfAction(head) != "" || c.flapRoot(tp, head) != "" {
 			x.Resumes = c.hints(seeBroker(head))
 		}
 	} else {
@@ -62,6 +62,9 @@ func (c *Checker) notElectable(tp model.TopicPartition) string {
 	}
 	if why := c.objection(tp, c.view.Assignment(tp).Replicas[0]); why != "" {
 		return why
+	}
+	if id := c.view.Assignment(tp).Replicas[0]; c.flapRoot(tp, id) != "" {
+		return fmt.Sprintf("broker %d is flapping", id)
 	}
 	return c.preview(tp, model.PreferredStrategy).Why
 }

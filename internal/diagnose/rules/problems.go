@@ -88,15 +88,20 @@ func causeWords(words ...string) func(*model.Cause) bool {
 	return func(x *model.Cause) bool { return slices.Contains(words, x.What) }
 }
 
-// GroupByKind keeps the order in which the kinds first occur.
+// GroupByKind keeps the order in which the kinds first occur. What the controller is about to end is set apart.
 func GroupByKind(list []*model.Finding) (out [][]*model.Finding) {
-	at := map[Kind]int{}
+	type group struct {
+		kind   Kind
+		awaits bool
+	}
+	at := map[group]int{}
 	for _, f := range list {
-		kind := KindOf(f)
-		if _, seen := at[kind]; !seen {
-			at[kind], out = len(out), append(out, nil)
+		key := group{KindOf(f), awaitsController(f)}
+		if _, seen := at[key]; !seen {
+			at[key] = len(out)
+			out = append(out, nil)
 		}
-		out[at[kind]] = append(out[at[kind]], f)
+		out[at[key]] = append(out[at[key]], f)
 	}
 	return out
 }
@@ -118,7 +123,7 @@ func (c *Checker) causeOf(f *model.Finding) model.Cause {
 	rule := Of(f)
 	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: c.evidenceOf(f)}
 	byState := c.pasted() || c.view.KRaft && f.Partition != "" // Explain is for a controller in ZooKeeper
-	if rule.Explain != nil && f.Try == nil && !byState {
+	if rule.Explain != nil && f.Try == nil && !byState && (!awaitsController(f) || f.Is(DeletionNotBlocked)) {
 		rule.Explain(c, f, &x)
 	}
 	return x
@@ -126,7 +131,11 @@ func (c *Checker) causeOf(f *model.Finding) model.Cause {
 
 // summary is one cause for findings of one kind about partitions, which have explanations of their own.
 func (c *Checker) summary(same []*model.Finding) model.Cause {
-	x := model.Cause{What: same[0].Kind, Subject: bundle{same, Of(same[0])}.text(numbersShown), Resumes: seePartition(partitionOf(same[0]))}
+	b := bundle{same, Of(same[0])}
+	if awaitsController(same[0]) {
+		b.rule = workInProgress
+	}
+	x := model.Cause{What: same[0].Kind, Subject: b.text(numbersShown), Resumes: seePartition(partitionOf(same[0]))}
 	for _, f := range same[:min(len(same), FewLines)] {
 		x.Evidence = append(x.Evidence, c.evidenceOf(f)[0])
 	}

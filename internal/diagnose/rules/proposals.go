@@ -34,6 +34,8 @@ func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first: ZooKeeper has gone back in time"))}
 	case len(c.rolledBack()) == 0 && len(c.rolledForward()) > 0: // a new controller alone would stop these partitions
 		proposers = []Proposer{fixed(c.finishRollForward())}
+	case awaitsController(same[0]):
+		proposers = []Proposer{awaitController}
 	case c.pasted(), c.view.KRaft && same[0].Partition != "":
 		proposers = []Proposer{each((*Checker).adviseByState)}
 	}
@@ -104,7 +106,10 @@ func anotherController(c *Checker, same []*model.Finding) []Proposal {
 	if same[0].Is(ReassignmentTargetMissing) && c.predates24() { // unlike its copy, such a controller takes up the move again
 		return nil
 	}
-	plan := moveController()
+	plan, ok := c.movingForWork(moveController(), same)
+	if !ok {
+		return nil
+	}
 	for _, f := range same {
 		if f.Is(OfflinePartition) {
 			plan.caveat = cmp.Or(plan.caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))

@@ -147,7 +147,7 @@ func (c *Checker) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan
 // laggards are the followers that stay behind without a reason that shows.
 func (c *Checker) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	for _, id := range model.Without(c.catchingUp(tp, p), p.Assignment.Adding) {
-		if why, _ := c.hindrance(tp, p, id); why == nil && !c.comesCloser(tp, id) {
+		if why, _ := c.hindrance(tp, p, id); why == nil && !c.comesCloser(tp, id) && !c.justStarted(id, tp) {
 			ids = append(ids, id)
 		}
 	}
@@ -220,6 +220,9 @@ func (c *Checker) filledUp(replicas []int32, n int) []int32 {
 }
 
 func electAllPreferred(c *Checker, _ []*model.Finding) []Proposal {
+	if c.anyFlaps() {
+		return nil
+	}
 	return []Proposal{{Plan: c.electAllPreferred()}}
 }
 

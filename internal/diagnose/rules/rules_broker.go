@@ -168,7 +168,11 @@ var brokerRules = []Rule{
 			for _, id := range r.view.Live() {
 				if seen := r.replication(); seen.behind[id] > 0 && !seen.synced[id] {
 					n := seen.behind[id]
-					detailed(r.add(ofBroker(id), "broker %d is up, but none of its replicas is in sync with another broker", id), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstBlockage(id).root())
+					how := "is up, but none of its replicas is in sync with another broker"
+					if r.isStarting(id) && r.firstBlockage(id) == nil {
+						how = "has just started, and has yet to catch up"
+					}
+					detailed(r.add(ofBroker(id), "broker %d %s", id, how), "; %s %s behind", model.Plural(n, "replica"), is(n)).Because = cmp.Or(seen.root(), r.firstBlockage(id).root())
 				}
 			}
 		},
@@ -181,6 +185,9 @@ var brokerRules = []Rule{
 			_, cures, all := c.firstHindrance(*f.Broker, c.work(*f.Broker).lagging)
 			if all {
 				return cures
+			}
+			if c.isStarting(*f.Broker) {
+				return append(cures, waitFor(*f.Broker))
 			}
 			return append(cures, waitFor(*f.Broker), c.restartStalled(*f.Broker))
 		})},

@@ -16,7 +16,7 @@ const (
 )
 
 // BrokerOutOfAction are the kinds of findings about a broker that can't take over from another one.
-var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadataStale}
+var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadataStale, BrokerStopping}
 
 var contactRules = []Rule{
 	{
@@ -45,10 +45,10 @@ var contactRules = []Rule{
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
 		}),
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return then(look("check broker %d for a long garbage collection or a hanging disk", *f.Broker),
-				c.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()
-		}),
+		Remedies: []Proposer{each((*Checker).awaitStart), each(func(c *Checker, f *model.Finding) []Plan {
+			return []Plan{then(look("check broker %d for a long garbage collection or a hanging disk", *f.Broker),
+				c.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()}
+		})},
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
@@ -66,7 +66,7 @@ var contactRules = []Rule{
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
 		}),
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
+		Remedies: []Proposer{each((*Checker).awaitStart), each(func(c *Checker, f *model.Finding) []Plan {
 			if c.stopped(*f.Broker) {
 				return []Plan{byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", *f.Broker, f.Address)}
 			}
@@ -182,6 +182,8 @@ func (c *Checker) outOfAction(id int32) Kind {
 		return BrokerSilent
 	case state.NotConnecting:
 		return ListenerUnreachable
+	case state.Stopping:
+		return BrokerStopping
 	case state.StaleMetadata:
 		return BrokerMetadataStale
 	}

@@ -86,14 +86,14 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotAnswering, Severity: model.SeverityError, Needs: state.Znodes,
-		Means: "on a live cluster: one controller after another is elected, and none lasts. The dashboard also sees a controller that does not react",
+		Means: "on a live cluster: one controller after another is elected, and none lasts",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerNotAnswering {
 				r.add(model.Finding{}, "no controller lasts: one broker after another is elected and resigns")
 			}
 		},
 		Frame: func(r *finder, f *model.Frame) {
-			if f.Mode.Beside() && f.Alert != "" {
+			if f.Mode.Beside() && f.Alert != "" && f.Controller.Status == model.ControllerUnstable {
 				r.add(model.Finding{}, "%s", f.Alert)
 			}
 		},
@@ -101,14 +101,15 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
-		Means: "there are requests that a working controller would have handled long ago",
-		Cluster: func(r *finder) {
-			if id := r.status().ID; r.controllerTrouble() == ControllerNotDraining {
-				r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
-			}
-		},
+		Means:   "work waits for the controller, nothing blocks it, and the controller has advanced nothing for 90 seconds. Without times: more work waits than a working controller would leave",
+		Cluster: checkStuck,
+		Root:    kindAndBrokerAsRoot,
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
 			x.Holds = true
+			if stuck := c.stuckEvidence(); stuck != nil {
+				x.Evidence = append(x.Evidence, stuck...)
+				return
+			}
 			if n := c.children(model.IsrChangeNotificationPath); n > 0 {
 				x.Evidence = append(x.Evidence, c.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
 			}

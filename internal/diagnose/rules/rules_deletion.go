@@ -61,11 +61,27 @@ var deletionRules = []Rule{
 		Means: "a topic is being deleted", Many: "topics are being deleted",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
 			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 {
-				r.addLogsOnDisk(r.add(model.Finding{Topic: name}, "%s is being deleted; if this takes more than a few seconds, check the controller", name))
+				r.addLogsOnDisk(r.addRunningDeletion(name))
 			}
 		}),
-		Since:   sinceRequested,
-		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) { x.Subject = "" }, // the answer says so
+		Since: sinceRequested,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{c.markerEvidence(f.Topic)}
+			switch {
+			case f.InProgress:
+				x.Subject = "nothing in ZooKeeper blocks it"
+			case c.workStatus(f) == state.AgeUnknown && c.controllerTrouble() == "":
+				x.Subject = "it is not known how long it has waited for the controller"
+			default:
+				x.Subject = "" // the answer says so
+			}
+		},
+		Remedies: []Proposer{func(c *Checker, same []*model.Finding) []Proposal {
+			if !slices.ContainsFunc(same, func(f *model.Finding) bool { return c.workStatus(f) != state.NotPending }) {
+				return nil
+			}
+			return anotherController(c, same)
+		}},
 	},
 	{
 		Kind: DeletionDisabled, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
@@ -116,6 +132,25 @@ var deletionRules = []Rule{
 			return c.remove(below...)
 		}),
 	},
+}
+
+// addRunningDeletion is for a deletion that nothing in ZooKeeper blocks.
+func (r *finder) addRunningDeletion(name string) *model.Finding {
+	f := model.Finding{Topic: name}
+	if id := r.znodes.DeletionWaitsFor(name); id != model.NoBroker {
+		f.Because = r.firstOutOfAction(id)
+		if r.answer(id).HasFailedDir() {
+			f.Because = logDirRoot(id)
+		}
+		return r.add(f, "%s is being deleted, which may wait for broker %d", name, id)
+	}
+	switch r.statusOf(state.TaskID{Kind: state.DeleteTopic, Topic: name}) {
+	case state.InProgress:
+		return r.add(f, "%s is being deleted", name)
+	case state.Stuck:
+		return r.add(f, "the deletion of %s waits for the controller", name)
+	}
+	return r.add(f, "%s is being deleted; if this takes more than a few seconds, check the controller", name)
 }
 
 // eachDeletion makes a Rule.Cluster of a check of each topic that exists and is to be deleted.

@@ -121,7 +121,7 @@ func checkLogDirs(r *finder, id int32) {
 	}
 	switch {
 	case failed != nil:
-	case offline != nil:
+	case offline != nil && r.znodes.ShuttingDown(id) == state.No:
 		report("", "a log directory")
 	case !r.answers().Knows(id, state.AboutLogs) && slices.ContainsFunc(r.dirFailures(), func(n dirFailure) bool { return n.broker == id }):
 		detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; ZooKeeper does not show which replicas it has")

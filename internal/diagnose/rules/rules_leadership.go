@@ -54,6 +54,9 @@ func (c *Checker) skewText() string {
 }
 
 func (c *Checker) evenOut(*model.Finding) []Plan {
+	if c.anyFlaps() {
+		return nil
+	}
 	if drained := leaders.LookDrained(c.view); drained != nil {
 		return []Plan{restoreOrder(drained), c.balanceLeaders().when("if you have not drained " + brokers(drained))}
 	}

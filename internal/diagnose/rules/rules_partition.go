@@ -323,7 +323,7 @@ var partitionRules = []Rule{
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			replicas := p.Assignment.Replicas
 			if r.isNeeded(tp, p, model.OnlinePartition) && len(replicas) > 0 && p.Leader() != replicas[0] && !model.HasPreferredLeader(p.Assignment, p.Leadership) {
-				r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), replicas[0]).Because = r.firstOffline(tp, replicas[:1])
+				r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), replicas[0]).Because = cmp.Or(r.firstOffline(tp, replicas[:1]), r.flapRoot(tp, replicas[0]))
 			}
 		},
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),

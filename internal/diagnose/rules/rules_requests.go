@@ -52,11 +52,11 @@ var requestRules = []Rule{
 		Means: "a partition is being reassigned, and replication is throttled", Many: "partitions are being reassigned, and replication is throttled",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			if limits := r.throttle(tp, p); m.stage == copying && len(limits) > 0 {
-				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says)
+				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says).InProgress = r.copiesFreely(tp, p, m)
 			}
 		}),
 		Explain:  ofItsPartition((*Checker).explainMove),
-		Remedies: []Proposer{eachPartition((*Checker).finishMove)},
+		Remedies: []Proposer{finishMoves},
 	},
 	{
 		Kind: ReassignmentInProgress, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode | state.States,
@@ -73,11 +73,13 @@ var requestRules = []Rule{
 			case m.stage == targetsOffline:
 				r.add(ofPartition(tp), "%s is being reassigned to %s, and waits for %s, which %s %s", tp, to, brokers(m.offline), is(len(m.offline)), r.absence(m.offline...)).Because = r.firstOffline(tp, m.offline)
 			case m.stage == copying:
-				r.addProgress(r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to), tp, m.lagging)
+				f := r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to)
+				f.InProgress = r.copiesFreely(tp, p, m)
+				r.addProgress(f, tp, m.lagging)
 			}
 		}),
 		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
-		Remedies: []Proposer{startBrokers, eachPartition((*Checker).finishMove)}, Goal: moveEnded,
+		Remedies: []Proposer{startBrokers, finishMoves}, Goal: moveEnded,
 	},
 	{
 		Kind: ReassignmentTargetMissing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -114,7 +116,7 @@ var requestRules = []Rule{
 			case len(waiting) > 0 || len(list) == 0:
 				r.add(f, "a reassignment of %s was requested, but has not started", model.Plural(len(waiting), "partition"))
 			default:
-				r.add(f, "the request to reassign %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition"))
+				r.add(f, "the request to reassign %s stays in ZooKeeper until that is done", model.Plural(len(list), "partition")).InProgress = r.allCopyFreely(list)
 			}
 		},
 		Since:  sinceItsZnode,

@@ -214,7 +214,7 @@ func (c *Checker) electOthers(b *blockage) []Plan {
 		p := c.view.Partition(tp)
 		i := slices.IndexFunc(p.ISR(), func(id int32) bool {
 			troubled := slices.ContainsFunc(c.blockages().list, func(other *blockage) bool { return other.leader == id })
-			return !troubled && c.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
+			return !troubled && c.flapRoot(tp, id) == "" && c.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
 		})
 		if i >= 0 && !p.Reassigning {
 			steps = append(steps, electInSync(tp, p.ISR()[i]))

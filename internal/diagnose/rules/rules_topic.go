@@ -168,17 +168,20 @@ var topicRules = []Rule{
 }
 
 func checkReplicaCounts(r *finder, t *model.Topic) {
+	if r.view.IsQueued(t.Name) {
+		return
+	}
 	var fewest []model.TopicPartition
 	low, high := math.MaxInt, 0
 	for _, p := range t.Partitions() {
-		count := len(p.Assignment.Origin())
+		count := len(p.Assignment.Target())
 		low, high = min(low, count), max(high, count)
 	}
 	if low >= high {
 		return
 	}
 	for n, p := range t.Partitions() {
-		if len(p.Assignment.Origin()) == low {
+		if len(p.Assignment.Target()) == low {
 			fewest = append(fewest, model.TP(t.Name, n))
 		}
 	}

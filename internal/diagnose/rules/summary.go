@@ -58,6 +58,9 @@ func Summary(list []model.Finding, least model.Severity) (text string, more int)
 
 // headline is the line without its details: "5 partitions are offline".
 func (b bundle) headline() string {
+	if b.rule == workInProgress {
+		return b.rule.Label + ": " + progressNote(b.same, bundle.headline)
+	}
 	if len(b.same) > 1 {
 		return fmt.Sprintf("%d %s", len(b.same), b.rule.Many)
 	}

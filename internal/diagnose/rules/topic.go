@@ -173,6 +173,9 @@ func (c *Checker) repairTopic(topic string) Plan {
 // staleMarker: the topic is gone, but the request to delete it is still there.
 func (e *explainer) staleMarker(name string) opening {
 	e.State = deletionQueued
+	if f := First(e.Problems, StaleDeleteMarker); f != nil && f.InProgress {
+		return well("Deletion of %s is nearly done", name).then("")
+	}
 	e.Causes = append(e.Causes, e.staleMarkerCause(name))
 	if e.lookup(model.TopicConfigPath(name)).Exists {
 		e.Facts = append(e.Facts, e.at(model.TopicConfigPath(name), "its config was left behind too", ""))
@@ -263,6 +266,14 @@ func (e *explainer) deletionOpening(name string) opening {
 		return well("Deletion of %s is running: some brokers have not answered yet", name).then(besides)
 	case e.knows(state.ControllerMemory):
 		return well("Deletion of %s is queued, and nothing blocks it", name).then(besides)
+	}
+	switch status := e.statusOf(state.TaskID{Kind: state.DeleteTopic, Topic: name}); {
+	case status == state.InProgress && len(e.Causes) == 0 && len(e.Problems) == 1:
+		return well("Deletion of %s is in progress", name).then(and)
+	case status == state.InProgress:
+		return well("Deletion of %s is in progress", name).then(besides)
+	case status == state.AgeUnknown:
+		return well("Deletion of %s is requested, and nothing in ZooKeeper blocks it", name)
 	}
 	return well("Deletion of %s is requested, and nothing in ZooKeeper blocks it. If it takes more than a few seconds, see kstate why controller", name).then(besides)
 }

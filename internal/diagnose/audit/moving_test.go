@@ -1,0 +1,296 @@
+package audit
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// written is when the znodes of these clusters were written.
+const written = 1_700_000_000_000
+
+// aged is the cluster as two looks show it, some time after its last write.
+func (c *cluster) aged(age time.Duration) *state.Snapshot {
+	snap := c.Fork()
+	for z := range c.All {
+		z.Stat.Ctime = written
+		z.Stat.Mtime = written
+		snap.Apply(z)
+	}
+	snap.Timing = state.Timing{Patience: state.DefaultPatience, Now: written + age.Milliseconds(), Watched: true}
+	return snap
+}
+
+func (c *cluster) addThirdReplica() {
+	c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+
+		`","partitions":{"0":[1,2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{}}`)
+}
+
+const listOfU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[3,2,1]}]}`
+
+// pendingWork is what waits for the controller alone.
+var pendingWork = map[string]func(*cluster){
+	"deletion":         func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") },
+	"end of deletion":  func(c *cluster) { c.put(model.DeleteTopicPath("gone"), "") },
+	"new topic":        func(c *cluster) { c.assign("v", 3, `"0":[1,2]`) },
+	"election":         func(c *cluster) { c.put(model.PreferredReplicaElectionPath, listOfU) },
+	"requested move":   func(c *cluster) { c.put(model.ReassignPartitionsPath, listOfU) },
+	"copied move":      (*cluster).addThirdReplica,
+	"ISR notification": func(c *cluster) { c.put(model.IsrChangeNotificationPath+"/isr_change_0000000001", listOfU) },
+}
+
+func judged(t *testing.T, snap *state.Snapshot) *Result {
+	a := auditOf(t, snap)
+	r := &Result{a, a.Check()}
+	a.AddRemedies(r.Findings)
+	return r
+}
+
+func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
+	for name, request := range pendingWork {
+		t.Run(name, func(t *testing.T) {
+			c := healthy()
+			request(c)
+			busy := c.aged(time.Hour)
+			busy.Timing.Advanced = busy.Timing.Now - 1000
+			for _, snap := range []*state.Snapshot{c.aged(time.Minute), busy} {
+				notes := rules.Concerns(judged(t, snap).Findings)
+				if len(notes) != 1 || notes[0].Severity != model.SeverityInfo || notes[0].Fix != nil {
+					t.Errorf("in progress: %+v", notes)
+				}
+			}
+			for _, snap := range []*state.Snapshot{c.Snapshot, c.aged(-time.Hour)} {
+				for _, f := range judged(t, snap).Findings {
+					rash := slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == rules.MoveController && r.If == "" })
+					if rash || f.InProgress || f.Is(rules.ControllerNotDraining) {
+						t.Errorf("of unknown age: %+v", f)
+					}
+				}
+			}
+			stuck := judged(t, c.aged(2*time.Minute))
+			concerns := rules.Concerns(stuck.Findings)
+			advice := rules.Advice(stuck.Findings)
+			if len(concerns) != 1 || len(advice) == 0 || advice[0].Kind != rules.MoveController || advice[0].If != "" {
+				t.Errorf("stuck: %+v", concerns)
+			}
+			for _, f := range stuck.Findings {
+				if e, err := stuck.Explain(f.About()); err != nil || !e.Found {
+					t.Errorf("why does not find that %s: %v", f.Text, err)
+				}
+			}
+			if o, err := stuck.IfDown(t.Context(), 3); err != nil || o.Safe {
+				t.Errorf("stopping a broker: %+v, %v", o, err)
+			}
+		})
+	}
+}
+
+func TestAllWorkInProgressIsOneNote(t *testing.T) {
+	c := healthy()
+	for name, request := range pendingWork {
+		if name != "deletion" { // the move would block it
+			request(c)
+		}
+	}
+	list := judged(t, c.aged(time.Second)).Findings
+	if notes := rules.Concerns(list); len(list) < 6 || len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "in progress: ") {
+		t.Errorf("%d findings: %+v", len(list), notes)
+	}
+}
+
+func TestWhatIsNeverTheControllersFault(t *testing.T) {
+	for name, stage := range map[string]func(*cluster){
+		"a replica catches up": func(c *cluster) {
+			c.addThirdReplica()
+			c.lead("t", 1, 1, "1,2")
+		},
+		"a deletion waits for a broker": func(c *cluster) {
+			c.assign("t", 1, `"0":[1,2,3,4]`)
+			pendingWork["deletion"](c)
+		},
+		"a deletion waits for a shutdown": func(c *cluster) {
+			shuttingDown(state.Unreachable)(c)
+			pendingWork["deletion"](c)
+		},
+		"a new topic has no broker": func(c *cluster) { c.assign("v", 3, `"0":[4]`) },
+		"a state was removed":       func(c *cluster) { c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0))) },
+		"a request has children":    damage[rules.DeleteMarkerNotRemovable],
+	} {
+		c := healthy()
+		stage(c)
+		if list := auditOf(t, c.aged(time.Hour)).Check(); len(list) == 0 || rules.First(list, rules.ControllerNotDraining) != nil {
+			t.Errorf("%s: %+v", name, list)
+		}
+	}
+}
+
+func observedAt(now time.Duration) *model.Frame {
+	return &model.Frame{Mode: model.ObserveMode, Now: written + now.Milliseconds(), Connection: model.Connection{Connected: true}}
+}
+
+func TestTheDashboardBlamesTheControllerAsTimePasses(t *testing.T) {
+	c := healthy()
+	pendingWork["deletion"](c)
+	snap := c.aged(0)
+	var m Monitor
+	m.Look(snap, observedAt(0))
+	if a := m.Look(snap, observedAt(time.Minute)); a != nil {
+		t.Errorf("after a minute: %+v", a.Concerns)
+	}
+	m.Look(snap, observedAt(2*time.Minute))
+	if first := m.Try().Concerns[0]; rules.Kind(first.Kind) != rules.ControllerNotDraining || first.Fix[0].Kind != rules.MoveController {
+		t.Errorf("after two: %+v", first)
+	}
+}
+
+func keptChanging(c *cluster) {
+	c.Changing = state.Changing{model.TopicPartitionPath(model.TP("t", 0))}
+}
+
+func TestWhatKeptChangingIsANoteAndHidesNoOutage(t *testing.T) {
+	c := healthy()
+	keptChanging(c)
+	c.assign("t", 1, `"0":[1,2]`)
+	torn := judged(t, c.Fork())
+	if len(torn.Findings) != 1 || !torn.Findings[0].Is(rules.StillChanging) {
+		t.Errorf("torn: %+v", torn.Findings)
+	}
+	o, err := torn.IfDown(t.Context(), 1)
+	if _, unknown := errors.AsType[*source.UnknownError](err); !unknown || !strings.Contains(err.Error(), "kept changing") {
+		t.Errorf("stopping its leader: %+v, %v", o, err)
+	}
+	c.lead("t", 1, 1, "1,2")
+	if o, err := judged(t, c.Fork()).IfDown(t.Context(), 3); err != nil || !o.Safe {
+		t.Errorf("stopping another broker: %+v, %v", o, err)
+	}
+	c.assign("t", 1, `"0":[4]`)
+	c.lead("t", -1, 1, "4")
+	if list := auditOf(t, c.Snapshot).Check(); rules.First(list, rules.OfflinePartition) == nil {
+		t.Errorf("offline: %+v", list)
+	}
+}
+
+// shuttingDown has all replicas of broker 3 offline.
+func shuttingDown(contact state.Contact, dirs ...state.LogDir) func(*cluster) {
+	return func(c *cluster) {
+		c.lead("t", 1, 1, "1,2")
+		c.lead("u", 2, 1, "2,1")
+		c.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{
+			1: {Epoch: 1, Contact: state.Answered},
+			2: {Epoch: 1, Contact: state.Answered},
+			3: {Epoch: 1, Contact: contact, Dirs: dirs, Offline: map[string][]int32{"t": {0}, "u": {0}}},
+		}}
+	}
+}
+
+func TestADiskIsBlamedOnlyOnEvidence(t *testing.T) {
+	answering := shuttingDown(state.Answered, state.LogDir{Path: "/a"})
+	for want, stage := range map[string]func(*cluster){
+		"broker 3 may be shutting down":           shuttingDown(state.Unreachable),
+		"broker 3 is shutting down":               answering,
+		"log directory /a of broker 3 has failed": shuttingDown(state.Answered, state.LogDir{Path: "/a", Failed: true}),
+		"which the controller refuses": func(c *cluster) {
+			answering(c)
+			c.lead("u", 3, 1, "3")
+		},
+	} {
+		c := healthy()
+		stage(c)
+		list := judged(t, c.Snapshot).Findings
+		first := rules.Concerns(list)[0]
+		disk := strings.Contains(want, "directory")
+		if !strings.Contains(first.Text, want) || disk != (rules.First(list, rules.LogDirOffline) != nil) ||
+			disk == (rules.Advice(list)[0].Order[0].Kind == model.ActionWait) {
+			t.Errorf("%s: %+v", want, first)
+		}
+	}
+}
+
+func TestABrokerThatHasJustStartedIsNotRestarted(t *testing.T) {
+	for age, restart := range map[time.Duration]bool{time.Minute: false, time.Hour: true} {
+		c := healthy()
+		c.lead("t", 1, 1, "1,2")
+		c.lead("u", 2, 1, "2,1")
+		snap := c.aged(age)
+		snap.Znodes.Edit(model.BrokerIDPath(3)).Ctime++
+		advice := rules.Advice(judged(t, snap).Findings)
+		if slices.ContainsFunc(advice, func(r model.Remedy) bool { return r.Kind == rules.RestartBroker }) != restart {
+			t.Errorf("after %v: %+v", age, advice)
+		}
+	}
+}
+
+func TestWhatFlapsIsNotElected(t *testing.T) {
+	for kind, flap := range map[rules.Kind]func(c *cluster, look func(path string)){
+		rules.BrokerFlapping: func(c *cluster, look func(string)) {
+			c.Znodes.Edit(model.BrokerIDPath(1)).Czxid++
+			look(model.BrokerIDPath(1))
+		},
+		rules.ReplicaFlapping: func(c *cluster, look func(string)) {
+			for _, isr := range []string{"2,3", "2,3,1"} {
+				c.lead("t", 2, 1, isr)
+				look(model.TopicPartitionStatePath(model.TP("t", 0)))
+			}
+		},
+	} {
+		c := healthy()
+		c.lead("t", 2, 1, "2,3,1")
+		var m Monitor
+		var now time.Duration
+		var first model.Concern
+		look := func(changed string) {
+			now += time.Second
+			c.Znodes.Edit(changed).Mzxid = int64(now)
+			if m.Look(c.Snapshot, observedAt(now)) != nil {
+				first = m.Try().Concerns[0]
+			}
+			c.Snapshot = c.Fork()
+		}
+		expect := func(when string, flaps bool) {
+			if elects := slices.ContainsFunc(first.Fix, func(f model.Fix) bool { return f.Tried }); elects == flaps || (rules.Kind(first.Kind) == kind) != flaps {
+				t.Errorf("%s, %s: %+v", kind, when, first)
+			}
+		}
+		look("/")
+		for times := 1; times <= 3; times++ {
+			flap(c, look)
+			expect(fmt.Sprint(times, " times"), times == 3)
+		}
+		now += state.FlapWindow
+		look("/")
+		expect("later", false)
+	}
+}
+
+func TestManyMovesAreAwaitedWithoutATrial(t *testing.T) {
+	const moves = 60
+	c := healthy()
+	a := model.TopicAssignment{ID: model.Uuid{1, 1}}
+	for n := range int32(moves) {
+		added := 2 + n/(moves-1) // only the last one waits for broker 3
+		p := model.PartitionAssignment{Partition: n}
+		p.Replicas = []int32{1, added}
+		p.Adding = []int32{added}
+		a.Partitions = append(a.Partitions, p)
+		c.put(model.TopicPartitionStatePath(model.TP("t", n)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)
+	}
+	c.put(model.TopicPath("t"), string(model.EncodeTopic(a)))
+	r := judged(t, c.Snapshot)
+	for _, f := range r.Findings {
+		if f.Is(rules.ReassignmentInProgress) && (f.Fix == nil || slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried })) {
+			t.Fatalf("%+v", f)
+		}
+	}
+	var text strings.Builder
+	if err := rules.WriteFindings(&text, r.Cluster, r.Findings, 3, rules.Target{}); err != nil || !strings.Contains(text.String(), "wait for brokers 2 and 3") {
+		t.Errorf("%v\n%s", err, &text)
+	}
+}

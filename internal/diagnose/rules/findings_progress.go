@@ -1,0 +1,64 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// workInProgress stands for the rule of the one bundle that has all findings with InProgress.
+var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
+
+// progressWords continue a number of partitions or topics. Kinds with the same words are counted together.
+var progressWords = map[Kind]string{
+	DeletionNotBlocked:        "topics are being deleted",
+	StaleDeleteMarker:         "topics are being deleted",
+	PartitionNotInitialized:   "partitions are being created",
+	ReassignmentInProgress:    "partitions are being reassigned",
+	ReassignmentCompleteInISR: "partitions are being reassigned",
+	ReassignmentThrottled:     "reassignments are throttled",
+}
+
+// progressNote sums up work in progress. word has the text of each sort of work.
+func progressNote(list []*model.Finding, word func(bundle) string) string {
+	var sorts []bundle
+	moving := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR) })
+	said := map[string]bool{}
+	for _, f := range list {
+		if said[f.Text] || moving && f.Is(ReassignmentZnodePresent, ReassignmentEntryStale) {
+			continue
+		}
+		said[f.Text] = true
+		many := progressWords[KindOf(f)]
+		i := slices.IndexFunc(sorts, func(b bundle) bool { return many != "" && b.rule.Many == many })
+		if i < 0 {
+			i = len(sorts)
+			sorts = append(sorts, bundle{rule: &Rule{Many: many}})
+		}
+		sorts[i].same = append(sorts[i].same, f)
+	}
+	var parts, throttles []string
+	for _, b := range sorts {
+		if b.same[0].Is(ReassignmentThrottled) {
+			throttles = append(throttles, word(b))
+		} else {
+			parts = append(parts, word(b))
+		}
+	}
+	return strings.Join(append(parts, throttles...), "; ")
+}
+
+// copiedInAll adds up how far the replicas of several findings have been copied; empty if that is not known of each.
+func copiedInAll(list []*model.Finding) string {
+	var copied, total int64
+	for _, f := range list {
+		if len(list) == 1 || f.Reported == nil || f.CopyProgress == nil {
+			return ""
+		}
+		copied += f.BytesCopied
+		total += f.BytesTotal
+	}
+	return fmt.Sprintf(" (%s of %s copied)", model.ByteSize(copied), model.ByteSize(total))
+}

@@ -1,0 +1,242 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// The same znodes mean work or damage, depending on how long they have stood. state.Backlog decides that, and this
+// file applies its judgement to the findings.
+
+// taskOf is the step of the controller that would end a finding, and what to say while that is in progress. There are
+// no such words for what clients meet now: that is reported at any age.
+func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
+	ofTopic := func(kind state.TaskKind) state.TaskID { return state.TaskID{Kind: kind, Topic: f.About().Topic} }
+	switch KindOf(f) {
+	case DeletionNotBlocked, StaleDeleteMarker:
+		return ofTopic(state.DeleteTopic), f.Topic + " is being deleted"
+	case OrphanTopicConfig:
+		if c.view.IsQueued(f.Topic) {
+			return ofTopic(state.DeleteTopic), f.Topic + " is being deleted"
+		}
+		return ofTopic(state.CreateTopic), f.Topic + " is being created"
+	case PartitionNotInitialized:
+		if c.znodes.IsBeingCreated(partitionOf(f)) {
+			return ofTopic(state.CreateTopic), f.Partition + " is being created"
+		}
+	case ReassignmentCompleteInISR:
+		return ofTopic(state.FinishMove), "the reassignment of " + f.Partition + " is being finished"
+	case ReassignmentZnodePresent, ReassignmentEntryStale:
+		return state.TaskID{Kind: state.HandleMoves}, "a request for a reassignment is being handled"
+	case ElectionPending:
+		list, _, _ := c.requestedElection()
+		return state.TaskID{Kind: state.HandleElection}, "a preferred election of " + model.Plural(len(list), "partition") + " is running"
+	case ISRNotificationsPending:
+		return state.TaskID{Kind: state.ReadISRChanges}, "changes of in-sync replicas are being announced"
+	case OfflinePartition:
+		tp := partitionOf(f)
+		if leader := c.view.Partition(tp).Leader(); c.inSyncIsUp(tp) && leader >= 0 {
+			return state.TaskID{Kind: state.ReplaceBroker, Broker: leader}, ""
+		}
+	}
+	return state.TaskID{}, ""
+}
+
+// statusOf is the backlog's judgement, unless a rule knows what blocks the task.
+func (c *Checker) statusOf(id state.TaskID) state.TaskStatus {
+	status := c.znodes.Backlog().Status(id)
+	if status == state.NotPending || c.lostWatch() != nil {
+		return state.NotPending
+	}
+	switch id.Kind {
+	case state.DeleteTopic:
+		if c.MarkerHasChildren(id.Topic) || c.view.KnowsTopic(id.Topic) && len(c.unreachableHosts(id.Topic)) > 0 {
+			return state.NotPending
+		}
+	case state.ReplaceBroker:
+		if _, err := c.failing(); err != nil {
+			return state.NotPending
+		}
+	}
+	return status
+}
+
+func (c *Checker) tasks(status state.TaskStatus) []state.Task {
+	return slices.DeleteFunc(c.znodes.Backlog().Tasks(status), func(t state.Task) bool { return c.statusOf(t.TaskID) != status })
+}
+
+func (c *Checker) workStatus(f *model.Finding) state.TaskStatus {
+	id, _ := c.taskOf(f)
+	return c.statusOf(id)
+}
+
+// judgeWork turns a finding about work in progress into a note, and puts one about stuck work below the controller.
+func (c *Checker) judgeWork(f *model.Finding) {
+	id, words := c.taskOf(f)
+	switch status := c.statusOf(id); {
+	case status == state.Stuck && c.controllerTrouble() == ControllerNotDraining:
+		f.Because = rootOf(ControllerNotDraining, c.status().ID)
+	case status == state.InProgress && words != "":
+		f.InProgress = true
+		f.Severity = model.SeverityInfo
+		f.Because = ""
+		if !f.Is(DeletionNotBlocked) { // its own words say so, and what is left on the disks
+			f.Text = words
+			f.Headline = ""
+		}
+	}
+}
+
+// checkStuck blames the controller.
+func checkStuck(r *finder) {
+	if r.controllerTrouble() != ControllerNotDraining {
+		return
+	}
+	id := r.status().ID
+	f := r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
+	if stuck := r.tasks(state.Stuck); len(stuck) > 0 {
+		detailed(f, ": it %s", state.Undone(stuck))
+		longest := slices.MaxFunc(stuck, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
+		f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
+	}
+}
+
+func (c *Checker) stuckEvidence() (list []model.Evidence) {
+	stuck := c.tasks(state.Stuck)
+	for _, t := range stuck[:min(len(stuck), FewLines)] {
+		says := fmt.Sprintf("for %v the controller has not %s, nor advanced anything else", t.Idle.Round(time.Second), t)
+		list = append(list, c.at(t.Path(), says, says))
+	}
+	return list
+}
+
+// looksStuck is for a source without times. A working controller would hardly be caught with so much left to do.
+func (c *Checker) looksStuck() bool {
+	young := func(kind state.TaskKind) bool { return c.statusOf(state.TaskID{Kind: kind}) == state.InProgress }
+	if c.children(model.IsrChangeNotificationPath) >= backlog && !young(state.ReadISRChanges) {
+		return true
+	}
+	return c.lookup(model.PreferredReplicaElectionPath).Exists && !young(state.HandleElection) && c.idleDeletion()
+}
+
+// ifItLasts is for a remedy against work of unknown age. It has no facts for programs, because it does no harm if the
+// work is young.
+func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
+
+// movingForWork adjusts a plan that moves the controller to what is known of the work behind some findings. ok is
+// false if the controller is at it.
+func (c *Checker) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
+	every := func(status state.TaskStatus) bool {
+		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return c.workStatus(f) != status })
+	}
+	stuck := c.tasks(state.Stuck)
+	switch {
+	case same[0].Is(LeaderNotPreferred) && c.anyFlaps(): // a new controller balances the leaders
+		return p, false
+	case len(stuck) > 0:
+		return p.noting(c.otherSuspects(stuck)), true
+	case same[0].Is(ControllerNotDraining) && !c.znodes.Timing().Supervised:
+		return ifItLasts(p), true
+	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
+		return ifItLasts(p), true
+	}
+	return p, !every(state.InProgress)
+}
+
+// otherSuspects names what looks the same in ZooKeeper, unless one of the tasks leaves no doubt.
+func (c *Checker) otherSuspects(stuck []state.Task) (caveat string) {
+	for _, t := range stuck {
+		switch {
+		case c.answers().Asked():
+		case t.Kind == state.CreateTopic:
+			caveat = "if " + t.Topic + " was removed by hand and created again, this only hides that: check with --ask-brokers first"
+		case t.AwaitsBrokers:
+			caveat = cmp.Or(caveat, "a silent broker or a failed disk also holds up a deletion; --ask-brokers shows those")
+		default:
+			return ""
+		}
+	}
+	return caveat
+}
+
+// awaitsController tells that a finding ends with a step which the controller is about to take.
+func awaitsController(f *model.Finding) bool {
+	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled)
+}
+
+// awaitController is the Proposer for such findings.
+func awaitController(c *Checker, same []*model.Finding) []Proposal {
+	out := []Proposal{{Plan: wait("wait until the controller has done it")}}
+	for _, f := range same[:min(len(same), maxOneByOne)] {
+		if f.Is(DeletionNotBlocked) {
+			out = append(out, Proposal{For: f, Plan: c.cancelDeletion(f.Topic).adding(", to keep what is left of it").asRetreat().withoutTrial()})
+		}
+	}
+	return out
+}
+
+// untimedWork is a cause for kstate why controller, if it may be stuck for all that the source shows.
+func (c *Checker) untimedWork() []model.Cause {
+	tasks := c.tasks(state.AgeUnknown)
+	if len(tasks) == 0 || c.controllerTrouble() != "" {
+		return nil
+	}
+	x := model.Cause{What: workPending, Subject: "it " + state.Undone(tasks) + " yet, and it is not known since when"}
+	for _, t := range tasks[:min(len(tasks), FewLines)] {
+		x.Evidence = append(x.Evidence, c.znodeEvidence(t.Path()))
+	}
+	if c.hasSuccessor() && c.harmByController() == nil {
+		x.Resumes = c.hints(ifItLasts(moveController()))
+	}
+	if topic := tasks[0].Topic; tasks[0].Kind == state.CreateTopic { // a move may only hide what is wrong with it
+		x.Resumes = seeTopic(topic)
+	}
+	return []model.Cause{x}
+}
+
+// workPending is the word for that cause.
+const workPending = "work-pending"
+
+// inFlux opens the answer about a topic or partition that is being created or kept changing, unless clients meet an
+// error there. It is noSuchSubject for any other.
+func (e *explainer) inFlux() opening {
+	s := e.Subject
+	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
+		return noSuchSubject
+	}
+	changing := e.znodes.Changing().Only(func(ref model.ZnodeRef) bool {
+		return ref.Topic == s.Topic && (s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition)
+	})
+	switch created := First(e.Problems, PartitionNotInitialized); {
+	case changing != nil && !changing.Members():
+		e.State = notKnown
+		return undecided("%s; ask again", changing)
+	case created == nil || !created.InProgress:
+		return noSuchSubject
+	case s.Kind == model.TopicSubject:
+		e.State = NotDeleting
+		return well("%s has new partitions, which are about to get their leaders", s.Topic).then("")
+	}
+	e.State = model.NewPartition.String()
+	e.Availability = unavailable
+	e.Leadership = noLeader
+	return well("%s is new, and is about to get a leader", s.Name()).then("")
+}
+
+func (e *explainer) waitsForStuckController() bool {
+	root := rootOf(ControllerNotDraining, e.status().ID)
+	return slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
+}
+
+// addStuckController names the controller first if the subject waits for it.
+func (e *explainer) addStuckController() {
+	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == ControllerNotDraining })
+	if e.waitsForStuckController() && !named {
+		e.Causes = append(e.controllerCauses(), e.Causes...)
+	}
+}

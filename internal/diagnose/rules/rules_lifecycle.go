@@ -1,0 +1,162 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Kinds of findings about brokers that come and go.
+const (
+	BrokerStopping  Kind = BrokerShuttingDown
+	BrokerFlapping  Kind = "broker-flapping"
+	ReplicaFlapping Kind = "replica-flapping"
+)
+
+var lifecycleRules = []Rule{
+	{
+		Kind: BrokerStopping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
+		Means:   "asked: a registered broker is shutting down, or may be: its replicas are offline, and nothing shows a failed disk. An error if it still leads and no longer answers",
+		Cluster: eachAnswer(checkShutdown), Root: kindAndBrokerAsRoot, BeyondCopies: true,
+		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+			x.Holds = true
+			x.Evidence = append(x.Evidence, says(c.anyAnswering(), "broker %d is registered, and has offline replicas", *f.Broker))
+		},
+		Remedies: []Proposer{each((*Checker).finishShutdown)},
+	},
+	{
+		Kind: BrokerFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
+		Means: "only on the dashboard: a broker has registered three times or more within ten minutes",
+		Cluster: func(r *finder) {
+			counts := r.znodes.Flaps().Registrations
+			for _, id := range sorted(counts) {
+				f := r.add(ofBroker(id), "broker %d is flapping", id)
+				detailed(f, ": it has registered %d times within %.0f minutes", counts[id], state.FlapWindow.Minutes())
+			}
+		},
+		Root:   kindAndBrokerAsRoot,
+		Advice: "look for expired ZooKeeper sessions, long garbage collections and crashes in its logs; give it no leaders until it stays",
+	},
+	{
+		Kind: ReplicaFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
+		Means:   "only on the dashboard: replicas of a broker have dropped out of the ISR three times or more within ten minutes",
+		Cluster: checkISRExits, Root: kindAndBrokerAsRoot,
+		Advice: "check its disks, its network and the load of its leaders; do not elect these replicas until they stay in sync",
+	},
+}
+
+func checkShutdown(r *finder, id int32, b *state.BrokerAnswer) {
+	if r.outOfAction(id) != BrokerStopping {
+		return
+	}
+	f := r.add(ofBroker(id), "%s", r.mayLead(id).Why)
+	switch kept := r.cannotHandOver(id); {
+	case b.Contact != state.Answered && r.view.Leads(id) > 0:
+		f.Severity = model.SeverityError
+		detailed(f, ": it no longer answers, but is still registered and leads %s", model.Plural(r.view.Leads(id), "partition"))
+	case b.Contact != state.Answered:
+		detailed(f, ": it has handed over its partitions and no longer answers, but is still registered")
+	case kept != nil:
+		f.Reported = naming(kept)
+		detailed(f, ", which the controller refuses: no other replica of %s is in sync", NamePartitions(kept))
+	default:
+		detailed(f, ": its replicas are offline, and it still answers")
+	}
+}
+
+// cannotHandOver lists the partitions for which the controller refuses a broker's shutdown.
+// Kafka: KafkaController.doControlledShutdown.
+func (c *Checker) cannotHandOver(id int32) (list []model.TopicPartition) {
+	for tp, p := range neededPartitions(c.view) {
+		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
+			list = append(list, tp)
+		}
+	}
+	return list
+}
+
+func (c *Checker) finishShutdown(f *model.Finding) []Plan {
+	id := *f.Broker
+	waiting := wait(fmt.Sprintf("wait until broker %d has stopped, and start it again", id))
+	if kept := c.cannotHandOver(id); kept != nil {
+		waiting = waiting.noting("it stops after controlled.shutdown.max.retries; unless a follower has caught up by then, that takes " +
+			NamePartitions(kept) + " offline")
+	}
+	plans := []Plan{waiting, c.restart(id).adding(" by force if its server.log shows no progress; it then has to recover its logs").withoutTrial()}
+	if c.znodes.ShuttingDown(id) == state.Undecided {
+		plans = append(plans, byHand("look for a failed log directory in the server.log of broker %d", id).when("if nobody has stopped it"))
+	}
+	return plans
+}
+
+func checkISRExits(r *finder) {
+	flaps := r.znodes.Flaps()
+	partitions := map[int32][]model.TopicPartition{}
+	most := map[int32]int{}
+	for replica, exits := range flaps.ISRExits {
+		id := replica.Broker
+		if flaps.Registrations[id] == 0 && slices.Contains(r.view.Assignment(replica.TopicPartition).Replicas, id) {
+			partitions[id] = append(partitions[id], replica.TopicPartition)
+			most[id] = max(most[id], exits)
+		}
+	}
+	for _, id := range sorted(partitions) {
+		list := slices.SortedFunc(slices.Values(partitions[id]), model.TopicPartition.Compare)
+		f := r.add(model.Finding{Broker: &id, Reported: naming(list)}, "broker %d keeps dropping out of the ISR", id)
+		detailed(f, " of %s: %d times within %.0f minutes", NamePartitions(list), most[id], state.FlapWindow.Minutes())
+	}
+}
+
+// flapRoot names the finding that a replica or its broker flaps, for the field Because; empty if neither does.
+func (c *Checker) flapRoot(tp model.TopicPartition, id int32) string {
+	switch flaps := c.znodes.Flaps(); {
+	case flaps.Registrations[id] > 0:
+		return rootOf(BrokerFlapping, id)
+	case flaps.ISRExits[model.Replica{TopicPartition: tp, Broker: id}] > 0:
+		return rootOf(ReplicaFlapping, id)
+	}
+	return ""
+}
+
+// anyFlaps tells that a change of all leaders might elect what flaps.
+func (c *Checker) anyFlaps() bool {
+	flaps := c.znodes.Flaps()
+	return len(flaps.Registrations)+len(flaps.ISRExits) > 0
+}
+
+// justStarted tells that a broker has registered a moment ago, and has not dropped out of a partition's ISR since.
+func (c *Checker) justStarted(id int32, tp model.TopicPartition) bool {
+	return c.facts.Written != nil && c.facts.Written(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id) &&
+		c.znodes.IsNewlyRegistered(id)
+}
+
+// isStarting tells that a broker has just started, and is not in sync with any other yet.
+func (c *Checker) isStarting(id int32) bool {
+	return !c.replication().synced[id] &&
+		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
+}
+
+// awaitStart is for a broker that does not answer. It registers before it handles requests.
+// Kafka: KafkaServer.startup.
+func (c *Checker) awaitStart(f *model.Finding) []Plan {
+	if !c.isStarting(*f.Broker) {
+		return nil
+	}
+	return []Plan{wait(fmt.Sprintf("wait a minute: broker %d has only just registered, and may still be starting", *f.Broker))}
+}
+
+// registeredSince continues "registered"; it is empty if the source has no times.
+func (c *Checker) registeredSince(id int32) string {
+	z, _ := c.data(model.BrokerIDPath(id))
+	if z.Stat.Ctime <= 0 {
+		return ""
+	}
+	text := " since " + time.UnixMilli(z.Stat.Ctime).Format(time.DateTime)
+	if age, known := c.znodes.Age(z.Stat.Ctime); known && age < time.Hour {
+		text += fmt.Sprintf(" (%v ago)", age.Round(time.Second))
+	}
+	return text
+}
