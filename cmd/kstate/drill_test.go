@@ -96,15 +96,21 @@ func chosenPlans(t *testing.T, first, last int) (plans []drill.Plan) {
 		}
 		return plans
 	}
+	first, last = chosenSeeds(t, first, last)
+	for seed := first; seed <= last; seed++ {
+		plans = append(plans, drill.Draw(uint64(seed)))
+	}
+	return plans
+}
+
+// chosenSeeds are those of the flag, if it is given.
+func chosenSeeds(t *testing.T, first, last int) (int, int) {
 	if *drillSeeds != "" {
 		if _, err := fmt.Sscanf(*drillSeeds, "%d-%d", &first, &last); err != nil || last < first {
 			t.Fatalf("-drill.seeds %s is not FIRST-LAST", *drillSeeds)
 		}
 	}
-	for seed := first; seed <= last; seed++ {
-		plans = append(plans, drill.Draw(uint64(seed)))
-	}
-	return plans
+	return first, last
 }
 
 func drillPlan(t *testing.T, line string) drill.Plan {

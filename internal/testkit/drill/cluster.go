@@ -36,6 +36,8 @@ type cluster interface {
 	pause(id int32, paused bool)
 	// withoutController keeps a controller that is no broker dead while do runs.
 	withoutController(do func())
+	// holdController lets it take about so many steps of a request, and no more until release. It keeps its session.
+	holdController(steps int, request func()) (release func())
 
 	// endSession also keeps the broker from getting a new one, until allowSession.
 	endSession(id int32)

@@ -61,7 +61,8 @@ func startKafka(t testing.TB, jars *realkafka.Jars, brokers []int32) cluster {
 			"replica.high.watermark.checkpoint.interval.ms": "1000", // that is when a failed directory is noticed
 		}
 	}
-	c.kafka = realkafka.StartCluster(t, jars, realkafka.Options{Brokers: len(brokers), ZooKeeper: server.Addr, Chroot: chroot, Links: true, OfBroker: settings})
+	c.kafka = realkafka.StartCluster(t, jars, realkafka.Options{Brokers: len(brokers), ZooKeeper: server.Addr, Chroot: chroot, Links: true,
+		Debuggable: true, OfBroker: settings})
 	return c
 }
 
@@ -115,6 +116,13 @@ func (c *kafkaCluster) pause(id int32, paused bool) {
 func (c *kafkaCluster) withoutController(do func()) { do() }
 func (c *kafkaCluster) endSession(id int32)         { must(c.t, c.sessions[id].Cut()) }
 func (c *kafkaCluster) allowSession(id int32)       { c.sessions[id].Repair() }
+
+func (c *kafkaCluster) holdController(steps int, request func()) (release func()) {
+	return c.kafka.HoldController(func() {
+		request()
+		time.Sleep(time.Duration(steps) * 2 * time.Millisecond)
+	})
+}
 
 func (c *kafkaCluster) cut(l link, cut bool) {
 	switch to := c.kafka.Link(l.to); {

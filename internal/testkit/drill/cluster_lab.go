@@ -110,6 +110,15 @@ func (c *labCluster) withoutController(do func()) {
 	c.lab.Continue()
 }
 
+func (c *labCluster) holdController(steps int, request func()) (release func()) {
+	c.lab.Pause()
+	request()
+	for f := c.lab.Held(); steps > 0 && f.At != nil; steps-- {
+		f = c.lab.Step(model.IOGrain)
+	}
+	return c.lab.Continue
+}
+
 func (c *labCluster) endSession(id int32) {
 	c.behave(id, func(b *broker.Behavior) { b.ZooKeeperCut = true })
 	store := c.lab.Cluster().Store()

@@ -143,6 +143,10 @@ func (r *round) runCommand(s step) (ran bool) {
 			r.harmed.add(tp)
 		}
 	}
+	return r.runAtOnce(s)
+}
+
+func (r *round) runAtOnce(s step) (ran bool) {
 	if s.Argv[0] != "kstate" {
 		err := r.cluster.tool(s.Argv)
 		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)

@@ -29,6 +29,9 @@ const (
 	SafeToStop    Oracle = "safe-to-stop"
 	KeepsRunning  Oracle = "keeps-running"
 	NoDivergence  Oracle = "no-divergence"
+	WorkIsNoFault Oracle = "work-is-no-fault"
+	StallIsFound  Oracle = "stall-is-found"
+	StallIsEnded  Oracle = "stall-is-ended"
 )
 
 // Result is how a round went.

@@ -62,8 +62,10 @@ func (w *world) answers(id int32) bool {
 	return w.cluster.runs(id) && !w.paused[id]
 }
 
-func (w *world) registered(id int32) bool {
-	found, _, err := w.znodes.conn.Exists(w.znodes.chroot + model.BrokerIDPath(id))
+func (w *world) registered(id int32) bool { return w.exists(model.BrokerIDPath(id)) }
+
+func (w *world) exists(path string) bool {
+	found, _, err := w.znodes.conn.Exists(w.znodes.chroot + path)
 	must(w.t, err)
 	return found
 }

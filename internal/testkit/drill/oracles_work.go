@@ -1,0 +1,152 @@
+package drill
+
+import (
+	"encoding/json"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"kstate/model"
+)
+
+// audits are the ways to ask during a job. At the slow rate, a walk takes about a second.
+var audits = []question{audit, audit + " --read-rate 60", audit + " --ask-brokers"}
+
+// trueOfRestart are the alarms that a restart earns. A broker registers a moment before it answers.
+var trueOfRestart = []string{"broker-down", "broker-shutting-down", "replica-on-missing-broker", "under-replicated",
+	"broker-in-no-isr", "isr-member-down", "listener-unreachable"}
+
+// askAsIs does not ask the brokers unless the question says so.
+func (r *workRound) askAsIs(q question) answer {
+	return r.ask(append(strings.Fields(string(q)), "--zookeeper", r.zooKeeper))
+}
+
+// askDuring runs audits at random moments, from just before a job until its end.
+func (r *workRound) askDuring(job Job) {
+	r.note("DO %s", job)
+	someTime := func(d *rand.Rand) time.Duration { return time.Duration(d.Int64N(int64(6 * poll))) }
+	said := make([][]answer, len(audits))
+	var ended atomic.Bool
+	var asking sync.WaitGroup
+	defer ended.Store(true)
+	for i, q := range audits {
+		own := rand.New(rand.NewPCG(r.dice.Uint64(), 0))
+		asking.Go(func() {
+			for said[i] == nil || !ended.Load() {
+				time.Sleep(someTime(own))
+				said[i] = append(said[i], r.askAsIs(q))
+			}
+		})
+	}
+	time.Sleep(2*poll + someTime(r.dice.Rand))
+	r.begin(job)
+	r.awaitEnd()
+	ended.Store(true)
+	asking.Wait()
+	for i, q := range audits {
+		r.note("%s: %d answers", q, len(said[i]))
+		for _, a := range said[i] {
+			r.checkNoFault(job, q, a)
+		}
+	}
+}
+
+func (r *workRound) reportOf(a answer) (got report) {
+	err := json.Unmarshal([]byte(a.out), &got)
+	r.expect(WellFormed, err == nil && got.Problems != nil, "audit --json: %v: %v", err, a)
+	return got
+}
+
+func (r *workRound) checkNoFault(job Job, q question, a answer) {
+	got := r.reportOf(a)
+	if slices.ContainsFunc(got.Problems, r.wasOnlySlow) {
+		return
+	}
+	for _, f := range got.Problems {
+		earned := f.Severity == "info" || job == RollingRestart && slices.Contains(trueOfRestart, f.Kind)
+		r.expect(WorkIsNoFault, earned, "during a %s, %s has %v", job, q, f)
+	}
+	if len(got.Advice) > 0 {
+		patient := every(got.Advice[0].Order, func(s step) bool {
+			return s.Action == wait || s.Action == lookUp || s.Action == start || slices.Contains(s.Argv, "preferred")
+		})
+		r.expect(WorkIsNoFault, patient, "during a %s, %s first advises %v for %v", job, q, got.Advice[0], got.Problems)
+	}
+}
+
+// holdDuring holds the controller at a random step of a job. That is no fault at first, and the controller's later.
+func (r *workRound) holdDuring(job Job) {
+	before := r.settle()
+	steps := r.dice.IntN(12)
+	r.note("HOLD the controller after %d steps of a %s", steps, job)
+	release := sync.OnceFunc(r.cluster.holdController(steps, func() { r.begin(job) }))
+	defer r.awaitEnd()
+	defer release()
+	r.checkNoFault(job, audit, r.askAsIs(audit))
+	if !r.waitsForController(before) {
+		r.note("the next step may not be the controller's, so an election is requested too")
+		r.electPreferred()
+	}
+	time.Sleep(r.StuckAfter)
+	defer func(usual Kstate) { r.kstate = usual }(r.kstate)
+	r.kstate = r.Impatient
+	if x, blamed := r.checkBlame(job); blamed {
+		r.followWhileHeld(x, release)
+	}
+}
+
+// waitsForController is true only if that is plain.
+func (r *workRound) waitsForController(before tree) bool {
+	now := r.tree()
+	for _, p := range now.partitions {
+		if p.isr == nil {
+			return true
+		}
+	}
+	untouched := r.exists(model.ReassignPartitionsPath) && now.equal(before)
+	return untouched || len(now.deleting) > 0 || r.exists(model.PreferredReplicaElectionPath)
+}
+
+// checkBlame returns the first remedy.
+func (r *workRound) checkBlame(job Job) (first remedy, blamed bool) {
+	q := pick(r.dice.Rand, audit, audit+" --ask-brokers")
+	got := r.reportOf(r.askAsIs(q))
+	for _, other := range []question{"why controller", "check --if-down 3"} {
+		a := r.askAsIs(other)
+		r.expect(StallIsFound, a.code == exitFound, "a %s is stuck, but %s gives %v", job, other, a)
+	}
+	remedies := r.applicable(&look{tree: r.tree(), audit: got})
+	blamed = len(remedies) > 0 && slices.ContainsFunc(got.Problems, func(f finding) bool { return f.Kind == "controller-not-draining" })
+	if !r.expect(StallIsFound, blamed, "a %s is stuck, but %s has %v and advises %v", job, q, got.Problems, got.Advice) {
+		return first, false
+	}
+	return remedies[0], true
+}
+
+// followWhileHeld lets go of the controller only once it has lost its role. On the lab, it is its own successor.
+func (r *workRound) followWhileHeld(x remedy, release func()) {
+	_, _, deposed, err := r.znodes.conn.ExistsW(r.znodes.chroot + model.ControllerPath)
+	must(r.t, err)
+	followed := make(chan struct{})
+	go func() {
+		defer close(followed)
+		for _, s := range x.Order {
+			if s.Action == run {
+				r.runAtOnce(s)
+			}
+		}
+		r.exists(model.ControllerPath) // the event comes before this answer
+	}()
+	moved := true
+	select {
+	case <-deposed:
+	case <-followed:
+		moved = len(deposed) > 0
+	}
+	release()
+	<-followed
+	r.expect(StallIsEnded, moved, "after %v, the controller that hangs still has its role", x)
+}

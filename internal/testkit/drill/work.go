@@ -1,0 +1,122 @@
+package drill
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"kstate/model"
+)
+
+// Job is a kind of routine work.
+type Job string
+
+// The jobs.
+const (
+	Creation       Job = "creation"
+	Deletion       Job = "deletion"
+	Reassignment   Job = "reassignment"
+	Election       Job = "election"
+	Drain          Job = "drain"
+	RollingRestart Job = "rolling restart"
+)
+
+// Requests are the jobs that are one write to ZooKeeper. A drain consists of the last two.
+var Requests = []Job{Creation, Deletion, Reassignment, Election}
+
+// Work is a round in which nothing is broken, and kstate is asked in the middle of routine work.
+type Work struct {
+	Seed uint64
+	Jobs []Job
+	Held []Job // of the Requests; the controller is held still during each
+
+	// Impatient is a kstate for which work is stuck after StuckAfter.
+	Impatient  Kstate
+	StuckAfter time.Duration
+}
+
+type workRound struct {
+	*round
+	Work
+	dice    dice
+	created int // topics so far
+}
+
+// PlayWork plays a round of work on a new cluster.
+func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
+	const brokers, topics = 3, 4
+	r := &workRound{Work: work, dice: dice{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers}, created: topics}
+	r.round = &round{world: newWorld(t, site, allLetters[:brokers].ids()), kstate: kstate, wrong: map[Oracle]string{}}
+	r.announced = set[string]{}
+	defer func() {
+		if t.Failed() {
+			t.Logf("seed %d\n%s", work.Seed, &r.diary)
+		}
+	}()
+	for range topics {
+		r.dice.addTopic(pick(r.dice.Rand, 2, 3), 1)
+	}
+	r.createTopics(r.dice.plan.topics)
+	for _, i := range r.dice.Perm(len(work.Jobs)) {
+		r.askDuring(work.Jobs[i])
+	}
+	for _, job := range work.Held {
+		r.holdDuring(job)
+	}
+	return Result{Wrong: r.wrong, Diary: r.diary.String()}
+}
+
+// begin does a job, or makes its request.
+func (r *workRound) begin(job Job) {
+	t := r.tree()
+	switch job {
+	case Creation:
+		r.requestTopic()
+	case Deletion:
+		r.put(model.DeleteTopicPath(pick(r.dice.Rand, t.topics...)), nil)
+	case Reassignment:
+		var moves []model.PartitionReassignment
+		for _, tp := range inOrder(t.partitions) {
+			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: r.dice.some(pick(r.dice.Rand, 2, 2, 3)).ids()})
+		}
+		r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
+	case Election:
+		r.electPreferred()
+	case Drain:
+		saved := filepath.Join(r.t.TempDir(), "order.json")
+		broker := fmt.Sprint(t.partitions[inOrder(t.partitions)[0]].replicas[0])
+		for _, words := range [][]string{{"drain", "--broker", broker, "--save", saved}, {"restore", saved}} {
+			r.runCommand(step{Action: run, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zooKeeper})})
+		}
+	case RollingRestart:
+		for _, id := range slices.Backward(r.ids) {
+			r.stop(id)
+			r.writeAll(r.settle())
+			r.start(id)
+			r.awaitEnd()
+		}
+	}
+}
+
+// requestTopic does not wait for the controller. Kafka: AdminZkClient.createTopicWithAssignment.
+func (r *workRound) requestTopic() {
+	name := topicName(r.created)
+	r.created++
+	a := model.TopicAssignment{ID: model.Uuid{1, byte(r.created)}}
+	for n := range int32(1 + r.dice.IntN(4)) {
+		p := model.PartitionAssignment{Partition: n}
+		p.Replicas = r.dice.some(2).ids()
+		a.Partitions = append(a.Partitions, p)
+	}
+	r.put(model.TopicConfigPath(name), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
+	r.put(model.TopicPath(name), model.EncodeTopic(a))
+}
+
+func (r *workRound) awaitEnd() {
+	await(r.t, "the work has ended", func() bool {
+		return !r.exists(model.ReassignPartitionsPath) && !r.exists(model.PreferredReplicaElectionPath) && r.whole(r.tree())
+	})
+}
