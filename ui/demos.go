@@ -44,6 +44,7 @@ func (d *dashboard) startDemo(x demo) {
 	d.demo = &demoRun{demo: x}
 	d.home.demo = x + 1
 	d.show(&d.home)
+	d.following.Follow(d.frame, "", false)
 	switch x {
 	case deletionDemo:
 		d.showDeletion()
@@ -106,36 +107,40 @@ func (d *dashboard) showDeletion() {
 	d.do(model.DeleteTopic{Topic: largest.Name})
 }
 
-// leadingBroker is the live one with the most leaders, or nil.
-func leadingBroker(f *model.Frame) *model.BrokerStatus {
-	live := slices.DeleteFunc(slices.Clone(f.Brokers), func(b model.BrokerStatus) bool { return b.State != model.BrokerLive })
-	if len(live) == 0 {
-		return nil
-	}
-	return new(slices.MaxFunc(live, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads }))
-}
+// electionTopic gives each broker some partitions to lead, whatever was deleted before.
+const electionTopic = "payments"
 
 // showElection restarts a broker first, so that there is something to elect.
 func (d *dashboard) showElection() {
+	f := d.frame
 	d.do(model.Continue{})
-	b := leadingBroker(d.frame)
-	if b == nil || b.Leads == 0 || len(d.frame.Brokers) == 1 {
+	live := f.Cluster().Brokers()
+	if len(live) < 2 {
 		open(newElection)(d)
 		return
 	}
-	says := question{name: "Restarting broker " + itoa(b.ID),
+	if !f.Cluster().KnowsTopic(electionTopic) {
+		d.do(model.CreateTopic{Topic: electionTopic, Partitions: 6 * len(live), ReplicationFactor: min(usualFactor, len(live))})
+	}
+	says := question{name: "Restarting broker " + itoa(live[0].ID),
 		lines: []string{"It hands its leaders to the other brokers.", "When it is back, an election can return them."}}
-	d.settle(outcome{command: model.RestartBroker{Broker: b.ID}, open: &restarting{says, b}})
+	d.settle(outcome{open: &restarting{question: says, before: live[0]}})
 }
 
-// restarting waits until a broker is back and in sync, and then gives way to the election.
+// restarting restarts a broker once electionTopic is online. When the broker is back and in sync, it gives way to
+// the election.
 type restarting struct {
 	question
-	before *model.BrokerStatus
+	before model.Broker
+	begun  bool
 }
 
 func (r *restarting) follow(d *dashboard) {
 	f, id := d.frame, r.before.ID
+	if t := f.Cluster().Topic(electionTopic); !r.begun && t != nil && t.PartitionCounts[model.OnlinePartition] > 0 {
+		r.begun = true
+		d.do(model.RestartBroker{Broker: id})
+	}
 	if b := brokerOf(f, id); b == nil || b.State != model.BrokerLive || b.Epoch == r.before.Epoch {
 		return
 	}

@@ -99,7 +99,7 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 	over := len(t) - 1 - w
 	for i, c := range l.kind.columns {
 		field := l.kind.fields.Find(c.field)
-		t[i] = column{title: c.title, right: field.Number != nil}
+		t[i] = column{title: c.title, right: field.Number != nil && c.text == nil} // or it runs into the next
 		if field == l.by {
 			t[i].title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}

@@ -59,7 +59,7 @@ func (d *dashboard) drawWideHome(a area) {
 	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
 	d.drawBrokersAndPartitions(left)
 	findings := max(attentionHeight, min(d.home.height(d.frame, right.w), right.h*2/3))
-	if welcomes(d.frame) {
+	if welcomes(d.frame) && right.w < welcomeWidth { // each demo takes several rows
 		findings = graph.Large().Height()
 	}
 	d.drawView(right.take(findings), &d.home)

@@ -78,7 +78,7 @@ func (d *dashboard) drawStepsAndDetails(a area) {
 		d.drawSteps(a)
 		return
 	}
-	d.drawSteps(a.take(a.h * 3 / 5))
+	d.drawSteps(a.take(min(a.h*3/5, graph.Large().Height()))) // at most down to the sentences
 	f := d.frame
 	if f.At == nil || !d.pace.stands(f) {
 		d.drawView(a, &d.episodes)

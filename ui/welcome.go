@@ -34,6 +34,7 @@ func (d *dashboard) welcoming() bool { return d.view == &d.home && d.home.inMenu
 
 const (
 	welcomeHeight = 6
+	welcomeWidth  = 76
 	ownCluster    = "kstate observe --zookeeper HOST:PORT"
 )
 
@@ -45,7 +46,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	}
 	a = a.title(title, focused, "")
 	all, rows := demoMenu(f), 1
-	if a.w < 76 && a.h >= 3*len(all)+4 {
+	if a.w < welcomeWidth && a.h >= 3*len(all)+4 {
 		a, rows = a.below(1), 3
 	}
 	for i, x := range all {
