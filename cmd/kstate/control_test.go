@@ -402,6 +402,7 @@ func TestControlRefuses(t *testing.T) {
 			"Give --listener PLAINTEXT://HOST:PORT, and a broker's server.properties"},
 		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", exitUsage, "map=A:PLAINTEXT,B:PLAINTEXT"},
 		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", exitUsage, "--override inter.broker.listener.name=NAME"},
+		{"/x", "", exitError, "is the chroot wrong?"},
 		{"/broken", "", exitError, "no controller can start on this tree: /broken"},
 		{"/oddid", "", exitError, `"five" is not a broker id`},
 		{"/noepoch", "", exitError, "no controller can start on this tree"},

@@ -110,10 +110,12 @@ func TestRealControlInLockstepWithKafka(t *testing.T) {
 	misobserved := 0
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 1, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "30000"}})
+			c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 1, Hold: true,
+				BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "30000"}})
 			log := filepath.Join(t.TempDir(), "state-change.log")
 			startControl(t, "--zookeeper", c.ZKAddr+"/twin", "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", "3.9",
 				"--state-change-log", log).says(`is the controller, epoch 1`)
+			c.StartAll()
 			kafka := newControllerTwin(t, c, c.Chroot, c.LogPath(1))
 			ours := newControllerTwin(t, c, "/twin", log)
 			observer := observeTransitions(t, c.Connect())

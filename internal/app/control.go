@@ -67,6 +67,7 @@ type Control struct {
 	settings     clusterSettings
 	term         atomic.Pointer[term] // nil on standby
 	served       atomic.Bool          // it has had a term
+	leaving      atomic.Bool          // see stepDown
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool
@@ -149,7 +150,6 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 		opt.controller, opt.brokers = session.Config, c.opt.Poller
 		err = show(ctx, withForks(ctx, c.withPlans(ctx, znodes), znodes.snapshot, opt))
 	}
-	cancel(nil)
 	for _, line := range stepDown() {
 		c.opt.Say(line)
 	}
@@ -227,7 +227,7 @@ type controlEnvironment struct {
 
 // Perform implements debugger.Environment.
 func (e *controlEnvironment) Perform(s model.Step) model.Result {
-	if joinsElection(s) && e.control.awaitFitness(e.control.admin.Ctx) != nil {
+	if joinsElection(s) && !e.control.awaitFitness() {
 		return model.Result{At: time.Now().UnixMilli(), Code: model.CodeSessionExpired} // kstate is about to close it
 	}
 	return e.Live.Perform(s)

@@ -125,20 +125,20 @@ func (c *Control) freshSurvey(ctx context.Context) *brokerSurvey {
 }
 
 // awaitFitness keeps kstate out of the election for a vacant /controller while no broker accepts it. It returns
-// when one does, or when another controller has won, so that kstate's attempt will fail.
-func (c *Control) awaitFitness(ctx context.Context) error {
+// when one does, or when another controller has won, so that kstate's attempt will fail. It is false if kstate quits.
+func (c *Control) awaitFitness() bool {
 	why := c.settings.survey.Load().unfit()
 	if why == nil {
-		return nil
+		return true
 	}
 	c.Session().Notify(model.Warn, model.Printable("staying out of the election: "+why.Error()))
-	for ; ctx.Err() == nil; time.Sleep(followPeriod) {
+	for ; !c.leaving.Load(); time.Sleep(followPeriod) {
 		holder, _ := (&znodeReader{c.admin.Conn}).holder() // NoController if it cannot be read
-		if holder != engine.NoController || c.freshSurvey(ctx).unfit() == nil {
-			return nil
+		if holder != engine.NoController || c.freshSurvey(c.admin.Ctx).unfit() == nil {
+			return true
 		}
 	}
-	return ctx.Err()
+	return false
 }
 
 // watchFitness returns when no broker has accepted the controller's requests for too long, or with nil at the end of

@@ -44,11 +44,14 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 			err = source.Unknown(why)
 		}
 	}()
-	if err := c.makeChroot(ctx, conn); err != nil {
-		return "", err
-	}
 	zr := &znodeReader{conn}
 	if err := zr.refuseKRaft(); err != nil {
+		return "", err
+	}
+	if err := source.NotElsewhere(ctx, conn); err != nil { // before anything is created under a wrong chroot
+		return "", err
+	}
+	if err := c.makeChroot(ctx, conn); err != nil {
 		return "", err
 	}
 	if opt.SetACL {
@@ -331,9 +334,6 @@ func (c *Control) makeChroot(ctx context.Context, conn *zkwatch.Conn) error {
 	}
 	if len(r.Ops) != 1 || r.Ops[0].Code != model.CodeNoNode {
 		return source.Unknown(fmt.Errorf("exists %s: ZooKeeper answered %s", address.Chroot, r.Ops[0].Code))
-	}
-	if others, err := conn.FindChroots(ctx); err == nil && len(others) > 0 {
-		c.opt.Say(fmt.Sprintf("creating %s, which is not there yet; there are Kafka trees under %s", address.Chroot, strings.Join(others, ", ")))
 	}
 	opt := c.opt.ZooKeeper
 	opt.Servers, opt.Gate = strings.Join(address.Servers, ","), zkwatch.Admin()

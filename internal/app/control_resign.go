@@ -35,6 +35,7 @@ func within[T any](limit time.Duration, late T, work func() T) T {
 // stepDown ends control mode, and returns what to tell the operator. It prints nothing, because the terminal may
 // have stopped reading.
 func (c *Control) stepDown() (report []string) {
+	c.leaving.Store(true)
 	c.admin.StopBatches()
 	if err := c.resign(); err != nil {
 		report = append(report, err.Error())

@@ -186,14 +186,15 @@ func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := notElsewhere(ctx, conn); err != nil {
+	if err := NotElsewhere(ctx, conn); err != nil {
 		conn.Close()
 		return nil, err
 	}
 	return conn, nil
 }
 
-func notElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
+// NotElsewhere is the check of Connect.
+func NotElsewhere(ctx context.Context, conn *zkwatch.Conn) error {
 	parents, err := stats(conn, "look for a cluster", model.BrokerIDsPath, model.TopicsPath)
 	if err != nil {
 		return err
