@@ -189,6 +189,3 @@ func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject
 		}
 	}
 }
-
-// hints is for addressCause alone.
-func hints(p Plan) []model.Advice { return []model.Advice{{Remedy: p.Remedy(Target{})}} }

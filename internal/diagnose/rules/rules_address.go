@@ -117,7 +117,7 @@ func (c *Checker) outOfReach(id int32) (localAddress, bool) {
 func (c *Checker) addressCause(a localAddress) model.Cause {
 	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: true, BlockedBy: []string{because(a.broker)},
 		Evidence: []model.Evidence{c.registration(a.broker, c.view.Broker(a.broker))},
-		Resumes:  hints(correctAddress(a.broker))}
+		Resumes:  c.hints(correctAddress(a.broker))}
 }
 
 // unreachableHosts are the addresses of the brokers with a replica of a topic that the controller
@@ -145,5 +145,5 @@ func (c *Checker) unreachableReplicas(topic string) (out []model.Cause) {
 }
 
 func correctAddress(id int32) Plan {
-	return byHand("set advertised.listeners of broker %d to an address that other machines can reach, and restart it", id)
+	return startByHand([]int32{id}, "set advertised.listeners of broker %d to an address that other machines can reach, and restart it", id)
 }
