@@ -196,6 +196,10 @@ func (b *broker) leadsElsewhere(why string) {
 // describeCode names the right that is missing, or else the error.
 func describeCode(request kmsg.Key, code model.KafkaError) string {
 	switch {
+	case code == coordinatorLoadInProgress && (request == kmsg.ListTransactions || request == kmsg.DescribeTransactions):
+		return "the coordinator is still loading its transactions"
+	case code == coordinatorLoadInProgress:
+		return "the coordinator is still loading its groups"
 	case code == groupAuthorizationFailed:
 		return "kstate lacks Describe on some groups"
 	case code == model.ErrTopicAuthorizationFailed && request == kmsg.DescribeProducers:
@@ -262,7 +266,6 @@ type look struct {
 	commits   map[model.TopicPartition]commit   // of the groups that it coordinates
 	distances map[model.TopicPartition]distance // of its replicas that are out of sync
 
-	listedTransactions bool // that it coordinates
 }
 
 func newLook() *look {

@@ -12,13 +12,20 @@ import (
 const sameEvent = 1000
 
 // findEmptyStarts finds leaders that may have come back without their data, while a replica is out of sync that may
-// still have it.
+// still have it, or a group has committed more than the log has.
 func (r *round) findEmptyStarts(ctx context.Context, s *suspects) []state.Observed {
 	if r.StandIns {
 		return nil
 	}
 	restarted := map[int32][]model.TopicPartition{}
+	doubtful := map[model.TopicPartition]bool{}
 	for _, tp := range s.underReplicated {
+		doubtful[tp] = true
+	}
+	for _, b := range r.brokers {
+		addKeys(doubtful, b.look.commits)
+	}
+	for _, tp := range sorted(doubtful) {
 		leader := r.byID[r.view.Partition(tp).Leader()]
 		if n := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp)); leader != nil && n != nil && n.Czxid < leader.Epoch {
 			restarted[leader.id] = append(restarted[leader.id], tp)
@@ -59,6 +66,9 @@ func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPart
 			kept = append(kept, tp)
 		case log.End == 0 || start.LeaderEpoch >= r.view.Leadership(tp).LeaderEpoch:
 			empty = append(empty, tp)
+		case model.IsOn(r.cluster.Setting("remote.storage.enable", tp.Topic, b.id).Value):
+			// A search by time would read the remote store on a request thread (KAFKA-15859).
+			b.gap(state.AboutHistory, "topics with tiered storage are not searched by time")
 		default:
 			undated = append(undated, tp)
 		}

@@ -15,8 +15,12 @@ import (
 
 const aboutGroups state.Question = "consumer-groups"
 
-// groupAuthorizationFailed is the code of GROUP_AUTHORIZATION_FAILED.
-const groupAuthorizationFailed = 30
+// Error codes of coordinators.
+const (
+	coordinatorLoadInProgress          = 14
+	groupAuthorizationFailed           = 30
+	transactionalIDAuthorizationFailed = 53
+)
 
 const groupsMayBeHidden = "kstate may lack Describe on the cluster, and then does not see all groups"
 

@@ -72,12 +72,6 @@ func (r *round) noteProducers(b *broker, tp model.TopicPartition, a *kmsg.Descri
 	}
 }
 
-// producerAt is a producer that writes to a partition.
-type producerAt struct {
-	model.TopicPartition
-	id int64
-}
-
 // dropCoordinated forgets the overdue transactions that a coordinator will end: a stream processor gives its records
 // the time of its input, which may be long ago. Kafka: TransactionsCommand.FindHangingTransactionsCommand.
 func (r *round) dropCoordinated(ctx context.Context) {
@@ -91,57 +85,93 @@ func (r *round) dropCoordinated(ctx context.Context) {
 		return
 	}
 	ids, complete := r.coordinators(model.TransactionStateTopic)
-	running := inParallel(r.brokers, func(b *broker) (list []producerAt) {
-		b.look.listedTransactions = slices.Contains(ids, b.id) && b.ask(ctx, state.AboutTransactions, func(ctx context.Context) (err error) {
-			list, err = runningTransactions(ctx, b.node, producers)
+	answers := inParallel(r.brokers, func(b *broker) []coordinated {
+		var a coordinated
+		answered := slices.Contains(ids, b.id) && b.ask(ctx, state.AboutTransactions, func(ctx context.Context) (err error) {
+			a, err = runningTransactions(ctx, b.node, producers)
 			return err
 		})
-		return list
-	})
-	complete = complete && !slices.ContainsFunc(ids, func(id int32) bool { return !r.byID[id].look.listedTransactions })
-	for _, b := range r.brokers {
-		for _, tp := range sorted(b.first.overdue) {
-			switch {
-			case slices.Contains(running, producerAt{tp, b.first.overdue[tp].Producer}):
-				delete(b.first.overdue, tp)
-			case !complete:
-				delete(b.first.overdue, tp)
-				b.gap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and not all transaction coordinators answer", tp))
-			}
+		if !answered {
+			return nil
 		}
+		return []coordinated{a}
+	})
+	for _, b := range r.brokers {
+		b.keepHanging(answers, complete && len(answers) == len(ids))
 	}
 }
 
+// coordinated is what a coordinator tells of some producers.
+type coordinated struct {
+	partitions map[int64][]model.TopicPartition // of the running transaction of each producer that it lists
+	filtered   bool                             // it leaves out those whose transactional ids kstate may not describe
+}
+
+// keepHanging keeps the overdue transactions that certainly no coordinator has. complete tells that all have answered.
+func (b *broker) keepHanging(answers []coordinated, complete bool) {
+	for _, tp := range sorted(b.first.overdue) {
+		var running, listed, filtered bool
+		for _, a := range answers {
+			partitions, known := a.partitions[b.first.overdue[tp].Producer]
+			running = running || slices.Contains(partitions, tp)
+			listed = listed || known
+			filtered = filtered || a.filtered
+		}
+		switch {
+		case running:
+		case !complete:
+			b.gap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and not all transaction coordinators answer", tp))
+		case filtered && !listed:
+			b.gap(state.AboutTransactions, fmt.Sprintf("one in %s looks old, and kstate lacks Describe on some transactional ids", tp))
+		default:
+			continue
+		}
+		delete(b.first.overdue, tp)
+	}
+}
+
+// unusedTransactionalID is one that only an ACL for all ids covers. ListTransactions leaves out ids without an error,
+// but DescribeTransactions refuses them. Kafka: KafkaApis.handleListTransactionsRequest.
+const unusedTransactionalID = "~kstate-permission-check"
+
 // runningTransactions asks a coordinator where these producers have one.
-func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []int64) (list []producerAt, err error) {
+func runningTransactions(ctx context.Context, node kmsg.Requestor, producers []int64) (coordinated, error) {
+	a := coordinated{partitions: map[int64][]model.TopicPartition{}}
 	search := kmsg.NewPtrListTransactionsRequest()
 	search.ProducerIDFilters = producers
 	listed, err := search.RequestWith(ctx, node)
 	if err != nil {
-		return nil, err
+		return a, err
 	}
 	if listed.ErrorCode != 0 {
-		return nil, &client.NodeError{Request: kmsg.ListTransactions, Code: model.KafkaError(listed.ErrorCode)}
+		return a, &client.NodeError{Request: kmsg.ListTransactions, Code: model.KafkaError(listed.ErrorCode)}
 	}
 	q := kmsg.NewPtrDescribeTransactionsRequest()
+	q.TransactionalIDs = []string{unusedTransactionalID}
 	for _, t := range listed.TransactionStates {
 		q.TransactionalIDs = append(q.TransactionalIDs, t.TransactionalID)
 	}
 	described, err := q.RequestWith(ctx, node)
 	if err != nil {
-		return nil, err
+		return a, err
 	}
 	for _, t := range described.TransactionStates {
-		if t.ErrorCode != 0 {
-			return nil, &client.NodeError{Request: kmsg.DescribeTransactions, Code: model.KafkaError(t.ErrorCode)}
+		if t.TransactionalID == unusedTransactionalID {
+			a.filtered = t.ErrorCode == transactionalIDAuthorizationFailed
+			continue
 		}
+		if t.ErrorCode != 0 {
+			return a, &client.NodeError{Request: kmsg.DescribeTransactions, Code: model.KafkaError(t.ErrorCode)}
+		}
+		var partitions []model.TopicPartition
 		for _, topic := range t.Topics {
 			for _, n := range topic.Partitions {
-				list = append(list, producerAt{model.TP(topic.Topic, n), t.ProducerID})
+				partitions = append(partitions, model.TP(topic.Topic, n))
 			}
 		}
+		a.partitions[t.ProducerID] = partitions
 	}
-	return list, nil
+	return a, nil
 }
 
 // findHanging lists the overdue transactions that were still open after the coordinators had answered.
