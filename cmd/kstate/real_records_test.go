@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -18,8 +19,11 @@ import (
 // These incidents need groups, transactions or bytes on a disk, which the lab lacks.
 func TestRealIncidentsWithRecords(t *testing.T) {
 	x := startRealIncidents(t, "3.9.2", map[string]string{"replica.lag.time.max.ms": "6000", "group.initial.rebalance.delay.ms": "0",
-		"offsets.topic.num.partitions": "1", "offsets.topic.replication.factor": "3", "transaction.partition.verification.enable": "false"})
+		"offsets.topic.num.partitions": "1", "offsets.topic.replication.factor": "3", "transaction.partition.verification.enable": "false",
+		"transaction.state.log.num.partitions": "1", "authorizer.class.name": "kafka.security.authorizer.AclAuthorizer", "allow.everyone.if.no.acl.found": "true"})
+	x.hiddenTransaction()
 	x.hangingTransaction()
+	x.offsetFromElsewhere()
 	x.damagedLog()
 	x.emptyLeader()
 }
@@ -59,6 +63,42 @@ func (x *realIncident) hangingTransaction() {
 			x.must(err)
 		}
 	}
+	x.expect("alarms")
+}
+
+// hiddenTransaction is a running one with old records, whose id only another user may describe.
+func (x *realIncident) hiddenTransaction() {
+	x.create("behind", []int32{2, 3, 1})
+	producer, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(x.c.Bootstrap(), ",")...), kgo.TransactionalID("app"), kgo.TransactionTimeout(10*time.Minute))
+	x.must(err)
+	defer producer.Close()
+	x.must(producer.BeginTransaction())
+	x.must(producer.ProduceSync(soon(x.t), &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}).FirstErr())
+	hidden := func() bool { return strings.Contains(x.run("audit").out, "lacks Describe on some transactional ids") }
+
+	admin := kadm.NewClient(x.c.Client())
+	acl := kadm.NewACLs().TransactionalIDs("*").Allow("User:other").AllowHosts("*").Operations(kadm.OpAll).ResourcePatternType(kadm.ACLPatternLiteral)
+	_, err = admin.CreateACLs(soon(x.t), acl)
+	x.must(err)
+	await(x.t, "that the transaction is not known", hidden)
+	x.expect("alarms")
+
+	_, err = admin.DeleteACLs(soon(x.t), acl)
+	x.must(err)
+	await(x.t, "that the transaction is known", func() bool { return !hidden() })
+	x.must(producer.EndTransaction(soon(x.t), kgo.TryCommit))
+}
+
+// offsetFromElsewhere is what MirrorMaker may leave on its target.
+func (x *realIncident) offsetFromElsewhere() {
+	x.create("mirrored", []int32{2, 3, 1})
+	admin := kadm.NewClient(x.c.Client())
+	var commit kadm.Offsets
+	commit.AddOffset("mirrored", 0, 5000, -1)
+	await(x.t, "a commit", func() bool { return admin.CommitAllOffsets(soon(x.t), "idle", commit) == nil })
+	x.expect("committed-offset-beyond-log-end partition=mirrored-0 severity=warning")
+	_, err := admin.DeleteGroup(soon(x.t), "idle")
+	x.must(err)
 	x.expect("alarms")
 }
 

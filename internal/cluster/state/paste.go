@@ -1,6 +1,10 @@
 package state
 
-import "fmt"
+import (
+	"fmt"
+
+	"kstate/model"
+)
 
 // Paste says how much is known of a cluster that somebody has pasted: the output of a tool that
 // describes topics. Its snapshot has znodes only for what the text shows. So a znode that is missing
@@ -37,10 +41,10 @@ func (c Config) Pasted() bool { return c.Paste != Paste{} }
 func (s *Cluster) Pasted() bool { return s.config.Pasted() }
 
 // NotKnown lists what a verdict could not look at: what a paste does not show, or what brokers
-// that were asked have not told.
+// and ZooKeeper servers that were asked have not told.
 func (s *Cluster) NotKnown() (list []string) {
 	if !s.Pasted() {
-		return s.answers.NotKnown()
+		return append(s.answers.NotKnown(), s.silentServers()...)
 	}
 	p, controller := s.config.Paste, "the controller"
 	if !p.Brokers {
@@ -56,4 +60,17 @@ func (s *Cluster) NotKnown() (list []string) {
 		controller = "whether the controller works"
 	}
 	return append(list, fmt.Sprintf("%s, epochs, other topics, and all else that %s does not show (give --zookeeper)", controller, p.Tool))
+}
+
+// silentServers has a line for each ZooKeeper server that may be frozen or off, or only out of kstate's reach.
+func (s *Cluster) silentServers() (lines []string) {
+	if s.ensemble == nil {
+		return nil
+	}
+	for _, server := range s.ensemble.Servers {
+		if server.State == model.ServerUnknown || server.State == model.ServerUnreachable {
+			lines = append(lines, fmt.Sprintf("whether ZooKeeper server %s works: it %s", server.Address, server.State))
+		}
+	}
+	return lines
 }

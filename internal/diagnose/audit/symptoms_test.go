@@ -54,6 +54,7 @@ func init() {
 		},
 		rules.OffsetBeyondLogEnd: func(c *cluster) {
 			c.withoutBroker3()
+			c.put(model.TopicPartitionStatePath(model.TP("t", 0)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":1,"isr":[1,2]}`)
 			c.symptoms().Overruns = []state.Overrun{{Observed: observedT0, Group: "billing", Committed: 500, End: 10}}
 		},
 		rules.HangingTransaction: func(c *cluster) {

@@ -22,7 +22,9 @@ func (c *Checker) findLastCopies() map[model.TopicPartition][]int32 {
 	}
 	seen := slices.Clone(c.answers().Symptoms.EmptyStarts)
 	for _, o := range c.answers().Symptoms.Overruns {
-		seen = append(seen, o.Observed)
+		if c.znodes.Holds(o.Observed) && c.leaderMayHaveChanged(o.TopicPartition()) {
+			seen = append(seen, o.Observed)
+		}
 	}
 	for _, o := range seen {
 		if tp := o.TopicPartition(); c.znodes.Holds(o) {

@@ -23,30 +23,28 @@ const lossAlarm = time.Hour
 
 var recordRules = []Rule{
 	{
-		Kind: OffsetBeyondLogEnd, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a consumer group has committed an offset beyond the end of the log. Records were lost, unless somebody has set that offset",
-		Many:  "partitions end below a committed offset, and have probably lost records",
+		Kind: OffsetBeyondLogEnd, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
+		Means: "asked: a consumer group has committed an offset beyond the end of the log (an error if something else shows that records were lost)",
+		Many:  "partitions end below an offset that a group has committed",
 		Cluster: func(r *finder) {
 			for _, o := range r.answers().Symptoms.Overruns {
-				if tp := o.TopicPartition(); r.znodes.Holds(o.Observed) {
-					f := r.add(ofLoss(tp), "%s has probably lost records", tp)
-					detailed(f, ": its log ends at offset %d, and group %s has committed offset %d%s", o.End, model.Printable(o.Group), o.Committed, r.whoMayHave(tp))
+				if r.znodes.Holds(o.Observed) {
+					r.addOverrun(&o)
 				}
 			}
 		},
 		Explain:  ofItsPartition(explainByLogEnds),
-		Remedies: only((*Checker).resetOffset), BeyondCopies: true,
+		Remedies: []Proposer{each((*Checker).settleOverrun)}, BeyondCopies: true,
 	},
 	{
 		Kind: LeaderStartedEmpty, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
 		Means: "asked: a leader has no record from before its restart, and a replica that is out of sync may have some. That one deletes them when it follows the leader",
-		Many:  "partitions have a leader that may have come back empty",
+		Many:  "partitions were empty when their leader restarted",
 		Cluster: func(r *finder) {
 			for _, o := range r.answers().Symptoms.EmptyStarts {
 				tp := o.TopicPartition()
 				if holders := r.lastCopies()[tp]; r.znodes.Holds(o) && len(holders) > 0 {
-					f := r.add(ofPartition(tp), "the leader of %s, broker %d, may have come back empty", tp, r.view.Partition(tp).Leader())
-					detailed(f, ": it has no records from before its restart%s", r.whoMayHave(tp)).Because = r.firstOffline(tp, holders)
+					r.addEmptyStart(tp, holders)
 				}
 			}
 		},
@@ -118,15 +116,73 @@ func (c *Checker) whoMayHave(tp model.TopicPartition) string {
 	return fmt.Sprintf("; %s may still have the records on disk", brokers(holders))
 }
 
-// resetOffset needs a person, who decides whether the group reads records twice or skips some.
-func (c *Checker) resetOffset(f *model.Finding) Plan {
+// addEmptyStart says only what was seen: a partition that nobody has written to looks the same.
+func (r *finder) addEmptyStart(tp model.TopicPartition, holders []int32) {
+	leader := r.view.Partition(tp).Leader()
+	seen := "%s was empty when its leader, broker %d, restarted"
+	if end, known := r.znodes.LogEnd(leader, tp); known && end == 0 {
+		seen = "%s is empty on its leader, broker %d, which has restarted"
+	}
+	f := r.add(ofPartition(tp), seen, tp, leader)
+	f.Because = r.firstOffline(tp, holders)
+	detailed(f, ": if it had records before, only %s may still have them on disk", brokers(holders))
+}
+
+// addOverrun blames the group unless there is a second sign of a loss: no coordinator compares a commit with the log.
+func (r *finder) addOverrun(o *state.Overrun) {
+	tp, group := o.TopicPartition(), model.Printable(o.Group)
+	if sign := r.signOfLoss(o); sign != "" {
+		f := r.add(ofLoss(tp), "%s has probably lost records", tp)
+		f.Severity = model.SeverityError
+		detailed(f, ": its log ends at offset %d, group %s has committed offset %d, and %s%s", o.End, group, o.Committed, sign, r.whoMayHave(tp))
+		return
+	}
+	f := r.add(ofPartition(tp), "group %s has committed an offset beyond the end of %s", group, tp)
+	causes := "the topic was created again, or a tool such as MirrorMaker has set the offset"
+	if r.leaderMayHaveChanged(tp) {
+		f.Past = true
+		causes += ", or the log was truncated at a change of its leader" + r.whoMayHave(tp)
+	}
+	detailed(f, ": %d, and the log ends at %d. Either %s", o.Committed, o.End, causes)
+}
+
+// leaderMayHaveChanged also counts a restart.
+func (c *Checker) leaderMayHaveChanged(tp model.TopicPartition) bool {
+	return c.view.Leadership(tp).LeaderEpoch > 0
+}
+
+// signOfLoss is empty if only the committed offset suggests that a partition has lost records.
+func (c *Checker) signOfLoss(o *state.Overrun) string {
+	tp := o.TopicPartition()
+	switch {
+	case slices.Contains(c.answers().Symptoms.EmptyStarts, o.Observed):
+		return "its leader has no records from before its restart"
+	case c.view.Leadership(tp).Recovery == model.Recovering:
+		return "it has had an unclean election"
+	case slices.ContainsFunc(c.facts.Losses, func(l state.Loss) bool { return l.TopicPartition == tp }):
+		return "kstate has seen a leader take over that was behind"
+	}
+	for _, id := range outOfSync(c.view.Partition(tp)) {
+		if end, known := c.znodes.LogEnd(id, tp); known && end >= o.Committed {
+			return fmt.Sprintf("the log of broker %d reaches that far", id)
+		}
+	}
+	return ""
+}
+
+// settleOverrun needs a person, who decides whether the group reads records twice or skips some.
+func (c *Checker) settleOverrun(f *model.Finding) []Plan {
 	tp, list := partitionOf(f), c.answers().Symptoms.Overruns
 	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
-	reset := action{verb: model.ActionOther,
-		words: fmt.Sprintf("stop group %s and reset its offset of %s, or it skips new records up to offset %d", model.Printable(o.Group), tp, o.Committed),
+	group, save := model.Printable(o.Group), c.saveLogs(c.lastCopies()[tp])
+	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset of %s", group, tp),
 		command: command{consumerGroups, append(c.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
 			"--reset-offsets", "--to-earliest", "--execute")}}
-	return then(c.saveLogs(c.lastCopies()[tp]), planOf(reset)).noting("the group then reads the whole partition again, unless you give --to-datetime instead")
+	return []Plan{
+		then(save, byHand("let group %s consume: it then applies its auto.offset.reset", group)).
+			noting("with latest, or if the log reaches the committed offset first, the group skips the records up to there"),
+		then(save, planOf(reset)).noting("the group then reads the whole partition again, unless you give --to-datetime instead"),
+	}
 }
 
 func (c *Checker) abortTransaction(f *model.Finding) Plan {
@@ -135,7 +191,7 @@ func (c *Checker) abortTransaction(f *model.Finding) Plan {
 	tool := func(verb string, more ...string) command {
 		return command{transactions, slices.Concat(c.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
 	}
-	// A coordinator leaves out, without an error, the transactions that kstate may not see.
+	// An ACL that denies kstate single transactional ids hides their transactions without a trace.
 	confirm := action{verb: model.ActionLook, words: "confirm it as a user who may describe all transactional ids", command: tool("find-hanging"), preparatory: true}
 	abort := action{verb: model.ActionRun, words: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", t.Start, tp),
 		command: tool("abort", "--start-offset", fmt.Sprint(t.Start))}
