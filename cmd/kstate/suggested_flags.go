@@ -84,10 +84,11 @@ func zookeeperLogin(inv *invocation) (flags string) {
 			continue
 		}
 		for _, value := range inv.given[name] {
+			word := model.QuoteTopic(value)
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
-				value = rules.LoginPlaceholder
+				word = rules.BlankLogin
 			}
-			flags += " --" + name + " " + model.QuoteTopic(value)
+			flags += " --" + name + " " + word
 		}
 	}
 	return flags

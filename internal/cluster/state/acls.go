@@ -16,6 +16,14 @@ type ACL struct {
 	Perms  string `json:"perms"`
 }
 
+// identity is scheme:id, without the hash of a password.
+func (a ACL) identity() string {
+	if a.Scheme == "digest" {
+		a.ID, _, _ = strings.Cut(a.ID, ":")
+	}
+	return a.Scheme + ":" + a.ID
+}
+
 // permLetters are ZooKeeper's permissions, from the lowest bit up.
 const permLetters = "rwcda"
 
@@ -57,6 +65,19 @@ func (s *Snapshot) ACL(path string) []ACL {
 		return entries(cmp.Or(n.ACL, s.defaultACL))
 	}
 	return nil
+}
+
+// Granted lists who has a permission by a znode's own list, as scheme:id. It is nil for an open znode. s may be nil.
+func (s *Snapshot) Granted(path, perm string) (identities []string) {
+	if s == nil {
+		return nil
+	}
+	for _, a := range (&ACLs{tree: s.Znodes}).acl(path) {
+		if strings.Contains(a.Perms, perm) {
+			identities = append(identities, a.identity())
+		}
+	}
+	return identities
 }
 
 // SetACL records the access control list of a znode that the snapshot has.
@@ -158,11 +179,7 @@ func (s *Cluster) MarkerAccess() (m MarkerAccess) {
 	m.NoCreate, m.NoDelete, m.Sure = !may("c"), !may("d"), true
 	for _, a := range s.markerACL {
 		if m.NoCreate && strings.Contains(a.Perms, "c") || m.NoDelete && strings.Contains(a.Perms, "d") {
-			id := a.ID
-			if a.Scheme == "digest" {
-				id, _, _ = strings.Cut(id, ":") // the rest is the hash of a password
-			}
-			m.Owners = append(m.Owners, a.Scheme+":"+id)
+			m.Owners = append(m.Owners, a.identity())
 			m.Sure = m.Sure && s.acls != nil && a.Scheme != "ip"
 		}
 	}

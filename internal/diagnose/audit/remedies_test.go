@@ -110,7 +110,7 @@ func checkStep(t *testing.T, order []model.Action, i int) {
 	case model.ActionWait, model.ActionLook, model.ActionOther:
 	case model.ActionRun:
 		unquoted := strings.NewReplacer(`'\''`, "'", "'", "").Replace(a.CommandLine(" --zookeeper zk"))
-		if strings.Join(a.Argv, " ") != unquoted || slices.Contains(a.Argv, "...") {
+		if strings.Join(a.Argv, " ") != unquoted || slices.Contains(a.Argv, "...") || strings.Contains(a.Command, " <") {
 			t.Errorf("%q is not %s", a.Argv, a.Command)
 		}
 	default:

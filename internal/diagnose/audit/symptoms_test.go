@@ -87,7 +87,7 @@ func TestTheAdviceForSymptoms(t *testing.T) {
 		rules.LeaderStartedEmpty:  {"save-logs [3]; start [3]", "no data loss"},
 		rules.OffsetBeyondLogEnd:  {"save-logs [3]; ", "no data loss"},
 		rules.ZooKeeperRolledBack: {`"leader_epoch":8`, "is offline|move the controller|start broker"},
-		rules.TopicOnlyOnBrokers:  {"create /brokers/topics/newer/partitions/0/state ...; kstate controller move; restart [1 2 3]", "Fix:"},
+		rules.TopicOnlyOnBrokers:  {"create /brokers/topics/newer/partitions/0/state <NEW_VALUE>; kstate controller move; restart [1 2 3]", "Fix:"},
 		rules.HangingTransaction:  {"abort --topic t --partition 0 --start-offset 4", "no data loss"},
 	} {
 		a := auditOf(t, damaged(kind))

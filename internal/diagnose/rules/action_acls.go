@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -11,16 +12,37 @@ func showACL(words, path string) Plan {
 }
 
 // setACL leaves the list to a person: kstate keeps no password hashes, and does not decide who may write.
-func setACL(words, path string, options ...string) Plan {
-	set := action{verb: model.ActionOther, words: words, command: command{zookeeperShell, slices.Concat([]string{"setAcl"}, options, []string{path, placeholder})}}
-	return then(showACL("save the old list", path), planOf(set)).noting("a list has the form sasl:kafka:cdrwa,world:anyone:r")
+// locked is the znode whose list is in the way. ZooKeeper: PrepRequestProcessor.pRequest2Txn.
+func (c *Checker) setACL(words, path, locked string, options ...string) Plan {
+	who := "ZooKeeper's super user"
+	if admins := c.facts.Snapshot.Granted(locked, "a"); admins != nil {
+		who = model.Printable(strings.Join(admins, ", ")) + " or " + who
+	}
+	set := action{verb: model.ActionOther, words: words,
+		command: command{zookeeperShell, slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})}}
+	return then(showACL("save the old list", locked), planOf(set), showACL("check the new list: a refused setAcl may exit with 0", locked)).
+		noting("setAcl needs the ADMIN permission, so run it as " + who).
+		noting("for a digest login, start the shell without a command, and type addauth digest USER:PASSWORD before the setAcl").
+		noting("replace " + blankACL + " by a list such as sasl:kafka:cdrwa,world:anyone:r")
 }
 
-// openToBrokers is for a whole subtree. The shell of Kafka before 2.4 changes only one znode at a time.
-func (c *Checker) openToBrokers(path string) Plan {
-	words := "let all brokers write " + path + " and the znodes below it"
-	if c.mayPredate24() {
-		return setACL(words+", with this command for each", path)
+// doubtfulWriters lists who alone may write the state of an offline partition, if nothing shows who the brokers are.
+func (c *Checker) doubtfulWriters(tp model.TopicPartition) []string {
+	if c.view.PartitionState(tp) != model.OfflinePartition {
+		return nil
 	}
-	return setACL(words, path, "-R")
+	writers := c.facts.Snapshot.Granted(model.TopicPartitionStatePath(tp), "w")
+	if writers == nil || slices.Contains(writers, "world:anyone") || c.facts.Snapshot.ACLs() != nil {
+		return nil
+	}
+	return writers
+}
+
+// openToBrokers is for the whole topic of a locked znode. The shell of Kafka before 2.4 changes only one znode at a time.
+func (c *Checker) openToBrokers(locked string) Plan {
+	path := model.TopicPath(model.ParsePath(locked).Topic)
+	if c.mayPredate24() {
+		return c.setACL("let all brokers write "+locked, locked, locked)
+	}
+	return c.setACL("let all brokers write "+path+" and the znodes below it", path, locked, "-R")
 }

@@ -19,11 +19,21 @@ type Target struct {
 	CommandConfig string // their --command-config
 }
 
-// What the operator has to replace in a command.
+// placeholder stands for an address or a file that kstate does not know. No tool finds anything there.
+const placeholder = "..."
+
+// Blanks stand for values that a tool would take as they are. They are printed without quotes, so that a shell
+// refuses the command until the operator has filled them in.
 const (
-	placeholder      = "..."
-	LoginPlaceholder = "USER:PASSWORD"
+	blankValue       = "<NEW_VALUE>"
+	blankACL         = "<NEW_ACL>"
+	blankAdminConfig = "<ADMIN_PROPERTIES>"
+	BlankLogin       = "<USER:PASSWORD>"
 )
+
+func isBlank(word string) bool {
+	return word == blankValue || word == blankACL || word == blankAdminConfig || word == BlankLogin
+}
 
 // program is what runs a command, and how that reaches the cluster.
 type program uint8
@@ -77,6 +87,9 @@ func (c command) words(to Target) []string {
 	case consumerGroups:
 		return slices.Concat([]string{"kafka-consumer-groups.sh"}, c.args, option("--command-config", to.CommandConfig))
 	case transactions:
+		if to.CommandConfig != "" { // kstate's user may not see all transactions, and the tool would agree with it
+			to.CommandConfig = blankAdminConfig
+		}
 		return slices.Concat([]string{"kafka-transactions.sh"}, option("--command-config", to.CommandConfig), c.args)
 	case configsByZooKeeper:
 		return slices.Concat([]string{"kafka-configs.sh", "--zookeeper", zookeeper}, option("--zk-tls-config-file", to.ZooKeeperTLS), c.args)
@@ -89,7 +102,9 @@ func (c command) words(to Target) []string {
 func (c command) line(to Target) string {
 	words := c.words(to)
 	for i, word := range words {
-		words[i] = shellQuote(word)
+		if !isBlank(word) {
+			words[i] = shellQuote(word)
+		}
 	}
 	return strings.Join(words, " ")
 }
@@ -97,7 +112,7 @@ func (c command) line(to Target) string {
 // argv is what a shell makes of the printed command. It is not complete if the operator has to fill something in.
 func (c command) argv(to Target) (argv []string, complete bool) {
 	argv = shellSplit(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
-	return argv, !slices.Contains(argv, placeholder) && !slices.Contains(argv, LoginPlaceholder)
+	return argv, !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
 }
 
 // shellQuote keeps a word one word. Anybody may have written it into a znode.

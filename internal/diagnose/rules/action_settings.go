@@ -49,23 +49,14 @@ func (c *Checker) changedSettings(topic string, removed []string, set map[string
 	return model.EncodeConfig(settings)
 }
 
-// removeSettings edits the znode, because a broker would fail at broken settings. These may be all that has
-// prevented an unclean election so far.
-func (c *Checker) removeSettings(topic string, broken []string) Plan {
-	path := model.TopicConfigPath(topic)
-	plan := c.write(removal(broken, path), path, c.changedSettings(topic, broken, nil))
-	if t := c.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (c.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
-		data := c.changedSettings(topic, broken, map[string]string{model.UncleanSetting: "false"})
-		plan = c.write(removal(broken, path)+", and switch unclean election off there", path, data)
-	}
-	return plan
-}
-
 // configure sets one setting of a topic. Without a broker that is up, it edits the znode.
 func (c *Checker) configure(kind model.RemedyKind, topic, key, value string) Plan {
 	path, data := model.TopicConfigPath(topic), c.changedSettings(topic, nil, map[string]string{key: value})
 	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
 	if len(c.view.Live()) == 0 && c.lookup(path).Err == "" && !c.pasted() && !c.view.KRaft {
+		if _, broken := c.znodes.ZnodeError(path); broken { // its other settings would be lost
+			data = nil
+		}
 		return c.write(words, path, data)
 	}
 	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{c.written(path, data)}}
@@ -92,7 +83,7 @@ func (c *Checker) configureAll(kind model.RemedyKind, topics []string, key, valu
 // disableUnclean keeps the controller from electing replicas of these topics that are not in sync. For a few topics it
 // does so even if it is only not known whether the controller would.
 func (c *Checker) disableUnclean(topics []string) Plan {
-	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // removeSettings does it for these
+	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // correctSettings does it for these
 		return c.fatalSettings(topic).certainty == engine.Certainly && c.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
 	})
 	if len(topics) <= FewLines && len(c.view.Live()) > 0 {

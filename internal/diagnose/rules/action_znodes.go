@@ -63,7 +63,7 @@ func saveValue(path string) Plan {
 // write gives a znode new data. If that is nil, only the operator knows it.
 func (c *Checker) write(words, path string, data []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
-	shown := placeholder
+	shown := blankValue
 	if data != nil {
 		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
 		a.changes = []model.Change{c.written(path, data)}
@@ -77,10 +77,32 @@ func (c *Checker) write(words, path string, data []byte) Plan {
 		a.command = c.versioned("set", path, shown)
 		plan = then(saveValue(path), planOf(a)).noting(c.shellCaveat())
 	}
+	if shown == blankValue {
+		return plan.noting("replace " + blankValue + " by the znode's whole value, in single quotes").noting(c.formOf(path))
+	}
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
 	}
 	return plan
+}
+
+// formOf shows what the value of a znode looks like; empty for an unusual one.
+func (c *Checker) formOf(path string) string {
+	switch ref := model.ParsePath(path); {
+	case ref.Kind == model.PartitionStateZnode:
+		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, c.view.Epoch) +
+			", with E above the leader epoch of its brokers"
+	case ref.Kind == model.TopicZnode && c.protocol().TopicIDs():
+		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
+	case ref.Kind == model.TopicZnode:
+		return `a topic has the form {"version":1,"partitions":{"0":[L,F]}}`
+	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "":
+		return `a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}: ` +
+			"without its retention or cleanup.policy, brokers may delete records at their next start"
+	case ref.Kind == model.ConfigEntityZnode:
+		return `a configuration has the form {"version":1,"config":{"NAME":"VALUE"}}`
+	}
+	return ""
 }
 
 // remove deletes znodes with all that is below them.
@@ -127,7 +149,7 @@ func (c *Checker) subtree(path string) (paths []string) {
 
 // rewrite changes the assignment of a topic in its znode. That keeps its version of the format, and the fields
 // that other distributions of Kafka add.
-func (c *Checker) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment)) Plan {
+func (c *Checker) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment) Plan {
 	path := model.TopicPath(topic)
 	var fields, changed map[string]json.RawMessage
 	if c.facts.Snapshot == nil || json.Unmarshal(c.facts.Snapshot.Znodes.Znode(path).Data, &fields) != nil {
@@ -139,6 +161,7 @@ func (c *Checker) rewrite(words, topic string, change func(n int32, a *model.Rep
 		change(n, &a)
 		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: a})
 	}
+	assignment.Partitions = append(assignment.Partitions, added...)
 	_ = json.Unmarshal(model.EncodeTopic(assignment), &changed) // it is JSON
 	for name, value := range changed {
 		if fields[name] != nil && name != "version" {

@@ -123,8 +123,7 @@ func (c *Checker) writeStateBack(tp model.TopicPartition) Plan {
 	}
 	path := model.TopicPartitionStatePath(tp)
 	return c.thenReread(then(plan, c.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil))).
-		noting("its brokers may still serve it: kafka-topics.sh --describe shows the leader and the ISR, and their state-change.log the leader epoch").
-		noting(fmt.Sprintf(`the value has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, c.view.Epoch))
+		noting("its brokers may still serve it: kafka-topics.sh --describe shows the leader and the ISR, and their state-change.log the leader epoch")
 }
 
 // earlierTopicHarm is why it does not help to move the controller.

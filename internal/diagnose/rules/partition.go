@@ -362,6 +362,11 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+strings.Join(writers, ", ")+" write", ""))
 		return
 	}
+	if writers := model.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
+		x.Subject = "only " + writers + " may write its state; unless the brokers authenticate as that identity, the controller cannot elect a leader"
+		x.Evidence = append(x.Evidence, c.at(path, "its access control list lets only "+writers+" write", ""))
+		return
+	}
 	if other, err := c.failing(); err != nil {
 		config := model.TopicConfigPath(other.Topic)
 		x.Subject = fmt.Sprintf("the controller elects all offline partitions together, and that fails because of a setting of %s", other.Topic)

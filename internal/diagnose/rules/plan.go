@@ -79,7 +79,9 @@ func then(parts ...Plan) (out Plan) {
 		out.loses = append(out.loses, p.loses...)
 		out.harm = max(out.harm, p.harm)
 		out.price = joinDistinct(out.price, "; ", p.price)
-		out.caveat = joinDistinct(out.caveat, "; ", p.caveat)
+		for clause := range strings.SplitSeq(p.caveat, "; ") {
+			out.caveat = joinDistinct(out.caveat, "; ", clause)
+		}
 		out.retreat = out.retreat || p.retreat
 		out.implied = out.implied || p.implied
 		out.untriable = out.untriable || p.untriable

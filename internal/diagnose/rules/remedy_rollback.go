@@ -29,8 +29,7 @@ func (c *Checker) createMissingTopics() Plan {
 	}
 	return series(steps, "create the znodes of %s again", model.FirstOf(topics, FewLines, ", ")).
 		noting("take the configuration, the topic id, the replicas, the leaders and the ISRs from kafka-topics.sh --describe or the brokers' logs").
-		noting(`a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}, and a topic {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`).
-		noting(fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":%d,"isr":[L,F]}`, c.view.Epoch, safeLeaderEpoch))
+		noting(fmt.Sprintf("give each state the leader epoch %d", safeLeaderEpoch))
 }
 
 // createZnodesOf has the partitions of which a broker has named a log.

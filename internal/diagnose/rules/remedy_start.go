@@ -219,6 +219,9 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 		switch {
 		case x.overdue:
 			overdue = overdue || overlap(x.holders, lost)
+			if overlap(x.holders, lost) && c.doubtfulWriters(x.TopicPartition) != nil { // unlike its copy, no controller may elect
+				return Postponed(startEmpty(lost...))
+			}
 		case overlap(x.holders, kept):
 			// A starting controller shrinks an ISR that is all down to one replica, which may be the lost one.
 			// Kafka: ReplicaStateMachine.startup.

@@ -22,7 +22,7 @@ var deletionACLRules = []Rule{
 			}
 		},
 		Explain:  func(c *Checker, _ *model.Finding, x *model.Cause) { *x = c.markerAccessCauses()[0] },
-		Remedies: []Proposer{fixed(openMarkers())},
+		Remedies: only(func(c *Checker, _ *model.Finding) Plan { return c.openMarkers() }),
 	},
 }
 
@@ -57,11 +57,11 @@ func (c *Checker) markerAccessCauses() []model.Cause {
 	}
 	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
 		Evidence: []model.Evidence{c.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
-		Resumes:  c.hints(openMarkers())}}
+		Resumes:  c.hints(c.openMarkers())}}
 }
 
-func openMarkers() Plan {
+func (c *Checker) openMarkers() Plan {
 	return then(showACL("read the access control list of "+model.TopicsPath, model.TopicsPath),
-		setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath),
+		c.setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
 		moveController().adding(" if a deletion is waiting"))
 }

@@ -45,7 +45,7 @@ var requestRules = []Rule{
 		},
 		Since:    sinceItsZnode,
 		Goal:     znodeGone,
-		Remedies: []Proposer{anotherController, removeItsZnode},
+		Remedies: []Proposer{anotherController, each((*Checker).withdrawRequest)},
 	},
 	{
 		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -135,7 +135,7 @@ var requestRules = []Rule{
 			_, _, err := c.requestedMoves()
 			x.Evidence = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}
 		},
-		Remedies: []Proposer{removeItsZnode},
+		Remedies: []Proposer{each((*Checker).withdrawRequest)},
 	},
 	{
 		Kind: ReassignmentEntryStale, Severity: model.SeverityWarning, Needs: state.TopicNames | state.Assignments | state.States,
@@ -228,7 +228,7 @@ func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
 // endElection withdraws a request at which the next controller would fail.
 func (c *Checker) endElection(f *model.Finding) []Plan {
 	if c.causeOf(f).Holds {
-		return []Plan{c.remove(f.Path)}
+		return c.withdrawRequest(f)
 	}
 	return []Plan{wait("wait until the controller has done it and deleted the znode")}
 }

@@ -1,9 +1,7 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
@@ -67,7 +65,7 @@ var settingRules = []Rule{
 		Topic: func(r *finder, t *model.Topic) {
 			if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
 				path := model.TopicConfigPath(t.Name)
-				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting of %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, removal(fatal.names(), path)))
+				r.warnIfABrokerIsDown(r.add(ofZnode(path), "a setting of %s may keep brokers from starting: %s; if a broker fails on it, %s", t.Name, fatal.problems[0].Text, r.correctionOf(t.Name, fatal.names())))
 			}
 		},
 		Cluster: func(r *finder) {
@@ -196,16 +194,12 @@ func (f fatalSettings) names() (names []string) {
 	return names
 }
 
-func removal(settings []string, path string) string {
-	return fmt.Sprintf("remove %s from %s", strings.Join(settings, " and "), path)
-}
-
 func (c *Checker) removeFatalSettings(f *model.Finding) Plan {
-	if !c.lookup(model.TopicPath(f.Topic)).Exists {
+	if !c.lookup(model.TopicPath(f.Topic)).Exists && !slices.Contains(c.missingTopics(), f.Topic) {
 		return c.remove(f.Path)
 	}
 	names := c.fatalSettings(f.Topic).names()
-	plan := c.removeSettings(f.Topic, names)
+	plan := c.correctSettings(f.Topic, names)
 	if slices.Contains(names, "remote.storage.enable") { // records in the remote tier would be out of reach
 		return plan.when("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
 	}
@@ -222,7 +216,7 @@ func (c *Checker) removeInvalidSettings(topic string) Plan {
 	if len(invalid) == 0 {
 		return c.write("write the configuration into "+path+" again", path, nil)
 	}
-	return c.removeSettings(topic, invalid)
+	return c.correctSettings(topic, invalid)
 }
 
 // warnIfABrokerIsDown makes a warning of a finding that may be the reason for that.

@@ -159,11 +159,8 @@ var topicRules = []Rule{
 				r.add(ofZnode(model.TopicPartitionPath(tp)), "there is a znode for %s, which the topic does not have", tp)
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			path := model.TopicPath(partitionOf(f).Topic)
-			return []Plan{c.remove(f.Path), c.write("add it to "+path, path, nil).when("if " + f.Partition + " is needed")}
-		})},
+		Explain:  func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
+		Remedies: []Proposer{each((*Checker).settleOrphan)},
 	},
 }
 

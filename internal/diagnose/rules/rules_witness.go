@@ -129,7 +129,8 @@ func (c *Checker) missingTopics() []string {
 
 // mayBeServed tells that a log which the znodes don't assign may be in use all the same.
 func (c *Checker) mayBeServed(tp model.TopicPartition, log state.Log) bool {
-	return slices.Contains(c.answers().Symptoms.MissingTopics, tp.Topic) || len(c.rolledBack()) > 0 && !log.Unserved
+	orphan := c.facts.Snapshot != nil && c.view.Partition(tp) == nil && c.facts.Snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil
+	return orphan || slices.Contains(c.answers().Symptoms.MissingTopics, tp.Topic) || len(c.rolledBack()) > 0 && !log.Unserved
 }
 
 func (c *Checker) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }

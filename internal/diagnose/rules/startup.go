@@ -50,7 +50,7 @@ func (c *Checker) unblock(f *model.Finding) (plans []Plan) {
 	ref := model.ParsePath(f.Path)
 	switch ref.Kind {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-		return []Plan{c.remove(f.Path)}
+		return c.withdrawRequest(f)
 	case model.BrokerZnode:
 		return []Plan{correctRegistration(ref.Broker)}
 	case model.TopicZnode, model.PartitionStateZnode:
@@ -64,6 +64,21 @@ func (c *Checker) unblock(f *model.Finding) (plans []Plan) {
 		return append(plans, c.removeState(tp))
 	}
 	return append(plans, c.writeStateBack(tp), c.thenReread(c.removeState(tp)))
+}
+
+// withdrawRequest deletes the request for an election or a reassignment. The controller renews its watch only when it
+// deletes that znode itself, so it would miss all later requests. Kafka: PreferredReplicaElectionHandler,
+// PartitionReassignmentHandler.
+func (c *Checker) withdrawRequest(f *model.Finding) []Plan {
+	plan := c.remove(f.Path)
+	if c.status().Status != model.ControllerActive {
+		return []Plan{plan}
+	}
+	whole := then(plan, moveController().adding(", or it misses the next request"))
+	if c.beforeNextController(whole).actions != nil {
+		return []Plan{plan.noting("the controller misses further requests there until you move it: fix the other findings first")}
+	}
+	return []Plan{whole}
 }
 
 // correctBlockers is a Proposer for the znodes that nothing else repairs without a loss.
