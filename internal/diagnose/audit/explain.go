@@ -22,4 +22,5 @@ func (a *Audit) addRemediesTo(e *model.Explanation, ofFrame []model.Finding) {
 	a.AddRemedies(list)
 	own := copy(e.Problems, list)
 	rules.ShowRemedies(e, list[own:])
+	a.checker.MentionRetirement(e)
 }

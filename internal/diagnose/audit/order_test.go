@@ -99,7 +99,7 @@ func TestManyPartitionsOfOneTopicAreCountedAndGetACommand(t *testing.T) {
 	firstEverywhere(c)
 	c.putEphemeral(model.BrokerIDPath(4), registration(4))
 	c.set("topics/t", config.MinISR, "4")
-	says(t, auditText(t, c.Snapshot), "kstate reassign --reassignment-json-file", "the file has the form")
+	says(t, auditText(t, c.Snapshot), "kstate reassign --topic t --replication-factor 4")
 	var b strings.Builder
 	if err := rules.WriteFindings(&b, state.ClusterOf(c.Snapshot), auditOf(t, c.Snapshot).Check(), 5, rules.Target{}); err != nil {
 		t.Fatal(err)

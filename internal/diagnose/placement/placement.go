@@ -39,7 +39,7 @@ const vacant int32 = -1
 // Plan places the new replicas on brokers that are up and not unfit. Each goes to a rack with the fewest replicas of
 // its partition, and within that rule to the brokers with the fewest replicas.
 func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
-	usable := slices.DeleteFunc(model.Without(v.Live(), goal.Replace), unfit)
+	usable := goal.usable(v, unfit)
 	result := Result{LeftOut: map[Obstacle][]model.TopicPartition{}}
 	for t := range v.Topics() {
 		if goal.Topic != "" && t.Name != goal.Topic {
@@ -60,6 +60,25 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	}
 	fill(v, result.Moves, usable)
 	return result
+}
+
+// Anew places partitions that keep none of their replicas. It is for an edit of the topic's znode: no reassignment
+// can do that without a leader.
+func Anew(v *model.View, list []model.TopicPartition, unfit func(id int32) bool) map[model.TopicPartition][]int32 {
+	moves := make([]model.PartitionReassignment, len(list))
+	for i, tp := range list {
+		moves[i].Replicas = slices.Repeat([]int32{vacant}, len(v.Assignment(tp).Target()))
+	}
+	fill(v, moves, Goal{}.usable(v, unfit))
+	placed := map[model.TopicPartition][]int32{}
+	for i, tp := range list {
+		placed[tp] = moves[i].Replicas
+	}
+	return placed
+}
+
+func (g Goal) usable(v *model.View, unfit func(id int32) bool) []int32 {
+	return slices.DeleteFunc(model.Without(v.Live(), g.Replace), unfit)
 }
 
 // slots keeps the position of each replica, so that the other brokers keep their share of preferred leaders.

@@ -39,8 +39,12 @@ func start(ids ...int32) Plan {
 // it then leads with an empty log.
 func startEmpty(ids ...int32) Plan {
 	words := byNumber(ids, fmt.Sprintf("start an empty broker with id %d", ids[0]), "start "+brokers(ids)+" with empty disks")
-	return planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
+	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
 		changes: append(onEach(ids, diskLost), onEach(ids, brokerUp)...)})
+	if slices.Max(ids) > lastStaticID {
+		return plan.noting("a generated id was in meta.properties on the old disk: set it as broker.id, with broker.id.generation.enable=false")
+	}
+	return plan
 }
 
 func (c *Checker) restart(ids ...int32) Plan {

@@ -1,9 +1,11 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -15,9 +17,11 @@ const maxFixes = 3
 // atOnce is the weight of a command that helps now against an error: a broker may take long to start.
 const atOnce = 1_000_000
 
-// SortAdvice puts the least harmful first, and returns the remedies that have helped on a copy.
+// SortAdvice puts the least harmful first and a retirement last, and returns the remedies that have helped on a copy.
 func SortAdvice(list []model.Advice) (tried []model.Remedy) {
-	slices.SortStableFunc(list, func(a, b model.Advice) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
+	slices.SortStableFunc(list, func(a, b model.Advice) int {
+		return cmp.Or(term.TrueLast(isRetirement(a), isRetirement(b)), model.LeastHarmFirst(a.Remedy, b.Remedy))
+	})
 	for i := range list {
 		if list[i].Tried {
 			tried = append(tried, list[i].Remedy)
@@ -115,9 +119,10 @@ func mostHelpful(findings []*model.Finding) (best *model.Advice) {
 type choice struct {
 	needed       []model.Advice // each for some of its findings
 	alternatives []model.Advice
-	more         int        // findings that need something else
-	sameAs       *paragraph // an earlier one that has a remedy which is needed here too
-	justAbove    bool       // no other remedy is between the two
+	retirement   *model.Remedy // of its broker, unless an earlier paragraph has that
+	more         int           // findings that need something else
+	sameAs       *paragraph    // an earlier one that has a remedy which is needed here too
+	justAbove    bool          // no other remedy is between the two
 }
 
 // worthFixing leaves out mere infos among worse findings.
@@ -149,7 +154,7 @@ func (p *paragraph) choose() (c choice) {
 		if a.Kind == LowerMinISR { // it sorts after the cures, but is the only one that helps at once
 			room++
 		}
-		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !onlyLooks(&a.Remedy) {
+		if len(c.alternatives) < room && !includes(&c.needed[0].Remedy, &a.Remedy) && !onlyLooks(&a.Remedy) && !isRetirement(a) {
 			c.alternatives = append(c.alternatives, a)
 		}
 	}
@@ -196,6 +201,11 @@ func chooseAll(all []*paragraph) []choice {
 			c.justAbove = !slices.ContainsFunc(choices[at+1:i], func(between choice) bool { return between.sameAs == nil || len(between.needed) > 0 })
 		}
 		c.needed, c.alternatives = slices.DeleteFunc(c.needed, given), slices.DeleteFunc(c.alternatives, given)
+		if p.cause != nil && !slices.ContainsFunc(choices[:i], func(c choice) bool { return c.retirement != nil }) {
+			if j := slices.IndexFunc(p.cause.Advice, isRetirement); j >= 0 {
+				c.retirement = &p.cause.Advice[j].Remedy
+			}
+		}
 		choices[i] = c
 	}
 	return choices

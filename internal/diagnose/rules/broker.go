@@ -183,12 +183,9 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	if b != nil && e.view.OnOfflineDirs(id) == 0 {
 		fix, catchUp = e.hints(e.restart(id)), e.hints(waitFor(id))
 	}
-	elsewhere := e.hints(byHand("reassign its partitions to other brokers").when("if it is gone for good").asRetreat())
-	switch {
-	case w.uncounted.refused: // some may be offline
-		elsewhere = advise("to see what helps, " + logIn)
-	case len(w.offline)+len(w.moves)+len(w.waiting) > 0: // nobody could copy them, or the controller would refuse
-		elsewhere = nil
+	further := advise("if it exits, or runs without registering, look in its server.log for another chroot or cluster id, or an id in use")
+	if w.uncounted.refused { // some may be offline
+		further = advise("to see what helps, " + logIn)
 	}
 	switch {
 	case b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
@@ -201,7 +198,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 			subject = fmt.Sprintf("broker %d is down, or has never run: only a reassignment names it", id)
 		}
 		say(model.Cause{What: BrokerNotRegistered, Subject: subject, Holds: true, BlockedBy: block,
-			Evidence: []model.Evidence{own}, Resumes: elsewhere})
+			Evidence: []model.Evidence{own}, Resumes: further})
 	case !e.view.IsLive(id):
 		say(model.Cause{What: BrokerShuttingDown, Subject: "it is shutting down", Holds: true,
 			Evidence: []model.Evidence{own, remembers("broker %d asked for a controlled shutdown", id)}, Resumes: e.startAgain(id)})

@@ -108,6 +108,9 @@ func alternatives(list []*model.Finding) []model.Fix {
 	at := map[string]int{}
 	for _, f := range list {
 		for _, a := range f.Advice {
+			if isRetirement(a) { // the explanation of the broker has it
+				continue
+			}
 			j, known := at[a.Do]
 			if !known {
 				j, at[a.Do] = len(out), len(out)

@@ -205,6 +205,11 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 	for i := range c.alternatives {
 		write(model.OrLabel, &c.alternatives[i].Remedy)
 	}
+	if c.retirement != nil && w.Whole {
+		write(c.retirement.Label(), c.retirement)
+	} else if c.retirement != nil {
+		notes = append(notes, retirementNote(c.retirement, *p.cause.Broker, w))
+	}
 	if c.more > 0 {
 		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(other remedies for %d more: --json has them)", c.more))})
 	}

@@ -169,10 +169,7 @@ func (c *Checker) unblockDeletion(f *model.Finding) (plans []Plan) {
 		if !slices.ContainsFunc(c.entangled(down), c.holdsLastCopy) { // otherwise bringBack has this case
 			plans = append(plans, ifDisks(c.replaceDisks(down, down), nil, down))
 		}
-		without := c.rewrite(fmt.Sprintf("remove %s from %s", brokers(down), model.TopicPath(name)), name, func(_ int32, a *model.ReplicaAssignment) {
-			*a = model.ReplicaAssignment{Replicas: model.Without(a.Replicas, down)}
-		})
-		plans = append(plans, then(without, moveController()).when(fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))))
+		plans = append(plans, c.editOut(down, name).when(fmt.Sprintf("if %s %s gone for good", brokers(down), is(len(down)))))
 	}
 	var copiers []int32
 	for n, p := range t.Partitions() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/placement"
 	"kstate/model"
 )
 
@@ -181,7 +182,7 @@ func (c *Checker) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans
 	case live >= wanted:
 		plans = append(plans, c.addReplicas(tp.Topic, wanted))
 	case live+len(c.downBrokers()) >= wanted:
-		plans = append(plans, addReplicasByFile(tp.Topic, wanted).adding(", as soon as %d brokers are up", wanted))
+		plans = append(plans, c.addReplicas(tp.Topic, wanted).adding(", as soon as %d brokers are up", wanted))
 	}
 	if c.obstacle(tp, p) == state.TooFewInSync {
 		have = len(p.ISR())
@@ -189,26 +190,30 @@ func (c *Checker) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans
 	return append(plans, c.lowerMinISR(tp.Topic, max(have, 1)))
 }
 
-// addReplicas chooses brokers only for a few partitions: kstate does not plan where much data goes.
+// addReplicas needs a person if something has to be repaired first.
 func (c *Checker) addReplicas(topic string, wanted int) Plan {
-	var steps []Plan
-	for n, p := range c.view.Topic(topic).Partitions() {
-		if len(p.Assignment.Replicas) >= wanted {
-			continue
-		}
-		tp, target := model.TP(topic, n), c.filledUp(p.Assignment.Replicas, wanted)
-		if len(steps) == FewLines || !p.IsOnline() || p.Reassigning || len(target) < wanted {
-			return addReplicasByFile(topic, wanted)
-		}
-		steps = append(steps, c.reassign(AddReplicas, fmt.Sprintf("raise the replication factor of %s to %d", tp, wanted), tp, target))
+	a := action{kind: AddReplicas, verb: model.ActionOther,
+		words:   fmt.Sprintf("raise the replication factor of %s to %d, which copies data", topic, wanted),
+		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(wanted)))}
+	placed := placement.Plan(c.view, placement.Goal{Topic: topic, Factor: wanted}, c.unfit)
+	if len(placed.LeftOut) > 0 {
+		return planOf(a)
 	}
-	return then(steps...)
-}
-
-func addReplicasByFile(topic string, wanted int) Plan {
-	a := action{verb: model.ActionOther, words: fmt.Sprintf("give each partition of %s at least %d replicas", topic, wanted),
-		command: kstate("reassign", option("--reassignment-json-file", placeholder))}
-	return planOf(a).noting(fmt.Sprintf(`the file has the form {"version":1,"partitions":[{"topic":%q,"partition":0,"replicas":[OLD,NEW]},...]}`, topic))
+	a.verb = model.ActionRun
+	targets := map[string][]int32{}
+	for _, move := range placed.Moves {
+		targets[move.TopicPartition.String()] = move.Replicas
+		if len(placed.Moves) <= FewLines { // the dashboard confirms each
+			a.screen = append(a.screen, model.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas})
+		}
+	}
+	if c.mayPredate24() {
+		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, model.EncodeReassignPartitions(placed.Moves))}
+		return planOf(a)
+	}
+	a.command.args = append(a.command.args, c.bootstrapOption()...)
+	a.changes = []model.Change{reassignRequests(targets)}
+	return planOf(a)
 }
 
 // filledUp adds the brokers with the fewest replicas to a list, until it has n or there are no more.

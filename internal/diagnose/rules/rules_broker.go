@@ -48,7 +48,7 @@ var brokerRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot, Behind: anyHolding,
-		Remedies: []Proposer{startItself},
+		Remedies: []Proposer{startItself, replacedBroker, retireBrokers},
 		Goal:     func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
@@ -199,13 +199,13 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, id := range r.idleBrokers() {
 				if down := r.downBefore(id); len(down) > 0 {
-					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: did it come back with another id?", id, brokers(down), is(len(down)))
+					r.add(ofBroker(id), "broker %d has no replicas, and %s %s down: did it come back with another id? Its id is in meta.properties", id, brokers(down), is(len(down)))
 				}
 			}
 		},
 		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
 			if down := c.downBefore(*f.Broker); len(down) == 1 {
-				return []Plan{startByHand(down, "start it again with broker.id=%d", down[0]).when("if it is the same machine")}
+				return []Plan{c.takeOverID(*f.Broker, down[0])}
 			}
 			return nil
 		})},

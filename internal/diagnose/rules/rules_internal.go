@@ -174,7 +174,11 @@ var internalRules = []Rule{
 				}
 			}
 		},
-		Advice: "add replicas to each partition with kstate reassign; the brokers' setting counts only when the topic is created",
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			const usualFactor = 3
+			return c.addReplicas(f.Topic, min(usualFactor, len(c.view.Live())+len(c.downBrokers()))).withoutTrial().
+				noting("the brokers' setting counts only when the topic is created")
+		}),
 	},
 }
 

@@ -1,0 +1,49 @@
+package audit
+
+import (
+	"testing"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// placedOn gives t-0 other replicas. Only brokers 1 to 3 are up.
+func placedOn(replicas string, leader int32, isr string) func(*cluster) {
+	return func(c *cluster) {
+		c.assign("t", 1, `"0":[`+replicas+`]`)
+		c.lead("t", leader, 1, isr)
+	}
+}
+
+func TestABrokerThatIsGoneHasAWayOut(t *testing.T) {
+	neverLed := func(c *cluster) { c.assign("v", 3, `"0":[1000]`) }
+	deleting := func(c *cluster) {
+		neverLed(c)
+		c.put(model.DeleteTopicPath("v"), "")
+	}
+	replaced := func(c *cluster) {
+		placedOn("9,1", -1, "9")(c)
+		c.putEphemeral(model.BrokerIDPath(1001), registration(1001))
+	}
+	checkSpoken(t, []spokenCase{
+		{"one command", placedOn("1,9", 1, "1"), "", []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"}, []string{"fewer"}},
+		{"a partition", placedOn("1,9", 1, "1"), "partition t-0", []string{"see kstate why broker 9"}, []string{"--replace-broker"}},
+		{"too few", placedOn("1,2,3,9", 1, "1,2,3"), "broker 9", []string{"falls to 3", "--allow-fewer-replicas", "server.log"}, nil},
+		{"two", placedOn("9,8,1", -1, "9"), "broker 9", []string{"DATA LOSS", "--strategy unclean", "--replace-broker 8,9"}, nil},
+		{"the only replica", placedOn("9", -1, "9"), "broker 9", []string{"all records of t-0", `{"0":[1]}`, "--strategy unclean"}, nil},
+		{"kstate's id", neverLed, "broker 1000", []string{"kstate's own controller", `{"0":[1]}`}, []string{"DATA LOSS", "--strategy"}},
+		{"a deletion", deleting, "broker 1000", []string{`{"0":[1]}`, "controller move"}, []string{"--replace-broker"}},
+		{"a generated id", replaced, "broker 9", []string{"in meta.properties in each of its log.dirs\n       3. run an unclean"}, nil},
+	})
+}
+
+func TestARetirementIsTheLastAdvice(t *testing.T) {
+	eachTrouble(t, func(t *testing.T, _ *Audit, list []model.Finding) {
+		advice := rules.Advice(list)
+		for i, r := range advice {
+			if r.Kind == rules.RetireBroker && (i == 0 || i < len(advice)-1 || r.When == nil) {
+				t.Errorf("%d of %d: %s", i+1, len(advice), r.Do)
+			}
+		}
+	})
+}

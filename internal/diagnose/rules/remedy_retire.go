@@ -1,0 +1,255 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/placement"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// This file is the way out for brokers that will not come back. Most do come back, so it follows all other remedies,
+// and has one line until the operator asks about the broker.
+
+// lastStaticID is the default of reserved.broker.max.id. Kafka generates the ids above it, and kstate's own
+// controller takes this one if it is free.
+const lastStaticID = 1000
+
+// retirable are the brokers that are down, or nil if kstate can't plan without them. They share one plan, because
+// a reassignment waits for every replica that stays.
+func (c *Checker) retirable() []int32 {
+	down := c.downBrokers()
+	runs := func(id int32) bool { return c.isZombie(id) || id == c.status().ID }
+	hasRun := func(id int32) bool { return c.onlyTargetOf(id) == nil } // ifNeverRan is for the others
+	switch {
+	case c.pasted(), c.view.KRaft, c.known.Unread().Lacks(state.LiveBrokers|state.States|state.Deletions) != nil:
+		return nil
+	case c.fitBrokers() == 0, slices.ContainsFunc(down, runs), !slices.ContainsFunc(down, hasRun):
+		return nil
+	}
+	return down
+}
+
+func (c *Checker) fitBrokers() int {
+	return len(slices.DeleteFunc(slices.Clone(c.view.Live()), c.unfit))
+}
+
+func ifGoneForGood(ids []int32) string {
+	condition := fmt.Sprintf("if %s %s gone for good", brokers(ids), is(len(ids)))
+	if slices.Equal(ids, []int32{lastStaticID}) {
+		condition += ", or was kstate's own controller"
+	}
+	return condition
+}
+
+// retirement sorts the partitions of brokers that are gone by what they need.
+type retirement struct {
+	gone    []int32
+	edited  []model.TopicPartition // no reassignment can move them: they are being deleted, or have no replica left
+	emptied []model.TopicPartition // those of them that lose records
+	unclean []model.TopicPartition // need such an election
+	moved   []model.TopicPartition
+	short   []model.TopicPartition // get fewer replicas
+	moving  bool                   // one is being reassigned already
+}
+
+func (c *Checker) retirementOf(gone []int32) *retirement {
+	r := &retirement{gone: gone}
+	remaining := c.fitBrokers()
+	for t := range c.view.Topics() {
+		for n, p := range t.Partitions() {
+			switch tp := model.TP(t.Name, n); {
+			case !overlap(p.Assignment.Replicas, gone):
+			case !c.view.IsQueued(t.Name):
+				r.add(tp, p, c.needsUnclean(tp), remaining)
+			case !model.IsInternalTopic(t.Name): // the deletion of Kafka's own is nobody's goal
+				r.edited = append(r.edited, tp)
+			}
+		}
+	}
+	return r
+}
+
+func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUnclean bool, remaining int) {
+	if len(p.Assignment.Target()) > remaining {
+		r.short = append(r.short, tp)
+	}
+	if isOnlyOn(p, r.gone) {
+		r.edited = append(r.edited, tp)
+		if p.Leadership != nil { // otherwise it has never had a record
+			r.emptied = append(r.emptied, tp)
+			r.unclean = append(r.unclean, tp)
+		}
+		return
+	}
+	if needsUnclean {
+		r.unclean = append(r.unclean, tp)
+	}
+	r.moved = append(r.moved, tp)
+	r.moving = r.moving || p.Reassigning
+}
+
+func isOnlyOn(p *model.Partition, ids []int32) bool {
+	return !slices.ContainsFunc(p.Assignment.Replicas, func(id int32) bool { return !slices.Contains(ids, id) })
+}
+
+// retireBrokers is a Proposer. Its plan is not tried: a copy has only some topics, and kstate reassign tests the moves.
+func retireBrokers(c *Checker, _ []*model.Finding) []Proposal {
+	gone := c.retirable()
+	if gone == nil {
+		return nil
+	}
+	r := c.retirementOf(gone)
+	if r.edited == nil && r.moved == nil {
+		return nil
+	}
+	plan := then(r.priceOfEmptied(), c.editOut(gone, topicsOf(r.edited)...))
+	if r.unclean != nil {
+		plan = then(plan, c.electBest(r.unclean, len(r.unclean) == c.view.OfflinePartitionCount))
+	}
+	plan = then(plan, c.replaceBrokers(r), c.priceOfShort(r.short))
+	if len(gone) > 1 {
+		plan = plan.noting("if one of them will come back, bring it back first, and ask again")
+	}
+	plan.kind = RetireBroker
+	return []Proposal{{Plan: plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial()}}
+}
+
+// priceOfEmptied also words the other losses, because a plan's own price stands for all of them.
+func (r *retirement) priceOfEmptied() Plan {
+	if r.emptied == nil {
+		return Plan{}
+	}
+	plan := Plan{loses: r.emptied}.costing(model.LosesAll, "all records of "+NamePartitions(r.emptied)+" are lost")
+	cut := slices.DeleteFunc(slices.Clone(r.unclean), func(tp model.TopicPartition) bool {
+		_, emptied := slices.BinarySearchFunc(r.emptied, tp, model.TopicPartition.Compare)
+		return emptied
+	})
+	if len(cut) == 0 {
+		return plan
+	}
+	return plan.costing(model.LosesRecords, "the newest records of "+NamePartitions(cut)+" are lost")
+}
+
+func (c *Checker) priceOfShort(short []model.TopicPartition) Plan {
+	if short == nil {
+		return Plan{}
+	}
+	remaining := c.fitBrokers()
+	plan := Plan{}.costing(model.HarmsWrites, fmt.Sprintf("too few brokers remain, so the replication factor of %s falls to %d, unless you add a broker first",
+		NamePartitions(short), remaining))
+	for _, tp := range short {
+		if minISR, _ := c.minISR.Setting(tp.Topic, c.view.Partition(tp).Leader()); minISR > remaining {
+			return plan.costing(model.HarmsWrites, "that is below min.insync.replicas of "+tp.Topic)
+		}
+	}
+	return plan
+}
+
+// editOut takes brokers out of the znodes of topics: from all partitions of one that is being deleted, and otherwise
+// from those that have no other replica.
+func (c *Checker) editOut(gone []int32, topics ...string) Plan {
+	if len(topics) == 0 {
+		return Plan{}
+	}
+	var stranded []model.TopicPartition
+	for _, topic := range topics {
+		for n, p := range c.view.Topic(topic).Partitions() {
+			if isOnlyOn(p, gone) {
+				stranded = append(stranded, model.TP(topic, n))
+			}
+		}
+	}
+	placed := placement.Anew(c.view, stranded, c.unfit)
+	var edits []Plan
+	for _, topic := range topics {
+		words := fmt.Sprintf("write other brokers into %s for the partitions that have no replica left", model.TopicPath(topic))
+		if c.view.IsQueued(topic) {
+			words = fmt.Sprintf("remove %s from %s", brokers(gone), model.TopicPath(topic))
+		}
+		edits = append(edits, c.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+			if replicas, anew := placed[model.TP(topic, n)]; anew {
+				*a = model.ReplicaAssignment{Replicas: replicas}
+			} else if c.view.IsQueued(topic) {
+				*a = model.ReplicaAssignment{Replicas: model.Without(a.Replicas, gone)}
+			}
+		}))
+	}
+	return then(series(edits, "take %s out of the znodes of %d topics", brokers(gone), len(topics)), moveController())
+}
+
+func (c *Checker) replaceBrokers(r *retirement) (plan Plan) {
+	if r.moved == nil {
+		return plan
+	}
+	args := option("--replace-broker", model.JoinIDs(r.gone))
+	if r.short != nil {
+		args = append(args, "--allow-fewer-replicas")
+	}
+	if r.moving && c.predates24() {
+		plan = c.abandonMoves()
+	} else if c.view.ReassigningCount() > 0 && !c.predates24() { // only a request can replace a move, or join others
+		args = append(args, c.bootstrapOption()...)
+	}
+	words := reassignTheirReplicas(r.gone)
+	if len(r.short) < len(r.moved) {
+		words += ", which copies data"
+	}
+	return then(plan, planOf(action{kind: RetireBroker, verb: model.ActionRun, words: words, command: kstate("reassign", args)}))
+}
+
+func reassignTheirReplicas(ids []int32) string {
+	return "reassign " + byNumber(ids, "its", "their") + " replicas"
+}
+
+func isRetirement(a model.Advice) bool { return a.Kind == RetireBroker }
+
+// retirementNote is the one line of an audit. It has the command itself if that is all, and costs nothing.
+func retirementNote(r *model.Remedy, broker int32, w *model.RemedyWriter) BlockNote {
+	words, step, flags := r.Do, r.Order[0], w.Flags
+	if len(r.Order) > 1 || r.Price != "" {
+		words = r.If + ", see how to reassign the replicas"
+		step = seeBroker(broker).Remedy(Target{}).Order[0]
+		flags = cmp.Or(w.WhyFlags, w.Flags)
+	}
+	return BlockNote{Text: []term.Span{term.Plain.Of(sentence(words) + ": "), term.Command.Of(step.CommandLine(flags))}}
+}
+
+// MentionRetirement gives the one line to the explanation of a topic, or a part of it, that misses a broker.
+func (c *Checker) MentionRetirement(e *model.Explanation) {
+	if e.Subject.Topic == "" || len(e.Causes) == 0 {
+		return
+	}
+	gone := c.retirable()
+	for _, id := range gone {
+		if slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == because(id) && !f.Is(DeletionBlocked) }) {
+			line := fmt.Sprintf("%s, %s (see kstate why broker %d)", ifGoneForGood(gone), reassignTheirReplicas(gone), id)
+			e.Causes[0].Resumes = append(e.Causes[0].Resumes, advise(line)...)
+			return
+		}
+	}
+}
+
+// takeOverID gives a new broker the id of one that is down. It exits at its start unless both files agree.
+// Kafka: KafkaServer.getOrGenerateBrokerId.
+func (c *Checker) takeOverID(newcomer, old int32) Plan {
+	files := "server.properties, and in meta.properties in each of its log.dirs"
+	if old > lastStaticID {
+		files = "meta.properties in each of its log.dirs, and no broker.id in server.properties"
+	}
+	plan := then(stop(newcomer), byHand("set broker.id=%d in %s", old, files), c.replaceDisks([]int32{old}, []int32{old}))
+	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
+}
+
+// replacedBroker is a Proposer for a broker that is down, while one with a generated id has come since.
+func replacedBroker(c *Checker, same []*model.Finding) (out []Proposal) {
+	for _, id := range c.idleBrokers() {
+		if down := c.downBefore(id); id > lastStaticID && len(down) == 1 && len(same) == 1 && *same[0].Broker == down[0] {
+			out = append(out, Proposal{Plan: c.takeOverID(id, down[0])})
+		}
+	}
+	return out
+}
