@@ -114,7 +114,9 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 		if s.IsRegistered(b.ID) && !s.Pasted() {
 			entry.Epoch = &b.Epoch
 		}
-		if b.State == model.BrokerUnknown {
+		bad, failed := s.ZnodeError(model.BrokerIDPath(b.ID))
+		unparsable := failed && !bad.Refused // its replicas have a state all the same
+		if b.State == model.BrokerUnknown && !unparsable {
 			st.Counts.Replicas.Unknown += b.Replicas
 		}
 		if entry.Endpoints == nil {

@@ -29,6 +29,7 @@ type Cluster struct {
 	gen       uint64 // of topics and kept, which forks share
 
 	registered map[int32]model.Broker // by /brokers/ids
+	unparsable []int32                // brokers whose registration is; forks share the list
 	serving    map[int32]int          // see serves
 
 	moveTargets map[model.TopicPartition][]int32 // see applyMoveRequest

@@ -31,8 +31,8 @@ func (m members) hosts(id int32) bool { return slices.Contains(m.replicas, id) }
 
 func (m members) concern(id int32) bool { return m.leads(id) || m.hosts(id) }
 
-// applyBroker handles a broker's znode. A broker whose znode can't be decoded doesn't count
-// as live. If the znode just may not be read, the broker is live, and only its endpoints
+// applyBroker handles a broker's znode. A broker whose znode can't be decoded is live if partitions have it in sync:
+// the controller has accepted it then. If the znode just may not be read, the broker is live, and only its endpoints
 // are unknown.
 func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	broker := model.Broker{ID: id, Epoch: z.Stat.Czxid}
@@ -52,6 +52,7 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 	} else {
 		delete(s.registered, id)
 	}
+	s.noteUnparsable(id, !present && !z.Missing)
 	restarted := s.cluster.OnOfflineDirs(id) > 0 && s.Answer(id) == nil
 	if restarted {
 		s.cluster.ClearOfflineDirs(id)
@@ -64,6 +65,17 @@ func (s *Cluster) applyBroker(id int32, z *model.Znode) {
 			s.markObservers(s.topic(name))
 		}
 	}
+}
+
+func (s *Cluster) noteUnparsable(id int32, unparsable bool) {
+	if unparsable == slices.Contains(s.unparsable, id) {
+		return
+	}
+	s.unparsable = model.Without(s.unparsable, []int32{id})
+	if unparsable {
+		s.unparsable = append(s.unparsable, id)
+	}
+	s.settleAll()
 }
 
 // applyBrokerList handles the znodes above the registrations. While one of them can't be read, no broker is known
@@ -80,7 +92,7 @@ func (s *Cluster) updateBroker(id int32) bool {
 	was := s.cluster.IsLive(id)
 	broker, up := s.registered[id]
 	up = up && id != s.outsider()
-	if !up && s.upByStates() && s.serving[id] > 0 {
+	if !up && (s.upByStates() || slices.Contains(s.unparsable, id)) && s.serving[id] > 0 {
 		broker, up = model.Broker{ID: id}, true
 	}
 	if up {
@@ -124,7 +136,7 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 	var out []model.BrokerStatus
 	for _, id := range ids {
 		b := s.cluster.BrokerStatus(id)
-		if s.LackAt(model.BrokerIDPath(id)) != nil { // it has a znode, but no controller may be able to use that
+		if s.LackAt(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) { // it has a znode, but no controller may be able to use that
 			b.State = model.BrokerUnknown
 		}
 		out = append(out, b)

@@ -57,7 +57,7 @@ func (s *Cluster) hidden() bool {
 // settleAll updates everything that depends on which brokers are live.
 func (s *Cluster) settleAll() {
 	served := s.serving
-	if s.serving = map[int32]int{}; s.upByStates() {
+	if s.serving = map[int32]int{}; s.countsServing() {
 		for t := range s.cluster.Topics() {
 			for _, p := range t.Partitions() {
 				membersOf(p).serves(func(id int32) { s.serving[id]++ })
@@ -96,10 +96,12 @@ func (m members) serves(yield func(id int32)) {
 	}
 }
 
+func (s *Cluster) countsServing() bool { return s.upByStates() || len(s.unparsable) > 0 }
+
 // countServing counts for how many partitions each broker serves, after one of them has changed. before has its
 // members before the change. It counts only while that matters.
 func (s *Cluster) countServing(tp model.TopicPartition, before members) {
-	if !s.upByStates() {
+	if !s.countsServing() {
 		return
 	}
 	after := membersOf(s.cluster.Partition(tp))

@@ -56,6 +56,12 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	maps.DeleteFunc(s.topics, func(topic string, _ bool) bool { return known.LacksOf(topic, state.States) != nil })
 	part := onlyTopics(snap, s.topics, outsidersOf(whole, func(topic string) bool { return s.topics[topic] }))
 	for _, path := range q.Repaired {
+		if ref := model.ParsePath(path); ref.Kind == model.BrokerZnode && whole.View().IsLive(ref.Broker) {
+			z := snap.Znodes.Znode(path) // without a registration, the copy would take it for dead
+			z.Data = []byte(`{"version":1,"jmx_port":-1,"host":"unknown","port":0}`)
+			part.Apply(z)
+			continue
+		}
 		part.Znodes.Remove(path)
 	}
 	return Part{Snapshot: part, Unchecked: unchecked, Lack: known.Lacks(state.States)}
