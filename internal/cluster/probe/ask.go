@@ -37,6 +37,7 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	var topics map[int32][]string
 	topics, answers.Sampled = r.sample(snap)
 	s := r.firstLook(ctx, topics)
+	answers.Symptoms.Foreigners = s.foreigners
 	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s)
 	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
 	if s.needSecondLook {

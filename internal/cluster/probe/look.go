@@ -15,6 +15,7 @@ import (
 type suspects struct {
 	partitions map[model.TopicPartition]bool // that have a state
 	catchingUp map[model.TopicPartition]bool // those of them whose logs are measured again
+	foreigners []state.Foreigner
 	zombies    []state.Zombie
 
 	needSecondLook           bool
@@ -92,7 +93,7 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 		r.notePositions(b, questions[b.id].leads)
 		r.askProducers(ctx, b)
 	})
-	s.zombies = r.findZombies(ctx)
+	s.zombies, s.foreigners = r.findZombies(ctx)
 	needed := s.zombies != nil
 	someAnswer := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Answered })
 	for _, b := range r.brokers {

@@ -15,9 +15,9 @@ import (
 
 // findZombies looks for brokers that have replicas and no registration. Their addresses went with that, so it tries
 // those of the last answers, and those that any broker or bootstrap server still gives to clients.
-func (r *round) findZombies(ctx context.Context) []state.Zombie {
+func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreigner) {
 	if !slices.ContainsFunc(r.view.Assigned(), r.isMissing) {
-		return nil
+		return nil, nil
 	}
 	addresses := map[int32]string{}
 	for id, b := range r.snap.Brokers.Brokers {
@@ -26,7 +26,15 @@ func (r *round) findZombies(ctx context.Context) []state.Zombie {
 	for _, z := range r.snap.Brokers.Symptoms.Zombies {
 		addresses[z.Broker] = z.Address
 	}
-	advertised := r.askOtherBootstrapServers(ctx)
+	var advertised []kmsg.MetadataResponseBroker
+	var foreigners []state.Foreigner
+	for _, a := range r.askOtherBootstrapServers(ctx) {
+		if r.otherCluster(a) == "" {
+			advertised = append(advertised, a.Brokers...)
+		} else {
+			foreigners = append(foreigners, r.foreignersIn(a)...)
+		}
+	}
 	for _, b := range r.brokers {
 		advertised = append(advertised, b.peers...)
 	}
@@ -39,7 +47,21 @@ func (r *round) findZombies(ctx context.Context) []state.Zombie {
 			candidates = append(candidates, state.Zombie{Broker: id, Address: addresses[id]})
 		}
 	}
-	return r.askZombies(ctx, candidates)
+	return r.askZombies(ctx, candidates), foreigners
+}
+
+// foreignersIn takes the answer of another cluster. If that also has ids that are registered here, it has brokers
+// of its own, and the same id means nothing.
+func (r *round) foreignersIn(a *kmsg.MetadataResponse) (list []state.Foreigner) {
+	for _, b := range a.Brokers {
+		if r.view.IsLive(b.NodeID) {
+			return nil
+		}
+		if r.isMissing(b.NodeID) {
+			list = append(list, state.Foreigner{Broker: b.NodeID, Address: addressOf(b.Host, b.Port), ClusterID: *a.ClusterID})
+		}
+	}
+	return list
 }
 
 func (r *round) isMissing(id int32) bool {
@@ -47,18 +69,18 @@ func (r *round) isMissing(id int32) bool {
 }
 
 // askOtherBootstrapServers asks those that no registration has which brokers they know.
-func (r *round) askOtherBootstrapServers(ctx context.Context) []kmsg.MetadataResponseBroker {
+func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataResponse {
 	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
-	return inParallel(r.Bootstrap, func(address string) []kmsg.MetadataResponseBroker {
+	return inParallel(r.Bootstrap, func(address string) []*kmsg.MetadataResponse {
 		if r.listenerAt([]string{address}) != "" {
 			return nil
 		}
 		a, err := r.askBootstrap(ctx, address)
-		if err != nil || r.otherCluster(a) != "" {
+		if err != nil {
 			return nil
 		}
-		return a.Brokers
+		return []*kmsg.MetadataResponse{a}
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 // of the znodes.
 type Symptoms struct {
 	Zombies       []Zombie      `json:"zombies,omitempty"`
+	Foreigners    []Foreigner   `json:"foreigners,omitempty"`
 	MissingTopics []string      `json:"missing_topics,omitempty"` // that brokers serve, and ZooKeeper lacks
 	Standstills   []Standstill  `json:"standstills,omitempty"`
 	Divergences   []Divergence  `json:"divergences,omitempty"`
@@ -25,6 +26,13 @@ type Zombie struct {
 	Broker  int32              `json:"broker"`
 	Address string             `json:"address"`
 	Leads   map[string][]int32 `json:"leads,omitempty"` // as it tells its clients, by topic
+}
+
+// Foreigner has the id of a broker that is missing, and answers as a member of another cluster.
+type Foreigner struct {
+	Broker    int32  `json:"broker"`
+	Address   string `json:"address"`
+	ClusterID string `json:"cluster_id"`
 }
 
 // Standstill is a follower that has had time to join the ISR, and comes no closer to it.
