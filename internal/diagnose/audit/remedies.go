@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -42,7 +43,11 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 		findings = []*model.Finding{p.For}
 	}
 	ruled := sync.OnceValue(func() *ruling { return j.rule(p.Plan) })
-	untried := sync.OnceValue(func() model.Advice { return j.untried(p.Plan) })
+	untried := sync.OnceValue(func() model.Advice {
+		a := j.untried(p.Plan)
+		a.Kind = cmp.Or(p.Named, a.Kind)
+		return a
+	})
 	if !p.Triable() {
 		for _, f := range findings {
 			if !p.LastResort || !hasCure(f) {

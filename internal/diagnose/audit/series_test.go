@@ -55,7 +55,7 @@ func TestEachOfManyPartitionsKeepsItsLongestLog(t *testing.T) {
 		long = append(long, state.Log{Partition: n, End: 400})
 	}
 	snap.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": short}, 2: {"t": long}})
-	if whole := auditText(t, snap); strings.Count(whole, "kstate elect run --leader 2 ") != partitions {
+	if whole, _, _ := strings.Cut(auditText(t, snap), "gone for good"); strings.Count(whole, "kstate elect run --leader 2 ") != partitions {
 		t.Error(whole)
 	}
 	_, text := fullAudit(t, snap)

@@ -109,6 +109,8 @@ func (e *explainer) broker(id int32) opening {
 	}
 	e.State = string(model.BrokerDead)
 	switch {
+	case e.illegible(id):
+		e.State = string(model.BrokerUnknown)
 	case b != nil && !e.view.IsLive(id), e.znodes.ShuttingDown(id) == state.Yes:
 		e.State = string(model.BrokerShuttingDown)
 	case b != nil:
@@ -167,7 +169,7 @@ func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
 		}
 	}
 	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
-	if b == nil {
+	if b == nil || c.illegible(id) {
 		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
 			ev.Says = t.Short()
 		}
@@ -188,7 +190,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		further = advise("to see what helps, " + logIn)
 	}
 	switch {
-	case b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
+	case e.illegible(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:
 		e.addCauses(BrokerZnodeUnparsable)
 	case e.isZombie(id):
 		e.addCauses(ZombieBroker)
@@ -196,6 +198,10 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		subject := fmt.Sprintf("broker %d is down and has %s", id, model.Plural(w.hosts, "replica"))
 		if e.onlyTargetOf(id) != nil {
 			subject = fmt.Sprintf("broker %d is down, or has never run: only a reassignment names it", id)
+			further = nil
+		}
+		if where := e.runsElsewhere(id); where != "" {
+			subject = where
 		}
 		say(model.Cause{What: BrokerNotRegistered, Subject: subject, Holds: true, BlockedBy: block,
 			Evidence: []model.Evidence{own}, Resumes: further})

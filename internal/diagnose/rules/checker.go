@@ -51,6 +51,7 @@ type Checker struct {
 	rackCount            func() int
 	skew                 func() leaders.Skew
 	leaderlessPartitions func() []leaderless
+	topicsWithoutISRs    func() map[string]bool
 	stateless            func() []model.TopicPartition
 	blockages            func() blockages
 	rolledBack           func() []state.Belief
@@ -105,6 +106,7 @@ func (c *Checker) prepared() *Checker {
 	c.subjects = map[Kind]map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
+	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
 	c.stateless, c.starts = sync.OnceValue(c.findStateless), sync.OnceValue(c.proposeStarts)
 	c.leaderlessPartitions, c.bootstrap = sync.OnceValue(c.findLeaderless), sync.OnceValue(c.findBootstrap)
 	return c

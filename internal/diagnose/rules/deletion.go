@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -243,4 +244,23 @@ func (e *explainer) memoryFacts(name string) {
 		e.Facts = append(e.Facts, remembers("replicas: %s", text[2:]))
 	}
 	e.startFacts(name)
+}
+
+// droppedRequests explains a request to delete a topic that has vanished; nil if deletion is enabled.
+// Kafka: KafkaController.processTopicDeletion.
+func (c *Checker) droppedRequests(topic string) []model.Cause {
+	controller := c.status().ID
+	if c.deleteEnabled() || c.flaggedOff() || controller < 0 {
+		return nil
+	}
+	x := model.Cause{What: string(DeletionDisabled), Evidence: []model.Evidence{c.markerEvidence(topic)},
+		Subject: fmt.Sprintf("the controller, broker %d, drops any request to delete it: %s is false", controller, config.DeleteTopicEnable)}
+	accepting := slices.DeleteFunc(c.answers().IDs(), func(id int32) bool {
+		return !model.IsOn(c.answers().Brokers[id].Settings[config.DeleteTopicEnable])
+	})
+	if len(accepting) > 0 { // otherwise it is probably intended
+		x.Subject += " there, but true on " + brokers(accepting)
+		x.Resumes = c.hints(c.enableDeletion(nil).when("if the topic is to be deleted"))
+	}
+	return []model.Cause{x}
 }

@@ -36,6 +36,9 @@ func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, 
 	if a, cut := c.cutOff(p, id); cut {
 		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
 	}
+	if old, found := c.tooOldToCopy(p, id); found {
+		return &model.Cause{What: string(ProtocolUnsupported), Subject: c.protocolText(old)}, c.matchProtocols(old)
+	}
 	if kind := c.outOfAction(id); kind != "" {
 		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why}, []Plan{seeBroker(id)}
 	}
@@ -84,6 +87,9 @@ func (c *Checker) hindranceRoot(tp model.TopicPartition, p *model.Partition, out
 	for _, id := range out {
 		if a, cut := c.cutOff(p, id); cut {
 			return rootOf(AddressNotRoutable, a.broker)
+		}
+		if old, found := c.tooOldToCopy(p, id); found {
+			return rootOf(ProtocolUnsupported, old)
 		}
 		if len(c.limits(tp, p.Leader(), id)) > 0 {
 			return throttleRoot(tp.Topic)

@@ -27,8 +27,33 @@ func (c *Checker) findStateless() (list []model.TopicPartition) {
 	return list
 }
 
-// repairLeftover begins with the likelier cause. A copy's brokers know only that one.
+// mayBeNew tells that nothing shows that the topic of a partition has ever had a state, or the partition a log.
+func (c *Checker) mayBeNew(tp model.TopicPartition) bool {
+	hasLog := func(id int32) bool {
+		_, found := c.answers().Log(id, tp)
+		return found
+	}
+	t := c.view.Topic(tp.Topic)
+	return t.PartitionCounts[model.NewPartition] == t.PartitionCount() && !slices.ContainsFunc(c.liveReplicas(tp), hasLog) &&
+		len(c.subtree(model.TopicPartitionsPath(tp.Topic))) == 0
+}
+
+// repairLeftover first rules out that there is nothing to repair.
 func (c *Checker) repairLeftover(tp model.TopicPartition) []Plan {
+	plans := c.repairByCause(tp)
+	if !c.mayBeNew(tp) {
+		return plans
+	}
+	check := look("see whether the brokers have logs of %s (--ask-brokers). If not, controller.log says why its states were not written", tp.Topic)
+	if c.leftover(tp) == state.EarlierTopic { // its condition begins with a look at those logs anyway
+		plans[0] = plans[0].noting("if there are no such logs, controller.log says why the states were not written")
+		return plans
+	}
+	return append([]Plan{check}, plans...)
+}
+
+// repairByCause begins with the likelier cause. A copy's brokers know only that one.
+func (c *Checker) repairByCause(tp model.TopicPartition) []Plan {
 	if c.leftover(tp) == state.LostState {
 		return []Plan{c.ifStatesWereLost(c.restoreStates()), c.ifSameID(c.withUnknownISR(c.writeStateBack(tp), tp), tp)}
 	}
@@ -73,7 +98,7 @@ func (c *Checker) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 func (c *Checker) ifStatesWereLost(p Plan) Plan {
 	topics := slices.DeleteFunc(topicsOf(c.stateless()), func(topic string) bool { return c.view.Topic(topic).ID.IsZero() })
 	if len(topics) == 0 {
-		return p
+		return c.ifItHasLogs(p, c.stateless()...)
 	}
 	own := c.statelessOf(topics[0])
 	p = c.ifSameID(p, own[0])
@@ -87,9 +112,17 @@ func (c *Checker) ifStatesWereLost(p Plan) Plan {
 func (c *Checker) ifSameID(p Plan, tp model.TopicPartition) Plan {
 	id := c.view.Topic(tp.Topic).ID
 	if id.IsZero() { // before Kafka 2.8, brokers can't tell the topics apart either
-		return p
+		return c.ifItHasLogs(p, tp)
 	}
 	return p.when(fmt.Sprintf("if %s has the topic id %s (only the state was lost)", c.idFile(tp), id))
+}
+
+// ifItHasLogs limits a plan for partitions without a state, unless one of them is known to have had one.
+func (c *Checker) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
+	if len(list) == 0 || slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return !c.mayBeNew(tp) }) {
+		return p
+	}
+	return p.when("if the brokers have logs of " + model.FirstOf(topicsOf(list), FewLines, ", "))
 }
 
 func (c *Checker) ifOtherID(p Plan, list []model.TopicPartition) Plan {

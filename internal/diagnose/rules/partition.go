@@ -298,6 +298,8 @@ func (c *Checker) whyNotCreated(tp model.TopicPartition) string {
 	switch {
 	case c.view.IsQueued(tp.Topic):
 		return missing + ", and nothing will create it while the topic is marked for deletion"
+	case c.leftover(tp) == state.LostState && c.mayBeNew(tp):
+		return missing + ", nor does any other of its topic: the controller may never have written them, or they were removed by hand"
 	case c.leftover(tp) == state.LostState:
 		return missing + "; if it was removed by hand, the brokers remember its leader epoch, and would ignore a new controller that begins at 0 again"
 	case c.leftover(tp) == state.EarlierTopic:

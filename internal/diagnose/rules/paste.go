@@ -13,19 +13,35 @@ import (
 
 // The kinds of findings that only a paste has.
 const (
-	BrokerSuspect  Kind = "broker-suspect"  // stands in for BrokerDown
-	DeletionMarked Kind = "deletion-marked" // stands in for DeletionBlocked and DeletionNotBlocked
+	BrokerSuspect    Kind = "broker-suspect" // stands in for BrokerDown
+	TopicWithoutISRs Kind = "topic-without-isrs"
+	DeletionMarked   Kind = "deletion-marked" // stands in for DeletionBlocked and DeletionNotBlocked
 )
 
 var pasteRules = []Rule{{
 	Kind: BrokerSuspect, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.States,
-	Means: "partitions in a paste lack a broker that is in sync with no leader there. The paste does not show whether it is down",
+	Means: "partitions in a paste lack a broker that no partition with a leader has in sync. The paste does not show whether it is down",
 	Cluster: func(r *finder) {
 		for _, id := range r.suspects() {
-			detailed(r.add(ofBroker(id), "look at broker %d", id), ": in the paste it is in sync with no leader. Whether it is up is not known")
+			details := ": in the paste, no partition with a leader has it in sync. Whether it is up is not known"
+			if r.mayBeAdded(id) {
+				details += ". Before Kafka 2.4, a running reassignment to it looks the same"
+			}
+			detailed(r.add(ofBroker(id), "look at broker %d", id), "%s", details)
 		}
 	},
 	Root: brokerAsRoot, Behind: anyHolding,
+}, {
+	Kind: TopicWithoutISRs, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
+	Means: "no partition of a topic in a paste has a leader or an in-sync replica, as when its states were never written",
+	Cluster: func(r *finder) {
+		for _, topic := range sorted(r.topicsWithoutISRs()) {
+			f := r.add(model.Finding{Topic: topic}, "no partition of %s in the paste has a leader or an in-sync replica", topic)
+			detailed(f, ", as when its states were never written. The paste does not point to any one broker")
+		}
+	},
+	Root:   func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
+	Advice: "give --zookeeper to see whether its brokers are registered and its states exist, and look for the topic in controller.log",
 }, {
 	Kind: DeletionMarked, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.Deletions,
 	Means: "a topic in a paste is marked for deletion. The paste does not show whether something blocks that", Many: "topics are marked for deletion",
@@ -49,14 +65,61 @@ func (c *Checker) suspects() []int32 {
 		return nil
 	}
 	missed := map[int32]bool{}
-	for _, p := range neededPartitions(c.view) {
+	for tp, p := range neededPartitions(c.view) {
 		for _, id := range missing(p) {
-			if id >= 0 && !c.view.IsLive(id) {
+			if id >= 0 && !c.topicsWithoutISRs()[tp.Topic] && !c.view.IsLive(id) {
 				missed[id] = true
 			}
 		}
 	}
 	return sorted(missed)
+}
+
+func withoutISRsRoot(topic string) string { return string(TopicWithoutISRs) + ":" + topic }
+
+// findTopicsWithoutISRs leaves out a topic that dead brokers explain as well: old brokers hide those from an ISR.
+func (c *Checker) findTopicsWithoutISRs() map[string]bool {
+	if !c.pasted() {
+		return nil
+	}
+	topics := map[string]bool{}
+	for t := range c.view.Topics() {
+		bare := t.PartitionCount() > 0 && !c.view.IsQueued(t.Name)
+		for _, p := range t.Partitions() {
+			bare = bare && p.Leader() == model.NoLeader && len(p.ISR()) == 0
+		}
+		if !bare {
+			continue
+		}
+		if absent := c.downOf(c.hosts(t.Name)); len(absent) == 0 || len(absent) > 1 && c.view.Unlisted {
+			topics[t.Name] = true
+		}
+	}
+	return topics
+}
+
+// offlineRoot is the field Because of an offline partition of which only the state is known.
+func (c *Checker) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
+	if c.topicsWithoutISRs()[tp.Topic] {
+		return withoutISRsRoot(tp.Topic)
+	}
+	return c.firstDown(missing(p))
+}
+
+// mayBeAdded tells that a broker is missed only where an old release would list a new replica: before an old one,
+// or beyond the usual number. Kafka 2.3: KafkaController.onPartitionReassignment.
+func (c *Checker) mayBeAdded(id int32) bool {
+	for tp, p := range neededPartitions(c.view) {
+		replicas := p.Assignment.Replicas
+		at := slices.Index(replicas, id)
+		if at < 0 {
+			continue
+		}
+		if !p.IsOnline() || !c.view.Topic(tp.Topic).ID.IsZero() || len(replicas) <= usualFactor && !overlap(replicas[at:], p.ISR()) {
+			return false
+		}
+	}
+	return true
 }
 
 // missing are the replicas that a partition lacks in order to have a leader, or all replicas in sync.
@@ -78,7 +141,7 @@ func inPaste(format string, args ...any) model.Evidence {
 
 // adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
 func (c *Checker) adviseByState(f *model.Finding) []Plan {
-	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR) {
+	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR) || c.topicsWithoutISRs()[f.About().Topic] {
 		return nil
 	}
 	p := c.view.Partition(partitionOf(f))

@@ -17,6 +17,8 @@ type Proposal struct {
 	LastResort bool
 	// Proven tells that it is safe by construction. If no copy can confirm that it helps, it is given as not tested.
 	Proven bool
+	// Named is the kind of a plan that is not tried, if the kinds of its steps do not say what it is for.
+	Named model.RemedyKind
 }
 
 // maxOneByOne is how many findings of a kind get plans of their own. kstate why has them for any other.
@@ -120,6 +122,9 @@ func anotherController(c *Checker, same []*model.Finding) []Proposal {
 
 // restartAny restarts the first broker that is up and not the controller. It doesn't matter which one it is.
 func (c *Checker) restartAny(effect string) []Plan {
+	if !c.noticesRestarts() {
+		return nil
+	}
 	for _, id := range c.view.Live() {
 		if id != c.status().ID {
 			return []Plan{c.restart(id).adding(", %s", effect)}
@@ -127,6 +132,10 @@ func (c *Checker) restartAny(effect string) []Plan {
 	}
 	return nil
 }
+
+// noticesRestarts is false while the controller fails at one registration, because it reads all of them together.
+// Kafka: KafkaController.processBrokerChange.
+func (c *Checker) noticesRestarts() bool { return len(c.undecodable(model.BrokerZnode)) == 0 }
 
 // Reached tells whether this cluster meets the goal of a finding's remedies.
 func (c *Checker) Reached(f *model.Finding) bool {

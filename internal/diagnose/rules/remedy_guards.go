@@ -89,7 +89,9 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 }
 
 // WithFirstAid puts before a plan what only the brokers' answers call for, and no copy would miss.
-func (c *Checker) WithFirstAid(p Plan) Plan { return then(c.saveLastCopies(p), c.stopZombies(p), p) }
+func (c *Checker) WithFirstAid(p Plan) Plan {
+	return then(c.saveLastCopies(p), c.stopZombies(p), c.recallForeigners(p), p)
+}
 
 // Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.
 func Postponed(p Plan) Plan {

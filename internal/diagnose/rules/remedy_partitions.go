@@ -142,7 +142,17 @@ func (c *Checker) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan
 		return cures
 	}
 	slices.Sort(waiting)
-	return append([]Plan{waitFor(waiting...)}, cures...)
+	return append([]Plan{waitFor(waiting...).noting(c.suspectLeader(tp, p))}, cures...)
+}
+
+// suspectLeader is empty unless all of several followers stay behind, and are in sync for other partitions. They
+// hardly fail at the same one by themselves.
+func (c *Checker) suspectLeader(tp model.TopicPartition, p *model.Partition) string {
+	behind := c.laggards(tp, p)
+	if len(p.ISR()) > 1 || len(behind) < 2 || slices.ContainsFunc(behind, func(id int32) bool { return !c.replication().synced[id] }) {
+		return ""
+	}
+	return fmt.Sprintf("they are in sync elsewhere, so before you restart one, look for %s in the server.log of its leader, broker %d", tp, p.Leader())
 }
 
 // laggards are the followers that stay behind without a reason that shows.
@@ -164,6 +174,9 @@ func (c *Checker) restartLaggards(tp model.TopicPartition, p *model.Partition) (
 
 // restartStalled is not tried, because on a copy it always helps.
 func (c *Checker) restartStalled(id int32) Plan {
+	if !c.noticesRestarts() {
+		return seeWhy(model.Subject{Kind: model.ControllerSubject})
+	}
 	return c.restart(id).adding(" if it does not catch up: it may have given up copying after an error (see its server.log)").withoutTrial()
 }
 
@@ -193,7 +206,7 @@ func (c *Checker) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans
 // addReplicas needs a person if something has to be repaired first.
 func (c *Checker) addReplicas(topic string, wanted int) Plan {
 	a := action{kind: AddReplicas, verb: model.ActionOther,
-		words:   fmt.Sprintf("raise the replication factor of %s to %d, which copies data", topic, wanted),
+		words:   fmt.Sprintf("raise the replication factor of %s to at least %d replicas", topic, wanted),
 		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(wanted)))}
 	placed := placement.Plan(c.view, placement.Goal{Topic: topic, Factor: wanted}, c.unfit)
 	if len(placed.LeftOut) > 0 {

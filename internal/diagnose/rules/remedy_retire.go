@@ -1,13 +1,11 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
-	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -22,7 +20,7 @@ const lastStaticID = 1000
 // a reassignment waits for every replica that stays.
 func (c *Checker) retirable() []int32 {
 	down := c.downBrokers()
-	runs := func(id int32) bool { return c.isZombie(id) || id == c.status().ID }
+	runs := func(id int32) bool { return c.runsUnregistered(id) || id == c.status().ID }
 	hasRun := func(id int32) bool { return c.onlyTargetOf(id) == nil } // ifNeverRan is for the others
 	switch {
 	case c.pasted(), c.view.KRaft, c.known.Unread().Lacks(state.LiveBrokers|state.States|state.Deletions) != nil:
@@ -114,8 +112,7 @@ func retireBrokers(c *Checker, _ []*model.Finding) []Proposal {
 	if len(gone) > 1 {
 		plan = plan.noting("if one of them will come back, bring it back first, and ask again")
 	}
-	plan.kind = RetireBroker
-	return []Proposal{{Plan: plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial()}}
+	return []Proposal{{Plan: plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial(), Named: RetireBroker}}
 }
 
 // priceOfEmptied also words the other losses, because a plan's own price stands for all of them.
@@ -194,39 +191,35 @@ func (c *Checker) replaceBrokers(r *retirement) (plan Plan) {
 	} else if c.view.ReassigningCount() > 0 && !c.predates24() { // only a request can replace a move, or join others
 		args = append(args, c.bootstrapOption()...)
 	}
-	words := reassignTheirReplicas(r.gone)
+	words := "reassign " + byNumber(r.gone, "its", "their") + " replicas"
 	if len(r.short) < len(r.moved) {
 		words += ", which copies data"
 	}
 	return then(plan, planOf(action{kind: RetireBroker, verb: model.ActionRun, words: words, command: kstate("reassign", args)}))
 }
 
-func reassignTheirReplicas(ids []int32) string {
-	return "reassign " + byNumber(ids, "its", "their") + " replicas"
-}
-
 func isRetirement(a model.Advice) bool { return a.Kind == RetireBroker }
 
-// retirementNote is the one line of an audit. It has the command itself if that is all, and costs nothing.
-func retirementNote(r *model.Remedy, broker int32, w *model.RemedyWriter) BlockNote {
-	words, step, flags := r.Do, r.Order[0], w.Flags
-	if len(r.Order) > 1 || r.Price != "" {
-		words = r.If + ", see how to reassign the replicas"
-		step = seeBroker(broker).Remedy(Target{}).Order[0]
-		flags = cmp.Or(w.WhyFlags, w.Flags)
-	}
-	return BlockNote{Text: []term.Span{term.Plain.Of(sentence(words) + ": "), term.Command.Of(step.CommandLine(flags))}}
+// briefRetirement is its one line.
+func briefRetirement(condition string, broker int32) string {
+	return fmt.Sprintf("%s, reassign the replicas (see kstate why broker %d)", condition, broker)
 }
 
-// MentionRetirement gives the one line to the explanation of a topic, or a part of it, that misses a broker.
+// MentionRetirement shortens it to one line, unless the explanation is about a broker.
 func (c *Checker) MentionRetirement(e *model.Explanation) {
-	if e.Subject.Topic == "" || len(e.Causes) == 0 {
+	if e.Subject.Kind == model.BrokerSubject || len(e.Causes) == 0 {
+		return
+	}
+	for i := range e.Causes {
+		e.Causes[i].Resumes = slices.DeleteFunc(e.Causes[i].Resumes, isRetirement)
+	}
+	if First(e.Problems, DeletionBlocked) != nil { // that has a shorter way of its own
 		return
 	}
 	gone := c.retirable()
 	for _, id := range gone {
-		if slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == because(id) && !f.Is(DeletionBlocked) }) {
-			line := fmt.Sprintf("%s, %s (see kstate why broker %d)", ifGoneForGood(gone), reassignTheirReplicas(gone), id)
+		if slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == because(id) }) {
+			line := briefRetirement(ifGoneForGood(gone), id)
 			e.Causes[0].Resumes = append(e.Causes[0].Resumes, advise(line)...)
 			return
 		}

@@ -32,6 +32,10 @@ var brokerRules = []Rule{
 		Means: "a broker that has replicas is not registered",
 		Cluster: func(r *finder) {
 			for _, id := range slices.DeleteFunc(r.downBrokers(), r.isZombie) {
+				if where := r.runsElsewhere(id); where != "" {
+					r.add(ofBroker(id), "%s", where)
+					continue
+				}
 				f := r.add(ofBroker(id), "broker %d is down", id)
 				if moves := r.onlyTargetOf(id); moves != nil {
 					detailed(f, ", or has never run: it is only the target of the reassignment of %s", NamePartitions(moves))
@@ -57,7 +61,7 @@ var brokerRules = []Rule{
 		Cluster: func(r *finder) {
 			for _, bad := range r.undecodable(model.BrokerZnode) {
 				id := model.ParsePath(bad.Path).Broker
-				r.add(model.Finding{Path: bad.Path, Broker: &id}, "the registration of broker %d cannot be read, so the broker counts as down", id)
+				r.add(model.Finding{Path: bad.Path, Broker: &id}, "the registration of broker %d cannot be read; the broker is registered, and may be running", id)
 			}
 		},
 		Root: brokerAsRoot, Since: sinceItsZnode,
@@ -229,7 +233,7 @@ var brokerRules = []Rule{
 			live := r.view.Brokers()
 			racks := slices.ContainsFunc(live, func(b model.Broker) bool { return b.Rack != "" })
 			for _, b := range live {
-				if racks && b.Rack == "" {
+				if racks && b.Rack == "" && !r.illegible(b.ID) {
 					r.add(ofBroker(b.ID), "broker %d has no rack, and other brokers have one: Kafka creates no topic or partition unless you choose the replicas", b.ID)
 				}
 			}

@@ -99,6 +99,9 @@ var contactRules = []Rule{
 				f.Brokers = []int32{id, controller}
 			}
 			detailed(f, ": it gives clients old metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", "))
+			if r.outruns(r.status().ID, id) {
+				f.Text += ", because " + r.protocolText(id)
+			}
 		}),
 		Root: kindAndBrokerAsRoot,
 		Explain: ofItsAnswer(func(c *Checker, id int32, _ *state.BrokerAnswer, x *model.Cause) {
@@ -110,6 +113,9 @@ var contactRules = []Rule{
 		}),
 		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
 			controller, id := c.status().ID, *f.Broker
+			if c.outruns(controller, id) {
+				return c.matchProtocols(id)
+			}
 			repair := repairNetwork(fmt.Sprintf("repair the connection from the controller (broker %d) to broker %d, which then catches up by itself", controller, id), controller, id)
 			return []Plan{
 				repair.noting("controller.log names the error; until then, run no election towards it"),

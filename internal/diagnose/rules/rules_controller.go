@@ -236,7 +236,23 @@ func (c *Checker) startController([]*model.Finding) []Proposal {
 		out = append(out, Proposal{Plan: restart, LastResort: true})
 	}
 	if out == nil {
-		return []Proposal{{Plan: startByHand(nil, "start a broker")}}
+		return []Proposal{{Plan: c.startFirstBroker()}}
 	}
 	return out
+}
+
+// startFirstBroker allows for brokers that refuse this ZooKeeper. One creates the cluster id, compares it with its
+// own, and exits before any election. Kafka: KafkaServer.startup.
+func (c *Checker) startFirstBroker() Plan {
+	plan := startByHand(nil, "start a broker")
+	z, _ := c.znodes.Znode(model.ClusterIDPath)
+	id, err := model.DecodeClusterID(z.Path, z.Data)
+	if err != nil || !c.isEmpty() || c.lookup(model.ControllerEpochPath).Exists {
+		return plan
+	}
+	restore := then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id),
+		byHand("correct zookeeper.connect, or restore ZooKeeper's data")).
+		noting("a broker has been here, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one").
+		noting("do not delete meta.properties: the brokers would start without their topics")
+	return firstCase(restore.when("if the brokers have data"), plan.when("if the cluster is new"))
 }

@@ -68,6 +68,9 @@ func (own internalTopic) share(n int, t *model.Topic) string {
 	return fmt.Sprintf("about %d%% of the %ss", max(100*n/t.PartitionCount(), 1), own.client)
 }
 
+// usualFactor is the replication factor of most topics, and the default for Kafka's own.
+const usualFactor = 3
+
 var internalRules = []Rule{
 	{
 		Kind: InternalTopicDeleting, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.Deletions,
@@ -175,7 +178,6 @@ var internalRules = []Rule{
 			}
 		},
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			const usualFactor = 3
 			return c.addReplicas(f.Topic, min(usualFactor, len(c.view.Live())+len(c.downBrokers()))).withoutTrial().
 				noting("the brokers' setting counts only when the topic is created")
 		}),

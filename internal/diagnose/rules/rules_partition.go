@@ -40,7 +40,7 @@ var partitionRules = []Rule{
 			switch {
 			case !r.isNeeded(tp, p, model.OfflinePartition), r.servedAnyway(tp):
 			case r.view.KRaft, r.pasted():
-				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject).Because = r.firstDown(missing(p))
+				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject).Because = r.offlineRoot(tp, p)
 			default:
 				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.lastLeaderOffline(tp, p)
 			}

@@ -137,8 +137,11 @@ func (c *Checker) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
 
 // absence is what brokers without a registration are.
 func (c *Checker) absence(ids ...int32) string {
-	if slices.ContainsFunc(ids, c.isZombie) {
+	if slices.ContainsFunc(ids, c.runsUnregistered) {
 		return "not registered"
+	}
+	if slices.ContainsFunc(ids, c.illegible) {
+		return "registered in a form that cannot be read"
 	}
 	return "down"
 }

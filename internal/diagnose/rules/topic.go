@@ -54,6 +54,8 @@ func (c *Checker) markerEvidence(name string) model.Evidence {
 	missing := "nobody asked to delete the topic"
 	if c.view.IsQueued(name) {
 		missing = "the request is gone, but the controller still deletes the topic"
+	} else if !c.deleteEnabled() {
+		missing = "if there was a request, the controller has removed it"
 	}
 	return c.at(model.DeleteTopicPath(name), "the request to delete the topic", missing)
 }
@@ -99,6 +101,7 @@ func (e *explainer) notDeleting(name string) opening {
 	case t != nil && t.PartitionCount() > 0:
 		o = well("%s is not being deleted, and each partition has a leader", name)
 	}
+	e.Causes = append(e.Causes, e.droppedRequests(name)...)
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
 			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: e.hints(moveController())})
