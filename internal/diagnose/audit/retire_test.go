@@ -25,7 +25,13 @@ func TestABrokerThatIsGoneHasAWayOut(t *testing.T) {
 		placedOn("9,1", -1, "9")(c)
 		c.putEphemeral(model.BrokerIDPath(1001), registration(1001))
 	}
+	emptied := func(c *cluster) {
+		c.assign("t", 1, `"0":[1]`)
+		c.put(model.TopicPartitionStatePath(model.TP("t", 0)),
+			`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1],"leader_recovery_state":1}`)
+	}
 	checkSpoken(t, []spokenCase{
+		{"afterwards", emptied, "", []string{"t-0 has lost records"}, []string{"warning"}},
 		{"one command", placedOn("1,9", 1, "1"), "", []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"}, []string{"fewer"}},
 		{"a partition", placedOn("1,9", 1, "1"), "partition t-0", []string{"see kstate why broker 9"}, []string{"--replace-broker"}},
 		{"too few", placedOn("1,2,3,9", 1, "1,2,3"), "broker 9", []string{"falls to 3", "--allow-fewer-replicas", "server.log"}, nil},

@@ -25,7 +25,7 @@ func stepsByHand(t *testing.T, snap *state.Snapshot) (steps []model.Action) {
 	return steps
 }
 
-// kstate chooses the brokers of only a few reassignments: it does not plan the movement of data.
+// Only many reassignments to a broker that has never run are left to a person.
 func TestALargerClusterNeedsNoMoreStepsByHand(t *testing.T) {
 	editsZnode := regexp.MustCompile(`(write|delete|create|set|give) .*(/brokers|/config|/admin|/controller)|zookeeper-shell`)
 	for name, snap := range fewClustersIfShort(troubledClusters(t)) {

@@ -202,10 +202,13 @@ var partitionRules = []Rule{
 	},
 	{
 		Kind: LeaderRecovering, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "an unclean election has lost records", Many: "partitions have lost records in an unclean election",
+		Means: "an unclean election has lost records. It is an info for an only replica, where Kafka never clears that mark", Many: "partitions have lost records in an unclean election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
-				detailed(r.add(ofLoss(tp), "%s has lost records in an unclean election", tp), "%s", r.whoMayHave(tp))
+				f := detailed(r.add(ofLoss(tp), "%s has lost records in an unclean election", tp), "%s", r.whoMayHave(tp))
+				if len(p.Assignment.Replicas) == 1 { // only a change of the ISR clears the mark, so the warning would never end
+					f.Severity = model.SeverityInfo
+				}
 			}
 		},
 		Since:    sinceItsState,
