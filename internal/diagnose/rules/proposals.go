@@ -113,6 +113,9 @@ func anotherController(c *Checker, same []*model.Finding) []Proposal {
 		return nil
 	}
 	for _, f := range same {
+		if f.Partition != "" && c.doubtfulWriters(partitionOf(f)) != nil && c.inSyncIsUp(partitionOf(f)) {
+			return nil // a copy's controller may write it; letElect opens it first
+		}
 		if f.Is(OfflinePartition) {
 			plan.caveat = cmp.Or(plan.caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))
 		}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -19,7 +20,7 @@ func (c *Checker) repairState(tp model.TopicPartition, p *model.Partition) []Pla
 	case c.leftover(tp) != state.NoLeftover:
 		return c.repairLeftover(tp)
 	case c.fromLaterEpoch(p):
-		return []Plan{c.raiseEpoch(HighestEpoch(c.view))}
+		return []Plan{c.raiseEpoch()}
 	}
 	return nil
 }
@@ -49,8 +50,8 @@ func (c *Checker) createState(tp model.TopicPartition, _ *model.Partition) []Pla
 
 // letElect is for a partition that the controller could give a leader.
 func (c *Checker) letElect(tp model.TopicPartition) []Plan {
-	if c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil {
-		return []Plan{then(c.openToBrokers(model.TopicPath(tp.Topic)), moveController())}
+	if c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil {
+		return []Plan{then(c.openToBrokers(model.TopicPartitionStatePath(tp)), moveController())}
 	}
 	other, err := c.failing()
 	if err == nil {
@@ -108,9 +109,16 @@ func (c *Checker) assignReplicas(tp model.TopicPartition) Plan {
 	return c.thenReread(c.write(fmt.Sprintf("write replicas for partition %d into %s", tp.Partition, path), path, nil))
 }
 
-// raiseEpoch lets the next controller change what one of a later epoch wrote.
-func (c *Checker) raiseEpoch(epoch int32) Plan {
-	plan := c.write(fmt.Sprintf("write %d or more into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
+// unseenElections is more than a cluster has without writing a state. It is less than electionsSinceBackup, by which
+// rolledForward recognises its own repair.
+const unseenElections = electionsSinceBackup / 2
+
+// raiseEpoch lets the next controller change what one of a later epoch wrote. Brokers ignore a controller below the
+// highest epoch that they have heard, which no znode need show. Kafka: ReplicaManager.becomeLeaderOrFollower.
+func (c *Checker) raiseEpoch() Plan {
+	epoch := max(HighestEpoch(c.view), c.view.Epoch, 0)
+	epoch += min(unseenElections, (math.MaxInt32-epoch)/2)
+	plan := c.write(fmt.Sprintf("write %d, which is safely above any epoch that a broker remembers, into %s", epoch, model.ControllerEpochPath), model.ControllerEpochPath, model.EncodeControllerEpoch(epoch))
 	return c.thenReread(plan)
 }
 
@@ -123,7 +131,7 @@ func (c *Checker) thenReread(edit Plan) Plan {
 }
 
 func raiseToHighestEpoch(c *Checker, _ []*model.Finding) []Proposal {
-	return []Proposal{{Plan: c.raiseEpoch(max(HighestEpoch(c.view), 1)), Proven: true}}
+	return []Proposal{{Plan: c.raiseEpoch(), Proven: true}}
 }
 
 // letCatchUp is for the replicas that are up and not in sync. Waiting comes first while they come closer.

@@ -162,7 +162,7 @@ const idOnDisk = "the file partition.metadata of each replica"
 // restoreTopicID: brokers refuse to serve a topic under any other id.
 func (c *Checker) restoreTopicID(topic string) Plan {
 	path := model.TopicPath(topic)
-	return c.write("write its topic_id into "+path+" again; brokers have it in "+idOnDisk, path, nil)
+	return c.write("write "+path+" again, with its topic_id: brokers have that in "+idOnDisk, path, nil)
 }
 
 func (c *Checker) repairTopic(topic string) Plan {
