@@ -170,7 +170,6 @@ func (f *follower) report(records []model.Record) {
 }
 
 func (f *follower) addRecord(r model.Record) {
-	f.news.Records = append(f.news.Records, r)
 	switch move := r.Step.(type) {
 	case *model.MovePartition:
 		if d := f.deletions[move.Topic]; d != nil && d.goneAt == 0 {
@@ -178,9 +177,13 @@ func (f *follower) addRecord(r model.Record) {
 		}
 	case *model.MoveReplica:
 		if d := f.deletions[move.Topic]; d != nil && d.goneAt == 0 {
+			if d.replicas[move.Replica] == model.NonExistentReplica && move.From != model.NonExistentReplica {
+				return // an engine that has started again repeats the end
+			}
 			d.replicas[move.Replica] = move.To
 		}
 	}
+	f.news.Records = append(f.news.Records, r)
 }
 
 // fillIn reports the way of replicas from their last reported state to one that they have reached, phase by phase.

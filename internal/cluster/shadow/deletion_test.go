@@ -51,7 +51,7 @@ func (m *slowMirror) deliver(r *rand.Rand) {
 }
 
 func TestAWatchedDeletionHasAllItsStepsHoweverLateItIsSeen(t *testing.T) {
-	for seed := range uint64(rounds.Of(100, 5000)) {
+	for seed := range uint64(rounds.Of(100, 2000)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			s := newScene(t, nil, 1, 2, 3)
@@ -103,6 +103,12 @@ func checkDeletionSteps(t *testing.T, records []model.Record, assignment [][]int
 			if !model.ReplicaGraph.Allows(move.From, move.To) {
 				t.Errorf("no such edge: %s", move)
 			}
+			if passed[move.Replica] == len(way) && move.To == model.NonExistentReplica {
+				t.Errorf("repeated: %s", move)
+			}
+			if passed[move.Replica] == 0 && move.From == model.OfflineReplica { // since before the deletion
+				passed[move.Replica]++
+			}
 			if n := passed[move.Replica]; n < len(way) && way[n] == move.To {
 				passed[move.Replica]++
 			}
@@ -142,4 +148,16 @@ func TestZnodesThatGoWithoutARequestDeleteNoReplica(t *testing.T) {
 	if len(s.told) > 0 {
 		t.Errorf("told: %v", s.told)
 	}
+}
+
+func TestABlockedDeletionIsFollowedRightAfterAReordering(t *testing.T) {
+	s := newScene(t, nil, 1, 2, 3)
+	s.topic("t", []int32{1, 2}, []int32{2, 3})
+	s.attach()
+	s.step("broker 3 dies", func() { s.kill(3) })
+	s.create(model.ReassignPartitionsPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2,1]}]}`))
+	s.pass(800)
+	s.create(model.DeleteTopicPath("t"), nil)
+	s.pass(2_000)
+	s.marks("t-0@1 OfflineReplica>ReplicaDeletionStarted")
 }

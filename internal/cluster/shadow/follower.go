@@ -270,11 +270,23 @@ func (f *follower) withoutEngine() bool {
 		f.wake(ready)
 		return false
 	}
+	if f.mustFollow(p) {
+		p.tried = true
+		return f.start(true)
+	}
 	if f.broken != "" && p.Znode.Path == f.brokenAt {
 		f.restartAt = 0 // it may be repaired
 	}
 	f.enter(p)
 	return true
+}
+
+// mustFollow tells whether a change is worth starting the engine early: a deletion that is blocked would otherwise
+// show no step until it ends.
+func (f *follower) mustFollow(p *pending) bool {
+	_, _, elected := f.role()
+	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
+	return requestsDeletion && !p.tried && elected && (f.broken == "" || f.broken == reordering) && !f.roleAhead()
 }
 
 // ready: there is a controller to follow. A new one is followed from its first change on,

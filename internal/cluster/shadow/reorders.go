@@ -10,6 +10,9 @@ import (
 // pause between two batches.
 const calmMillis = 2_000
 
+// reordering is why the controller is not followed meanwhile.
+const reordering = "it is reordering replicas"
+
 // sitOutReorders stops following while partitions are reordered. The controller finishes each at once, in
 // an order of its own, and takes it out of the request before that can be read. So the engine could only guess.
 func (f *follower) sitOutReorders(c *Update) {
@@ -25,7 +28,7 @@ func (f *follower) sitOutReorders(c *Update) {
 	}
 	if reorders(path, before, c.Znode.Data) {
 		f.stop()
-		f.broken, f.restartAt = "it is reordering replicas", f.now+calmMillis
+		f.broken, f.restartAt = reordering, f.now+calmMillis
 	}
 }
 
