@@ -70,7 +70,11 @@ func (e *Engine) leaveOutSelf(ts []newTopic, brokers []model.Broker) error {
 		var ops []model.Op
 		var at []int
 		for i := range ts {
-			if e.replaceSelf(&ts[i], brokers) {
+			movable, err := e.newPartitionsOnSelf(&ts[i])
+			if err != nil {
+				return err
+			}
+			if len(movable) > 0 && e.replaceSelf(&ts[i], movable, brokers) {
 				ops = append(ops, model.Op{Kind: model.OpSet, Path: model.TopicPath(ts[i].topic), Version: ts[i].version, Data: model.EncodeTopic(ts[i].TopicAssignment)})
 				at = append(at, i)
 			}
@@ -114,19 +118,41 @@ func (e *Engine) readTopicAgain(t *newTopic) error {
 	return err
 }
 
+// newPartitionsOnSelf are those with a replica on this process that have never had a leader. The others need a
+// reassignment: a leader ignores new replicas that come without a new leader epoch.
+func (e *Engine) newPartitionsOnSelf(t *newTopic) (map[int32]bool, error) {
+	var numbers []int32
+	var ops []model.Op
+	for _, p := range t.Partitions {
+		if slices.Contains(p.Replicas, e.cfg.ID) && !p.IsBeingReassigned() {
+			numbers = append(numbers, p.Partition)
+			ops = append(ops, model.Op{Kind: model.OpExists, Path: model.TopicPartitionStatePath(model.TP(t.topic, p.Partition))})
+		}
+	}
+	if len(ops) == 0 {
+		return nil, nil
+	}
+	results, err := e.call("exists_state", ops)
+	if err != nil {
+		return nil, err
+	}
+	stateless := map[int32]bool{}
+	for i, r := range results {
+		if r.Code == model.CodeNoNode {
+			stateless[numbers[i]] = true
+		}
+	}
+	return stateless, nil
+}
+
 // replaceSelf changes the assignment of one topic in memory, and tells whether anything
 // changed.
-func (e *Engine) replaceSelf(t *newTopic, brokers []model.Broker) bool {
+func (e *Engine) replaceSelf(t *newTopic, movable map[int32]bool, brokers []model.Broker) bool {
 	load := map[int32]int{}
-	named := false
 	for _, p := range t.Partitions {
-		named = named || slices.Contains(p.Replicas, e.cfg.ID)
 		for _, b := range p.Replicas {
 			load[b]++
 		}
-	}
-	if !named {
-		return false
 	}
 	live := model.Without(model.BrokerIDs(brokers), e.ctx.ShuttingDown())
 	racks := map[int32]string{}
@@ -138,7 +164,7 @@ func (e *Engine) replaceSelf(t *newTopic, brokers []model.Broker) bool {
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		at := slices.Index(p.Replicas, e.cfg.ID)
-		if at < 0 || p.IsBeingReassigned() { // where a reassignment goes is the operator's choice
+		if at < 0 || !movable[p.Partition] {
 			continue
 		}
 		p.Replicas = slices.Clone(p.Replicas)

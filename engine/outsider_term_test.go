@@ -87,3 +87,15 @@ func TestAnOutsiderRepairsAssignmentsOnlyWithTheRole(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutsiderDoesNotRewriteAPartitionThatHasALeader(t *testing.T) {
+	c := newOutsider(t, nil, func(c *cluster) {
+		c.create("t", []int32{1, 1000}, []int32{1, 1000})
+		c.put(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(`{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`))
+	}, 1, 2)
+	c.world.Push(&model.Stopping{})
+	c.run()
+	if got, want := replicasOf(c.topic("t")), [][]int32{{1, 1000}, {1, 2}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("replicas %v, want %v", got, want)
+	}
+}
