@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os/signal"
 	"slices"
@@ -153,7 +154,10 @@ func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
 	if len(names) == 0 {
 		return nil, inv.misuse("where can brokers and clients reach kstate? Give --listener")
 	}
-	if len(unmapped) > 0 {
+	if len(unmapped) > 0 && s.SecurityProtocols != nil {
+		missing = append(missing, fmt.Sprintf("listener.security.protocol.map has only %s: give --listener NAME://HOST:PORT for those that the brokers use",
+			strings.Join(slices.Sorted(maps.Keys(s.SecurityProtocols)), ", ")))
+	} else if len(unmapped) > 0 {
 		missing = append(missing, fmt.Sprintf("which security protocol has each --listener? Give a broker's server.properties with --properties, "+
 			"or --override listener.security.protocol.map=%s (or other protocols, with their ssl.* and sasl.* settings)", strings.Join(unmapped, ",")))
 	}

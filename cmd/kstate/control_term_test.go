@@ -16,6 +16,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
+	"kstate/internal/term"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
@@ -203,5 +204,14 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 	}
 	if !b.namesLeftovers(said.String()) {
 		t.Errorf("%v are left, but it said:\n%s", b.leftovers(b.created.Load()), said.String())
+	}
+}
+
+func TestACommandInAMessageIsNotWrapped(t *testing.T) {
+	const command = "  kstate reassign --replace-broker 1000 --allow-fewer-replicas --zookeeper zk1:2181/kafka"
+	var out strings.Builder
+	printMessage(&term.Terminal{Writer: &out, Width: 40}, term.Faint, "to move them:\n"+command)
+	if !strings.Contains(out.String(), command+"\n") {
+		t.Error(out.String())
 	}
 }

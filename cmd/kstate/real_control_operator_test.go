@@ -157,7 +157,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 			return holding(words...)(text)
 		})
 	}
-	p.await(time.Minute, "the pause after the takeover", holding("(self)", "PAUSED"))
+	p.await(time.Minute, "the pause after the takeover", holding("kstate epoch", "PAUSED"))
 	p.keys("4")
 	p.pauseBeforeTheDataGoes("doomed")
 	c.KillBroker(3)

@@ -67,7 +67,7 @@ type Control struct {
 	settings     clusterSettings
 	term         atomic.Pointer[term] // nil on standby
 	served       atomic.Bool          // it has had a term
-	leaving      atomic.Bool          // see stepDown
+	leaving      atomic.Bool          // Run is about to return
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool
@@ -134,6 +134,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	}
 	session := c.start(self)
 	if err := c.announce(); err != nil || ctx.Err() != nil {
+		c.leaving.Store(true)
 		c.outside.Close()
 		return err
 	}
@@ -175,7 +176,7 @@ func (c *Control) connect(ctx context.Context) error {
 	zk.Gate, zk.OnResend = zkwatch.Outsider(c.id), c.resent
 	opt := env.Options{ZooKeeper: zk, ControllerID: c.id, Listener: s.Engine.InterBrokerListener, Listeners: c.opt.Listeners, BrokerConfig: s.Security, Rules: c.opt.Rules,
 		Rack: s.Rack, QueuedBytes: s.QueuedBytes, Relay: true, Configs: true, Unclean: model.IsOn(c.brokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(static[model.UncleanSetting]),
-		RequestTimeout: s.RequestTimeout, OnInput: func(in model.Input) { c.onInput(ctx, in) }, OnFailure: c.failed}
+		RequestTimeout: s.RequestTimeout, OnInput: func(in model.Input) { c.onInput(ctx, in) }, OnFailure: c.connectionFailed}
 	opt.NoAuthorizer = func() bool { return c.settings.survey.Load().noAuthorizer() }
 	if c.opt.Rules == nil && s.Authorizer != "" {
 		opt.Authorizer = &env.Authorizer{SuperUsers: s.SuperUsers, EveryoneIfNone: s.EveryoneIfNone}
@@ -268,6 +269,13 @@ func hopeless(e *engine.Engine) error {
 const maxFailures = 50
 
 var digits = regexp.MustCompile(`[0-9]+`)
+
+// connectionFailed leaves out the failures that closing the connections causes.
+func (c *Control) connectionFailed(err error) {
+	if !c.leaving.Load() {
+		c.failed(err)
+	}
+}
 
 // failed reports a problem with a connection to a broker or client. It reports each kind
 // only once, because failing attempts can repeat many times a second.

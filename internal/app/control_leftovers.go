@@ -24,11 +24,11 @@ func (c *Control) notifyOfLeftovers() {
 	c.awaitSuccessor()
 	report := c.findLeftovers()
 	holder, _ := (&znodeReader{c.admin.Conn}).holder()
-	if holder == c.id { // its next failover repairs them
+	if holder == c.id { // its failover may be repairing them, and the end of this term looks again
 		return
 	}
 	for _, line := range report {
-		c.Session().Notify(model.Warn, model.Printable(line))
+		c.Session().Notify(model.Warn, model.Printable(strings.ReplaceAll(line, "\n  ", " ")))
 	}
 }
 
@@ -56,17 +56,17 @@ func (c *Control) findLeftovers() (report []string) {
 		report = append(report,
 			fmt.Sprintf("WARNING: brokers have placed replicas of %s on kstate's id %d: %s",
 				model.Plural(count, "partition"), c.id, strings.Join(names, ", ")),
-			fmt.Sprintf("to move the replicas off id %d: kstate reassign --replace-broker %[1]d --allow-fewer-replicas%s", c.id, c.opt.ClusterFlags))
+			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas%s", c.id, c.opt.ClusterFlags))
 	}
 	if stillListed {
-		report = append(report, fmt.Sprintf("some brokers still list id %d, and may place new replicas on it. Check later: kstate audit%s",
+		report = append(report, fmt.Sprintf("some brokers still list id %d, and may place new replicas on it. Check later:\n  kstate audit%s",
 			c.id, c.opt.ClusterFlags))
 	}
 	return report
 }
 
 func (c *Control) unknownLeftovers(why error) []string {
-	return []string{fmt.Sprintf("it is not known whether replicas are left on kstate's id %d (%v). See: kstate audit%s",
+	return []string{fmt.Sprintf("it is not known whether replicas are left on kstate's id %d (%v). See:\n  kstate audit%s",
 		c.id, why, c.opt.ClusterFlags)}
 }
 
