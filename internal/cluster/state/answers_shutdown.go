@@ -24,14 +24,14 @@ func (s *Cluster) judgeShutdown(id int32, b *BrokerAnswer) Verdict {
 		return No
 	case b.Dirs != nil:
 		return Yes
-	case b.Contact == Answered && s.InSyncWithOthers(id): // so only some of its replicas are offline
+	case b.Contact == Answered && s.inSyncWithOthers(id): // so only some of its replicas are offline
 		return No
 	}
 	return Undecided
 }
 
-// InSyncWithOthers tells whether a broker shares any ISR with another one.
-func (s *Cluster) InSyncWithOthers(id int32) bool {
+// inSyncWithOthers tells whether a broker shares any ISR with another one.
+func (s *Cluster) inSyncWithOthers(id int32) bool {
 	for t := range s.cluster.Topics() {
 		for _, p := range t.Partitions() {
 			if p.State == model.OnlinePartition && len(p.ISR()) > 1 && slices.Contains(p.ISR(), id) {

@@ -96,6 +96,7 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.BrokerDrained:      "TestADrainIsRememberedAndIsOneEvent",
 	rules.BrokerFlapping:     "TestWhatFlapsIsNotElected",
 	rules.ReplicaFlapping:    "TestWhatFlapsIsNotElected",
+	rules.LeaderWithoutLog:   "TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended",
 	rules.LogEndFell:         "TestALogEndThatFalls",
 	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",

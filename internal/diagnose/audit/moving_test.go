@@ -38,11 +38,16 @@ const listOfU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas
 
 // pendingWork is what waits for the controller alone.
 var pendingWork = map[string]func(*cluster){
-	"deletion":         func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") },
-	"end of deletion":  func(c *cluster) { c.put(model.DeleteTopicPath("gone"), "") },
-	"new topic":        func(c *cluster) { c.assign("v", 3, `"0":[1,2]`) },
-	"election":         func(c *cluster) { c.put(model.PreferredReplicaElectionPath, listOfU) },
-	"requested move":   func(c *cluster) { c.put(model.ReassignPartitionsPath, listOfU) },
+	"deletion":        func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") },
+	"end of deletion": func(c *cluster) { c.put(model.DeleteTopicPath("gone"), "") },
+	"new topic":       func(c *cluster) { c.assign("v", 3, `"0":[1,2]`) },
+	"election":        func(c *cluster) { c.put(model.PreferredReplicaElectionPath, listOfU) },
+	"requested move":  func(c *cluster) { c.put(model.ReassignPartitionsPath, listOfU) },
+	"end of move": func(c *cluster) {
+		c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+
+			`","partitions":{"0":[1,2,3]},"adding_replicas":{},"removing_replicas":{"0":[3]}}`)
+		c.lead("t", 1, 1, "1,2")
+	},
 	"copied move":      (*cluster).addThirdReplica,
 	"ISR notification": func(c *cluster) { c.put(model.IsrChangeNotificationPath+"/isr_change_0000000001", listOfU) },
 }
@@ -96,7 +101,7 @@ func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
 func TestAllWorkInProgressIsOneNote(t *testing.T) {
 	c := healthy()
 	for name, request := range pendingWork {
-		if name != "deletion" { // the move would block it
+		if name != "deletion" && name != "end of move" { // the other move has that topic
 			request(c)
 		}
 	}
@@ -249,12 +254,17 @@ func TestWhatFlapsIsNotElected(t *testing.T) {
 		look := func(changed string) {
 			now += time.Second
 			c.Znodes.Edit(changed).Mzxid = int64(now)
+			answer := &state.BrokerAnswer{Epoch: c.Znodes.Find(model.BrokerIDPath(1)).Czxid, Contact: state.Answered}
+			c.Brokers = state.BrokerAnswers{At: int64(now), Brokers: map[int32]*state.BrokerAnswer{1: answer}}
 			if m.Look(c.Snapshot, observedAt(now)) != nil {
 				first = m.Try().Concerns[0]
 			}
 			c.Snapshot = c.Fork()
 		}
 		expect := func(when string, flaps bool) {
+			if why := m.last.Brokers[1].UnfitFor[model.TP("t", 0)]; (why != "") != flaps {
+				t.Errorf("%s, %s: the election dialog is told %q", kind, when, why)
+			}
 			if elects := slices.ContainsFunc(first.Fix, func(f model.Fix) bool { return f.Tried }); elects == flaps || (rules.Kind(first.Kind) == kind) != flaps {
 				t.Errorf("%s, %s: %+v", kind, when, first)
 			}
@@ -292,5 +302,25 @@ func TestManyMovesAreAwaitedWithoutATrial(t *testing.T) {
 	var text strings.Builder
 	if err := rules.WriteFindings(&text, r.Cluster, r.Findings, 3, rules.Target{}); err != nil || !strings.Contains(text.String(), "wait for brokers 2 and 3") {
 		t.Errorf("%v\n%s", err, &text)
+	}
+}
+
+func TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended(t *testing.T) {
+	records := map[string][]state.Log{"u": {{Bytes: 400, End: 5}}}
+	for _, empty := range []bool{true, false} {
+		c := healthy()
+		dirs := []state.LogDir{{Path: "/a"}}
+		refusals := []state.Refusal{{Observed: state.Observed{Topic: "u"}, Code: model.ErrUnknownTopicOrPartition}}
+		c.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{
+			1: {Epoch: 1, Contact: state.Silent},
+			2: {Epoch: 1, Contact: state.Answered, Dirs: dirs, Refusals: refusals},
+			3: {Epoch: 1, Contact: state.Answered, Dirs: dirs, Logs: records},
+		}}
+		if !empty {
+			c.Brokers.Brokers[2].Logs = records
+		}
+		if first := rules.Advice(judged(t, c.Snapshot).Findings)[0]; strings.HasPrefix(first.Do, "stop broker 2") != empty {
+			t.Errorf("empty: %v; first %s", empty, first.Do)
+		}
 	}
 }

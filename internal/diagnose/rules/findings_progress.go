@@ -18,6 +18,7 @@ var progressWords = map[Kind]string{
 	PartitionNotInitialized:   "partitions are being created",
 	ReassignmentInProgress:    "partitions are being reassigned",
 	ReassignmentCompleteInISR: "partitions are being reassigned",
+	UnderReplicated:           "partitions are being reassigned",
 	ReassignmentThrottled:     "reassignments are throttled",
 }
 

@@ -29,6 +29,12 @@ func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) 
 		if c.znodes.IsBeingCreated(partitionOf(f)) {
 			return ofTopic(state.CreateTopic), f.Partition + " is being created"
 		}
+	case UnderReplicated: // the controller takes the old replicas out of the ISR before it ends a move
+		tp := partitionOf(f)
+		if p := c.view.Partition(tp); !p.Reassigning || f.Because != "" || c.moveOf(tp, p).stage != copied {
+			break
+		}
+		fallthrough
 	case ReassignmentCompleteInISR:
 		return ofTopic(state.FinishMove), "the reassignment of " + f.Partition + " is being finished"
 	case ReassignmentZnodePresent, ReassignmentEntryStale:

@@ -1,0 +1,48 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// LeaderWithoutLog is the kind of finding about a broker that has come back empty while no controller worked.
+const LeaderWithoutLog Kind = "leader-without-log"
+
+// bounceRules come before those about the controller: the next one that works makes the loss final.
+var bounceRules = []Rule{
+	{
+		Kind: LeaderWithoutLog, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
+		Means: "asked: a broker has come back without its data, and no controller has noticed. Once it leads again, its followers delete their records",
+		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
+			if list := r.ledWithoutLog(id, b); list != nil {
+				f := r.add(model.Finding{Broker: &id, Reported: naming(list)}, "broker %d has lost its data, and still counts as a leader", id)
+				detailed(f, ": once a controller tells it to lead %s, the other replicas delete their records", NamePartitions(list))
+			}
+		}),
+		Root: kindAndBrokerAsRoot, Explain: holding, BeyondCopies: true,
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return stop(*f.Broker).adding(" before anything else, and keep it down until other brokers lead its partitions")
+		}),
+	},
+}
+
+// ledWithoutLog lists the partitions that a broker should lead and has no log of, while a follower in sync has records.
+func (c *Checker) ledWithoutLog(id int32, b *state.BrokerAnswer) (list []model.TopicPartition) {
+	if b.HasFailedDir() || !c.answers().Knows(id, state.AboutLogs) {
+		return nil
+	}
+	for _, refusal := range b.Refusals {
+		tp := refusal.TopicPartition()
+		hasRecords := func(follower int32) bool {
+			log, _ := c.answers().Log(follower, tp)
+			return log.Bytes > 0 && !log.Unserved
+		}
+		_, found := b.FindLog(tp)
+		if !found && c.znodes.Holds(refusal.Observed) && slices.ContainsFunc(c.view.Partition(tp).ISR(), hasRecords) {
+			list = append(list, tp)
+		}
+	}
+	return list
+}
