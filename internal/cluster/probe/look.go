@@ -139,6 +139,7 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 		b.first, b.look = b.look, newLook()
 		if b.refused { // it may have been starting
 			b.Gaps, b.Dirs, b.failed = nil, nil, false
+			b.Logs = nil // they refer to Dirs
 			r.contact(ctx, b)
 			r.askMetadata(ctx, b, nil)
 		}
