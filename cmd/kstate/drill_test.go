@@ -26,7 +26,7 @@ var (
 const labsAtOnce = 30
 
 func TestDrill(t *testing.T) {
-	seeds := rounds.Of(60, 500)
+	seeds := rounds.Of(15, 500)
 	if testing.Short() {
 		seeds = 6
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/rounds"
 )
 
 const reports = "../../cluster/state/testdata/reports/"
@@ -53,6 +54,15 @@ func fewClustersIfShort(all map[string]*state.Snapshot) map[string]*state.Snapsh
 	few := map[string]*state.Snapshot{}
 	for _, name := range fewIfShort(slices.Sorted(maps.Keys(all))) {
 		few[name] = all[name]
+	}
+	return few
+}
+
+// fewClustersUnlessSweep is for the slowest tests over all clusters.
+func fewClustersUnlessSweep(all map[string]*state.Snapshot) map[string]*state.Snapshot {
+	few := map[string]*state.Snapshot{}
+	for group := range slices.Chunk(slices.Sorted(maps.Keys(all)), rounds.Of(shortStride, 1)) {
+		few[group[0]] = all[group[0]]
 	}
 	return few
 }

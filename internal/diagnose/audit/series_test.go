@@ -28,7 +28,7 @@ func stepsByHand(t *testing.T, snap *state.Snapshot) (steps []model.Action) {
 // Only many reassignments to a broker that has never run are left to a person.
 func TestALargerClusterNeedsNoMoreStepsByHand(t *testing.T) {
 	editsZnode := regexp.MustCompile(`(write|delete|create|set|give) .*(/brokers|/config|/admin|/controller)|zookeeper-shell`)
-	for name, snap := range fewClustersIfShort(troubledClusters(t)) {
+	for name, snap := range fewClustersUnlessSweep(troubledClusters(t)) {
 		few := stepsByHand(t, snap)
 		many := slices.Concat(stepsByHand(t, withMoreTopics(snap, 9)), stepsByHand(t, withMorePartitions(snap, 9)))
 		for _, step := range many {

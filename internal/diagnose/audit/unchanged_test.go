@@ -10,7 +10,7 @@ import (
 
 // Partitions share their lists of replicas, and frames share the view, so that one write would spread.
 func TestAnswersLeaveTheViewUnchanged(t *testing.T) {
-	for name, snap := range fewClustersIfShort(troubledClusters(t)) {
+	for name, snap := range fewClustersUnlessSweep(troubledClusters(t)) {
 		a := auditOf(t, snap)
 		before := contentOf(a.Cluster.View())
 		a.AddRemedies(a.Check())
