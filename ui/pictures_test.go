@@ -16,8 +16,10 @@ import (
 func TestPictures(t *testing.T) {
 	picture := func(name string, screens ...*screen) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(screens)) }
 	production := productionStage(t)
-	outage := newScreen(production.frame(), 120, 24)
-	outage.setFrame(production.kill(5).run(nil))
+	outage := newScreen(production.frame(), 120, 30)
+	down := production.kill(5).run(nil)
+	down.Now += 3 * fadedMillis
+	outage.setFrame(down)
 	picture("outage", outage)
 	picture("production", outage.typed("2"))
 	production.start(5).rest()
