@@ -35,3 +35,10 @@ func TestBrokersBesideKafkasController(t *testing.T) {
 	f.Controller.Self = false
 	holds(t, "3 twice", newScreen(f, 80, 24).typed("3", "3").text(), "─ Brokers ─", "2   up, controller")
 }
+
+func TestATopicIsHealthyOnlyIfNothingIsWrong(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
+	o.play("2|w|~orders is healthy|K|'3|y|~orders has a leader for each partition")
+	o.play(`2|enter|w|~log dir.*\n +3 +no +no +unknown `)
+}

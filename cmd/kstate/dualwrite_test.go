@@ -28,7 +28,7 @@ var duringMigration = []struct {
 	{[]string{"why", "partition", "audit-0"}, exitFound, "audit-0 is offline: it has no leader", "It is not known whether audit-0 is online"},
 	{[]string{"why", "partition", "orders-0"}, exitOK, "orders-0 is online, led by broker 3, but it has only 1 of 3 replicas in sync", "It is not known whether orders-0 is online"},
 	{[]string{"why", "replica", "orders-0@1"}, exitFound, "The replica of orders-0 on broker 1 is not in sync", "It is not known how the replica of orders-0 on broker 1 is"},
-	{[]string{"why", "topic", "audit"}, exitFound, "audit has no leader for 1 of 2 partitions: 0", "It is not known how audit is"},
+	{[]string{"why", "topic", "audit"}, exitFound, "audit-0 is offline", "It is not known how audit is"},
 	{[]string{"why", "broker", "3"}, exitOK, "Broker 3 is up, in KRaft mode.", "It is not known whether broker 3 is up"},
 	{[]string{"why", "broker", "1"}, exitUnknown, "It is not known whether broker 1 is up", "It is not known whether broker 1 is up"},
 	{[]string{"why", "leadership"}, exitFound, "  1       unknown  0 ", "It is not known who leads"},

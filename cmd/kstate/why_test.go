@@ -16,7 +16,7 @@ func TestWhy(t *testing.T) {
 		err    string
 	}{
 		{"topic orders", "01-delete-dead-replica-after-failover", exitFound, "Deletion of orders is stuck: broker 3 is down and still has 3 replicas\n  Fix: start broker 3\n", ""},
-		{"topic clicks", "01-delete-dead-replica-after-failover", exitOK, "clicks is not being deleted, and each partition has a leader", ""},
+		{"topic clicks", "01-delete-dead-replica-after-failover", exitOK, "clicks is healthy, as far as kstate can see", ""},
 		{"topic scratch", "04-delete-decommissioned-broker", exitOK, "Deletion of scratch is requested, and nothing in ZooKeeper blocks it", ""},
 		{"topic ordrs", "01-delete-dead-replica-after-failover", exitError, "", "there is no topic ordrs; try orders"},
 		{"partition payments-0", "20-isr-only-member-dead", exitFound, "Fix: start broker 2", ""},

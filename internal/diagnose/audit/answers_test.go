@@ -116,7 +116,7 @@ func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
 func TestATopicIsNotWellIfALeaderIsSilent(t *testing.T) {
 	silent := damage[rules.BrokerSilent]
 	checkSpoken(t, []spokenCase{
-		{name: "its leader", change: silent, why: "topic u", says: []string{"each partition has a leader, but broker 2 accepts connections, but does not answer"}},
+		{name: "its leader", change: silent, why: "topic u", says: []string{"has a leader for each partition, but broker 2 accepts connections, but does not answer"}},
 		{name: "a follower", change: silent, why: "topic t", never: []string{"does not answer"}},
 	})
 }

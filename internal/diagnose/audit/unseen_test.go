@@ -14,7 +14,7 @@ func refuse(path string) func(*cluster) {
 }
 
 func TestAStateThatMayNotBeReadIsNoMissingLeader(t *testing.T) {
-	says, never := []string{"It is not known whether t has a leader for 1 of 1 partition", "NOAUTH"}, []string{"has no leader"}
+	says, never := []string{"It is not known whether t has a leader for 1 of 1 partition", "NOAUTH"}, []string{"t-0 is offline"}
 	checkSpoken(t, []spokenCase{
 		{name: "the state", change: refuse("/brokers/topics/t/partitions/0/state"), why: "topic t", says: says, never: never},
 		{name: "its parent", change: refuse("/brokers/topics/t/partitions"), why: "topic t", says: says, never: never},

@@ -92,14 +92,15 @@ func (e *explainer) notDeleting(name string) opening {
 	o := well("%s is not being deleted", name)
 	switch {
 	case len(bad) > 0:
-		e.Causes = append(e.Causes, model.Cause{What: string(OfflinePartition), Subject: fmt.Sprintf("no leader for %d of %s: %s", len(bad), model.Plural(t.PartitionCount(), "partition"), model.FirstOf(bad, numbersShown, ",")), Holds: true,
+		e.Causes = append(e.Causes, model.Cause{What: string(OfflinePartition), Subject: offlineText(t, bad), Holds: true,
 			Evidence: []model.Evidence{e.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
-		o = unwell("%s has %s", name, e.Causes[0].Subject)
+		o = unwell("%s", offlineText(t, bad))
 	case len(unseen) > 0:
 		o = undecided("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
 			e.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
 	case t != nil && t.PartitionCount() > 0:
-		o = well("%s is not being deleted, and each partition has a leader", name)
+		o = well("%s has a leader for each partition", name)
+		o.flawless = name + " is healthy"
 	}
 	e.Causes = append(e.Causes, e.droppedRequests(name)...)
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
@@ -107,6 +108,14 @@ func (e *explainer) notDeleting(name string) opening {
 			Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion", name)}, Resumes: e.hints(moveController())})
 	}
 	return o
+}
+
+func offlineText(t *model.Topic, offline []int32) string {
+	if len(offline) == 1 {
+		return model.TP(t.Name, offline[0]).String() + " is offline"
+	}
+	return fmt.Sprintf("%d of %d partitions of %s are offline: %s",
+		len(offline), t.PartitionCount(), t.Name, model.FirstOf(offline, numbersShown, ","))
 }
 
 func (e *explainer) topicFact(name string) {
