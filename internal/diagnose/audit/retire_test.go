@@ -30,7 +30,13 @@ func TestABrokerThatIsGoneHasAWayOut(t *testing.T) {
 		c.put(model.TopicPartitionStatePath(model.TP("t", 0)),
 			`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1],"leader_recovery_state":1}`)
 	}
+	paused := func(c *cluster) {
+		neverLed(c)
+		c.putEphemeral(model.ControllerPath, string(model.EncodeOutsider(1000, 0)))
+	}
 	checkSpoken(t, []spokenCase{
+		{"kstate has the role", paused, "", []string{"let it continue"}, []string{"start broker 1000"}},
+		{"kstate had the role", neverLed, "", []string{"only if you have a broker 1000"}, nil},
 		{"afterwards", emptied, "", []string{"t-0 has lost records"}, []string{"warning"}},
 		{"one command", placedOn("1,9", 1, "1"), "", []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"}, []string{"fewer"}},
 		{"a partition", placedOn("1,9", 1, "1"), "partition t-0", []string{"see kstate why broker 9"}, []string{"--replace-broker"}},

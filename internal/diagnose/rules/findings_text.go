@@ -205,7 +205,7 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 	for i := range c.alternatives {
 		write(model.OrLabel, &c.alternatives[i].Remedy)
 	}
-	if c.retirement != nil && w.Whole {
+	if c.retirement != nil && (w.Whole || *p.cause.Broker == lastStaticID) { // there may be no such broker to start
 		write(c.retirement.Label(), c.retirement)
 	} else if c.retirement != nil {
 		notes = append(notes, BlockNote{Text: term.Plain.Each(sentence(briefRetirement(c.retirement.If, *p.cause.Broker)))})

@@ -33,9 +33,10 @@ func (c *Checker) mayBeNew(tp model.TopicPartition) bool {
 		_, found := c.answers().Log(id, tp)
 		return found
 	}
-	t := c.view.Topic(tp.Topic)
-	return t.PartitionCounts[model.NewPartition] == t.PartitionCount() && !slices.ContainsFunc(c.liveReplicas(tp), hasLog) &&
-		len(c.subtree(model.TopicPartitionsPath(tp.Topic))) == 0
+	if c.facts.Snapshot == nil || c.facts.Snapshot.Znodes.Find(model.TopicPartitionsPath(tp.Topic)) != nil {
+		return false
+	}
+	return !slices.ContainsFunc(c.liveReplicas(tp), hasLog)
 }
 
 // repairLeftover first rules out that there is nothing to repair.

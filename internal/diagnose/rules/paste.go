@@ -40,8 +40,7 @@ var pasteRules = []Rule{{
 			detailed(f, ", as when its states were never written. The paste does not point to any one broker")
 		}
 	},
-	Root:   func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
-	Advice: "give --zookeeper to see whether its brokers are registered and its states exist, and look for the topic in controller.log",
+	Root: func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
 }, {
 	Kind: DeletionMarked, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.Deletions,
 	Means: "a topic in a paste is marked for deletion. The paste does not show whether something blocks that", Many: "topics are marked for deletion",
@@ -141,7 +140,10 @@ func inPaste(format string, args ...any) model.Evidence {
 
 // adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
 func (c *Checker) adviseByState(f *model.Finding) []Plan {
-	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR) || c.topicsWithoutISRs()[f.About().Topic] {
+	if f.Is(TopicWithoutISRs, OfflinePartition) && c.topicsWithoutISRs()[f.About().Topic] {
+		return []Plan{look("give --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
+	}
+	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR) {
 		return nil
 	}
 	p := c.view.Partition(partitionOf(f))

@@ -35,6 +35,19 @@ func (c *Checker) fitBrokers() int {
 	return len(slices.DeleteFunc(slices.Clone(c.view.Live()), c.unfit))
 }
 
+// isOwnController finds kstate's: no other is active without being a broker.
+func (c *Checker) isOwnController(id int32) bool {
+	return c.status().Status == model.ControllerActive && c.status().ID == id && !c.view.IsLiveOrShuttingDown(id)
+}
+
+func (c *Checker) awaitOwnController(f *model.Finding) []Plan {
+	if !c.isOwnController(*f.Broker) {
+		return nil
+	}
+	return []Plan{wait(fmt.Sprintf("%d is kstate's own controller: let it continue, and it moves these replicas", *f.Broker)).
+		noting("if it has crashed, ask again when a broker has become the controller")}
+}
+
 func ifGoneForGood(ids []int32) string {
 	condition := fmt.Sprintf("if %s %s gone for good", brokers(ids), is(len(ids)))
 	if slices.Equal(ids, []int32{lastStaticID}) {

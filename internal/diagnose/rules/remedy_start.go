@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -142,6 +143,9 @@ func (c *Checker) bringBack(group []int32) Plan {
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !c.holdsLastCopy(id) })
 	if len(holders) == 0 {
 		plan.Else = c.ifNeverRan(group)
+		if slices.Contains(group, lastStaticID) {
+			plan = plan.noting(fmt.Sprintf("only if you have a broker %d: kstate control takes that id, too", lastStaticID))
+		}
 		return plan
 	}
 	plan = ifDisks(plan, holders, nil)
@@ -259,7 +263,7 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 func startBrokers(c *Checker, _ []*model.Finding) []Proposal { return c.starts() }
 
 func (c *Checker) proposeStarts() (out []Proposal) {
-	down := c.downBrokers()
+	down := slices.DeleteFunc(c.downBrokers(), c.isOwnController)
 	for left := down; len(left) > 0 && len(down) <= FewLines; {
 		group := c.entangled(left[:1])
 		out = append(out, Proposal{Plan: c.bringBack(group)})

@@ -52,7 +52,7 @@ var brokerRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot, Behind: anyHolding,
-		Remedies: []Proposer{startItself, replacedBroker, retireBrokers},
+		Remedies: []Proposer{startItself, each((*Checker).awaitOwnController), replacedBroker, retireBrokers},
 		Goal:     func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
