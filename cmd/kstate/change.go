@@ -292,7 +292,7 @@ func (c *change) show(p *model.Plan) error {
 	if err := writePlan(out, p, c.inv.limit(defaultLimit, 0)); err != nil {
 		return err
 	}
-	if c.report.DryRun && p.Refused() == "" && p.Nothing == "" {
+	if c.report.DryRun && !c.inv.has("out") && p.Refused() == "" && p.Nothing == "" {
 		c.say(term.Strong.Of("--dry-run: nothing was written"))
 	}
 	return nil

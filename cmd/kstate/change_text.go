@@ -32,8 +32,6 @@ func writePlan(w io.Writer, whole *model.Plan, limit int) error {
 			p.Section("%s", l.Text)
 		case (l.Kind == model.PlanSafe || l.Kind == model.PlanWarning || l.Kind == model.PlanFails) && !strings.HasPrefix(l.Text, " "):
 			p.Verdict(style, style.Of(l.Text))
-		case strings.HasPrefix(strings.TrimSpace(l.Text), reassignTool+" "):
-			p.Line(term.Command.Of(l.Text))
 		default:
 			p.Line(style.Of(l.Text))
 		}

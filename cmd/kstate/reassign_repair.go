@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"io"
 	"slices"
+	"strings"
 
 	"kstate/internal/diagnose/placement"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
+	"kstate/internal/term"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -65,18 +67,43 @@ func repairReplicas(inv *invocation) error {
 	if inv.has("out") {
 		inv.given["dry-run"] = []string{"true"}
 	}
-	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+	var howToRun []string
+	err := changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		op, err := a.Repair(goal)
 		if err != nil || op.Repair() == nil || op.Plan().Refused() != "" {
 			return op, err
 		}
-		notes := []string{"--out FILE saves this plan instead, and prints the commands for " + reassignTool + " --throttle and --verify"}
-		if inv.has("out") {
-			notes, err = saveRepair(inv, op.Repair(), a.Planner.Name)
+		plan := op.Plan()
+		if !inv.has("out") {
+			plan.Notes = append(plan.Notes, "--out FILE saves this plan instead, and prints the commands for "+reassignTool+" --throttle and --verify")
+			return op, nil
 		}
-		op.Plan().Notes = append(op.Plan().Notes, notes...)
+		lines, err := saveRepair(inv, op.Repair(), a.Planner.Name)
+		if inv.has("json") {
+			plan.Notes = append(plan.Notes, lines...)
+		} else if err == nil {
+			howToRun = lines
+		}
 		return op, err
 	})
+	if inv.ctx.Err() != nil || howToRun == nil { // after Ctrl-C, the planning may still run
+		return err
+	}
+	return cmp.Or(printHowToRun(inv.console.out, howToRun), err)
+}
+
+// printHowToRun follows the plan, which may be long.
+func printHowToRun(w io.Writer, lines []string) error {
+	p := term.NewPrinter(w)
+	p.Line(term.Strong.Of("--out: the cluster was not changed"))
+	for _, line := range lines {
+		if strings.HasPrefix(line, reassignTool) {
+			p.Item(term.Plain.Of("  "), term.Command.Of(line))
+		} else {
+			p.Line(term.Plain.Of(line))
+		}
+	}
+	return p.Flush()
 }
 
 // saveRepair writes the files for Kafka's tool, and returns the lines that say how to run it.

@@ -33,6 +33,9 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	if r.Written || !strings.Contains(notes, file+"' --execute --throttle") || !strings.Contains(r.Plan.Expect[0], "copies") {
 		t.Errorf("%+v", r.Plan)
 	}
+	if o := c.with("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.out, " --verify\n") {
+		t.Errorf("the commands are not last: %s", o.out)
+	}
 	c.json(exitOK, "reassign --reassignment-json-file "+file+".first")
 	hasReplicas("new", "1")
 	c.json(exitOK, "reassign --reassignment-json-file "+file)

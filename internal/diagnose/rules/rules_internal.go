@@ -169,7 +169,7 @@ var internalRules = []Rule{
 			for _, p := range t.Partitions() {
 				if len(p.Assignment.Replicas) == 1 {
 					f := r.add(model.Finding{Topic: t.Name}, "%s has only one replica", t.Name)
-					detailed(f, ", so %ss lose their coordinator whenever a broker stops; give it more replicas when all brokers are up", own.client)
+					detailed(f, ", so %ss lose their coordinator whenever a broker stops; give it more replicas when all brokers are up (kstate reassign --replication-factor)", own.client)
 					if t.PartitionCounts[model.OfflinePartition] > 0 {
 						f.Severity = model.SeverityWarning
 					}
@@ -178,8 +178,11 @@ var internalRules = []Rule{
 			}
 		},
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.addReplicas(f.Topic, min(usualFactor, len(c.view.Live())+len(c.downBrokers()))).withoutTrial().
-				noting("the brokers' setting counts only when the topic is created")
+			plan := c.addReplicas(f.Topic, min(usualFactor, len(c.view.Live())+len(c.downBrokers())))
+			if len(c.downBrokers()) > 0 {
+				plan = then(wait("wait until all brokers are up"), plan)
+			}
+			return plan.withoutTrial().noting("the brokers' setting counts only when the topic is created")
 		}),
 	},
 }
