@@ -123,7 +123,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}
-	p.follow([][]string{{"y", "Done:"}, {"Escape"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
+	p.follow([][]string{{"y", "Done:"}, {"Escape", "RUNNING"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
 	p.await(testTimeout, "the successor", holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
 	stop()
 
