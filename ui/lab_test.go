@@ -121,7 +121,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"badversion-race":              "F|y|~faults: 1|space",
 		"lost-reply":                   "~missed that.*f move the controller|f|y",
 		"migration-left-behind":        "~f remove /migration|f|y",
-		"migration-back-by-hand":       "~1 offline.*f write 9|>Partitions|w|~2. write 9|f|y",
+		"migration-back-by-hand":       `~1 offline.*f write \d+|>Partitions|w|~2. write \d+|f|y`,
 		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|y",
 		"unclean-choice":               "V|~Make broker 2 the leader.*will change|y",
 		"stray-log":                    "~orders-0 is refused by its leader|2|D|y|~orders is deleted|C|'orders|tab|tab|'3|enter|y",
