@@ -23,7 +23,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 		return err
 	}
 	for _, b := range r.brokers {
-		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch {
+		if registered := now.View().Broker(b.id); registered == nil || registered.Epoch != b.Epoch || r.hasHandedOver(b, now) {
 			b.Contact, b.Err = state.Left, "it stopped or restarted meanwhile"
 		}
 	}
@@ -31,7 +31,6 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 	for _, tp := range sorted(s.partitions) {
 		p := r.view.Partition(tp)
 		if !sameZnodes(p, now.View().Partition(tp)) || now.View().IsQueued(tp.Topic) || now.TopicCzxid(tp.Topic) != r.cluster.TopicCzxid(tp.Topic) {
-			r.noteHandover(tp, now.View().Partition(tp))
 			continue
 		}
 		unchanged[tp] = true
@@ -75,6 +74,10 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 	}
 	for _, b := range r.brokers {
 		paths[model.BrokerIDPath(b.id)] = true
+		if tp, found := r.handoverWitness(b); found {
+			addTopic(tp.Topic)
+			paths[model.TopicPartitionStatePath(tp)] = true
+		}
 		for _, tp := range b.look.strays {
 			addTopic(tp.Topic)
 		}
@@ -152,18 +155,28 @@ func (r *round) leftSinceStart(id int32, tp model.TopicPartition) bool {
 	return p.IsOnline() && !slices.Contains(p.ISR(), id) && written > r.byID[id].Epoch
 }
 
-// noteHandover finds the brokers that have begun to shut down since the znodes were read. That is why they don't answer.
-func (r *round) noteHandover(tp model.TopicPartition, now *model.Partition) {
-	if now == nil {
-		return
+// handoverWitness is a partition that would show whether a broker which does not answer has begun to shut down since
+// the znodes were read.
+func (r *round) handoverWitness(b *broker) (tp model.TopicPartition, found bool) {
+	if b.Contact == state.Answered {
+		return tp, false
 	}
-	for _, id := range model.Without(r.view.Partition(tp).ISR(), now.ISR()) {
-		callsOffline := func(witness *broker) bool { return slices.Contains(witness.look.offline[tp], id) }
-		if b := r.byID[id]; b != nil && b.Contact != state.Answered && slices.ContainsFunc(r.brokers, callsOffline) {
-			b.Contact = state.Left
-			b.Err = "it began to shut down meanwhile"
+	for t := range r.view.Topics() {
+		for n, p := range t.Partitions() {
+			if len(p.ISR()) > 1 && slices.Contains(p.ISR(), b.id) && !p.Reassigning && !r.view.IsQueued(t.Name) {
+				return model.TP(t.Name, n), true
+			}
 		}
 	}
+	return tp, false
+}
+
+// hasHandedOver tells that the controller has taken a broker out of that ISR. A leader that drops a follower keeps
+// its epoch.
+func (r *round) hasHandedOver(b *broker, now *state.Cluster) bool {
+	tp, found := r.handoverWitness(b)
+	l := now.View().Leadership(tp)
+	return found && l != nil && !slices.Contains(l.ISR, b.id) && l.LeaderEpoch > r.view.Leadership(tp).LeaderEpoch
 }
 
 func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *state.Belief) {

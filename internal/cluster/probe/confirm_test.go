@@ -1,0 +1,47 @@
+package probe
+
+import (
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+func TestAShutdownThatBeginsMeanwhileIsNoBrokenListener(t *testing.T) {
+	led := func(epoch int32, isr ...int32) model.Znode {
+		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{LeaderEpoch: epoch, ISR: isr}}
+		return model.Znode{Path: model.TopicPartitionStatePath(model.TP("t0", 0)), Data: model.EncodePartitionState(l)}
+	}
+	for name, c := range map[string]struct {
+		now  model.Znode
+		want state.Contact
+	}{
+		"the controller has removed it": {led(1, 0), state.Left},
+		"its leader has dropped it":     {led(0, 0), state.Rejected},
+		"another change":                {led(1, 0, 1), state.Rejected},
+	} {
+		r, snap := roundOf(&Prober{}, 2, 1)
+		r.snap = snap
+		r.cluster.Apply(led(0, 0, 1))
+		snap.Apply(c.now)
+		b := r.brokers[1]
+		b.Contact = state.Rejected
+		b.first = newLook()
+		b.look = newLook()
+		r.brokers = r.brokers[1:]
+		read := func(call *model.Call) (result model.Result) {
+			for _, op := range call.Ops {
+				z := snap.Znodes.Znode(op.Path)
+				code := model.CodeOK
+				if z.Missing {
+					code = model.CodeNoNode
+				}
+				result.Ops = append(result.Ops, model.OpResult{Code: code, Data: z.Data})
+			}
+			return result
+		}
+		if err := r.confirm(t.Context(), &suspects{}, read, &state.BrokerAnswers{}); err != nil || b.Contact != c.want {
+			t.Errorf("%s: %s, %v", name, b.Contact, err)
+		}
+	}
+}
