@@ -319,7 +319,7 @@ func TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended(t *testing
 		if !empty {
 			c.Brokers.Brokers[2].Logs = records
 		}
-		if first := rules.Advice(judged(t, c.Snapshot).Findings)[0]; strings.HasPrefix(first.Do, "stop broker 2") != empty {
+		if first := rules.Advice(judged(t, c.Snapshot).Findings)[0]; strings.HasPrefix(first.Do, "stop broker 2 before anything else, then move") != empty {
 			t.Errorf("empty: %v; first %s", empty, first.Do)
 		}
 	}

@@ -85,7 +85,7 @@ func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 		e.Causes = append(e.Causes, x)
 	}
 	i := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == LeaderNotServing })
-	if i < 0 && out && e.outOfAction(leader) != BrokerMetadataStale {
+	if i < 0 && out && !e.answers().HasAnswered(leader) {
 		i = len(e.Causes) - 1
 	}
 	if i >= 0 {
@@ -107,6 +107,10 @@ func (e *explainer) addReplicaAnswers(t *testimony, r model.Replica) {
 		if x, out := e.outOfActionCause(r.Broker); out {
 			e.addFault(t, x)
 		}
+		return
+	}
+	if x, _ := e.outOfActionCause(r.Broker); Kind(x.What) == BrokerStopping { // it will not catch up
+		e.Causes = append(e.Causes, x)
 		return
 	}
 	if progress := e.Progress(r.TopicPartition, []int32{r.Broker}); progress != nil {

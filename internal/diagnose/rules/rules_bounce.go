@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -22,8 +23,14 @@ var bounceRules = []Rule{
 			}
 		}),
 		Root: kindAndBrokerAsRoot, Explain: holding, BeyondCopies: true,
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
-			return stop(*f.Broker).adding(" before anything else, and keep it down until other brokers lead its partitions")
+		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			id := *f.Broker
+			plan := stop(id).adding(" before anything else")
+			if controller := c.status().ID; controller >= 0 && controller != id {
+				// A restart of the controller's broker could leave the empty one as the last in an ISR.
+				plan = then(plan, moveController())
+			}
+			return plan.noting(fmt.Sprintf("keep broker %d down until a controller has taken it out of the ISRs", id))
 		}),
 	},
 }

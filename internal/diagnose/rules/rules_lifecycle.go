@@ -135,7 +135,7 @@ func (c *Checker) justStarted(id int32, tp model.TopicPartition) bool {
 
 // isStarting tells that a broker has just started, and is not in sync with any other yet.
 func (c *Checker) isStarting(id int32) bool {
-	return !c.replication().synced[id] &&
+	return c.znodes.IsNewlyRegistered(id) && !c.replication().synced[id] &&
 		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
 }
 
