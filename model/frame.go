@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Mode says who answers the controller (docs/modes.md).
+// Mode says who answers the controller.
 type Mode string
 
 const (
