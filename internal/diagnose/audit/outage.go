@@ -322,7 +322,11 @@ func (a *Result) unseen(brokers []int32) error {
 func (a *Result) nobodyActs(brokers []int32) string {
 	stops := func(id int32) bool { return slices.Contains(brokers, id) }
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
-		return "nobody would elect new leaders, because " + f.Text
+		why := "nobody would elect new leaders, because " + f.Text
+		if f.Is(rules.ControllerNotDraining) && rules.First(a.Findings, rules.HarmByNextController...) == nil && len(a.blockers) == 0 {
+			why += ". Run kstate controller move first"
+		}
+		return why
 	}
 	for _, f := range a.Findings {
 		if rules.KindOf(&f) == rules.BrokerZnodePersistent && stops(*f.Broker) {

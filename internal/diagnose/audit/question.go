@@ -10,7 +10,7 @@ import (
 // questionOf asks for a copy on which to try the remedies of findings, which are sorted worst first. With
 // repaired, it lacks the znodes that keep a controller from starting.
 func (a *Audit) questionOf(list []model.Finding, repaired bool) whatif.Question {
-	q := whatif.Question{Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample())}
+	q := whatif.Question{Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckSample())}
 	for i := range list {
 		switch subject := list[i].About(); {
 		case subject.Kind == model.BrokerSubject:

@@ -93,7 +93,9 @@ func TestAProgramCanReadAllAdvice(t *testing.T) {
 	eachTrouble(t, func(t *testing.T, _ *Audit, list []model.Finding) {
 		for _, first := range rules.Advice(list) {
 			for r := &first; r != nil; r = r.Else {
-				if len(r.Order) == 0 || r.More > 0 || r.If != "" && r.When == nil || r.Worst() >= model.LosesRecords && r.Loses == nil {
+				// A program may move the controller early: that only repeats work.
+				lacksFacts := r.If != "" && r.When == nil && r.If != "if this has lasted for two minutes"
+				if len(r.Order) == 0 || r.More > 0 || lacksFacts || r.Worst() >= model.LosesRecords && r.Loses == nil {
 					t.Errorf("incomplete: %+v", r)
 				}
 				for i := range r.Order {

@@ -112,6 +112,16 @@ func checkStuck(r *finder) {
 	}
 }
 
+// StuckSample names a topic that a copy needs to show that the controller is stuck, if it needs any.
+func (c *Checker) StuckSample() []string {
+	for _, task := range c.tasks(state.Stuck) {
+		if task.Topic != "" {
+			return []string{task.Topic}
+		}
+	}
+	return nil
+}
+
 func (c *Checker) stuckEvidence() (list []model.Evidence) {
 	stuck := c.tasks(state.Stuck)
 	for _, t := range stuck[:min(len(stuck), FewLines)] {

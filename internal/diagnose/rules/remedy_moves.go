@@ -33,7 +33,7 @@ func (c *Checker) letCopy(tp model.TopicPartition, p *model.Partition, lagging [
 		waiting = waiting.withoutTrial()
 	}
 	if limits := c.limits(tp, p.Leader(), lagging...); len(limits) > 0 {
-		if c.comesCloser(tp, lagging...) {
+		if c.comesCloser(tp, lagging...) || c.mayYetAdvance(tp, lagging) {
 			return []Plan{waiting, c.removeLimits(limits, lagging...)}
 		}
 		return []Plan{c.removeLimits(limits, lagging...), waiting.withoutTrial()}
@@ -49,6 +49,16 @@ func (c *Checker) letCopy(tp model.TopicPartition, p *model.Partition, lagging [
 		return []Plan{waiting.withoutTrial()}
 	}
 	return []Plan{waiting}
+}
+
+// mayYetAdvance tells that nothing speaks against the throttle of a move on a live cluster: the move is young, or
+// the brokers were not asked how it goes.
+func (c *Checker) mayYetAdvance(tp model.TopicPartition, lagging []int32) bool {
+	if c.facts.Written == nil {
+		return false
+	}
+	age, known := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
+	return known && (age < c.znodes.Timing().StuckAfter || c.Progress(tp, lagging) == nil)
 }
 
 // replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
