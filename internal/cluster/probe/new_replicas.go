@@ -1,0 +1,53 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+const (
+	// creationGrace is how long after a change of a topic's replicas a broker may still be creating their logs. It
+	// handles the controller's requests in order, so its metadata waits for that.
+	creationGrace = 25 * time.Second
+	// maxCreationPolls bounds the wait if ZooKeeper's clock is ahead. There are three in a pause.
+	maxCreationPolls = 20
+)
+
+// awaitNewReplicas delays the second look until the brokers know of the topics that were just created or reassigned,
+// or have had their time.
+func (r *round) awaitNewReplicas(ctx context.Context) {
+	if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }) {
+		return // there is a fault to report
+	}
+	r.each(func(b *broker) {
+		first := b.look
+		defer func() { b.look = first }()
+		for poll := range maxCreationPolls {
+			topics := r.topicsBeingApplied(b.look, time.Now())
+			if topics == nil || poll > 0 && !r.Clock.Sleep(ctx, cmp.Or(r.Pause, defaultPause)/3) {
+				return
+			}
+			b.look = newLook()
+			r.askMetadata(ctx, b, topics)
+		}
+	})
+}
+
+// topicsBeingApplied are those with replicas that are new, and that the broker of a look does not know yet.
+func (r *round) topicsBeingApplied(l *look, now time.Time) []string {
+	topics := map[string]bool{}
+	for tp, belief := range l.beliefs {
+		p := r.view.Partition(tp)
+		behind := belief.Missing || belief.Epoch < p.Leadership.LeaderEpoch && !slices.Equal(belief.Replicas, p.Assignment.Replicas)
+		if behind && now.Sub(time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))) < creationGrace {
+			topics[tp.Topic] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(topics))
+}
