@@ -27,6 +27,7 @@ const (
 	StaleMetadata        // it does not hear from the controller
 	TimingOut            // it answers clients, and another request has timed out, as with a hanging disk
 	Stopping             // it is shutting down, or may be
+	Leaving              // it stopped, or began to, while it was asked
 	NotFetching          // it counts as in sync, and lacks records
 	NotServing           // it has a log, and does not count it as its replica
 	Disputed             // the controller goes by something else than the partition's znodes
@@ -50,6 +51,8 @@ func (s *Cluster) MayLead(id int32) Fitness {
 	switch {
 	case !s.answers.Asked():
 		return Fitness{Why: NotAsked}
+	case b != nil && b.Contact == Left:
+		return Fitness{Undecided, Leaving, fmt.Sprintf("broker %d stopped or restarted while it was asked", id)}
 	case b == nil || s.answers.failedToAsk(b):
 		return Fitness{Why: fmt.Sprintf("broker %d could not be asked", id)}
 	case s.ShuttingDown(id) == Yes:

@@ -114,6 +114,8 @@ func (c *Checker) classifyStandstill(seen state.Standstill) *blockage {
 		return &blockage{kind: FollowerNotFetching, ends: []int32{follower, leader}, leader: leader}
 	case c.controllerTrouble() != "" || c.outOfAction(controller) != "":
 		return nil
+	case slices.ContainsFunc(c.tasks(state.InProgress), func(t state.Task) bool { return !t.AwaitsBrokers }):
+		return nil // the leader's request waits behind that work
 	case leader == controller || !c.view.IsLive(controller) || !c.protocol().AlterPartition():
 		return &blockage{kind: ISRNotExpanding, ends: []int32{leader}, leader: leader}
 	}
