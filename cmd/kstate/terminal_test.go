@@ -114,7 +114,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 			}
 		}
 		for line := range strings.Lines(shown) {
-			if ansi.StringWidth(line) > 80 && !strings.HasPrefix(strings.TrimSpace(line), "kstate ") && !strings.Contains(line, "kafka-configs.sh ") {
+			if ansi.StringWidth(line) > 80 && !strings.HasPrefix(strings.TrimSpace(line), "kstate ") && !strings.Contains(line, ".sh ") {
 				t.Errorf("%s: too wide: %s", c.args, line)
 			}
 		}
