@@ -26,13 +26,13 @@ var (
 	SmallFile  = Limit{"a file of settings, rules or keys", 16 * mB, bytes}
 	Scenario   = Limit{"a scenario", 1 * mB, bytes}
 	Plan       = Limit{"a plan or a list of steps", 128 * mB, bytes}
-	Tree       = Limit{"a tree file or a paste", 1 * gB, bytes}
+	Tree       = Limit{"a tree file or pasted output", 1 * gB, bytes}
 	Line       = Limit{"a line, a JSON value or a block of a journal", 256 * mB, bytes}
-	PastedLine = Limit{"a line of a paste, unless it is JSON", 4 * mB, bytes}
-	Nesting    = Limit{"packing within packing", 8, "levels"}
+	PastedLine = Limit{"a line of pasted output, unless it is JSON", 4 * mB, bytes}
+	Nesting    = Limit{"nested archives", 8, "levels"}
 	Files      = Limit{"a directory or an archive", 100_000, "files"}
 
-	JSONDepth = Limit{"JSON within JSON", 1000, "levels"}
+	JSONDepth = Limit{"nested JSON", 1000, "levels"}
 
 	// Unpacked applies only to what has grown very much, so real logs may have any size.
 	Unpacked = Limit{"what unpacks to over 500 times its size", 2 * gB, bytes}
