@@ -100,7 +100,7 @@ func (c *Checker) formOf(path string) string {
 		return `a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}: ` +
 			"without its retention or cleanup.policy, brokers may delete records at their next start"
 	case ref.Kind == model.ConfigEntityZnode:
-		return `a configuration has the form {"version":1,"config":{"NAME":"VALUE"}}`
+		return `a configuration has the form {"version":1,"config":{"KEY":"VALUE"}}`
 	}
 	return ""
 }
