@@ -107,5 +107,10 @@ func TestRealRemediesHelp(t *testing.T) {
 	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
 	ch.json(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
-	follow(audits(t, c, "reassignment-throttled", true), "remove the follower limit of broker 3", func() { configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil) })
+	fixes := audits(t, c, "reassignment-throttled", true).Fix
+	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower limit of broker 3") {
+		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)
+	}
+	configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil)
+	audits(t, c, "reassignment-in-progress", false)
 }

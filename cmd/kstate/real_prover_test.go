@@ -28,7 +28,8 @@ type prover struct {
 	down     map[int32]bool
 	writers  []*writer
 	followed []model.RemedyKind
-	waiting  func() // lets happen what a remedy waits for
+	flags    []string // for kstate why
+	waiting  func()   // lets happen what a remedy waits for
 }
 
 // explained is what the prover reads of kstate why --json.
@@ -38,7 +39,7 @@ type explained struct {
 }
 
 func (p *prover) why(subject string, more ...string) output {
-	return kstate(p.t, slices.Concat([]string{"why"}, strings.Fields(subject), more, []string{"--zookeeper", p.c.Connect()})...)
+	return kstate(p.t, slices.Concat([]string{"why"}, strings.Fields(subject), more, p.flags, []string{"--zookeeper", p.c.Connect()})...)
 }
 
 // until asks kstate why again and again, until the answer is the one that is wanted.

@@ -249,6 +249,7 @@ func proveRemovedState(p *prover) {
 }
 
 func proveEarlierTopic(p *prover) {
+	p.flags = []string{"--ask-brokers"} // in ZooKeeper it looks like any new topic
 	for i, kind := range []model.RemedyKind{moveThenRecreate, removeThenMove} {
 		w := p.topic(fmt.Sprint("carts", i), map[string]string{"retention.ms": "7200000"}, 2, 3)
 		p.removeTree(model.TopicPath(w.topic))
