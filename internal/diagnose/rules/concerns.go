@@ -66,7 +66,7 @@ func harm(c *model.Concern) int {
 func (b bundle) concern() model.Concern {
 	first := b.same[0]
 	c := model.Concern{Key: first.Kind, Kind: first.Kind, Severity: first.Severity, Text: b.text(namesInConcern), Count: len(b.same), Since: b.since(), About: first.About(), Fix: alternatives(b.same)}
-	if b.rule.Many == "" {
+	if b.rule.Many == "" || rootName(first) != "" { // these never share a line
 		c.Key += " " + subjectOf(first)
 	}
 	if first.Severity != b.rule.Severity { // those of the usual one have a line of their own
