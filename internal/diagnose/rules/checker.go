@@ -44,6 +44,7 @@ type Checker struct {
 	failing              func() (model.TopicPartition, error) // see failingElection
 	harmByController     func() *model.Finding
 	backlogs             func() map[throttledSide][]int64
+	runningThrottles     func() []int64
 	orphanedSettings     func() []string
 	stoppingBrokers      func() []model.Finding
 	localAddresses       func() map[int32]localAddress
@@ -101,6 +102,7 @@ func (c *Checker) prepared() *Checker {
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
+	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.protocol = sync.OnceValue(c.parseProtocol)
 	c.subjects = map[Kind]map[string]bool{}

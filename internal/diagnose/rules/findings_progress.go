@@ -20,6 +20,7 @@ var progressWords = map[Kind]string{
 	ReassignmentCompleteInISR: "partitions are being reassigned",
 	UnderReplicated:           "partitions are being reassigned",
 	ReassignmentThrottled:     "reassignments are throttled",
+	LeftoverThrottle:          "topics stay throttled until the others have moved",
 }
 
 // progressNote sums up work in progress. word has the text of each sort of work.
@@ -42,7 +43,7 @@ func progressNote(list []*model.Finding, word func(bundle) string) string {
 	}
 	var parts, throttles []string
 	for _, b := range sorts {
-		if b.same[0].Is(ReassignmentThrottled) {
+		if b.same[0].Is(ReassignmentThrottled, LeftoverThrottle) {
 			throttles = append(throttles, word(b))
 		} else {
 			parts = append(parts, word(b))

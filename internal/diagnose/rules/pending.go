@@ -31,7 +31,8 @@ func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) 
 		}
 	case UnderReplicated: // the controller takes the old replicas out of the ISR before it ends a move
 		tp := partitionOf(f)
-		if p := c.view.Partition(tp); !p.Reassigning || f.Because != "" || c.moveOf(tp, p).stage != copied {
+		p := c.view.Partition(tp)
+		if !p.Reassigning || c.moveOf(tp, p).stage != copied || c.firstOffline(tp, outOfSync(p)) != "" {
 			break
 		}
 		fallthrough
@@ -182,7 +183,7 @@ func (c *Checker) otherSuspects(stuck []state.Task) (caveat string) {
 
 // awaitsController tells that a finding ends with a step which the controller is about to take.
 func awaitsController(f *model.Finding) bool {
-	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled)
+	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
 }
 
 // awaitController is the Proposer for such findings.

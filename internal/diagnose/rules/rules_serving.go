@@ -67,21 +67,33 @@ var servingRules = []Rule{
 				for _, follower := range stall.Followers {
 					f := r.add(ofReplica(stall.TopicPartition(), follower), "writes to %s with acks=all hang", stall.TopicPartition())
 					detailed(f, ": broker %d counts as in sync, and does not fetch the last %s", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
+					if r.limitsInSync(stall.TopicPartition(), follower) != nil {
+						f.Text += "; it is throttled"
+					}
 					f.Brokers = []int32{follower, leader}
 					f.Because = r.firstOutOfAction(follower, r.status().ID)
 				}
 			}
 		}),
-		Explain: (*Checker).explainStall,
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			follower, leader := *f.Broker, c.view.Partition(partitionOf(f)).Leader()
-			repair := repairFetching(follower, leader)
-			return []Plan{
-				repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader can't take it out of the ISR"),
-				stop(follower).asRetreat(),
-			}
-		})},
+		Explain:  (*Checker).explainStall,
+		Remedies: []Proposer{each((*Checker).endStall)},
 	},
+}
+
+func (c *Checker) endStall(f *model.Finding) []Plan {
+	follower, leader := *f.Broker, c.view.Partition(partitionOf(f)).Leader()
+	repair := repairFetching(follower, leader)
+	if limits := c.limitsInSync(partitionOf(f), follower); limits != nil {
+		return []Plan{
+			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),
+			c.removeLimits(limits, follower).withoutTrial(),
+			repair.when("if that does not help"),
+		}
+	}
+	return []Plan{
+		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader can't take it out of the ISR"),
+		stop(follower).asRetreat(),
+	}
 }
 
 func (c *Checker) refusalOf(f *model.Finding) *state.Refusal {

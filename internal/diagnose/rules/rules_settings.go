@@ -119,16 +119,20 @@ var settingRules = []Rule{
 	{
 		Kind: LeftoverThrottle, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
 		Means: "a topic's replication is throttled, but it is not being reassigned", Many: "topics are throttled without being reassigned",
-		Topic: func(r *finder, t *model.Topic) {
-			if t.Reassigning == 0 && r.HasThrottle(t.Name) {
-				r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
+		Topic: checkLeftoverThrottle,
+		Root: func(f *model.Finding) string {
+			if f.InProgress {
+				return ""
 			}
+			return throttleRoot(f.Topic)
 		},
-		Root: func(f *model.Finding) string { return throttleRoot(f.Topic) },
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.znodeEvidence(model.TopicConfigPath(f.Topic))}
 		},
 		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+			if f.InProgress {
+				return wait("when all partitions have moved, remove the throttle with kafka-reassign-partitions --verify")
+			}
 			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return c.topicSettings(f.Topic)[key] == "" })
 			return c.unconfigure(RemoveThrottle, f.Topic, keys...)
 		}),
