@@ -22,6 +22,9 @@ type Attention struct {
 	Trying    bool       // remedies are still being tried
 	// Brokers has what each has said since it last started; nil if they were not asked.
 	Brokers map[int32]BrokerReport
+	// Flapping has the replicas that flap, or whose brokers do. It leaves out those of offline partitions, for
+	// which any leader is better than none.
+	Flapping map[Replica]bool `json:"-"`
 	// Deletions has the topics that are marked for deletion.
 	Deletions map[string]Deletion
 	// Gaps are what the brokers have not told, and why.

@@ -80,3 +80,15 @@ func TestVerdictsSayWhatWasLookedAt(t *testing.T) {
 		holds(t, "the verdict", text, want)
 	}
 }
+
+func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o.play("~Nothing is wrong")
+	for range 3 {
+		o.play("K|ctrl+u|'1|y|~1 broker down|S|ctrl+u|'1|y|~0 under-replicated")
+	}
+	const objection = `.*Not advised for orders-0:\s+broker\s+1\s+is\s+flapping`
+	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
+	o.play("9|'1|enter|~Make broker 1 the leader" + objection)
+}

@@ -118,15 +118,23 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	}
 	c.run = run
 	for i := range p.Results {
-		r := &p.Results[i]
-		if why := reportOf(f, r.Verdict.Leader).UnfitFor[r.TopicPartition]; why != "" && r.Effect() == model.ChangesLeader {
-			c.harm = fmt.Sprintf("Not advised for %s: %s. ", r.TopicPartition, why)
-			c.risk = append(c.risk, span{bad, c.harm})
-			break
+		if r := &p.Results[i]; r.Effect() == model.ChangesLeader {
+			c.checkLeader(f, r.TopicPartition, r.Verdict.Leader)
 		}
 	}
 	c.judge(f)
 	return c
+}
+
+// checkLeader notes the first objection to a new leader.
+func (c *forecast) checkLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
+	if c.harm != "" {
+		return
+	}
+	if why := objectionToReplica(f, tp, broker); why != "" {
+		c.harm = fmt.Sprintf("Not advised for %s: %s. ", tp, why)
+		c.risk = append(c.risk, span{bad, c.harm})
+	}
 }
 
 // judge says what the change costs.
@@ -195,8 +203,16 @@ func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 
 // objectionTo says why a replica must not be made the leader; empty if nothing speaks against it.
 func objectionTo(f *model.Frame, tp model.TopicPartition, broker int32) string {
-	said := reportOf(f, broker)
-	return cmp.Or(said.UnfitFor[tp], said.Unfit)
+	return cmp.Or(objectionToReplica(f, tp, broker), reportOf(f, broker).Unfit)
+}
+
+// objectionToReplica is objectionTo without what keeps a whole broker from serving.
+func objectionToReplica(f *model.Frame, tp model.TopicPartition, broker int32) string {
+	why := reportOf(f, broker).UnfitFor[tp]
+	if why == "" && f.Attention != nil && f.Attention.Flapping[model.Replica{TopicPartition: tp, Broker: broker}] {
+		return "broker " + itoa(broker) + " is flapping"
+	}
+	return why
 }
 
 // settingOf says whether a partition may be elected uncleanly, if the strategy asks for that.

@@ -114,8 +114,11 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 		c.leaders = append(c.leaders, leaderCount(b.Broker, b.Before, b.After))
 	}
 	for i := range p.Changes {
-		if p.Changes[i].Unclean {
-			c.noteLoss(f.Cluster(), p.Changes[i].TopicPartition)
+		switch x := &p.Changes[i]; {
+		case x.Unclean:
+			c.noteLoss(f.Cluster(), x.TopicPartition)
+		case x.Moves():
+			c.checkLeader(f, x.TopicPartition, x.Leader)
 		}
 	}
 	tally, reordered := c.addChanges(p)

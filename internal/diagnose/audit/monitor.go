@@ -218,6 +218,7 @@ func (m *Monitor) attention(trying bool) *model.Attention {
 	a.Offline = a.Services.Counts[model.ServiceOffline]
 	a.Departed, a.Drained = m.brokers.departed, m.drained
 	a.OfflineDeleting, a.MinISR = offlineDeleting(a.View), m.minISR
+	a.Flapping = flappingReplicas(m.cluster)
 	a.Brokers, a.Gaps = brokerReports(m.cluster, m.stopped), gaps(m.cluster.BrokerAnswers())
 	if lack := m.cluster.Coverage().Unread().Lacks(state.Listings); lack != nil {
 		a.Unknown = lack.Why()

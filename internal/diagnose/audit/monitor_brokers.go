@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -35,26 +34,27 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 	for r, why := range c.UnfitReplicas() {
 		reports[r.Broker].UnfitFor[r.TopicPartition] = why
 	}
-	noteFlaps(reports, c)
 	return reports
 }
 
-// noteFlaps objects to replicas that flap, where a partition has a leader. Any leader is better than none.
-func noteFlaps(reports map[int32]model.BrokerReport, c *state.Cluster) {
+// flappingReplicas is model.Attention.Flapping.
+func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	flaps := c.Flaps()
 	if len(flaps.Registrations)+len(flaps.ISRExits) == 0 {
-		return
+		return nil
 	}
+	flapping := map[model.Replica]bool{}
 	for t := range c.View().Topics() {
 		for n, p := range t.Partitions() {
 			for _, id := range p.Assignment.Replicas {
 				r := model.Replica{TopicPartition: model.TP(t.Name, n), Broker: id}
-				if report, asked := reports[id]; asked && p.IsOnline() && flaps.Registrations[id]+flaps.ISRExits[r] > 0 {
-					report.UnfitFor[r.TopicPartition] = fmt.Sprintf("broker %d is flapping", id)
+				if p.IsOnline() && flaps.Registrations[id]+flaps.ISRExits[r] > 0 {
+					flapping[r] = true
 				}
 			}
 		}
 	}
+	return flapping
 }
 
 // gaps is model.Attention.Gaps.

@@ -111,6 +111,64 @@ func TestAllWorkInProgressIsOneNote(t *testing.T) {
 	}
 }
 
+func (c *cluster) throttleAll() {
+	c.set("topics/t", "follower.replication.throttled.replicas", "*")
+	c.set("topics/u", "follower.replication.throttled.replicas", "*")
+	c.set("brokers/3", "follower.replication.throttled.rate", "1000")
+}
+
+func TestAThrottledPlanIsOneNote(t *testing.T) {
+	for _, stage := range []func(*cluster){(*cluster).addThirdReplica, pendingWork["end of move"]} {
+		c := healthy()
+		stage(c)
+		c.lead("t", 1, 1, "1,2")
+		c.throttleAll()
+		notes := rules.Concerns(judged(t, c.aged(time.Minute)).Findings)
+		if len(notes) != 1 || notes[0].Severity != model.SeverityInfo || !strings.Contains(notes[0].Text, "u stays throttled") {
+			t.Errorf("%+v", notes)
+		}
+	}
+}
+
+func TestAThrottleBesideAPlanIsStillALeftover(t *testing.T) {
+	c := healthy()
+	c.throttleAll()
+	cases := map[string]*state.Snapshot{"the plan is done": c.aged(time.Minute)}
+	c.addThirdReplica()
+	c.lead("t", 1, 1, "1,2")
+	cases["there are no times"] = c.Fork()
+	cases["it is older"] = c.aged(time.Minute)
+	cases["it is older"].Znodes.Edit(model.TopicConfigPath("u")).Mtime -= time.Hour.Milliseconds()
+	c.lead("u", 2, 1, "2,1")
+	cases["it slows a replica"] = c.aged(time.Minute)
+	for name, snap := range cases {
+		f := rules.First(auditOf(t, snap).Check(), rules.LeftoverThrottle)
+		if f == nil || f.Severity != model.SeverityWarning {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+}
+
+func TestEachCauseHasAKeyOfItsOwn(t *testing.T) {
+	c := healthy()
+	c.throttleAll()
+	if concerns := rules.Concerns(auditOf(t, c.Snapshot).Check()); len(concerns) != 2 || concerns[0].Key == concerns[1].Key {
+		t.Errorf("%+v", concerns)
+	}
+}
+
+func TestAThrottledFollowerInTheISRIsNoBrokenLink(t *testing.T) {
+	for follower, throttled := range map[int32]bool{2: false, 3: true} {
+		c := healthy()
+		c.throttleAll()
+		c.ask(1).Stalls = []state.Stall{{Observed: observedT0, HighWatermark: 5, End: 10, Followers: []int32{follower}}}
+		f := rules.First(judged(t, c.Snapshot).Findings, rules.HighWatermarkStuck)
+		if strings.Contains(f.Text, "throttled") != throttled || (f.Advice[0].Order[0].Kind == model.ActionWait) != throttled {
+			t.Errorf("broker %d: %s: %+v", follower, f.Text, f.Advice)
+		}
+	}
+}
+
 func TestWhatIsNeverTheControllersFault(t *testing.T) {
 	for name, stage := range map[string]func(*cluster){
 		"a replica catches up": func(c *cluster) {
@@ -254,16 +312,14 @@ func TestWhatFlapsIsNotElected(t *testing.T) {
 		look := func(changed string) {
 			now += time.Second
 			c.Znodes.Edit(changed).Mzxid = int64(now)
-			answer := &state.BrokerAnswer{Epoch: c.Znodes.Find(model.BrokerIDPath(1)).Czxid, Contact: state.Answered}
-			c.Brokers = state.BrokerAnswers{At: int64(now), Brokers: map[int32]*state.BrokerAnswer{1: answer}}
 			if m.Look(c.Snapshot, observedAt(now)) != nil {
 				first = m.Try().Concerns[0]
 			}
 			c.Snapshot = c.Fork()
 		}
 		expect := func(when string, flaps bool) {
-			if why := m.last.Brokers[1].UnfitFor[model.TP("t", 0)]; (why != "") != flaps {
-				t.Errorf("%s, %s: the election dialog is told %q", kind, when, why)
+			if told := m.last.Flapping[model.Replica{TopicPartition: model.TP("t", 0), Broker: 1}]; told != flaps {
+				t.Errorf("%s, %s: the election dialog is told %v", kind, when, told)
 			}
 			if elects := slices.ContainsFunc(first.Fix, func(f model.Fix) bool { return f.Tried }); elects == flaps || (rules.Kind(first.Kind) == kind) != flaps {
 				t.Errorf("%s, %s: %+v", kind, when, first)
