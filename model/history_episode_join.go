@@ -83,20 +83,24 @@ type routineKind uint8
 const (
 	notRoutine routineKind = iota
 	isrChange
+	endOfMove        // an ISR change with which a reassignment ends
 	inferredElection // from outside, one election looks like one for each partition
 )
 
 func (e *Episode) routine() routineKind {
-	if e.Trouble || e.otherZnodes {
+	if e.Trouble || e.beyondLeaders {
 		return notRoutine
 	}
 	switch e.Event.(type) {
 	case *AlterPartitionReceived, *IsrChangeNotification:
-		if !slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'w' && x.kind.step != 's' }) { // it may end a reassignment
+		if slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'w' && x.kind.step != 's' }) {
+			return endOfMove
+		}
+		if !e.otherZnodes {
 			return isrChange
 		}
 	case *ReplicaLeaderElection:
-		if e.Inferred {
+		if e.Inferred && !e.otherZnodes {
 			return inferredElection
 		}
 	}

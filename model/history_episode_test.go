@@ -89,6 +89,17 @@ func TestRoutineEventsAreFolded(t *testing.T) {
 	}
 }
 
+func TestTheEndsOfReassignmentsAreFolded(t *testing.T) {
+	h := &recorder{History: NewHistory(0)}
+	for range 3 {
+		h.add(Record{Input: &ZnodeSeen{Path: TopicPath("t")}})
+		h.event(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, aWrite)
+	}
+	if all := h.Snapshot().Episodes; all.Len() != 1 || all.At(0).Effects[0].Count != 3 {
+		t.Errorf("%d episodes, the first is %+v", all.Len(), all.At(0))
+	}
+}
+
 func TestAnInferredEventJoinsWhatWasSeen(t *testing.T) {
 	h := &recorder{History: NewHistory(0)}
 	see := func(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }

@@ -103,7 +103,7 @@ func eventTitle(e *model.Episode) string {
 	case *model.IsrChangeNotification:
 		return isrChanges(e)
 	case *model.AlterPartitionReceived:
-		if e.Folded > 0 || e.ISRChanges != nil {
+		if e.Folded > 0 || e.ISRChanges != nil || endsMoves(e) {
 			return isrChanges(e)
 		}
 		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
@@ -133,11 +133,20 @@ func brokerChange(e *model.Episode) string {
 
 // isrChanges also names a change of another znode that came at the same time, which has no event of its own.
 func isrChanges(e *model.Episode) string {
+	if endsMoves(e) {
+		return cmp.Or(isrText(e.ISRChanges), "new replicas caught up")
+	}
 	text := cmp.Or(isrText(e.ISRChanges), "leaders reported their ISRs")
 	if e.Input != nil && !seenInISRs(e.Input) {
 		return inputText(e) + "; " + text
 	}
 	return text
+}
+
+// endsMoves is for an ISR change, which moves replicas only if it completes a reassignment.
+func endsMoves(e *model.Episode) bool {
+	moved, _ := sumOf(e, func(*model.MoveReplica) bool { return true })
+	return moved.Count > 0
 }
 
 // seenInISRs tells that an input is a change of the znodes that a new ISR changes.
