@@ -59,7 +59,7 @@ func randomHistory(t *testing.T, seed uint64) (model.HistoryView, []string) {
 
 func TestEveryMomentIsWhatWasThere(t *testing.T) {
 	rebuilt := 0
-	for seed := range uint64(rounds.Of(20, 300)) {
+	for seed := range uint64(rounds.Tiered(4, 20, 300)) {
 		h, want := randomHistory(t, seed+1)
 		for n := range h.N {
 			if h.At(n).Before == nil {

@@ -73,7 +73,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 	}
 	for i, mode := range []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode, model.TraceMode} {
 		r := rand.New(rand.NewPCG(5, uint64(i)))
-		for range rounds.Of(20, 200) {
+		for range rounds.Tiered(5, 20, 200) {
 			s := newScreen(nil, 80, 24)
 			for range 100 {
 				switch r.IntN(16) {

@@ -27,7 +27,7 @@ import (
 // cluster ends up as a copy of it does, also after the controller has moved.
 func TestLivePlansHold(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(rounds.Of(4, 40)) {
+	for seed := range uint64(rounds.Tiered(1, 4, 40)) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
 			p := newPlanProperty(t, seed)

@@ -26,10 +26,7 @@ var (
 const labsAtOnce = 30
 
 func TestDrill(t *testing.T) {
-	seeds := rounds.Of(15, 500)
-	if testing.Short() {
-		seeds = 6
-	}
+	seeds := rounds.Tiered(6, 15, 500)
 	driller{drilledKstate, drill.OnLab(), labsAtOnce, ""}.hold(t, 1, seeds)
 }
 

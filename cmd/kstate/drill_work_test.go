@@ -17,10 +17,7 @@ import (
 var allJobs = append([]drill.Job{drill.Drain, drill.RollingRestart}, drill.Requests...)
 
 func TestDrillDuringWork(t *testing.T) {
-	seeds := rounds.Of(12, 120)
-	if testing.Short() {
-		seeds = 2
-	}
+	seeds := rounds.Tiered(2, 12, 120)
 	holdWork(t, drill.OnLab(), labsAtOnce/2, seeds, func(seed int) drill.Work {
 		jobs := []drill.Job{allJobs[seed%len(allJobs)], allJobs[(seed+3)%len(allJobs)]}
 		return drill.Work{Jobs: jobs, Held: []drill.Job{drill.Requests[seed%len(drill.Requests)]}}

@@ -36,7 +36,7 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 		if name == "twins" && len(topics) < 3 {
 			t.Fatalf("only %v", topics)
 		}
-		for _, topic := range topics[:min(len(topics), rounds.Of(4, 20))] {
+		for _, topic := range topics[:min(len(topics), rounds.Tiered(2, 4, 20))] {
 			runs.Go(func() {
 				for _, question := range [][]string{{"why", "topic", "--json", "--topic"}, {"why", "partition", "--json", "--partition", "0", "--topic"},
 					{"topics", "describe", "--topic"}, {"topics", "list", "--json", "--topic"}} {

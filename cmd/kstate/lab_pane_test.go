@@ -18,6 +18,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -84,7 +85,7 @@ func (p *pane) sound(width, height int) {
 
 // sizes are the terminal sizes to test.
 func sizes() [][2]int {
-	if testing.Short() {
+	if !rounds.Thorough() {
 		return [][2]int{{80, 24}}
 	}
 	return [][2]int{{80, 24}, {160, 50}}

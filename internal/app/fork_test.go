@@ -114,6 +114,7 @@ func memoryOf(v *model.View) string {
 
 // The original is gone by then, so a copy that used one of its addresses would not get there.
 func TestACopyThatIsLeftAloneEndsAsItsOriginalDid(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}
@@ -130,7 +131,7 @@ func TestACopyThatIsLeftAloneEndsAsItsOriginalDid(t *testing.T) {
 			if !s.onlyLab {
 				sources = append(sources, replayed(t, file))
 			}
-			stride, met := max(1, (end.History.End()-from)/rounds.Of(4, 25)), false
+			stride, met := max(1, (end.History.End()-from)/rounds.Tiered(1, 4, 25)), false
 			for n := from; n < end.History.End(); n++ {
 				begin, _ := end.History.Record(n - 1).Step.(*model.Begin)
 				inside := !met && begin != nil && strings.Contains(begin.String(), s.event)

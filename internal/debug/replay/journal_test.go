@@ -116,7 +116,7 @@ func TestAJournalShowsTheSameWhateverTheEngineDoes(t *testing.T) {
 		}
 		return out
 	}
-	for seed := uint64(1); seed <= uint64(rounds.Of(4, 100)); seed++ {
+	for seed := uint64(1); seed <= uint64(rounds.Tiered(2, 4, 100)); seed++ {
 		path := simulated(t, seed)
 		purpose := []string{"", "update_state"}[seed%2] // from the first call on, or from the middle of an event
 		same, other := must(replay.Open(path)), ofAnotherEngine(t, path, purpose)

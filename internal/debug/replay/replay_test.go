@@ -22,6 +22,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
 	"kstate/internal/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -95,7 +96,8 @@ type recordedStep struct {
 
 // ZooKeeper's files, Kafka's logs and a bundle each tell what was recorded on the real cluster.
 func TestWhatRealClustersLeftBehind(t *testing.T) {
-	for _, dir := range []string{"testdata/kafka-2.4.1", "testdata/kafka-3.4.1", "testdata/kafka-3.9.2"} {
+	releases := []string{"testdata/kafka-3.9.2", "testdata/kafka-3.4.1", "testdata/kafka-2.4.1"}
+	for _, dir := range rounds.Sample(releases, 3) {
 		var steps []recordedStep
 		must(0, json.Unmarshal(must(os.ReadFile(dir+"/recording.json")), &steps))
 		var logs []string

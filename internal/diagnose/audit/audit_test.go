@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/testmain"
 )
 
 const reports = "../../cluster/state/testdata/reports/"
@@ -36,23 +37,14 @@ func auditOf(t testing.TB, snap *state.Snapshot) *Audit {
 	return a
 }
 
-// shortStride is the share of its cases that a test over all clusters takes with -short.
-const shortStride = 8
+func TestMain(m *testing.M) { os.Exit(testmain.Run(m, 2)) }
 
-// fewIfShort is all of the cases, or with -short always the same few.
-func fewIfShort[T any](cases []T) (few []T) {
-	if !testing.Short() {
-		return cases
-	}
-	for group := range slices.Chunk(cases, shortStride) {
-		few = append(few, group[0])
-	}
-	return few
-}
+// sampleStride is the share of its cases that a test over all clusters takes, unless the run is thorough.
+const sampleStride = 8
 
-func fewClustersIfShort(all map[string]*state.Snapshot) map[string]*state.Snapshot {
+func sampleOf(all map[string]*state.Snapshot) map[string]*state.Snapshot {
 	few := map[string]*state.Snapshot{}
-	for _, name := range fewIfShort(slices.Sorted(maps.Keys(all))) {
+	for _, name := range rounds.Sample(slices.Sorted(maps.Keys(all)), sampleStride) {
 		few[name] = all[name]
 	}
 	return few
@@ -61,7 +53,7 @@ func fewClustersIfShort(all map[string]*state.Snapshot) map[string]*state.Snapsh
 // fewClustersUnlessSweep is for the slowest tests over all clusters.
 func fewClustersUnlessSweep(all map[string]*state.Snapshot) map[string]*state.Snapshot {
 	few := map[string]*state.Snapshot{}
-	for group := range slices.Chunk(slices.Sorted(maps.Keys(all)), rounds.Of(shortStride, 1)) {
+	for group := range slices.Chunk(slices.Sorted(maps.Keys(all)), rounds.Of(sampleStride, 1)) {
 		few[group[0]] = all[group[0]]
 	}
 	return few
@@ -70,7 +62,7 @@ func fewClustersUnlessSweep(all map[string]*state.Snapshot) map[string]*state.Sn
 // measuresGrowth marks a test that compares what large clusters allocate.
 func measuresGrowth(t *testing.T) {
 	cost.SkipUnderRace(t)
-	if testing.Short() {
-		t.Skip("-short: it needs large clusters")
+	if !rounds.Thorough() {
+		t.Skip("it needs large clusters: set KSTATE_THOROUGH=1")
 	}
 }

@@ -95,7 +95,7 @@ func overstated(open, closed said, path string) (faults []string) {
 // The broken clusters raise every kind of finding, so this guards the Needs of each rule.
 func TestWithAZnodeClosedKstateSaysTheSameOrLess(t *testing.T) {
 	const maxZnodes = 120
-	for name, snap := range fewClustersIfShort(brokenClusters(t)) {
+	for name, snap := range sampleOf(brokenClusters(t)) {
 		if snap.Znodes.Len() > maxZnodes || snap.Config.Pasted() || snap.OtherChroots() != nil {
 			continue
 		}

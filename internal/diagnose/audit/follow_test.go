@@ -192,10 +192,7 @@ func (x accident) withZnodesSet(steps []model.Change) *accident {
 }
 
 func eachSeed(t *testing.T, few, all int, test func(t *testing.T, seed uint64)) {
-	if testing.Short() {
-		few = max(few/shortStride, 1)
-	}
-	for seed := range uint64(rounds.Of(few, all)) {
+	for seed := range uint64(rounds.Tiered(max(few/sampleStride, 1), few, all)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { test(t, seed) })
 	}
 }

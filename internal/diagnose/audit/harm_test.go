@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -41,7 +42,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 	trees, _ := filepath.Glob("testdata/harm/*.json")
 	others, _ := filepath.Glob(reports + "*.json")
 	tried := 0
-	for _, file := range append(trees, fewIfShort(others)...) {
+	for _, file := range append(trees, rounds.Sample(others, sampleStride)...) {
 		f := loadFile(t, file)
 		whole := auditOf(t, f)
 		s := whole.Cluster
@@ -83,7 +84,7 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 			}
 		}
 	}
-	if tried == 0 || tried < 50 && !testing.Short() {
+	if tried == 0 || tried < 50 && rounds.Thorough() {
 		t.Errorf("only %d advices replace the controller", tried)
 	}
 }

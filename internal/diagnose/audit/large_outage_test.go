@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -95,7 +96,7 @@ func TestALargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
 // Each topic that allows unclean elections adds steps to the cases of lost disks.
 func TestALargeOutageStaysShortInEveryForm(t *testing.T) {
 	const topics = 12
-	for _, outage := range fewIfShort(outages[3:]) { // those with offline partitions
+	for _, outage := range rounds.Sample(outages[3:], sampleStride) { // those with offline partitions
 		for _, unclean := range []int{7, topics} {
 			c := &cluster{afterOutage(topics, outage.fails)}
 			for i := range unclean {
@@ -135,7 +136,7 @@ func TestOutagesGrowLikeTheCluster(t *testing.T) {
 }
 
 func TestNoTextNeedsAFindingForEachReplica(t *testing.T) {
-	for name, snap := range fewClustersIfShort(brokenClusters(t)) {
+	for name, snap := range sampleOf(brokenClusters(t)) {
 		a := auditOf(t, snap)
 		if rules.First(a.Check(), rules.ReplicaOnMissingBroker) == nil {
 			continue

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -33,7 +34,7 @@ func TestAMonitorAgreesWithAnAudit(t *testing.T) {
 		t.Fatal("no reports")
 	}
 	r := rand.New(rand.NewPCG(1, 2))
-	for _, name := range fewIfShort(files) {
+	for _, name := range rounds.Sample(files, sampleStride) {
 		f, now := loadFile(t, name), znodes.New()
 		all := slices.Collect(f.All)[1:] // without the root
 		put := func(z model.Znode, missing bool) {

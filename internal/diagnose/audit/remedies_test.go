@@ -31,7 +31,7 @@ func troubledClusters(t *testing.T) map[string]*state.Snapshot {
 
 // eachTrouble audits the troubledClusters.
 func eachTrouble(t *testing.T, test func(t *testing.T, a *Audit, list []model.Finding)) {
-	for name, snap := range fewClustersIfShort(troubledClusters(t)) {
+	for name, snap := range sampleOf(troubledClusters(t)) {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			a := auditOf(t, snap)
 			a.Target = rules.Target{Flags: " --zookeeper zk", ZooKeeper: "zk"}

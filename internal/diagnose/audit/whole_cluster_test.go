@@ -76,7 +76,7 @@ func lostOnTheWholeCluster(t *testing.T, snap *state.Snapshot, a *model.Advice) 
 // The broken clusters raise every kind of finding, so this guards the remedies of each rule.
 func TestNoRemedyLosesMoreOnTheWholeClusterThanItSays(t *testing.T) {
 	const maxZnodes = 120
-	clusters, followed := fewClustersIfShort(brokenClusters(t)), 0
+	clusters, followed := sampleOf(brokenClusters(t)), 0
 	for seed := range uint64(rounds.Of(1, 10)) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		for _, name := range slices.Sorted(maps.Keys(clusters)) {

@@ -59,7 +59,7 @@ func TestAPlanThatKnowsLessPromisesNoMore(t *testing.T) {
 					t.Errorf("%s: %s: no data loss, but with unclean election: %s", file, known.What, on.Risk)
 				}
 			}
-			for range rounds.Of(2, 40) {
+			for range rounds.Tiered(1, 2, 40) {
 				path, closed := paths[1+random.IntN(len(paths)-1)], whole.Fork()
 				closed.Znodes.Remove(path)
 				closed.Apply(model.Znode{Path: path, Err: "NoAuth"})

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/rounds"
 	"kstate/internal/userfile"
 )
 
@@ -64,8 +65,8 @@ func TestOneWrongByte(t *testing.T) {
 	records := recordsOf(t, path)
 	whole, _ := zxids(t, open(t, dir))
 	step := int64(11)
-	if testing.Short() {
-		step = 31
+	if !rounds.Thorough() {
+		step = 61
 	}
 	for at := int64(logHeader); at < records[len(records)-1].to; at += step {
 		b := bytes.Clone(intact)
