@@ -10,5 +10,5 @@ import (
 
 func TestMain(m *testing.M) {
 	time.Local = time.UTC // findings have local times
-	os.Exit(testmain.Run(m, 4))
+	os.Exit(testmain.Run(m, 8))
 }

@@ -16,6 +16,7 @@ import (
 // or refused if its version of the request supports that. Other clients must not be
 // affected.
 func TestControlHeedsQuotas(t *testing.T) {
+	t.Parallel()
 	l := keeper(t)
 	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	address := c.says(`listening on PLAINTEXT://(\S+)`)[1]

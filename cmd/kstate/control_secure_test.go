@@ -110,6 +110,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 // a deletion marker. With AclAuthorizer, the rules come from ZooKeeper, and changes of them
 // must count.
 func TestControlAuthorizes(t *testing.T) {
+	t.Parallel()
 	rules := filepath.Join(t.TempDir(), "rules")
 	if err := os.WriteFile(rules, []byte("--allow-principal User:ANONYMOUS --operation Create --cluster\n--allow-principal User:ANONYMOUS --operation Describe --topic *\n"), 0o600); err != nil {
 		t.Fatal(err)

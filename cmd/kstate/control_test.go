@@ -126,6 +126,7 @@ func await(t testing.TB, what string, holds func() bool) {
 // an old one whose brokers look up the controller in ZooKeeper. A client that knows only
 // the controller changes topics, a broker shuts down, and the controller resigns.
 func TestControl(t *testing.T) {
+	t.Parallel()
 	for _, release := range []model.InterBrokerProtocol{model.IBP_2_4_IV1, model.IBP_3_9_IV0} {
 		t.Run(release.Release(), func(t *testing.T) {
 			l := keeper(t)

@@ -8,6 +8,7 @@ import (
 
 // A replica that can't follow is no sign that its broker replicates badly, and waiting would not help it.
 func TestIncidentBehindForAKnownReason(t *testing.T) {
+	t.Parallel()
 	for fault, alarms := range map[string]string{
 		"make broker 2 frozen":     "alarms broker-not-answering under-replicated",
 		"fail log dir of broker 2": "alarms offline-log-dir under-replicated",

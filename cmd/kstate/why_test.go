@@ -85,6 +85,7 @@ func TestWhyOfEveryReport(t *testing.T) {
 
 // The explanation of a live cluster must be the same as that of its tree file.
 func TestWhyOfALiveCluster(t *testing.T) {
+	t.Parallel()
 	addr := serve(t, loadReport(t, "20-isr-only-member-dead.json"))
 	o := kstate(t, "why", "partition", "payments-0", "--json", "--zookeeper", addr)
 	o.check(t, exitFound, `"why": [

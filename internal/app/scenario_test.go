@@ -32,6 +32,7 @@ func seeded(s *script.Scenario, seed uint64) app.LabOptions {
 
 // Every scenario that comes with kstate must be solved by its solution, but not without it.
 func TestShippedScenarios(t *testing.T) {
+	t.Parallel()
 	names := script.Names()
 	if len(names) < 16 {
 		t.Errorf("%d scenarios", len(names))

@@ -62,6 +62,7 @@ func withController(t *testing.T) (*stage, *listener) {
 }
 
 func TestAControllerThatDoesNotAnswer(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		path, data string
 		act        func(s *stage)
