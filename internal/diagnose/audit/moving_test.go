@@ -98,6 +98,22 @@ func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
 	}
 }
 
+func TestLeadersThatAreBeingElectedNeedNoRemedy(t *testing.T) {
+	c := healthy()
+	c.lead("u", 3, 1, "2,3,1")
+	pendingWork["election"](c)
+	notes := rules.Concerns(judged(t, c.aged(time.Second)).Findings)
+	if len(notes) != 1 || notes[0].Count != 2 || notes[0].Fix != nil {
+		t.Errorf("%+v", notes)
+	}
+	c.lead("t", 3, 1, "2,3,1") // it waits for the next batch
+	for _, r := range rules.Advice(judged(t, c.aged(time.Second)).Findings) {
+		if r.Kind == rules.MoveController {
+			t.Errorf("%+v", r)
+		}
+	}
+}
+
 func TestAllWorkInProgressIsOneNote(t *testing.T) {
 	c := healthy()
 	for name, request := range pendingWork {

@@ -44,6 +44,7 @@ type Checker struct {
 	failing              func() (model.TopicPartition, error) // see failingElection
 	harmByController     func() *model.Finding
 	backlogs             func() map[throttledSide][]int64
+	electing             func() map[model.TopicPartition]bool
 	runningThrottles     func() []int64
 	orphanedSettings     func() []string
 	stoppingBrokers      func() []model.Finding
@@ -102,6 +103,7 @@ func (c *Checker) prepared() *Checker {
 	c.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.blockages, c.lastCopies = sync.OnceValue(c.findBlockages), sync.OnceValue(c.findLastCopies)
+	c.electing = sync.OnceValue(c.findElecting)
 	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.protocol = sync.OnceValue(c.parseProtocol)

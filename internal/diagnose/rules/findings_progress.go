@@ -19,6 +19,7 @@ var progressWords = map[Kind]string{
 	ReassignmentInProgress:    "partitions are being reassigned",
 	ReassignmentCompleteInISR: "partitions are being reassigned",
 	UnderReplicated:           "partitions are being reassigned",
+	LeaderNotPreferred:        "partitions are part of a running preferred election",
 	ReassignmentThrottled:     "reassignments are throttled",
 	LeftoverThrottle:          "topics stay throttled until the others have moved",
 }
@@ -27,9 +28,11 @@ var progressWords = map[Kind]string{
 func progressNote(list []*model.Finding, word func(bundle) string) string {
 	var sorts []bundle
 	moving := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR) })
+	electing := slices.ContainsFunc(list, func(f *model.Finding) bool { return f.Is(ElectionPending) })
 	said := map[string]bool{}
 	for _, f := range list {
-		if said[f.Text] || moving && f.Is(ReassignmentZnodePresent, ReassignmentEntryStale) {
+		implied := moving && f.Is(ReassignmentZnodePresent, ReassignmentEntryStale) || electing && f.Is(LeaderNotPreferred)
+		if implied || said[f.Text] {
 			continue
 		}
 		said[f.Text] = true

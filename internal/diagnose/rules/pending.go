@@ -43,6 +43,10 @@ func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) 
 	case ElectionPending:
 		list, _, _ := c.requestedElection()
 		return state.TaskID{Kind: state.HandleElection}, "a preferred election of " + model.Plural(len(list), "partition") + " is running"
+	case LeaderNotPreferred:
+		if f.Because == "" && c.electing()[partitionOf(f)] {
+			return state.TaskID{Kind: state.HandleElection}, f.Partition + " is part of a running preferred election"
+		}
 	case ISRNotificationsPending:
 		return state.TaskID{Kind: state.ReadISRChanges}, "changes of in-sync replicas are being announced"
 	case OfflinePartition:
@@ -155,6 +159,10 @@ func (c *Checker) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool)
 	switch {
 	case same[0].Is(LeaderNotPreferred) && c.anyFlaps(): // a new controller balances the leaders
 		return p, false
+	case same[0].Is(LeaderNotPreferred) && c.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
+		return p, false
+	case len(stuck) > 0 && c.isOwnController(c.status().ID):
+		return p.noting(cmp.Or(c.otherSuspects(stuck), "the controller is kstate; if it is only paused, let it continue instead")), true
 	case len(stuck) > 0:
 		return p.noting(c.otherSuspects(stuck)), true
 	case same[0].Is(ControllerNotDraining) && !c.znodes.Timing().Supervised:

@@ -201,6 +201,16 @@ func (c *Checker) requestedElection() (list []model.TopicPartition, there bool, 
 	return list, true, err
 }
 
+// findElecting has the partitions of the requested election.
+func (c *Checker) findElecting() map[model.TopicPartition]bool {
+	list, _, _ := c.requestedElection()
+	electing := make(map[model.TopicPartition]bool, len(list))
+	for _, tp := range list {
+		electing[tp] = true
+	}
+	return electing
+}
+
 // requestedMoves reads /admin/reassign_partitions.
 func (c *Checker) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
 	z, there := c.data(model.ReassignPartitionsPath)

@@ -152,6 +152,8 @@ func BehindPause(list []model.Finding) []model.Finding {
 		switch kind := KindOf(f); {
 		case kind == PartitionNotInitialized && f.Because == "":
 			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new, and has no leader yet", ""
+		case kind == ElectionPending:
+			f.Severity = model.SeverityInfo
 		case kind == DeletionNotBlocked:
 			f.Text, f.Headline = f.Topic+" is being deleted", ""
 		case !slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == MoveController }):
