@@ -33,6 +33,9 @@ var lifecycleRules = []Rule{
 		Cluster: func(r *finder) {
 			counts := r.znodes.Flaps().Registrations
 			for _, id := range sorted(counts) {
+				if !r.view.IsLiveOrShuttingDown(id) && r.view.Hosts(id) == 0 { // it has been retired
+					continue
+				}
 				f := r.add(ofBroker(id), "broker %d is flapping", id)
 				detailed(f, ": it has registered %d times within %.0f minutes", counts[id], state.FlapWindow.Minutes())
 			}
