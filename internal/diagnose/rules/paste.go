@@ -20,7 +20,7 @@ const (
 
 var pasteRules = []Rule{{
 	Kind: BrokerSuspect, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.States,
-	Means: "partitions in a paste lack a broker that no partition with a leader has in sync. The paste does not show whether it is down",
+	Means: "partitions in pasted output lack a broker that no partition with a leader has in sync. It may be down",
 	Cluster: func(r *finder) {
 		for _, id := range r.suspects() {
 			details := ": in the paste, no partition with a leader has it in sync. Whether it is up is not known"
@@ -33,7 +33,7 @@ var pasteRules = []Rule{{
 	Root: brokerAsRoot, Behind: anyHolding,
 }, {
 	Kind: TopicWithoutISRs, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
-	Means: "no partition of a topic in a paste has a leader or an in-sync replica, as when its states were never written",
+	Means: "no partition of a topic in pasted output has a leader or an in-sync replica, as when its states were never written",
 	Cluster: func(r *finder) {
 		for _, topic := range sorted(r.topicsWithoutISRs()) {
 			f := r.add(model.Finding{Topic: topic}, "no partition of %s in the paste has a leader or an in-sync replica", topic)
@@ -43,7 +43,7 @@ var pasteRules = []Rule{{
 	Root: func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
 }, {
 	Kind: DeletionMarked, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.Deletions,
-	Means: "a topic in a paste is marked for deletion. The paste does not show whether something blocks that", Many: "topics are marked for deletion",
+	Means: "a topic in pasted output is marked for deletion, which may be blocked", Many: "topics are marked for deletion",
 	Cluster: func(r *finder) {
 		if !r.pasted() {
 			return

@@ -27,7 +27,7 @@ var leadershipRules = []Rule{
 			}
 			helps := "only reordering helps (kstate elect balance)"
 			if drained := leaders.LookDrained(r.view); drained != nil {
-				helps = "that looks like a drain of " + brokers(drained) + " (kstate elect restore FILE undoes one)"
+				helps = "that looks like a drain of " + brokers(drained)
 			}
 			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
 		},
