@@ -198,6 +198,8 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 		return Progress{State: "running", Text: text + "; " + moving}
 	case done == len(f.list) && !(there && f.waitsIn(z)):
 		return f.conclude(v, text, now)
+	case there && done > 0:
+		return Progress{State: "running", Text: text}
 	case there:
 		return Progress{State: "queued", Text: "requested; " + text}
 	case !over:
