@@ -241,7 +241,7 @@ func (h *episodes) note(r *Record, n int) {
 	if seen && h.open.Event == nil {
 		h.open.see(r)
 	}
-	if k.step != 0 {
+	if k.step != 0 && !isStaleMetadataAnswer(h.open.Event) {
 		h.open.add(r, k, broker)
 		h.open.Inferred = h.open.Inferred || r.Inferred
 	}
@@ -249,6 +249,13 @@ func (h *episodes) note(r *Record, n int) {
 	if _, end := r.Step.(*End); end {
 		h.start(Episode{})
 	}
+}
+
+// isStaleMetadataAnswer tells that a broker has refused metadata that was sent before it restarted. Kafka logs that
+// as an error, but it changes nothing: the broker gets all metadata again.
+func isStaleMetadataAnswer(ev Event) bool {
+	answer, ok := ev.(*UpdateMetadataResponseReceived)
+	return ok && answer.Response.Error == ErrStaleBrokerEpoch
 }
 
 func (e *Episode) empty() bool { return e.Effects == nil && e.Input == nil && !e.Resigned }

@@ -100,6 +100,16 @@ func TestTheEndsOfReassignmentsAreFolded(t *testing.T) {
 	}
 }
 
+func TestMetadataFromBeforeARestartIsNoEvent(t *testing.T) {
+	for code, want := range map[KafkaError]int{ErrStaleBrokerEpoch: 0, ErrStaleControllerEpoch: 1} {
+		h := &recorder{History: NewHistory(0)}
+		h.event(&UpdateMetadataResponseReceived{Response: ControlResponse{Error: code}}, &Log{Level: Warn})
+		if got := h.Snapshot().Episodes.Len(); got != want {
+			t.Errorf("%v: %d episodes", code, got)
+		}
+	}
+}
+
 func TestAnInferredEventJoinsWhatWasSeen(t *testing.T) {
 	h := &recorder{History: NewHistory(0)}
 	see := func(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }

@@ -142,12 +142,12 @@ func (o *outcomes) addReplicas() {
 	if o.onlineFrom(model.NewPartition).Count == 0 {
 		add(" added", func(s *model.MoveReplica) bool { return s.To == model.NewReplica })
 	}
-	add(" back online", func(s *model.MoveReplica) bool { return s.From == model.OfflineReplica && s.To == model.OnlineReplica })
 	if x, _ := sumOf(o.Episode, deleted); x.Count > 0 { // they go offline on their way
 		add(" to be deleted", deleted)
 	} else {
 		add(" went offline", func(s *model.MoveReplica) bool { return s.From == model.OnlineReplica && s.To == model.OfflineReplica })
 	}
+	add(" back online", func(s *model.MoveReplica) bool { return s.From == model.OfflineReplica && s.To == model.OnlineReplica })
 }
 
 // addJoins is for an observer, who may see ISRs grow together with the cause of another event.
