@@ -167,3 +167,9 @@ func TestLogCursor(t *testing.T) {
 		t.Errorf("an empty log:\n%s", empty.text())
 	}
 }
+
+func TestATopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "broken", "brokers 1\nstart:\n wait idle\n write znode /brokers/topics/broken nonsense\n wait idle\n")
+	o.play("2|~TOPIC.*broken|enter|~/brokers/topics/broken.*czxid")
+}

@@ -142,6 +142,10 @@ func (l *topicList) chosen(f *model.Frame) model.Subject {
 // showPartitions goes from a topic to its partitions.
 func showPartitions(d *dashboard) {
 	t, _ := d.topics.current(d.frame)
+	if t.PartitionCount() == 0 { // its znode shows why
+		d.inspect()
+		return
+	}
 	ofTopic := func(p query.Partition) bool { return p.Name.Topic == t.Name }
 	d.partitions.replica = nil
 	d.goTo(&d.partitions, d.partitions.narrow(scopeOf(t.Name, ofTopic)))
