@@ -22,6 +22,8 @@ func drawBanner(a *area, f *model.Frame) {
 		}
 	case s.Failed != "":
 		l = line{{bad, "Setup failed: "}, {bad, s.Failed}}
+	case s.Doing != "" && s.Name == productionScenario: // a newcomer does not know the language of scenarios
+		l = line{{warn, "Setting up: "}, {plain, s.Title}}
 	case s.Doing != "":
 		l = line{{warn, "Setting up: "}, {plain, s.Doing}}
 	case s.Goal == "":

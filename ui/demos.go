@@ -150,6 +150,8 @@ func (r *restarting) follow(d *dashboard) {
 		}
 	}
 	if f.Attention != nil && f.Attention.UnderReplicated == 0 { // the election begins on what the findings call for
-		d.settle(outcome{close: 1, open: newElection(d)})
+		e := electionOf(d, undecided, model.Scope{})
+		e.message = span{heading, "Demo 2 of 3: broker " + itoa(id) + " has restarted; press y to give it its leaders back"}
+		d.settle(outcome{close: 1, open: e})
 	}
 }
