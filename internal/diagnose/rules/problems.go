@@ -135,7 +135,8 @@ func (c *Checker) summary(same []*model.Finding) model.Cause {
 	if awaitsController(same[0]) {
 		b.rule = workInProgress
 	}
-	x := model.Cause{What: same[0].Kind, Subject: b.text(numbersShown), Resumes: seePartition(partitionOf(same[0]))}
+	clause := strings.TrimPrefix(b.text(numbersShown), workInProgress.Label+": ")
+	x := model.Cause{What: same[0].Kind, Subject: clause, Resumes: seePartition(partitionOf(same[0]))}
 	for _, f := range same[:min(len(same), FewLines)] {
 		x.Evidence = append(x.Evidence, c.evidenceOf(f)[0])
 	}
