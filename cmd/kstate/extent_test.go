@@ -30,7 +30,7 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 	}
 	var runs sync.WaitGroup // they mostly wait, to count elections
 	for name, f := range trees {
-		addr, export := serve(t, f)+f.Chroot, filepath.Join(t.TempDir(), "tree.json")
+		addr, export := labtest.ServeTreeOfUnknownAge(t, f)+f.Chroot, filepath.Join(t.TempDir(), "tree.json")
 		kstate(t, "export", "--zookeeper", addr, "--out", export)
 		topics := strings.Fields(kstate(t, "topics", "list", "--tree", export).out)
 		if name == "twins" && len(topics) < 3 {

@@ -30,7 +30,20 @@ func LoadTree(t testing.TB, path string) *state.File {
 // everything, except for znodes whose Error is NoAuth.
 func ServeTree(t testing.TB, f *state.File, open ...server.ACL) (store *server.Store, addr string) {
 	t.Helper()
-	store = server.NewStore(server.Options{})
+	return serveTree(t, f, server.Options{}, open)
+}
+
+// ServeTreeOfUnknownAge is ServeTree with a clock that is ahead, so that its times tell no more than a file does.
+func ServeTreeOfUnknownAge(t testing.TB, f *state.File) (addr string) {
+	t.Helper()
+	tomorrow := func() time.Time { return time.Now().Add(24 * time.Hour) }
+	_, addr = serveTree(t, f, server.Options{Now: tomorrow}, nil)
+	return addr
+}
+
+func serveTree(t testing.TB, f *state.File, opt server.Options, open []server.ACL) (store *server.Store, addr string) {
+	t.Helper()
+	store = server.NewStore(opt)
 	owner, _ := store.CreateSession(time.Hour)
 	var znodes []server.Znode
 	for _, z := range f.Znodes {
