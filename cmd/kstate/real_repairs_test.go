@@ -39,10 +39,10 @@ func runRepairs(t *testing.T, jars *realkafka.Jars) {
 	p := &prover{t: t, c: c, jars: jars, admin: kadm.NewClient(c.Client()), down: map[int32]bool{}}
 	var repaired []*repairer
 	for _, row := range repairs {
+		if jars.Version < row.since { // the fault does not exist there
+			continue
+		}
 		passed := t.Run(row.name, func(t *testing.T) {
-			if jars.Version < row.since {
-				t.Skip("it needs Kafka " + row.since)
-			}
 			p.t = t
 			r := &repairer{prover: p, topic: row.name}
 			r.create(row.assignment, row.settings)
