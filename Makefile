@@ -6,7 +6,7 @@ dist: ## build the archives and packages of a release into dist/, or some: make 
 	bash packaging/dist.sh $(TARGETS)
 test: ## run the tests (four to seven minutes on two cores; most packages take seconds)
 	go test ./...
-check: ## run every check that a change has to pass (under 20 minutes; installs what is missing)
+check: ## run every check that a change has to pass (about 25 minutes; installs what is missing)
 	bash .ci/run
 full: ## run every check that a release has to pass, or some: make full STAGES='sweep real-other'
 	bash .ci/run full $(STAGES)
