@@ -176,6 +176,7 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 	z, there := s.Znode(model.ReassignPartitionsPath)
 	over := f.over(there, now)
 	done, moving, stays := 0, "", ""
+	begun := false // a partition that was on its target from the start does not show that
 	for i := range f.list {
 		e := &f.list[i]
 		a := v.Assignment(e.TopicPartition)
@@ -186,6 +187,7 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 			}
 		case slices.Equal(a.Replicas, e.Replicas):
 			done++
+			begun = begun || !slices.Equal(f.expected[e.TopicPartition].from, e.Replicas)
 		case len(a.Replicas) == 0:
 			stays = e.TopicPartition.String() + " is gone: somebody has deleted its topic"
 		case stays == "":
@@ -198,7 +200,7 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 		return Progress{State: "running", Text: text + "; " + moving}
 	case done == len(f.list) && !(there && f.waitsIn(z)):
 		return f.conclude(v, text, now)
-	case there && done > 0:
+	case there && begun:
 		return Progress{State: "running", Text: text}
 	case there:
 		return Progress{State: "queued", Text: "requested; " + text}

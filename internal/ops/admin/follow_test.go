@@ -128,3 +128,22 @@ func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
 		})
 	}
 }
+
+func TestAReassignmentRunsOnceAPartitionHasMoved(t *testing.T) {
+	list := []model.PartitionReassignment{to("t", 0, 1), to("t", 1, 2, 3)} // t-1 is there already
+	p, err := planner(world(), Settings{}).Reassign(list)
+	if err != nil || p.Refused() != "" {
+		t.Fatal(err, p.Refused())
+	}
+	s := state.ClusterOf(world().Snapshot())
+	f := p.Follower()
+	now := time.Unix(1_800_000_000, 0)
+	change(s, model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(list)), 10)
+	if o := f.Look(s, now); o.State != "queued" {
+		t.Errorf("before the controller has done anything: %+v", o)
+	}
+	change(s, model.TopicPath("t"), `{"version":1,"partitions":{"0":[1],"1":[2,3]}}`, 10)
+	if o := f.Look(s, now); o.State != "running" {
+		t.Errorf("before the controller has removed the request: %+v", o)
+	}
+}
