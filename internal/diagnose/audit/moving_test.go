@@ -114,6 +114,24 @@ func TestLeadersThatAreBeingElectedNeedNoRemedy(t *testing.T) {
 	}
 }
 
+func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
+	c := healthy()
+	c.lead("u", 3, 1, "2,3,1")
+	c.set("topics/gone", "retention.ms", "1000")
+	pendingWork["election"](c)
+	pendingWork["end of deletion"](c)
+	snap := c.aged(time.Hour)
+	requested := snap.Timing.Now - 1000
+	for _, path := range []string{model.PreferredReplicaElectionPath, model.DeleteTopicPath("gone")} {
+		z := snap.Znodes.Edit(path)
+		z.Ctime = requested
+		z.Mtime = requested
+	}
+	if notes := rules.Concerns(judged(t, snap).Findings); len(notes) != 1 || notes[0].Since != requested {
+		t.Errorf("want one note since %d: %+v", requested, notes)
+	}
+}
+
 func TestAllWorkInProgressIsOneNote(t *testing.T) {
 	c := healthy()
 	for name, request := range pendingWork {
@@ -182,6 +200,32 @@ func TestAThrottledFollowerInTheISRIsNoBrokenLink(t *testing.T) {
 		if strings.Contains(f.Text, "throttled") != throttled || (f.Advice[0].Order[0].Kind == model.ActionWait) != throttled {
 			t.Errorf("broker %d: %s: %+v", follower, f.Text, f.Advice)
 		}
+	}
+}
+
+func TestAStuckKstateControllerMayOnlyBePaused(t *testing.T) {
+	for controller, hinted := range map[int32]bool{2: false, 1000: true} {
+		c := healthy()
+		if hinted {
+			c.putEphemeral("/controller", string(model.EncodeOutsider(controller, 1)))
+		}
+		pendingWork["deletion"](c)
+		advice := fmt.Sprintf("%+v", rules.Advice(judged(t, c.aged(2*time.Minute)).Findings))
+		if strings.Contains(advice, "only paused") != hinted {
+			t.Errorf("controller %d: %s", controller, advice)
+		}
+	}
+}
+
+func TestAnElectionBehindAPauseIsNoAlarm(t *testing.T) {
+	c := healthy()
+	pendingWork["election"](c)
+	f := ownFrame(1, 1)
+	f.Run = model.Paused
+	f.QueueLen = 1
+	concerns := attentionAt(&c.Znodes, f).Concerns
+	if len(concerns) != 1 || concerns[0].Severity != model.SeverityInfo {
+		t.Error(concernsText(concerns))
 	}
 }
 
@@ -393,6 +437,34 @@ func TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended(t *testing
 		}
 		if first := rules.Advice(judged(t, c.Snapshot).Findings)[0]; strings.HasPrefix(first.Do, "stop broker 2 before anything else, then move") != empty {
 			t.Errorf("empty: %v; first %s", empty, first.Do)
+		}
+	}
+}
+
+func TestARetiredBrokerDoesNotFlap(t *testing.T) {
+	for id, stillFlaps := range map[int32]bool{3: true, 4: false} { // 4 has no replicas
+		c := healthy()
+		path := model.BrokerIDPath(id)
+		c.putEphemeral(path, registration(id))
+		var m Monitor
+		var now time.Duration
+		flaps := func() bool {
+			now += time.Second
+			m.Look(c.Snapshot, observedAt(now))
+			c.Snapshot = c.Fork()
+			return rules.First(m.list, rules.BrokerFlapping) != nil
+		}
+		for times := range 4 {
+			z := c.Znodes.Edit(path)
+			z.Czxid++
+			z.Mzxid = int64(now)
+			if got := flaps(); got != (times == 3) {
+				t.Fatalf("broker %d, registered again %d times: flapping is %v", id, times, got)
+			}
+		}
+		c.Apply(model.Znode{Path: path, Missing: true})
+		if got := flaps(); got != stillFlaps {
+			t.Errorf("broker %d is gone: flapping is %v", id, got)
 		}
 	}
 }

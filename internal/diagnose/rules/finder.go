@@ -246,7 +246,7 @@ func (r *finder) result() []model.Finding {
 			r.judgeWork(&r.list[i])
 		}
 		if f := &r.list[i]; r.facts.Written != nil && Of(f).Since != nil {
-			f.Since = r.lastWritten(Of(f).Since(r.Checker, f))
+			f.Since = r.lastWritten(append(Of(f).Since(r.Checker, f), r.requestBehind(f)...))
 		}
 	}
 	sortBySeverity(r.list)

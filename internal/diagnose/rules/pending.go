@@ -103,6 +103,22 @@ func (c *Checker) judgeWork(f *model.Finding) {
 	}
 }
 
+// requestBehind has the znode that asked for the work of a note. The work is no older than that, even if what it
+// changes is.
+func (c *Checker) requestBehind(f *model.Finding) (paths []string) {
+	if !f.InProgress {
+		return nil
+	}
+	switch id, words := c.taskOf(f); {
+	case words == "":
+	case id.Kind == state.HandleElection:
+		return []string{model.PreferredReplicaElectionPath}
+	case id.Kind == state.DeleteTopic:
+		return []string{model.DeleteTopicPath(id.Topic)}
+	}
+	return nil
+}
+
 // checkStuck blames the controller.
 func checkStuck(r *finder) {
 	if r.controllerTrouble() != ControllerNotDraining {
