@@ -85,11 +85,23 @@ const (
 	isrChange
 	endOfMove        // an ISR change with which a reassignment ends
 	inferredElection // from outside, one election looks like one for each partition
+	inferredMove     // and so does one request for reassignments
+	inferredRemoval  // the same if it only removes replicas, as a cancellation does
 )
 
 func (e *Episode) routine() routineKind {
-	if e.Trouble || e.beyondLeaders {
+	_, requested := e.Event.(*ApiPartitionReassignment)
+	switch {
+	case e.Trouble:
 		return notRoutine
+	case requested && e.Inferred && e.movesReplicasTo(NewReplica): // throttles may change at the same time
+		return inferredMove
+	case requested && e.Inferred && e.movesReplicasTo(ReplicaDeletionStarted):
+		return inferredRemoval
+	case e.beyondLeaders:
+		return notRoutine
+	case requested && e.Inferred:
+		return inferredMove
 	}
 	switch e.Event.(type) {
 	case *AlterPartitionReceived, *IsrChangeNotification:
@@ -105,4 +117,11 @@ func (e *Episode) routine() routineKind {
 		}
 	}
 	return notRoutine
+}
+
+func (e *Episode) movesReplicasTo(state ReplicaState) bool {
+	return slices.ContainsFunc(e.Effects, func(x Effect) bool {
+		move, ok := x.Step.(*MoveReplica)
+		return ok && move.To == state
+	})
 }

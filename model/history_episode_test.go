@@ -110,6 +110,22 @@ func TestMetadataFromBeforeARestartIsNoEvent(t *testing.T) {
 	}
 }
 
+func TestOnlyInferredRequestsForReassignmentsAreFolded(t *testing.T) {
+	for inferred, want := range map[bool]int{true: 2, false: 4} {
+		h := &recorder{History: NewHistory(0)}
+		for _, to := range []ReplicaState{NewReplica, NewReplica, ReplicaDeletionStarted, ReplicaDeletionStarted} { // it is cancelled
+			h.add(Record{Input: &ZnodeSeen{Path: TopicConfigPath("t")}})
+			h.add(Record{Input: &ZnodeSeen{Path: TopicPath("t")}})
+			h.add(Record{Step: &Begin{QueuedEvent{Event: &ApiPartitionReassignment{}}}, Inferred: inferred})
+			h.add(Record{Step: &MoveReplica{To: to}})
+			h.add(Record{Step: &End{}})
+		}
+		if all := h.Snapshot().Episodes; all.Len() != want || all.At(0).Effects[0].Count != 4/want {
+			t.Errorf("inferred %v: %d episodes, the first is %+v", inferred, all.Len(), all.At(0))
+		}
+	}
+}
+
 func TestAnInferredEventJoinsWhatWasSeen(t *testing.T) {
 	h := &recorder{History: NewHistory(0)}
 	see := func(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }
