@@ -134,13 +134,22 @@ func brokerChange(e *model.Episode) string {
 // isrChanges also names a change of another znode that came at the same time, which has no event of its own.
 func isrChanges(e *model.Episode) string {
 	if endsMoves(e) {
-		return cmp.Or(isrText(e.ISRChanges), "new replicas caught up")
+		return cmp.Or(isrText(withoutRemovals(e)), "new replicas caught up")
 	}
 	text := cmp.Or(isrText(e.ISRChanges), "leaders reported their ISRs")
 	if e.Input != nil && !seenInISRs(e.Input) {
 		return inputText(e) + "; " + text
 	}
 	return text
+}
+
+// withoutRemovals leaves out that old replicas have left their ISRs. The outcome counts them all, while an
+// observer sees only some of those writes by themselves.
+func withoutRemovals(e *model.Episode) []model.ISRChange {
+	removed, _ := sumOf(e, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionStarted })
+	return slices.DeleteFunc(slices.Clone(e.ISRChanges), func(c model.ISRChange) bool {
+		return c.Left && slices.Contains(removed.Brokers, c.Broker)
+	})
 }
 
 // endsMoves is for an ISR change, which moves replicas only if it completes a reassignment.

@@ -1,0 +1,22 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+func TestOldReplicasAreCountedOnceAtTheEndOfAMove(t *testing.T) {
+	e := &model.Episode{
+		Event:   &model.AlterPartitionReceived{},
+		Effects: []model.Effect{{Step: &model.MoveReplica{To: model.ReplicaDeletionStarted}, Count: 26, Brokers: []int32{1}}},
+		ISRChanges: []model.ISRChange{
+			{Broker: 3, Adding: true, Count: 26},
+			{Broker: 1, Left: true, Count: 15},
+			{Broker: 2, Left: true, Count: 1},
+		},
+	}
+	if got, want := episodeTitle(e), "broker 3 joined 26 ISRs, broker 2 left 1 ISR"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
