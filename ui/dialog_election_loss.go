@@ -64,7 +64,7 @@ func hasUnknownRival(v *model.Verdict, logs model.LogEnds) bool {
 func (e *election) electBetter() {
 	r, p := e.forecast.better, e.forecast.of
 	logs := p.Logs[r.TopicPartition]
-	text := fmt.Sprintf("Kafka's own unclean election (key %d) takes broker %d, with %s.",
+	text := fmt.Sprintf("Kafka's own unclean election (press %d) takes broker %d, with %s.",
 		methodOf(model.OfflineUncleanStrategy, 0)+1, r.Verdict.Leader, logs.Loss)
 	if others := p.Tally.Changes() - 1; others > 0 {
 		text += " Afterwards, V goes on with " + model.Plural(others, "more offline partition") + "."

@@ -11,7 +11,7 @@ func TestTheElectionOpensOnTheReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("unclean-choice")
 	o, _ := openScenario(t, "unclean-choice", text)
-	o.play(`V|~Make broker 2 the leader.*To lose nothing, start broker 3.*will change.*\(key 3\) takes broker 1`)
+	o.play(`V|~Make broker 2 the leader.*To lose nothing, start broker 3.*will change.*\(press 3\) takes broker 1`)
 	o.play(`3|~Another replica would lose less.*goes to broker 1.*b best replica|b|~goes to broker 2`)
 }
 

@@ -51,7 +51,7 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("~enter start|enter|~Demo 1 of 3: press →.*No step yet.*Next ═  Handle.*PAUSED|" + strings.Repeat("right|", 10) + "~orders is deleted")
-	o.play(`~press enter for the next demo|enter|~y elect|y|~changed.*before → now.* 0 → +[1-9].*enter next demo|enter`)
+	o.play(`~press enter for the next demo|enter|~Demo 2 of 3.*y elect|y|~changed.*before → now.* 0 → +[1-9].*enter next demo|enter`)
 	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~Goal reached.*the last demo")
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
 	if o.press(keyPress("q")) == nil {

@@ -88,7 +88,7 @@ func (t topicRow) minISRText() string {
 	if n := t.minISR(); n > 0 {
 		return itoa(n)
 	}
-	return "?"
+	return "unknown"
 }
 
 var topicRows = &rowKind[string, topicRow]{
