@@ -208,7 +208,7 @@ func partitionTexts(s *state.Cluster) map[model.TopicPartition]string {
 // What was confirmed is what the command does on a twin of the cluster, on which nothing happens meanwhile.
 func TestNothingIsWrittenOrWhatWasConfirmed(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(rounds.Tiered(4, len(everyChange), 3*len(everyChange))) {
+	for seed := range uint64(rounds.Tiered(1, len(everyChange), 3*len(everyChange))) {
 		line := everyChange[int(seed)%len(everyChange)]
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()

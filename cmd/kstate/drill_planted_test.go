@@ -37,12 +37,12 @@ func garbling(right, wrong string) drill.Kstate {
 
 // Each round is right with kstate as it is, and violates the oracle with the planted fault.
 func TestEachOracleOfTheDrillCanFail(t *testing.T) {
+	parallelIfFew(t)
 	const (
 		outage   = "m1=b | kill:b"
 		degraded = "m1=bc | kill:b"
 		lostDisk = "m1=bc | stop:c lose:b start:c"
 	)
-	liftAllowances(t)
 	var playing sync.WaitGroup
 	play := func(name, line string, kstate drill.Kstate, holds func(drill.Result) bool) {
 		playing.Go(func() {
@@ -84,7 +84,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 }
 
 func TestTheDrillShrinksAWrongRound(t *testing.T) {
-	liftAllowances(t)
+	parallelIfFew(t)
 	d := driller{lying("check", exitOK, ""), drill.OnLab(), labsAtOnce, ""}
 	failed := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
 	if small := d.shrink(t, drillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {

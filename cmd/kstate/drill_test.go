@@ -26,6 +26,7 @@ var (
 const labsAtOnce = 30
 
 func TestDrill(t *testing.T) {
+	parallelIfFew(t)
 	seeds := rounds.Tiered(6, 15, 500)
 	driller{drilledKstate, drill.OnLab(), labsAtOnce, ""}.hold(t, 1, seeds)
 }
@@ -42,8 +43,13 @@ func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer)
 	return run(ctx, args, console{strings.NewReader(""), stdout, stderr})
 }
 
-// liftAllowances keeps the memory limit of one command from holding for all clusters in this process.
-func liftAllowances(t *testing.T) { t.Setenv("GOGC", "100") }
+// parallelIfFew lets a drill wait beside other tests. The labs of a thorough run, and those of the race stage
+// (-short), need the processors for themselves.
+func parallelIfFew(t *testing.T) {
+	if !rounds.Thorough() && !testing.Short() {
+		t.Parallel()
+	}
+}
 
 type driller struct {
 	kstate      drill.Kstate
@@ -54,7 +60,6 @@ type driller struct {
 
 // hold fails unless the rounds of these seeds, or those that the flags name, are all right.
 func (d driller) hold(t *testing.T, first, last int) {
-	liftAllowances(t)
 	plans := chosenPlans(t, first, last)
 	results := d.play(t, plans)
 	var wrong []int

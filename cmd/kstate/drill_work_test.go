@@ -17,6 +17,7 @@ import (
 var allJobs = append([]drill.Job{drill.Drain, drill.RollingRestart}, drill.Requests...)
 
 func TestDrillDuringWork(t *testing.T) {
+	parallelIfFew(t)
 	seeds := rounds.Tiered(2, 12, 120)
 	holdWork(t, drill.OnLab(), labsAtOnce/2, seeds, func(seed int) drill.Work {
 		jobs := []drill.Job{allJobs[seed%len(allJobs)], allJobs[(seed+3)%len(allJobs)]}
@@ -31,7 +32,6 @@ func TestRealDrillDuringWork(t *testing.T) {
 }
 
 func holdWork(t *testing.T, site drill.Site, atOnce, seeds int, workOf func(seed int) drill.Work) {
-	liftAllowances(t)
 	first, last := chosenSeeds(t, 1, seeds)
 	places := make(chan struct{}, atOnce)
 	var playing sync.WaitGroup
@@ -63,6 +63,7 @@ func playWork(t *testing.T, site drill.Site, kstate drill.Kstate, work drill.Wor
 }
 
 func TestEachOracleOfWorkCanFail(t *testing.T) {
+	parallelIfFew(t)
 	stuckAfter := func(d time.Duration) drill.Kstate {
 		return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 			return drilledKstate(state.WithPatience(ctx, state.Patience{StuckAfter: d}), args, stdout, stderr)
@@ -70,7 +71,6 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 	}
 	held := drill.Work{Seed: 1, Held: []drill.Job{drill.Deletion}}
 	running := drill.Work{Seed: 1, Jobs: []drill.Job{drill.Deletion}}
-	liftAllowances(t)
 	var playing sync.WaitGroup
 	for name, c := range map[string]struct {
 		oracle drill.Oracle

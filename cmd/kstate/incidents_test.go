@@ -240,12 +240,17 @@ func TestIncidentNoACLs(t *testing.T) {
 
 // Whoever gets a bundle sees what the brokers said, and is not advised to elect the stale one.
 func TestIncidentInABundle(t *testing.T) {
-	x := causeInLab(t, healthyOrders+`restart broker 1
+	x := causeInLab(t, "topic news assignment 2,3\n"+healthyOrders+`restart broker 2
+expect eventually leader news-0 3
+expect eventually isr news-0 2,3
+expect eventually isr orders-0 1,2,3
+restart broker 1
 expect eventually leader orders-0 3
 expect eventually isr orders-0 1,2,3
 wait idle
 cut broker 1 from controller
-create topic news assignment 2
+elect preferred topic news
+expect eventually leader news-0 2
 wait idle`)
 	file := filepath.Join(t.TempDir(), "incident.zip")
 	kstate(t, "bundle", "--ask-brokers", "--zookeeper", x.Cluster().Addr(), "--out", file).check(t, exitOK, "", "")

@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	code := testmain.Run(m, 8)
+	code := testmain.Run(m, 12)
 	os.RemoveAll(dir)
 	os.Exit(code)
 }
