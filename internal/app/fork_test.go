@@ -118,7 +118,7 @@ func TestACopyThatIsLeftAloneEndsAsItsOriginalDid(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}
-	for _, s := range stories {
+	for _, s := range rounds.Sample(stories, 2) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "journal")

@@ -97,6 +97,7 @@ func picture(f *state.Snapshot) string {
 
 // What the comparison predicts is what the controller then does.
 func TestPredictionsComeTrue(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(rounds.Of(3, 40)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -18,11 +19,12 @@ import (
 // registered ones. The controller must do what it can, and accept commands. Some trees
 // can't be loaded by any controller: then it resigns and tries again, like Kafka's.
 func TestALabOfEachReport(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob("../cluster/state/testdata/reports/*.json")
 	if err != nil || len(files) == 0 {
 		t.Fatal(len(files), err)
 	}
-	for _, name := range files {
+	for _, name := range rounds.Sample(files, 4) {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".json"), func(t *testing.T) {
 			t.Parallel()
 			znodes := app.LabZnodes(labtest.LoadSnapshot(t, name))

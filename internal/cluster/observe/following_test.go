@@ -232,6 +232,7 @@ func TestATopicThatComesBackIsTold(t *testing.T) {
 
 // The shadow lets the first findings go first, but a change does not wait for them, and is not missed.
 func TestAChangeStartsAShadowThatWaits(t *testing.T) {
+	t.Parallel()
 	l, settled := &listener{}, make(chan struct{})
 	s := newStageWith(t, func(o *Observer) {
 		o.opt.Reported, o.opt.Judged, o.opt.Settled = l.told, make(chan struct{}), func() { close(settled) }
@@ -249,6 +250,7 @@ func TestAChangeStartsAShadowThatWaits(t *testing.T) {
 
 // Without a screen, the last line must not be an error that is over.
 func TestFollowingAgainIsTold(t *testing.T) {
+	t.Parallel()
 	s, _ := withController(t)
 	follows := toldLast("kstate follows")
 	s.await("it follows", follows)

@@ -216,6 +216,7 @@ func TestALostConnectionAgesTheFrame(t *testing.T) {
 }
 
 func TestWhatCannotBeReadIsTold(t *testing.T) {
+	t.Parallel()
 	s := newStage(t)
 	s.set("/brokers/topics/t/partitions/1/state", `{"leader":`)
 	s.await("a notice", told("/brokers/topics/t/partitions/1/state"))

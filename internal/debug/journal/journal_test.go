@@ -246,6 +246,7 @@ func TestATornFileIsReadUpToTheTear(t *testing.T) {
 // If the disk is full, nothing may block and memory must stay limited. Once the disk works
 // again, the file must say which records are missing.
 func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
+	t.Parallel()
 	d := &disk{full: true}
 	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
@@ -284,6 +285,7 @@ func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
 // If the disk hangs, the controller may wait for a second at most, and the Status must say
 // so.
 func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
+	t.Parallel()
 	d := &disk{hold: make(chan struct{}), begun: make(chan struct{}, 1)}
 	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
@@ -309,6 +311,7 @@ func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
 
 // If the disk is only slow, the writer waits for it and loses nothing.
 func TestASlowDiskLosesNothing(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "j")
 	w := create(t, Options{Path: path, QueueBytes: 10 * entryBytes})
 	for i := range 20_000 {

@@ -299,7 +299,7 @@ func TestEvidenceOfTheReports(t *testing.T) {
 // The same of the report trees with one znode gone, and with one that holds
 // something else.
 func TestEvidenceOfBrokenTrees(t *testing.T) {
-	every, n := rounds.Of(7, 1), 0 // the trees are much alike
+	every, n := rounds.Tiered(29, 7, 1), 0 // the trees are much alike
 	eachReport(t, func(t *testing.T, r *report) {
 		if len(r.tree.Znodes) > 100 {
 			return // the wide one

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"kstate/internal/testkit/rounds"
 )
 
 // configVariable turns this test binary into a server. The tests of go-zookeeper start a
@@ -85,8 +87,8 @@ var threeServers = []string{"TestIntegration_BasicCluster", "TestIntegration_Cli
 // TestTheClientsOwnSuitePasses runs the unmodified tests of go-zookeeper against our
 // server. They mostly wait, so all of them run at the same time, each in its own process.
 func TestTheClientsOwnSuitePasses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs go-zookeeper's test suite: not in -short")
+	if testing.Short() || !rounds.Thorough() {
+		t.Skip("builds and runs go-zookeeper's test suite: only with KSTATE_THOROUGH=1, and not in -short")
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("needs the go command")
