@@ -218,7 +218,6 @@ func TestOldServerIsReadOneByOne(t *testing.T) {
 // had already carried it out, a create now gets NODEEXISTS, and a conditional set
 // BADVERSION.
 func TestLostAnswersAreAskedForAgain(t *testing.T) {
-	t.Parallel()
 	l := newLab(t)
 	l.seed("/controller_epoch=1", "/brokers/topics/t=a", "/brokers/topics/u=a")
 	resent := newStream[Resend]()

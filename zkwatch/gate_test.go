@@ -185,7 +185,6 @@ func TestPermitsAreExactAndUsedOnce(t *testing.T) {
 // Writes with the ZooKeeper client directly, as a bug might, without the check in Do. The
 // write must not be sent, and reads must still work.
 func TestClosedGateHoldsBelowTheClient(t *testing.T) {
-	t.Parallel()
 	l := newLab(t)
 	l.seed("/brokers/topics/t=a")
 	c := l.connect(Options{})

@@ -78,7 +78,6 @@ func errorOf(r model.Result) error {
 }
 
 func TestFailedReadsAreRepeated(t *testing.T) {
-	t.Parallel()
 	for name, read := range readers {
 		for skip := range 2 { // the second read of a parent lists its children
 			t.Run(name, func(t *testing.T) {

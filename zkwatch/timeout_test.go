@@ -43,7 +43,6 @@ func TestCallsEndWithAUselessServer(t *testing.T) {
 	t.Parallel()
 	for _, u := range useless {
 		t.Run(u.name, func(t *testing.T) {
-			t.Parallel()
 			l := newLab(t)
 			l.seed("/brokers/ids", "/brokers/topics/t=x")
 			c := l.connect(Options{SessionTimeout: time.Second})
@@ -92,7 +91,6 @@ func TestTheRateLimitCostsNoPatience(t *testing.T) {
 // A controller's call waits until the server is sound again. Until then, the operator sees
 // since when nothing works, although the connection comes back again and again.
 func TestAnOutageLastsUntilAnAnswer(t *testing.T) {
-	t.Parallel()
 	l := newLab(t)
 	l.seed("/a")
 	states := newStream[State]()

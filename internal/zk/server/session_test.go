@@ -114,7 +114,6 @@ func TestCloseSessionSendsItsEventsThenTheReplyThenEnds(t *testing.T) {
 }
 
 func TestASilentSessionExpiresAndIsToldSo(t *testing.T) {
-	t.Parallel()
 	store, _ := quietStore(t)
 	store.opt.Now = nil
 	s := serveStore(t, store, func(o *ServerOptions) { o.TickTime = 100 * time.Millisecond })
