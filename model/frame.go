@@ -426,6 +426,8 @@ type Frame struct {
 	ContinuesAt int64
 	// ContinuedAt is when the last pause ended by itself; 0 if the operator has paused or continued since.
 	ContinuedAt int64
+	// ContinuedBecause is what ended that pause, such as "broker 2 died"; empty if it timed out.
+	ContinuedBecause string
 	// Urgent is what waits behind a pause while clients suffer, such as "broker 2 is down"; empty if nothing does.
 	Urgent     string
 	Position   uint64 // of the next step; a StepBy has to name it

@@ -94,7 +94,11 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	}
 	read := d.backAt >= f.ContinuedAt && f.Now-d.backAt >= errorMillis
 	if f.ContinuedAt > 0 && !read && d.notice.text == "" {
-		out = append(out, span{warn, "the pause timed out at " + d.clock(f.ContinuedAt) + " "})
+		text := "the pause timed out at " + d.clock(f.ContinuedAt)
+		if f.ContinuedBecause != "" {
+			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause
+		}
+		out = append(out, span{warn, text + " "})
 	}
 	return out
 }

@@ -8,7 +8,9 @@ import (
 	"syscall"
 	"testing"
 
+	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -73,6 +75,20 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 		_, code := l.Store().Exists("/kafka" + model.ControllerPath)
 		return code == server.NoNode
 	})
+}
+
+// Without --dead-man, the death of a leader ends a pause, and the screen says so, also after a key.
+func TestThePauseEndsWhenALeaderDies(t *testing.T) {
+	t.Parallel()
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	l.Do(model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
+	p := openPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--paused")
+	p.await(testTimeout, "that it is paused", holding("PAUSED"))
+	l.Do(model.KillBroker{Broker: 2})
+	p.await(testTimeout, "why it continues", holding("RUNNING", "broker 2 died while it led"))
+	p.keys("2")
+	p.await(testTimeout, "the reason after a key", holding("the pause ended at", "broker 2 died"))
 }
 
 // freePort returns a local port that was free a moment ago.

@@ -52,6 +52,8 @@ type ControlOptions struct {
 	// Say gets the messages for an operator who doesn't see the screen, for example before
 	// it opens.
 	Say func(string)
+	// ResumeOnLeaderDeath ends a pause at once when a broker that leads partitions dies.
+	ResumeOnLeaderDeath bool
 }
 
 // Control runs kstate as the controller of real brokers.
@@ -208,6 +210,7 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	eng := engine.New(cfg)
 	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
+	options.ResumeOnLeaderDeath = c.opt.ResumeOnLeaderDeath
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}

@@ -3,6 +3,7 @@ package debugger
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"kstate/model"
@@ -32,13 +33,55 @@ func (s *Session) deadMan() time.Duration {
 	if urgent := s.urgent(); urgent != "" {
 		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, urgent)
 	}
-	s.run()
-	s.heldSince, s.continuedAt = 0, now
+	s.endPause("")
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
 		s.pace, text = 0, text+"; breakpoints and slow motion are off"
 	}
 	s.notice(model.Warn, text)
 	return 0
+}
+
+// resumeIfLeaderDied ends a pause or slow motion when a broker that leads partitions loses its registration:
+// those partitions take no writes until the controller acts. Breakpoints stay on, and one that has stopped the
+// controller keeps it stopped, because they are how an operator asks to see a failover.
+//
+// The controller watches each broker's znode, so the input names the broker before the controller has read anything.
+func (s *Session) resumeIfLeaderDied(in model.Input) {
+	fired, ok := in.(*model.WatchFired)
+	if !ok || fired.Kind != model.NodeDeleted || !s.opt.ResumeOnLeaderDeath || s.onStandby() {
+		return
+	}
+	held := s.mode == paused || s.mode == stepping || s.pace > 0
+	if !held || s.atBreakpoint() {
+		return
+	}
+	v := s.opt.Engine.View()
+	for _, id := range v.LiveOrShuttingDown() {
+		if fired.Path != model.BrokerIDPath(id) || v.Leads(id) == 0 {
+			continue
+		}
+		cause := fmt.Sprintf("broker %d died", id)
+		text := fmt.Sprintf("%s while it led %s: the controller continues", cause, model.Plural(v.Leads(id), "partition"))
+		if s.pace > 0 {
+			s.pace = 0
+			text += "; slow motion is off"
+		}
+		s.endPause(cause)
+		s.notice(model.Warn, text)
+	}
+}
+
+// atBreakpoint tells whether a breakpoint has stopped the controller, and no step was taken since. One on a
+// finding arrives as a Pause command, so only the reason shows it.
+func (s *Session) atBreakpoint() bool {
+	return s.mode == paused && strings.HasPrefix(s.stopReason, "breakpoint ")
+}
+
+// endPause continues without the operator. The cause is empty if the time is up.
+func (s *Session) endPause(cause string) {
+	s.run()
+	s.heldSince = 0
+	s.continuedAt, s.continuedBecause = s.opt.Clock(), cause
 }
 
 // extendsPause tells whether a command gives the operator more time. While something urgent waits, only one that

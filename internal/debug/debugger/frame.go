@@ -68,6 +68,9 @@ func (s *Session) frame() model.Frame {
 		f.Run = model.Running
 	}
 	f.ContinuesAt, f.ContinuedAt, f.Urgent = s.continuesAt(), s.continuedAt, s.urgent()
+	if f.ContinuedAt > 0 {
+		f.ContinuedBecause = s.continuedBecause
+	}
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.partitionMove})
 	f.Edges.Take(&model.Record{Step: s.replicaMove})

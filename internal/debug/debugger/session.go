@@ -42,6 +42,8 @@ type Options struct {
 	Paused   bool          // pause at the first step; in control mode, after the takeover
 	Begun    bool          // the engine has already had its Started input
 	Fork     *Fork         // if the engine is that of a fork; it needs Begun
+
+	ResumeOnLeaderDeath bool // a pause ends when a broker that leads partitions dies
 }
 
 const (
@@ -117,6 +119,8 @@ type Session struct {
 	resigning      bool
 	resigned       chan struct{}
 	generation     int // one more with each reset, so that late results of an old engine are dropped
+
+	continuedBecause string // see model.Frame
 }
 
 // callJob is a call to perform outside the loop, for the engine of one generation.
@@ -350,6 +354,7 @@ func (s *Session) accept(in model.TimedInput) {
 	}
 	r := s.record(model.Record{At: in.At, Input: in.Of})
 	s.noteDeposition(in.Of)
+	s.resumeIfLeaderDied(in.Of)
 	s.opt.Engine.Accept(in)
 	s.checkBreakpoints(&r)
 }

@@ -1,0 +1,89 @@
+package debugger_test
+
+import (
+	"testing"
+	"time"
+
+	"kstate/internal/debug/debugger"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+func TestThePauseWhenABrokerDies(t *testing.T) {
+	t.Parallel()
+	const leader, follower = 0, 1
+	newTopic := func(o *outside, f *front) model.Frame {
+		o.change(func() { o.createTopic("late") })
+		return f.await("the event is held", held)
+	}
+	pause := func(_ *outside, f *front) {
+		f.Do(model.Pause{})
+		f.await("it is paused", paused)
+	}
+	step := func(f *front, at model.Frame) {
+		f.Do(model.StepBy{Grain: model.IOGrain, Position: at.Position})
+		f.await("a step is taken", func(x *model.Frame) bool { return held(x) && x.Position > at.Position })
+	}
+	slowMotion := func(_ *outside, f *front) {
+		f.Do(model.ChangePace{Slower: true})
+		f.await("the pace", func(x *model.Frame) bool { return x.Pace > 0 })
+	}
+	for name, c := range map[string]struct {
+		hold       func(*outside, *front)
+		breakpoint string
+		dies       int32
+		deadManSet bool
+		because    string // why the pause ends; empty if it does not
+		stopReason string // of the pause afterwards; empty if the failover completes
+	}{
+		"an idle pause": {hold: pause, because: "broker 0 died"},
+		"slow motion":   {hold: slowMotion, because: "broker 0 died"},
+		"between steps": {hold: func(o *outside, f *front) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
+		"a step after a breakpoint": {hold: func(o *outside, f *front) { step(f, newTopic(o, f)) },
+			breakpoint: "event=TopicChange begin", because: "broker 0 died"},
+
+		"a follower dies":     {hold: pause, dies: follower, stopReason: "paused on request"},
+		"--dead-man is given": {hold: pause, deadManSet: true, stopReason: "paused on request"},
+		"a breakpoint in the failover": {hold: pause,
+			breakpoint: "state=OfflinePartition", stopReason: "breakpoint 1: state=OfflinePartition"},
+		"stopped at a breakpoint": {hold: func(o *outside, f *front) { newTopic(o, f) },
+			breakpoint: "event=TopicChange begin", stopReason: "breakpoint 1: event=TopicChange begin"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			const now = 1_000_000 // the clock stands still, so no pause times out
+			o := newOutside(1)
+			options := o.options()
+			options.Mode, options.Clock = model.ControlMode, func() int64 { return now }
+			options.DeadMan, options.ResumeOnLeaderDeath = 20*time.Second, !c.deadManSet
+			options.Breakpoints = &debugger.Breakpoints{}
+			f := open(t, o, options)
+			f.await("the controller is up", active)
+			if c.breakpoint != "" {
+				if err := options.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: c.breakpoint}}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			c.hold(o, f)
+			o.change(func() { o.store.Apply(0, server.Delete(model.BrokerIDPath(c.dies), -1)) })
+
+			if c.stopReason != "" {
+				x := f.await("the failover waits", func(x *model.Frame) bool {
+					return held(x) && x.StopReason == c.stopReason && x.Urgent == "a broker has stopped or started"
+				})
+				if x.ContinuesAt != now+20_000 || x.ContinuedBecause != "" {
+					t.Errorf("it continues at %d, and has continued because %q", x.ContinuesAt, x.ContinuedBecause)
+				}
+				return
+			}
+			x := f.await("the failover is complete", func(x *model.Frame) bool { return idle(x) && x.View.Leads(leader) == 0 })
+			if x.Run != model.Running || x.Pace != 0 || x.ContinuedAt != now || x.ContinuedBecause != c.because {
+				t.Errorf("%s at pace %d, continued at %d because %q", x.Run, x.Pace, x.ContinuedAt, x.ContinuedBecause)
+			}
+			const told = model.Pattern("broker 0 died while it led 1 partition: the controller continues")
+			if last := x.Notices[len(x.Notices)-1]; !told.In(last.Text) {
+				t.Errorf("the last notice is %q", last.Text)
+			}
+		})
+	}
+}
