@@ -456,6 +456,8 @@ type Frame struct {
 	History  HistoryView
 	Resets   int // how often the history has begun anew
 	Doubts   int // how many parts of a replayed past are damaged or missing
+	// Summary is the conclusion of Kafka's logs, the same at each of their moments; nil for any other source.
+	Summary  []SummaryEntry
 	Open     *OpenRequests
 	Channels []Channel
 	// ReachedBy are the brokers that have sent a request to kstate's listener, in control mode.
