@@ -21,13 +21,13 @@ func TestDrillDuringWork(t *testing.T) {
 	seeds := rounds.Tiered(2, 12, 120)
 	holdWork(t, drill.OnLab(), labsAtOnce/2, seeds, func(seed int) drill.Work {
 		jobs := []drill.Job{allJobs[seed%len(allJobs)], allJobs[(seed+3)%len(allJobs)]}
-		return drill.Work{Jobs: jobs, Held: []drill.Job{drill.Requests[seed%len(drill.Requests)]}}
+		return drill.Work{Jobs: jobs, Held: []drill.Job{drill.Requests[seed%len(drill.Requests)]}, LeaderDies: seed%2 == 1}
 	})
 }
 
 func TestRealDrillDuringWork(t *testing.T) {
 	holdWork(t, drill.OnKafka(realkafka.Require(t, "3.9.2")), 1, 2, func(int) drill.Work {
-		return drill.Work{Jobs: allJobs, Held: drill.Requests}
+		return drill.Work{Jobs: allJobs, Held: drill.Requests, LeaderDies: true}
 	})
 }
 
@@ -81,6 +81,7 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 		"a torn reading":   {drill.WorkIsNoFault, running, lying("audit", exitFound, `{"problems": [{"kind": "partition-not-initialized"}]}`)},
 		"a rash remedy":    {drill.WorkIsNoFault, running, lying("audit", exitOK, `{"problems": [], "advice": [{"order": [{"action": "restart"}]}]}`)},
 		"endless patience": {drill.StallIsFound, held, stuckAfter(time.Hour)},
+		"blind trust":      {drill.StallIsFound, drill.Work{Seed: 1, LeaderDies: true}, lying("check", exitOK, "")},
 		"useless advice":   {drill.StallIsEnded, held, lying("controller move", exitOK, "")},
 	} {
 		playing.Go(func() {

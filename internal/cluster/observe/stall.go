@@ -2,7 +2,6 @@ package observe
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -21,15 +20,10 @@ type stall struct {
 // checkStall reports when the backlog begins or ceases to blame the controller.
 func (o *Observer) checkStall(now int64) {
 	o.survey.Tick(now, o.patience, false)
-	// The observer does not ask the brokers, so it leaves the work that may wait for them to the findings.
-	tasks := slices.DeleteFunc(o.survey.Backlog().Tasks(state.InProgress, state.AgeUnknown, state.Stuck),
-		func(t state.Task) bool { return t.AwaitsBrokers })
-	var idle time.Duration
-	for _, t := range tasks {
-		idle = max(idle, t.Idle)
-	}
+	backlog := o.survey.Backlog()
+	idle := backlog.Idle()
 	o.following.shadow.Suspect(idle >= suspicionTimeout)
-	stuck := slices.DeleteFunc(tasks, func(t state.Task) bool { return t.Status != state.Stuck })
+	stuck := backlog.Tasks(state.Stuck)
 	if len(stuck) == 0 {
 		o.endStall(now)
 		return

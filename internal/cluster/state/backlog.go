@@ -19,6 +19,7 @@ const (
 	ElectLeader             // of a topic's partitions whose in-sync replica has come back
 	ReplaceBroker           // that is down, as a leader
 	HandleMoves             // the request in /admin
+	DropMoves               // of a topic, from that request, because they name partitions that are gone
 	HandleElection          // the same
 	ReadISRChanges
 	ReadLogDirEvents
@@ -46,6 +47,8 @@ func (id TaskID) String() string {
 		return fmt.Sprintf("replaced broker %d, which is down, as a leader", id.Broker)
 	case HandleMoves:
 		return "handled the request for a reassignment"
+	case DropMoves:
+		return "removed the obsolete request to reassign " + topic
 	case HandleElection:
 		return "run the requested preferred election"
 	}
@@ -59,7 +62,7 @@ func (id TaskID) Path() string {
 		return model.DeleteTopicPath(id.Topic)
 	case ReplaceBroker:
 		return model.BrokerIDPath(id.Broker)
-	case HandleMoves:
+	case HandleMoves, DropMoves:
 		return model.ReassignPartitionsPath
 	case HandleElection:
 		return model.PreferredReplicaElectionPath
@@ -76,25 +79,37 @@ type TaskStatus uint8
 
 // The judgements.
 const (
-	// NotPending is work whose next step is not the controller's: there is none, or something blocks it. The rules
-	// name what that is.
+	// NotPending is work whose next step is not the controller's: there is none, or something that the rules name
+	// blocks it at any age.
 	NotPending TaskStatus = iota
 	AgeUnknown
-	InProgress // it is young, or the controller is busy
-	Stuck
+	InProgress // it is young, its queue advances, or it waits its turn behind other work
+	Blocked    // a deletion has stood still, and the brokers have shown for which of them it waits
+	LeftOver   // an old request for something that is gone; Kafka will not act on it
+	Overdue    // it has waited too long, and the evidence fits more than one cause
+	Stuck      // its next step is certainly the controller's, which has stopped
 )
 
-// Task is work whose next step is the controller's, and that nothing is known to block.
+// Task is work that waits for the controller, or for the brokers' answers to it.
 type Task struct {
 	TaskID
 	Status TaskStatus
+	Waited time.Duration // for which the task itself has stood still; 0 if not known
 	Idle   time.Duration // for which it has waited while the controller advanced nothing; 0 if not known
 	// AwaitsBrokers tells that the controller has begun, and may be waiting for their answers.
 	AwaitsBrokers bool
+	// Undeleted are the brokers that have said that they still have logs of a topic whose deletion has begun.
+	Undeleted []int32
 
-	ready int64 // since when it can be done, by ZooKeeper's clock; 0 if not known
-	// momentary tells that the same znodes are damage, and not the controller's fault, if they last.
-	momentary bool
+	// Times by ZooKeeper's clock; 0 if not known.
+	ready    int64 // since when it can be done
+	advanced int64 // the controller's last write for it
+
+	znodesLeft     int  // that a deletion has yet to remove; a znode that goes leaves no time
+	partlyDeleted  bool // a broker has said that it has no log of the topic any more
+	obsolete       bool // what it asks for is gone
+	momentary      bool // the same znodes are damage, and not the controller's fault, if they last
+	mayBeRecreated bool // the controller may ignore it for good, as a topic that it still remembers
 }
 
 // Backlog is the one judgement of pending work. It never changes.
@@ -106,18 +121,25 @@ type Backlog struct {
 	elected    int64         // the same for its election
 	takeover   time.Duration // that a new controller gets in addition
 	leaderless bool          // brokers are up, and none is the controller
+	piledUp    bool          // more waits than a working controller is ever caught with
+
+	stopped bool   // see ControllerStopped
+	doubt   TaskID // see ControllerInDoubt
 }
 
 // Backlog is that of the snapshot, or of the last Tick.
 func (s *Cluster) Backlog() *Backlog { return new(s.backlog) }
 
-// Status judges a task.
-func (b *Backlog) Status(id TaskID) TaskStatus {
+// Task finds a task. One that is not listed is NotPending.
+func (b *Backlog) Task(id TaskID) Task {
 	if i, found := b.index[id]; found {
-		return b.tasks[i].Status
+		return b.tasks[i]
 	}
-	return NotPending
+	return Task{TaskID: id}
 }
+
+// Status judges a task.
+func (b *Backlog) Status(id TaskID) TaskStatus { return b.Task(id).Status }
 
 // Tasks lists those with one of these judgements.
 func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
@@ -127,6 +149,24 @@ func (b *Backlog) Tasks(status ...TaskStatus) (list []Task) {
 		}
 	}
 	return list
+}
+
+// ControllerStopped tells that the controller is to blame: a task is Stuck, or a source without times shows more
+// pending work than a working controller would leave.
+func (b *Backlog) ControllerStopped() bool { return b.stopped }
+
+// ControllerInDoubt names a task that a controller which has stopped would explain, without being proof of that.
+// There is none if the controller has shown that it works, or if the source has no times.
+func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) { return b.doubt, b.doubt.Kind != 0 }
+
+// Idle is the longest time for which the controller has advanced nothing while the next step was certainly its own.
+func (b *Backlog) Idle() (idle time.Duration) {
+	for i := range b.tasks {
+		if task := &b.tasks[i]; !task.AwaitsBrokers && !task.obsolete {
+			idle = max(idle, task.Idle)
+		}
+	}
+	return idle
 }
 
 // Agrees tells whether another backlog has the same tasks and judgements.
@@ -139,45 +179,6 @@ func (b *Backlog) NeedsSecondLook() bool {
 	return b.leaderless || slices.ContainsFunc(b.tasks, func(t Task) bool {
 		return t.Status == AgeUnknown || t.Status == InProgress && t.momentary
 	})
-}
-
-func (b *Backlog) advancedSince(first *Backlog) bool {
-	return b.wrote > first.wrote || slices.ContainsFunc(first.tasks, func(was Task) bool {
-		i, still := b.index[was.TaskID]
-		return !was.momentary && (!still || b.tasks[i].ready != was.ready)
-	})
-}
-
-func (b Backlog) judged(t *Timing) Backlog {
-	b.tasks = slices.Clone(b.tasks)
-	for i := range b.tasks {
-		task := &b.tasks[i]
-		task.Status, task.Idle = b.judge(task, t)
-	}
-	return b
-}
-
-func (b *Backlog) judge(task *Task, t *Timing) (TaskStatus, time.Duration) {
-	ready := t.local(task.ready)
-	if task.Kind == ReplaceBroker { // a broker that goes leaves no time
-		ready = t.Departed[task.Broker]
-	}
-	age, ageKnown := t.since(ready)
-	idle, idleKnown := t.since(max(ready, t.local(b.wrote), t.Advanced))
-	term, _ := t.since(t.local(b.elected))
-	switch {
-	case t.Supervised, task.momentary && (!ageKnown || age >= t.SecondLook):
-		return NotPending, 0
-	case task.momentary, t.Advanced != 0 && t.Advanced == t.Now:
-		return InProgress, 0
-	case !ageKnown || !idleKnown:
-		return AgeUnknown, 0
-	case idle < t.StuckAfter, term < t.StuckAfter+b.takeover:
-		return InProgress, idle
-	case !t.Watched:
-		return AgeUnknown, idle
-	}
-	return Stuck, idle
 }
 
 // Undone says what the controller has not done, in words that can follow "it".

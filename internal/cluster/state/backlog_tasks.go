@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"kstate/model"
@@ -10,22 +11,34 @@ import (
 // takeoverRate is for how many partitions a new controller gets one second more.
 const takeoverRate = 5_000
 
+// ManyNotifications is more unread notifications than a working controller leaves: it deletes them as they come.
+const ManyNotifications = 10
+
 // taskLister finds the work in a cluster whose next step is the controller's.
 type taskLister struct {
 	*Cluster
 	Backlog
+
+	// These are worked out when the first task needs them.
+	localAddresses  func() map[int32]LocalAddress
+	crowdedMarkers  func() map[string]bool
+	failingElection func() (model.TopicPartition, error)
 }
 
-// listBacklog has no judgements yet. Without a controller there are no tasks: that blocks them all.
+// listBacklog has no judgements yet. There are no tasks without a controller, or with one that has lost a watch:
+// that explains them all.
 func (s *Cluster) listBacklog() Backlog {
-	if role := s.Role().Status; role != model.ControllerActive || s.Pasted() {
+	if role := s.Role().Status; role != model.ControllerActive || s.Pasted() || s.LostWatch() != "" {
 		return Backlog{leaderless: role == model.ControllerAbsent && len(s.registered) > 0}
 	}
-	l := &taskLister{s, Backlog{
+	l := &taskLister{Cluster: s, Backlog: Backlog{
 		index:    map[TaskID]int{},
 		elected:  s.controller.Stat.Ctime,
 		takeover: time.Duration(s.cluster.PartitionCount()/takeoverRate) * time.Second,
 	}}
+	l.localAddresses = sync.OnceValue(func() map[int32]LocalAddress { return LocalAddresses(s.View(), s.config.Listener()) })
+	l.crowdedMarkers = sync.OnceValue(s.markersWithChildren)
+	l.failingElection = sync.OnceValues(func() (model.TopicPartition, error) { return FailingElection(s.View(), s.readableZnode) })
 	isrChanges := s.Children(model.IsrChangeNotificationPath)
 	l.wrote = l.lastWrite(isrChanges)
 	known := s.Coverage()
@@ -44,6 +57,9 @@ func (s *Cluster) listBacklog() Backlog {
 	l.addMoveRequest()
 	l.addNotifications(ReadISRChanges, isrChanges)
 	l.addNotifications(ReadLogDirEvents, s.Children(model.LogDirEventNotificationPath))
+	_, electing := l.index[TaskID{Kind: HandleElection}]
+	deleting := slices.ContainsFunc(l.tasks, func(t Task) bool { return t.Kind == DeleteTopic && !t.obsolete })
+	l.piledUp = len(isrChanges) >= ManyNotifications || electing && deleting
 	return l.Backlog
 }
 
@@ -83,42 +99,6 @@ func (s *Cluster) RegisteredAt(ids ...int32) (at int64) {
 	return at
 }
 
-func (l *taskLister) addDeletion(te *topic, t *model.Topic) {
-	marker, _ := l.Znode(model.DeleteTopicPath(te.name))
-	if len(l.ineligible(te)) > 0 || l.MarkerAccess().NoDelete || l.DeletionWaitsFor(te.name) != model.NoBroker {
-		return
-	}
-	task := Task{TaskID: TaskID{Kind: DeleteTopic, Topic: te.name}, AwaitsBrokers: hasBegunDeletion(t)}
-	task.ready = max(marker.Stat.Ctime, l.RegisteredAt(hostsOf(t)...))
-	l.add(task)
-}
-
-func hostsOf(t *model.Topic) (ids []int32) {
-	for _, p := range t.Partitions() {
-		ids = append(ids, model.Without(p.Assignment.Replicas, ids)...)
-	}
-	return ids
-}
-
-func hasBegunDeletion(t *model.Topic) bool {
-	return t == nil || t.PartitionCounts[model.OnlinePartition] == 0
-}
-
-// DeletionWaitsFor is a broker that is up, and by its answers can't delete its replicas of a topic; or NoBroker.
-func (s *Cluster) DeletionWaitsFor(topic string) int32 {
-	t := s.cluster.Topic(topic)
-	for _, id := range hostsOf(t) {
-		b := s.Answer(id)
-		if b == nil {
-			continue
-		}
-		if b.HasFailedDir() || s.ShuttingDown(id) != No || hasBegunDeletion(t) && s.MayLead(id).Defect != NoDefect {
-			return id
-		}
-	}
-	return model.NoBroker
-}
-
 func (l *taskLister) addPartitions(te *topic, t *model.Topic) {
 	if t.Reassigning == 0 && t.PartitionCounts[model.OnlinePartition] == t.PartitionCount() {
 		return
@@ -136,7 +116,9 @@ func (l *taskLister) addPartitions(te *topic, t *model.Topic) {
 			}
 		case !slices.ContainsFunc(p.ISR(), l.cluster.IsLive), l.Writers(model.TopicPartitionStatePath(tp)) != nil:
 		case p.Leader() >= 0:
-			l.add(Task{TaskID: TaskID{Kind: ReplaceBroker, Broker: p.Leader()}})
+			if _, err := l.failingElection(); err == nil {
+				l.add(Task{TaskID: TaskID{Kind: ReplaceBroker, Broker: p.Leader()}})
+			}
 		default: // a failed log directory looks the same
 			l.add(Task{TaskID: TaskID{Kind: ElectLeader, Topic: te.name}, ready: l.RegisteredAt(p.ISR()...), momentary: true})
 		}
@@ -155,12 +137,14 @@ func (l *taskLister) addCreation(te *topic, tp model.TopicPartition, p *model.Pa
 	}
 	task := Task{TaskID: TaskID{Kind: CreateTopic, Topic: te.name}, ready: te.written}
 	registered := l.RegisteredAt(p.Assignment.Replicas...)
-	onlyAdded := te.version > 0 && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < tp.Partition
-	begun := te.hadPartitions && !onlyAdded
-	passedOver := l.wrote > max(te.written, registered)+l.timing.StuckAfter.Milliseconds()
+	added := te.looksAdded(tp.Partition)
+	begun := te.hadPartitions && !added
+	passedOver := l.timing.Now != 0 && l.wrote > max(te.written, registered)+l.timing.StuckAfter.Milliseconds()
+	certainlyAdded := added && l.pruned != nil && !l.pruned[te.name]
+	task.mayBeRecreated = passedOver && !certainlyAdded
 	logs := l.brokersHaveLogs(tp, p)
 	mayBeRemoved := l.pruned[te.name] || l.pruned == nil && begun
-	task.momentary = logs == Yes || passedOver || mayBeRemoved && logs != No
+	task.momentary = logs == Yes || mayBeRemoved && logs != No
 	task.ready = max(task.ready, registered)
 	if begun {
 		task.ready = max(task.ready, te.writtenBelow)
@@ -182,7 +166,7 @@ func (l *taskLister) addElection() {
 	}
 }
 
-// addMoveRequest looks for an entry that the controller has yet to start, or to remove.
+// addMoveRequest looks for the entries that the controller has yet to start, or to remove.
 func (l *taskLister) addMoveRequest() {
 	z, there := l.Znode(model.ReassignPartitionsPath)
 	if !there {
@@ -192,13 +176,25 @@ func (l *taskLister) addMoveRequest() {
 	for _, e := range list {
 		switch p := l.cluster.Partition(e.TopicPartition); {
 		case l.LackAt(model.TopicPath(e.Topic)) != nil, model.Repeats(e.Replicas):
-		case p != nil && (p.Reassigning || !p.IsOnline()):
-		case p != nil && slices.Equal(p.Assignment.Replicas, e.Replicas) && !l.allInSync(p, e.Replicas):
+		case p == nil, l.OutlivedByMoveRequest(e.TopicPartition):
+			// The controller writes the request again whenever another entry is done, so only its creation dates this one.
+			l.add(Task{TaskID: TaskID{Kind: DropMoves, Topic: e.Topic}, ready: z.Stat.Ctime, obsolete: true})
+		case p.Reassigning || !p.IsOnline():
+		case slices.Equal(p.Assignment.Replicas, e.Replicas) && !l.allInSync(p, e.Replicas):
 		default:
 			l.add(Task{TaskID: TaskID{Kind: HandleMoves}, ready: z.Stat.Mtime})
-			return
 		}
 	}
+}
+
+// OutlivedByMoveRequest tells that an entry of the request in /admin is for an earlier topic of the same name. The
+// present controller ignores it, and the next one would carry it out on the new topic.
+// Kafka: KafkaController.processZkPartitionReassignment.
+func (s *Cluster) OutlivedByMoveRequest(tp model.TopicPartition) bool {
+	z, _ := s.Znode(model.ReassignPartitionsPath)
+	p := s.cluster.Partition(tp)
+	lastRead := max(z.Stat.Czxid, s.controllerCzxid())
+	return p != nil && !p.Reassigning && z.Stat.Czxid > 0 && s.TopicCzxid(tp.Topic) > lastRead
 }
 
 func (l *taskLister) addNotifications(kind TaskKind, oldestFirst []model.Znode) {

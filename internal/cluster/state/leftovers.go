@@ -31,7 +31,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 		return NoLeftover
 	case p.Unreadable != "":
 		return LostState
-	case s.IsBeingCreated(tp), s.changing.Partition(tp), !s.hasLogs(tp, p):
+	case s.IsBeingCreated(tp), s.IsAdded(tp), s.changing.Partition(tp), !s.hasLogs(tp, p):
 		return NoLeftover
 	case len(s.entry(tp.Topic).znodes) > 0 || s.entry(tp.Topic).hadPartitions || v.Topic(tp.Topic).ID.IsZero():
 		return LostState
@@ -45,6 +45,34 @@ func (s *Cluster) IsBeingCreated(tp model.TopicPartition) bool {
 	p := s.cluster.Partition(tp)
 	return (status == InProgress || status == Stuck) && p != nil && p.Leadership == nil && p.Unreadable == "" &&
 		slices.ContainsFunc(p.Assignment.Replicas, s.cluster.IsLive)
+}
+
+// IsNew is IsBeingCreated, as long as that is in progress.
+func (s *Cluster) IsNew(tp model.TopicPartition) bool {
+	return s.backlog.Status(TaskID{Kind: CreateTopic, Topic: tp.Topic}) == InProgress && s.IsBeingCreated(tp)
+}
+
+// IsAdded tells that a partition without a state was added to an existing topic, at whatever time, and that nothing
+// shows it to have had a state before.
+func (s *Cluster) IsAdded(tp model.TopicPartition) bool {
+	te := s.entry(tp.Topic)
+	p := s.cluster.Partition(tp)
+	if p == nil || p.Assignment == nil || p.Leadership != nil || !te.looksAdded(tp.Partition) {
+		return false
+	}
+	passedOver := s.backlog.Task(TaskID{Kind: CreateTopic, Topic: tp.Topic}).mayBeRecreated
+	return !passedOver && !s.pruned[tp.Topic] && s.brokersHaveLogs(tp, p) != Yes
+}
+
+// MayHaveLostState tells that an added partition can't be told from a last one whose znodes were removed by hand.
+func (s *Cluster) MayHaveLostState(tp model.TopicPartition) bool {
+	return s.IsAdded(tp) && s.pruned == nil && s.brokersHaveLogs(tp, s.cluster.Partition(tp)) != No
+}
+
+// looksAdded tells that the topic's znode has been written again, and that only partitions before this one have znodes.
+func (te *topic) looksAdded(n int32) bool {
+	rewritten := te.version > 0 || te.czxid == 0 // a source without transaction ids may lack versions too
+	return rewritten && len(te.znodes) > 0 && te.znodes[len(te.znodes)-1] < n
 }
 
 // hasLogs tells whether a broker that is up has a log of a partition that has no state znode.

@@ -14,10 +14,16 @@ import (
 type Patience struct {
 	StuckAfter time.Duration // without advancing anything, while work waits for it
 	SecondLook time.Duration // for which kstate itself must have seen that
+	// OverdueAfter is for how long work may wait its turn while the controller does other work; 0 is the default.
+	OverdueAfter time.Duration
+}
+
+func (p Patience) overdueAfter() time.Duration {
+	return cmp.Or(p.OverdueAfter, DefaultPatience.OverdueAfter)
 }
 
 // DefaultPatience applies unless a test shortens it.
-var DefaultPatience = Patience{StuckAfter: 90 * time.Second, SecondLook: 3 * time.Second}
+var DefaultPatience = Patience{StuckAfter: 90 * time.Second, SecondLook: 3 * time.Second, OverdueAfter: 10 * time.Minute}
 
 type patienceKey struct{}
 
@@ -42,9 +48,16 @@ type Timing struct {
 	Watched  bool
 	Advanced int64           // when kstate last saw the controller finish something; 0 if never
 	Departed map[int32]int64 // since when it has seen these brokers down; replaced, never changed
+	Served   []Served        // within StuckAfter; replaced, never changed
 	// Supervised tells that the controller is kstate's own, and is idle or held by the operator. Nothing is in
 	// progress then, however young it is.
 	Supervised bool
+}
+
+// Served records that kstate has seen pending work end or advance.
+type Served struct {
+	At    int64 // by kstate's clock
+	Ready int64 // since when that work could be done, by ZooKeeper's clock
 }
 
 // local converts the time of a znode. It is 0 if that is not known.
@@ -83,11 +96,18 @@ func (s *Cluster) Timing() Timing { return s.timing }
 
 // CompareWith makes this cluster the second look at an earlier backlog.
 func (s *Cluster) CompareWith(first *Backlog) {
-	s.timing.Watched = true
-	if s.backlog.advancedSince(first) {
-		s.timing.Advanced = s.timing.Now
+	t := &s.timing
+	t.Watched = true
+	wrote := s.backlog.wrote > first.wrote
+	if wrote && first.wrote > 0 { // that write was a moment ago, whatever its time says
+		t.Skew = s.backlog.wrote - t.Now
 	}
-	s.backlog = s.backlog.judged(&s.timing)
+	ready, served := s.backlog.servedSince(first)
+	if wrote || served {
+		t.Advanced = t.Now
+	}
+	t.noteServed(ready)
+	s.backlog = s.backlog.judged(t)
 }
 
 // ticker is what a cluster notes between two ticks.
@@ -130,7 +150,12 @@ func (s *Cluster) Tick(now int64, p Patience, supervised bool) {
 	t.Watched = now-s.ticker.since >= p.SecondLook.Milliseconds()
 	if seen.changed || seen.since == 0 {
 		s.noteDepartures()
+		earlier := s.backlog
 		s.backlog = s.listBacklog()
+		if seen.since != 0 {
+			ready, _ := s.backlog.servedSince(&earlier)
+			t.noteServed(ready)
+		}
 	}
 	s.backlog = s.backlog.judged(t)
 }

@@ -22,6 +22,8 @@ type bench struct {
 	before   *state.Cluster // of the part
 	checker  *rules.Checker // of before
 	present  *whatif.Copy   // nil if the present controller can't be copied
+	// workUndone tells that the present controller has stopped, or has passed over work.
+	workUndone bool
 	// anyway is what the next controller does if nobody does anything; nil if none starts.
 	anyway func() *whatif.Difference
 
@@ -49,6 +51,8 @@ type afterwards struct {
 func newBench(part whatif.Part, whole *state.Cluster, blockers []state.ZnodeError) *bench {
 	b := &bench{whole: whole, blockers: blockers, part: part, before: state.ClusterOf(part.Snapshot)}
 	b.checker = newAudit(part.Snapshot, b.before, blockers).checker
+	backlog := whole.Backlog()
+	b.workUndone = backlog.ControllerStopped() || backlog.Tasks(state.Overdue) != nil || whole.LostWatch() != ""
 	b.anyway = sync.OnceValue(func() *whatif.Difference { return b.difference(whatif.Successor(part.Snapshot, whole, nil)) })
 	if present, err := whatif.Adopt(part.Snapshot, whole); err == nil {
 		b.present = present
@@ -147,12 +151,13 @@ func (b *bench) try(p rules.Plan) (*outcome, error) {
 	return o, nil
 }
 
-// follow lets the present controller go on, if it can be copied.
+// follow lets the present controller go on, if it can be copied. A plan that replaces a controller which has left work
+// undone begins with the next one: the copy of the present one works, and has already done that work.
 func (b *bench) follow(p rules.Plan) (*whatif.Copy, error) {
 	switch {
 	case p.Has(rules.MoveController) && !p.Has(rules.StartBroker) && b.whole.Controller().ID < 0:
 		return nil, errors.New("there is no controller")
-	case b.present != nil:
+	case b.present != nil && !(b.workUndone && b.checker.EndsController(p)):
 		c := b.present.Fork()
 		return c, c.Change(p.Changes()...)
 	case b.checker.EndsController(p) || p.StartsBrokers():

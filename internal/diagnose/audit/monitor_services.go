@@ -37,6 +37,9 @@ func services(c *state.Cluster, findings []model.Finding) *model.Services {
 		var s model.TopicService
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
+			if _, special := own[tp]; p.Leadership == nil && !special && c.IsNew(tp) { // its finding says that it is in progress
+				continue
+			}
 			if service := cmp.Or(own[tp], serviceOf(minISR.TakesWrites(v, tp, p))); service != model.ServiceOK {
 				s.Partitions = append(s.Partitions, model.PartitionService{Partition: n, Service: service})
 				s.Counts[service]++

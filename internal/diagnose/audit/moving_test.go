@@ -38,11 +38,10 @@ const listOfU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas
 
 // pendingWork is what waits for the controller alone.
 var pendingWork = map[string]func(*cluster){
-	"deletion":        func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") },
-	"end of deletion": func(c *cluster) { c.put(model.DeleteTopicPath("gone"), "") },
-	"new topic":       func(c *cluster) { c.assign("v", 3, `"0":[1,2]`) },
-	"election":        func(c *cluster) { c.put(model.PreferredReplicaElectionPath, listOfU) },
-	"requested move":  func(c *cluster) { c.put(model.ReassignPartitionsPath, listOfU) },
+	"deletion":       func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") },
+	"new topic":      func(c *cluster) { c.assign("v", 3, `"0":[1,2]`) },
+	"election":       func(c *cluster) { c.put(model.PreferredReplicaElectionPath, listOfU) },
+	"requested move": func(c *cluster) { c.put(model.ReassignPartitionsPath, listOfU) },
 	"end of move": func(c *cluster) {
 		c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+
 			`","partitions":{"0":[1,2,3]},"adding_replicas":{},"removing_replicas":{"0":[3]}}`)
@@ -64,9 +63,7 @@ func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := healthy()
 			request(c)
-			busy := c.aged(time.Hour)
-			busy.Timing.Advanced = busy.Timing.Now - 1000
-			for _, snap := range []*state.Snapshot{c.aged(time.Minute), busy} {
+			for _, snap := range []*state.Snapshot{c.aged(time.Minute), c.busyAfter(9 * time.Minute)} {
 				notes := rules.Concerns(judged(t, snap).Findings)
 				if len(notes) != 1 || notes[0].Severity != model.SeverityInfo || notes[0].Fix != nil {
 					t.Errorf("in progress: %+v", notes)
@@ -119,7 +116,7 @@ func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
 	c.lead("u", 3, 1, "2,3,1")
 	c.set("topics/gone", "retention.ms", "1000")
 	pendingWork["election"](c)
-	pendingWork["end of deletion"](c)
+	c.put(model.DeleteTopicPath("gone"), "")
 	snap := c.aged(time.Hour)
 	requested := snap.Timing.Now - 1000
 	for _, path := range []string{model.PreferredReplicaElectionPath, model.DeleteTopicPath("gone")} {
@@ -134,6 +131,7 @@ func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
 
 func TestAllWorkInProgressIsOneNote(t *testing.T) {
 	c := healthy()
+	c.put(model.DeleteTopicPath("gone"), "")
 	for name, request := range pendingWork {
 		if name != "deletion" && name != "end of move" { // the other move has that topic
 			request(c)

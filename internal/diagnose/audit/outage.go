@@ -306,6 +306,9 @@ func (a *Result) unseen(brokers []int32) error {
 			return fmt.Errorf("it is not known whether broker %d is up: its registration belongs to no session", *f.Broker)
 		}
 	}
+	if err := a.unprovenFailover(brokers); err != nil {
+		return fmt.Errorf("cannot tell whether %s may be stopped: %w", state.NameBrokers(brokers), err)
+	}
 	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
 	_, given := a.Cluster.Config().Settings.MinISR()
 	if lack := a.Cluster.Lacks(state.BrokerSettings); lack != nil && (!given || lack.Path != model.ConfigBrokersPath) {
@@ -317,14 +320,37 @@ func (a *Result) unseen(brokers []int32) error {
 	return nil
 }
 
+// unprovenFailover names a sign that new leaders would not be elected, or would not hear of it. The copy shows
+// neither: its controller works, and its brokers answer.
+func (a *Result) unprovenFailover(brokers []int32) error {
+	backlog := a.Cluster.Backlog()
+	if task, found := backlog.ControllerInDoubt(); found {
+		return fmt.Errorf("the controller has not %s, so it may have stopped. See kstate why controller", task)
+	}
+	if f := rules.First(a.Findings, rules.ISRMemberDown); f != nil && a.Cluster.Timing().Now != 0 {
+		return fmt.Errorf("%s. Ask again; if that lasts, see kstate why controller", f.Text)
+	}
+	for _, task := range backlog.Tasks(state.Blocked) {
+		if others := model.Without(task.Undeleted, brokers); len(others) > 0 {
+			return fmt.Errorf("broker %d has not deleted its logs of %s, so it may not hear from the controller",
+				others[0], model.Printable(task.Topic))
+		}
+	}
+	return nil
+}
+
 // nobodyActs says why nobody would do the right thing if these brokers, which are up, stopped. It is empty if the
 // controller would.
 func (a *Result) nobodyActs(brokers []int32) string {
 	stops := func(id int32) bool { return slices.Contains(brokers, id) }
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
 		why := "nobody would elect new leaders, because " + f.Text
-		if f.Is(rules.ControllerNotDraining) && rules.First(a.Findings, rules.HarmByNextController...) == nil && len(a.blockers) == 0 {
+		switch {
+		case !f.Is(rules.ControllerNotDraining):
+		case a.checker.MayMoveController():
 			why += ". Run kstate controller move first"
+		default:
+			why += ". See kstate why controller"
 		}
 		return why
 	}

@@ -21,7 +21,7 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 	}
 	j := a.newJudge(list)
 	defer j.close()
-	for _, same := range rules.GroupByKind(open) {
+	for _, same := range a.checker.GroupForRemedies(open) {
 		for _, p := range a.checker.Proposals(same) {
 			j.offer(&p, same)
 		}
@@ -58,7 +58,8 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 	}
 	b := j.benchFor(p.Plan)
 	for _, f := range findings {
-		f.LeftOut = f.Partition != "" && b.before.View().Topic(f.About().Topic) == nil
+		topic := f.About().Topic
+		f.LeftOut = f.Partition != "" && b.before.View().Topic(topic) == nil && b.whole.View().Topic(topic) != nil
 		switch {
 		case p.LastResort && hasCure(f):
 		case !f.LeftOut && !b.checker.Reached(f) && b.helps(ruled(), f):

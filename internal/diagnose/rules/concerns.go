@@ -78,7 +78,7 @@ func (b bundle) concern() model.Concern {
 	}
 	c.Headline = b.headline()
 	if len(b.same) > 1 {
-		c.Label = cmp.Or(b.rule.Label, b.rule.Many)
+		c.Label = cmp.Or(b.rule.Label, b.many())
 		c.First = model.Printable(first.Text)
 	}
 	for _, f := range b.same {

@@ -21,7 +21,7 @@ func (e *explainer) controller() opening {
 	e.laterEpochs()
 	e.addCauses()
 	if len(e.Causes) == 0 && e.known.Lacks(state.AllFacts) == nil {
-		e.Causes = e.untimedWork()
+		e.Causes = append(e.standstillCauses(), e.untimedWork()...)
 	}
 	e.pendingFacts()
 	e.queueFacts()

@@ -7,10 +7,6 @@ import (
 	"kstate/model"
 )
 
-// backlog is how many unread ISR change notifications show that a controller does
-// not work: normally it reads and deletes them as they come.
-const backlog = 10
-
 // classifyController says why no controller does what has to be done. It is empty if one does, or if
 // that is not known.
 func (c *Checker) classifyController() Kind {
@@ -35,9 +31,9 @@ func (c *Checker) classifyController() Kind {
 		return ControllerZnodeUnparsable
 	}
 	switch {
-	case c.lostWatch() != nil:
+	case c.znodes.LostWatch() != "":
 		return ControllerWatchLost
-	case len(c.tasks(state.Stuck)) > 0, c.looksStuck():
+	case c.znodes.Backlog().ControllerStopped():
 		return ControllerNotDraining
 	}
 	return ""
@@ -87,31 +83,20 @@ func replacedBy(id int32) string {
 
 const letItNotice = "let the controller continue: ZooKeeper refuses its next write, and it resigns"
 
-// watchedZnode is one whose children every controller watches as long as it is one.
-type watchedZnode struct{ path, misses string }
-
-var watched = []watchedZnode{{model.DeleteTopicsPath, "requests to delete topics"}, {model.TopicsPath, "new topics"}, {model.BrokerIDsPath, "brokers that start or stop"},
-	{model.IsrChangeNotificationPath, "changes of in-sync replicas"}, {model.LogDirEventNotificationPath, "failed log directories"}}
-
-// lostWatch finds a watched znode that was deleted and created again: a watch goes with its znode.
-func (c *Checker) lostWatch() *watchedZnode {
-	role, _ := c.data(model.ControllerPath)
-	for i := range watched {
-		if z, ok := c.data(watched[i].path); ok && role.Stat.Czxid > 0 && z.Stat.Czxid > role.Stat.Czxid {
-			return &watched[i]
-		}
-	}
-	return nil
+// missedWithout says what a controller does not notice if it has lost its watch on a znode.
+var missedWithout = map[string]string{
+	model.DeleteTopicsPath:            "requests to delete topics",
+	model.TopicsPath:                  "new topics",
+	model.BrokerIDsPath:               "brokers that start or stop",
+	model.IsrChangeNotificationPath:   "changes of in-sync replicas",
+	model.LogDirEventNotificationPath: "failed log directories",
 }
 
-// idleDeletion: a topic is to be deleted, and nothing prevents that.
-func (c *Checker) idleDeletion() bool {
-	for topic := range c.view.TopicsToBeDeleted.All() {
-		if t := c.view.Topic(topic); t != nil && t.Known && c.known.LacksOf(topic, state.Assignments) == nil && len(c.znodes.IneligibleReasons(topic)) == 0 {
-			return true
-		}
-	}
-	return false
+// MayMoveController tells whether moving the controller needs no precaution, and has no price.
+func (c *Checker) MayMoveController() bool {
+	plain := moveController()
+	guarded := c.WithPrecautions(plain)
+	return len(guarded.actions) == len(plain.actions) && guarded.harm == model.Harmless && guarded.condition == ""
 }
 
 // brokerEvidence is the registration of a broker, or that there is none.

@@ -240,7 +240,7 @@ func (r *finder) result() []model.Finding {
 	if r.znodes.Changing() != nil {
 		r.list = slices.DeleteFunc(r.list, func(f model.Finding) bool { return r.mayBeTorn(&f) })
 	}
-	pending := r.znodes.Backlog().Tasks(state.InProgress, state.Stuck) != nil
+	pending := r.znodes.Backlog().Tasks(state.InProgress, state.Overdue, state.Stuck) != nil
 	for i := range r.list {
 		if pending {
 			r.judgeWork(&r.list[i])

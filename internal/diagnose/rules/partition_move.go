@@ -52,7 +52,7 @@ func (c *Checker) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
 
 // copiesFreely tells that a move only needs time, as far as anything shows.
 func (c *Checker) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
-	return m.stage == copying && !slices.ContainsFunc(m.lagging, func(id int32) bool {
+	return m.stage == copying && !c.isStarved(tp, p, m.lagging) && !slices.ContainsFunc(m.lagging, func(id int32) bool {
 		_, cut := c.cutOff(p, id)
 		return cut || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
 	})

@@ -20,6 +20,8 @@ func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) 
 	switch KindOf(f) {
 	case DeletionNotBlocked, StaleDeleteMarker:
 		return ofTopic(state.DeleteTopic), f.Topic + " is being deleted"
+	case DeletionBlocked:
+		return ofTopic(state.DeleteTopic), ""
 	case OrphanTopicConfig:
 		if c.view.IsQueued(f.Topic) {
 			return ofTopic(state.DeleteTopic), f.Topic + " is being deleted"
@@ -38,7 +40,12 @@ func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) 
 		fallthrough
 	case ReassignmentCompleteInISR:
 		return ofTopic(state.FinishMove), "the reassignment of " + f.Partition + " is being finished"
-	case ReassignmentZnodePresent, ReassignmentEntryStale:
+	case ReassignmentEntryStale:
+		if c.isObsoleteEntry(partitionOf(f)) {
+			return ofTopic(state.DropMoves), "a request for a reassignment is being handled"
+		}
+		fallthrough
+	case ReassignmentZnodePresent:
 		return state.TaskID{Kind: state.HandleMoves}, "a request for a reassignment is being handled"
 	case ElectionPending:
 		list, _, _ := c.requestedElection()
@@ -58,27 +65,10 @@ func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) 
 	return state.TaskID{}, ""
 }
 
-// statusOf is the backlog's judgement, unless a rule knows what blocks the task.
-func (c *Checker) statusOf(id state.TaskID) state.TaskStatus {
-	status := c.znodes.Backlog().Status(id)
-	if status == state.NotPending || c.lostWatch() != nil {
-		return state.NotPending
-	}
-	switch id.Kind {
-	case state.DeleteTopic:
-		if c.MarkerHasChildren(id.Topic) || c.view.KnowsTopic(id.Topic) && len(c.unreachableHosts(id.Topic)) > 0 {
-			return state.NotPending
-		}
-	case state.ReplaceBroker:
-		if _, err := c.failing(); err != nil {
-			return state.NotPending
-		}
-	}
-	return status
-}
+func (c *Checker) statusOf(id state.TaskID) state.TaskStatus { return c.znodes.Backlog().Status(id) }
 
-func (c *Checker) tasks(status state.TaskStatus) []state.Task {
-	return slices.DeleteFunc(c.znodes.Backlog().Tasks(status), func(t state.Task) bool { return c.statusOf(t.TaskID) != status })
+func (c *Checker) tasks(status ...state.TaskStatus) []state.Task {
+	return c.znodes.Backlog().Tasks(status...)
 }
 
 func (c *Checker) workStatus(f *model.Finding) state.TaskStatus {
@@ -86,12 +76,15 @@ func (c *Checker) workStatus(f *model.Finding) state.TaskStatus {
 	return c.statusOf(id)
 }
 
-// judgeWork turns a finding about work in progress into a note, and puts one about stuck work below the controller.
+// judgeWork turns a finding about work in progress into a note, makes one about overdue work a warning, and puts one
+// about stuck work below the controller.
 func (c *Checker) judgeWork(f *model.Finding) {
 	id, words := c.taskOf(f)
 	switch status := c.statusOf(id); {
 	case status == state.Stuck && c.controllerTrouble() == ControllerNotDraining:
 		f.Because = rootOf(ControllerNotDraining, c.status().ID)
+	case status == state.Overdue && words != "" && !f.Is(LeaderNotPreferred): // the finding about its election warns
+		c.markOverdue(f, c.znodes.Backlog().Task(id))
 	case status == state.InProgress && words != "":
 		f.InProgress = true
 		f.Severity = model.SeverityInfo
@@ -136,7 +129,7 @@ func checkStuck(r *finder) {
 // StuckSample names a topic that a copy needs to show that the controller is stuck, if it needs any.
 func (c *Checker) StuckSample() []string {
 	for _, task := range c.tasks(state.Stuck) {
-		if task.Topic != "" {
+		if task.Topic != "" && !task.AwaitsBrokers {
 			return []string{task.Topic}
 		}
 	}
@@ -150,15 +143,6 @@ func (c *Checker) stuckEvidence() (list []model.Evidence) {
 		list = append(list, c.at(t.Path(), says, says))
 	}
 	return list
-}
-
-// looksStuck is for a source without times. A working controller would hardly be caught with so much left to do.
-func (c *Checker) looksStuck() bool {
-	young := func(kind state.TaskKind) bool { return c.statusOf(state.TaskID{Kind: kind}) == state.InProgress }
-	if c.children(model.IsrChangeNotificationPath) >= backlog && !young(state.ReadISRChanges) {
-		return true
-	}
-	return c.lookup(model.PreferredReplicaElectionPath).Exists && !young(state.HandleElection) && c.idleDeletion()
 }
 
 // ifItLasts is for a remedy against work of unknown age. It has no facts for programs, because it does no harm if the
@@ -178,10 +162,10 @@ func (c *Checker) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool)
 	case same[0].Is(LeaderNotPreferred) && c.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
 		return p, false
 	case len(stuck) > 0 && c.isOwnController(c.status().ID):
-		return p.noting(cmp.Or(c.otherSuspects(stuck), "the controller is kstate; if it is only paused, let it continue instead")), true
+		return p.noting(cmp.Or(c.otherSuspects(stuck), mayBePaused)), true
 	case len(stuck) > 0:
 		return p.noting(c.otherSuspects(stuck)), true
-	case same[0].Is(ControllerNotDraining) && !c.znodes.Timing().Supervised:
+	case same[0].Is(ControllerNotDraining): // the source has no times
 		return ifItLasts(p), true
 	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
 		return ifItLasts(p), true
@@ -189,15 +173,15 @@ func (c *Checker) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool)
 	return p, !every(state.InProgress)
 }
 
+const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
+
 // otherSuspects names what looks the same in ZooKeeper, unless one of the tasks leaves no doubt.
 func (c *Checker) otherSuspects(stuck []state.Task) (caveat string) {
 	for _, t := range stuck {
 		switch {
-		case c.answers().Asked():
+		case c.answers().Asked(), t.AwaitsBrokers:
 		case t.Kind == state.CreateTopic:
 			caveat = "if " + t.Topic + " was removed by hand and created again, this only hides that: check with --ask-brokers first"
-		case t.AwaitsBrokers:
-			caveat = cmp.Or(caveat, "a silent broker or a failed disk also holds up a deletion; --ask-brokers shows those")
 		default:
 			return ""
 		}

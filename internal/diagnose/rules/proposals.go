@@ -27,7 +27,7 @@ const maxOneByOne = 20
 // usualRemedies help with most that is wrong with a partition or a request.
 var usualRemedies = []Proposer{startBrokers, anotherController}
 
-// Proposals are all that the rule of these findings, which are of one kind, has for them.
+// Proposals are all that the rule of these findings has for them. They are one group of GroupForRemedies.
 func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 	rule := Of(same[0])
 	proposers := rule.Remedies
@@ -38,6 +38,8 @@ func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 		proposers = []Proposer{fixed(c.finishRollForward())}
 	case awaitsController(same[0]):
 		proposers = []Proposer{awaitController}
+	case c.standstillOf(same[0]) != noStandstill:
+		return c.adviseOnStandstill(same)
 	case c.pasted(), c.view.KRaft && same[0].Partition != "":
 		proposers = []Proposer{each((*Checker).adviseByState)}
 	}

@@ -33,7 +33,7 @@ func (c *Checker) letCopy(tp model.TopicPartition, p *model.Partition, lagging [
 		waiting = waiting.withoutTrial()
 	}
 	if limits := c.limits(tp, p.Leader(), lagging...); len(limits) > 0 {
-		if c.comesCloser(tp, lagging...) || c.mayYetAdvance(tp, lagging) {
+		if c.mayEndThrottled(tp, lagging) {
 			return []Plan{waiting, c.removeLimits(limits, lagging...)}
 		}
 		return []Plan{c.removeLimits(limits, lagging...), waiting.withoutTrial()}
@@ -51,14 +51,23 @@ func (c *Checker) letCopy(tp model.TopicPartition, p *model.Partition, lagging [
 	return []Plan{waiting}
 }
 
-// mayYetAdvance tells that nothing speaks against the throttle of a move on a live cluster: the move is young, or
-// the brokers were not asked how it goes.
-func (c *Checker) mayYetAdvance(tp model.TopicPartition, lagging []int32) bool {
-	if c.facts.Written == nil {
+// isStarved tells that the brokers show a move which its throttle keeps from ever ending.
+func (c *Checker) isStarved(tp model.TopicPartition, p *model.Partition, lagging []int32) bool {
+	return c.Progress(tp, lagging) != nil && len(c.limits(tp, p.Leader(), lagging...)) > 0 && !c.mayEndThrottled(tp, lagging)
+}
+
+// mayEndThrottled tells that nothing speaks against the throttle of a move: the copying comes closer to its end, or
+// on a live cluster the move is young or the brokers were not asked how it goes.
+func (c *Checker) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
+	progress := c.Progress(tp, lagging)
+	switch {
+	case progress != nil && (progress.SecondsLeft != nil || progress.BytesCopied == progress.BytesTotal):
+		return true
+	case c.facts.Written == nil:
 		return false
 	}
 	age, known := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
-	return known && (age < c.znodes.Timing().StuckAfter || c.Progress(tp, lagging) == nil)
+	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
 }
 
 // replaceMove takes replicas that the partition has now for the targets that are offline, those in sync

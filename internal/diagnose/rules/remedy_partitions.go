@@ -28,7 +28,7 @@ func (c *Checker) repairState(tp model.TopicPartition, p *model.Partition) []Pla
 // forceElection has the last ways to a leader for a partition whose state is sound.
 func (c *Checker) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
 	switch {
-	case c.leftover(tp) != state.NoLeftover:
+	case c.leftover(tp) != state.NoLeftover, c.znodes.IsAdded(tp):
 	case c.inSyncIsUp(tp):
 		return c.letElect(tp)
 	case p.Leadership != nil && len(c.returning(p)) == 0 && len(p.Assignment.Replicas) > 1:
@@ -45,7 +45,14 @@ func (c *Checker) createState(tp model.TopicPartition, _ *model.Partition) []Pla
 	if c.leftover(tp) != state.NoLeftover || !c.inSyncIsUp(tp) {
 		return nil
 	}
-	return []Plan{moveController()}
+	plan := moveController()
+	if c.statusOf(state.TaskID{Kind: state.CreateTopic, Topic: tp.Topic}) == state.AgeUnknown && c.znodes.IsAdded(tp) {
+		plan = ifItLasts(plan)
+	}
+	if c.znodes.MayHaveLostState(tp) {
+		plan = plan.noting("if it had records and its znodes were removed by hand, this may lose them: check with --ask-brokers first")
+	}
+	return []Plan{plan}
 }
 
 // letElect is for a partition that the controller could give a leader.

@@ -21,8 +21,10 @@ type Rule struct {
 	Severity model.Severity // unless the check changes it
 	Means    string         // for docs/findings.md
 	Many     string         // for "5 ...", if there are too many for a line each; empty if there can't be many
-	Label    string         // names the list of its partitions on the screen, if Many is too long for that
-	ByPath   bool           // that line lists the paths, not the topics or partitions
+	// ManyIfWorse replaces Many for findings that are worse than the rule's Severity; it may be empty.
+	ManyIfWorse string
+	Label       string // names the list of its partitions on the screen, if Many is too long for that
+	ByPath      bool   // that line lists the paths, not the topics or partitions
 	// Needs are the facts without which a finding might be false; state.AllFacts if none are named. A finding about a
 	// topic needs them only of that topic, any other of all topics.
 	Needs state.Facts

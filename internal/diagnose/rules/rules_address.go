@@ -3,10 +3,8 @@ package rules
 import (
 	"fmt"
 	"net"
-	"net/netip"
 	"slices"
 	"strconv"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -60,35 +58,13 @@ func (a localAddress) String() string {
 	return fmt.Sprintf("broker %d advertises %s for listener %s, where clients on other machines cannot reach it", a.broker, addressOf(a.Endpoint), model.Printable(a.Listener))
 }
 
-// IsLocalHost recognises hosts that never lead to another machine, or not through a router.
-func IsLocalHost(host string) bool {
-	if ip, err := netip.ParseAddr(host); err == nil {
-		return !ip.Unmap().IsGlobalUnicast() // which private addresses are
-	}
-	host = strings.TrimSuffix(strings.ToLower(host), ".")
-	first, domain, _ := strings.Cut(host, ".")
-	return host == "" || strings.HasSuffix(host, ".localhost") ||
-		slices.Contains([]string{"localhost", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback"}, first) && (domain == "" || strings.HasPrefix(domain, "localdomain"))
-}
+// IsLocalHost is state.IsLocalHost.
+func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 
-// findLocalAddresses has at most one endpoint for each broker. A listener that is local on all brokers
-// is taken as intended: they share a machine, or its ports are forwarded.
 func (c *Checker) findLocalAddresses() map[int32]localAddress {
-	routable := map[string]bool{} // by listener
-	for _, b := range c.view.Brokers() {
-		for _, e := range b.Endpoints {
-			madeUp := strings.HasSuffix(e.Host, ".invalid") // by a copy, for a broker that it starts
-			routable[e.Listener] = routable[e.Listener] || !IsLocalHost(e.Host) && !madeUp
-		}
-	}
 	found := map[int32]localAddress{}
-	for _, b := range c.view.Brokers() {
-		allLocal := !slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool { return !IsLocalHost(e.Host) })
-		for _, e := range b.Endpoints {
-			if routable[e.Listener] && IsLocalHost(e.Host) && !found[b.ID].interBroker {
-				found[b.ID] = localAddress{b.ID, e, allLocal || e.Listener == c.interBrokerListener()}
-			}
-		}
+	for id, a := range state.LocalAddresses(c.view, c.interBrokerListener()) {
+		found[id] = localAddress{id, a.Endpoint, a.InterBroker}
 	}
 	return found
 }

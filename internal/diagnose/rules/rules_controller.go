@@ -101,7 +101,7 @@ var controllerRules = []Rule{
 	},
 	{
 		Kind: ControllerNotDraining, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
-		Means:   "work waits for the controller, nothing blocks it, and the controller has advanced nothing for 90 seconds. Without times: more work waits than a working controller would leave",
+		Means:   "the next step of some work is certainly the controller's, and the controller has advanced nothing for 90 seconds. Without times: more work waits than a working controller would leave",
 		Cluster: checkStuck,
 		Root:    kindAndBrokerAsRoot,
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
@@ -124,8 +124,8 @@ var controllerRules = []Rule{
 		Means: "the controller does not notice some changes, because a znode that it watches was deleted and created again",
 		Cluster: func(r *finder) {
 			if r.controllerTrouble() == ControllerWatchLost {
-				w := r.lostWatch()
-				r.add(ofZnode(w.path), "the controller, broker %d, does not notice %s, because %s was deleted and created again", r.status().ID, w.misses, w.path)
+				path := r.znodes.LostWatch()
+				r.add(ofZnode(path), "the controller, broker %d, does not notice %s, because %s was deleted and created again", r.status().ID, missedWithout[path], path)
 			}
 		},
 		Since: sinceItsZnode,
@@ -207,7 +207,9 @@ var controllerRules = []Rule{
 		},
 		Behind:   causeWords(string(ControllerNotDraining)),
 		Remedies: usualRemedies,
-		Goal:     func(after *Checker, f *model.Finding) bool { return f.Count >= backlog && after.children(f.Path) == 0 }, // a few go by themselves
+		Goal: func(after *Checker, f *model.Finding) bool {
+			return f.Count >= state.ManyNotifications && after.children(f.Path) == 0
+		}, // a few go by themselves
 	},
 }
 

@@ -29,6 +29,9 @@ var deletionRules = []Rule{
 				if cut := r.unreachableHosts(name); len(cut) > 0 {
 					f.Waits = &model.Blockers{Brokers: []int32{cut[0].broker}}
 					r.add(f, "the deletion of %s waits for broker %d", name, cut[0].broker).Because = rootOf(AddressNotRoutable, cut[0].broker)
+				} else if task := r.deletionTask(name); task.Status == state.Blocked {
+					f.Waits = &model.Blockers{Brokers: task.Undeleted}
+					r.addLogsOnDisk(r.add(f, "the deletion of %s waits for %s", name, brokers(task.Undeleted)))
 				}
 			case blockers[0].Kind == state.DisabledDeletion:
 				r.add(f, "%s will not be deleted: %s is false", name, blockers[0])
@@ -58,9 +61,10 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
-		Means: "a topic is being deleted", Many: "topics are being deleted",
+		Means: "a topic is being deleted (a warning if that is overdue, and the evidence does not show why)",
+		Many:  "topics are being deleted", ManyIfWorse: "deletions are overdue",
 		Cluster: eachDeletion(func(r *finder, name string, blockers []state.Blocker) {
-			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 {
+			if len(blockers) == 0 && len(r.unreachableHosts(name)) == 0 && r.deletionTask(name).Status != state.Blocked {
 				r.addLogsOnDisk(r.addRunningDeletion(name))
 			}
 		}),
@@ -70,6 +74,8 @@ var deletionRules = []Rule{
 			switch {
 			case f.InProgress:
 				x.Subject = "nothing in ZooKeeper blocks it"
+			case c.workStatus(f) == state.Overdue:
+				x.Subject = c.whyOverdue(c.deletionTask(f.Topic))
 			case c.workStatus(f) == state.AgeUnknown && c.controllerTrouble() == "":
 				x.Subject = "it is not known how long it has waited for the controller"
 			default:
@@ -134,17 +140,24 @@ var deletionRules = []Rule{
 	},
 }
 
+func (c *Checker) deletionTask(topic string) state.Task {
+	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
+}
+
 // addRunningDeletion is for a deletion that nothing in ZooKeeper blocks.
 func (r *finder) addRunningDeletion(name string) *model.Finding {
 	f := model.Finding{Topic: name}
-	if id := r.znodes.DeletionWaitsFor(name); id != model.NoBroker {
+	if ids := r.znodes.DeletionWaitsFor(name); len(ids) > 0 {
+		id := ids[0]
 		f.Because = r.firstOutOfAction(id)
 		if r.answer(id).HasFailedDir() {
 			f.Because = logDirRoot(id)
 		}
 		return r.add(f, "%s is being deleted, which may wait for broker %d", name, id)
 	}
-	switch r.statusOf(state.TaskID{Kind: state.DeleteTopic, Topic: name}) {
+	switch r.deletionTask(name).Status {
+	case state.Overdue:
+		return r.add(f, "the deletion of %s is overdue", name)
 	case state.InProgress:
 		return r.add(f, "%s is being deleted", name)
 	case state.Stuck:

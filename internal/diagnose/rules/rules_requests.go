@@ -49,9 +49,15 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "a partition is being reassigned, and replication is throttled", Many: "partitions are being reassigned, and replication is throttled",
+		Means: "a partition is being reassigned, and replication is throttled (a warning if the brokers show that the copying gets no closer to its end)",
+		Many:  "partitions are being reassigned, and replication is throttled", ManyIfWorse: "reassignments cannot end under their throttle",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
-			if limits := r.throttle(tp, p); m.stage == copying && len(limits) > 0 {
+			switch limits := r.throttle(tp, p); {
+			case m.stage != copying || len(limits) == 0:
+			case r.isStarved(tp, p, m.lagging):
+				f := r.add(ofPartition(tp), "the reassignment of %s cannot end under its throttle", tp)
+				detailed(f, ": the copying does not gain on the producers; %s", limits[0].Says).Severity = model.SeverityWarning
+			default:
 				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says).InProgress = r.copiesFreely(tp, p, m)
 			}
 		}),
@@ -105,14 +111,19 @@ var requestRules = []Rule{
 	},
 	{
 		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: state.Znodes | state.Assignments,
-		Means: "a requested reassignment is not done yet",
+		Means: "a requested reassignment is not done yet (a warning if its start is overdue)",
 		Cluster: func(r *finder) {
-			list, there, err := r.requestedMoves()
+			requested, there, err := r.requestedMoves()
+			list := slices.DeleteFunc(slices.Clone(requested), func(e model.PartitionReassignment) bool {
+				status := r.statusOf(state.TaskID{Kind: state.DropMoves, Topic: e.Topic})
+				return (status == state.LeftOver || status == state.InProgress) && r.isObsoleteEntry(e.TopicPartition)
+			})
 			waiting := slices.DeleteFunc(slices.Clone(list), func(e model.PartitionReassignment) bool {
 				return r.view.Assignment(e.TopicPartition).IsBeingReassigned()
 			})
 			switch f := ofZnode(model.ReassignPartitionsPath); {
 			case !there || err != nil:
+			case len(list) == 0 && len(requested) > 0: // ReassignmentEntryStale says all that there is to say
 			case len(waiting) > 0 || len(list) == 0:
 				r.add(f, "a reassignment of %s was requested, but has not started", model.Plural(len(waiting), "partition"))
 			default:
@@ -148,12 +159,15 @@ var requestRules = []Rule{
 					r.add(f, "the reassignment of %s has no effect: there is no such partition", e.TopicPartition)
 				case r.view.IsQueued(e.Topic):
 					r.add(f, "the reassignment of %s has no effect: its topic is being deleted", e.TopicPartition)
+				case r.znodes.OutlivedByMoveRequest(e.TopicPartition):
+					r.add(f, "the reassignment of %s was requested for an earlier topic of that name; the next controller would carry it out", e.TopicPartition)
 				case slices.Equal(p.Assignment.Target(), e.Replicas) && !p.Reassigning:
 					r.add(f, "the reassignment of %s has no effect: it already has these replicas", e.TopicPartition)
 				}
 			}
 		},
-		Explain: showRequestedMoves,
+		Explain:  showRequestedMoves,
+		Remedies: []Proposer{dropStaleEntries},
 	},
 	{
 		Kind: ReassignmentDuplicateReplicas, Severity: model.SeverityError, Needs: state.Znodes,
@@ -187,6 +201,23 @@ func sinceAssigned(_ *Checker, f *model.Finding) []string {
 
 func showRequestedMoves(c *Checker, _ *model.Finding, x *model.Cause) {
 	x.Evidence = []model.Evidence{c.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
+}
+
+// isObsoleteEntry tells that the partition which an entry of /admin/reassign_partitions was meant for is gone.
+func (c *Checker) isObsoleteEntry(tp model.TopicPartition) bool {
+	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
+}
+
+// dropStaleEntries is a Proposer. A new controller reads the request again, and removes the entries that it rejects.
+func dropStaleEntries(c *Checker, same []*model.Finding) []Proposal {
+	list, _, _ := c.requestedMoves()
+	switch {
+	case !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool { return c.znodes.OutlivedByMoveRequest(e.TopicPartition) }):
+		return anotherController(c, same)
+	case c.predates24() && c.view.ReassigningCount() > 0:
+		return []Proposal{{Plan: c.abandonMoves()}}
+	}
+	return []Proposal{{Plan: c.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
 }
 
 // requestedElection reads /admin/preferred_replica_election.

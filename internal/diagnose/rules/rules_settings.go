@@ -141,7 +141,7 @@ var settingRules = []Rule{
 		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,
 		Means: "there are many configuration change notifications",
 		Cluster: func(r *finder) {
-			if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= backlog {
+			if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= state.ManyNotifications {
 				r.add(model.Finding{Path: model.ConfigChangesPath, Count: n}, "there are %d configuration change notifications", n)
 			}
 		},

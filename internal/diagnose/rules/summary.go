@@ -62,7 +62,16 @@ func (b bundle) headline() string {
 		return b.rule.Label + ": " + progressNote(b.same, bundle.headline)
 	}
 	if len(b.same) > 1 {
-		return fmt.Sprintf("%d %s", len(b.same), b.rule.Many)
+		return fmt.Sprintf("%d %s", len(b.same), b.many())
 	}
 	return model.Printable(cmp.Or(b.same[0].Headline, b.same[0].Text))
+}
+
+// many continues the number of the findings.
+func (b bundle) many() string {
+	usual := func(f *model.Finding) bool { return worst[f.Severity] >= worst[b.rule.Severity] }
+	if b.rule.ManyIfWorse == "" || slices.ContainsFunc(b.same, usual) {
+		return b.rule.Many
+	}
+	return b.rule.ManyIfWorse
 }

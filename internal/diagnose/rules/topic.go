@@ -185,22 +185,28 @@ func (e *explainer) deletion(name string) opening {
 	e.Causes = append(e.Causes, e.blockersIn(name)...)
 	e.Causes = append(e.Causes, e.controllerCauses()...)
 	if !e.held() {
-		e.Causes = append(e.suspectLogDirs(name), e.Causes...)
+		e.Causes = append(e.slowDeleters(name), e.Causes...)
 	}
 	return e.deletionOpening(name)
 }
 
-// suspectLogDirs has a cause for each broker of a topic that has a failed log directory. It is not certain: brokers
-// no longer say which replicas are offline once their topic is being deleted.
-func (c *Checker) suspectLogDirs(name string) (causes []model.Cause) {
-	if c.view.Topic(name) == nil {
-		return nil
-	}
-	for _, id := range c.hosts(name) {
-		if b := c.answer(id); b != nil && slices.ContainsFunc(b.Dirs, func(dir state.LogDir) bool { return dir.Failed }) {
-			causes = append(causes, model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{c.logDirEvidence(id)},
-				Subject: fmt.Sprintf("a log directory of broker %d has failed, which blocks the deletion if it holds a replica", id)})
+// slowDeleters has a cause for each broker that is up, and for which the deletion waits or may wait by its answers.
+func (c *Checker) slowDeleters(name string) (causes []model.Cause) {
+	for _, id := range c.znodes.DeletionWaitsFor(name) {
+		x, outOfAction := c.outOfActionCause(id)
+		switch {
+		case c.deletionTask(name).Status == state.Blocked:
+			x = model.Cause{What: ReplicaDeletionUnanswered, Holds: true, BlockedBy: []string{because(id)},
+				Subject:  fmt.Sprintf("broker %d has not deleted its logs", id),
+				Evidence: []model.Evidence{says(id, "it still lists logs of %s", name)}}
+		case c.answer(id).HasFailedDir():
+			x = model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{c.logDirEvidence(id)},
+				Subject: fmt.Sprintf("a log directory of broker %d has failed, which blocks the deletion if it holds a replica", id)}
+		case !outOfAction:
+			x = model.Cause{What: WaitsForBroker, Subject: c.mayLead(id).Why, Evidence: []model.Evidence{c.brokerEvidence(id)},
+				Resumes: c.hints(seeBroker(id))}
 		}
+		causes = append(causes, x)
 	}
 	return causes
 }
@@ -212,21 +218,23 @@ func (e *explainer) deletionOpening(name string) opening {
 		}
 	}
 	first := slices.IndexFunc(e.Causes, func(x model.Cause) bool { return x.Holds })
-	suspects := e.suspectLogDirs(name)
 	e.State = e.deletionState(name)
 	switch {
 	case e.State == deletionRefused:
 		return unwell("%s will not be deleted: %s", name, e.Causes[first].Subject)
 	case first >= 0:
 		return unwell("Deletion of %s is stuck: %s", name, e.Causes[first].Subject)
-	case len(suspects) > 0 && !e.knows(state.ControllerMemory):
-		return unwell("Deletion of %s may be stuck: %s", name, suspects[0].Subject)
+	case len(e.znodes.DeletionWaitsFor(name)) > 0:
+		return unwell("Deletion of %s may be stuck: %s", name, e.Causes[0].Subject)
 	case e.State == deletionRunning:
 		return well("Deletion of %s is running: some brokers have not answered yet", name).then(besides)
 	case e.knows(state.ControllerMemory):
 		return well("Deletion of %s is queued, and nothing blocks it", name).then(besides)
 	}
-	switch status := e.statusOf(state.TaskID{Kind: state.DeleteTopic, Topic: name}); {
+	task := e.deletionTask(name)
+	switch status := task.Status; {
+	case status == state.Overdue:
+		return unwell("Deletion of %s is overdue: %s", name, e.whyOverdue(task))
 	case status == state.InProgress && len(e.Causes) == 0 && len(e.Problems) == 1:
 		return well("Deletion of %s is in progress", name).then(and)
 	case status == state.InProgress:

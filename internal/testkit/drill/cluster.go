@@ -37,6 +37,7 @@ type cluster interface {
 	// withoutController keeps a controller that is no broker dead while do runs.
 	withoutController(do func())
 	// holdController lets it take about so many steps of a request, and no more until release. It keeps its session.
+	// Without a request, it is held while it is idle.
 	holdController(steps int, request func()) (release func())
 
 	// endSession also keeps the broker from getting a new one, until allowSession.

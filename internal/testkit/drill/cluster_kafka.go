@@ -119,7 +119,9 @@ func (c *kafkaCluster) allowSession(id int32)       { c.sessions[id].Repair() }
 
 func (c *kafkaCluster) holdController(steps int, request func()) (release func()) {
 	return c.kafka.HoldController(func() {
-		request()
+		if request != nil {
+			request()
+		}
 		time.Sleep(time.Duration(steps) * 2 * time.Millisecond)
 	})
 }

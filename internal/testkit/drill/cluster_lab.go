@@ -112,6 +112,9 @@ func (c *labCluster) withoutController(do func()) {
 
 func (c *labCluster) holdController(steps int, request func()) (release func()) {
 	c.lab.Pause()
+	if request == nil {
+		return c.lab.Continue
+	}
 	request()
 	for f := c.lab.Held(); steps > 0 && f.At != nil; steps-- {
 		f = c.lab.Step(model.IOGrain)

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"encoding/json"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -101,13 +102,42 @@ func (r *workRound) holdDuring(job Job) {
 // waitsForController is true only if that is plain.
 func (r *workRound) waitsForController(before tree) bool {
 	now := r.tree()
-	for _, p := range now.partitions {
-		if p.isr == nil {
-			return true
+	for tp, p := range now.partitions {
+		deleting := slices.Contains(now.deleting, tp.Topic)
+		if deleting && p.isr != nil && p.leader != nobody || !deleting && p.isr == nil {
+			return true // a deletion that has taken all leaders away may wait for the brokers
 		}
 	}
 	untouched := r.exists(model.ReassignPartitionsPath) && now.equal(before)
-	return untouched || len(now.deleting) > 0 || r.exists(model.PreferredReplicaElectionPath)
+	return untouched || r.exists(model.PreferredReplicaElectionPath)
+}
+
+// killLeaderWhileHeld leaves no time in ZooKeeper by which the controller could be blamed. Still no other broker may
+// be stopped, because nobody would elect new leaders.
+func (r *workRound) killLeaderWhileHeld() {
+	before := r.settle()
+	all := inOrder(before.partitions)
+	i := slices.IndexFunc(all, func(tp model.TopicPartition) bool { return before.partitions[tp].leader != before.controller })
+	if i < 0 {
+		r.note("the controller's broker leads everything, so no leader dies")
+		return
+	}
+	dead := before.partitions[all[i]].leader
+	r.note("HOLD the controller, and kill broker %d", dead)
+	release := r.cluster.holdController(0, nil)
+	r.kill(dead)
+	usual := r.kstate
+	r.kstate = r.Impatient
+	for _, id := range model.Without(r.ids, []int32{dead}) {
+		q := question(fmt.Sprint("check --if-down ", id, pick(r.dice.Rand, "", " --ask-brokers")))
+		a := r.askAsIs(q)
+		r.expect(StallIsFound, a.code != exitOK, "the dead broker %d still leads, but %s gives %v", dead, q, a)
+	}
+	r.kstate = usual
+	release()
+	r.settle()
+	r.start(dead)
+	r.awaitEnd()
 }
 
 // checkBlame returns the first remedy.

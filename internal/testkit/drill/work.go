@@ -32,6 +32,8 @@ type Work struct {
 	Seed uint64
 	Jobs []Job
 	Held []Job // of the Requests; the controller is held still during each
+	// LeaderDies begins the round with the death of a leader while the controller is held still.
+	LeaderDies bool
 
 	// Impatient is a kstate for which work is stuck after StuckAfter.
 	Impatient  Kstate
@@ -57,9 +59,16 @@ func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 		}
 	}()
 	for range topics {
-		r.dice.addTopic(pick(r.dice.Rand, 2, 3), 1)
+		replicas := pick(r.dice.Rand, 2, 3)
+		if work.LeaderDies { // so that only the controller speaks against stopping a second broker
+			replicas = brokers
+		}
+		r.dice.addTopic(replicas, 1)
 	}
 	r.createTopics(r.dice.plan.topics)
+	if work.LeaderDies {
+		r.killLeaderWhileHeld()
+	}
 	for _, i := range r.dice.Perm(len(work.Jobs)) {
 		r.askDuring(work.Jobs[i])
 	}

@@ -1,0 +1,157 @@
+package state
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// judged returns the backlog with the judgement of each task, and with what follows for the controller.
+func (b Backlog) judged(t *Timing) Backlog {
+	b.tasks = slices.Clone(b.tasks)
+	b.stopped = b.piledUp && t.Now == 0
+	b.doubt = TaskID{}
+	front := b.queueFront(t)
+	for i := range b.tasks {
+		task := &b.tasks[i]
+		task.Status = b.judge(task, t, front)
+		b.stopped = b.stopped || task.Status == Stuck
+	}
+	for i := range b.tasks {
+		task := &b.tasks[i]
+		if b.stopped && task.Status == Overdue { // other work has proven which of its causes it is
+			task.Status = Stuck
+		}
+		if b.doubt.Kind == 0 && castsDoubt(task, t) {
+			b.doubt = task.TaskID
+		}
+	}
+	return b
+}
+
+// judge gives a task its status, and notes its times. front is the result of queueFront.
+func (b *Backlog) judge(task *Task, t *Timing, front int64) TaskStatus {
+	task.Waited = 0
+	task.Idle = 0
+	ready := t.local(task.ready)
+	if task.Kind == ReplaceBroker { // a broker that goes leaves no time
+		ready = t.Departed[task.Broker]
+	}
+	age, ageKnown := t.since(ready)
+	stoodSince := max(ready, t.local(task.advanced), t.local(b.elected)) // a new controller begins anew
+	waited, _ := t.since(stoodSince)
+	idle, idleKnown := t.since(max(stoodSince, t.local(b.wrote), t.Advanced))
+	switch {
+	case t.Supervised, task.momentary && (!ageKnown || age >= t.SecondLook):
+		return NotPending
+	case task.momentary:
+		return InProgress
+	case ageKnown && idleKnown:
+	case t.Advanced != 0 && t.Advanced == t.Now:
+		return InProgress
+	default:
+		return AgeUnknown
+	}
+	task.Waited = waited
+	task.Idle = idle
+	if term, _ := t.since(t.local(b.elected)); waited < t.StuckAfter || term < t.StuckAfter+b.takeover {
+		return InProgress
+	}
+	// The controller takes what was requested at about the same time in any order, and so all that is very old.
+	queueAdvances := front <= max(ready+t.StuckAfter.Milliseconds(), t.Now-t.overdueAfter().Milliseconds())
+	status := judgeStandstill(task, t, queueAdvances)
+	switch {
+	case status == InProgress:
+	case task.mayBeRecreated, task.Kind == CreateTopic && status == Overdue: // clients meet that, and the rules know its causes
+		return NotPending
+	case !t.Watched:
+		return AgeUnknown
+	}
+	return status
+}
+
+// judgeStandstill judges a task that has not advanced for StuckAfter.
+func judgeStandstill(task *Task, t *Timing, queueAdvances bool) TaskStatus {
+	controllerWorks := task.Idle < t.StuckAfter
+	switch {
+	case len(task.Undeleted) > 0 && task.partlyDeleted:
+		return Blocked
+	case queueAdvances && controllerWorks:
+		return InProgress
+	case len(task.Undeleted) > 0 && controllerWorks:
+		return Blocked
+	case task.obsolete:
+		return LeftOver
+	case task.AwaitsBrokers:
+		return Overdue
+	case !controllerWorks:
+		return Stuck
+	case task.Waited < t.overdueAfter():
+		return InProgress
+	}
+	return Overdue
+}
+
+// castsDoubt tells whether a judged task is reason enough not to rely on the controller.
+func castsDoubt(task *Task, t *Timing) bool {
+	// The writes with which the controller began the task may go on for a moment after the task's own.
+	nothingSince := task.Waited-task.Idle <= t.SecondLook
+	switch {
+	case task.Kind == ReplaceBroker:
+		return t.Watched && task.Status != NotPending
+	case task.Kind == DeleteTopic:
+		// The request is the last znode of a deletion to go, so a controller may have stopped just before that.
+		return nothingSince && (task.Status == Overdue || task.Status == LeftOver)
+	}
+	return false
+}
+
+// queueFront is since when the oldest work has been ready that has advanced within StuckAfter, by kstate's clock.
+// It is later than any time if no work has advanced.
+func (b *Backlog) queueFront(t *Timing) int64 {
+	front := int64(math.MaxInt64)
+	recent := func(at int64) bool {
+		age, known := t.since(at)
+		return known && age < t.StuckAfter
+	}
+	for _, seen := range t.Served {
+		if recent(seen.At) {
+			front = min(front, t.local(seen.Ready))
+		}
+	}
+	for i := range b.tasks {
+		if task := &b.tasks[i]; recent(t.local(task.advanced)) {
+			front = min(front, t.local(task.ready))
+		}
+	}
+	return front
+}
+
+// servedSince compares the backlog with an earlier one. ready is that of the oldest task that has ended or advanced
+// since, or 0 if none of them has a time.
+func (b *Backlog) servedSince(earlier *Backlog) (ready int64, served bool) {
+	for i := range earlier.tasks {
+		was := &earlier.tasks[i]
+		j, still := b.index[was.TaskID]
+		if was.momentary || still && b.tasks[j].ready == was.ready && b.tasks[j].znodesLeft >= was.znodesLeft {
+			continue
+		}
+		served = true
+		if ready == 0 || was.ready != 0 && was.ready < ready {
+			ready = was.ready
+		}
+	}
+	return ready, served
+}
+
+// noteServed records that work has just advanced which had been ready since then. It drops the entries that can no
+// longer be the front of the queue.
+func (t *Timing) noteServed(ready int64) {
+	if ready == 0 {
+		return
+	}
+	kept := slices.DeleteFunc(slices.Clone(t.Served), func(seen Served) bool {
+		return seen.Ready >= ready || time.Duration(t.Now-seen.At)*time.Millisecond >= t.StuckAfter
+	})
+	t.Served = append(kept, Served{At: t.Now, Ready: ready})
+}

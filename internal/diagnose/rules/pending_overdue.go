@@ -1,0 +1,152 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file words work that stands still without proof against the controller. Its remedies replace those of the
+// finding's rule: on a copy every broker answers, so moving the controller would always seem to help.
+
+// standstill sorts such work by the advice that it gets.
+type standstill uint8
+
+const (
+	noStandstill standstill = iota
+	passedOver              // the controller does other work, and not this
+	causeUnclear            // a deletion has begun, and waits for a broker or for the controller
+	heldByBroker            // a deletion waits for brokers that still have its logs
+)
+
+func standstillOfTask(task state.Task) standstill {
+	switch {
+	case task.Status == state.Blocked:
+		return heldByBroker
+	case task.Status != state.Overdue:
+		return noStandstill
+	case task.AwaitsBrokers:
+		return causeUnclear
+	}
+	return passedOver
+}
+
+// standstillOf is noStandstill for what clients meet now, and for mere infos: their own remedies apply.
+func (c *Checker) standstillOf(f *model.Finding) standstill {
+	if f.Severity != model.SeverityWarning {
+		return noStandstill
+	}
+	id, _ := c.taskOf(f)
+	return standstillOfTask(c.znodes.Backlog().Task(id))
+}
+
+// GroupForRemedies is GroupByKind, with the work that stands still set apart.
+func (c *Checker) GroupForRemedies(list []*model.Finding) (out [][]*model.Finding) {
+	if c.tasks(state.Blocked, state.Overdue) == nil {
+		return GroupByKind(list)
+	}
+	var parts [heldByBroker + 1][]*model.Finding
+	for _, f := range list {
+		kind := c.standstillOf(f)
+		parts[kind] = append(parts[kind], f)
+	}
+	for _, part := range parts {
+		out = append(out, GroupByKind(part)...)
+	}
+	return out
+}
+
+// markOverdue makes a finding at least a warning, and names the possible causes.
+func (c *Checker) markOverdue(f *model.Finding, task state.Task) {
+	if f.Severity == model.SeverityInfo {
+		f.Severity = model.SeverityWarning
+	}
+	if f.Headline == "" {
+		detailed(f, ": %s", c.whyOverdue(task))
+	} else {
+		f.Text += "; " + c.whyOverdue(task)
+	}
+}
+
+func (c *Checker) whyOverdue(task state.Task) string {
+	if !task.AwaitsBrokers {
+		return "the controller does other work, so it is either far behind or has missed this"
+	}
+	suspects := ""
+	seen := c.replication()
+	inNoISR := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool { return seen.synced[id] || seen.behind[id] == 0 })
+	if len(inNoISR) > 0 {
+		suspects = fmt.Sprintf(" (%s %s in sync with no other)", brokers(inNoISR), is(len(inNoISR)))
+	}
+	return "it has begun, and waits either for a broker that does not delete its replicas" + suspects + ", or for the controller"
+}
+
+// adviseOnStandstill has the proposals for findings of one kind of standstill.
+func (c *Checker) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
+	switch c.standstillOf(same[0]) {
+	case heldByBroker:
+		return each(func(c *Checker, f *model.Finding) []Plan { return c.reachDeleter(c.deletionTask(f.Topic).Undeleted[0]) })(c, same)
+	case causeUnclear:
+		for _, plan := range c.findDeleter() {
+			out = append(out, Proposal{Plan: plan})
+		}
+		return out
+	}
+	return []Proposal{{Plan: c.moveUnlessBehind(), Proven: true}}
+}
+
+// reachDeleter is for a broker that answers kstate, and does not carry out the controller's request to delete a log.
+func (c *Checker) reachDeleter(id int32) []Plan {
+	controller := c.status().ID
+	plans := []Plan{look("see why broker %d does not delete: the controller.log of broker %d shows failed connections to it, "+
+		"and its own state-change.log a StopReplica request that has failed", id, controller)}
+	if id != controller {
+		words := fmt.Sprintf("repair the connection from the controller, broker %d, to broker %d", controller, id)
+		plans = append(plans, then(Plan{condition: "if connections fail"}, repairNetwork(words, controller, id)))
+	}
+	return append(plans, c.restart(id).adding(", so that the controller repeats its request").withoutTrial())
+}
+
+// findDeleter begins with the look that tells a broker's fault from the controller's.
+func (c *Checker) findDeleter() []Plan {
+	first := planOf(action{verb: model.ActionLook, words: "ask the brokers which of them still has logs to delete", command: kstate("audit --ask-brokers")})
+	if c.answers().Asked() {
+		first = look("see whether the controller.log of broker %d shows failed connections to a broker, or has stopped growing", c.status().ID)
+	}
+	move := then(Plan{condition: "if no broker holds up the deletion"}, moveController()).withoutTrial()
+	if c.isOwnController(c.status().ID) {
+		move = move.noting(mayBePaused)
+	}
+	return []Plan{first, move}
+}
+
+// moveUnlessBehind has no facts for programs, because a new controller also works off a long queue.
+func (c *Checker) moveUnlessBehind() Plan {
+	return then(Plan{condition: "if the controller is not just behind (its metric EventQueueSize is near 0)"}, moveController())
+}
+
+// standstillCauses has a cause for kstate why controller for the first task that is overdue, and the first request that
+// is left over.
+func (c *Checker) standstillCauses() (causes []model.Cause) {
+	if overdue := c.tasks(state.Overdue); len(overdue) > 0 {
+		task := overdue[0]
+		x := model.Cause{What: workPending, Evidence: []model.Evidence{c.znodeEvidence(task.Path())}}
+		if task.AwaitsBrokers {
+			x.Subject = fmt.Sprintf("the deletion of %s is overdue: %s", model.Printable(task.Topic), c.whyOverdue(task))
+			x.Resumes = c.hints(c.findDeleter()...)
+		} else {
+			x.Subject = "it " + state.Undone(overdue[:1]) + ", which is overdue: " + c.whyOverdue(task)
+			x.Resumes = c.hints(c.moveUnlessBehind())
+		}
+		causes = append(causes, x)
+	}
+	if left := c.tasks(state.LeftOver); len(left) > 0 {
+		task := left[0]
+		causes = append(causes, model.Cause{What: workPending, Resumes: seeTopic(task.Topic),
+			Subject:  fmt.Sprintf("an old request about %s was left behind, and waiting does not remove it", model.Printable(task.Topic)),
+			Evidence: []model.Evidence{c.znodeEvidence(task.Path())}})
+	}
+	return causes
+}
