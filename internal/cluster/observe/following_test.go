@@ -53,6 +53,7 @@ func withController(t *testing.T) (*stage, *listener) {
 		o.patience = state.Patience{StuckAfter: time.Second}
 		o.following.period = 20 * time.Millisecond
 	})
+	s.write(server.Create("/isr_change_notification", nil, 0)) // before the controller, or it would have no watch there
 	session, _ := s.store.CreateSession(time.Hour)
 	if r, _ := s.store.Apply(session, server.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral)); r.Code != server.OK {
 		t.Fatal(r.Code)
@@ -92,9 +93,6 @@ func TestAControllerThatDoesNotAnswer(t *testing.T) {
 			if c.act != nil {
 				c.act(s)
 			} else {
-				if c.path == "/isr_change_notification/isr_change_0000000001" {
-					s.write(server.Create("/isr_change_notification", nil, 0))
-				}
 				s.write(server.Create(c.path, []byte(c.data), 0))
 			}
 			s.await("the alarm", func(f *model.Frame) bool { return strings.Contains(f.Alert, c.reason) })
