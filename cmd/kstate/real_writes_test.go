@@ -186,7 +186,7 @@ var ways = []struct{ name, flag string }{{"znode", ""}, {"wire", " $WIRE"}}
 
 func (w *twins) movesAndElects() {
 	for _, way := range ways {
-		name, warnings := "moved-"+way.name, []string{"full speed", "will have"}
+		name, warnings := "moved-"+way.name, []string{"full speed"}
 		w.same(accepted{name: name, given: w.on([]int32{1, 2}, []int32{2, 1}), warnings: warnings,
 			kstate: "reassign MOVE:0:2,3+1:2,1,3" + way.flag, kafka: "reassign --execute MOVE:0:2,3+1:2,1,3"})
 		w.same(accepted{name: name, warnings: warnings, kstate: "reassign --topic $T --partition 0 --replicas 3,2" + way.flag, kafka: "reassign --execute MOVE:0:3,2"})

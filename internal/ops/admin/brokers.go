@@ -161,7 +161,7 @@ func (d *draft) warnOfOldLogs(topic string) {
 	answers := d.p.answers()
 	ids := slices.DeleteFunc(answers.IDs(), func(id int32) bool { return len(answers.Brokers[id].Strays[topic]) == 0 })
 	for _, id := range ids {
-		d.warn("broker %d still has logs of an earlier topic %s: it would refuse the new partitions, or serve the old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
+		d.warnOf(lossOfService, "broker %d still has logs of an earlier topic %s: it would refuse the new partitions, or serve the old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
 	}
 }
 

@@ -105,6 +105,6 @@ func (d *draft) keep(topic string, a *model.TopicAssignment) {
 		d.expect("%s: %s as before, because the deletion had not begun there", topic, model.Plural(untouched, "partition"))
 	}
 	if len(lost) > 0 {
-		d.warn("these partitions come back empty, because all brokers that had their records may have been told to delete them: %s", model.FirstOf(lost, listed, ", "))
+		d.warnOf(lossOfRecords, "these partitions come back empty, because all brokers that had their records may have been told to delete them: %s", model.FirstOf(lost, listed, ", "))
 	}
 }

@@ -23,9 +23,9 @@ func (d *draft) warnOfComeback(topic string) {
 	case known:
 		d.note("%s is false (from %s), so producers and consumers do not create the topic again", config.AutoCreateTopics, given.Source)
 	case answers.Asked():
-		d.warnOfUnknown(config.AutoCreateTopics, "the brokers have not said whether %s is on. If it is, as by default, %s. Give --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "the brokers have not said whether %s is on. If it is, as by default, %s. Give --properties to find out", config.AutoCreateTopics, danger)
 	default:
-		d.warnOfUnknown(config.AutoCreateTopics, "ZooKeeper does not show %s. If it is on, as by default, %s. Give --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
+		d.warnOfUnknown(sideEffect, config.AutoCreateTopics, "ZooKeeper does not show %s. If it is on, as by default, %s. Give --ask-brokers or --properties to find out", config.AutoCreateTopics, danger)
 	}
 	d.warnOfReaders(topic)
 }
@@ -48,14 +48,14 @@ func (d *draft) warnOfReaders(topic string) {
 	r := d.p.readers(topic)
 	names := func(groups []string) string { return model.Printable(model.FirstOf(groups, namesShown, ", ")) }
 	if len(r.Subscribed) > 0 {
-		d.warn("consumer groups still read the topic: %s", names(r.Subscribed))
+		d.warnOf(lossOfService, "consumer groups still read the topic: %s", names(r.Subscribed))
 	}
 	if len(r.Committed) > 0 {
-		d.warn("consumer groups have offsets for the topic, without a member that subscribes to it: %s. They have stopped, or choose their partitions themselves", names(r.Committed))
+		d.warnOf(lossOfService, "consumer groups have offsets for the topic, without a member that subscribes to it: %s. They have stopped, or choose their partitions themselves", names(r.Committed))
 	}
 	switch found := len(r.Subscribed)+len(r.Committed) > 0; {
 	case len(r.Gaps) > 0 && found:
-		d.warn("there may be more groups: %s", strings.Join(r.Gaps, "; "))
+		d.warnOf(lossOfService, "there may be more groups: %s", strings.Join(r.Gaps, "; "))
 	case len(r.Gaps) > 0:
 		d.warn(notKnown+"%s", strings.Join(r.Gaps, "; "))
 	case !found:

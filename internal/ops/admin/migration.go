@@ -58,7 +58,9 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	if d.refused() || d.plan.Nothing != "" {
 		return d.done()
 	}
-	d.plan.Warnings = append(d.plan.Warnings, m.Warnings...)
+	for _, text := range m.Warnings {
+		d.warnOf(lossOfRecords, "%s", text)
+	}
 	if raise {
 		d.raiseEpoch(controller, epoch, highest+1)
 	}

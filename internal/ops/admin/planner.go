@@ -63,6 +63,7 @@ type Plan struct {
 	follower func() Follower
 	recorded []string // Request with all its partitions, for the audit log
 	effects  effects
+	harms    map[string]harm               // of its Warnings
 	takeover bool                          // by kstate's own controller
 	copies   []model.PartitionReassignment // the replicas that its moves add
 
@@ -119,7 +120,7 @@ type draft struct {
 
 	reading *progress.Task // counts the gets; may be nil
 
-	resized []string // a warning for each partition whose number of replicas changes
+	shrunk  []string // a warning for each partition that will have fewer replicas
 	leftOut int      // partitions that can have no election
 }
 
@@ -196,21 +197,6 @@ func (d *draft) check(what string, ok bool, saw string, args ...any) bool {
 		d.plan.Checks = append(d.plan.Checks, model.PlanCheck{What: what, OK: ok, Saw: fmt.Sprintf(saw, args...)})
 	}
 	return ok && d.err == nil
-}
-
-func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) }
-
-// warnOfUnknown is for a warning that only says that a setting is not known.
-func (d *draft) warnOfUnknown(setting, format string, args ...any) {
-	d.warn(format, args...)
-	if d.plan.UnknownSettings == nil {
-		d.plan.UnknownSettings = map[string]string{}
-	}
-	d.plan.UnknownSettings[fmt.Sprintf(format, args...)] = setting
-}
-
-func (p *Plan) warn(format string, args ...any) {
-	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
 func (d *draft) note(format string, args ...any) {

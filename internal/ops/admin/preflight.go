@@ -150,7 +150,7 @@ func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
 	if len(d.Lost)+len(d.Guessed)+len(d.Erased)+len(d.Gone) > 0 {
 		p.Risk = model.MayLoseData
 	} else if unproven != nil {
-		p.warn("a copy can't show what this does, because the brokers don't follow the znodes of %s. See: kstate audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
+		p.warnOf(lossOfService, "a copy can't show what this does, because the brokers don't follow the znodes of %s. See: kstate audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
 	} else if p.Risk == model.Untested {
 		p.Risk = model.NoDataLoss
 	}
@@ -242,17 +242,17 @@ func refuseHarm(p *Plan, d *whatif.Difference) {
 // describe adds to a plan what has become of the cluster.
 func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	if len(d.Lost) > 0 {
-		p.Warnings = append(p.Warnings, "leaders are elected that are not in sync, and records are LOST: "+model.FirstOf(d.Lost, namesShown, ", "))
+		p.warnOf(lossOfRecords, "leaders are elected that are not in sync, and records are LOST: %s", model.FirstOf(d.Lost, namesShown, ", "))
 	}
 	if len(d.Guessed) > 0 {
-		p.warn("records are LOST if the new leader was not in sync, which ZooKeeper no longer shows: %s", model.FirstOf(d.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, "records are LOST if the new leader was not in sync, which ZooKeeper no longer shows: %s", model.FirstOf(d.Guessed, namesShown, ", "))
 	}
 	for _, topic := range d.Erased {
 		if !slices.Contains(d.Gone, topic) {
 			p.Expect = append(p.Expect, whoDeletes(before.cluster, topic))
 		}
 		if effect := rules.IfDeleted(topic); effect != "" {
-			p.Warnings = append(p.Warnings, "the deletion of "+topic+" goes on: "+effect)
+			p.warnOf(lossOfRecords, "the deletion of %s goes on: %s", topic, effect)
 		}
 	}
 	var refused []model.TopicPartition
@@ -260,7 +260,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		refused = append(refused, r.TopicPartition)
 	}
 	if refused != nil {
-		p.Warnings = append(p.Warnings, "afterwards ZooKeeper looks healthy, but brokers don't follow the controller for "+model.FirstOf(slices.Compact(refused), namesShown, ", ")+". See: kstate audit")
+		p.warnOf(lossOfService, "afterwards ZooKeeper looks healthy, but brokers don't follow the controller for %s. See: kstate audit", model.FirstOf(slices.Compact(refused), namesShown, ", "))
 	}
 	if len(d.Online) > 0 {
 		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
@@ -273,9 +273,9 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		case wrote(p, model.OpCreate, marker):
 			p.Expect = append(p.Expect, "nothing blocks the deletion")
 		case wrote(p, model.OpDelete, marker):
-			p.Warnings = append(p.Warnings, "nothing blocks the deletion of "+topic+": it may finish before you cancel it")
+			p.warnOf(lossOfRecords, "nothing blocks the deletion of %s: it may finish before you cancel it", topic)
 		default:
-			p.Warnings = append(p.Warnings, "a blocked deletion resumes: "+topic+" is deleted")
+			p.warnOf(lossOfRecords, "a blocked deletion resumes: %s is deleted", topic)
 		}
 	}
 	said := map[string]bool{}
@@ -288,7 +288,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		})
 	}
 	for _, text := range rules.News(findings(before), findings(after), namesShown) {
-		p.Warnings = append(p.Warnings, "afterwards, "+text)
+		p.warnOf(lossOfService, "afterwards, %s", text)
 	}
 }
 
@@ -299,22 +299,24 @@ func checkFailover(ctx context.Context, p *Plan, s situation) error {
 	if err != nil {
 		return err
 	}
-	var harm []string
+	var damage []string
 	for _, x := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: stops}).Findings() {
 		switch kind := rules.KindOf(&x); {
 		case kind == rules.ControllerCannotStart:
 			p.Check(goesOn, false, x.Text)
 			return nil
 		case slices.Contains(rules.HarmByNextController, kind):
-			harm = append(harm, x.Text)
+			damage = append(damage, x.Text)
 		}
 	}
-	if len(harm) > 0 {
+	if len(damage) > 0 {
 		p.Risk = model.MayLoseData
 	}
-	p.Warnings = append(p.Warnings, harm[:min(len(harm), namesShown)]...)
-	if more := len(harm) - namesShown; more > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("and %d more like these: kstate audit lists them", more))
+	for _, text := range damage[:min(len(damage), namesShown)] {
+		p.warnOf(lossOfRecords, "%s", text)
+	}
+	if more := len(damage) - namesShown; more > 0 {
+		p.warnOf(lossOfRecords, "and %d more like these: kstate audit lists them", more)
 	}
 	return nil
 }

@@ -34,9 +34,9 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 		p.warn("a throttle that is already set limits the copying of %s: %s. kafka-configs can change it", model.FirstOf(throttled, listed, ", "), limit)
 	}
 	if lack != nil {
-		p.warn("it is not known whether a throttle limits the copying of %s: %s", rest, lack.Why())
+		p.warnOf(sideEffect, "it is not known whether a throttle limits the copying of %s: %s", rest, lack.Why())
 	} else if len(throttled) < len(p.copies) {
-		p.warn("%s is copied at full speed; kafka-reassign-partitions --throttle can limit it", rest)
+		p.warnOf(sideEffect, "%s is copied at full speed; kafka-reassign-partitions --throttle can limit it", rest)
 	}
 }
 

@@ -59,6 +59,9 @@ func (c *Operation) makePlan() (*Plan, error) {
 	if _, ok := errors.AsType[*ReadError](err); ok {
 		err = source.Unknown(err)
 	}
+	if err == nil {
+		p.rankWarnings()
+	}
 	return p, err
 }
 

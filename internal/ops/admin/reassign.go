@@ -160,8 +160,8 @@ func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment,
 	if d.promotes(tp, to) {
 		d.checkPreferred(tp, to, "Put another broker first")
 	}
-	if have := len(now.Origin()); have != len(to) {
-		d.resized = append(d.resized, fmt.Sprintf("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to)))
+	if have := len(now.Origin()); have > len(to) {
+		d.shrunk = append(d.shrunk, fmt.Sprintf("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to)))
 	}
 }
 
@@ -175,13 +175,18 @@ func (d *draft) promotes(tp model.TopicPartition, to []int32) bool {
 	return p != nil && p.Leader() != to[0] && (!slices.Contains(to, p.Leader()) || slices.Index(p.Assignment.Replicas, to[0]) != 0)
 }
 
+// shrunkListed is how many partitions get a warning each for losing replicas.
+const shrunkListed = 3
+
 // warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
 // Kafka's tool starts none without --additional.
 func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
-	if len(d.resized) > listed {
-		d.warn("%s, and the replication factor of %d more partitions changes", d.resized[0], len(d.resized)-1)
+	if len(d.shrunk) > shrunkListed {
+		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.shrunk[0], len(d.shrunk)-1)
 	} else {
-		d.plan.Warnings = append(d.plan.Warnings, d.resized...)
+		for _, text := range d.shrunk {
+			d.warnOf(lossOfService, "%s", text)
+		}
 	}
 	own := map[model.TopicPartition]bool{}
 	for i := range moves {
@@ -189,7 +194,7 @@ func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
 	}
 	running, unread := d.runningMoves()
 	if others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] }); len(others) > 0 {
-		d.warn("other partitions are being reassigned, and this reassignment adds to the load: %s", model.FirstOf(others, listed, ", "))
+		d.warnOf(sideEffect, "other partitions are being reassigned, and this reassignment adds to the load: %s", model.FirstOf(others, listed, ", "))
 	}
 	if len(unread) > 0 {
 		d.note("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s", model.FirstOf(unread, listed, ", "))

@@ -69,7 +69,11 @@ func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
 	defer after.Close()
 	warnOfBalancer(p, whole)
 	d := after.Since(before.cluster)
-	return &trial{d, before, decoded(a.Ctx, withoutLogs(after.Snapshot(), d.Erased))}, nil
+	end := withoutLogs(after.Snapshot(), d.Erased)
+	if acl := before.snap.ACL(model.ControllerPath); acl != nil { // nothing else shows the brokers' identity
+		end.SetACL(model.ControllerPath, acl)
+	}
+	return &trial{d, before, decoded(a.Ctx, end)}, nil
 }
 
 // describeTakeover lists the leaders that change, and the deletions and reassignments that the new controller inherits.

@@ -39,7 +39,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 		d.expect("%s", figure)
 	}
 	if len(assignment) > 0 && len(assignment[0]) == 1 && len(brokers) > 1 {
-		d.warn("the replication factor is 1: a partition is offline while its broker is down, and is lost with that broker's disk")
+		d.warnOf(lossOfService, "the replication factor is 1: a partition is offline while its broker is down, and is lost with that broker's disk")
 	}
 	d.warnOfOldLogs(c.Topic)
 	d.parents(cfg.Path)
@@ -101,7 +101,7 @@ func (d *draft) checkNewName(topic string) {
 		}
 	}
 	if model.TopicNameMayCollide(topic) {
-		d.warn("metrics do not distinguish '.' from '_' in the names of topics: use only one of them in all your topics")
+		d.warnOf(sideEffect, "metrics do not distinguish '.' from '_' in the names of topics: use only one of them in all your topics")
 	}
 }
 
@@ -311,7 +311,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	}
 	d.rewrite(before, encoderOf(a.Version)(grown))
 	d.checkSize()
-	d.warn("records with keys will go to other partitions than before; the topic cannot shrink again")
+	d.warnOf(lossOfService, "records with keys will go to other partitions than before; the topic cannot shrink again")
 	d.plan.Follow = "each new partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
@@ -356,7 +356,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.hold(z)
 	d.parents(model.DeleteTopicPath(topic))
 	d.create(model.DeleteTopicPath(topic), nil)
-	d.warn("all records of the topic are lost; you cannot undo this once the controller has begun")
+	d.warnOf(lossOfRecords, "all records of the topic are lost; you cannot undo this once the controller has begun")
 	d.warnOfComeback(topic)
 	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
@@ -386,5 +386,5 @@ func (d *draft) checkDeletion() {
 		d.check(what, true, "%s is not set, and true by default since Kafka 1.0", config.DeleteTopicEnable)
 		return
 	}
-	d.warnOfUnknown(config.DeleteTopicEnable, "ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", config.DeleteTopicEnable)
+	d.warnOfUnknown(hindrance, config.DeleteTopicEnable, "ZooKeeper does not show %s. If it is false, the controller ignores the request and keeps the topic. Give it with --properties or --override, and kstate checks it", config.DeleteTopicEnable)
 }
