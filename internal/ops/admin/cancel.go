@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -22,6 +23,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 	d := p.start("cancel the deletion of "+strings.Join(topics, ", "), subject)
 	d.plan.Risk = model.MayLoseData
+	var kept keptPartitions
 	for _, topic := range topics {
 		_, a, ok := d.existing(topic)
 		if !ok {
@@ -36,9 +38,10 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		if marker.Stat.NumChildren > 0 {
 			d.check("the request can be removed", false, "%s has znodes below it: delete them first", marker.Path)
 		}
-		d.keep(topic, &a)
+		d.keep(topic, &a, &kept)
 		d.delete(marker)
 	}
+	d.plan.Outcome = kept.String()
 	d.moveController()
 	d.checkSize()
 	if p, move := d.plan, d.plan.follower; move != nil {
@@ -66,8 +69,16 @@ func (f *keeping) Look(s *state.Cluster, now time.Time) Progress {
 	return Progress{State: "partly", Result: Partly, Text: o.Text + ", but the old controller has finished the deletion of " + strings.Join(gone, ", ")}
 }
 
+// keptPartitions counts what is left when deletions are cancelled.
+type keptPartitions struct{ untouched, offline, empty int }
+
+func (k keptPartitions) String() string {
+	return fmt.Sprintf("This keeps %s: %d as before, %d offline until a broker returns, %d empty. The controller moves.",
+		model.Plural(k.untouched+k.offline+k.empty, "partition"), k.untouched, k.offline, k.empty)
+}
+
 // keep says what is left of each partition, and plans who still counts as in sync.
-func (d *draft) keep(topic string, a *model.TopicAssignment) {
+func (d *draft) keep(topic string, a *model.TopicAssignment, kept *keptPartitions) {
 	live := model.BrokerIDs(d.brokers())
 	var paths []string
 	for i := range a.Partitions {
@@ -98,6 +109,9 @@ func (d *draft) keep(topic string, a *model.TopicAssignment) {
 			d.rewrite(z, model.EncodePartitionState(l))
 		}
 	}
+	kept.untouched += untouched
+	kept.empty += len(lost)
+	kept.offline += len(paths) - untouched - len(lost)
 	for _, tp := range lost {
 		d.plan.effects.partitions[tp] = effect{deleted: true}
 	}

@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"fmt"
+
 	"kstate/model"
 )
 
@@ -13,6 +15,8 @@ func (p *Planner) MoveController() (*Plan, error) {
 		return d.done()
 	}
 	d.moveController()
+	d.plan.failover = true
+	d.plan.Outcome = fmt.Sprintf("One of %s takes over.", model.Plural(len(d.brokers()), "broker"))
 	return d.done()
 }
 

@@ -61,7 +61,9 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	for _, text := range m.Warnings {
 		d.warnOf(lossOfRecords, "%s", text)
 	}
+	d.plan.Outcome = "This deletes 1 znode, " + model.MigrationPath + "."
 	if raise {
+		d.plan.Outcome = fmt.Sprintf("This raises the controller's epoch from %d to %d, and one of %s becomes the controller.", now, highest+1, model.Plural(len(d.brokers()), "broker"))
 		d.raiseEpoch(controller, epoch, highest+1)
 	}
 	if !migration.Missing {

@@ -64,6 +64,7 @@ type Plan struct {
 	recorded []string // Request with all its partitions, for the audit log
 	effects  effects
 	harms    map[string]harm               // of its Warnings
+	failover bool                          // all that it does is to replace the controller
 	takeover bool                          // by kstate's own controller
 	copies   []model.PartitionReassignment // the replicas that its moves add
 
@@ -121,7 +122,8 @@ type draft struct {
 	reading *progress.Task // counts the gets; may be nil
 
 	shrunk  []string // a warning for each partition that will have fewer replicas
-	leftOut int      // partitions that can have no election
+	moved   moveTally
+	leftOut int // partitions that can have no election
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator

@@ -82,8 +82,8 @@ func (a *Administrator) try(p *Plan, before situation) error {
 	}
 	p.effects.addTrial(t.Difference, t.start.cluster.View(), t.end.cluster.View())
 	describe(p, t.Difference, t.start, t.end)
-	if p.takeover {
-		describeTakeover(p, t.start.cluster.View())
+	if p.failover {
+		describeFailover(p, t.start.cluster.View())
 	}
 	p.rate(t.Difference, unproven)
 	a.reached(planChecked)

@@ -37,6 +37,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 		d.hold(z)
 	}
 	d.checkSize()
+	d.plan.Outcome = d.moved.String()
 	d.warnOfLoad(list)
 	if release := d.release(); d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
@@ -74,6 +75,7 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	}
 	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
+	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data is copied."
 	d.inBatches(c, changes, via, func(d *draft) (*model.View, *model.LeaderPlan) { return d.surveyOf(tps).View, &model.LeaderPlan{} })
 	return true
 }
@@ -154,6 +156,7 @@ func (d *draft) listedOnce(tp model.TopicPartition, seen map[model.TopicPartitio
 func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment, to []int32) {
 	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(now.Replicas), model.JoinIDs(to), changeOf(now.Replicas, to))
 	d.plan.effects.partitions[tp] = effect{from: now.Replicas, to: to}
+	d.moved.add(now, to)
 	if added := model.Without(to, now.Origin()); len(added) > 0 {
 		d.plan.copies = append(d.plan.copies, model.PartitionReassignment{TopicPartition: tp, Replicas: added})
 	}

@@ -91,7 +91,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	if cancels < len(list) {
 		d.warnOfLoad(moves)
 	}
-	d.plan.Topics = topics
+	d.plan.Topics, d.plan.Outcome = topics, d.moved.String()
 	d.ask("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
 	d.followMoves("each partition, until it has been reassigned", moves, topics)
 	return d.done()
@@ -118,6 +118,7 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 		return nil, d.check("a reassignment is running", false, "%s is not being reassigned: it stays on %s", e.TopicPartition, model.JoinIDs(now.Replicas))
 	case e.Cancel:
 		d.expect("%s: back to %s", e.TopicPartition, model.JoinIDs(now.Origin()))
+		d.moved.add(now, now.Origin())
 		return now.Origin(), true
 	case len(e.Target) == 0 || model.Repeats(e.Target):
 		return nil, d.check("the new replicas are valid", false, "the new replicas of %s are missing, or contain the same broker twice: %s", e.TopicPartition, model.IDsOrNone(e.Target))

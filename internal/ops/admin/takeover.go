@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"kstate/engine"
@@ -35,7 +36,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 // takeOver returns the controller that is replaced.
 func (d *draft) takeOver(e Engine) (holder int32) {
 	p := d.plan
-	p.takeover = true
+	p.takeover, p.failover = true, true
 	var refusal error
 	p.Notes, p.Warnings, refusal = e.Terms() // in place of the warning that nothing happens without a controller
 	holder, how := engine.NoController, "create "+model.ControllerPath
@@ -76,8 +77,8 @@ func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
 	return &trial{d, before, decoded(a.Ctx, end)}, nil
 }
 
-// describeTakeover lists the leaders that change, and the deletions and reassignments that the new controller inherits.
-func describeTakeover(p *Plan, before *model.View) {
+// describeFailover lists the leaders that change, and the deletions and reassignments that the new controller inherits.
+func describeFailover(p *Plan, before *model.View) {
 	d := &draft{plan: p}
 	var elected, deletions, moves int
 	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
@@ -104,11 +105,12 @@ func describeTakeover(p *Plan, before *model.View) {
 			}
 		}
 	}
-	p.Outcome = "The failover changes no leader, and resumes no deletion or reassignment."
+	text := "The failover changes no leader, and resumes no deletion or reassignment."
 	if elected+deletions+moves > 0 {
-		p.Outcome = fmt.Sprintf("The failover changes %s, and resumes %s and %s.",
+		text = fmt.Sprintf("The failover changes %s, and resumes %s and %s.",
 			model.Plural(elected, "leader"), model.Plural(deletions, "deletion"), model.Plural(moves, "reassignment"))
 	}
+	p.Outcome = strings.TrimSpace(p.Outcome + " " + text)
 }
 
 // warnOfBalancer looks past the failover, because a copy has no timers.

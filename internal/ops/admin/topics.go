@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -55,6 +56,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
 		d.warn("the brokers have the policy %s for new topics, and kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server", policy.Text)
 	}
+	d.plan.Outcome = "This creates " + withReplicas(a.Partitions) + "."
 	d.plan.Follow = "each partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower { return &leaderWait{topic: c.Topic, to: int32(len(a.Partitions))} }
@@ -312,6 +314,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.rewrite(before, encoderOf(a.Version)(grown))
 	d.checkSize()
 	d.warnOf(lossOfService, "records with keys will go to other partitions than before; the topic cannot shrink again")
+	d.plan.Outcome = fmt.Sprintf("This adds %s, to the %d that the topic has.", withReplicas(grown.Partitions[have:]), have)
 	d.plan.Follow = "each new partition, until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
 	d.plan.follower = func() Follower {
@@ -358,6 +361,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.create(model.DeleteTopicPath(topic), nil)
 	d.warnOf(lossOfRecords, "all records of the topic are lost; you cannot undo this once the controller has begun")
 	d.warnOfComeback(topic)
+	d.plan.Outcome = "This deletes " + withReplicas(a.Partitions) + "."
 	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
 	d.plan.follower = func() Follower { return &deletion{topic: topic, czxid: z.Stat.Czxid} }
