@@ -30,10 +30,10 @@ func auditLogFlag() flags {
 // changeFlags are the flags of the commands that make one change.
 func changeFlags() flags {
 	return slices.Concat(znodeFlags(),
-		toggle("dry-run", "print the exact write, but write nothing; needed with --tree and --zookeeper-data"),
+		toggle("dry-run", "print the whole plan with its exact writes, but write nothing; needed with --tree and --zookeeper-data"),
 		toggle("yes", "do not ask for confirmation, for scripts"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		number("limit", "N", 0, unbounded, "show at most N lines of what is expected, and N elected leaders (default: 40 on a terminal, otherwise all; 0: all)"),
+		number("limit", "N", 0, unbounded, "show at most N lines of what is expected, and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
 		writeFlags(), jsonFlag())
 }
 
@@ -289,6 +289,9 @@ func (c *change) show(p *model.Plan) error {
 	if out == nil {
 		return nil
 	}
+	if !c.report.DryRun && term.NewPrinter(out).OnTerminal() {
+		return writeDecision(out, p, c.inv.number("limit", -1))
+	}
 	if err := writePlan(out, p, c.inv.limit(defaultLimit, 0)); err != nil {
 		return err
 	}
@@ -323,9 +326,11 @@ func (c *change) ask(word string) (string, error) {
 	if f, ok := c.inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
 		return "", c.inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
 	}
-	// The plan's first lines may have scrolled away.
 	p := term.NewPrinter(c.human())
-	p.Prompt(riskStyles[c.risk].Of(c.risk.String()), term.Plain.Of(" Type "), term.Heading.Of(word), term.Plain.Of(" to write this. Anything else cancels: "))
+	if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
+		p.Prompt(term.Plain.Of(c.risk.String() + " "))
+	}
+	printQuestion(p, word)
 	if err := p.Flush(); err != nil {
 		return "", err
 	}

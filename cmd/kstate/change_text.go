@@ -17,15 +17,25 @@ var planStyles = map[model.PlanTextKind]term.Style{
 	model.PlanOld: term.Removed, model.PlanNew: term.Good,
 }
 
-var riskStyles = [...]term.Style{model.Untested: term.Warn, model.NoDataLoss: term.Good, model.MayLoseData: term.Bad, model.NoDataLossAssumed: term.Warn}
-
-// writePlan prints at most limit lines of what is expected (0: all). If data can be lost, it prints all.
+// writePlan prints the whole plan, with at most limit lines of what is expected (0: all). If data can be lost, it
+// prints all.
 func writePlan(w io.Writer, whole *model.Plan, limit int) error {
 	p, plan := term.NewPrinter(w), *whole
 	if shown := term.First(plan.Expect, limit); len(shown) < len(plan.Expect) && plan.Risk != model.MayLoseData {
 		plan.Expect = append(slices.Clone(shown), term.MoreText(len(plan.Expect)-len(shown)))
 	}
-	for _, l := range plan.Text(payloadLimit(whole)) {
+	printPlanLines(p, summaryOf(&plan)...)
+	printPlanLines(p, plan.Details(payloadLimit(whole))...)
+	if p.OnTerminal() {
+		p.Line()
+	}
+	return p.Flush()
+}
+
+func summaryOf(plan *model.Plan) []model.PlanText { return plan.Summary() }
+
+func printPlanLines(p *term.Printer, lines ...model.PlanText) {
+	for _, l := range lines {
 		style := planStyles[l.Kind]
 		switch {
 		case l.Kind == model.PlanHeading && p.OnTerminal():
@@ -36,10 +46,6 @@ func writePlan(w io.Writer, whole *model.Plan, limit int) error {
 			p.Line(style.Of(l.Text))
 		}
 	}
-	if p.OnTerminal() {
-		p.Line()
-	}
-	return p.Flush()
 }
 
 func progressStyle(o *admin.Progress) term.Style {
