@@ -57,6 +57,19 @@ func TestConsentIsTyped(t *testing.T) {
 	}
 }
 
+func TestADeletionNamesItsTopicIfThatFits(t *testing.T) {
+	for length, fits := range map[int]bool{34: true, 63: true, 64: false} {
+		topic := strings.Repeat("n", length)
+		want := "delete the topic"
+		if fits {
+			want = "delete topic " + topic
+		}
+		if have := deletionSummary((&model.Plan{What: "delete topic " + topic}).Summary(), topic)[0].Text; have != want {
+			t.Errorf("the title is %q, want %q", have, want)
+		}
+	}
+}
+
 func TestTheOutcomeIsShown(t *testing.T) {
 	f := adminFrame()
 	s := newScreen(f, 160, 50).typed("2", "down", "A", "enter")
