@@ -38,9 +38,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 	if len(b.tried) < len(changes) {
 		d.note("the test on a copy has %d of the partitions, among them all that are unusual", len(b.tried))
 	}
-	if via != "" && via != viaEngine && reorders && c.Release.Lacks(model.IBP_2_4_IV0) {
-		d.check("the controller takes the request", false, "Kafka before 2.4 has no request to reorder replicas, and yours is %s: give --ask-brokers instead of --bootstrap-server", c.Release)
-	}
+	d.checkBatchRequests(changes, via)
 	if via == "" && reorders {
 		d.noneRequested(model.ReassignPartitionsPath, "reassignment")
 	}
@@ -64,6 +62,19 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 		d.note("this is the first of %d batches of up to %s, with a pause of %v. Before each, kstate skips partitions that have changed, and stops if the cluster's health has degraded",
 			len(b.list), model.Plural(len(b.list[0]), "partition"), d.p.Pace.Pause)
 		d.warnOfUnaskedTargets(c.View, changes)
+	}
+}
+
+// checkBatchRequests is checkRequest for elections and reorders.
+func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
+	switch i := slices.IndexFunc(changes, func(c model.LeaderChange) bool { return c.Election == model.OfflineUncleanStrategy }); {
+	case i >= 0:
+		d.checkRequest(via, "for an unclean election", fmt.Sprintf("set %s=true for the topic, and move the controller. For the commands, see: kstate why %s",
+			model.UncleanSetting, model.PartitionAsSubject(changes[i].TopicPartition).Arguments()))
+	case leaders.Reorders(changes):
+		d.checkRequest(via, "to reorder replicas", throughZooKeeper)
+	default:
+		d.checkRequest(via, "for this election", throughZooKeeper)
 	}
 }
 

@@ -28,6 +28,44 @@ func (d *draft) ask(what, via string, lines []string, r model.Request) {
 	p.Request = slices.Concat(p.Request, head, lines)
 }
 
+// throughZooKeeper is the other way for a change that a znode can request, too.
+const throughZooKeeper = "give --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
+
+// abandonMoves is the other way for a cancellation.
+const abandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath + ", then move the controller. The partitions then keep both their old and their new replicas"
+
+// checkRequest refuses a request that the controller lacks, and names the other way. Both of kstate's requests came
+// with Kafka 2.4: AlterPartitionReassignments, and ElectLeaders with a type.
+func (d *draft) checkRequest(via, purpose, otherWay string) bool {
+	if via == "" || via == viaEngine {
+		return true
+	}
+	release := d.controllerRelease()
+	if release.Lacks(model.IBP_2_4_IV0) {
+		return d.check("the controller takes the request", false, "Kafka before 2.4 has no request %s, and the controller runs %s: %s", purpose, release, otherWay)
+	}
+	if !release.Has(model.IBP_2_4_IV0) {
+		d.warn("the request %s needs Kafka 2.4, and the controller's release is not known (%s). If it is older, %s", purpose, release, otherWay)
+	}
+	return true
+}
+
+// controllerRelease may be more exact than release, as in the middle of an upgrade.
+func (d *draft) controllerRelease() model.Release {
+	role := d.get(model.ControllerPath)
+	controller, err := model.DecodeControllerRegistration(role.Path, role.Data)
+	if err != nil || role.Missing {
+		return d.release()
+	}
+	if controller.Outsider { // another kstate, which takes every request whatever the brokers run
+		return model.Release{}.Since(model.LatestIBP)
+	}
+	if b := d.p.answers().Brokers[controller.Broker]; b != nil && b.Newest != model.NoIBP {
+		return model.Release{Oldest: b.Oldest, Newest: b.Newest}
+	}
+	return d.release()
+}
+
 func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
 	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
 }
@@ -65,6 +103,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		what += " of topic " + subject
 	}
 	d := p.start(what, subject)
+	if cancels > 0 && !d.checkRequest(via, "to cancel a reassignment", abandonMoves) {
+		return d.done()
+	}
 	seen := map[model.TopicPartition]bool{}
 	for _, name := range topics {
 		_, a, ok := d.existing(name)
@@ -86,6 +127,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		return d.done()
 	}
 	if cancels == 0 && d.onlyReorders(moves, via) {
+		return d.done()
+	}
+	if cancels == 0 && !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
 		return d.done()
 	}
 	if cancels < len(list) {
