@@ -82,6 +82,7 @@ type planVerdict string
 const (
 	planRefused        planVerdict = "refused"
 	planChangesNothing planVerdict = "nothing-to-do"
+	planUnderWay       planVerdict = "in-progress"
 )
 
 var riskVerdicts = [...]planVerdict{
@@ -95,6 +96,8 @@ func verdictOfPlan(p *model.Plan) planVerdict {
 	switch {
 	case p.Refused() != "":
 		return planRefused
+	case admin.UnderWay(p):
+		return planUnderWay
 	case p.Nothing != "":
 		return planChangesNothing
 	}
@@ -262,7 +265,7 @@ func (c *change) run(ch *admin.Operation) error {
 	if err != nil && ch.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
 	}
-	if c.report.Written && hasType[*source.UnknownError](err) {
+	if (c.report.Written || admin.UnderWay(ch.Plan())) && hasType[*source.UnknownError](err) {
 		err = source.Tag(errUnfinished, err)
 	}
 	if end == nil {

@@ -32,7 +32,16 @@ func writePlan(w io.Writer, whole *model.Plan, limit int) error {
 	return p.Flush()
 }
 
-func summaryOf(plan *model.Plan) []model.PlanText { return plan.Summary() }
+// summaryOf does not call it "nothing to do" if the command waits for work that was requested earlier.
+func summaryOf(plan *model.Plan) []model.PlanText {
+	lines := plan.Summary()
+	for i := range lines {
+		if lines[i].Kind == model.PlanOutcome && admin.UnderWay(plan) {
+			lines[i].Text = "in progress: " + plan.Nothing
+		}
+	}
+	return lines
+}
 
 func printPlanLines(p *term.Printer, lines ...model.PlanText) {
 	for _, l := range lines {

@@ -30,6 +30,7 @@ const (
 // Result has each partition that misses the goal, in order, in one of its fields.
 type Result struct {
 	Moves   []model.PartitionReassignment
+	Running []model.PartitionReassignment // these reach the goal when their reassignment ends
 	LeftOut map[Obstacle][]model.TopicPartition
 }
 
@@ -46,11 +47,13 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 			continue
 		}
 		for n, p := range t.Partitions() {
-			slots := goal.slots(p.Assignment.Target())
+			tp, slots := model.TP(t.Name, n), goal.slots(p.Assignment.Target())
 			if !slices.Contains(slots, vacant) {
+				if goal.awaitsMove(*p.Assignment) {
+					result.Running = append(result.Running, model.PartitionReassignment{TopicPartition: tp, Replicas: slots})
+				}
 				continue
 			}
-			tp := model.TP(t.Name, n)
 			if obstacle := goal.obstacle(v, tp, slots, usable); obstacle != none {
 				result.LeftOut[obstacle] = append(result.LeftOut[obstacle], tp)
 				continue
@@ -90,6 +93,12 @@ func (g Goal) slots(replicas []int32) []int32 {
 		}
 	}
 	return slots
+}
+
+// awaitsMove tells whether a partition whose target meets the goal does not meet it yet: a replica that is being
+// added does not count, and one that is being removed still does.
+func (g Goal) awaitsMove(a model.ReplicaAssignment) bool {
+	return len(a.Origin()) < g.Factor || slices.ContainsFunc(a.Removing, func(id int32) bool { return slices.Contains(g.Replace, id) })
 }
 
 func occupied(slots []int32) []int32 { return model.Without(slots, []int32{vacant}) }

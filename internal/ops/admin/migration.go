@@ -54,6 +54,9 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	}
 	if migration.Missing && !raise && !d.refused() {
 		d.plan.Nothing = "there is nothing to roll back"
+		if !clean {
+			d.awaitBrokersInCharge()
+		}
 	}
 	if d.refused() || d.plan.Nothing != "" {
 		return d.done()
@@ -109,9 +112,28 @@ func (d *draft) raiseEpoch(controller, epoch model.Znode, to int32) {
 	if !controller.Missing {
 		d.delete(controller)
 	}
+	d.followWayBack(to)
+}
+
+// followWayBack waits for a controller with an epoch above this one.
+func (d *draft) followWayBack(epoch int32) {
 	d.plan.Follow = "until a broker is the controller and every partition has a leader"
 	d.plan.Watch = []string{model.TopicsPath}
-	d.plan.follower = func() Follower { return &takenBack{epoch: to} }
+	d.plan.follower = func() Follower { return &takenBack{epoch: epoch} }
+}
+
+// awaitBrokersInCharge is for a way back that may have been written earlier, and has not had its effect yet. Once a
+// broker is the controller, nothing tells the cluster from one that was never migrated.
+func (d *draft) awaitBrokersInCharge() {
+	const anyEpoch = -1
+	d.survey(nil, nil)
+	switch now := (&takenBack{epoch: anyEpoch}).Look(d.surveyed, time.Time{}); {
+	case now.Blocked:
+		d.warn("%s. See: kstate audit", now.Text)
+	case now.Result != Done:
+		d.plan.Nothing += ", but " + now.Text
+		d.followWayBack(anyEpoch)
+	}
 }
 
 // takenBack follows the way back until the brokers are in charge again.

@@ -65,10 +65,13 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 				return nil, err
 			}
 		}
-		if left := cmp.Or(c.plan.shortfall, leaders.Shortfall(p.Leaders)); left != "" {
+		if UnderWay(p) {
+			end, err = c.awaitEarlier(&opt)
+		}
+		if left := cmp.Or(c.plan.shortfall, leaders.Shortfall(p.Leaders)); left != "" && (err == nil || opt.DryRun) {
 			return partlyDone(left)
 		}
-		return nil, nil
+		return end, err
 	}
 	if c.a.Audit == nil {
 		if c.a.Audit, err = OpenAudit(opt.AuditLog); err != nil {
@@ -127,11 +130,17 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 		}
 		return nil, nil
 	}
-	return c.follow(w, opt)
+	end, err := c.follow(w, opt, "written")
+	if end != nil {
+		if failed := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, end.State+": "+end.Text); failed != nil {
+			err = errors.Join(err, failed)
+		}
+	}
+	return end, err
 }
 
-// follow reports the progress until the change has ended or the time is over.
-func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
+// follow reports the progress until the change has ended or the time is over. begun says how it has started.
+func (c *Operation) follow(w *Watcher, opt *RunOptions, begun string) (*Progress, error) {
 	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
@@ -145,15 +154,12 @@ func (c *Operation) follow(w *Watcher, opt *RunOptions) (*Progress, error) {
 	case end.Result != Open:
 		err = errors.New(text)
 	case c.a.Ctx.Err() != nil:
-		err = fmt.Errorf("written, but kstate was stopped before it finished: %s", text)
+		err = fmt.Errorf("%s, but kstate was stopped before it finished: %s", begun, text)
 	default:
-		err = fmt.Errorf("written, but not finished within %v: %s", opt.Timeout, text)
+		err = fmt.Errorf("%s, but not finished within %v: %s", begun, opt.Timeout, text)
 	}
 	if end.Result == Open && !end.Blocked {
 		err = source.Unknown(err)
-	}
-	if failed := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, text); failed != nil {
-		err = errors.Join(err, failed)
 	}
 	return &end, err
 }

@@ -179,7 +179,7 @@ func (d *draft) done() (*Plan, error) {
 		return nil, d.err
 	}
 	p := d.plan
-	if p.Refused() != "" || p.Nothing != "" {
+	if p.Refused() != "" || p.Nothing != "" && p.follower == nil {
 		p.drop()
 	}
 	if len(p.Writes) > 0 || p.Ask != nil {

@@ -42,17 +42,14 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	if release := d.release(); d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
-	d.followMoves("the request and each partition, until the controller has removed the old replicas", list, names)
+	d.plan.followMoves("the request and each partition, until the controller has removed the old replicas", list)
 	return d.done()
 }
 
 // onlyReorders plans a reassignment in batches, if all that it changes is the order of replicas. It tells
 // whether the plan is finished, or refused.
 func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) bool {
-	var tps []model.TopicPartition
-	for i := range list {
-		tps = append(tps, list[i].TopicPartition)
-	}
+	tps := partitionsMoved(list)
 	c := d.survey(topicsOf(tps), nil)
 	for _, e := range list {
 		if why := c.Edited(e.TopicPartition); why != "" && leaders.SameReplicas(c.View.Assignment(e.TopicPartition).Replicas, e.Replicas) {
@@ -80,14 +77,13 @@ func (d *draft) onlyReorders(list []model.PartitionReassignment, via string) boo
 	return true
 }
 
-// followMoves follows the reassignments of these topics until they have finished.
-func (d *draft) followMoves(what string, moves []model.PartitionReassignment, topics []string) {
-	d.plan.Follow = what
-	d.plan.Watch = []string{model.ReassignPartitionsPath}
-	for _, name := range topics {
-		d.plan.Watch = append(d.plan.Watch, model.TopicPath(name))
+// followMoves follows these reassignments until they have finished.
+func (p *Plan) followMoves(what string, moves []model.PartitionReassignment) {
+	p.Follow = what
+	p.Watch = []string{model.ReassignPartitionsPath}
+	for _, name := range topicsOf(partitionsMoved(moves)) {
+		p.Watch = append(p.Watch, model.TopicPath(name))
 	}
-	p := d.plan
 	p.follower = func() Follower { return &reassignment{list: moves, expected: p.effects.partitions} }
 }
 
@@ -105,6 +101,11 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 		}
 		read = append(read, z)
 		assignments[name] = a
+	}
+	requested := d.requestedMoves()
+	if running := onTheirWay(list, assignments, requested); running != nil {
+		d.awaitMoves(running)
+		return nil
 	}
 	seen := map[model.TopicPartition]bool{}
 	var targets [][]int32
@@ -125,7 +126,7 @@ func (d *draft) judgeReassignment(list []model.PartitionReassignment, names []st
 		case now.IsBeingReassigned():
 			d.check("the partitions are not being reassigned", false, "%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or give --bootstrap-server to replace it", e.TopicPartition, model.JoinIDs(now.Replicas), model.IDsOrNone(now.Adding), model.IDsOrNone(now.Removing))
 		default:
-			if slices.Equal(now.Replicas, e.Replicas) {
+			if slices.Equal(now.Replicas, e.Replicas) && requested[e.TopicPartition] == nil {
 				same++
 			}
 			d.expectMove(e.TopicPartition, now, e.Replicas)

@@ -42,10 +42,19 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	if unknown := d.unparsableTopics(); unknown != nil && goal.Topic == "" {
 		left = append(left, model.FirstOf(unknown, listed, ", ")+": the topic's znode cannot be read. See: kstate audit")
 	}
+	requested := d.requestedMoves()
+	for i, move := range repair.Running {
+		if target := requested[move.TopicPartition]; target != nil { // before Kafka 2.4, the topic's znode has another order
+			repair.Running[i].Replicas = target
+		}
+	}
 	switch {
 	case d.err != nil:
 	case len(repair.Moves) > 0:
 		return d.planRepair(repair, left, via)
+	case len(repair.Running) > 0:
+		d.awaitMoves(repair.Running)
+		d.plan.leaveUndone(left)
 	case left != nil:
 		d.check("the partitions can be reassigned", false, "%s", strings.Join(left, "; "))
 	case goal.Replace == nil:
@@ -87,13 +96,17 @@ func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Pla
 		return nil, err
 	}
 	plan.What = d.plan.What
+	plan.leaveUndone(left)
+	if UnderWay(&plan.Plan) { // the controller has not taken up the request yet
+		plan.followMoves(plan.Follow, slices.Concat(repair.Moves, repair.Running))
+		return plan, nil
+	}
 	plan.repair = repair
 	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
-	for _, reason := range left {
-		plan.warn("left out: %s", reason)
-	}
-	if left != nil {
-		plan.shortfall = "left out: " + strings.Join(left, "; ")
+	if len(repair.Running) > 0 && plan.follower != nil {
+		plan.Outcome += fmt.Sprintf(" It also waits for %s.", model.Plural(len(repair.Running), "running reassignment"))
+		plan.Notes = append(plan.Notes, stillMoving(repair.Running))
+		plan.followMoves(plan.Follow, slices.Concat(repair.Moves, repair.Running))
 	}
 	for _, move := range repair.Moves {
 		surveyed := repair.Cluster.View().Assignment(move.TopicPartition).Replicas
@@ -102,6 +115,16 @@ func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Pla
 		}
 	}
 	return plan, nil
+}
+
+// leaveUndone says why a repair leaves out some partitions.
+func (p *Plan) leaveUndone(reasons []string) {
+	for _, reason := range reasons {
+		p.warn("left out: %s", reason)
+	}
+	if reasons != nil {
+		p.shortfall = "left out: " + strings.Join(reasons, "; ")
+	}
 }
 
 func copySummary(copies []model.PartitionReassignment) string {

@@ -137,7 +137,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	}
 	d.plan.Topics, d.plan.Outcome = topics, d.moved.String()
 	d.ask("AlterPartitionReassignments: "+what, via, lines, &model.AlterPartitionReassignments{Partitions: list})
-	d.followMoves("each partition, until it has been reassigned", moves, topics)
+	d.plan.followMoves(untilMoved, moves)
 	return d.done()
 }
 

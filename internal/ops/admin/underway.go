@@ -1,0 +1,86 @@
+package admin
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/source"
+	"kstate/model"
+)
+
+// A command that is repeated while its work runs has nothing to write, but has not reached its goal. Its plan says
+// that in Nothing, and keeps its follower.
+
+// UnderWay tells whether a plan only waits for work that was requested earlier.
+func UnderWay(p *model.Plan) bool { return p.Nothing != "" && p.Follow != "" }
+
+// awaitEarlier follows such a plan. Nothing is written, so the audit log gets no record.
+func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
+	switch {
+	case opt.Timeout == 0:
+		opt.Tell(Progress{State: "running", Text: notFollowed})
+		return nil, nil
+	case opt.DryRun:
+		return &Progress{State: "running", Text: c.plan.Nothing}, source.Unknown(errors.New("not finished: " + c.plan.Nothing))
+	}
+	w, err := Watch(c.a.Conn, c.plan)
+	if err != nil {
+		return nil, err
+	}
+	defer w.Close()
+	c.follower = c.plan.Follower()
+	return c.follow(w, opt, "requested earlier")
+}
+
+// awaitMoves makes a plan of moves that are all running already.
+func (d *draft) awaitMoves(running []model.PartitionReassignment) {
+	d.plan.Nothing = stillMoving(running)
+	d.plan.followMoves(untilMoved, running)
+}
+
+const untilMoved = "each partition, until it has been reassigned"
+
+func stillMoving(running []model.PartitionReassignment) string {
+	return fmt.Sprintf("the reassignment of %s is still running: %s", model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), listed, ", "))
+}
+
+func partitionsMoved(moves []model.PartitionReassignment) []model.TopicPartition {
+	list := make([]model.TopicPartition, len(moves))
+	for i := range moves {
+		list[i] = moves[i].TopicPartition
+	}
+	return list
+}
+
+// requestedMoves are the targets in /admin/reassign_partitions. Before Kafka 2.4, nothing else shows a move: the
+// topic's znode has the new replicas from the start.
+func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
+	targets := map[model.TopicPartition][]int32{}
+	if z := d.get(model.ReassignPartitionsPath); !z.Missing {
+		list, _ := model.DecodeReassignPartitions(z.Path, z.Data) // the controller moves nothing for an invalid request
+		for _, e := range list {
+			targets[e.TopicPartition] = e.Replicas
+		}
+	}
+	return targets
+}
+
+// onTheirWay returns the moves of a list that are running, if all the others are complete.
+func onTheirWay(list []model.PartitionReassignment, assignments map[string]model.TopicAssignment, requested map[model.TopicPartition][]int32) (running []model.PartitionReassignment) {
+	for _, e := range list {
+		a := assignments[e.Topic]
+		now, there := a.Assignment(e.Partition)
+		target, moving := requested[e.TopicPartition]
+		if !moving {
+			target, moving = now.Target(), now.IsBeingReassigned()
+		}
+		if !there || !slices.Equal(target, e.Replicas) {
+			return nil
+		}
+		if moving {
+			running = append(running, e)
+		}
+	}
+	return running
+}
