@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 
 const (
 	reassignTool   = "kafka-reassign-partitions.sh"
+	configsTool    = "kafka-configs.sh"
 	sampleThrottle = "50000000" // bytes per second
 )
 
@@ -25,7 +27,7 @@ func repairFlags() flags {
 		brokerList("replace-broker", "move all replicas of these brokers, or those of --topic, to other brokers; this copies data"),
 		toggle("allow-fewer-replicas", "with --replace-broker: drop a replica if no broker is left to take it"),
 		number("replication-factor", "N", 1, unbounded, "add replicas until each partition of --topic has N; this copies data"),
-		file("out", "FILE", "change nothing, but save that plan for kafka-reassign-partitions, which can throttle it; if a broker is down, also FILE.first"))
+		file("out", "FILE", "change nothing, but save that plan for kafka-reassign-partitions, and print the commands that run it with a throttle; FILE.first, written if a broker is down, is deprecated"))
 }
 
 func isRepair(inv *invocation) bool {
@@ -64,18 +66,20 @@ func checkRepairFlags(inv *invocation) error {
 func repairReplicas(inv *invocation) error {
 	goal := placement.Goal{Topic: inv.text("topic"), Replace: inv.brokers("replace-broker"),
 		Factor: inv.number("replication-factor", 0), AllowFewer: inv.has("allow-fewer-replicas")}
+	repair := (*admin.Administrator).Repair
 	if inv.has("out") {
+		repair = (*admin.Administrator).RepairByTool
 		inv.given["dry-run"] = []string{"true"}
 	}
 	var howToRun []string
 	err := changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		op, err := a.Repair(goal)
+		op, err := repair(a, goal)
 		if err != nil || op.Repair() == nil || op.Plan().Refused() != "" {
 			return op, err
 		}
 		plan := op.Plan()
 		if !inv.has("out") {
-			plan.Notes = append(plan.Notes, "--out FILE saves this plan instead, and prints the commands for "+reassignTool+" --throttle and --verify")
+			plan.Notes = append(plan.Notes, "--out FILE saves this plan instead, and prints the commands that run it with a throttle")
 			return op, nil
 		}
 		lines, err := saveRepair(inv, op.Repair(), a.Planner.Name)
@@ -97,7 +101,7 @@ func printHowToRun(w io.Writer, lines []string) error {
 	p := term.NewPrinter(w)
 	p.Line(term.Strong.Of("--out: the cluster was not changed"))
 	for _, line := range lines {
-		if strings.HasPrefix(line, reassignTool) {
+		if strings.HasPrefix(line, reassignTool) || strings.HasPrefix(line, configsTool) {
 			p.Item(term.Plain.Of("  "), term.Command.Of(line))
 		} else {
 			p.Line(term.Plain.Of(line))
@@ -106,52 +110,62 @@ func printHowToRun(w io.Writer, lines []string) error {
 	return p.Flush()
 }
 
-// saveRepair writes the files for Kafka's tool, and returns the lines that say how to run it.
+// saveRepair writes the file for Kafka's tool, and returns the lines that say how to run it.
 func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) (lines []string, err error) {
-	tool, viaBrokers := reassignToolFor(inv, repair, zookeeper)
-	execute := " --execute"
-	if viaBrokers && repair.Cluster.View().ReassigningCount() > 0 {
-		execute += " --additional"
-	}
-	name := inv.text("out")
-	// The tool sets the throttle on the broker of each old replica, and times out at one that is down.
-	// Kafka: ReassignPartitionsCommand.modifyInterBrokerThrottle.
-	if first := repair.WithoutDeadBrokers(); first != nil && viaBrokers {
+	name, connection := inv.text("out"), toolConnection(inv, repair, zookeeper)
+	if first := repair.WithoutDeadBrokers(); first != nil && repair.ToolAsksBrokers() { // deprecated, but scripts may expect it
 		if err := saveMoves(name+".first", first); err != nil {
 			return nil, err
 		}
-		lines = []string{
-			"Kafka's tool cannot throttle a partition with a replica on a dead broker, so drop those replicas first:",
-			tool + model.QuoteTopic(name+".first") + execute,
-		}
 	}
-	lines = append(lines,
-		"the plan is saved in "+name+". Start it with a limit, in bytes per second:",
-		tool+model.QuoteTopic(name)+execute+" --throttle "+sampleThrottle,
-		"repeat this until all partitions are complete, which also removes the throttle:",
-		tool+model.QuoteTopic(name)+" --verify")
-	if viaBrokers && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
-		lines = append(lines, "before Kafka 2.6, give that tool --zookeeper instead of --bootstrap-server")
+	tool := reassignTool + connection + " --reassignment-json-file " + model.QuoteTopic(name)
+	execute := tool + " --execute"
+	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
+		execute += " --additional"
+	}
+	saved := "the plan is saved in " + name + ". "
+	if repair.ToolCanThrottle() {
+		lines = []string{saved + "Start it with a limit, in bytes per second:", execute + " --throttle " + sampleThrottle}
+	} else if throttle := throttleCommands(repair.Throttle(), connection); throttle != nil {
+		lines = slices.Concat([]string{saved + "Kafka's tool cannot set a throttle while a broker of a move is down, so set it yourself, in bytes per second:"},
+			throttle, []string{"then start the plan:", execute})
+	} else {
+		lines = []string{saved + "It copies no data. Start it:", execute}
+	}
+	lines = append(lines, "repeat this until no reassignment is running; it then removes the throttle:", tool+" --verify")
+	if repair.ToolAsksBrokers() && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
+		lines = append(lines, "before Kafka 2.6, give these tools --zookeeper instead of --bootstrap-server")
 	}
 	return lines, saveMoves(name, repair.Moves)
 }
 
-// reassignToolFor is the command line up to the name of the file. The tool works without ZooKeeper from Kafka 2.6
-// on, and only so from 3.0 on.
-func reassignToolFor(inv *invocation, repair *admin.Repair, zookeeper string) (line string, viaBrokers bool) {
-	const fileFlag = " --reassignment-json-file "
-	if release := repair.Cluster.Release(); release.Lacks(model.IBP_3_0_IV0) && !release.Has(model.IBP_2_6_IV0) {
+// throttleCommands have one command for each broker and each topic, because kafka-configs takes no more.
+func throttleCommands(throttle admin.Throttle, connection string) (commands []string) {
+	alter := configsTool + connection + " --alter --entity-type "
+	for _, id := range throttle.Brokers {
+		commands = append(commands, fmt.Sprintf("%sbrokers --entity-name %d --add-config leader.replication.throttled.rate=%s,follower.replication.throttled.rate=%[3]s",
+			alter, id, sampleThrottle))
+	}
+	for _, t := range throttle.Topics {
+		commands = append(commands, fmt.Sprintf("%stopics --entity-name %s --add-config 'leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]'",
+			alter, model.QuoteTopic(t.Topic), strings.Join(t.Leaders, ","), strings.Join(t.Followers, ",")))
+	}
+	return commands
+}
+
+// toolConnection are the flags with which Kafka's tools reach the cluster.
+func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
+	if !repair.ToolAsksBrokers() {
 		if !inv.has("zookeeper") {
 			zookeeper = "..."
 		}
-		return reassignTool + " --zookeeper " + model.QuoteTopic(zookeeper) + fileFlag, false
+		return " --zookeeper " + model.QuoteTopic(zookeeper)
 	}
-	bootstrap := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
-	line = reassignTool + " --bootstrap-server " + model.QuoteTopic(bootstrap)
+	flags := " --bootstrap-server " + model.QuoteTopic(cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap()))
 	if inv.has("command-config") {
-		line += " --command-config " + model.QuoteTopic(inv.text("command-config"))
+		flags += " --command-config " + model.QuoteTopic(inv.text("command-config"))
 	}
-	return line + fileFlag, true
+	return flags
 }
 
 func saveMoves(name string, moves []model.PartitionReassignment) error {

@@ -30,13 +30,13 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "plan.json")
 	r := c.json(exitOK, "reassign --replace-broker 3 --topic new --out "+file)
 	notes := strings.Join(r.Plan.Notes, "\n")
-	if r.Written || !strings.Contains(notes, file+"' --execute --throttle") || !strings.Contains(r.Plan.Expect[0], "copies") {
+	if r.Written || !strings.Contains(notes, file+"' --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]'") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "copies") {
 		t.Errorf("%+v", r.Plan)
 	}
 	if o := c.with("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.out, " --verify\n") {
 		t.Errorf("the commands are not last: %s", o.out)
 	}
-	c.json(exitOK, "reassign --reassignment-json-file "+file+".first")
+	c.json(exitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
 	hasReplicas("new", "1")
 	c.json(exitOK, "reassign --reassignment-json-file "+file)
 	hasReplicas("new", "2,1")

@@ -43,7 +43,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 	d.plan.Outcome = kept.String()
 	d.moveController()
-	d.checkSize()
+	d.checkSize(splitTheChange)
 	if p, move := d.plan, d.plan.follower; move != nil {
 		for _, topic := range topics {
 			p.Watch = append(p.Watch, model.TopicPath(topic))

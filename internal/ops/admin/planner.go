@@ -69,6 +69,7 @@ type Plan struct {
 	copies   []model.PartitionReassignment // the replicas that its moves add
 
 	repair    *Repair // nil unless kstate has chosen those
+	byTool    bool    // Kafka's tool carries out the repair
 	shortfall string  // what the plan leaves undone of its goal
 
 	batches *batches          // nil unless it elects or reorders
@@ -293,13 +294,16 @@ func (d *draft) parents(path string) {
 // for the frame.
 const maxRequest = 1_000_000
 
-func (d *draft) checkSize() {
+const splitTheChange = "split the change"
+
+// checkSize refuses a transaction that is too large. advice says how to make it smaller.
+func (d *draft) checkSize(advice string) {
 	size := 0
 	for i := range d.plan.Writes {
 		size += len(d.plan.Writes[i].Op.Data) + len(d.plan.Writes[i].Op.Path) + 128
 	}
 	if size > maxRequest {
-		d.check("ZooKeeper accepts it in one transaction", false, "the change has %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): split the change", size)
+		d.check("ZooKeeper accepts it in one transaction", false, "the change has %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s", size, advice)
 	}
 }
 

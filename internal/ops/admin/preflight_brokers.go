@@ -36,8 +36,18 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	if lack != nil {
 		p.warnOf(sideEffect, "it is not known whether a throttle limits the copying of %s: %s", rest, lack.Why())
 	} else if len(throttled) < len(p.copies) {
-		p.warnOf(sideEffect, "%s is copied at full speed; kafka-reassign-partitions --throttle can limit it", rest)
+		p.warnOf(sideEffect, "%s is copied at full speed%s", rest, howToThrottle(p))
 	}
+}
+
+func howToThrottle(p *Plan) string {
+	switch {
+	case p.byTool:
+		return " unless you throttle it"
+	case p.repair != nil:
+		return "; --out FILE saves the plan instead, and prints commands with a throttle"
+	}
+	return "; kafka-reassign-partitions --throttle can limit it"
 }
 
 // disputed lists the partitions for which the copy proves nothing, because it has what the znodes say, and the brokers

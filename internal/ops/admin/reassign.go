@@ -36,10 +36,14 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	for _, z := range read {
 		d.hold(z)
 	}
-	d.checkSize()
+	release, smaller := d.release(), splitTheChange+", for example with --topic"
+	if !release.Lacks(model.IBP_2_4_IV0) {
+		smaller = "give --bootstrap-server, so that kstate asks the controller instead, or " + smaller
+	}
+	d.checkSize(smaller)
 	d.plan.Outcome = d.moved.String()
 	d.warnOfLoad(list)
-	if release := d.release(); d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
+	if d.plan.copies != nil && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
 	d.plan.followMoves("the request and each partition, until the controller has removed the old replicas", list)

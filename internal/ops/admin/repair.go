@@ -87,7 +87,7 @@ func (d *draft) unparsableTopics() (topics []string) {
 
 // planRepair plans the moves like any other reassignment.
 func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Plan, err error) {
-	if via == "" {
+	if via == "" || via == viaTool && !repair.ToolAsksBrokers() {
 		plan, err = d.p.Reassign(repair.Moves)
 	} else {
 		plan, err = d.p.AskReassignment(Targets(repair.Moves, false), via)
@@ -101,7 +101,7 @@ func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Pla
 		plan.followMoves(plan.Follow, slices.Concat(repair.Moves, repair.Running))
 		return plan, nil
 	}
-	plan.repair = repair
+	plan.repair, plan.byTool = repair, via == viaTool
 	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
 	if len(repair.Running) > 0 && plan.follower != nil {
 		plan.Outcome += fmt.Sprintf(" It also waits for %s.", model.Plural(len(repair.Running), "running reassignment"))
@@ -174,7 +174,7 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 }
 
 // WithoutDeadBrokers only removes the replicas on brokers that are down from the partitions of the repair. That
-// copies nothing.
+// lowers their replication factor, so it is never advised: only the deprecated FILE.first of --out has it.
 func (r *Repair) WithoutDeadBrokers() (moves []model.PartitionReassignment) {
 	v := r.Cluster.View()
 	for _, move := range r.Moves {

@@ -37,7 +37,7 @@ const abandonMoves = "wait for it, or abandon all moves: delete " + model.Reassi
 // checkRequest refuses a request that the controller lacks, and names the other way. Both of kstate's requests came
 // with Kafka 2.4: AlterPartitionReassignments, and ElectLeaders with a type.
 func (d *draft) checkRequest(via, purpose, otherWay string) bool {
-	if via == "" || via == viaEngine {
+	if via == "" || via == viaEngine || via == viaTool {
 		return true
 	}
 	release := d.controllerRelease()

@@ -52,7 +52,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	}
 	d.parents(model.TopicPath(c.Topic))
 	d.create(model.TopicPath(c.Topic), encode(a))
-	d.checkSize()
+	d.checkSize(splitTheChange)
 	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
 		d.warn("the brokers have the policy %s for new topics, and kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server", policy.Text)
 	}
@@ -312,7 +312,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 		d.expectNew(c.Topic, &grown.Partitions[i])
 	}
 	d.rewrite(before, encoderOf(a.Version)(grown))
-	d.checkSize()
+	d.checkSize(splitTheChange)
 	d.warnOf(lossOfService, "records with keys will go to other partitions than before; the topic cannot shrink again")
 	d.plan.Outcome = fmt.Sprintf("This adds %s, to the %d that the topic has.", withReplicas(grown.Partitions[have:]), have)
 	d.plan.Follow = "each new partition, until it has a leader"
