@@ -25,7 +25,8 @@ func TestRealBrokersAreRetired(t *testing.T) {
 
 	c.KillBroker(4)
 	p.awaitDown(4)
-	p.replaceWithKafkasTool(4, "throttled")
+	verify := p.startWithKafkasTool(4, "throttled")
+	verify()
 	p.retire("if broker 4 is gone for good")
 	checkWide()
 
@@ -99,26 +100,83 @@ func (p *prover) awaitHealthy() {
 	})
 }
 
-// replaceWithKafkasTool runs the commands of a saved plan.
-func (p *prover) replaceWithKafkasTool(id int32, topic string) {
+// The printed commands never lower a replication factor, whatever keeps the moves from ending.
+func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4, Links: true, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "12000"}})
+	p := &prover{t: t, c: c, jars: jars, tools: jars.StartToolbox(t), admin: kadm.NewClient(c.Client()), down: map[int32]bool{}}
+	writers := []*writer{p.topic("lagging", nil, 2, 3, 4), p.topic("moving", nil, 2, 4), p.topic("plain", nil, 1, 4)}
+	c.KillBroker(4)
+	p.awaitDown(4)
+	for _, x := range []struct {
+		topic, beside string
+		factor        int
+	}{{"lagging", "", 3}, {"plain", "reassign --topic moving --partition 0 --replicas 2,3 --timeout 0", 2}} {
+		c.Link(2).CutFollower(3)
+		p.awaitISR("lagging", model.Without(p.liveReplicas("lagging"), []int32{3})...)
+		if x.beside != "" {
+			newChanger(t, c.Connect()).json(exitOK, x.beside)
+			p.awaitReplicas("moving", 2, 3, 4)
+		}
+		verify := p.startWithKafkasTool(4, x.topic)
+		if throttles := p.throttles(); len(throttles) < 3 || len(p.liveReplicas(x.topic)) != x.factor {
+			t.Fatalf("%s is on %v, with throttles in %v", x.topic, p.liveReplicas(x.topic), throttles)
+		}
+		c.Link(2).Repair()
+		verify()
+		if _, isr, replicas := p.partition0(x.topic); len(isr) != x.factor || len(replicas) != x.factor || p.throttles() != nil {
+			t.Fatalf("%s is on %v, of which %v are in sync, with throttles in %v", x.topic, replicas, isr, p.throttles())
+		}
+	}
+	p.awaitHealthy()
+	for _, w := range writers {
+		w.succeeds()
+		w.checkLosses(&model.Remedy{})
+	}
+}
+
+// liveReplicas are those of a topic's first partition whose brokers run, by id.
+func (p *prover) liveReplicas(topic string) []int32 {
+	_, _, replicas := p.partition0(topic)
+	return slices.DeleteFunc(slices.Sorted(slices.Values(replicas)), func(id int32) bool { return !p.c.Runs(id) })
+}
+
+// throttles are the znodes of brokers and topics that have one.
+func (p *prover) throttles() (paths []string) {
+	tree, err := realkafka.ReadTree(p.c.Conn, p.c.Chroot)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	for path, z := range tree {
+		if strings.Contains(z.Data, ".throttled.") {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// startWithKafkasTool runs the commands of a saved plan. verify repeats the last one until it removes the throttle.
+func (p *prover) startWithKafkasTool(id int32, topic string) (verify func()) {
 	o := kstate(p.t, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
 		"--out", filepath.Join(p.t.TempDir(), "plan.json"), "--zookeeper", p.c.Connect())
-	verified := false
-	for line := range strings.Lines(strings.ReplaceAll(o.out, "'", "")) {
-		args, isCommand := strings.CutPrefix(strings.TrimSpace(line), reassignTool)
-		if !isCommand {
-			continue
+	p.t.Log(o.out, o.err)
+	classes := map[string]string{reassignTool: "org.apache.kafka.tools.reassign.ReassignPartitionsCommand", configsTool: "kafka.admin.ConfigCommand"}
+	call := func(argv []string) string {
+		code, out := p.tools.Run(classes[argv[0]], argv[1:]...)
+		if code != 0 {
+			p.t.Fatalf("%s: exit code %d\n%s", argv, code, out)
 		}
-		await(p.t, line, func() bool {
-			code, out := p.tools.Run("org.apache.kafka.tools.reassign.ReassignPartitionsCommand", strings.Fields(args)...)
-			if code != 0 {
-				p.t.Fatalf("%s: exit code %d\n%s", line, code, out)
-			}
-			verified = strings.Contains(out, "is completed") && strings.Contains(out, "Clearing")
-			return verified || !strings.HasSuffix(args, "--verify")
-		})
+		return out
 	}
-	if !verified {
-		p.t.Fatal(o.out, o.err)
+	for line := range strings.Lines(strings.ReplaceAll(o.out, "'", "")) {
+		switch argv := strings.Fields(line); {
+		case len(argv) == 0 || classes[argv[0]] == "":
+		case slices.Contains(argv, "--verify"):
+			return func() { await(p.t, line, func() bool { return strings.Contains(call(argv), "Clearing") }) }
+		default:
+			call(argv)
+		}
 	}
+	p.t.Fatal("no command verifies the plan")
+	return nil
 }

@@ -18,9 +18,12 @@ import (
 // first. All run in ZooKeeper mode on Java 17.
 var Versions = []string{"3.9.2", "3.4.1", "2.8.2", "2.4.1"}
 
-// Oldest is the oldest release that the README names. It has no recording, and needs the
-// ZooKeeper of a newer release (Options.ZooKeeper).
+// Oldest is the oldest release that the README names.
 const Oldest = "0.11.0.3"
+
+// Unrecorded are further releases, without a recording. Those before 2.4 need the ZooKeeper
+// of a newer release (Options.ZooKeeper).
+var Unrecorded = []string{"2.7.2", "2.2.2", "1.1.1", Oldest}
 
 const (
 	// realEnv must be 1, otherwise tests with real processes are skipped.
@@ -68,8 +71,8 @@ func Require(t testing.TB, version string) *Jars {
 }
 
 func open(version string) (*Jars, error) {
-	if version != Oldest && !slices.Contains(Versions, version) {
-		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(Versions, ", "))
+	if known := slices.Concat(Versions, Unrecorded); !slices.Contains(known, version) {
+		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(known, ", "))
 	}
 	if !processGroups {
 		return nil, errors.New("this operating system has no Unix process groups")
@@ -140,7 +143,7 @@ func fetchOnce(dir string, fetch func(into string) error) error {
 
 // brokerArtifact is the broker's name in Maven, which includes the version of Scala.
 func brokerArtifact(version string) string {
-	if version == Oldest {
+	if version < "2.4" {
 		return "kafka_2.12"
 	}
 	return "kafka_2.13"
@@ -156,6 +159,9 @@ func pom(version string) string {
 	}
 	if strings.HasPrefix(version, "3.9.") { // since 3.9, the tools are in a jar of their own
 		artifacts = append(artifacts, [3]string{"org.apache.kafka", "kafka-tools", version})
+	}
+	if version >= "2.0" && version < "2.4" { // its own ZooKeeper client cannot resolve an address on Java 17
+		artifacts = append(artifacts, [3]string{"org.apache.zookeeper", "zookeeper", "3.4.10"})
 	}
 	if version == Oldest { // it uses JAXB, which Java 11 removed
 		artifacts = append(artifacts, [3]string{"javax.xml.bind", "jaxb-api", "2.3.1"})
