@@ -73,6 +73,11 @@ func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
 
 // readFile reads one file. named is false for one that was found in a directory or an archive.
 func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error {
+	if l.opt.Divert != nil {
+		if taken, err := l.opt.Divert(f); taken || err != nil {
+			return err
+		}
+	}
 	if err := f.NotText(); err != nil {
 		switch {
 		case f.Format == userfile.Link:
@@ -202,6 +207,7 @@ func (r *fileReader) add(e entry) error {
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
 			r.lost.add(r.lines.Number)
 		}
+		r.nameBySetting(e.text)
 		r.ends.takeRest(e.text, r.lines.Number)
 		return nil
 	}
@@ -215,6 +221,8 @@ func (r *fileReader) add(e entry) error {
 	}
 	o.name(e.text)
 	at := r.timeOf(&e, &o.clock)
+	o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
+	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
 	r.order.takeRun(at, len(r.origins) > origins)
 	r.order.take(at, e.text)
 	if len(e.text) > keptOfText {
@@ -318,7 +326,7 @@ func (r *fileReader) report(named bool) {
 	case r.lost.count > 0:
 		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
 	case r.kept == 0 && r.ends.doubt() == "":
-		l.skip(r.name, "nothing about the controller")
+		l.skip(r.name, "no warning, and nothing about the controller")
 	}
 	if doubt := r.ends.doubt(); doubt != "" {
 		l.doubt(Unreadable, r.name+": "+doubt)

@@ -23,6 +23,8 @@ type Line struct {
 	Author string      // who has written the log: "broker 3", or "a broker"
 
 	Exception string // of a warning or an error, with its root cause; may be empty
+
+	origin *origin
 }
 
 // Doubt is a reason why the lines may not be the whole truth.
@@ -49,6 +51,9 @@ type Options struct {
 	Matters func(level model.Level, text string) bool // other lines are not kept
 	About   string                                    // if set, lines that lack this text need not be kept
 	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 32 MB
+
+	// Divert sees each file first, and may take one that is no log. It may be nil.
+	Divert func(*userfile.File) (taken bool, err error)
 }
 
 // Log is the lines of all files.
@@ -76,6 +81,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 		}
 	}
 	l.sorter.sort()
+	l.joinRotations()
 	l.reportSkipped()
 	l.reportZones()
 	l.reportOrder()
@@ -188,7 +194,7 @@ func (p *player) flush() error {
 		if x.apart && x.file.order.reversed() { // it may as well belong to the line after it
 			x.exception = ""
 		}
-		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author(), Exception: x.exception}); err != nil {
+		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author(), Exception: x.exception, origin: x.origin}); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,10 @@ type origin struct {
 	file   *file
 	broker string // the id that its lines have named as their own
 	mixed  bool   // they have named several
+	log    string // its name, which the files of a rotated log share
+
+	earliest, latest int64 // of all its lines; ms since 1970
+	storesLogs       bool  // see isAboutSegments
 
 	clock   clock
 	spans   map[writer]*span
@@ -27,7 +31,7 @@ func (o *origin) author() string {
 }
 
 // ownID finds the id of the broker that writes a log.
-var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|(?:ReplicaFetcher replicaId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
 
 // mostRemembered bounds each of the maps that grow with the content of a file.
 const mostRemembered = 1000
@@ -47,7 +51,21 @@ func (o *origin) name(text string) {
 		o.scanned[strings.Clone(head)] = true
 	}
 	if m := ownID.FindStringSubmatch(head); m != nil {
-		o.mixed, o.broker = o.broker != "" && o.broker != m[1], strings.Clone(m[1])
+		o.setBroker(m[1])
+	}
+}
+
+func (o *origin) setBroker(id string) {
+	o.mixed = o.mixed || o.broker != "" && o.broker != id
+	o.broker = strings.Clone(id)
+}
+
+// nameBySetting takes a line without a time. Until a broker has loaded its logs, only the list of its settings has its id.
+func (r *fileReader) nameBySetting(text string) {
+	if id, ok := strings.CutPrefix(text, "broker.id = "); ok && len(r.origins) == 1 {
+		if _, n := digits(id); n > 0 && n == len(id) {
+			r.log.origins[r.lastOrigin].setBroker(id)
+		}
 	}
 }
 
@@ -77,7 +95,7 @@ func (r *fileReader) originOf(prefix string) (int64, *origin) {
 	if !known {
 		index = int64(len(r.log.origins))
 		r.origins[strings.Clone(name)] = index
-		r.log.origins = append(r.log.origins, &origin{file: r.file, spans: map[writer]*span{}, scanned: map[string]bool{}})
+		r.log.origins = append(r.log.origins, &origin{file: r.file, log: logName(r.name, name), spans: map[writer]*span{}, scanned: map[string]bool{}})
 	}
 	return index, r.log.origins[index]
 }

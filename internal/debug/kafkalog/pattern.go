@@ -158,7 +158,7 @@ func (e *entry) withoutHead(s string) string {
 		}
 		word, rest := firstWord(s)
 		switch name := strings.Trim(word, "[]()<>:,"); {
-		case word == "", strings.HasPrefix(word, "[ZooKeeperClient"):
+		case word == "", strings.HasPrefix(word, "[ZooKeeperClient"), strings.HasPrefix(word, "[KafkaApi-"):
 		case isLogger(name) && !e.logged:
 			e.logged, s = true, rest
 			continue
