@@ -115,6 +115,9 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line
 			return nil
 		}
 		l := &Line{At: cmp.Or(span.From, p.began, p.at), Type: "leadership", Subject: tp.String(), What: leadershipChange(was, is)}
+		if cause != nil && cause.announced != nil && is != nil {
+			l.What = cause.announced.text(was, is)
+		}
 		if cause == nil {
 			l.What = "at the beginning: " + l.What
 		} else {

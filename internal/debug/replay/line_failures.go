@@ -39,11 +39,10 @@ func (l *failureList) concerns(e *Entry) bool {
 	switch {
 	case f == nil || !strings.Contains(f.logged, l.tp.Topic):
 		return false
-	case f.level == model.Error || f.meaning != "":
+	case f.level == model.Error:
 		return l.name.MatchString(f.logged)
 	}
-	m := failedPartition.FindStringSubmatch(f.logged)
-	return m != nil && partitionOf(m[1]) == l.tp
+	return f.partition == l.tp
 }
 
 // counter is what differs from one repetition to the next.

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -16,23 +17,44 @@ import (
 // what was skipped or guessed, where that is no reason for doubt. If topic is not empty, what happens to
 // other topics may be left out.
 func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.Location, say func(string)) (*Source, error) {
-	log, err := kafkalog.Read(ctx, logs, kafkalog.Options{Zone: zone, Matters: matters, About: topic})
+	r, err := readLogs(ctx, logs, kafkalog.Options{Zone: zone, About: topic})
 	if err != nil {
 		return nil, err
 	}
-	for _, note := range log.Notes {
+	return r.source(ctx, say), nil
+}
+
+// logsRead are logs that can be played.
+type logsRead struct {
+	*kafkalog.Log
+	name       string
+	confirming map[int32]bool // see noteConfirming
+}
+
+func readLogs(ctx context.Context, logs []userfile.Source, opt kafkalog.Options) (r *logsRead, err error) {
+	r = &logsRead{name: logs[0].Name, confirming: map[int32]bool{}}
+	if len(logs) > 1 {
+		r.name = model.Plural(len(logs), "log") + " of Kafka"
+	}
+	opt.Matters = func(level model.Level, text string) bool {
+		noteConfirming(r.confirming, text)
+		return matters(level, text)
+	}
+	r.Log, err = kafkalog.Read(ctx, logs, opt)
+	return r, err
+}
+
+func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
+	for _, note := range r.Notes {
 		say(note)
 	}
-	s := &Source{Name: logs[0].Name, Mode: model.TraceMode}
-	if len(logs) > 1 {
-		s.Name = model.Plural(len(logs), "log") + " of Kafka"
-	}
 	var once sync.Once
-	s.Play = func(p *Player) error {
-		k := &kafka{partialCluster: newPartialCluster(), p: p, unreached: map[link]int64{}, cutOff: map[string]bool{},
-			authors: map[string]*author{}, deleted: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{}}
-		p.stage, p.remark = k, strings.Join(log.Notes, "; ")
-		copies, err := log.Play(ctx, func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
+	return &Source{Name: r.name, Mode: model.TraceMode, Play: func(p *Player) error {
+		k := newKafka(p, r.confirming)
+		p.stage, p.remark = k, strings.Join(r.Notes, "; ")
+		first, last := r.Extent()
+		k.extent = Span{From: max(first, p.from), To: min(last, cmp.Or(p.to, last))}
+		copies, err := r.Play(ctx, func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
 			if p.to == 0 || d.At <= p.to {
 				p.Doubt(string(d.Kind), d.Text)
 			}
@@ -41,14 +63,18 @@ func Logs(ctx context.Context, logs []userfile.Source, topic string, zone *time.
 			once.Do(func() { say("skipped (duplicate): " + model.Plural(copies, "line")) })
 		}
 		if k.settleProposal(); err == nil && p.count == 0 && p.err == nil {
-			return fmt.Errorf("%s: no line says what a controller did; give the state-change.log and controller.log of all brokers", s.Name)
+			if !r.OfBroker() {
+				return fmt.Errorf("%s: no line says what a broker or a controller did; give a broker's server.log, controller.log or state-change.log", r.name)
+			}
+			k.entry = Entry{Record: model.Record{At: k.extent.To}}
+			k.remark("the log has no warning, and says nothing of leaders, a start or a stop", nil)
 		}
 		if err == nil {
 			k.reportUnreached()
+			k.reportUnanswered()
 		}
 		return err
-	}
-	return s, nil
+	}}
 }
 
 // matters is false for a line that kafka.read would do nothing with.
@@ -56,5 +82,5 @@ func matters(level model.Level, text string) bool {
 	if bare := strings.TrimPrefix(text, "["); level >= model.Warn || strings.HasPrefix(bare, "Controller ") || strings.HasPrefix(bare, "Partition ") {
 		return true
 	}
-	return lineRules.mention(text) || sessionRules.mention(text)
+	return lineRules.mention(text) || brokerRules.mention(text) || serverEvent(text) != ""
 }

@@ -49,7 +49,7 @@ func TestFieldsAreReadAsByTheirExpressions(t *testing.T) {
 }
 
 func TestAWordIsFoundAtEveryPlace(t *testing.T) {
-	for _, rules := range []*textRules{lineRules, sessionRules} {
+	for _, rules := range []*textRules{lineRules, brokerRules} {
 		for _, rule := range rules.list {
 			for before := range 8 {
 				if text := strings.Repeat("?", before) + rule.word; !rules.mention(text) || rules.mention(text[:before+3]) {

@@ -2,10 +2,14 @@ package replay
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"kstate/internal/debug/kafkalog"
 	"kstate/model"
 )
 
@@ -16,10 +20,31 @@ var (
 	// leaderLine is the head of a line of a leader's Partition.
 	leaderLine  = regexp.MustCompile(`^\[?Partition ` + partitionName + `(?: broker=| on broker )(\d+)[\]:] *`)
 	isrProposed = regexp.MustCompile(`^(?:Shrinking|Expanding) ISR (?:for partition \S+ )?from ([\d,]+) to ([\d,]+)`)
+	followerLag = regexp.MustCompile(`^\. Leader: \(highWatermark: \d+, endOffset: (\d+)|brokerId: (\d+), endOffset: (\d+)`)
 	isrWritten  = regexp.MustCompile(`^ISR updated (?:from AlterIsr )?to \[?([\d,]+)\]? .*ersion updated to \[?(\d+)`)
 )
 
-const isrRefused = "not equal to that in zookeeper"
+// staleVersion is how ZooKeeper refuses a leader's own write.
+const staleVersion = "not equal to that in zookeeper"
+
+// isRefusal knows the lines with which a leader says that the controller has not made a change.
+// Kafka: Partition.handleAlterPartitionError.
+func isRefusal(text string) bool {
+	return strings.HasPrefix(text, "Failed to update ISR") || strings.HasPrefix(text, "Failed to alter partition") ||
+		strings.HasPrefix(text, "Failed to enqueue")
+}
+
+// noteConfirming takes each line before any is played, and notes the leaders that log what becomes of a change.
+// What those announce is no fact yet. Kafka 2.2 and older log nothing after a success, and neither does a filtered log.
+func noteConfirming(confirming map[int32]bool, text string) {
+	if !strings.HasPrefix(text, "[Partition ") {
+		return
+	}
+	head, rest, _ := strings.Cut(text, "] ")
+	if _, id, ok := strings.Cut(head, " broker="); ok && len(confirming) < mostAuthors && (isRefusal(rest) || strings.HasPrefix(rest, "ISR updated ")) {
+		confirming[number(id)] = true
+	}
+}
 
 // unknown stands for an epoch or a version that no line has given.
 const unknown = -1
@@ -29,11 +54,49 @@ const unnamedLeader = -3
 
 // isrChange is a new ISR.
 type isrChange struct {
-	entry    Entry
-	tp       model.TopicPartition
-	leader   int32   // or unnamedLeader
-	from, to []int32 // from is nil if the line says that the change was written
-	version  int32   // of the state znode afterwards, or unknown
+	entry     Entry
+	line      *kafkalog.Line
+	tp        model.TopicPartition
+	leader    int32         // or unnamedLeader
+	from, to  []int32       // from is nil if the line says that the change was written
+	version   int32         // of the state znode afterwards, or unknown
+	announced *announcement // nil if the leader's announcement is not in the log
+}
+
+// announcement is what a leader has announced of a change of its ISR.
+type announcement struct {
+	from   []int32
+	behind map[int32]int64 // by how many offsets, for the followers that it drops; only newer releases log that
+}
+
+func announcementIn(from []int32, rest string) *announcement {
+	s := &announcement{from: from}
+	var leaderEnd int64
+	for _, m := range followerLag.FindAllStringSubmatch(rest, -1) {
+		end, _ := strconv.ParseInt(m[1]+m[3], 10, 64)
+		if m[1] != "" {
+			leaderEnd, s.behind = end, map[int32]int64{}
+		} else if leaderEnd > end {
+			s.behind[number(m[2])] = leaderEnd - end
+		}
+	}
+	return s
+}
+
+// text is leadershipChange with what the announcement adds.
+func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
+	if was == nil {
+		before := *is
+		before.ISR = s.from
+		was = &before
+	}
+	text := leadershipChange(was, is)
+	for _, id := range model.Without(s.from, is.ISR) {
+		if lag := s.behind[id]; lag > 0 {
+			text += fmt.Sprintf("; broker %d dropped out, %d offsets behind", id, lag)
+		}
+	}
+	return text
 }
 
 // leadership includes partitions whose leader no line has named. The view can't have those.
@@ -42,12 +105,16 @@ func (k *kafka) leadership(tp model.TopicPartition) *model.LeaderIsrAndControlle
 }
 
 func (k *kafka) isrUpdated(_ string, m []string) {
-	k.changeISR(&isrChange{entry: k.entry, tp: partitionOf(m[1]), leader: unnamedLeader, to: numbers(m[2]), version: number(m[3])})
+	c := &isrChange{entry: k.entry, line: k.line, tp: partitionOf(m[1]), leader: unnamedLeader, to: numbers(m[2]), version: number(m[3])}
+	if p := k.unanswered[c.tp]; p != nil && sameMembers(p.to, c.to) {
+		c.announced = p.announced
+	}
+	k.changeISR(c)
 }
 
 // readLeaderLine is false for any other line. A leader announces a change before it tries to write
-// it, and older ones say nothing more unless that fails. So the change waits for the next line that
-// matters.
+// it, and older ones say nothing more unless that fails. So their change waits for the next line that
+// matters. It is also false for a refusal that is a warning, which is read as any other.
 func (k *kafka) readLeaderLine(text string) bool {
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
@@ -57,27 +124,80 @@ func (k *kafka) readLeaderLine(text string) bool {
 		return false
 	}
 	text, k.entry.Who = text[len(head[0]):], "broker "+head[2]
-	c := &isrChange{entry: k.entry, tp: partitionOf(head[1]), leader: number(head[2]), version: unknown}
-	proposed, written, refused := isrProposed.FindStringSubmatch(text), isrWritten.FindStringSubmatch(text), strings.Contains(text, isrRefused)
-	if proposed == nil && written == nil && !refused {
+	c := &isrChange{entry: k.entry, line: k.line, tp: partitionOf(head[1]), leader: number(head[2]), version: unknown}
+	proposed, written := isrProposed.FindStringSubmatch(text), isrWritten.FindStringSubmatch(text)
+	if proposed != nil {
+		c.from, c.to = numbers(proposed[1]), numbers(proposed[2])
+		c.announced = announcementIn(c.from, text[len(proposed[0]):])
+		k.propose(c)
+		return true
+	}
+	stale := strings.Contains(text, staleVersion)
+	if written == nil && !stale && !isRefusal(text) {
 		return false
 	}
-	if p := k.proposed; proposed == nil && p != nil && p.tp == c.tp && p.leader == c.leader {
-		k.proposed = nil // this line says what has become of it
-	}
-	k.settleProposal()
+	answered := k.takeProposal(c)
 	switch {
-	case proposed != nil:
-		c.from, c.to, k.proposed = numbers(proposed[1]), numbers(proposed[2]), c
 	case written != nil:
 		c.to, c.version = numbers(written[1]), number(written[2])
+		if answered != nil && sameMembers(answered.to, c.to) {
+			c.announced = answered.announced
+		}
 		k.changeISR(c)
-	default:
-		what := c.tp.String() + ": ZooKeeper refused a change of the ISR, because somebody else had written the state"
-		k.entry.failure = &failure{logged: what, what: what, meaning: what}
-		k.remark(what, nil)
+	case stale:
+		k.countAbout(staleZnodeVersion, subjects{partitions: []model.TopicPartition{c.tp}}, "")
+		k.remarkOnFailure(c.tp, "ZooKeeper refused a change of the ISR, because somebody else had written the state")
+	case answered != nil:
+		k.remarkOnFailure(c.tp, answered.request()+", and the controller did not accept that: the ISR is still "+model.JoinIDs(answered.from))
 	}
-	return true
+	return written != nil || stale || k.line.Level < model.Warn
+}
+
+// request is a proposal in words.
+func (c *isrChange) request() string {
+	if dropped := model.Without(c.from, c.to); len(dropped) > 0 {
+		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, brokersText(dropped, ""))
+	}
+	return fmt.Sprintf("leader %d asked for the ISR %s", c.leader, model.JoinIDs(c.to))
+}
+
+// remarkOnFailure makes a record that the history of the partition has too.
+func (k *kafka) remarkOnFailure(tp model.TopicPartition, text string) {
+	what := tp.String() + ": " + text
+	k.entry.failure = &failure{logged: what, partition: tp, what: what, meaning: what}
+	k.remark(what, nil)
+}
+
+func (k *kafka) propose(c *isrChange) {
+	k.settleProposal()
+	if k.confirming[c.leader] {
+		k.unanswered[c.tp] = c
+	} else {
+		k.proposed = c
+	}
+}
+
+// takeProposal returns the proposal that a line answers, or nil.
+func (k *kafka) takeProposal(answer *isrChange) (c *isrChange) {
+	if p := k.proposed; p != nil && p.tp == answer.tp && p.leader == answer.leader {
+		c, k.proposed = p, nil
+	} else if p := k.unanswered[answer.tp]; p != nil && p.leader == answer.leader {
+		c = p
+		delete(k.unanswered, answer.tp)
+	}
+	k.settleProposal()
+	return c
+}
+
+// reportUnanswered is for the end of the logs.
+func (k *kafka) reportUnanswered() {
+	for _, tp := range slices.SortedFunc(maps.Keys(k.unanswered), model.TopicPartition.Compare) {
+		c, known := k.unanswered[tp], k.leadership(tp)
+		if !k.isGone(tp) && (known == nil || known.Leader == c.leader && sameMembers(known.ISR, c.from)) {
+			k.entry = Entry{Record: model.Record{At: max(k.p.at, c.entry.At)}, Who: c.entry.Who}
+			k.remarkOnFailure(tp, c.request()+" at "+k.clock(c.entry.At)+", and the logs do not show that the controller accepted that")
+		}
+	}
 }
 
 // settleProposal takes a change that no line has denied as written.
@@ -95,8 +215,13 @@ func (k *kafka) changeISR(c *isrChange) {
 		return
 	}
 	if known == nil || l.Leader != known.Leader || !sameMembers(l.ISR, known.ISR) {
-		c.entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: c.tp.String() + ": " + leadershipChange(known, l)}
+		text := leadershipChange(known, l)
+		if c.announced != nil {
+			text, c.entry.announced = c.announced.text(known, l), c.announced
+		}
+		c.entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: c.tp.String() + ": " + text}
 		k.take(k.p, c.entry)
+		k.countDropped(c)
 	} else {
 		l.ISR = known.ISR // the same change again, perhaps with its version now
 	}
@@ -107,6 +232,20 @@ func (k *kafka) changeISR(c *isrChange) {
 	if k.PutLeadership(c.tp, l); !k.IsQueued(c.tp.Topic) {
 		k.PutPartitionState(c.tp, model.OnlinePartition)
 	}
+}
+
+// countDropped counts the followers that a leader has dropped, at the time of its line.
+func (k *kafka) countDropped(c *isrChange) {
+	if c.announced == nil {
+		return
+	}
+	line, entry := k.line, k.entry
+	k.line, k.entry = c.line, c.entry
+	for _, id := range model.Without(c.announced.from, c.to) {
+		t := k.countAbout(droppedFollower, subjects{peers: []int32{id}, partitions: []model.TopicPartition{c.tp}}, "")
+		t.behind = max(t.behind, c.announced.behind[id])
+	}
+	k.line, k.entry = line, entry
 }
 
 // after is the leadership that follows from a change; nil if the change is outdated.

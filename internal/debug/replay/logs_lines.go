@@ -17,18 +17,39 @@ import (
 type kafka struct {
 	*partialCluster
 	p       *Player
+	extent  Span               // of the logs, as far as they are asked for
+	line    *kafkalog.Line     // that is being read
 	entry   Entry              // of the line that is being read
 	authors map[string]*author // by the heads of lines
 	deleted map[string]bool    // topics whose leader epochs may begin at 0 again
 
 	unreached map[link]int64  // since when, in ms since 1970
+	reachedAt map[link]int64  // when a warning was last over
 	cutOff    map[string]bool // the authors that have lost contact with ZooKeeper
+
+	lives           map[kafkalog.Writer]*life
+	stoppedFetchers map[fetcherKey]bool
+	problems        problemLog
+	stateChanges    bool // some line is of state.change.logger
+
+	confirming map[int32]bool                      // see noteConfirming
+	unanswered map[model.TopicPartition]*isrChange // what those leaders have proposed
 
 	proposed *isrChange                                                  // see readLeaderLine
 	isrOnly  map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
 	lastSaid struct {                                                    // see remarkOnce
 		text string
 		at   int64
+	}
+}
+
+func newKafka(p *Player, confirming map[int32]bool) *kafka {
+	return &kafka{
+		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
+		unreached: map[link]int64{}, reachedAt: map[link]int64{}, cutOff: map[string]bool{},
+		lives: map[kafkalog.Writer]*life{}, stoppedFetchers: map[fetcherKey]bool{}, problems: problemLog{tallies: map[tallyKey]*tally{}},
+		confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
+		isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
 }
 
@@ -48,12 +69,14 @@ var lineRules = newTextRules([]textRule{
 	{"Not retrying deletion of topic ", expression(`^([\w.-]+)`), (*kafka).deletionPutOff},
 	{"List of topics ineligible for deletion: ", expression(`^[\w.-]`), (*kafka).remark},
 	{"Retrying delete topic for topic ", expression(`^[\w.-]`), (*kafka).remark},
+	{"since delete topic is disabled", expression(`^`), func(k *kafka, text string, _ []string) { k.readFailure(text) }},
 	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
 	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},
 	{"Shutting down broker ", expression(`^\d`), (*kafka).remark},
 	{"New topics: ", expression(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
 	{"replica leader election ", expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
 	{"updated assignment of partition ", expression(`^` + partitionName), (*kafka).reassigned},
+	{"Topics not in preferred replica for broker ", expression(`^\d+ \w*\((.+)`), (*kafka).replicasListed},
 	{"ISR for partition ", expression(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
 	{" for sending state change requests", expression(`^`), (*kafka).reached},
 	{"esigned", expression(`^(?: as the controller)?$`), (*kafka).resigned},
@@ -66,25 +89,26 @@ var lineRules = newTextRules([]textRule{
 const longestText = 400
 
 func (k *kafka) read(l *kafkalog.Line) {
-	k.entry = Entry{Record: model.Record{At: l.At}}
+	k.line, k.entry = l, Entry{Record: model.Record{At: l.At}}
 	if k.p.to != 0 && l.At > k.p.to {
 		k.settleProposal()
 		k.p.emit(k.entry)
 		return
 	}
 	text, inferred := strings.CutSuffix(l.Text, " (inferred)") // kstate's own --state-change-log has that
-	if k.entry.Inferred = inferred; k.readLeaderLine(text) || k.readSessionLine(text, l.Author) {
+	if k.entry.Inferred = inferred; k.readLeaderLine(text) || k.readBrokerLine(text, l.Author) || k.readServerLine(text) {
 		return
 	}
 	if a := k.authorOf(text); a != nil {
 		text, k.entry.Who = text[a.length:], a.who
+		k.stateChanges = k.stateChanges || a.controller.Status == model.ControllerActive || strings.HasPrefix(a.who, seenByBroker)
 		if a.controller.Status == model.ControllerActive && a.controller.Epoch >= k.controller.Epoch {
 			k.controller = a.controller
 		}
 	}
 	if l.Level >= model.Warn {
 		k.settleProposal()
-		k.readFailure(l.Level, text, l.Exception)
+		k.readFailure(text)
 		return
 	}
 	if rule, m := lineRules.match(text); rule != nil {
@@ -188,6 +212,18 @@ func (k *kafka) reassigned(text string, m []string) {
 	k.assign(partitionOf(m[1]), f.replicas())
 }
 
+// listedReplicas is an entry of a map from partitions to their replicas, such as orders-0 -> List(1, 2).
+var listedReplicas = regexp.MustCompile(partitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
+
+// replicasListed may be the only line that says where the replicas of an offline partition are.
+func (k *kafka) replicasListed(_ string, m []string) {
+	for _, entry := range listedReplicas.FindAllStringSubmatch(m[1], -1) {
+		if tp := partitionOf(entry[1]); k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
+			k.assign(tp, numbers(entry[2]))
+		}
+	}
+}
+
 // isNewer is needed because each record is logged many times, and by some brokers late.
 func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 	switch {
@@ -267,6 +303,7 @@ func (k *kafka) deletionsHalted(text string, m []string) {
 	why := cmp.Or(map[string]model.IneligibleReason{"offline": model.OfflineReplicas, "": model.ReplicaDeletionFailed}[m[2]], model.ReassignmentInProgress)
 	for topic := range strings.SplitSeq(m[1], ",") {
 		k.MarkIneligible(topic, why)
+		k.countHalted(topic)
 	}
 }
 
@@ -276,6 +313,11 @@ func (k *kafka) deletionPutOff(_ string, m []string) {
 		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
 	k.AddTopic(m[1])
 	k.QueueTopicDeletion(m[1])
+	k.countHalted(m[1])
+}
+
+func (k *kafka) countHalted(topic string) {
+	k.countAbout(haltedDeletion, subjects{details: map[string]string{"topic": strings.Clone(topic)}}, "")
 }
 
 func (k *kafka) deletionDone(text string, m []string) {

@@ -38,6 +38,7 @@ func (k *kafka) reached(text string, _ []string) {
 	if l, ok := linkIn(text); ok && k.unreached[l] != 0 {
 		took := time.Duration(k.entry.At-k.unreached[l]) * time.Millisecond
 		delete(k.unreached, l)
+		k.reachedAt[l] = k.entry.At
 		k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over", l.controller, l.broker, took), nil)
 	}
 }

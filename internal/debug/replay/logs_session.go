@@ -7,10 +7,10 @@ import (
 	"kstate/model"
 )
 
-// What a broker's server.log says of its session with ZooKeeper.
+// What a broker's server.log says of its session with ZooKeeper. The lines of its start are read in logs_life.go.
 
-// sessionRules are for lines of any level. In place of the text they get who has written it.
-var sessionRules = newTextRules([]textRule{
+// brokerRules are for lines of any level. In place of the text they get who has written it.
+var brokerRules = newTextRules([]textRule{
 	{"have not heard from server in ", expression(`^(\d+)ms`), (*kafka).silence},
 	{"Unable to reconnect to ZooKeeper service, session ", expression(`^\w+ has expired`), (*kafka).expired},
 	{"zookeeper state changed ", expression(`^\(Expired\)`), (*kafka).expired},
@@ -18,11 +18,21 @@ var sessionRules = newTextRules([]textRule{
 	{"Session establishment complete on server", expression(`^`), (*kafka).reconnected},
 	{"re-registering broker info in ZK for broker ", expression(`^(\d+)`), (*kafka).registersAgain},
 	{"Registered broker ", expression(`^(\d+) at path`), (*kafka).registered},
+	{"Socket error occurred: ", expression(`^`), (*kafka).connectionLost},
+	{"Unable to read additional data from server", expression(`^`), (*kafka).connectionLost},
+	{"Loading logs", expression(`^(?:\.$| from log dirs)`), (*kafka).loadingBegins},
+	{"Skipping recovery of ", expression(`^(\d+) logs from (.+) since `), (*kafka).cleanDirFound},
+	{"Recovering ", expression(`^([1-9]\d*) logs from (.+) since no `), (*kafka).uncleanDirFound},
+	{"Recovering unflushed segment ", expression(`^\d+(?:\. (\d+)/(\d+) recovered for ([\w.-]+)\.)?`), (*kafka).segmentRecovered},
+	{"Completed load of ", expression(`^[Ll]og(?:.* \((\d+)/(\d+) (?:completed|loaded) in (.+)\)$)?`), (*kafka).logLoaded},
+	{"Logs loading complete", expression(`^`), (*kafka).loadingDone},
+	{"Loaded ", expression(`^\d+ logs in \d`), (*kafka).loadingDone},
+	{"Removed fetcher for partitions ", expression(`^(.*)`), (*kafka).fetchersReset},
 })
 
-// readSessionLine is false for any other line. who has written it.
-func (k *kafka) readSessionLine(text, who string) bool {
-	rule, m := sessionRules.match(text)
+// readBrokerLine is false for any other line. who has written it.
+func (k *kafka) readBrokerLine(text, who string) bool {
+	rule, m := brokerRules.match(text)
 	if rule != nil {
 		k.settleProposal()
 		rule.read(k, who, m)
@@ -43,15 +53,24 @@ func (k *kafka) remarkOnce(text string) {
 
 func (k *kafka) silence(who string, m []string) {
 	k.cutOff[who] = true
+	k.count(silentZooKeeper)
 	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: either it stalled (a garbage collection, for example), or ZooKeeper or the network did", who, float64(number(m[1]))/1000))
 }
 
+// connectionLost is a warning in some releases of ZooKeeper's client, and INFO in others.
+func (k *kafka) connectionLost(string, []string) { k.readFailure(k.line.Text) }
+
 func (k *kafka) expired(who string, _ []string) {
 	k.cutOff[who] = true
+	if l := k.life(); k.entry.At-l.expired > sameEvent {
+		l.expired = k.entry.At
+		k.count(expiredSession)
+	}
 	k.remarkOnce("the ZooKeeper session of " + who + " expired, so the cluster counts it as down")
 }
 
 func (k *kafka) reconnected(who string, _ []string) {
+	k.life().connected = k.entry.At
 	if k.cutOff[who] {
 		delete(k.cutOff, who)
 		k.remark(who+" is connected to ZooKeeper again", nil)
@@ -59,10 +78,19 @@ func (k *kafka) reconnected(who string, _ []string) {
 }
 
 func (k *kafka) registersAgain(_ string, m []string) {
+	k.noteRegistration()
 	k.remark("broker "+m[1]+" registers again", nil)
 }
 
-func (k *kafka) registered(_ string, m []string) { k.remark("broker "+m[1]+" is registered", nil) }
+func (k *kafka) registered(_ string, m []string) {
+	k.noteRegistration()
+	k.remark("broker "+m[1]+" is registered", nil)
+}
+
+func (k *kafka) noteRegistration() {
+	l := k.life()
+	l.connected, l.registered = k.entry.At, k.entry.At
+}
 
 // resigned is also logged by brokers that were not the controller, when they stop or lose their session.
 func (k *kafka) resigned(text string, _ []string) {

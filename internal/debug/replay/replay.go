@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/debug/kafkalog"
 	"kstate/internal/progress"
 	"kstate/internal/query"
 	"kstate/internal/zk/znodes"
@@ -29,7 +30,8 @@ type Entry struct {
 	Who   string // empty if that is not known
 	Doubt string // the kind, if the record says what is damaged or missing: torn, damaged, missing, ...
 
-	failure *failure // if it is a warning or an error in Kafka's logs
+	failure   *failure      // if it is a warning or an error in Kafka's logs
+	announced *announcement // if a leader has logged which ISR it changes
 }
 
 // clusterState is the cluster while a source is played.
@@ -44,6 +46,7 @@ type Player struct {
 	visit   func(*Entry) error             // gets each one before it has changed the stage
 	settled func(model.Step, model.Result) // may be nil
 	to      int64                          // ms since 1970; 0 for no limit
+	from    int64                          // the same; only a summary leaves out what is earlier
 	origins bool                           // steps that are derived say where Kafka's controller would be; only a screen shows that
 
 	ctx      context.Context // of the source
@@ -52,8 +55,10 @@ type Player struct {
 	given    *config.Broker      // when a bundle was made
 	answers  state.BrokerAnswers // the same
 	remark   string
-	at       int64 // of the last entry
-	began    int64 // the time of the first tree, if there is one
+	summary  []model.SummaryEntry // of Kafka's logs, once they are played
+	doubts   int                  // other than a torn end
+	at       int64                // of the last entry
+	began    int64                // the time of the first tree, if there is one
 	count    uint64
 	err      error
 }
@@ -76,6 +81,9 @@ func (p *Player) emit(e Entry) {
 
 // Doubt reports what is damaged or missing at this place.
 func (p *Player) Doubt(kind, text string) {
+	if kind != string(kafkalog.Torn) {
+		p.doubts++
+	}
 	p.emit(Entry{Record: model.Record{At: p.at, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: text}}, Doubt: kind})
 }
 
@@ -106,7 +114,13 @@ func (s *Source) Ends() (int64, error) {
 
 // Lines passes the records of a span as they are printed, and all doubts up to its end.
 func (s *Source) Lines(span Span, print func(*Line) error) error {
-	p := &Player{to: span.To, visit: func(e *Entry) error {
+	_, err := s.LinesAndSummary(span, print)
+	return err
+}
+
+// LinesAndSummary is Lines, and returns the conclusion of the span. Only Kafka's logs have one.
+func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.SummaryEntry, error) {
+	p := &Player{from: span.From, to: span.To, visit: func(e *Entry) error {
 		if e.At < span.From && e.Doubt == "" {
 			return nil
 		}
@@ -117,7 +131,8 @@ func (s *Source) Lines(span Span, print func(*Line) error) error {
 			p.emit(Entry{Record: *x.Record})
 		}
 	}
-	return p.play(s)
+	err := p.play(s)
+	return p.summary, err
 }
 
 // Loaded is a past in memory.
@@ -150,7 +165,7 @@ func (l *Loaded) Answers() state.BrokerAnswers { return l.answers }
 // opens is true, or else the end.
 func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded, error) {
 	h, l := model.NewHistory(bytes), &Loaded{Frame: model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name}, Start: -1, Last: -1, doubts: map[string]string{}}
-	p := &Player{to: span.To, origins: true}
+	p := &Player{from: span.From, to: span.To, origins: true}
 	var n int
 	var limit int64
 	var resigned bool
@@ -193,7 +208,7 @@ func (s *Source) Load(span Span, bytes int64, opens func(*Entry) bool) (*Loaded,
 		return nil, fmt.Errorf("%s has no records from that time", s.Name)
 	}
 	add(model.Record{Position: p.count + 1, At: p.at, Input: &model.ReplayEnd{}})
-	l.given, l.answers = p.given, p.answers
+	l.given, l.answers, l.Frame.Summary = p.given, p.answers, p.summary
 	l.Frame.History, l.Frame.Settings, l.Remark = h.Snapshot(), p.settings, p.remark
 	if _, said := l.doubts[Earlier]; !said && l.Frame.History.First > 0 {
 		l.Frame.Notices.Add(p.at, model.Warn, Earlier)

@@ -1,0 +1,226 @@
+package replay
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"kstate/internal/debug/kafkalog"
+	"kstate/model"
+)
+
+// How a broker starts and stops, as its server.log tells. Kafka: KafkaServer, LogManager.loadLogs, LogLoader.recoverLog.
+
+// phase is where a broker is between its start and its exit.
+type phase uint8
+
+const (
+	noPhase phase = iota // no line has told
+	starting
+	loading
+	loaded
+	running
+	stopping
+	stopped
+	failed
+)
+
+// life is what is known of a broker's last run. Times are ms since 1970, or 0.
+type life struct {
+	phase   phase
+	since   int64 // when the phase began
+	started int64 // when the broker last became ready
+	left    int64 // when it last began to stop, or failed
+	ends    int64 // the end of its log
+
+	expired, connected, registered int64 // when that last happened to its session with ZooKeeper
+
+	recovers bool                    // it found no mark of a clean shutdown
+	dirs     map[string]loadProgress // by log directory; releases before 2.7 name none, and no total
+	segments string                  // how far the recovery of the last log is; empty if that is not logged
+	forced   bool                    // it stops without having handed over all leaders
+}
+
+type loadProgress struct{ done, total int }
+
+// serverLine is one of KafkaServer's own. The first has no head, because the id is not known yet.
+var serverLine = regexp.MustCompile(`^\[Kafka ?Server (?:id=)?-?\d+\],? (starting|started|Starting controlled shutdown|shutting down|shut down completed)$`)
+
+// exitPhrases are logged by a broker that exits because of an error.
+var exitPhrases = []string{
+	"Fatal error during KafkaServer", "Exiting Kafka", "Halting Kafka", "Shutdown broker because", "Halting broker because",
+	"Halting due to", "because log truncation is not allowed", "Disk error while replicating data", "Error writing to highwatermark file",
+}
+
+// serverEvent is empty unless a line says that the broker starts or stops.
+func serverEvent(text string) string {
+	if text == "starting" {
+		return text
+	}
+	if !strings.HasPrefix(text, "[Kafka") {
+		return ""
+	}
+	if m := serverLine.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// life is that of the broker whose line is being read.
+func (k *kafka) life() *life {
+	writer := k.line.Writer()
+	l := k.lives[writer]
+	if l == nil {
+		l = &life{}
+		if len(k.lives) < mostAuthors {
+			k.lives[writer] = l
+		}
+	}
+	l.ends = max(l.ends, k.line.LogEnds())
+	return l
+}
+
+// enter lists the change of a phase, in words that follow the broker's name.
+func (k *kafka) enter(l *life, p phase, what string) {
+	l.phase, l.since = p, k.entry.At
+	k.remark(nameOf(k.line.Writer())+" "+what, nil)
+}
+
+func nameOf(w kafkalog.Writer) string {
+	if w.Broker == unknown {
+		return "the broker"
+	}
+	return brokersText([]int32{w.Broker}, "")
+}
+
+// readServerLine is false for any other line.
+func (k *kafka) readServerLine(text string) bool {
+	event := serverEvent(text)
+	if event == "" {
+		return false
+	}
+	k.settleProposal()
+	l := k.life()
+	switch event {
+	case "starting":
+		l.forced = false
+		k.enter(l, starting, "is starting")
+	case "started":
+		l.started, l.forced = k.entry.At, false
+		k.enter(l, running, "has started")
+	case "shut down completed":
+		if l.phase != failed && l.phase != stopped {
+			k.enter(l, stopped, "has shut down")
+		}
+	default:
+		if l.phase < stopping {
+			l.left = k.entry.At
+			k.enter(l, stopping, "is shutting down")
+		}
+	}
+	if unnamed := k.line.UnnamedWriter(); unnamed != k.line.Writer() {
+		delete(k.lives, unnamed) // in a log of several brokers, the lines of a start do not say whose they are
+	}
+	return true
+}
+
+// noteExit takes any warning or error, and tells whether the broker exits by it.
+func (k *kafka) noteExit(text string) bool {
+	if strings.Contains(text, "Proceeding to do an unclean shutdown") {
+		k.life().forced = true
+	}
+	if !slices.ContainsFunc(exitPhrases, func(phrase string) bool { return strings.Contains(text, phrase) }) {
+		return false
+	}
+	l := k.life()
+	l.phase, l.since, l.left = failed, k.entry.At, k.entry.At
+	return true
+}
+
+func (k *kafka) loadingBegins(string, []string) {
+	l := k.life()
+	l.recovers, l.dirs, l.segments = false, nil, ""
+	k.enter(l, loading, "is loading its logs")
+}
+
+// whileLoading is for the lines that only a starting broker writes, with which an excerpt may begin.
+func (k *kafka) whileLoading() *life {
+	l := k.life()
+	if l.phase != loading {
+		k.loadingBegins("", nil)
+	}
+	return l
+}
+
+func (l *life) setProgress(dir string, p loadProgress) {
+	if l.dirs == nil {
+		l.dirs = map[string]loadProgress{}
+	}
+	if _, known := l.dirs[dir]; known || len(l.dirs) < mostAuthors {
+		l.dirs[strings.Clone(dir)] = p
+	}
+}
+
+func (k *kafka) cleanDirFound(_ string, m []string) {
+	k.whileLoading().setProgress(m[2], loadProgress{total: int(number(m[1]))})
+}
+
+func (k *kafka) uncleanDirFound(who string, m []string) {
+	k.cleanDirFound(who, m)
+	k.noteRecovery(k.life())
+}
+
+func (k *kafka) segmentRecovered(_ string, m []string) {
+	if k.life().phase == running { // a replica that was created anew, or has moved
+		return
+	}
+	l := k.whileLoading()
+	k.noteRecovery(l)
+	if m[1] != "" {
+		l.segments = m[1] + " of " + m[2] + " segments of " + m[3]
+	}
+}
+
+func (k *kafka) noteRecovery(l *life) {
+	if !l.recovers {
+		l.recovers = true
+		k.remark(nameOf(k.line.Writer())+" is recovering its logs after an unclean shutdown", nil)
+		k.count(uncleanStop)
+	}
+}
+
+// logLoaded is also logged for each new replica of a running broker, by releases that do not count.
+func (k *kafka) logLoaded(_ string, m []string) {
+	switch l := k.life(); {
+	case m[1] != "":
+		l = k.whileLoading()
+		l.segments = ""
+		l.setProgress(m[3], loadProgress{done: max(l.dirs[m[3]].done, int(number(m[1]))), total: int(number(m[2]))})
+	case l.phase == loading:
+		l.setProgress("", loadProgress{done: l.dirs[""].done + 1})
+	}
+}
+
+func (k *kafka) loadingDone(string, []string) {
+	k.enter(k.life(), loaded, "has loaded its logs")
+}
+
+// fetcherKey is a follower's replica.
+type fetcherKey struct {
+	writer kafkalog.Writer
+	model.TopicPartition
+}
+
+// fetchersReset reads the line that a broker logs for each new state from the controller. That ends a failure.
+// Kafka: AbstractFetcherManager.removeFetcherForPartitions.
+func (k *kafka) fetchersReset(_ string, m []string) {
+	if len(k.stoppedFetchers) == 0 {
+		return
+	}
+	writer := k.line.Writer()
+	for name := range strings.FieldsFuncSeq(m[1], func(r rune) bool { return strings.ContainsRune("(), ", r) }) {
+		if leadingPartition(name) == name {
+			delete(k.stoppedFetchers, fetcherKey{writer, partitionOf(name)})
+		}
+	}
+}

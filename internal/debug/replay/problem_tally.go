@@ -1,0 +1,123 @@
+package replay
+
+import (
+	"strings"
+	"time"
+
+	"kstate/internal/debug/kafkalog"
+	"kstate/model"
+)
+
+// tallyKey tells apart the problems that can end on their own.
+type tallyKey struct {
+	kind      *problemKind
+	writer    kafkalog.Writer
+	peer      int32  // or unknown
+	dir       string // may be empty
+	topic     string // only if the kind has it among its details
+	exception string // its class, if the kind is quoted
+}
+
+// tally counts the lines of one problem. It grows with the partitions that they name, and not with their number.
+// Times are ms since 1970.
+type tally struct {
+	tallyKey
+	lines       int
+	first, last int64
+	began       int64 // the first line since the last pause
+	longestGap  int64 // between two lines since then, in ms
+
+	partitions map[model.TopicPartition]int32 // with the leader epoch at the last line, or unknown
+	details    map[string]string
+	example    string
+	fatal      bool  // the broker has exited by it
+	behind     int64 // the largest lag of a follower, in offsets
+}
+
+// problemLog has the warnings and errors of the span that is asked for.
+type problemLog struct {
+	tallies map[tallyKey]*tally
+	inOrder []*tally // of their first lines
+
+	harmless    int
+	unexplained struct {
+		warnings, errors int
+		example          string // the first error, or else the first warning
+		at               int64
+	}
+}
+
+// mostTallies is more than the pairs of brokers and the kinds of a real incident. Past it, lines are told apart
+// only by their kind.
+const mostTallies = 5000
+
+// count takes the line that is being read, for a problem of the whole broker.
+func (k *kafka) count(kind *problemKind) { k.countAbout(kind, subjects{}, "") }
+
+// countAbout returns the tally of the line that is being read. The caller may add to it.
+func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tally {
+	at := k.entry.At
+	if at < k.p.from {
+		return &tally{}
+	}
+	k.life() // notes where this broker's log ends
+	key := tallyKey{kind: kind, writer: k.line.Writer(), peer: unknown, topic: s.details["topic"]}
+	if len(s.peers) > 0 {
+		key.peer = s.peers[0]
+	}
+	if len(s.dirs) > 0 {
+		key.dir = s.dirs[0]
+	}
+	if kind.quoted {
+		class, _, _ := strings.Cut(exception, ":")
+		key.exception = strings.Clone(class)
+	}
+	t := k.problems.find(key)
+	if t.lines == 0 {
+		t.first, t.details = at, s.details
+	}
+	if gap := at - t.last; gap > max(time.Minute, kind.every).Milliseconds() {
+		t.began, t.longestGap = at, 0
+	} else {
+		t.longestGap = max(t.longestGap, gap)
+	}
+	t.lines++
+	t.last = at
+	for _, tp := range s.partitions {
+		t.partitions[tp] = unknown
+		if l := k.leadership(tp); l != nil {
+			t.partitions[tp] = l.LeaderEpoch
+		}
+	}
+	return t
+}
+
+func (p *problemLog) find(key tallyKey) *tally {
+	if p.tallies[key] == nil && len(p.tallies) >= mostTallies {
+		key = tallyKey{kind: key.kind, writer: kafkalog.Writer{Broker: unknown}, peer: unknown}
+	}
+	if p.tallies[key] == nil {
+		t := &tally{tallyKey: key, partitions: map[model.TopicPartition]int32{}}
+		p.tallies[key] = t
+		p.inOrder = append(p.inOrder, t)
+	}
+	return p.tallies[key]
+}
+
+// countOther takes a warning or an error that is routine, or that kstate does not know.
+func (k *kafka) countOther(kind *problemKind, level model.Level, text string) {
+	u := &k.problems.unexplained
+	switch {
+	case k.entry.At < k.p.from:
+	case kind != nil:
+		k.problems.harmless++
+	case level >= model.Error:
+		if u.errors++; u.errors == 1 {
+			u.example, u.at = strings.Clone(text), k.entry.At
+		}
+	default:
+		if u.warnings++; u.example == "" {
+			u.example, u.at = strings.Clone(text), k.entry.At
+		}
+	}
+}

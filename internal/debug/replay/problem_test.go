@@ -1,0 +1,61 @@
+package replay
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A row that stands too late in the table would never be reached.
+func TestEachPhraseFindsItsKind(t *testing.T) {
+	for _, kind := range problemKinds {
+		for _, phrase := range kind.logged {
+			if got := kindOf(strings.ReplaceAll(phrase, "*", " x ")); got != kind {
+				t.Errorf("%q is taken for %q", phrase, got.logged)
+			}
+		}
+	}
+}
+
+func TestEachKindSaysWhatToDo(t *testing.T) {
+	placeholder := regexp.MustCompile(`{(\w*)}`)
+	told := []*problemKind{silentZooKeeper, expiredSession, uncleanStop, unknownExit, haltedDeletion, droppedFollower, staleZnodeVersion}
+	for _, kind := range slices.Concat(problemKinds, told) {
+		if kind.course == routine {
+			continue
+		}
+		overAtOnce := kind.course == passes && kind.every == 0 && kind.outcome == nil
+		if kind.title == "" || kind.cause == "" || kind.severity == "" || kind.next == "" && !overAtOnce {
+			t.Errorf("%q lacks a title, a cause, a severity or a next step", kind.title)
+		}
+		names := []string{"broker", "id", "peer", "partitions", "partition", "topic", "dir"}
+		if kind.details != nil {
+			names = append(names, kind.details.SubexpNames()[1:]...)
+		}
+		for _, m := range placeholder.FindAllStringSubmatch(kind.title+kind.cause+kind.next, -1) {
+			if !slices.Contains(names, m[1]) {
+				t.Errorf("%q: nothing fills %s", kind.title, m[0])
+			}
+		}
+	}
+}
+
+func TestNoProblemIsItsOwnCause(t *testing.T) {
+	var follow func(path []*problemKind)
+	follow = func(path []*problemKind) {
+		last := path[len(path)-1]
+		for _, kind := range problemKinds {
+			if kind == last || last.causes&kind.effectOf == 0 {
+				continue
+			}
+			if slices.Contains(path, kind) {
+				t.Fatalf("%q follows from itself, by way of %q", kind.title, last.title)
+			}
+			follow(append(slices.Clip(path), kind))
+		}
+	}
+	for _, kind := range problemKinds {
+		follow([]*problemKind{kind})
+	}
+}

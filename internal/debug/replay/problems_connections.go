@@ -1,0 +1,243 @@
+package replay
+
+import (
+	"regexp"
+
+	"kstate/model"
+)
+
+// The problems of a session, of which some releases log the lines at INFO. Kafka: ZooKeeperClient; ZooKeeper: ClientCnxn.
+var (
+	silentZooKeeper = &problemKind{
+		title:    "{broker} heard nothing from ZooKeeper for a while",
+		cause:    "the broker stalled, as in a garbage collection, or ZooKeeper or the network did",
+		next:     "check the ensemble (kstate audit) and the network to it",
+		severity: model.SeverityWarning, course: passes, outcome: reconnectedSince,
+	}
+	expiredSession = &problemKind{
+		title: "the ZooKeeper session of {broker} expired",
+		cause: "ZooKeeper heard nothing for zookeeper.session.timeout.ms, so the cluster counted the broker as down and moved its leaders",
+		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
+			"raise zookeeper.session.timeout.ms if it is below 18000",
+		severity: model.SeverityError, causes: failedSession, outcome: registeredSince,
+	}
+)
+
+// zooKeeperProblems are those of a broker's client for ZooKeeper.
+var zooKeeperProblems = []*problemKind{
+	{
+		logged:   []string{"Packet len*is out of range", "Unreasonable length"},
+		title:    "{broker} got an answer from ZooKeeper that is too large",
+		cause:    "a znode or a list of children is larger than jute.maxbuffer, so the connection is closed at each attempt",
+		next:     "run kstate audit to find the znode; raise -Djute.maxbuffer on the brokers and on ZooKeeper",
+		severity: model.SeverityError, every: timedOut, causes: failedProcess,
+	},
+	{
+		logged:   []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
+		title:    "ZooKeeper denied {broker} access to a znode",
+		cause:    "the znode's ACL does not name the broker's identity, as when a tool with another login has created it, or the broker has no login",
+		next:     "run kstate audit with the brokers' login to find such znodes; compare the Client section of the JAAS file and zookeeper.set.acl with the other brokers'",
+		severity: model.SeverityError, causes: failedProcess, quoted: true,
+	},
+	{
+		logged:   []string{"SASL configuration failed", "SASL authentication failed using login context"},
+		title:    "{broker} connected to ZooKeeper without a login",
+		cause:    "the JAAS file has no usable Client section. That is harmless unless ZooKeeper requires a login",
+		severity: model.SeverityInfo, course: passes, causes: failedLogin,
+	},
+	{
+		logged:   []string{"ZooKeeperClient*Auth failed", "ZooKeeperClientAuthFailedException", "ZkAuthFailedException", "SASL authentication with Zookeeper Quorum member failed"},
+		title:    "{broker} could not log in to ZooKeeper",
+		cause:    "the Client section of the JAAS file is missing, or has a wrong password, keytab or principal",
+		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false",
+		severity: model.SeverityError, causes: failedProcess, effectOf: failedLogin,
+	},
+	{
+		logged: []string{"Timed out waiting for connection while in state", "Unable to connect to zookeeper server", "Could not establish session with zookeeper"},
+		title:  "{broker} gave up connecting to ZooKeeper",
+		cause:  "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
+		next: "check zookeeper.connect, and ask each server from the broker's machine (echo srvr | nc HOST 2181); " +
+			"then start the broker",
+		severity: model.SeverityError, causes: failedProcess | failedSession, outcome: startedSince,
+	},
+	{
+		logged:   []string{"Refusing session request*has seen zxid"},
+		title:    "ZooKeeper refused a client that has seen newer data than it has",
+		cause:    "this ZooKeeper server has lost its data, or was restored from an older copy",
+		next:     "restore ZooKeeper's data before you restart any broker",
+		severity: model.SeverityError, every: timedOut,
+	},
+	{
+		logged: []string{
+			"Session 0x*for server", "Session 0x*for sever", "Unable to read additional data from server", "Unable to resolve address",
+			"KeeperErrorCode = ConnectionLoss", "Unable to canonicalize address", "Socket error occurred: ",
+		},
+		title:    "{broker} lost or could not open a connection to ZooKeeper",
+		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
+		next:     "check zookeeper.connect, and ask each server from the broker's machine (echo srvr | nc HOST 2181)",
+		severity: model.SeverityWarning, course: passes, every: 2 * retried, patience: timedOut / 2, effectOf: failedSession, quoted: true,
+	},
+	{
+		logged:   []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
+		title:    "{broker} could not finish some work, because the ZooKeeper session had expired",
+		cause:    "the broker opens a new session, and the next controller takes the work up again",
+		severity: model.SeverityInfo, course: passes, effectOf: failedSession,
+	},
+}
+
+// securityProblems are refusals between brokers. Kafka: NetworkClient.processDisconnection, SslFactory,
+// KafkaApis.handleFetchRequest, which answers a follower without ClusterAction as if it lacked a topic's ACL.
+var securityProblems = []*problemKind{
+	{
+		logged: []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
+		title:  "{broker} met an expired certificate",
+		cause:  "a certificate in the chain of this broker or of the one that it connects to is past its end, or a clock is wrong",
+		next: "find it with keytool -list -v on the keystores of both ends, renew it, and load the new keystore with kafka-configs.sh " +
+			"or a restart, which kstate check --if-down judges",
+		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+	},
+	{
+		logged:   []string{"No subject alternative", "No name matching"},
+		title:    "{broker} met a certificate that does not name the broker's address",
+		cause:    "the host in advertised.listeners is not among the certificate's subject alternative names",
+		next:     "issue the certificate for that host, or advertise a name that it has",
+		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+	},
+	{
+		logged:   []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
+		title:    "{broker} met a certificate that is not trusted",
+		cause:    "a truststore lacks the authority that has signed the other end's certificate",
+		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
+		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess,
+	},
+	{
+		logged: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
+		title:  "the TLS handshake of {broker} with {peer} failed",
+		cause:  "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
+		next: "check the dates and the issuers in both keystores (keytool -list -v), and read the other broker's server.log: " +
+			"the end that refuses a certificate knows why",
+		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
+	},
+	{
+		logged:   []string{"UnsupportedSaslMechanismException", "mechanism*not enabled in the server", "IllegalSaslStateException", "Unexpected handshake request"},
+		title:    "{peer} did not accept the SASL mechanism of {broker}",
+		cause:    "sasl.mechanism.inter.broker.protocol is not among the other broker's sasl.enabled.mechanisms, or that listener has no SASL",
+		next:     "compare these settings and listener.security.protocol.map on both brokers",
+		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+	},
+	{
+		logged:   []string{"GSS initiate failed", "KrbException"},
+		title:    "the Kerberos login of {broker} failed",
+		cause:    "the keytab is outdated, the principal does not fit the host's name, the clocks differ, or the KDC cannot be reached",
+		next:     "try kinit -kt with the broker's keytab and principal, and compare the clocks",
+		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, quoted: true,
+	},
+	{
+		logged: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
+		title:  "{peer} refused the login of {broker}",
+		cause:  "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
+		next: "correct sasl.jaas.config of the inter-broker listener, or the user's entry on the other brokers (with SCRAM: in ZooKeeper); " +
+			"a changed file needs a restart, which kstate check --if-down {id} judges",
+		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+	},
+	{
+		logged: []string{
+			"ReplicaFetcher*AuthorizationException", "ReplicaFetcher*AUTHORIZATION_FAILED", "not authorized to send Alter",
+			"Failed to update ISR*CLUSTER_AUTHORIZATION_FAILED",
+		},
+		title:    "{broker} lacked the ClusterAction ACL, and could not replicate",
+		cause:    "the connection works, but authorization failed: the broker's principal is not in super.users, and has no ClusterAction on the cluster",
+		next:     grantClusterAction,
+		severity: model.SeverityError, every: timedOut,
+	},
+	{
+		logged:   []string{"Received error CLUSTER_AUTHORIZATION_FAILED"},
+		title:    "{peer} refused the controller's requests: {broker} lacked the ClusterAction ACL",
+		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
+		next:     grantClusterAction + "; then kstate controller move has all state sent again",
+		severity: model.SeverityError,
+	},
+	{
+		logged: []string{
+			"apiKey=LEADER_AND_ISR*ClusterAuthorizationException", "apiKey=UPDATE_METADATA*ClusterAuthorizationException",
+			"apiKey=STOP_REPLICA*ClusterAuthorizationException", "apiKey=ALTER_PARTITION,*ClusterAuthorizationException",
+			"apiKey=ALTER_ISR*ClusterAuthorizationException", "apiKey=CONTROLLED_SHUTDOWN*ClusterAuthorizationException",
+			"apiKey=ALLOCATE_PRODUCER_IDS*ClusterAuthorizationException", "ontroller*ClusterAuthorizationException",
+		},
+		title:    "{broker} refused a request of another broker that lacks the ClusterAction ACL",
+		cause:    "the sender's principal is not in super.users, and has no ClusterAction on the cluster; kafka-authorizer.log names it",
+		next:     grantClusterAction + "; if the sender was the controller, kstate controller move has all state sent again",
+		severity: model.SeverityError,
+	},
+}
+
+const (
+	grantClusterAction = "grant it to the principal that kafka-authorizer.log shows as denied " +
+		"(kafka-acls.sh --add --allow-principal User:NAME --operation ClusterAction --cluster)"
+	checkPeer = "kstate audit --ask-brokers tells whether that broker is down. If it runs, check its advertised.listeners, " +
+		"and the network from here to that address"
+)
+
+// connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
+var connectionProblems = []*problemKind{
+	{
+		logged:   []string{"Error connecting to node*UnknownHostException", "Can't resolve address", "UnresolvedAddressException"},
+		title:    "{broker} could not resolve the host name of {peer}",
+		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes that is so while its pod restarts",
+		next:     "correct DNS, or that broker's advertised.listeners",
+		severity: model.SeverityError, course: passes, every: 2 * retried, causes: failedConnection, quoted: true,
+	},
+	{
+		logged:   []string{"terminated during authentication"},
+		title:    "{peer} closed the connection of {broker} during the login",
+		cause:    "it was stopping, or the two disagree on the listener's security protocol, or an old release has refused the credentials",
+		next:     "read that broker's server.log, and compare listener.security.protocol.map on both",
+		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2, effectOf: failedConnection,
+	},
+	{
+		logged:   []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
+		title:    "{peer} did not understand a request of {broker}",
+		cause:    "the other broker runs a release that is older than this one's inter.broker.protocol.version",
+		next:     "keep inter.broker.protocol.version at the oldest release in the cluster, until all brokers are upgraded",
+		severity: model.SeverityError, every: timedOut, quoted: true,
+	},
+	{
+		logged:   []string{"BrokerEndPointNotAvailableException", "have leader brokers without a matching listener"},
+		title:    "{broker} found a broker without the listener that it needs",
+		cause:    "the brokers do not all advertise the same listener names",
+		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",
+		severity: model.SeverityError, quoted: true,
+	},
+	{
+		logged:   []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
+		title:    "the controller could not reach {peer}",
+		cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
+		next:     checkPeer,
+		severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection, outcome: reachedSince,
+	},
+	{
+		logged: []string{
+			"Error in response for fetch request", "Error in fetch", "Error sending fetch request", "Error when sending leader epoch request",
+			"ReplicaFetcher*Connection to node", "ReplicaFetcher*Error connecting to node",
+		},
+		title:    "{broker} could not fetch from {peer}",
+		cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
+		next:     checkPeer,
+		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection,
+	},
+	{
+		logged:   []string{"Connection to node *could not be established", "Error connecting to node"},
+		title:    "{broker} could not connect to {peer}",
+		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
+		next:     checkPeer,
+		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection,
+	},
+	{
+		logged:   []string{"InvalidReceiveException"},
+		details:  regexp.MustCompile(`size = (?P<size>-?\d+)`),
+		title:    "{broker} received something that is no request of Kafka's, or is too large",
+		cause:    "a client, a scanner or a broker speaks TLS or HTTP to a plaintext listener, or exceeds socket.request.max.bytes (it announced {size} bytes)",
+		next:     "find the sender by the address in the line, and correct its security.protocol",
+		severity: model.SeverityWarning, every: timedOut, quoted: true,
+	},
+}

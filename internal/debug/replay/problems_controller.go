@@ -1,0 +1,211 @@
+package replay
+
+import (
+	"regexp"
+	"time"
+
+	"kstate/model"
+)
+
+// rebalanced is a little more than the default of leader.imbalance.check.interval.seconds.
+const rebalanced = 6 * time.Minute
+
+// controllerMoved comes before the elections that it makes fail.
+var controllerMoved = &problemKind{
+	logged: []string{
+		"ControllerMovedException", "Controller moved to another broker", "Controller has already moved", "elected but just resigned",
+		"since its controller epoch *is old", "from an old controller epoch", "STALE_CONTROLLER_EPOCH",
+		"already written by another controller", "ephemeral at /controller",
+	},
+	title:    "a broker acted as the controller after another had taken over",
+	cause:    "the controller has changed, and the work of the old one is refused; the new one does it again",
+	next:     "run kstate why controller: two brokers may both believe that they are the controller",
+	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedSession,
+}
+
+// electionProblems are the partitions that the controller could not give a leader. Kafka: ZkPartitionStateMachine,
+// and before 1.0 PartitionLeaderSelector.
+var electionProblems = []*problemKind{
+	controllerMoved,
+	{
+		logged:   []string{"NoNode for /brokers/topics/"},
+		details:  regexp.MustCompile(`NoNode for /brokers/topics/(?P<topic>[\w.-]+)`),
+		title:    "{broker} missed a znode of the topic {topic}",
+		cause:    "the topic was being deleted, or its znodes were removed by hand while the brokers still know it",
+		next:     "kstate why topic {topic} --ask-brokers shows what is left of it",
+		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+	},
+	{
+		logged:   []string{"No broker in ISR is alive for *potential data loss"},
+		title:    "the controller elected a leader of {partitions} that was not in sync: DATA LOSS",
+		cause:    "no in-sync replica was up, and unclean.leader.election.enable is true",
+		next:     "copy the logs of the former leader before you start it: it drops the records that the new leader lacks",
+		severity: model.SeverityError,
+	},
+	{
+		logged: []string{"under strategy PreferredReplica", "Preferred replica *is either not alive or not in the isr",
+			"failed to complete preferred replica leader election", "Error completing preferred replica", "Error completing replica leader election (PREFERRED)"},
+		title:    "the preferred election of {partitions} failed",
+		cause:    "the first replica is down, shutting down or not in sync; the present leader stays",
+		next:     "kstate why partition {partition} says why that replica is not in sync",
+		severity: model.SeverityInfo, course: passes, every: rebalanced, patience: 2 * rebalanced,
+		explain: means("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
+	},
+	{
+		logged:   []string{"under strategy ControlledShutdown", "No other replicas in ISR *besides shutting down brokers"},
+		title:    "no other replica could take over {partitions} from a broker that was shutting down",
+		cause:    "that broker had the only in-sync replica, so the partition is offline while it is down",
+		next:     "start that broker again; before the next stop, ask kstate check --if-down",
+		severity: model.SeverityWarning, outcome: ledSince,
+		explain: means("the leader of %s is shutting down, and no other in-sync replica can take over"),
+	},
+	{
+		logged:   []string{"under strategy Reassign", "None of the reassigned replicas"},
+		title:    "the reassignment of {partitions} found no leader",
+		cause:    "no target replica is up and in sync",
+		next:     "start the target brokers; kstate why partition {partition} says what the move waits for",
+		severity: model.SeverityWarning, outcome: ledSince,
+		explain: means("the reassignment of %s found no leader: no target replica is up and in sync"),
+	},
+	{
+		logged:   []string{"from OfflinePartition to OnlinePartition", "NoReplicaOnlineException", "under strategy OfflinePartition"},
+		title:    "{partitions} went offline, and the controller could not elect a leader",
+		cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, or came back with another id",
+		next:     "start those brokers with their data and their ids; kstate audit names them, and finds a changed id",
+		severity: model.SeverityError, outcome: ledSince, explain: (*kafka).staysOffline,
+	},
+	{
+		logged:   []string{"from NewPartition to OnlinePartition", "from New to Online"},
+		title:    "the controller could not give the new {partitions} a leader",
+		cause:    "none of the assigned brokers is up, or a state znode was left by an earlier topic with this name",
+		next:     "start one of these brokers; kstate why partition {partition} names the cause",
+		severity: model.SeverityError, outcome: ledSince,
+		explain: means("%s is new, and the controller could not give it a leader"),
+	},
+	{
+		logged:   []string{"from OnlinePartition to OnlinePartition", "encountered error while electing leader"},
+		title:    "the controller could not move the leader of {partitions}",
+		cause:    "a preferred election, a shutdown or a reassignment asked for that, and no suitable replica was in sync; the present leader stays",
+		next:     "kstate why partition {partition} says which replica is not in sync, and why",
+		severity: model.SeverityWarning, course: passes, every: rebalanced, patience: 2 * rebalanced, quoted: true,
+	},
+	{
+		logged:   []string{"Error completing replica leader election"},
+		title:    "an election for {partitions} that was asked for failed",
+		cause:    "no replica could be elected",
+		next:     "kstate why partition {partition} says which replica may lead",
+		severity: model.SeverityWarning, outcome: ledSince, quoted: true,
+	},
+}
+
+// haltedDeletion is logged at INFO. Kafka: TopicDeletionManager.
+var haltedDeletion = &problemKind{
+	title:    "the deletion of {topic} was put off",
+	cause:    "a replica is offline or could not be deleted, or a partition is being reassigned; the deletion goes on when that ends",
+	next:     "kstate why topic {topic} says what it waits for",
+	severity: model.SeverityWarning, course: passes, outcome: deletedSince,
+}
+
+// controllerProblems are its other failures, and what brokers lack without it. Kafka: KafkaController,
+// ControllerEventManager, ZkReplicaStateMachine, KafkaApis.
+var controllerProblems = []*problemKind{
+	{
+		logged:   []string{"Number of alive brokers '0'", "larger than available brokers: 0"},
+		title:    "{broker} knew of no live broker, not even itself",
+		cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
+		next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers tells which",
+		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
+	},
+	{
+		logged: []string{"Number of alive brokers", "larger than available brokers"},
+		details: regexp.MustCompile(`alive brokers '(?P<live>\d+)'.*?factor '(?P<needed>\d+)|` +
+			`factor: (?P<needed>\d+) larger than available brokers: (?P<live>\d+)`),
+		title: "a topic could not be created: it needs {needed} brokers, and the number of live ones is {live}",
+		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, no group or transaction works",
+		next: "start the missing brokers; in a smaller cluster, lower offsets.topic.replication.factor and " +
+			"transaction.state.log.replication.factor",
+		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
+	},
+	{
+		logged:   []string{"Error while electing or becoming controller", "Error while incrementing controller epoch"},
+		title:    "{broker} won the controller's election, and failed to take over",
+		cause:    "the exception that Kafka logged; if it is about a znode, every broker fails the same way, and the cluster has no controller",
+		next:     "run kstate why controller, which names a znode that stops a controller",
+		severity: model.SeverityError, every: timedOut, quoted: true,
+	},
+	{
+		logged:   []string{"stale broker epoch", "STALE_BROKER_EPOCH", "StaleBrokerEpochException", "AllocateProducerIds due to unknown broker"},
+		title:    "a request between the controller and a broker was meant for an earlier registration",
+		cause:    "the broker has just restarted or registered again, and the controller had not noticed yet",
+		next:     "the controller has missed that registration: run kstate audit --ask-brokers",
+		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedSession,
+	},
+	{
+		logged:   []string{"due to incompatibilities with finalized features"},
+		title:    "the controller ignored a broker's registration",
+		cause:    "that broker's release lacks a feature that the cluster has finalized",
+		next:     "run the same release on it as on the others",
+		severity: model.SeverityError, quoted: true,
+	},
+	{
+		logged:   []string{"since delete topic is disabled"},
+		details:  regexp.MustCompile(`/admin/delete_topics/(?P<topic>[\w.-]+)`),
+		title:    "the controller dropped the request to delete {topic}",
+		cause:    "delete.topic.enable is false on that broker, as it is by default before Kafka 1.0",
+		next:     "set it to true on all brokers, which read it only at their start, and ask again",
+		severity: model.SeverityWarning,
+	},
+	{
+		logged:   []string{"Ignoring partition reassignment due to invalid json", "Invalid topic and partition JSON"},
+		title:    "the controller could not read a request in /admin",
+		cause:    "a tool has written invalid JSON; while that znode exists, it blocks the next request",
+		next:     "run kstate audit, which names the znode and how to remove it",
+		severity: model.SeverityWarning,
+	},
+	{
+		logged: []string{
+			"Skipping reassignment of", "Skipping adding partitions", "respective topics are being deleted",
+			"Ignoring request to delete non-existing topics", "Ignoring request to reassign partition", "as it was never created",
+		},
+		title:    "the controller dropped a request for a topic that is being deleted, or is gone",
+		cause:    "nothing is left to do for such a topic",
+		severity: model.SeverityInfo, course: passes, quoted: true,
+	},
+	{
+		logged:   []string{"Error completing reassignment", "Failed reassignment through zk", "Error handling reassignment"},
+		title:    "the controller refused or gave up a reassignment",
+		cause:    "the error that Kafka logged, such as a target broker that is down",
+		next:     "kstate reassign --list shows what is left of it; correct the plan, and submit it again",
+		severity: model.SeverityWarning, quoted: true,
+	},
+	{
+		logged: []string{"Forcing the controller to resign", "Haven't been able to send", "broker state change requests batch is not empty",
+			"ailed to send LeaderAndIsr request with new"},
+		title:    "the controller could not send its decisions to the brokers",
+		cause:    "an error left a batch of requests half sent; newer releases then resign, and older ones may stay stuck",
+		next:     "run kstate audit --ask-brokers, which finds brokers with outdated state",
+		severity: model.SeverityError, quoted: true,
+	},
+	{
+		logged:   []string{"Received error *in LeaderAndIsr response", "Received error *in UpdateMetadata response"},
+		title:    "{peer} refused a request of the controller",
+		cause:    "the error that Kafka logged; the controller does not send the request again",
+		next:     "read that broker's server.log and state-change.log; kstate audit --ask-brokers shows what it has missed",
+		severity: model.SeverityError, quoted: true,
+	},
+	{
+		logged:   []string{"state change of replica *failed", "failed to change state for partition", "initiated state change for partition *failed"},
+		title:    "the controller could not change the state of {partitions}",
+		cause:    "its memory or the state znode was not as it expected, as when a topic is deleted while a broker stops, or znodes were edited by hand",
+		next:     "kstate why partition {partition} shows whether anything is left of it",
+		severity: model.SeverityWarning, quoted: true,
+	},
+	{
+		logged: []string{"Error processing event", "Uncaught error processing event", "Error while moving some", "Error while handling broker changes",
+			"Error when processing Alter", "Error while removing broker by the controller"},
+		title:    "the controller failed in the middle of an event",
+		cause:    "the exception that Kafka logged; the rest of that event is not done, and is not tried again",
+		next:     "run kstate audit --ask-brokers, which finds work that was left undone, and a znode that cannot be read",
+		severity: model.SeverityError, quoted: true,
+	},
+}

@@ -1,0 +1,91 @@
+package replay
+
+import "kstate/model"
+
+const findDiskError = "read the first exception before this in server.log: it tells a broken disk from a full one, and from a limit of the process. " +
+	"The directory stays offline until the broker is restarted"
+
+// diskProblems are those of log directories whose exception names no resource. Kafka: LogManager, LogLoader,
+// LogDirFailureChannel, ReplicaManager.handleLogDirFailure.
+var diskProblems = []*problemKind{
+	{
+		logged: []string{"Failed to clean up log*NoSuchFileException", "in dir *NoSuchFileException", "in dir *No such file or directory",
+			"writing to checkpoint file*No such file or directory"},
+		title:    "{broker} missed a file in {dir}",
+		cause:    "something else has deleted it, such as a cleaner of /tmp or a script, or the volume was unmounted; Kafka then fails the whole directory",
+		next:     "keep log.dirs out of /tmp and away from such jobs, then start the broker",
+		severity: model.SeverityError, causes: failedStorage | failedProcess, quoted: true,
+	},
+	{
+		logged: []string{
+			"Shutdown broker because", "Halting broker because dir", "Halting due to unrecoverable I/O error", "Disk error while replicating data",
+			"Error writing to highwatermark file",
+		},
+		title:    "{broker} shut down, because it could not go on without the failed storage",
+		cause:    "Kafka exits when all its log directories have failed; before 1.0, and during a migration, when one has",
+		next:     findDiskError,
+		severity: model.SeverityError, effectOf: failedStorage,
+	},
+	{
+		logged: []string{
+			"Stopping serving replicas in dir", "Stopping serving logs in dir", "Stopped serving replicas in dir", "they are in the failed log directory",
+			"offline due to failure on log directory", "is already offline due to a previous IO exception", "potentially offline log directories",
+		},
+		title:    "{broker} took {dir} offline",
+		cause:    "Kafka fails a log directory at the first I/O error in it; the disk need not be broken",
+		next:     findDiskError,
+		severity: model.SeverityError, effectOf: failedStorage,
+	},
+	{
+		logged: []string{
+			"KafkaStorageException", "Error while *in dir *IOException", "Error while *in dir *FileSystemException", "Error while loading log dir",
+			"Disk error while", "Error while writing to checkpoint file", "Error while reading checkpoint file", "Error while writing to highwatermark file",
+			"Failed to create or validate data directory", "error in one of the threads during logs loading", "Fail to read *under log directory",
+		},
+		title:    "{broker} could not read or write in {dir}",
+		cause:    "the exception that Kafka logged",
+		next:     "check the file that it names, the volume (df, dmesg) and its mount; the directory stays offline until the broker is restarted",
+		severity: model.SeverityError, causes: failedStorage | failedProcess, effectOf: failedStorage, quoted: true,
+	},
+	{
+		logged:   []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
+		title:    "{broker} rebuilt indexes or checkpoints",
+		cause:    "they were incomplete, as after an unclean shutdown; no record is lost by that, but the start takes longer",
+		severity: model.SeverityInfo, course: passes,
+	},
+	{
+		logged:   []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
+		title:    "{broker} cut off the damaged end of {partitions}",
+		cause:    "the last writes had not reached the disk at a crash, or files were deleted. The broker fetches them again if another replica leads",
+		next:     "if this was the only in-sync replica, these records are lost: kstate history partition {partition} shows who led",
+		severity: model.SeverityWarning, quoted: true,
+	},
+	{
+		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Error deleting the log for partition", "Failed to delete stray partition"},
+		title:    "{broker} could not delete a log",
+		cause:    "the exception that Kafka logged; the files keep their space",
+		next:     "check the owner of the directory that it names, and the volume",
+		severity: model.SeverityWarning, effectOf: failedStorage, quoted: true,
+	},
+	{
+		logged:   []string{"Found stray partitions", "Loaded stray log", "marked stray and renamed", "marked as stray and renamed"},
+		title:    "{broker} had logs that the controller does not assign to it",
+		cause:    "they were deleted or moved while it was away, or ZooKeeper has lost their topics",
+		next:     "run kstate audit --ask-brokers before you delete them",
+		severity: model.SeverityWarning, quoted: true,
+	},
+	{
+		logged:   []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
+		title:    "{broker} stopped compacting a log",
+		cause:    "the exception that Kafka logged; the log now grows until the disk is full",
+		next:     "correct what it names, then " + restart,
+		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"Error while changing replica dir", "Unable to alter log dirs"},
+		title:    "{broker} could not move {partitions} to another log directory",
+		cause:    "the exception that Kafka logged; the replica stays where it is",
+		next:     "check the target directory, and ask for the move again",
+		severity: model.SeverityWarning, quoted: true,
+	},
+}

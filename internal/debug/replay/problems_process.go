@@ -1,0 +1,211 @@
+package replay
+
+import (
+	"regexp"
+
+	"kstate/model"
+)
+
+// anyFailure is what a broker can log once it lacks a resource.
+const anyFailure = failedStorage | failedReplica | failedProcess
+
+// resourceProblems are exceptions of the JVM and the operating system. Kafka fails a log directory for any IOException.
+var resourceProblems = []*problemKind{
+	{
+		logged:   []string{"Too many open files"},
+		title:    "{broker} ran out of file descriptors",
+		cause:    "the process reached its limit of open files, which each segment and each connection counts against; this is no fault of the disk",
+		next:     "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it still runs, " + restart,
+		severity: model.SeverityError, causes: anyFailure | failedConnection,
+	},
+	{
+		logged: []string{"No space left on device", "Disk quota exceeded", "not enough space on the disk"},
+		title:  "{broker} ran out of disk space",
+		cause:  "the volume is full, or has no inodes left (df -h, df -i); the disk need not be broken",
+		next: "enlarge the volume, or free space that is not Kafka's, then start the broker; lower the retention of large topics afterwards. " +
+			"Do not delete segment files by hand",
+		severity: model.SeverityError, causes: anyFailure,
+	},
+	{
+		logged:   []string{"Map failed", "Native memory allocation (mmap) failed"},
+		title:    "{broker} ran out of memory maps",
+		cause:    "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM; this is no fault of the disk or the heap",
+		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
+		severity: model.SeverityError, causes: anyFailure,
+	},
+	{
+		logged:   []string{"OutOfMemoryError*irect buffer memory"},
+		title:    "{broker} ran out of direct memory",
+		cause:    "the JVM's buffers for sockets and files reached -XX:MaxDirectMemorySize, which by default is the size of the heap",
+		next:     "raise that limit or the heap (KAFKA_HEAP_OPTS), then " + restart,
+		severity: model.SeverityError, causes: anyFailure | failedConnection,
+	},
+	{
+		logged:   []string{"OutOfMemoryError*nable to create*native thread"},
+		title:    "{broker} could not start a thread",
+		cause:    "the process reached its limit of threads, or the machine has no memory left",
+		next:     "raise the limit (ulimit -u, TasksMax with systemd, or the container's), then " + restart,
+		severity: model.SeverityError, causes: anyFailure,
+	},
+	{
+		logged: []string{"OutOfMemoryError"},
+		title:  "{broker} ran out of heap",
+		cause: "the JVM's heap is too small for its partitions, producers and requests; a client that speaks TLS to a plaintext listener " +
+			"can exhaust a small one. Threads may have died of it",
+		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it still runs, " + restart,
+		severity: model.SeverityError, causes: anyFailure | failedConnection,
+	},
+	{
+		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle", "unsafe memory access"},
+		title:    "{broker} got an I/O error from the disk of {dir}",
+		cause:    "the disk, its file system or its mount has failed; an unsafe memory access can also mean a full disk",
+		next:     "look at dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it",
+		severity: model.SeverityError, causes: anyFailure, quoted: true,
+	},
+	{
+		logged:   []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
+		title:    "{broker} could not rename or delete a file that is open",
+		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; this is no fault of the disk",
+		next:     "run the broker on Linux, in WSL 2 or in a container with a volume of its own",
+		severity: model.SeverityError, causes: anyFailure, quoted: true,
+	},
+	{
+		logged:   []string{"java.nio.file.AccessDeniedException", "AccessDeniedException: /", "(Permission denied)", "IOException: Permission denied", "FileSystemException*Operation not permitted"},
+		title:    "{broker} may not use a file or a directory",
+		cause:    "it belongs to another user, as after a start as root or with a new volume; this is no fault of the disk",
+		next:     "give the path to the user that runs the broker (chown -R, or fsGroup in Kubernetes), then start the broker",
+		severity: model.SeverityError, causes: anyFailure, quoted: true, outcome: startedSince,
+	},
+}
+
+// startProblems are why a broker exits at its start. Kafka: KafkaZkClient.CheckedEphemeral, KafkaServer.startup,
+// MetaPropertiesEnsemble.verify, LogManager, SocketServer.
+var startProblems = []*problemKind{
+	{
+		logged: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
+			"Fatal error during KafkaServer*NodeExistsException"},
+		details: regexp.MustCompile(`/brokers/ids/(?P<id>\d+)`),
+		title:   "broker {id} cannot register: another process has its id, or the session of its last run has not ended yet",
+		cause:   "its znode in /brokers/ids belongs to another ZooKeeper session",
+		next: "wait for zookeeper.session.timeout.ms, and start it again; if that fails too, kstate why broker {id} shows the address " +
+			"of the process that has the id",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
+	},
+	{
+		logged: []string{"Cluster ID *doesn't match stored clusterId", "Invalid cluster.id in: *Expected"},
+		details: regexp.MustCompile(`Cluster ID (?P<given>[\w-]+) doesn't match stored clusterId (?:Some\()?(?P<stored>[\w-]+)|` +
+			`Expected (?P<given>[\w-]+), but read (?P<stored>[\w-]+)`),
+		title: "the broker cannot start: its meta.properties is of cluster {stored}, and ZooKeeper has cluster {given}",
+		cause: "either zookeeper.connect has the wrong servers or chroot, or ZooKeeper has lost its data",
+		next: "correct zookeeper.connect, or restore ZooKeeper's data. Do not delete meta.properties to get past this: " +
+			"the broker would join a cluster that does not know its topics",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
+	},
+	{
+		logged: []string{"Configured broker*doesn't match stored broker", "Stored node id *doesn't match previous node id"},
+		details: regexp.MustCompile(`Configured broker.?[iI]d (?P<given>\d+) doesn't match stored broker.?[iI]d (?:Some\()?(?P<stored>\d+)|` +
+			`Stored node id (?P<stored>\d+) doesn't match previous node id (?P<given>\d+)`),
+		title:    "broker {given} cannot start: meta.properties in its log directory has the id {stored}",
+		cause:    "broker.id was changed, or the volume is that of another broker",
+		next:     "set broker.id={stored}, or mount the right volume: replicas are assigned by id",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
+	},
+	{
+		logged:   []string{"Failed to acquire lock on file .lock"},
+		title:    "{broker} could not lock a log directory",
+		cause:    "another process uses it, most often the last run of this broker, which has not exited yet",
+		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"Socket server failed to bind", "BindException"},
+		title:    "{broker} could not open a listener",
+		cause:    "another process has the port, or the address in listeners is not one of this machine",
+		next:     "find the process (ss -ltnp), or correct listeners; an outside address belongs in advertised.listeners",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"Configured end points *are already registered by broker"},
+		title:    "{broker} could not register: another broker advertises the same address",
+		cause:    "advertised.listeners was copied, or the broker has a new id while its old registration has not ended",
+		next:     "give each broker its own advertised.listeners, and keep its broker.id",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"is not in the form of topic-partition"},
+		title:    "{broker} found a directory that is not a log in a log directory",
+		cause:    "Kafka takes each directory there for a partition, also lost+found or a backup",
+		next:     "move that directory out, or point log.dirs to a directory below the mount point; then start the broker",
+		severity: model.SeverityError, causes: failedProcess | failedStorage, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"Duplicate log directories"},
+		title:    "{broker} found the same partition in two log directories",
+		cause:    "a replica was created again while its directory was offline, or was copied by hand",
+		next:     "compare the two with kafka-dump-log.sh, move the outdated one out of log.dirs, and start the broker",
+		severity: model.SeverityError, causes: failedProcess | failedStorage, outcome: startedSince, quoted: true,
+	},
+}
+
+// unknownExit is for the exitPhrases whose exception kstate does not know.
+var unknownExit = &problemKind{
+	title:    "{broker} exited with an error",
+	cause:    "the exception that Kafka logged",
+	next:     "correct what it names, and start the broker",
+	severity: model.SeverityError, effectOf: failedProcess, outcome: startedSince, quoted: true,
+}
+
+// exitProblems are those of a shutdown. Kafka: KafkaServer.shutdown, KafkaServer.controlledShutdown.
+var exitProblems = []*problemKind{
+	{
+		logged:   []string{"Fatal error during KafkaServer shutdown", "Fatal error during KafkaServerStable shutdown", "error in one of the threads during LogManager shutdown"},
+		title:    "{broker} failed to shut down cleanly",
+		cause:    "the exception that Kafka logged",
+		next:     "start it; it recovers its logs first, which takes longer",
+		severity: model.SeverityWarning, effectOf: failedProcess, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"Proceeding to do an unclean shutdown"},
+		title:    "{broker} shut down without handing over all leaders",
+		cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
+		next:     "start the broker again; before the next stop, ask kstate check --if-down {id}",
+		severity: model.SeverityWarning, outcome: startedSince,
+	},
+	{
+		logged:   []string{"Retrying controlled shutdown", "Error during controlled shutdown"},
+		title:    "{broker} had to repeat the request for a controlled shutdown",
+		cause:    "the controller was changing or busy, or a partition had no other in-sync replica; Kafka tries three times",
+		severity: model.SeverityInfo, course: passes,
+	},
+}
+
+// uncleanStop is told from the recovery at the next start.
+var uncleanStop = &problemKind{
+	title: "{broker} had to recover logs after an unclean shutdown",
+	cause: "the run before was killed, crashed, or had too little time to stop",
+	next: "let the recovery finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
+		"out-of-memory killer; a service or a pod needs enough time to stop",
+	severity: model.SeverityWarning,
+}
+
+// interruptedWork is what a thread logs when Kafka itself stops it. It comes before the failures that it looks like.
+var interruptedWork = &problemKind{
+	logged: []string{"Client was shutdown before response was read", "fails to send*InterruptedException", "was unsuccessful*InterruptedException"},
+	course: routine,
+}
+
+// routineWarnings are logged by healthy brokers.
+var routineWarnings = []*problemKind{
+	{
+		logged: []string{
+			"No meta.properties file under dir", "supplied but isn't a known config", "supplied but are not used yet",
+			"Attempting to send response via channel for which there is no open connection", "Failed to register optional signal handler",
+			"leader replied with an unknown offset", "leader epoch is not considered in the OffsetsForLeaderEpoch", "below any replica's tracked epochs",
+			"Cannot remove replica *since it is not in the ISR",
+			"gnoring LeaderAndIsr request *since its associated leader epoch", "gnoring StopReplica request *since its associated leader epoch",
+			"Not sending request *since it is offline", "Setting entity configs without any checks", "Found an orphaned index file",
+			"Connected to an old server; r-o mode", "An exception was thrown while closing send thread", "Non-monotonic update of high watermark",
+		},
+		course: routine,
+	},
+}

@@ -1,0 +1,176 @@
+package replay
+
+import (
+	"regexp"
+
+	"kstate/model"
+)
+
+const compareTopicIDs = "compare topic_id in /brokers/topics/{topic} with partition.metadata in each replica's directory. If the replicas agree " +
+	"and their records are wanted, repair the znode; only the log of an earlier topic may be moved away. A restart cures neither"
+
+// The problems of an ISR that are logged at INFO. Kafka: Partition.maybeShrinkIsr.
+var (
+	droppedFollower = &problemKind{
+		title:    "{peer} dropped out of the ISR of {partitions}",
+		cause:    "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
+		next:     "read the follower's server.log with kstate replay; if all followers of one leader drop out together, look at that leader first",
+		severity: model.SeverityWarning, course: passes, outcome: inSyncSince,
+	}
+	staleZnodeVersion = &problemKind{
+		title:    "{broker} could not write the ISR of {partitions}",
+		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
+		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move has it sent again",
+		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut,
+	}
+)
+
+// stoppedFollower is also logged when a fetch overtakes the controller's request, as in every rolling restart.
+var stoppedFollower = &problemKind{
+	logged:   []string{" marked as failed"},
+	title:    "{broker} stopped fetching {partitions}",
+	cause:    "the leader has a newer epoch, or the fetcher met an error; it goes on when the controller sends the partition's next state",
+	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers says whether the replica is still behind",
+	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage, outcome: toldSince,
+	explain: means("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
+}
+
+// replicaProblems are those of leaders and followers. Kafka: ReplicaManager, Partition, AbstractFetcherThread,
+// ReplicaFetcherThread, AlterPartitionManager.
+var replicaProblems = []*problemKind{
+	{
+		logged:   []string{"does not match the topic I", "InconsistentTopicIdException: Tried to assign"},
+		title:    "{broker} refused {partitions}: the log has another topic id than the controller sends",
+		cause:    "the topic id in ZooKeeper has changed, as when an old tool rewrites the znode, or the log is that of an earlier topic with this name",
+		next:     compareTopicIDs,
+		severity: model.SeverityError, explain: refuses("its log has another topic ID, as from an earlier topic with this name"),
+	},
+	{
+		logged: []string{"INCONSISTENT_TOPIC_ID", "UNKNOWN_TOPIC_ID", "InconsistentTopicIdException", "UnknownTopicIdException", "FETCH_SESSION_TOPIC_ID_ERROR"},
+		title:  "{broker} could not fetch {partitions}: the leader does not have the same topic id",
+		cause: "the leader has just started, or the topic is being created or deleted. If it lasts, the topic id in ZooKeeper has changed, " +
+			"or one log is that of an earlier topic",
+		next:     compareTopicIDs,
+		severity: model.SeverityError, course: passes, every: retried, patience: retried,
+	},
+	{
+		logged:   []string{"NotEnoughReplicas"},
+		title:    "{partitions} refused writes with acks=all: too few replicas were in sync",
+		cause:    "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
+		next:     "kstate why partition {partition} names the missing replicas, and what brings them back",
+		severity: model.SeverityError, every: timedOut, explain: (*kafka).tooFewInSync,
+	},
+	{
+		logged:   []string{"Exiting because log truncation is not allowed", "Halting because log truncation is not allowed"},
+		title:    "{broker} exited rather than drop records of {partitions} that the leader lacks",
+		cause:    "the leader has lost records, as after a crash or with an empty disk, and unclean leader election is off",
+		next:     "copy this replica's log first: it may be the only one with these records. It starts again only if it leads, or drops them",
+		severity: model.SeverityError,
+	},
+	{
+		logged:   []string{"Truncating *below high watermark", "eset*fetch offset*leader*s latest offset"},
+		title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
+		cause:    "the leader had a shorter log, as after an unclean election, a crash, or a start with an empty disk",
+		next:     "kstate history partition {partition} shows the election; copy the log of any replica that has not started since",
+		severity: model.SeverityError, quoted: true,
+	},
+	{
+		logged:   []string{"eset*fetch offset*start offset", "out of range; reset offset to"},
+		title:    "{broker} began to copy {partitions} anew from the leader's first record",
+		cause:    "the replica is new, or was away for longer than the retention",
+		severity: model.SeverityInfo, course: passes,
+	},
+	{
+		logged:   []string{"greater than replica.fetch.max.bytes"},
+		title:    "{broker} could not fetch a record of {partitions} that is too large",
+		cause:    "max.message.bytes of the topic is higher than replica.fetch.max.bytes",
+		next:     "raise replica.fetch.max.bytes, then " + restart,
+		severity: model.SeverityError, every: timedOut,
+	},
+	{
+		logged:   []string{"Found invalid messages during fetch", "Error processing fetch*CorruptRecordException", "ReplicaFetcher*CorruptRecordException"},
+		title:    "{broker} met a damaged record in {partitions}",
+		cause:    "the leader's segment is damaged, or was cut while it was being read",
+		next:     "check the leader's segment with kafka-dump-log.sh, and its disk; keep the other replicas' logs until you know which is whole",
+		severity: model.SeverityError, every: timedOut, causes: failedReplica, quoted: true,
+	},
+	{
+		logged:   []string{"ReplicaFetcher*KafkaStorageException: Disk error when trying to access", "ReplicaFetcher*KAFKA_STORAGE_ERROR"},
+		title:    "{broker} could not fetch {partitions}: a log directory of {peer} has failed",
+		cause:    "the leader cannot read its log; the controller elects another one if a replica is in sync",
+		next:     "read the leader's server.log with kstate replay",
+		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2,
+	},
+	{
+		logged: []string{"is in an offline log directory", "resides in an offline log directory", "the replica for the partition is offline",
+			"Ignoring stop replica *due to storage exception", "Error while making broker the"},
+		title:    "{broker} refused the controller's requests for {partitions}",
+		cause:    "their log directory has failed, so they get no role here, and a deletion waits",
+		next:     findDiskError,
+		severity: model.SeverityError, effectOf: failedStorage, outcome: startedSince, explain: refuses("a log directory has failed"),
+	},
+	{
+		logged: []string{"Skipped the become-leader state change", "Skipped the become-follower state change", "Error while processing LeaderAndIsr request",
+			"Error on broker *while processing LeaderAndIsr request", "A ZooKeeper client exception has occurred"},
+		title:    "{broker} could not apply the controller's request for {partitions}",
+		cause:    "the exception that Kafka logged; the controller does not send the request again",
+		next:     "kstate audit --ask-brokers finds the partitions that this broker does not serve",
+		severity: model.SeverityError, outcome: startedSince, quoted: true, explain: refuses("it could not apply the controller's request"),
+	},
+	{
+		logged:   []string{"cannot become follower since the new leader"},
+		title:    "{broker} could not follow {partitions}",
+		cause:    "the broker knew no live leader: the partition is offline, or the leader has just stopped",
+		next:     "kstate why partition {partition} says whether it has a leader now",
+		severity: model.SeverityWarning, course: passes, outcome: ledSince,
+		explain: means("the broker cannot follow %s: it knows no live leader"),
+	},
+	{
+		logged:   []string{"Failed to update ISR", "unexpected top-level error when handling Alter", "was sent but not included in the response"},
+		details:  regexp.MustCompile(`(?:unexpected|request:) (?P<error>[A-Z_]{4,})`),
+		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
+		cause:    "the controller was changing or could not write the state znode; the leader asks again",
+		next:     "read the controller's controller.log with kstate replay, and run kstate why controller",
+		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2, quoted: true,
+	},
+	{
+		logged:   []string{"not recognized to be one of the assigned replicas", "is not in assigned replica list", "as itself is not in assigned replica list"},
+		title:    "{broker} and another broker disagreed on the replicas of {partitions}",
+		cause:    "a reassignment has just begun or ended, and one of them had not been told yet",
+		next:     "one of them has missed a request of the controller: run kstate audit --ask-brokers",
+		severity: model.SeverityWarning, course: passes, every: retried,
+	},
+	{
+		logged: []string{
+			"ReplicaFetcher*NotLeader", "ReplicaFetcher*UnknownTopicOrPartition", "ReplicaFetcher*UNKNOWN_TOPIC_OR_PARTITION", "ReplicaFetcher*LeaderEpochException",
+			"Error for partition*NotLeader", "Error for partition*UnknownTopicOrPartition", "ReplicaFetcher*ReplicaNotAvailable",
+			"While recording the replica LEO", "doesn't exist in the leader node",
+		},
+		title:    "a follower asked for {partitions} where the broker did not lead, or no longer did",
+		cause:    "the leader has just changed or started, or the topic is being created or deleted, and one broker learned of it first",
+		next:     "a broker has missed a request of the controller: run kstate why partition {partition} --ask-brokers",
+		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut,
+	},
+	{
+		logged:   []string{"ReplicaFetcher*Error due to"},
+		title:    "a fetcher thread of {broker} died",
+		cause:    "the exception that Kafka logged; all partitions of that thread fall behind, and it is not started again",
+		next:     restart,
+		severity: model.SeverityError, effectOf: failedReplica, outcome: startedSince, quoted: true,
+	},
+	{
+		logged:   []string{"Unexpected error occurred while processing data", "Unexpected error occurred during truncation"},
+		title:    "{broker} could not append to or truncate {partitions} as a follower",
+		cause:    "the exception that Kafka logged; if it is about offsets, this log no longer fits the leader's",
+		next:     "kstate why partition {partition} --ask-brokers says whether the replica is still behind, and how to have it copied anew",
+		severity: model.SeverityError, causes: failedReplica, quoted: true,
+	},
+	{
+		logged:   []string{"Error for partition", "Error getting offset for partition"},
+		title:    "{peer} answered the fetches of {broker} for {partitions} with an error",
+		cause:    "the error that Kafka logged; the follower tries again",
+		next:     "read the leader's server.log with kstate replay",
+		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut, quoted: true,
+	},
+	stoppedFollower,
+}
