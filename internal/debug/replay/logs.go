@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -72,6 +73,9 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 		if err == nil {
 			k.reportUnreached()
 			k.reportUnanswered()
+		}
+		if (err == nil || errors.Is(err, errEnough)) && first != 0 && k.extent.From <= k.extent.To {
+			p.summary = k.summary()
 		}
 		return err
 	}}

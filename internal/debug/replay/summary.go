@@ -1,0 +1,269 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/model"
+)
+
+// problem is an entry of a summary: the tallies of one kind that stand the same way.
+type problem struct {
+	problemKey
+	subjects
+	lines       int
+	first, last int64
+	example     string
+	evidence    string
+	effects     []string
+}
+
+type problemKey struct {
+	kind             *problemKind
+	status           status
+	topic, exception string
+}
+
+// sameTime is how far apart a cause and its effect may be logged, in ms.
+const sameTime = 60_000
+
+// explains tells whether another tally is an effect of this one.
+func (t *tally) explains(other *tally) bool {
+	switch {
+	case t.kind.causes&other.kind.effectOf == 0 || t.kind == other.kind || t.writer != other.writer:
+		return false
+	case t.peer != unknown && other.peer != unknown && t.peer != other.peer:
+		return false
+	case t.dir != "" && other.dir != "" && t.dir != other.dir && !other.fatal:
+		return false
+	case t.kind.course == passes && other.fatal:
+		return false
+	case other.kind.every > 0: // if it outlives the cause, it has another one
+		return other.began >= t.first-sameTime && other.last <= t.last+sameTime
+	}
+	return other.first >= t.first-sameTime && other.first <= t.last+sameTime
+}
+
+// causeOf is the tally from which another one follows, or else that one itself.
+func (p *problemLog) causeOf(t *tally) *tally {
+	for t.kind.effectOf != 0 { // the table has no cycles, see its test
+		i := slices.IndexFunc(p.inOrder, func(cause *tally) bool { return cause.explains(t) })
+		if i < 0 {
+			break
+		}
+		t = p.inOrder[i]
+	}
+	return t
+}
+
+func (t *tally) subjects() subjects {
+	s := subjects{partitions: slices.Collect(maps.Keys(t.partitions)), details: t.details}
+	if t.writer.Broker != unknown {
+		s.brokers = []int32{t.writer.Broker}
+	}
+	if t.peer != unknown {
+		s.peers = []int32{t.peer}
+	}
+	if t.dir != "" {
+		s.dirs = []string{t.dir}
+	}
+	return s
+}
+
+func (s *subjects) add(other subjects) {
+	s.brokers = append(s.brokers, other.brokers...)
+	s.peers = append(s.peers, other.peers...)
+	s.dirs = append(s.dirs, other.dirs...)
+	s.partitions = append(s.partitions, other.partitions...)
+	if s.details == nil {
+		s.details = other.details
+	}
+}
+
+func (s *subjects) sort() {
+	s.brokers = slices.Compact(slices.Sorted(slices.Values(s.brokers)))
+	s.peers = slices.Compact(slices.Sorted(slices.Values(s.peers)))
+	s.dirs = slices.Compact(slices.Sorted(slices.Values(s.dirs)))
+	s.partitions = slices.Compact(slices.SortedFunc(slices.Values(s.partitions), model.TopicPartition.Compare))
+}
+
+// distinctProblems has each problem once, worst first.
+func (k *kafka) distinctProblems() []*problem {
+	var list []*problem
+	byKey, effects := map[problemKey]*problem{}, map[*tally][]*tally{}
+	var causes []*tally
+	for _, t := range k.problems.inOrder {
+		if cause := k.problems.causeOf(t); cause != t {
+			effects[cause] = append(effects[cause], t)
+		} else if t.kind != uncleanStop || k.lifeOf(t).phase != loading || t.lines > 1 { // else the ending says it
+			causes = append(causes, t)
+		}
+	}
+	following := map[*problem][]*tally{}
+	for _, t := range causes {
+		stands, evidence := k.judge(t)
+		if k.isFlapping(t) {
+			stands, evidence = needsAction, "it drops out again and again"
+		}
+		key := problemKey{t.kind, stands, t.topic, t.exception}
+		p := byKey[key]
+		if p == nil {
+			p = &problem{problemKey: key, first: t.first, example: t.example}
+			byKey[key] = p
+			list = append(list, p)
+		}
+		p.add(t.subjects())
+		p.lines += t.lines
+		if t.last >= p.last {
+			p.last, p.evidence = t.last, evidence
+		}
+		following[p] = append(following[p], effects[t]...)
+	}
+	for _, p := range list {
+		p.sort()
+		p.effects = titlesOf(following[p])
+	}
+	slices.SortStableFunc(list, func(a, b *problem) int {
+		return cmp.Or(cmp.Compare(a.status, b.status), cmp.Compare(rankOf(a.kind.severity), rankOf(b.kind.severity)))
+	})
+	return list
+}
+
+func rankOf(s model.Severity) int {
+	return slices.Index([]model.Severity{model.SeverityError, model.SeverityWarning, model.SeverityInfo}, s)
+}
+
+// titlesOf has one title for each kind.
+func titlesOf(tallies []*tally) (titles []string) {
+	var kinds []*problemKind
+	named := map[*problemKind]*subjects{}
+	for _, t := range tallies {
+		if named[t.kind] == nil {
+			named[t.kind] = &subjects{}
+			kinds = append(kinds, t.kind)
+		}
+		named[t.kind].add(t.subjects())
+	}
+	for _, kind := range kinds {
+		named[kind].sort()
+		titles = append(titles, named[kind].fill(kind.title))
+	}
+	return titles
+}
+
+var statusHeadings = [...]string{
+	needsAction: "To act on:",
+	mayPass:     "Not known to be over when the log ends:",
+	over:        "Over:",
+}
+
+// summary is the conclusion of the logs.
+func (k *kafka) summary() []model.SummaryEntry {
+	problems := k.distinctProblems()
+	endings := k.endings()
+	entries := append([]model.SummaryEntry{k.verdict(problems, endings)}, endings...)
+	for i, p := range problems {
+		if i == 0 || p.status != problems[i-1].status {
+			entries = append(entries, model.SummaryEntry{Text: statusHeadings[p.status]})
+		}
+		entries = append(entries, k.entryOf(p))
+	}
+	return append(entries, k.leftovers(len(endings) > 0)...)
+}
+
+func (k *kafka) verdict(problems []*problem, endings []model.SummaryEntry) model.SummaryEntry {
+	var counts [len(statusHeadings)]int
+	for _, p := range problems {
+		counts[p.status]++
+	}
+	text := "nothing to act on"
+	u := &k.problems.unexplained
+	switch {
+	case counts[needsAction] > 0:
+		text = model.Plural(counts[needsAction], "problem") + " to act on"
+	case k.p.doubts > 0:
+		text += " in what could be read"
+	case u.errors+u.warnings > 0:
+		text += " in what kstate can explain"
+	}
+	switch {
+	case counts[needsAction] > 0:
+	case len(endings) > 0 && endings[0].Severity != model.SeverityInfo:
+		text += ", but a broker is not running"
+	case counts[mayPass] > 0:
+		text += ", unless what is logged at the end goes on"
+	}
+	from := time.UnixMilli(k.extent.From).Format(time.DateTime)
+	return model.SummaryEntry{Text: fmt.Sprintf("Summary of %s to %s: %s.", from, k.clock(k.extent.To), text)}
+}
+
+func (k *kafka) entryOf(p *problem) model.SummaryEntry {
+	kind := p.kind
+	when := "at " + k.clock(p.first)
+	if k.clock(p.last) != k.clock(p.first) {
+		when = k.clock(p.first) + " to " + k.clock(p.last)
+	}
+	e := model.SummaryEntry{Severity: kind.severity, Text: fmt.Sprintf("%s (%s, %s)", p.fill(kind.title), model.Plural(p.lines, "time"), when)}
+	detail := func(label, text string) {
+		if text != "" {
+			e.Details = append(e.Details, label+": "+text) // no full stop, which would be copied with a command
+		}
+	}
+	detail("Cause", p.fill(kind.cause))
+	if kind.quoted {
+		detail("Kafka logged", p.example)
+	}
+	detail("Effects", model.FirstOf(p.effects, namesShown, "; "))
+	next := p.fill(kind.next)
+	switch {
+	case p.status == needsAction:
+		detail("Status", p.evidence)
+		detail("Next", next)
+	case p.status == mayPass:
+		e.Severity = model.SeverityWarning
+		detail("Status", p.evidence)
+		detail("It usually ends by itself. If it goes on", next)
+	case kind.course == passes:
+		e.Severity = model.SeverityInfo
+		detail("It ends by itself", cmp.Or(p.evidence, "nothing is left to do"))
+	default:
+		e.Severity = model.SeverityInfo
+		detail("Status", p.evidence)
+		detail("If it returns", next)
+	}
+	return e
+}
+
+// leftovers count the warnings and errors that are no entry, and say what the logs cannot show.
+func (k *kafka) leftovers(hasEndings bool) (entries []model.SummaryEntry) {
+	if n := k.problems.harmless; n > 0 {
+		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(n, "line") + " that healthy brokers log too."})
+	}
+	var lacking []string
+	if !hasEndings {
+		lacking = append(lacking, "a broker's start or stop (server.log)")
+	}
+	if !k.stateChanges {
+		lacking = append(lacking, "elections, and the partitions that a broker refuses (state-change.log)")
+	}
+	if lacking != nil {
+		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(lacking, "; ") + "."})
+	}
+	u := &k.problems.unexplained
+	var counts []string
+	if u.errors > 0 {
+		counts = append(counts, model.Plural(u.errors, "error"))
+	}
+	if u.warnings > 0 {
+		counts = append(counts, model.Plural(u.warnings, "warning"))
+	}
+	if counts != nil {
+		text := fmt.Sprintf("Not explained: %s, such as at %s: %s", strings.Join(counts, " and "), k.clock(u.at), u.example)
+		entries = append(entries, model.SummaryEntry{Text: text})
+	}
+	return entries
+}
