@@ -14,7 +14,7 @@ func historyCommand() *cobra.Command {
 	return newGroup("history", "List what happened to one partition", withFlags(&cobra.Command{
 		Use:   "partition TOPIC-PARTITION [FILE...]",
 		Short: "List each change of a partition's leader and ISR: when, and who made it",
-		Long: `It reads what kstate replay reads: a journal or a bundle (FILE), ZooKeeper's data, also while the server runs, or Kafka's logs. To see the whole cluster at one of the changes, give its time or zxid to kstate replay --at.
+		Long: `It reads what kstate replay reads: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, also while the server runs. To see the whole cluster at one of the changes, give its time or zxid to kstate replay --at.
 
 From Kafka's logs it also lists the warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
 
@@ -25,7 +25,7 @@ With --json, each line is an object with at (milliseconds since 1970), type, wha
 			exitUnknown: "something is damaged, missing or uncertain",
 		}.annotations(),
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
-  kstate history partition orders-3 --from-state-change-log broker-*/state-change.log*`,
+  kstate history partition orders-3 broker-*/state-change.log*`,
 		RunE: answering(partitionHistory),
 	}, recordedFlags(), jsonFlag()))
 }
@@ -43,11 +43,11 @@ func partitionHistory(inv *invocation) error {
 		return err
 	}
 	opt.Only = model.TopicPartitionStatePath(tp)
-	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error {
+	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
 		found, err := r.Leadership(tp, r.Span, print)
 		if err == nil && !found {
 			err = source.Tag(source.ErrNotFound, fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name))
 		}
-		return err
+		return nil, err
 	})
 }

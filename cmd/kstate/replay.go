@@ -23,18 +23,21 @@ func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
 		Short: "Replay a journal, a bundle, ZooKeeper's data or Kafka's logs",
-		Long: `FILE is a journal or a bundle. On a terminal, it opens in the dashboard: [ and ] jump between events, the step keys go forwards, or backwards with Shift, and L continues from any moment in a lab.
+		Long: `FILE is a journal, a bundle, or Kafka's logs: server.log, controller.log and state-change.log, of any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the step keys go forwards, or backwards with Shift, and L continues from any moment in a lab.
 
 With --headless, with --json or in a pipe, the records are listed. ! marks what is damaged, missing or uncertain, and ~ what is inferred.
+
+Kafka's logs get a summary, on which the dashboard opens and with which the text ends: how each log ends, and each problem once, worst first, with its cause and the next step. It does not change the exit code, and --json leaves it out.
 
 ZooKeeper's data is listed as transactions, unless you give --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users; requests of admin tools that go through a broker count as that broker's. Refused requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
 		Annotations: exits{
 			exitOK:      "the history is complete, except perhaps for a truncated last record",
 			exitUnknown: "something is damaged, missing or uncertain",
 		}.annotations(),
-		Example: `  kstate replay incident.journal
+		Example: `  kstate replay server.log
+  kstate replay incident.journal
   kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --at 03:12
-  kstate replay --from-state-change-log broker-*/state-change.log* broker-*/controller.log*
+  kstate replay broker-*/state-change.log* broker-*/controller.log*
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
 		RunE: running(runReplay),
 	}, recordedFlags(),
@@ -47,7 +50,7 @@ ZooKeeper's data is listed as transactions, unless you give --transitions. Each 
 func recordedFlags() flags {
 	return slices.Concat(dataFlag("read the history in ZooKeeper's transaction logs"),
 		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
-		repeated(file("from-state-change-log", "FILE...", "read Kafka's state-change.log and controller.log, of any brokers: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, which FILE does too: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
 		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
 		moment("to", "end here (default: the end of the data)"))
 }
@@ -60,12 +63,12 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	switch {
 	case opt.Data != nil && len(logs)+len(files) == 0:
 		return opt, checkChroot(inv)
-	case opt.Data != nil || logs == nil && len(files) != 1:
-		return opt, inv.misuse("which recording? Give one journal or bundle, or --zookeeper-data, or --from-state-change-log")
+	case opt.Data != nil || logs == nil && len(files) == 0:
+		return opt, inv.misuse("which recording? Give one journal or bundle, or Kafka's logs, or --zookeeper-data")
 	case inv.has("chroot"):
 		return opt, inv.misuse("--chroot needs --zookeeper-data")
 	case logs == nil:
-		opt.File = inv.file(files[0])
+		opt.Files = inv.filesNamed(files)
 		return opt, nil
 	}
 	opt.Logs = inv.filesNamed(slices.Concat(logs, files))
@@ -93,7 +96,9 @@ func listReplay(inv *invocation, opt replay.PastOptions) error {
 	if opt.Data != nil && !opt.Derive {
 		return listTransactions(inv, opt)
 	}
-	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) error { return r.Lines(r.Span, print) })
+	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
+		return r.LinesAndSummary(r.Span, print)
+	})
 }
 
 func showReplay(inv *invocation, opt replay.PastOptions) error {
@@ -116,17 +121,27 @@ func rangeMisuse(inv *invocation, err error) error {
 	if empty, ok := errors.AsType[*source.EmptyRangeError](err); ok {
 		return inv.misuse("%v", empty)
 	}
+	if errors.Is(err, replay.ErrNotAlone) {
+		return inv.misuse("%v", err)
+	}
 	return err
 }
 
+// lister passes the lines of a past, and may return a summary.
+type lister func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
+
 // printLines prints what list finds in a past.
-func printLines(inv *invocation, opt replay.PastOptions, list func(*replay.Recording, func(*replay.Line) error) error) error {
+func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
 	r, err := replay.OpenRecording(inv.ctx, opt)
 	if err != nil {
 		return rangeMisuse(inv, err)
 	}
 	p := newReplayPrinter(inv)
-	err = cmp.Or(list(r, func(l *replay.Line) error { return p.line(l, l) }), p.flush())
+	summary, err := list(r, func(l *replay.Line) error { return p.line(l, l) })
+	if err == nil && !p.json {
+		replay.PrintSummary(p.text, summary)
+	}
+	err = cmp.Or(err, p.flush())
 	if err == nil && p.unknown {
 		return &exitCode{code: exitUnknown}
 	} else if err == nil && !p.any {

@@ -182,5 +182,5 @@ func TestHistoryAndBundle(t *testing.T) {
 	kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").check(t, exitOK, "at the beginning: leader 2", "")
 	kstate(t, "history", "partition", "orders-0", file).check(t, exitOK, change, "")
 	kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
-	kstate(t, "replay", logs+"controller.log.gz").check(t, exitError, "", "not a kstate journal")
+	kstate(t, "replay", logs+"controller.log.gz").check(t, exitOK, "\nSummary of ", "")
 }

@@ -67,7 +67,7 @@ func zoneFile(rule string) []byte {
 
 // sayZone always names a TZ that is ignored. One that may surprise matters only where times are read.
 func (inv *invocation) sayZone() {
-	matters := zoneRemark.unknown || inv.has("from-state-change-log")
+	matters := zoneRemark.unknown || inv.has("from-state-change-log") || inv.command.Flags().Lookup("from-state-change-log") != nil && len(inv.args) > 0
 	inv.command.Flags().Visit(func(f *pflag.Flag) { matters = matters || f.Value.Type() == "TIME" })
 	if matters && zoneRemark.text != "" {
 		inv.say(zoneRemark.text)

@@ -32,7 +32,7 @@ var (
 		{"the output of kafka-broker-api-versions", giveCluster, []string{"[usable: "}},
 		{"the output of kafka-acls", giveCluster, []string{"Current ACLs for resource"}},
 		{"the status of a ZooKeeper server", giveCluster, []string{"Zookeeper version: ", "zk_server_state", "Sessions with Ephemerals"}},
-		{"a log of Kafka's", "Read it with kstate replay --from-state-change-log FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
+		{"a log of Kafka's", "Read it with kstate replay FILE", []string{"(state.change.logger)", "(kafka.controller.", "(kafka.server.", "(kafka.cluster."}},
 	}
 
 	znodeStart   = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(controller_epoch|brokerid|listener_security_protocol_map|features|jmx_port|removing_replicas|topic_id|partitions"\s*:\s*\{)`)

@@ -2,6 +2,8 @@ package replay
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -10,6 +12,7 @@ import (
 	"strings"
 
 	"kstate/internal/debug/journal"
+	"kstate/internal/debug/kafkalog"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 )
@@ -25,22 +28,57 @@ type keptFile struct {
 
 // OpenSource is Open for one that may be packed again, unpacked, or in a pipe.
 func OpenSource(from userfile.Source) (*Source, error) {
-	if s, err := journalOf(from.Name, func() (*journal.Reader, error) {
-		return journal.OpenFiles(behindLink(from.Name), from.Beside)
-	}); err == nil {
+	if s, err := plainJournal(from); err == nil {
 		return s, nil
 	}
-	c := &contents{bundles: map[string]bundleFiles{}, journals: map[string]keptFile{}}
+	c := newContents()
 	if err := userfile.Walk(from, c.take); err != nil {
 		return nil, fmt.Errorf("%s: %w", from.Name, err)
 	}
+	return c.source(from)
+}
+
+func plainJournal(from userfile.Source) (*Source, error) {
+	return journalOf(from.Name, func() (*journal.Reader, error) { return journal.OpenFiles(behindLink(from.Name), from.Beside) })
+}
+
+// openAny opens a journal or a bundle, or else Kafka's logs. It reads each file once, because a pipe allows no more.
+func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options, say func(string)) (*Source, error) {
+	if s, err := plainJournal(files[0]); err == nil && len(files) == 1 {
+		return s, nil
+	}
+	c := newContents()
+	opt.Divert = func(f *userfile.File) (taken bool, err error) {
+		taken = isOwnFile(f) || len(c.pasts()) > 0
+		return taken, c.take(f)
+	}
+	logs, err := readLogs(ctx, files, opt)
+	if err != nil {
+		return nil, err
+	}
+	pasts := c.pasts()
+	if first, _ := logs.Extent(); len(pasts) == 0 && (first != 0 || len(files) > 1) {
+		return logs.source(ctx, say), nil
+	}
+	logs.Close()
+	if len(files) > 1 {
+		return nil, fmt.Errorf("%s: %w", pasts[0], ErrNotAlone)
+	}
+	return c.source(files[0])
+}
+
+// ErrNotAlone refuses a journal or a bundle among other files.
+var ErrNotAlone = errors.New("a journal or a bundle is replayed by itself: give no other file")
+
+func (c *contents) source(from userfile.Source) (*Source, error) {
 	switch pasts := c.pasts(); {
 	case len(pasts) > 1:
 		return nil, fmt.Errorf("%s has several journals or bundles, such as %s and %s: give one of them", from.Name, pasts[0], pasts[1])
 	case len(pasts) == 0 && c.unread != nil:
 		return nil, c.unread
 	case len(pasts) == 0:
-		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost. For Kafka's logs give --from-state-change-log, for ZooKeeper's files --zookeeper-data", from.Name)
+		return nil, fmt.Errorf("%s is not a kstate journal or bundle, or its beginning is lost; nor has it a line of Kafka's logs, with a time and a level. "+
+			"For ZooKeeper's files give --zookeeper-data", from.Name)
 	case c.bundles[pasts[0]] != nil:
 		return bundleOf(from.Name, c.bundles[pasts[0]]), nil
 	default:
@@ -65,6 +103,18 @@ type contents struct {
 	unread   error                  // about the first file that can't be read
 }
 
+func newContents() *contents {
+	return &contents{bundles: map[string]bundleFiles{}, journals: map[string]keptFile{}}
+}
+
+func isInBundle(name string) bool {
+	return name == versionsFile || name == treeFile || name == pastFile
+}
+
+func isOwnFile(f *userfile.File) bool {
+	return f.Begins(journal.Beginning) || f.Err == nil && isInBundle(filepath.Base(f.Name))
+}
+
 func (c *contents) take(f *userfile.File) (err error) {
 	var kept keptFile
 	switch dir, name := filepath.Split(f.Name); {
@@ -73,7 +123,7 @@ func (c *contents) take(f *userfile.File) (err error) {
 	case f.Begins(journal.Beginning):
 		kept.Source, kept.damage = f.Copy()
 		c.journals[f.Name] = kept
-	case name == versionsFile, name == treeFile, name == pastFile:
+	case isInBundle(name):
 		if kept.Source, kept.damage = f.Keep(); c.bundles[dir] == nil {
 			c.bundles[dir] = bundleFiles{}
 		}

@@ -7,15 +7,17 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
+	"kstate/internal/debug/kafkalog"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
 
-// PastOptions say which past to open (one of File, Logs and Data), and which part of it.
+// PastOptions say which past to open (one of File, Files, Logs and Data), and which part of it.
 type PastOptions struct {
-	File userfile.Source   // a journal or a bundle
-	Logs []userfile.Source // Kafka's own log files
-	Data []userfile.Source // ZooKeeper's files
+	File  userfile.Source   // a journal or a bundle
+	Files []userfile.Source // that, or Kafka's logs: their content tells
+	Logs  []userfile.Source // Kafka's own log files
+	Data  []userfile.Source // ZooKeeper's files
 	source.ReplayOptions
 	Say             func(string)   // gets what was skipped or guessed in Logs, where that is no reason for doubt
 	Given           *config.Broker // the settings that the past does not show; may be nil
@@ -40,6 +42,10 @@ func OpenRecording(ctx context.Context, opt PastOptions) (r *Recording, err erro
 		return openTransactions(ctx, opt)
 	case opt.Logs != nil:
 		if r.Source, err = Logs(ctx, opt.Logs, model.ParsePath(opt.Only).Topic, time.Local, opt.Say); err != nil {
+			return nil, err
+		}
+	case opt.Files != nil:
+		if r.Source, err = openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: model.ParsePath(opt.Only).Topic}, opt.Say); err != nil {
 			return nil, err
 		}
 	default:
