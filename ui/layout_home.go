@@ -10,6 +10,10 @@ const (
 // drawHome shows what needs attention, the graphs, the deletion queue, and what just happened. Partitions
 // and brokers get the room that is left.
 func (d *dashboard) drawHome(a area) {
+	if d.frame.Summary != nil {
+		d.drawHomeOfLogs(a)
+		return
+	}
 	if a.w > graph.Large().Width()+wideSide && a.h >= graph.Large().Height()+attentionHeight {
 		d.drawWideHome(a)
 		return

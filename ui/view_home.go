@@ -11,8 +11,9 @@ import (
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
 type home struct {
 	finder[string, *model.Concern]
-	demo    demo // the selected one, while the lab offers them
-	onNotes bool // the cursor is on the findings below them
+	demo    demo   // the selected one, while the lab offers them
+	onNotes bool   // the cursor is on the findings below them
+	summary scroll // of Kafka's logs
 }
 
 var concernRows = &rowKind[string, *model.Concern]{
@@ -85,6 +86,8 @@ func homeEnter(d *dashboard) {
 
 func (h *home) move(f *model.Frame, m movement) {
 	switch {
+	case f.Summary != nil:
+		h.summary.move(m)
 	case !h.inMenu(f):
 		before := h.concern(f)
 		h.finder.move(f, m)
@@ -193,6 +196,8 @@ const selectedRows = 2
 
 func (h *home) draw(a area, f *model.Frame, focused bool) {
 	switch {
+	case f.Summary != nil:
+		h.drawSummary(a, f, focused)
 	case !welcomes(f):
 		h.drawFindings(a, f, focused)
 	case hasConcerns(f):

@@ -1,0 +1,43 @@
+package ui
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// Kafka's logs have no znodes, and so no findings. Home shows their summary instead.
+
+// summaryLines are the entries, broken at w columns.
+func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
+	const margin = "   "
+	for _, e := range entries {
+		text := model.Printable(e.Text)
+		if e.Severity == "" {
+			lines = append(lines, wrap(line{{plain, " "}, {strong, text}}, w, 1)...)
+			continue
+		}
+		lines = append(lines, wrap(line{{plain, " "}, severitySigns[e.Severity], {plain, text}}, w, len(margin))...)
+		for _, detail := range e.Details {
+			label, rest, _ := strings.Cut(model.Printable(detail), ": ")
+			lines = append(lines, wrap(line{{plain, margin}, {faint, label + ": "}, {plain, rest}}, w, len(margin)+2)...)
+		}
+	}
+	return lines
+}
+
+func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
+	a = a.title("Summary", focused, "of the whole log, worst first")
+	h.summary.draw(a, columns{left: summaryLines(f.Summary, a.w)})
+}
+
+// drawHomeOfLogs gives the summary all the room that it needs, and the events what is left.
+func (d *dashboard) drawHomeOfLogs(a area) {
+	wanted := 1 + len(summaryLines(d.frame.Summary, a.w))
+	if a.h-wanted < logHeight {
+		d.drawView(a, &d.home)
+		return
+	}
+	d.drawView(a.take(wanted), &d.home)
+	d.drawView(a, &d.episodes)
+}
