@@ -91,7 +91,7 @@ var securityProblems = []*problemKind{
 	{
 		logged: []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
 		title:  "{broker} met an expired certificate",
-		cause:  "a certificate in the chain of this broker or of the one that it connects to is past its end, or a clock is wrong",
+		cause:  "the certificate of {peer}, its own, or that of their authority is past its end, or a clock is wrong",
 		next: "find it with keytool -list -v on the keystores of both ends, renew it, and load the new keystore with kafka-configs.sh " +
 			"or a restart, which kstate check --if-down judges",
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,

@@ -1,0 +1,238 @@
+package replay_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/debug/replay"
+	"kstate/internal/limit"
+	"kstate/internal/term"
+	"kstate/internal/testkit/rounds"
+	"kstate/internal/userfile"
+)
+
+func summaryIn(span replay.Span, s *replay.Source) string {
+	var b strings.Builder
+	p := term.NewPrinter(&b)
+	replay.PrintSummary(p, must(s.LinesAndSummary(span, func(*replay.Line) error { return nil })))
+	must(0, p.Flush())
+	return b.String()
+}
+
+func summaryOf(logs ...string) string { return summaryIn(replay.Span{}, logsOf(logs...)) }
+
+// says checks that a text has some words in their order, and none of those that begin with !.
+func says(t *testing.T, name, text string, words ...string) {
+	t.Helper()
+	rest := text
+	for _, word := range words {
+		var found bool
+		if never, ok := strings.CutPrefix(word, "!"); ok && strings.Contains(text, never) {
+			t.Errorf("%s says %q:%s", name, never, text)
+		} else if !ok {
+			if _, rest, found = strings.Cut(rest, word); !found {
+				t.Errorf("%s lacks %q at its place:%s", name, word, text)
+				return
+			}
+		}
+	}
+}
+
+var logBegins = time.Date(2025, 3, 4, 14, 0, 0, 0, time.UTC)
+
+// during logs a line each second, from one second of the log to another.
+func during(from, to int, line string) string {
+	var b strings.Builder
+	for s := from; s <= to; s++ {
+		fmt.Fprintf(&b, "[%s] %s\n", logBegins.Add(time.Duration(s)*time.Second).Format("2006-01-02 15:04:05,000"), line)
+	}
+	return b.String()
+}
+
+func once(second int, line string) string { return during(second, second, line) }
+
+// The lines are written after the format strings in Kafka's source.
+const (
+	hasStarted   = "INFO [KafkaServer id=3] started"
+	shuttingDown = "INFO [KafkaServer id=3] shutting down"
+	hasShutDown  = "INFO [KafkaServer id=3] shut down completed"
+	idleLine     = "INFO [GroupMetadataManager brokerId=3] Removed 0 expired offsets in 0 milliseconds."
+	fetcher      = "[ReplicaFetcher replicaId=3, leaderId=2, fetcherId=0] "
+	noConnection = "WARN " + fetcher + "Connection to node 2 (k2/10.0.0.2:9092) could not be established. Broker may not be available."
+	noACL        = "ERROR " + fetcher + "Error for partition a-1 at offset 0\norg.apache.kafka.common.errors.TopicAuthorizationException: Topic authorization failed."
+	otherTopicID = "WARN " + fetcher + "Received INCONSISTENT_TOPIC_ID from the leader for partition a-1. This error may be returned transiently"
+)
+
+func TestHowALogEnds(t *testing.T) {
+	const fatal = "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup. Prepare to shutdown\njava.lang.IllegalArgumentException: no such thing"
+	for name, c := range map[string]struct{ log, want []string }{
+		"started":  {[]string{"INFO starting", "INFO Loading logs.", "INFO Logs loading complete in 5 ms.", hasStarted, idleLine}, []string{"nothing to act on.", "broker 3 started at"}},
+		"stopped":  {[]string{hasStarted, shuttingDown, hasShutDown, shuttingDown}, []string{"broker 3 shut down cleanly"}},
+		"0.11":     {[]string{"INFO [Kafka Server 3], shutting down", "INFO [Kafka Server 3], shut down completed"}, []string{"broker 3 shut down cleanly"}},
+		"stopping": {[]string{hasStarted, shuttingDown}, []string{"ends while broker 3 is shutting down", "!cleanly"}},
+		"forced":   {[]string{shuttingDown, "WARN [KafkaServer id=3] Proceeding to do an unclean shutdown as all the controlled shutdown attempts failed", hasShutDown}, []string{"still led partitions", "!down cleanly"}},
+		"failed":   {[]string{"INFO starting", fatal, shuttingDown, hasShutDown}, []string{"1 problem to act on", "stopped by an error", "no such thing", "!cleanly"}},
+		"mended":   {[]string{"INFO starting", fatal, hasShutDown, "INFO starting", hasStarted}, []string{"nothing to act on.", "broker 3 started at", "Over:", "no such thing"}},
+		"recovering two directories": {[]string{"INFO KafkaConfig values:\n\tbroker.id = 7", "INFO Loading logs from log dirs ArrayBuffer(/a, /b)",
+			"INFO Recovering 8 logs from /a since no clean shutdown file was found", "INFO Recovering 4 logs from /b since no clean shutdown file was found",
+			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 completed in /a)", "INFO Completed load of Log(dir=/b/x-2) with 1 segments in 9ms (1/4 completed in /b)",
+			"INFO [LogLoader partition=x-3, dir=/a] Recovering unflushed segment 5. 5/20 recovered for x-3."},
+			[]string{"broker 7 is recovering", "3 of 12 logs", "5 of 20 segments of x-3", "wait"}},
+		"recovering in 1.1": {[]string{"INFO Loading logs.", "INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"},
+			[]string{"is recovering", "1 log done"}},
+		"recovered":     {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "dmesg"}},
+		"a new replica": {[]string{hasStarted, "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"}, []string{"broker 3 started", "!loading"}},
+		"two brokers":   {[]string{"INFO starting", "INFO [KafkaServer id=1] started", "INFO starting", hasStarted}, []string{"broker 1 started", "broker 3 started", "!starting"}},
+		"quiet":         {[]string{idleLine}, []string{"nothing to act on.", "Not in these logs: a broker's start", "state-change.log"}},
+	} {
+		says(t, name, summaryOf(logOf(c.log...)), c.want...)
+	}
+}
+
+func TestTheExceptionDecidesWhyADirectoryFails(t *testing.T) {
+	for exception, want := range map[string]string{
+		"java.nio.file.FileSystemException: /d/a-1/0.log: Too many open files":               "ulimit -n",
+		"java.io.IOException: No space left on device":                                       "df -h",
+		"java.io.IOException: Map failed\nCaused by: java.lang.OutOfMemoryError: Map failed": "vm.max_map_count",
+		"java.lang.OutOfMemoryError: Java heap space":                                        "-Xmx",
+		"java.io.IOException: Input/output error":                                            "dmesg",
+		"java.nio.file.AccessDeniedException: /d/a-1/0.log":                                  "chown",
+		`java.nio.file.AccessDeniedException: C:\d\a-1 -> C:\d\a-1.x-delete`:                 "Windows",
+		"java.nio.file.NoSuchFileException: /d/a-1/0.log":                                    "/tmp",
+		"java.io.IOException: something new":                                                 "something new",
+	} {
+		got := summaryOf(logOf(hasStarted, "ERROR Error while rolling log segment for a-1 in dir /d\n"+exception,
+			"WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d", "ERROR Shutdown broker because all log dirs in /d have failed"))
+		says(t, exception, got, "1 problem to act on", "stopped by an error", want)
+		says(t, exception, got, "Effects: broker 3 took /d offline; broker 3 shut down")
+	}
+}
+
+func TestWhetherAProblemIsOver(t *testing.T) {
+	const (
+		act, open, over = "1 problem to act on", "unless what is logged at the end goes on", "nothing to act on."
+		marked          = "WARN " + fetcher + "Partition a-1 marked as failed"
+		shrinks         = "INFO [Partition a-1 broker=3] Shrinking ISR from 3,2 to 3"
+		expands         = "INFO [Partition a-1 broker=3] Expanding ISR from 3 to 3,2"
+		offline         = "ERROR [Controller id=3 epoch=6] Controller 3 epoch 6 failed to change state for partition a-1 from OfflinePartition to OnlinePartition"
+		elected         = "INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=5, leaderEpoch=1, isr=List(5), zkVersion=1)"
+	)
+	for name, c := range map[string]struct{ log, want string }{
+		"a leader restarts":        {during(0, 5, noConnection) + once(60, idleLine), over},
+		"the log ends too early":   {during(0, 5, noConnection), open},
+		"a leader stays away":      {during(0, 200, noConnection), act},
+		"two short spells":         {during(0, 5, noConnection) + during(300, 305, noConnection), open},
+		"no ACL":                   {during(0, 2, noACL), act},
+		"the ACL is back":          {during(0, 2, noACL) + once(200, idleLine), over},
+		"a stop proves nothing":    {during(0, 2, noACL) + once(3, shuttingDown) + once(200, hasShutDown), act},
+		"a new topic":              {during(0, 1, otherTopicID) + once(30, idleLine), over},
+		"a changed topic id":       {during(0, 15, otherTopicID), act},
+		"a fetch overtakes":        {once(0, marked) + once(1, "INFO [ReplicaFetcherManager on broker 3] Removed fetcher for partitions Set(a-0, a-1)"), over},
+		"a follower stays stopped": {once(0, marked) + once(1, "INFO [ReplicaFetcherManager on broker 3] Removed fetcher for partitions Set(a-10)") + once(600, idleLine), act},
+		"a follower is back":       {once(0, shrinks) + once(9, expands), over},
+		"a follower stays out":     {once(0, shrinks) + once(600, idleLine), act},
+		"a follower flaps":         {logOf(shrinks, expands, shrinks, expands, shrinks, expands), act},
+		"offline":                  {once(0, offline) + once(600, idleLine), act},
+		"offline after a leader":   {logOf(elected, offline), act},
+		"elected":                  {logOf(offline, elected), over},
+		"a client in the broker":   {once(0, idleLine) + during(0, 200, "WARN [Producer clientId=x] Connection to node 2 could not be established."), "Not explained: 201 warnings"},
+	} {
+		says(t, name, summaryOf(c.log), c.want)
+	}
+}
+
+func TestASummaryIsOfItsSpan(t *testing.T) {
+	log := logsOf(once(0, hasStarted) + during(10, 20, noACL) + once(200, "ERROR something new") + once(300, shuttingDown))
+	second := func(s int64) int64 { return logBegins.UnixMilli() + 1000*s }
+	says(t, "to", summaryIn(replay.Span{To: second(15)}, log), "1 problem", "without a shutdown", "6 times", "!something new")
+	says(t, "from", summaryIn(replay.Span{From: second(100)}, log), "in what kstate can explain", "shutting down", "1 error", "something new", "!ACL")
+}
+
+func TestASummaryHidesSecrets(t *testing.T) {
+	says(t, "secrets", summaryOf(logOf("ERROR Exiting Kafka.\njava.lang.RuntimeException: bad password=hunter2", "WARN token=hunter2")), "masked", "masked", "!hunter2")
+}
+
+// However many problems there are, each is listed or counted.
+func TestASummaryHasFortyLinesAtMost(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for range rounds.Of(30, 500) {
+		log, errors, warnings, brokers := "", r.IntN(45), r.IntN(45), r.IntN(9)
+		for i := range errors {
+			log += once(i, fmt.Sprintf("ERROR [Controller id=1] Error processing event X\njava.lang.Kind%dException: no", i))
+		}
+		for i := range warnings {
+			log += once(99, fmt.Sprintf("INFO [Topic Deletion Manager 1] Halted deletion of topics t%d due to offline replicas", i))
+		}
+		for i := range brokers + 1 {
+			log += once(100, fmt.Sprintf("INFO [KafkaServer id=%d] shutting down", i+2))
+		}
+		got, more := summaryOf(log+once(101, "WARN something new")), 0
+		if _, rest, cut := strings.Cut(got, "\n... and "); cut {
+			must(fmt.Sscan(rest, &more))
+		}
+		if listed := strings.Count(got, "(1 time, "); strings.Count(got, "\n") > 40 || listed+more != errors+warnings {
+			t.Fatalf("%d problems:%s", errors+warnings, got)
+		}
+		says(t, "the end", got, "Not explained: 1 warning")
+	}
+}
+
+// Neither the tallies nor what is read keep anything of a repeated line.
+func TestRepeatedLinesTakeNoMemory(t *testing.T) {
+	const seconds = 4000
+	heap := func() int64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int64(m.HeapAlloc)
+	}
+	s := logsOf(during(1, seconds, noACL) + during(1, seconds, "WARN something new"))
+	var early, late, seen int64
+	must(0, s.Lines(replay.Span{}, func(*replay.Line) error {
+		switch seen++; seen {
+		case 100:
+			early = heap()
+		case 2 * seconds:
+			late = heap()
+		}
+		return nil
+	}))
+	if late == 0 || late-early > 8*2*seconds {
+		t.Errorf("%d bytes after 100 lines, and %d after %d", early, late, seen)
+	}
+}
+
+func realLogs(pattern string) (texts []string) {
+	for _, name := range must(filepath.Glob("testdata/server-logs/" + pattern + ".log.gz")) {
+		texts = append(texts, must(userfile.Read(userfile.Path(name), limit.Tree)))
+	}
+	return texts
+}
+
+func TestARollingRestartLeavesNothingToActOn(t *testing.T) {
+	for _, release := range []string{"0.11.0.3", "2.4.1", "3.9.2"} {
+		logs := realLogs("rolling-restart-" + release + "-?")
+		if len(logs) != 3 {
+			t.Fatalf("%s has %d logs", release, len(logs))
+		}
+		for _, log := range logs {
+			says(t, release, summaryOf(log), "nothing to act on", " started at ", "!Not explained")
+		}
+	}
+}
+
+func TestARefusedFollowerNamesTheCause(t *testing.T) {
+	for name, want := range map[string][]string{
+		"missing-acl":         {"ClusterAction ACL", "Next: grant it", "kafka-acls.sh"},
+		"changed-password":    {"changed password", "Next: correct sasl.jaas.config"},
+		"expired-certificate": {"expired certificate", "Next: find it with keytool"},
+		"changed-topic-id":    {"another topic id", "Next: compare topic_id in /brokers/topics/orders"},
+	} {
+		says(t, name, summaryOf(realLogs(name)...), append([]string{"1 problem to act on", "To act on:"}, want...)...)
+	}
+}
