@@ -368,7 +368,7 @@ func (e *Engine) writeElected(valid []candidacy, s model.Strategy, out outcomes)
 	recipients := map[model.TopicPartition][]int32{}
 	for _, c := range valid {
 		v := elect(e.ctx, s, c)
-		e.step(&model.Elect{TopicPartition: c.tp, Verdict: v, Setting: c.setting})
+		e.step(&model.Elect{TopicPartition: c.tp, Verdict: v, Setting: c.setting, Was: c.record})
 		if v.Unclean {
 			e.unclean++
 		}

@@ -29,6 +29,9 @@ type (
 		Grain Grain
 		Back  bool
 		Topic string // if set, phases and transitions of other topics are passed over
+		// Earliest is the record before which it does not go, counted from the first one ever: where the deletion
+		// of Topic begins.
+		Earliest int
 	}
 	// LookAt shows the moment before a record, counted from the first one ever; or Now.
 	LookAt struct {
@@ -95,7 +98,10 @@ type (
 	// AskBrokers starts or stops asking the brokers; see Frame.Asking.
 	AskBrokers struct{ On bool }
 	// ResetLab starts the lab again from the beginning, or with one of Frame.Scenarios.
-	ResetLab struct{ Scenario string }
+	ResetLab struct {
+		Scenario string
+		Plain    bool `json:",omitempty"` // leave the present scenario, for the lab without one
+	}
 	// Rehearse copies the moment on the screen into a lab, and shows that. Without On it throws the
 	// copy away, and shows the cluster again.
 	Rehearse struct{ On bool }

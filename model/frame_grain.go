@@ -15,9 +15,12 @@ const (
 	PhaseGrain
 	// StopGrain is for Travel: places where the controller paused, or a breakpoint matches.
 	StopGrain
+	// EffectGrain is a phase with its writes and requests. It stops after the phase's reads and decisions, and before
+	// its first effect (Record.IsEffect). PhaseGrain stops before the first transition, when ZooKeeper may be written.
+	EffectGrain
 )
 
-var grainNames = [...]string{"", "event", "batch", "transition", "note", "I/O", "phase", "stop"}
+var grainNames = [...]string{"", "event", "batch", "transition", "note", "I/O", "phase", "stop", "phase"}
 
 // String is the word on the screen.
 func (g Grain) String() string { return grainNames[g] }
@@ -28,6 +31,8 @@ func (g Grain) StopsAt(r *Record, before Phase) bool {
 	switch {
 	case r.Step == nil || g == StopGrain:
 		return false
+	case g == EffectGrain:
+		return r.BeginsPhase
 	case g == PhaseGrain:
 		return r.IsTransition() && r.Phase() != before
 	case g == TransitionGrain || g == NoteGrain:

@@ -8,19 +8,21 @@ import (
 // Record is one line of history: an input or a step, never both. Result is set when a
 // Call or a Draw was answered.
 type Record struct {
-	Position  uint64 // counts inputs and steps from 1
-	At        int64  // ms since 1970
-	EventSeq  uint64 // the running event, 0 between events
-	Input     Input
-	Step      Step
-	Result    *Result
-	Inferred  bool    // not certain, because it was observed from outside
-	Stop      bool    // the controller was paused before it
-	Digest    uint32  // of the controller's memory before it (View.Digest); 0 if not known
-	Origin    *Origin // of a step; nil if not known
-	Before    *Moment // nil if it has to be rebuilt, see HistoryView.Moment
-	Aside     uint64  // the admin request whose step it is, or 0
-	Overtaken int     // by how many records, until its Result came
+	Position uint64 // counts inputs and steps from 1
+	At       int64  // ms since 1970
+	EventSeq uint64 // the running event, 0 between events
+	Input    Input
+	Step     Step
+	Result   *Result
+	Inferred bool // not certain, because it was observed from outside
+	Stop     bool // the controller was paused before it
+	// BeginsPhase tells that it is the first effect of a phase, see EffectGrain. History.Append sets it.
+	BeginsPhase bool
+	Digest      uint32  // of the controller's memory before it (View.Digest); 0 if not known
+	Origin      *Origin // of a step; nil if not known
+	Before      *Moment // nil if it has to be rebuilt, see HistoryView.Moment
+	Aside       uint64  // the admin request whose step it is, or 0
+	Overtaken   int     // by how many records, until its Result came
 	// Changed has the first znodes of a change that was seen from outside, before and after; nil if they
 	// were not kept.
 	Changed *StepZnodes
@@ -64,6 +66,7 @@ type History struct {
 	dropped int // records dropped so far
 	n       int
 	folded  episodes
+	phase   phaseTracker
 
 	most, bytes int64                // the limit, and the sum of weights
 	added       int64                // see Added
@@ -79,6 +82,7 @@ func NewHistory(bytes int64) *History { return &History{most: cmp.Or(bytes, 16<<
 
 // Append adds a record.
 func (h *History) Append(r Record) {
+	r.BeginsPhase = h.phase.note(&r)
 	if h.run++; !h.continues(&r) {
 		h.run = 0
 	}
@@ -128,13 +132,14 @@ func (h *History) SetResult(call Step, res Result) {
 
 // Snapshot is the history as it is now.
 func (h *History) Snapshot() HistoryView {
-	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot()}
+	return HistoryView{chunks: append([][]Record(nil), h.chunks...), First: h.dropped, N: h.n, Episodes: h.folded.snapshot(), phase: h.phase}
 }
 
 // HistoryView is a history that does not change. First is how many records were dropped
 // before, and N how many there are.
 type HistoryView struct {
 	chunks   [][]Record
+	phase    phaseTracker
 	First    int
 	N        int
 	Episodes Episodes

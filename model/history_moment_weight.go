@@ -11,7 +11,7 @@ func (h *History) weight(r *Record) int64 {
 	n := 186
 	switch s := r.Step.(type) {
 	case *Elect:
-		n += 200
+		n += 300
 	case *OpenBatch:
 		n += 200 + 48*min(s.Subjects, MembersKept)
 	case *Log:

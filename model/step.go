@@ -77,6 +77,8 @@ type Elect struct {
 	TopicPartition
 	Verdict Verdict
 	Setting string // whether an unclean election is allowed, and where that comes from; empty if it does not matter
+	// Was is the leader and ISR that the election has read; nil in a recording that does not have them.
+	Was *LeaderAndIsr
 }
 
 // MovePartition: a partition is about to change state.

@@ -1,0 +1,193 @@
+package model
+
+// IsEffect tells whether a step of the event thread changes something: a znode, a broker, or the state of a
+// partition or replica. Reads, decisions and log lines do not.
+func (r *Record) IsEffect() bool {
+	if r.Aside != 0 {
+		return false
+	}
+	switch s := r.Step.(type) {
+	case *Call:
+		return s.Writes()
+	case *Send:
+		return true
+	case *Reply:
+		_, lets := s.Response.(*ControlledShutdownResponse) // the broker stops when it has this answer
+		return lets
+	}
+	return r.IsTransition()
+}
+
+// BeginsPhase tells whether the next step of the running event would be the first effect of a phase.
+func (h *History) BeginsPhase(next Step) bool { return h.phase.begins(&Record{Step: next}) }
+
+// BeginsPhase is History.BeginsPhase at the end of this history.
+func (v HistoryView) BeginsPhase(next Step) bool { return v.phase.begins(&Record{Step: next}) }
+
+// DeletedTopic names the topic whose znodes a call deletes; empty if it does something else.
+func (c *Call) DeletedTopic() string {
+	if len(c.Ops) == 0 || c.Ops[0].Kind != OpDelete {
+		return ""
+	}
+	return ParsePath(c.Ops[0].Path).Topic
+}
+
+// phaseWork is what a phase does, as its first effect shows.
+type phaseWork uint8
+
+const (
+	noWork        phaseWork = iota // the phase is over, so the next effect begins another
+	electing                       // follows the decisions of an election
+	initializing                   // creates the state znodes of new partitions
+	writingStates                  // changes state znodes without an election
+	moving                         // begins with a transition
+	refusing                       // begins with a transition that is refused
+	removingTopic                  // deletes the znodes of one topic
+	otherWork                      // any other write, or requests alone
+)
+
+// phaseTracker divides the effects of a history into phases. A phase has only what can be announced before its
+// first effect: so a new decision, a retry and an unforeseen refusal each begin another.
+//
+// It goes by the effects themselves where it can, because the history of another controller has no batches.
+type phaseTracker struct {
+	event     uint64
+	work      phaseWork
+	moves     effectKind // of its transitions, without the state that they leave; zero before the first
+	topic     string     // of removingTopic
+	decided   bool       // an election has been decided since the last effect
+	afterMove bool       // the last effect was a transition
+	flushed   bool       // only requests can follow
+	sent      bool       // some have
+}
+
+// note takes the next record, and tells whether it begins a phase.
+func (t *phaseTracker) note(r *Record) bool {
+	if r.Step == nil || r.Aside != 0 {
+		return false
+	}
+	if r.EventSeq != t.event {
+		*t = phaseTracker{event: r.EventSeq}
+	}
+	if !r.IsEffect() {
+		t.noteBetweenEffects(r.Step)
+		return false
+	}
+	begins := t.begins(r)
+	if begins {
+		*t = t.begunBy(r)
+	}
+	t.afterMove = r.IsTransition()
+	if t.afterMove {
+		t.moves = r.Phase().kind
+	}
+	if _, ok := r.Step.(*Send); ok {
+		t.flushed, t.sent = true, true
+	}
+	return begins
+}
+
+func (t *phaseTracker) noteBetweenEffects(s Step) {
+	over := phaseTracker{event: t.event}
+	switch s := s.(type) {
+	case *Begin, *End:
+		*t = over
+	case *Elect:
+		*t = over
+		t.decided = true
+	case *OpenBatch:
+		if s.Machine != ControllerItself || !t.awaitsRequests() {
+			*t = over
+		}
+	case *CloseBatch:
+		t.flushed = true
+	case *Mark:
+		if s.Set == ToBeDeleted {
+			*t = over
+		}
+	}
+}
+
+// awaitsRequests tells that the brokers hear of this phase through the controller's own batch, which follows it.
+func (t *phaseTracker) awaitsRequests() bool {
+	stateAlone := t.work == writingStates && t.moves == effectKind{}
+	return !t.sent && (stateAlone || t.moves == partitionsTo(NonExistentPartition))
+}
+
+// begunBy is the tracker of a phase of which r is the first effect.
+func (t *phaseTracker) begunBy(r *Record) phaseTracker {
+	next := phaseTracker{event: t.event, work: otherWork}
+	switch s := r.Step.(type) {
+	case *MovePartition, *MoveReplica:
+		next.work = moving
+	case *RefusePartition, *RefuseReplica:
+		next.work = refusing
+	case *Call:
+		next.work, next.topic = workOf(s), s.DeletedTopic()
+	}
+	if t.decided {
+		next.work = electing
+	}
+	return next
+}
+
+func workOf(write *Call) phaseWork {
+	op := &write.Ops[0]
+	kind := ParsePath(op.Path).Kind
+	switch {
+	case write.DeletedTopic() != "":
+		return removingTopic
+	case op.Kind == OpSet && kind == PartitionStateZnode:
+		return writingStates
+	case op.Kind == OpCreate && (kind == TopicPartitionsZnode || kind == TopicPartitionZnode || kind == PartitionStateZnode):
+		return initializing
+	}
+	return otherWork
+}
+
+func (t *phaseTracker) begins(r *Record) bool {
+	return r.IsEffect() && (t.work == noWork || !t.includes(r))
+}
+
+// includes tells whether an effect is part of the phase under way.
+func (t *phaseTracker) includes(r *Record) bool {
+	switch s := r.Step.(type) {
+	case *Send:
+		return t.work != refusing
+	case *Reply:
+		return false
+	case *Call:
+		return !t.flushed && t.includesWrite(s)
+	}
+	return !t.flushed && t.includesTransition(r)
+}
+
+func (t *phaseTracker) includesWrite(c *Call) bool {
+	switch workOf(c) {
+	case writingStates: // replicas go offline broker by broker; a write right after a write is a retry
+		return t.afterMove && t.moves == replicasTo(OfflineReplica)
+	case initializing:
+		return t.work == initializing && !t.afterMove
+	case removingTopic:
+		return t.work == removingTopic && t.topic == c.DeletedTopic()
+	}
+	return false
+}
+
+func (t *phaseTracker) includesTransition(r *Record) bool {
+	kind := r.Phase().kind
+	switch t.work {
+	case electing:
+		_, noCandidate := r.Step.(*RefusePartition)
+		return noCandidate || kind == partitionsTo(OnlinePartition)
+	case initializing:
+		return kind == partitionsTo(OnlinePartition)
+	case writingStates:
+		return kind == replicasTo(OfflineReplica)
+	}
+	return kind == t.moves
+}
+
+func partitionsTo(s PartitionState) effectKind { return effectKind{step: 'p', to: uint8(s)} }
+
+func replicasTo(s ReplicaState) effectKind { return effectKind{step: 'r', to: uint8(s)} }
