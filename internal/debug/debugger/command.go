@@ -103,11 +103,13 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
 	case at == nil:
 		s.mode, s.grain, s.ranDry = stepping, c.Grain, false
+		s.atEffect = false
 		s.notice(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.taken+1:
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.taken+1, c.Position))
 	default:
 		s.mode, s.grain, s.stopReason, s.stepZnodes = stepping, c.Grain, "", nil
+		s.atEffect = (&model.Record{Step: at}).IsEffect()
 		s.perform(ctx, at)
 	}
 }

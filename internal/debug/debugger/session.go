@@ -73,6 +73,7 @@ type Session struct {
 	// only for the loop
 	mode           runMode
 	grain          model.Grain
+	atEffect       bool // the step by that grain was taken at an effect
 	pace           model.Pace
 	next           model.Record  // the next step, once the breakpoints have seen it
 	phase          model.Phase   // of the last transition

@@ -17,14 +17,14 @@ func (s *Session) mayTake() model.Step {
 		return at
 	}
 	if s.next.Step != at {
-		s.next = model.Record{Position: s.positions + 1, EventSeq: s.opt.Engine.EventSeq(), Step: at}
+		s.next = model.Record{Position: s.positions + 1, EventSeq: s.opt.Engine.EventSeq(), Step: at, BeginsPhase: s.history.BeginsPhase(at)}
 		s.checkBreakpoints(&s.next)
 	}
 	switch {
 	case s.mode == paused:
 	case s.mode == stepping && s.ranDry && !beginsAnswer(at):
 		s.pause("a new event has arrived")
-	case s.mode == stepping && s.grain.StopsAt(&s.next, s.phase):
+	case s.mode == stepping && s.stepEndsAt(&s.next):
 		s.pause("") // the operator has just pressed the key
 	case s.found(at):
 		s.pause("ran until " + string(s.until))
@@ -33,6 +33,12 @@ func (s *Session) mayTake() model.Step {
 	}
 	s.next.Stop = s.next.Stop || s.mode == paused
 	return nil
+}
+
+// stepEndsAt tells whether a step by a grain pauses before a record. A step that was taken at a read or a log line has
+// announced no effect, so by EffectGrain it also ends before one that is in the middle of a phase.
+func (s *Session) stepEndsAt(r *model.Record) bool {
+	return s.grain.StopsAt(r, s.phase) || s.grain == model.EffectGrain && !s.atEffect && r.IsEffect()
 }
 
 func (s *Session) checkBreakpoints(r *model.Record) {

@@ -17,13 +17,14 @@ const searchTimeout = 2 * time.Second
 // stepped is the reason of a stop that needs no words: the operator has just pressed the key.
 const stepped = "stepped"
 
-// seek goes to the nearest place for which stops gives a reason. It is false if there is none.
-func (t *timeline) seek(back bool, stops func(n int) string) bool {
-	by, began := 1, time.Now()
+// seek goes to the nearest place for which stops gives a reason, but not back before the record earliest. It is
+// false if there is none.
+func (t *timeline) seek(back bool, earliest int, stops func(n int) string) bool {
+	by, first, began := 1, t.history.First, time.Now()
 	if back {
-		by = -1
+		by, first = -1, max(first, earliest)
 	}
-	for n := t.at() + by; n >= t.history.First && n < t.history.End(); n += by {
+	for n := t.at() + by; n >= first && n < t.history.End(); n += by {
 		why := stops(n)
 		if why == "" && time.Since(began) > searchTimeout {
 			why = "no stop found yet; press the key again to keep searching"
@@ -44,7 +45,7 @@ func (t *timeline) seek(back bool, stops func(n int) string) bool {
 func (t *timeline) travel(c model.Travel) {
 	armed := slices.ContainsFunc(t.Breakpoints.List(), model.Breakpoint.Stops)
 	broke := ""
-	found := t.seek(c.Back, func(n int) string {
+	found := t.seek(c.Back, c.Earliest, func(n int) string {
 		switch {
 		case c.Grain != model.StopGrain:
 			if t.stopsAt(c, n) {
@@ -66,6 +67,8 @@ func (t *timeline) travel(c model.Travel) {
 	case found:
 	case !c.Back:
 		t.arrive()
+	case c.Earliest > t.history.First:
+		t.say(model.Info, "the deletion of "+c.Topic+" begins here; after esc, you can go further back")
 	case t.history.First > 0:
 		t.say(model.Info, "there is no earlier "+c.Grain.String()+" in memory; --history-size keeps more")
 	default:
@@ -86,7 +89,7 @@ func (t *timeline) arrive() {
 func (t *timeline) play() {
 	t.playing = nil
 	broke := ""
-	found := t.seek(false, func(n int) string {
+	found := t.seek(false, 0, func(n int) string {
 		if broke = t.breakpointAt(n); broke == "" && t.pace > 0 && t.history.Record(n).IsTransition() {
 			t.playing = time.After(time.Second / time.Duration(t.pace))
 			return "paused on request"
@@ -104,6 +107,9 @@ func (t *timeline) play() {
 func (t *timeline) stopsAt(c model.Travel, n int) bool {
 	h, g := t.history, c.Grain
 	r := h.Record(n)
+	if g == model.EffectGrain {
+		return beginsPhaseOf(h, n, c.Topic)
+	}
 	followed := func(r *model.Record) bool { return c.Topic == "" || (query.Record{Record: r}).Parts().Topic == c.Topic }
 	if (g == model.PhaseGrain || g == model.TransitionGrain) && !followed(r) {
 		return false
@@ -122,6 +128,29 @@ func (t *timeline) stopsAt(c model.Travel, n int) bool {
 		}
 	}
 	return g.StopsAt(r, model.Phase{})
+}
+
+// beginsPhaseOf tells whether a record begins a phase that is about a topic, or with "" any phase.
+func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
+	first := h.Record(n)
+	if topic == "" {
+		return first.BeginsPhase
+	}
+	if mark, ok := first.Step.(*model.Mark); ok { // a deletion begins before its first effect
+		return mark.Set == model.ToBeDeleted && mark.On && mark.Topic == topic
+	}
+	if !first.BeginsPhase {
+		return false
+	}
+	if call, ok := first.Step.(*model.Call); ok && call.DeletedTopic() == topic {
+		return true
+	}
+	for i := n; i < h.End() && (i == n || !h.Record(i).BeginsPhase); i++ {
+		if r := h.Record(i); r.IsTransition() && (query.Record{Record: r}).Parts().Topic == topic {
+			return true
+		}
+	}
+	return false
 }
 
 // causeEndsAt is the index of the episode that is done at a record, or -1.
