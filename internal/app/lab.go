@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"net"
 	"strconv"
 	"sync"
@@ -58,7 +59,8 @@ type Lab struct {
 	callbacks
 	opt     LabOptions
 	config  engine.Config // for the next controller
-	clock   *clock.Clock  // it outlasts a reset
+	plain   plainLab
+	clock   *clock.Clock // it outlasts a reset
 	journal *journal.Writer
 	stop    func() // stops the controller
 
@@ -70,6 +72,12 @@ type Lab struct {
 	outside *env.Live
 	running engine.Config // of the present controller, without the settings in ZooKeeper
 	ended   bool
+}
+
+// plainLab is what a lab is like without a scenario.
+type plainLab struct {
+	cluster lab.Options
+	config  engine.Config
 }
 
 // StartLab starts a cluster and its controller. If there is a scenario, its situation is
@@ -103,6 +111,8 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 			tell(text)
 		}
 	}
+	l.plain = plainLab{l.opt.Cluster, l.config}
+	l.plain.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
 	if opt.Scenario != nil {
 		if err := l.prepare(opt.Scenario, report); err != nil {
 			return nil, err
@@ -311,7 +321,7 @@ func (e *labEnvironment) Restart(ctx context.Context, c model.Command) (*engine.
 	l := e.runner
 	switch c := c.(type) {
 	case model.ResetLab:
-		return l.reset(ctx, c.Scenario)
+		return l.reset(ctx, c)
 	case model.ChangeSetting:
 		if _, err := config.Change(&l.config, c); err != nil {
 			return nil, nil, err
@@ -371,7 +381,7 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 }
 
 // reset starts a new cluster on the same port, for another scenario if one is named.
-func (l *Lab) reset(ctx context.Context, scenario string) (*engine.Engine, debugger.Environment, error) {
+func (l *Lab) reset(ctx context.Context, c model.ResetLab) (*engine.Engine, debugger.Environment, error) {
 	if s := l.scenario.Load(); s != nil {
 		s.stop()
 		s.reset()
@@ -379,8 +389,11 @@ func (l *Lab) reset(ctx context.Context, scenario string) (*engine.Engine, debug
 	if err := l.takeDown(); err != nil {
 		return nil, nil, err
 	}
-	if scenario != "" {
-		s, err := script.Shipped(scenario)
+	if c.Plain {
+		l.leaveScenario()
+	}
+	if c.Scenario != "" {
+		s, err := script.Shipped(c.Scenario)
 		if err == nil {
 			err = l.prepare(s, nil)
 		}
@@ -394,6 +407,16 @@ func (l *Lab) reset(ctx context.Context, scenario string) (*engine.Engine, debug
 		s.begin(ctx)
 	}
 	return eng, env, err
+}
+
+// leaveScenario makes the next cluster and its controller those of the plain lab, on the same port.
+func (l *Lab) leaveScenario() {
+	port := l.opt.Cluster.Port
+	l.opt.Cluster, l.config = l.plain.cluster, l.plain.config
+	l.opt.Cluster.Port = port
+	l.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
+	l.config.AutoRebalance = false // it would hold the election that a demo offers
+	l.scenario.Store(nil)
 }
 
 // takeDown closes the controller's connections and the cluster.
