@@ -50,11 +50,10 @@ type Monitor struct {
 // moment. The result is nil if nothing has changed. Otherwise it still has the remedies of the last
 // time: call Try for the new ones.
 func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
-	changed := m.update(snap, f.Now)
 	if f.Resets != m.resets { // this is another cluster, with the same names
-		m.resets, m.tracker = f.Resets, state.LossTracker{}
-		m.flaps = state.FlapTracker{}
+		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Patience: m.Patience, resets: f.Resets}
 	}
+	changed := m.update(snap, f.Now)
 	changed = m.tick(f) || changed
 	if changed {
 		m.losses = m.tracker.Losses(m.cluster, f.Now)

@@ -90,3 +90,22 @@ func TestOnlyANewcomerCanBeABrokerThatCameBack(t *testing.T) {
 		}
 	}
 }
+
+// A lab that was reset has topics of the same names with other ids. They were not deleted and created again.
+func TestAResetForgetsTheClusterBefore(t *testing.T) {
+	tree, _ := grid(1)
+	var m Monitor
+	look := func(resets int, id byte) string {
+		a := model.TopicAssignment{Version: 3, ID: model.Uuid{id}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}}}}
+		tree.Apply(&model.Znode{Path: model.TopicPath("again"), Data: model.EncodeTopic(a), Stat: model.Stat{Czxid: int64(id)}})
+		m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100, Resets: resets})
+		return concernsText(m.Try().Concerns)
+	}
+	first := look(0, 1)
+	if again := look(0, 2); again == first {
+		t.Fatalf("without a reset, the new topic is not noticed: %s", again)
+	}
+	if reset := look(1, 3); reset != first {
+		t.Errorf("after a reset:\n%s\nwant:\n%s", reset, first)
+	}
+}
