@@ -23,3 +23,12 @@ func (c *Census) Count(s graph.State) (n, total int) {
 	}
 	return counts[i], total
 }
+
+func (c *Census) add(other *Census) {
+	for state, n := range other.partitions {
+		c.partitions[state] += n
+	}
+	for state, n := range other.replicas {
+		c.replicas[state] += n
+	}
+}

@@ -12,6 +12,7 @@ import (
 // deletionRecords are the records of one topic's deletion that its memory does not show.
 type deletionRecords struct {
 	first           int    // it has none before
+	requested       int    // the beginning of the event that has the first one
 	queued, deleted int    // model.Now if there is no such record
 	queuedAt        int64  // ms since 1970
 	retries         []int  // when it was retried, once for each event
@@ -26,6 +27,9 @@ type deletionLog struct {
 	topics map[string]*deletionRecords
 	newest string // the topic that was queued last
 	queued int    // how many were
+
+	event   uint64 // the last one that has begun
+	eventAt int    // its first record
 }
 
 func (l *deletionLog) update(h model.HistoryView) {
@@ -38,6 +42,8 @@ func (l *deletionLog) update(h model.HistoryView) {
 
 func (l *deletionLog) note(r *model.Record, n int) {
 	switch s := r.Step.(type) {
+	case *model.Begin:
+		l.event, l.eventAt = r.EventSeq, n
 	case *model.Mark:
 		l.noteMark(s, r, n)
 	case *model.MovePartition:
@@ -58,7 +64,10 @@ func (l *deletionLog) note(r *model.Record, n int) {
 func (l *deletionLog) noteMark(s *model.Mark, r *model.Record, n int) {
 	x := l.underWay(s.Topic)
 	if x == nil {
-		x = &deletionRecords{first: n, queued: model.Now, deleted: model.Now}
+		x = &deletionRecords{first: n, requested: n, queued: model.Now, deleted: model.Now}
+		if r.EventSeq != 0 && r.EventSeq == l.event {
+			x.requested = l.eventAt
+		}
 		if l.topics == nil {
 			l.topics = map[string]*deletionRecords{}
 		}
@@ -219,28 +228,31 @@ const mostInferred = 2000
 // inferredTopic is a topic with the states that another controller had at the moment of a frame, as far
 // as they follow from the steps of its deletion. The znodes show none of these states. It is nil if no
 // such steps are known, or if working them out would hold up the screen.
-func inferredTopic(f *model.Frame, s *Story, records *deletionRecords) *model.Topic {
+func inferredTopic(f *model.Frame, s *Story, topic string, records *deletionRecords) *model.Topic {
 	n := f.Moment()
 	if records == nil || n < records.first || n > records.deleted || records.partitions > mostInferred {
 		return nil
 	}
-	if t := f.Cluster().Topic(s.Topic); t != nil && t.PartitionCount() > mostInferred {
+	if t := f.Cluster().Topic(topic); t != nil && t.PartitionCount() > mostInferred {
 		return nil
 	}
 	c := model.NewCluster()
-	c.AddTopic(s.Topic)
-	for number, p := range f.Cluster().Topic(s.Topic).Partitions() {
-		c.UpdateAssignment(model.TP(s.Topic, number), *p.Assignment)
-		c.PutPartitionState(model.TP(s.Topic, number), p.State)
+	c.AddTopic(topic)
+	for number, p := range f.Cluster().Topic(topic).Partitions() {
+		c.UpdateAssignment(model.TP(topic, number), *p.Assignment)
+		c.PutPartitionState(model.TP(topic, number), p.State)
 		for _, r := range p.Replicas {
-			c.PutReplicaState(model.Replica{TopicPartition: model.TP(s.Topic, number), Broker: r.Broker}, r.State)
+			c.PutReplicaState(model.Replica{TopicPartition: model.TP(topic, number), Broker: r.Broker}, r.State)
 		}
 	}
 	seen := map[model.Replica]bool{}
 	for _, p := range s.Phases {
+		if p.Topic != topic && p.Topic != "" {
+			continue
+		}
 		for i := max(p.First, records.first, f.History.First); i <= min(p.Last, records.deleted, f.History.End()-1); i++ {
 			switch t, ok := graph.TransitionOf(f.History.Record(i).Step); {
-			case !ok || t.Refused || t.Subject.Topic != s.Topic:
+			case !ok || t.Refused || t.Subject.Topic != topic:
 			case i < n:
 				putState(c, t.Subject, t.To)
 				seen[t.Subject] = true
@@ -253,7 +265,7 @@ func inferredTopic(f *model.Frame, s *Story, records *deletionRecords) *model.To
 	if len(seen) == 0 && records.queued == model.Now {
 		return nil
 	}
-	return c.Freeze().Topic(s.Topic)
+	return c.Freeze().Topic(topic)
 }
 
 // putState also assigns what has no place yet: a quick deletion has removed the znodes before its steps are known.

@@ -1,6 +1,8 @@
 package story
 
 import (
+	"slices"
+
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
@@ -11,15 +13,19 @@ type Following struct {
 	Cluster   Story
 	own       Story // of the followed topic; its topic is empty if there is none
 	deletions deletionLog
+	elections electionLog
 
 	chosen  bool // by the operator, so a new deletion does not take its place
 	existed bool // the followed topic, in a frame of the present
 	queued  int  // deletionLog.queued at the last frame
 
-	inferred struct { // the last result of inferredTopic, and what it was made from
-		moment, changed int
-		from, topic     *model.Topic
-	}
+	inferred map[string]inference // by topic
+}
+
+// inference is a result of inferredTopic, and what it was made from.
+type inference struct {
+	moment, changed int
+	from, topic     *model.Topic
 }
 
 func (w *Following) Topic() string { return w.own.Topic }
@@ -42,9 +48,17 @@ func (w *Following) Follow(f *model.Frame, topic string, chosen bool) {
 		w.tell(topic, x.first)
 	}
 	if topic != "" {
-		w.own.update(f.History)
+		w.own.update(f.History, &w.elections)
 	}
 	w.existed = w.existed || f.Past == nil && f.Cluster().KnowsTopic(topic)
+}
+
+// Requested is the record at which the followed deletion begins; 0 if none is followed.
+func (w *Following) Requested() int {
+	if x := w.deletions.topics[w.Topic()]; x != nil && x.first >= w.own.From {
+		return x.requested
+	}
+	return w.own.From
 }
 
 // Vanished tells that an observer has seen the followed topic's znode go. The steps of that may never be known.
@@ -62,7 +76,7 @@ func (w *Following) AwaitDeletion(f *model.Frame, topic string) {
 
 func (w *Following) tell(topic string, from int) {
 	w.existed = w.existed && topic == w.Topic()
-	w.own, w.inferred.moment = Story{Topic: topic, From: from}, -1
+	w.own, w.inferred = Story{Topic: topic, From: from}, nil
 }
 
 // Restart forgets what was read, because another history begins. The topic stays if the new cluster has it.
@@ -78,7 +92,8 @@ func (w *Following) Update(f *model.Frame) {
 	if f.Past == nil && f.History.End() < w.Cluster.read { // another history
 		w.Restart()
 	}
-	w.Cluster.update(f.History)
+	w.elections.update(f.History)
+	w.Cluster.update(f.History, &w.elections)
 	w.deletions.update(f.History)
 	w.Follow(f, w.Topic(), w.chosen)
 	began, v := w.deletions.queued != w.queued, f.Cluster()
@@ -102,9 +117,26 @@ func (w *Following) isOver(f *model.Frame) bool {
 	if w.deletions.topics[w.Topic()] == nil || len(w.own.Phases) == 0 { // there is nothing to tell about it
 		return f.Controller.Self && f.At == nil
 	}
-	_, moves := graph.TransitionOf(f.At)
+	acts := (&model.Record{Step: f.At}).IsEffect()
 	lingered := f.Now-w.own.Phases[len(w.own.Phases)-1].At > lingerMillis
-	return moves && f.Run == model.Paused || w.Cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
+	return acts && f.Run == model.Paused || w.Cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
+}
+
+// Election is the one that the Step view shows at the moment of a frame: the last one, until the controller moves
+// something in a later event. It is nil if there is none, or a deletion is followed.
+func (w *Following) Election(f *model.Frame) *Election {
+	e := w.elections.at(f.Moment())
+	if e == nil || f.Moment() >= e.superseded || w.followsDeletion(f) {
+		return nil
+	}
+	if _, moves := graph.TransitionOf(f.At); moves && f.Past == nil && f.Event != nil && f.Event.Seq != e.event {
+		return nil
+	}
+	return e
+}
+
+func (w *Following) followsDeletion(f *model.Frame) bool {
+	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
 }
 
 // States is a topic with the states that the controller has at the moment of a frame; nil if it is gone.
@@ -112,18 +144,62 @@ func (w *Following) States(f *model.Frame, topic string) (t *model.Topic, inferr
 	if f.Cluster().KnowsTopic(topic) {
 		t = f.View.Topic(topic)
 	}
-	if !f.Mode.Beside() || topic != w.Topic() {
+	of := &w.own
+	if topic != w.Topic() {
+		of = &w.Cluster
+	}
+	if !f.Mode.Beside() || topic != w.Topic() && !w.infersToo(f, topic) {
 		return t, false
 	}
-	c := &w.inferred
-	n := min(f.Moment(), w.own.changed+1) // later records are about other topics
-	if c.moment != n || c.changed != w.own.changed || c.from != t {
-		c.moment, c.changed, c.from, c.topic = n, w.own.changed, t, inferredTopic(f, &w.own, w.deletions.topics[topic])
+	n := min(f.Moment(), of.changed+1) // later records are about other topics
+	c, known := w.inferred[topic]
+	if !known || c.moment != n || c.changed != of.changed || c.from != t {
+		c = inference{n, of.changed, t, inferredTopic(f, of, topic, w.deletions.topics[topic])}
+		if w.inferred == nil || len(w.inferred) > 2*mostDeparted {
+			w.inferred = map[string]inference{}
+		}
+		w.inferred[topic] = c
 	}
 	if c.topic != nil {
 		return c.topic, true
 	}
 	return t, false
+}
+
+// wasUnderWay tells that a frame of the past is among the steps of a deletion by another controller. Those are worked
+// out after its writes, so the znodes of that frame may no longer have the topic.
+func (w *Following) wasUnderWay(f *model.Frame, topic string) bool {
+	x, n := w.deletions.topics[topic], f.Moment()
+	return f.Past != nil && f.Mode.Beside() && x != nil && x.queued < n && n <= x.deleted
+}
+
+// infersToo tells that the states of a topic are inferred, although it is not followed.
+func (w *Following) infersToo(f *model.Frame, topic string) bool {
+	return w.wasUnderWay(f, topic) && (len(w.deletions.topics) <= mostDeparted || !f.Cluster().KnowsTopic(topic))
+}
+
+// mostDeparted limits the work of a frame: the states of each of these deletions have to be inferred.
+const mostDeparted = 8
+
+// Departed are the deletions that belong in the queue although the frame does not have them there: the followed one,
+// and those that the znodes are ahead of. more counts those of the latter that are left out.
+func (w *Following) Departed(f *model.Frame) (list []Deletion, more int) {
+	var topics []string
+	if f.Past != nil && f.Mode.Beside() {
+		for topic := range w.deletions.topics {
+			if topic != w.Topic() && w.wasUnderWay(f, topic) && !f.Cluster().KnowsTopic(topic) {
+				topics = append(topics, topic)
+			}
+		}
+	}
+	slices.Sort(topics)
+	more = max(0, len(topics)-mostDeparted)
+	for _, topic := range slices.Concat([]string{w.Topic()}, topics[:len(topics)-more]) {
+		if x, ok := w.Deletion(f, topic); ok && !f.Cluster().IsQueued(topic) {
+			list = append(list, x)
+		}
+	}
+	return list, more
 }
 
 // Deletion is that of a topic, see deletionLog.deletionOf.
@@ -169,6 +245,12 @@ func (w *Following) clusterCensus(f *model.Frame) Census {
 		}
 		for state, n := range own.replicas {
 			c.replicas[state] += n - t.ReplicaCounts[state]
+		}
+	}
+	departed, _ := w.Departed(f)
+	for _, x := range departed {
+		if x.Stage != Deleted && !f.View.KnowsTopic(x.Topic) {
+			c.add(&x.Census)
 		}
 	}
 	return c

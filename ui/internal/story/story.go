@@ -1,77 +1,11 @@
 package story
 
 import (
-	"cmp"
-	"slices"
 	"sort"
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
-
-// Phase is some records that do the same, one after the other: transitions to one state in one event, or
-// topics that enter or leave the deletion queue.
-type Phase struct {
-	First, Last int   // its records
-	At          int64 // of the last one, ms since 1970
-	Kind        phaseKind
-	Member      graph.Transition // the first one; without an edge if topics are queued or deleted
-	Count       int
-	Edges       []EdgeCount // none if they were refused
-	Brokers     []int32     // of replicas, sorted; nil if not known
-	Topic       string      // empty if there are several
-	Inferred    bool
-	Aside       bool // it is not about the topic that is followed, so its sentence says about which
-}
-
-type EdgeCount struct {
-	graph.Edge
-	N int
-}
-
-// phaseKind tells one phase from the next.
-type phaseKind struct {
-	model.Phase
-	Queued, Deleted bool
-}
-
-// memberOf is what a record adds to a phase. ok is false if it is part of none.
-func memberOf(r *model.Record) (t graph.Transition, kind phaseKind, ok bool) {
-	t, ok = graph.TransitionOf(r.Step)
-	if ok {
-		return t, phaseKind{Phase: r.Phase()}, true
-	}
-	mark, ok := r.Step.(*model.Mark)
-	if !ok || mark.Set != model.ToBeDeleted {
-		return t, kind, false
-	}
-	t.Subject = model.Replica{TopicPartition: model.TP(mark.Topic, 0), Broker: model.NoBroker}
-	return t, phaseKind{Queued: mark.On, Deleted: !mark.On}, true
-}
-
-// Moves tells that its members are partitions or replicas, not topics.
-func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
-
-// add counts a member.
-func (p *Phase) add(t graph.Transition) {
-	p.Count++
-	if p.Count == 1 {
-		p.Member, p.Topic = t, t.Subject.Topic
-	} else if p.Topic != t.Subject.Topic {
-		p.Topic = ""
-	}
-	if at, found := slices.BinarySearch(p.Brokers, t.Subject.Broker); !found && t.Subject.Broker != model.NoBroker {
-		p.Brokers = slices.Insert(p.Brokers, at, t.Subject.Broker)
-	}
-	if t.Refused || t.Edge == (graph.Edge{}) {
-		return
-	}
-	i := slices.IndexFunc(p.Edges, func(x EdgeCount) bool { return x.Edge == t.Edge })
-	if i < 0 {
-		i, p.Edges = len(p.Edges), append(p.Edges, EdgeCount{Edge: t.Edge})
-	}
-	p.Edges[i].N++
-}
 
 // Story is the phases of one topic, or of the whole cluster. It reads each record once, so a frame costs
 // no more than the records that are new in it.
@@ -79,52 +13,113 @@ type Story struct {
 	Topic   string
 	From    int // it leaves out the records before
 	read    int // how many records
-	changed int // the last one that is in a phase
+	changed int // the last one that is a member of a phase
 	Phases  []Phase
 
-	batch   *model.OpenBatch // the last one of a state machine
-	batchAt int              // its record
-	taken   int              // transitions since then
+	// The phase of the last records joins Phases when one of them is about the topic.
+	begun    bool
+	listed   bool
+	unlisted Phase
+	awaited  *int // the record of its write, until that has a result
+
+	batch    batch
+	election *Election // the newest one; may be nil
 
 	split  [2]Phase // the parts of one before and from a record
 	splits int      // that record
 }
 
-// update reads the new records, and forgets the phases whose records are gone.
-func (s *Story) update(h model.HistoryView) {
+// update reads the new records, and forgets the phases whose records are gone. The elections have read them before.
+func (s *Story) update(h model.HistoryView, elections *electionLog) {
+	s.takeResult(h)
 	for n := max(s.read, s.From, h.First); n < h.End(); n++ {
-		s.note(h.Record(n), n)
+		r := h.Record(n)
+		s.batch.note(r, n)
+		if s.note(r, n) {
+			s.current().Election = elections.withEffect(n)
+		}
 	}
-	s.read = max(s.read, h.End())
+	s.read, s.election = max(s.read, h.End()), elections.newest()
 	for len(s.Phases) > 0 && s.Phases[0].Last < h.First {
 		s.Phases = s.Phases[1:]
 	}
+	if len(s.Phases) == 0 && s.listed {
+		s.begun, s.listed, s.awaited = false, false, nil
+	}
 }
 
-func (s *Story) note(r *model.Record, n int) {
-	if batch, ok := r.Step.(*model.OpenBatch); ok && batch.Target != "" {
-		s.batch, s.batchAt, s.taken = batch, n, 0
+// current is the phase of the last records.
+func (s *Story) current() *Phase {
+	if s.listed {
+		return &s.Phases[len(s.Phases)-1]
 	}
-	t, kind, ok := memberOf(r)
-	if r.IsTransition() {
-		s.taken++
+	return &s.unlisted
+}
+
+// note adds a record to the current phase, and tells whether it has begun a new one for it.
+func (s *Story) note(r *model.Record, n int) (begins bool) {
+	if !InPhase(r) {
+		return false
 	}
-	if !ok || !s.follows(t.Subject.Topic) {
-		return
+	t, kind, isMember := memberOf(r)
+	if begins = !s.begun || r.BeginsPhase || isMember && !s.current().accepts(t.Subject.Topic, kind); begins {
+		s.begun, s.listed, s.awaited = true, false, nil
+		s.unlisted = Phase{First: n}
 	}
-	if last := len(s.Phases) - 1; last < 0 || s.Phases[last].Kind != kind {
-		s.Phases = append(s.Phases, Phase{First: n, Kind: kind})
+	p, about := s.current(), s.Topic == ""
+	p.Last, p.At = n, r.At
+	switch step := r.Step.(type) {
+	case *model.Call:
+		about = about || step.DeletedTopic() == s.Topic
+		p.Writes, s.awaited = true, new(n)
+		s.noteResult(r)
+	case *model.Send:
+		p.Requests[step.Request.Kind()]++
 	}
-	p := &s.Phases[len(s.Phases)-1]
-	p.Last, p.At, p.Inferred = n, r.At, p.Inferred || r.Inferred
-	p.add(t)
-	s.changed, s.splits = n, 0
+	switch {
+	case !isMember && begins:
+		p.Effect, p.Inferred = r.Step, r.Inferred
+	case !isMember:
+	case s.follows(t.Subject.Topic):
+		p.Kind, p.Inferred = kind, p.Inferred || r.Inferred
+		p.add(t)
+		s.changed, about = n, true
+	default:
+		p.Kind = kind
+		p.Others++
+	}
+	if about && !s.listed {
+		s.Phases, s.listed = append(s.Phases, *p), true
+	}
+	s.splits = 0
+	return begins
+}
+
+// accepts tells whether a member belongs to the phase, unless the history says that it begins another.
+func (p *Phase) accepts(topic string, kind phaseKind) bool {
+	if call, ok := p.Effect.(*model.Call); ok && kind.Deleted {
+		return call.DeletedTopic() == topic
+	}
+	return kind == p.Kind
+}
+
+// takeResult looks for the result of a write that had none in the last frame.
+func (s *Story) takeResult(h model.HistoryView) {
+	if s.awaited != nil && *s.awaited >= h.First && *s.awaited < h.End() {
+		s.noteResult(h.Record(*s.awaited))
+	}
+}
+
+func (s *Story) noteResult(write *model.Record) {
+	if write.Result != nil {
+		s.current().Failure, s.awaited = write.Result.Failure(), nil
+	}
 }
 
 func (s *Story) follows(topic string) bool { return s.Topic == "" || s.Topic == topic }
 
-// part is the phase of some records that are all of one; its count is 0 if they have none.
-func (s *Story) part(h model.HistoryView, first, last int) Phase {
+// part is some records of a phase; it does not exist if none of them is about the topic.
+func (s *Story) part(h model.HistoryView, of *Phase, first, last int) Phase {
 	part := Story{Topic: s.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
 		part.note(h.Record(n), n)
@@ -132,16 +127,21 @@ func (s *Story) part(h model.HistoryView, first, last int) Phase {
 	if part.Phases == nil {
 		return Phase{}
 	}
+	part.Phases[0].Election = of.Election
 	return part.Phases[0]
 }
 
 // Done is how many phases have ended before the moment of a frame. In the present, the last one may go on.
 func (s *Story) Done(f *model.Frame) int {
-	return sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= f.Moment() })
+	done := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= f.Moment() })
+	if done > 0 && f.Past == nil && f.At != nil && s.Phases[done-1].Effect == f.At { // ZooKeeper has not answered yet
+		return done - 1
+	}
+	return done
 }
 
-// Around is what has happened last, and what happens next. Their count is 0 if there is nothing. A moment
-// in the middle of a phase divides it.
+// Around is what has happened last, and what happens next. Either may not exist. A moment in the middle of a phase
+// divides it.
 func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	i, n := s.Done(f), f.Moment()
 	if i > 0 {
@@ -155,42 +155,31 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	case s.Phases[i].First >= n:
 		return last, s.Phases[i]
 	case s.splits != n:
-		s.splits, s.split = n, [2]Phase{s.part(f.History, s.Phases[i].First, n-1), s.part(f.History, n, s.Phases[i].Last)}
+		p := &s.Phases[i]
+		s.splits, s.split = n, [2]Phase{s.part(f.History, p, p.First, n-1), s.part(f.History, p, n, p.Last)}
+		s.split[1].Rest = true
 	}
 	return s.split[0], s.split[1]
 }
 
-// Upcoming is the phase that begins or goes on with the next step. Its batch names the members, unless
-// they are too many: then only their number is known.
-func (s *Story) Upcoming(f *model.Frame) Phase {
-	p := s.Single(&model.Record{Step: f.At})
-	t, ok := graph.TransitionOf(f.At)
-	if !ok || t.Refused || s.batch == nil || s.batch.Target != t.To.String() || s.batchAt < f.History.First {
-		return p
+// Written tells that the next step of a frame goes on with a phase that has already written to ZooKeeper.
+// Ask the story of the whole cluster.
+func (s *Story) Written(f *model.Frame) bool {
+	next := &model.Record{Step: f.At}
+	if f.Past != nil {
+		next = f.History.Record(f.Past.Record)
+	} else {
+		next.BeginsPhase = f.History.BeginsPhase(f.At)
 	}
-	var named []model.Replica
-	for _, g := range s.batch.Groups {
-		named = append(named, g.First...)
+	if _, writes := next.Step.(*model.Call); writes || !next.IsEffect() || next.BeginsPhase {
+		return false
 	}
-	if len(named) < s.batch.Subjects {
-		return Phase{Member: t, Count: max(1, s.batch.Subjects-s.taken), Edges: []EdgeCount{{Edge: t.Edge}}}
-	}
-	moved := map[model.Replica]bool{t.Subject: true}
-	for n := s.batchAt; n < f.History.End(); n++ {
-		if x, ok := graph.TransitionOf(f.History.Record(n).Step); ok {
-			moved[x.Subject] = true
-		}
-	}
-	for _, r := range named {
-		if !moved[r] && s.follows(r.Topic) {
-			moved[r] = true
-			p.add(graph.Transition{Edge: graph.Edge{From: stateBefore(f.Cluster(), r), To: t.To}, Subject: r})
-		}
-	}
-	return p
+	t, _ := graph.TransitionOf(next.Step)
+	sofar, _ := s.Around(f)
+	return sofar.Writes && !t.Refused
 }
 
-// Single is the phase of just one record.
+// Single is the phase of just one record, if that is a member.
 func (s *Story) Single(r *model.Record) Phase {
 	t, kind, ok := memberOf(r)
 	if !ok || !s.follows(t.Subject.Topic) {
@@ -201,11 +190,12 @@ func (s *Story) Single(r *model.Record) Phase {
 	return p
 }
 
-// stateBefore is the state that a partition or replica leaves at its next transition. As in Kafka, one
-// without a state counts as NonExistent.
-func stateBefore(v *model.View, r model.Replica) graph.State {
-	if r.Broker == model.NoBroker {
-		return graph.OfPartitions(cmp.Or(v.PartitionState(r.TopicPartition), model.NonExistentPartition))
+// LastMember is the record of the last member of a phase; nil if there is none.
+func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
+	for n := p.Last; p.Count > 0 && n >= max(p.First, f.History.First); n-- {
+		if t, _, ok := memberOf(f.History.Record(n)); ok && s.follows(t.Subject.Topic) {
+			return f.History.Record(n)
+		}
 	}
-	return graph.OfReplicas(cmp.Or(v.ReplicaState(r), model.NonExistentReplica))
+	return nil
 }

@@ -1,0 +1,211 @@
+package story
+
+import (
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// Election is one round of an election: its decisions, the write, the transitions and the requests. A retry is
+// another round.
+type Election struct {
+	Strategy model.Strategy // 0 if the records do not show it
+	Tally    model.ElectionTally
+	// Choices are the first ones of each effect, in the controller's order.
+	Choices    [model.NotNeeded][]Choice
+	Selected   Choice
+	Winners    []int32 // the brokers that are elected, sorted
+	Recipients []int32 // of LeaderAndIsr, also for what its batch has done before; sorted, and nil if not known
+	Unwritten  int     // leaders whose write has failed
+	Conflicts  int     // those of them whose state had changed since it was read
+	Retry      bool
+	Inferred   bool
+	Partial    bool  // the history had dropped its first decisions
+	At         int64 // ms since 1970
+	EventFirst int   // the first record of its event
+
+	// Its records. Those that have not come are model.Now.
+	first, effect, write int
+	last                 int // the last effect so far
+	superseded           int // the first transition of a later event
+
+	over        bool // no more records belong to it
+	outcomeOnly bool // its choices are taken from its transitions
+	reason      string
+	event       uint64
+	writes      int // operations in its write
+	pending     int // partitions of its batch that are elected, and not moved yet
+	result      *model.Result
+	sent        bool
+}
+
+// Choice is the decision about one partition.
+type Choice struct {
+	*model.Elect
+	Effect model.ElectionEffect
+	op     int // its place in the write
+}
+
+// choicesKept is how many partitions of each effect can be listed.
+const choicesKept = 1000
+
+func effectOfChoice(x *model.Elect) model.ElectionEffect {
+	switch v := &x.Verdict; {
+	case v.Leader == model.NoLeader:
+		return model.CannotChange
+	case v.Unclean:
+		return model.ChangesUncleanly
+	case x.Was != nil && x.Was.Leader == v.Leader:
+		return model.ElectsAgain
+	}
+	return model.ChangesLeader
+}
+
+func (e *Election) add(x *model.Elect) {
+	c := Choice{Elect: x, Effect: effectOfChoice(x), op: e.writes}
+	if e.Tally[c.Effect]++; e.Tally[c.Effect] <= choicesKept {
+		e.Choices[c.Effect] = append(e.Choices[c.Effect], c)
+	}
+	if e.Selected.Elect == nil || c.mattersMoreThan(e.Selected) {
+		e.Selected = c
+	}
+	if c.Effect == model.CannotChange {
+		return
+	}
+	e.writes++
+	e.pending++
+	e.Winners = withBroker(e.Winners, x.Verdict.Leader)
+	for _, id := range x.Verdict.Recipients {
+		e.Recipients = withBroker(e.Recipients, id)
+	}
+}
+
+func (c Choice) mattersMoreThan(other Choice) bool {
+	if c.Effect != other.Effect {
+		return c.Effect < other.Effect
+	}
+	return model.IsInternalTopic(other.Topic) && !model.IsInternalTopic(c.Topic)
+}
+
+// Count is how many partitions it is about.
+func (e *Election) Count() int { return e.writes + e.Tally[model.CannotChange] }
+
+// Elected is how many of them have a candidate.
+func (e *Election) Elected() int { return e.writes }
+
+// Failure is why the leader of a choice was not written; model.CodeOK if it was, or may yet be.
+func (e *Election) Failure(c Choice) model.Code {
+	if c.Effect == model.CannotChange {
+		return model.CodeOK
+	}
+	return e.failure(c.op)
+}
+
+func (e *Election) failure(op int) model.Code {
+	switch r := e.result; {
+	case r == nil:
+		return model.CodeOK
+	case op >= len(r.Ops):
+		return r.Code
+	case r.Ops[op].Check != model.CodeOK:
+		return r.Ops[op].Check
+	default:
+		return r.Ops[op].Code
+	}
+}
+
+// takeResult counts the failures of its write, once that has a result.
+func (e *Election) takeResult(h model.HistoryView) {
+	if e.result != nil || e.write < h.First || e.write >= h.End() {
+		return
+	}
+	if e.result = h.Record(e.write).Result; e.result == nil {
+		return
+	}
+	for op := range e.writes {
+		if e.failure(op) != model.CodeOK {
+			e.Unwritten++
+		}
+		if op < len(e.result.Ops) && e.result.Ops[op].Check == model.CodeOK && e.result.Ops[op].Code == model.CodeBadVersion {
+			e.Conflicts++
+		}
+	}
+	e.pending -= e.Unwritten
+}
+
+// ElectionStage is how far an election is.
+type ElectionStage uint8
+
+const (
+	Choosing ElectionStage = iota
+	Chosen
+	Written // ZooKeeper has answered the write, or there was nothing to write
+	Told
+)
+
+// Stage is how far it is at the moment of a frame.
+func (e *Election) Stage(f *model.Frame) ElectionStage {
+	n := f.Moment()
+	_, deciding := f.At.(*model.Elect)
+	_, sending := f.At.(*model.Send)
+	switch {
+	case n <= e.last && e.outcomeOnly:
+		return Written
+	case n <= e.effect && deciding:
+		return Choosing
+	case n <= e.effect, e.inFlight(f):
+		return Chosen
+	case n <= e.last, f.Past == nil && sending && !e.over:
+		return Written
+	case e.sent, f.Mode.Beside() && e.writes > 0: // nobody sees the requests of another controller
+		return Told
+	}
+	return Written
+}
+
+// Ended tells that no more of its records will come.
+func (e *Election) Ended() bool { return e.over }
+
+func (e *Election) inFlight(f *model.Frame) bool {
+	return f.Past == nil && f.At != nil && e.write >= f.History.First && e.write < f.History.End() && f.History.Record(e.write).Step == f.At
+}
+
+// isNext tells that the next step of the present is its first effect. The election may be nil.
+func (e *Election) isNext(f *model.Frame) bool {
+	return e != nil && f.Past == nil && (e.effect == model.Now && !e.over || e.inFlight(f))
+}
+
+// upcoming is the whole election as a phase. Of a large one, the edges have no numbers.
+func (e *Election) upcoming(f *model.Frame) Phase {
+	p := Phase{Effect: f.At, Writes: e.writes > 0, Election: e}
+	add := func(c Choice) {
+		subject := model.Replica{TopicPartition: c.TopicPartition, Broker: model.NoBroker}
+		edge := graph.Edge{From: stateBefore(f.Cluster(), subject), To: graph.OfPartitions(model.OnlinePartition)}
+		p.add(graph.Transition{Edge: edge, Subject: subject, Refused: c.Effect == model.CannotChange, Reason: e.reason})
+	}
+	for _, list := range e.Choices {
+		if e.Count() > model.MembersKept {
+			list = list[:min(1, len(list))]
+		}
+		for _, c := range list {
+			add(c)
+		}
+	}
+	if e.Count() > model.MembersKept {
+		p.Count, p.Topic = e.Count(), ""
+		for i := range p.Edges {
+			p.Edges[i].N = 0
+		}
+	}
+	return p
+}
+
+// rest is what is left of it after the write, if the next step is a transition.
+func (e *Election) rest(f *model.Frame) Phase {
+	t, _ := graph.TransitionOf(f.At)
+	p := Phase{Election: e, Rest: true}
+	p.add(t)
+	if !t.Refused && e.pending > 1 {
+		p.Count, p.Topic, p.Edges[0].N = e.pending, "", 0
+	}
+	return p
+}

@@ -1,0 +1,102 @@
+package story
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// Phase is what one step of the default size does (model.EffectGrain): transitions to one state with their writes
+// and requests, an election, or a write or some requests alone. Topics that enter the deletion queue are one, too.
+type Phase struct {
+	First, Last int   // its records
+	At          int64 // of the last one, ms since 1970
+	Kind        phaseKind
+	Inferred    bool
+	Rest        bool // it is what is left of an election that has begun
+	Aside       bool // it is not about the topic that is followed, so its sentence says about which
+
+	// Its members are partitions, replicas or topics. A phase of only writes or requests has none.
+	Member  graph.Transition // the first one; without an edge if topics are queued or deleted
+	Count   int
+	Others  int         // members of other topics than the followed one; they are not in Count
+	Edges   []EdgeCount // none if they were refused
+	Brokers []int32     // of replicas, sorted; nil if not known
+	Topic   string      // empty if there are several
+
+	Effect   model.Step // the write, request or answer that it begins with; nil if it begins with a member
+	Writes   bool       // it writes to ZooKeeper; of a phase that is yet to come: it may
+	Failure  string     // of its last write; empty if there is none
+	Requests Requests
+	Election *Election // nil if it is none
+}
+
+// Requests counts requests to brokers, by their kind.
+type Requests [model.StopReplicaKind + 1]int
+
+type EdgeCount struct {
+	graph.Edge
+	N int
+}
+
+// phaseKind tells that the members of a phase are topics, which enter or leave the deletion queue.
+type phaseKind struct{ Queued, Deleted bool }
+
+// memberOf is what a record adds to the members of a phase. ok is false if it adds none.
+func memberOf(r *model.Record) (t graph.Transition, kind phaseKind, ok bool) {
+	t, ok = graph.TransitionOf(r.Step)
+	if ok {
+		return t, kind, true
+	}
+	mark, ok := r.Step.(*model.Mark)
+	if !ok || mark.Set != model.ToBeDeleted {
+		return t, kind, false
+	}
+	return topicMember(mark.Topic), phaseKind{Queued: mark.On, Deleted: !mark.On}, true
+}
+
+func topicMember(topic string) graph.Transition {
+	return graph.Transition{Subject: model.Replica{TopicPartition: model.TP(topic, 0), Broker: model.NoBroker}}
+}
+
+// InPhase tells whether a record is part of a phase.
+func InPhase(r *model.Record) bool {
+	_, _, member := memberOf(r)
+	return member || r.IsEffect()
+}
+
+// Exists is false for the zero Phase.
+func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
+
+// Moves tells that its members are partitions or replicas, not topics.
+func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
+
+// add counts a member.
+func (p *Phase) add(t graph.Transition) {
+	p.Count++
+	if p.Count == 1 {
+		p.Member, p.Topic = t, t.Subject.Topic
+	} else if p.Topic != t.Subject.Topic {
+		p.Topic = ""
+	}
+	if t.Subject.Broker != model.NoBroker {
+		p.Brokers = withBroker(p.Brokers, t.Subject.Broker)
+	}
+	if t.Refused || t.Edge == (graph.Edge{}) {
+		return
+	}
+	i := slices.IndexFunc(p.Edges, func(x EdgeCount) bool { return x.Edge == t.Edge })
+	if i < 0 {
+		i, p.Edges = len(p.Edges), append(p.Edges, EdgeCount{Edge: t.Edge})
+	}
+	p.Edges[i].N++
+}
+
+// withBroker adds a broker to a sorted set.
+func withBroker(set []int32, id int32) []int32 {
+	if at, found := slices.BinarySearch(set, id); !found {
+		return slices.Insert(set, at, id)
+	}
+	return set
+}

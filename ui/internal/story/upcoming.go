@@ -1,0 +1,152 @@
+package story
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// batch is what the records say of the last batch of requests. It tells what the rest of a phase is going to do.
+type batch struct {
+	open   *model.OpenBatch // that of a state machine, while it collects; otherwise nil
+	openAt int              // its record
+	taken  int              // transitions since then
+	unsent Requests         // once it is closed
+}
+
+func (b *batch) note(r *model.Record, n int) {
+	if r.Aside != 0 {
+		return
+	}
+	switch s := r.Step.(type) {
+	case *model.OpenBatch:
+		*b = batch{openAt: n}
+		if s.Target != "" {
+			b.open = s
+		}
+	case *model.CloseBatch:
+		*b = batch{unsent: Requests{model.LeaderAndIsrKind: s.LeaderAndIsr, model.UpdateMetadataKind: s.UpdateMetadata, model.StopReplicaKind: s.StopReplica}}
+	case *model.Send:
+		b.unsent[s.Request.Kind()]--
+	case *model.End:
+		*b = batch{}
+	}
+	if r.IsTransition() {
+		b.taken++
+	}
+}
+
+// Upcoming is the phase that begins or goes on with the next step of the present.
+func (s *Story) Upcoming(f *model.Frame) Phase {
+	next := &model.Record{Step: f.At}
+	t, moves := graph.TransitionOf(f.At)
+	call, writes := f.At.(*model.Call)
+	switch {
+	case !next.IsEffect():
+		return s.Single(next)
+	case s.election.isNext(f):
+		return s.ofCluster(s.election.upcoming(f))
+	case t.Refused && !f.History.BeginsPhase(f.At) && s.current().Election != nil:
+		return s.ofCluster(s.election.rest(f))
+	case t.Refused:
+		return s.Single(next)
+	case (moves || writes) && s.batch.open != nil && s.batch.openAt >= f.History.First:
+		return s.restOfBatch(f)
+	case moves:
+		return s.Single(next)
+	case writes && f.Cluster().IsQueued(call.DeletedTopic()) && s.follows(call.DeletedTopic()):
+		p := Phase{Kind: phaseKind{Deleted: true}, Effect: call, Writes: true}
+		p.add(topicMember(call.DeletedTopic()))
+		return p
+	}
+	p := Phase{Effect: f.At, Writes: writes}
+	if send, ok := f.At.(*model.Send); ok {
+		for kind, n := range s.batch.unsent {
+			p.Requests[kind] = max(n, 0)
+		}
+		p.Requests[send.Request.Kind()] = max(p.Requests[send.Request.Kind()], 1) // before 2.6, a broker may get two StopReplica
+	}
+	return s.ofCluster(p)
+}
+
+// ofCluster leaves a phase to the story of the whole cluster, because it may be about any topic.
+func (s *Story) ofCluster(p Phase) Phase {
+	if s.Topic != "" {
+		return Phase{}
+	}
+	return p
+}
+
+// restOfBatch is the members of the open batch that have not moved yet. The batch names them, unless they are too
+// many: then only their number is known.
+func (s *Story) restOfBatch(f *model.Frame) Phase {
+	open := s.batch.open
+	states := graph.Of(open.Machine).States
+	to := states[slices.IndexFunc(states, func(x graph.State) bool { return x.String() == open.Target })]
+	next, moves := graph.TransitionOf(f.At)
+	groups := open.Groups
+	if to.Partition == model.OnlinePartition && len(groups) > 0 {
+		if moves && next.From.Partition != model.NewPartition && s.election != nil {
+			return s.ofCluster(s.election.rest(f))
+		}
+		groups = groups[:1] // the new ones; an election follows for the others
+	}
+	var named []model.Replica
+	total := 0
+	for _, g := range groups {
+		named, total = append(named, g.First...), total+g.Total
+	}
+	member := func(r model.Replica) graph.Transition {
+		return graph.Transition{Edge: graph.Edge{From: stateBefore(f.Cluster(), r), To: to}, Subject: r, Reason: open.Reason}
+	}
+	if len(named) == 0 {
+		return s.Single(&model.Record{Step: f.At})
+	}
+	p := Phase{Writes: !moves}
+	if !moves {
+		p.Effect, next = f.At, member(named[0])
+	}
+	if len(named) < total {
+		p.Member, p.Count, p.Edges = next, max(1, total-s.batch.taken), []EdgeCount{{Edge: next.Edge}}
+		p.Writes = p.Writes || to.Replica == model.OfflineReplica
+		return p
+	}
+	moved := map[model.Replica]bool{}
+	for n := s.batch.openAt; n < f.History.End(); n++ {
+		if x, ok := graph.TransitionOf(f.History.Record(n).Step); ok {
+			moved[x.Subject] = true
+		}
+	}
+	if moves {
+		named = slices.Insert(named, 0, next.Subject)
+	}
+	for _, r := range named {
+		switch {
+		case moved[r]:
+			continue
+		case s.follows(r.Topic):
+			p.add(member(r))
+		default:
+			p.Others++
+		}
+		moved[r] = true
+		if to.Replica == model.OfflineReplica && r.Broker != next.Subject.Broker { // each broker has a write of its own
+			p.Writes = true
+		}
+	}
+	if p.Count == 0 {
+		return Phase{}
+	}
+	return p
+}
+
+// stateBefore is the state that a partition or replica leaves at its next transition. As in Kafka, one
+// without a state counts as NonExistent.
+func stateBefore(v *model.View, r model.Replica) graph.State {
+	if r.Broker == model.NoBroker {
+		return graph.OfPartitions(cmp.Or(v.PartitionState(r.TopicPartition), model.NonExistentPartition))
+	}
+	return graph.OfReplicas(cmp.Or(v.ReplicaState(r), model.NonExistentReplica))
+}
