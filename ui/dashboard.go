@@ -85,7 +85,7 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
 	d.inspector.pace = &d.pace
 	d.graphs.stepper = &d.stepper
-	d.stepper.size = model.PhaseGrain
+	d.stepper.size = model.EffectGrain
 	d.tabs = tabTable(d)
 	d.common = keyTable(d)
 	d.focus(&d.home)

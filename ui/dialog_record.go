@@ -68,6 +68,9 @@ func (s *stepDetail) follow(d *dashboard) {
 		return
 	}
 	about := "Not taken yet"
+	if d.following.Cluster.Written(f) {
+		about += ", but its change is already written to ZooKeeper"
+	}
 	switch {
 	case f.Run == model.Running:
 		about = "Running"

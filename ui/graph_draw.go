@@ -15,6 +15,7 @@ type scene struct {
 	remark  string // about the partitions
 	traffic []traffic
 	view    *model.View
+	elects  bool // the last or the next step is an election
 }
 
 // traffic is how many have taken an edge, or are about to; 0 if that is not known.
@@ -39,13 +40,14 @@ func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool, size
 	}
 	last, next := s.Around(f)
 	done := s.Phases[:s.Done(f)]
-	if last.Kind.Deleted && len(done) > 1 { // one key takes both
-		last, done = done[len(done)-2], done[:len(done)-1]
+	out.elects = held && (next.Election != nil || last.Election != nil && !next.Moves())
+	for i := len(done) - 1; i >= max(0, len(done)-phasesLit) && !held && !last.Moves(); i-- { // a write or a request has no edge
+		last = done[i]
 	}
 	if held && (size == model.TransitionGrain || size == model.IOGrain) { // the sentences name one member
 		next = s.Single(nextRecord(f))
-		if last.Count > 0 {
-			last = s.Single(f.History.Record(last.Last))
+		if r := s.LastMember(f, &last); r != nil {
+			last = s.Single(r)
 		}
 	}
 	for i := max(0, len(done)-phasesLit); i < len(done) && !held; i++ {
@@ -94,7 +96,13 @@ var strokeShapes = map[style]map[string]string{
 func (s *scene) draw(a area, offer func(graphItem, []area)) {
 	p := graph.Fitting(a.w, a.h)
 	if p == nil {
-		s.drawCounts(a, offer)
+		s.drawCounts(a, model.PartitionStateMachine, offer)
+		s.drawCounts(a.below(1), model.ReplicaStateMachine, offer)
+		return
+	}
+	if whole := graph.Medium().Partitions; s.elects && p.Partitions.H < whole.H && a.w >= graph.Medium().Width() { // a small one lacks its edges
+		s.drawPicture(a, whole, "Partitions", s.remark, offer)
+		s.drawCounts(a.below(whole.H), model.ReplicaStateMachine, offer)
 		return
 	}
 	s.drawPicture(a, p.Partitions, "Partitions", s.remark, offer)
@@ -187,25 +195,25 @@ func offerItems(a area, p *graph.Picture, offer func(graphItem, []area)) {
 	}
 }
 
-// countsHeight is what drawCounts needs.
+// countsHeight is what the counts of both machines need.
 const countsHeight = 2
 
-// drawCounts replaces the graphs in a small terminal, with a row for each machine.
-func (s *scene) drawCounts(a area, offer func(graphItem, []area)) {
-	for y, m := range []model.Machine{model.PartitionStateMachine, model.ReplicaStateMachine} {
-		x := a.put(0, y, heading, pad([]string{"Partitions", "Replicas"}[y], len("Partitions")+1))
-		if !s.Known {
-			a.put(x, y, faint, "not known")
-		}
-		for _, state := range graph.Of(m).States {
-			if n, _ := s.Count(state); n > 0 {
-				end := a.put(x, y, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
-				offer(graphItem{From: state}, []area{a.sub(x, y, end-x, 1)})
-				x = end + keyGap
-			}
-		}
-		if y == 0 {
-			a.put(x, y, warn, s.remark)
+// drawCounts replaces the graph of a machine by one row, in a small terminal.
+func (s *scene) drawCounts(a area, m model.Machine, offer func(graphItem, []area)) {
+	title, remark := "Replicas", ""
+	if m == model.PartitionStateMachine {
+		title, remark = "Partitions", s.remark
+	}
+	x := a.put(0, 0, heading, pad(title, len("Partitions")+1))
+	if !s.Known {
+		a.put(x, 0, faint, "not known")
+	}
+	for _, state := range graph.Of(m).States {
+		if n, _ := s.Count(state); n > 0 {
+			end := a.put(x, 0, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
+			offer(graphItem{From: state}, []area{a.sub(x, 0, end-x, 1)})
+			x = end + keyGap
 		}
 	}
+	a.put(x, 0, warn, remark)
 }

@@ -36,7 +36,7 @@ var grainKeys = []struct {
 }{
 	{model.EventGrain, "event", "e", "E", "event"},
 	{model.BatchGrain, "batch", "b", "B", "batch: where requests to brokers are collected or sent"},
-	{model.PhaseGrain, "phase", "p", "P", "phase: all that go to one state together"},
+	{model.EffectGrain, "phase", "p", "P", "phase: what goes to one state together, with its writes and requests"},
 	{model.TransitionGrain, "transition", "t", "T", "transition"},
 	{model.IOGrain, "call", "i", "I", "call: every read, write and request"},
 	{model.NoteGrain, "note", ",", "<", "note: a log line, a mark or an election"},
@@ -112,7 +112,7 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: labOnly, run: open(breakMenuAt(settingsPage))},
 		{Binding: bind("reset", "X"), does: "reset the lab, to its initial state",
 			disabled: labOnly, run: open(newReset)},
-		{Binding: bind("scenarios", "x"), does: "pick a scenario", disabled: noScenarios, run: open(newPicker)},
+		{Binding: bind("scenarios", "x"), does: "pick a demo or a scenario", disabled: noScenarios, run: open(newPicker)},
 		{Binding: bind("scenario", "H"), does: "show the scenario's goal, what is left to do, hints and the solution",
 			disabled: noScenario, run: open(newExercise)},
 		forkKey, compareKey,

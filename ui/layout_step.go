@@ -5,10 +5,13 @@ import "kstate/ui/internal/graph"
 // leastGrid is a header and three partitions.
 const leastGrid = 4
 
+// emptyQueueHeight is its title.
+const emptyQueueHeight = 1
+
 // farBelow is the number of rows between the graphs and the sentences from which they no longer read as one.
 const farBelow = 10
 
-// drawStepView shows the deletion queue above the graphs, and below them the replicas and the steps in
+// drawStepView shows an election or the deletion queue above the graphs, and below them the replicas and the steps in
 // sentences. On a tall screen the sentences come first. A wide screen lists the steps on the right.
 func (d *dashboard) drawStepView(a area) {
 	f := d.frame
@@ -19,7 +22,16 @@ func (d *dashboard) drawStepView(a area) {
 	} else if spare > graph.Large().Height() {
 		details = deletionDetails
 	}
-	d.drawView(a.take(min(d.deletion.height(f, topics, details), a.h-narrationHeight-countsHeight)), &d.deletion)
+	queue := d.deletion.height(f, topics, details)
+	if e := d.election(); e != nil && d.view == &d.graphs {
+		d.drawElection(&a, e, a.h-narrationHeight-countsHeight)
+		if queue == emptyQueueHeight || a.h-queue < narrationHeight+countsHeight {
+			queue = 0
+		}
+	}
+	if queue > 0 {
+		d.drawView(a.take(min(queue, a.h-narrationHeight-countsHeight)), &d.deletion)
+	}
 
 	room := a.h - narrationHeight
 	grid := leastGrid
@@ -64,6 +76,9 @@ func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
 		drawTopicGrid(a, f, t, inferred)
 		return
 	case stepsBeside && d.following.Topic() != "": // it is gone
+		return
+	case stepsBeside && d.election() != nil && d.election().Count() > 1:
+		d.drawChoiceList(a, d.election())
 		return
 	case stepsBeside:
 		drawWorstPartitions(a, f)

@@ -29,13 +29,16 @@ func (d *dashboard) lastSentence() span {
 		s, last = &d.following.Cluster, other
 		last.Aside = true
 	}
-	if size == model.TransitionGrain && last.Count > 0 {
-		last = s.Single(f.History.Record(last.Last))
+	if r := s.LastMember(f, &last); size == model.TransitionGrain && r != nil {
+		last = s.Single(r)
 	}
 	if e := lastLeaderChange(f); e != nil && f.Mode.Beside() && s.Topic == "" && f.Past == nil && e.Last >= last.Last {
 		return span{plain, capitalized(episodeTitle(e))}
 	}
-	if last.Count == 0 {
+	if e := d.election(); e != nil && last.Last < e.EventFirst && e.Stage(f) == story.Chosen {
+		return span{plain, marked("Read the state of "+electorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
+	}
+	if !last.Exists() {
 		return span{}
 	}
 	return told(&last, didIt)
@@ -85,33 +88,65 @@ func nextRecord(f *model.Frame) *model.Record {
 	return &model.Record{Step: f.At}
 }
 
-// nextPhase is what → would move, by the size of a step. Its count is 0 if the next record is in no phase.
+// nextPhase is what → would do, by the size of a step. It does not exist if the next record is in no phase.
 func (d *dashboard) nextPhase() story.Phase {
 	r := nextRecord(d.frame)
-	if d.following.Cluster.Single(r).Count == 0 {
+	if !story.InPhase(r) {
 		return story.Phase{}
 	}
 	next := func(s *story.Story) story.Phase {
-		if size := d.stepper.size; size == model.PhaseGrain || size == model.EventGrain {
-			_, p := s.Around(d.frame)
+		_, p := s.Around(d.frame)
+		if d.stepper.takesPhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
 			return p
 		}
 		return s.Single(r)
 	}
 	p := next(d.following.Story())
-	if p.Count == 0 {
+	if !p.Exists() || p.First > d.frame.Moment() {
 		p = next(&d.following.Cluster)
-		p.Aside = true
+		p.Aside = d.following.Topic() != ""
 	}
 	return p
 }
 
-// nextSentence says what → would do, and what comes of it. It is empty if there is no next step.
-func (d *dashboard) nextSentence(when tense) (next span, then string) {
-	if p := d.nextPhase(); p.Count > 0 {
-		return told(&p, when), d.consequence(&p)
+// nextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
+func (d *dashboard) nextSentence(when tense, w int) span {
+	p := d.nextPhase()
+	next := d.recordSentence(nextRecord(d.frame), when)
+	if p.Exists() {
+		next = told(&p, when)
 	}
-	return d.recordSentence(nextRecord(d.frame), when), ""
+	ending := func(long, short string) {
+		if width(next.text+long) < w {
+			short = long
+		}
+		next.text += short
+	}
+	switch written := when == doIt && d.following.Cluster.Written(d.frame); {
+	case written && p.Writes && p.Member.To.Replica == model.OfflineReplica && len(p.Brokers) != 1:
+		broker := itoa(p.Member.Subject.Broker)
+		ending(" (already written to ZooKeeper for broker "+broker+")", " (already written for broker "+broker+")")
+	case written:
+		ending(" (already written to ZooKeeper)", " (already written)")
+	case p.Election != nil && !p.Rest:
+		ending(electionDetail(p.Election), "")
+	case p.Count == 0:
+		ending(stateDetail(nextRecord(d.frame).Step), "")
+	}
+	return next
+}
+
+// stateDetail says what a step writes, if that is the state of one partition.
+func stateDetail(s model.Step) string {
+	call, ok := s.(*model.Call)
+	if !ok || len(call.Ops) != 1 || call.Ops[0].Kind != model.OpSet || model.ParsePath(call.Ops[0].Path).Kind != model.PartitionStateZnode {
+		return ""
+	}
+	l, present, err := model.DecodePartitionState(call.Ops[0].Path, call.Ops[0].Data)
+	if err != nil || !present {
+		return ""
+	}
+	return ": leader " + model.LeaderName(l.Leader) + ", ISR " + model.IDsOrNone(l.ISR) + ", leader epoch " + itoa(l.LeaderEpoch)
 }
 
 func (d *dashboard) recordSentence(r *model.Record, when tense) span {
@@ -171,9 +206,10 @@ func fixHint(d *dashboard, topic string) line {
 
 // drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
 func (d *dashboard) drawNarration(a area) {
+	margin := width(" Last ━  ")
 	row := func(y int, st style, label string, l line) {
 		a.put(1, y, st, label)
-		rest := a.sub(width(" Last ━  "), y, a.w, 1)
+		rest := a.sub(margin, y, a.w, 1)
 		rest.putLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.w), rest.w))
 	}
 	sentence := func(s span, otherwise string) line {
@@ -182,7 +218,7 @@ func (d *dashboard) drawNarration(a area) {
 		}
 		return line{s, {s.st, "."}}
 	}
-	next, then := d.nextSentence(doIt)
+	next, then, loss := d.nextSentence(doIt, a.w-margin), d.consequence(), d.loss()
 	idle := "Nothing: the controller is idle."
 	if d.frame.Mode.Beside() {
 		idle = "Not known yet. ← goes back through what the controller did."
@@ -192,18 +228,18 @@ func (d *dashboard) drawNarration(a area) {
 	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "No step yet."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.ending(); {
-	case d.destroysData():
-		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " The brokers delete the logs: the data is gone."}})
+	case loss != "":
+		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.text == "" { // that says more than "idle"
 			a.sub(0, 1, a.w, 1).clear()
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
 		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
-	case ending != nil && !d.goesOn():
-		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case then != "":
 		row(2, strong, "Then", line{{plain, then + "."}})
+	case ending != nil && !d.goesOn():
+		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case ending != nil:
 		row(2, strong, "Then", append(ending, span{plain, "."}))
 	}

@@ -4,20 +4,93 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
 
-// noReturn marks the step after which the data of a topic is gone.
+// noReturn marks the step after which records are gone.
 const noReturn = " NO WAY BACK "
 
-// consequence says what comes of the next phase.
-func (d *dashboard) consequence(p *story.Phase) string {
-	t := p.Member
-	if p.Moves() && !t.Refused && t.To == graph.OfPartitions(model.OfflinePartition) && d.frame.Cluster().IsQueued(t.Subject.Topic) {
-		return "Only in the controller's memory: clients notice nothing yet"
+// consequence says what comes of the next step in ZooKeeper and at the brokers; empty if its sentence says all.
+func (d *dashboard) consequence() string {
+	f, p := d.frame, d.nextPhase()
+	switch {
+	case p.Election != nil && !d.stepper.takesPhases() && p.Election.Elected() > 0:
+		return "That is written to ZooKeeper; the brokers are told in later steps"
+	case p.Election != nil && (!p.Rest || p.Count > 0):
+		return electionOutcome(f, p.Election, !p.Rest)
+	case p.Count == 0 && stateWrite(p.Effect):
+		return "The brokers are told"
+	case p.Count == 0:
+		return ""
 	}
-	return wordsOf(p).then
+	return membersConsequence(f, &p)
+}
+
+func stateWrite(s model.Step) bool {
+	call, ok := s.(*model.Call)
+	return ok && call.Writes() && model.ParsePath(call.Ops[0].Path).Kind == model.PartitionStateZnode
+}
+
+// membersConsequence is consequence for transitions, and for topics that enter or leave the deletion queue.
+func membersConsequence(f *model.Frame, p *story.Phase) string {
+	t, v, then := p.Member, f.Cluster(), wordsOf(p).then
+	allNew := len(p.Edges) == 1 && p.Edges[0].N > 0 && t.From.Replica == model.NewReplica
+	switch {
+	case !p.Moves() || t.Refused:
+	case t.To.Partition == model.OfflinePartition && v.IsQueued(t.Subject.Topic):
+		return inMemory + ": clients notice nothing yet"
+	case t.To.Replica == model.NewReplica && v.Leadership(t.Subject.TopicPartition) == nil, t.To.Replica == model.OnlineReplica && allNew:
+		return inMemory
+	case t.To.Partition == model.OnlinePartition && p.Writes:
+		return "That is written to ZooKeeper, and the brokers are told"
+	case t.To.Replica == model.OfflineReplica && p.Writes:
+		return "Leader and ISR change in ZooKeeper; " + offlineRequests(v, p)
+	case t.To.Replica == model.OfflineReplica:
+		return capitalized(offlineRequests(v, p))
+	}
+	return then
+}
+
+// offlineRequests says what the brokers hear when replicas go offline.
+func offlineRequests(v *model.View, p *story.Phase) string {
+	tp := p.Member.Subject.TopicPartition
+	switch {
+	case p.Brokers == nil || p.Others > 0:
+		return "the brokers are told"
+	case slices.ContainsFunc(p.Brokers, v.IsLiveOrShuttingDown):
+		return "the brokers stop these replicas"
+	case p.Member.From.Replica == model.ReplicaDeletionIneligible && v.IsQueued(tp.Topic) && v.Leadership(tp) != nil:
+		return "the retry waits for their broker"
+	}
+	return "the other brokers are told"
+}
+
+// loss says which records the next step, at the chosen size, gives up; empty if none.
+func (d *dashboard) loss() string {
+	if d.destroysData() {
+		return "The brokers delete the logs: the data is gone"
+	}
+	if p := d.nextPhase(); p.Election != nil && !p.Rest {
+		return electionLoss(d.frame, p.Election)
+	}
+	if d.stepper.size == model.EventGrain && beginsUncleanElection(d.frame.At) {
+		return "Records that the new leaders lack are lost"
+	}
+	return ""
+}
+
+func beginsUncleanElection(s model.Step) bool {
+	begin, ok := s.(*model.Begin)
+	if !ok {
+		return false
+	}
+	switch e := begin.Event.Event.(type) {
+	case *model.OperatorElection:
+		return e.Strategy == model.OfflineUncleanStrategy
+	case *model.ReplicaLeaderElection:
+		return e.Request != nil && e.Request.Type == model.UncleanElection
+	}
+	return false
 }
 
 // destroysData tells whether the next step, at the chosen size, can make a broker delete a log of a topic that is

@@ -119,10 +119,10 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		} else if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
 		}
-		if when == doIt && f.Run == model.Paused && d.destroysData() {
+		if when == doIt && f.Run == model.Paused && d.loss() != "" {
 			x = a.put(x, 0, alarm, noReturn) + 1
 		}
-		next, _ := d.nextSentence(when)
+		next := d.nextSentence(when, a.w-x)
 		return a.put(x, 0, next.st, fitNames(f.Cluster(), line{next}, a.w-x).text())
 	case f.Past != nil:
 		return a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).text)

@@ -8,7 +8,7 @@ import (
 )
 
 // stepSizes are the steps that ← and → can take, largest first.
-var stepSizes = []model.Grain{model.EventGrain, model.PhaseGrain, model.TransitionGrain, model.IOGrain}
+var stepSizes = []model.Grain{model.EventGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain}
 
 func sizeName(g model.Grain) string {
 	if g == model.IOGrain {
@@ -28,6 +28,23 @@ type stepper struct {
 	idleSince int64 // since when they have had nothing to wait for, ms since 1970; otherwise 0
 
 	backs int // steps back that no frame has shown yet
+
+	// approaches tells that the controller is taken to its next effect without a key. Until then it only reads and decides.
+	approaches bool
+}
+
+// takesPhases tells that a step is at least as large as a phase.
+func (s *stepper) takesPhases() bool {
+	return s.size == model.EffectGrain || s.size == model.EventGrain
+}
+
+// stepThrough pauses the controller, and opens Step on the decision of the election that is given next.
+func (d *dashboard) stepThrough() {
+	d.do(model.Pause{})
+	d.following.Follow(d.frame, "", true)
+	d.show(&d.graphs)
+	d.graphs.selected = graphItem{}
+	d.stepper = stepper{size: model.EffectGrain, approaches: true}
 }
 
 // keyWaitMillis is for how long a key waits for a controller that is idle: a watch may be about to fire.
@@ -76,7 +93,7 @@ func cannotGoOn(d *dashboard) string {
 func (d *dashboard) travel(g model.Grain, back bool) {
 	c := model.Travel{Grain: g, Back: back}
 	if d.showsSteps() {
-		c.Topic = d.following.Topic()
+		c.Topic, c.Earliest = d.following.Topic(), d.following.Requested()
 	}
 	d.do(c)
 }
@@ -84,8 +101,9 @@ func (d *dashboard) travel(g model.Grain, back bool) {
 func (d *dashboard) stepBack(g model.Grain) {
 	s := &d.stepper
 	s.use(g)
-	s.sentAt, s.waiting = 0, nil
-	if d.frame.Past == nil {
+	s.sentAt, s.waiting, s.approaches = 0, nil, false
+	followed := d.following.Story()
+	if atRequest := d.showsSteps() && followed.From > 0 && followed.Done(d.frame) == 0; d.frame.Past == nil && !atRequest {
 		s.backs++
 	}
 	d.travel(g, true)
@@ -95,6 +113,8 @@ func (d *dashboard) stepOn(g model.Grain) {
 	f, s := d.frame, &d.stepper
 	s.use(g)
 	switch {
+	case s.approaches && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
+		s.wait(f, g)
 	case f.Past != nil || s.backs > 0:
 		s.backs = max(0, s.backs-1)
 		d.travel(g, false)
@@ -128,7 +148,7 @@ func (s *stepper) wait(f *model.Frame, g model.Grain) {
 }
 
 // forget drops the keys that wait, because the operator has done something else.
-func (s *stepper) forget() { s.sentAt, s.waiting, s.backs = 0, nil, 0 }
+func (s *stepper) forget() { *s = stepper{size: s.size} }
 
 // catchUp takes the step of a key that has waited.
 func (d *dashboard) catchUp() {
@@ -140,7 +160,11 @@ func (d *dashboard) catchUp() {
 		return
 	}
 	s.sentAt = 0
+	s.approaches = s.approaches && !nextRecord(f).IsEffect()
 	switch {
+	case s.approaches && f.At != nil:
+		s.sentAt = f.Position
+		d.do(model.StepBy{Grain: model.EffectGrain, Position: f.Position})
 	case len(s.waiting) == 0:
 	case f.At != nil:
 		g := s.waiting[0]

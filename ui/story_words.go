@@ -19,6 +19,12 @@ const (
 	doIt
 )
 
+// of chooses the form of a verb.
+func (t tense) of(did, do string) string { return [...]string{didIt: did, doIt: do}[t] }
+
+// inMemory is what comes of a phase that neither writes nor sends anything.
+const inMemory = "Only in the controller's memory"
+
 // phaseWords are the sentences of a phase, by tense, and what comes of it. WHO stands for its members, ON
 // for " on" their brokers, and BROKERS for these alone.
 type phaseWords struct {
@@ -27,23 +33,24 @@ type phaseWords struct {
 }
 
 var wordsByState = map[graph.State]phaseWords{
-	graph.OfPartitions(model.NewPartition):            {[2]string{"Created WHO", "Create WHO"}, "Replicas and a first leader come next"},
-	graph.OfPartitions(model.OnlinePartition):         {[2]string{"Elected a leader for WHO", "Elect a leader for WHO"}, "The brokers are told who leads"},
-	graph.OfPartitions(model.OfflinePartition):        {[2]string{"Took WHO offline", "Take WHO offline"}, "Without a leader, nobody can read or write"},
+	graph.OfPartitions(model.NewPartition):            {[2]string{"Created WHO", "Create WHO"}, inMemory + "; replicas and a leader come next"},
+	graph.OfPartitions(model.OnlinePartition):         {[2]string{"Set WHO online", "Set WHO online"}, "The brokers are told who leads"},
+	graph.OfPartitions(model.OfflinePartition):        {[2]string{"Took WHO offline", "Take WHO offline"}, inMemory + "; an election follows"},
 	graph.OfPartitions(model.NonExistentPartition):    {[2]string{"Removed WHO", "Remove WHO"}, "The brokers are told, and clients can no longer read or write"},
-	graph.OfReplicas(model.NewReplica):                {[2]string{"Created WHOON", "Create WHOON"}, "A new replica can only be a follower"},
+	graph.OfReplicas(model.NewReplica):                {[2]string{"Created WHOON", "Create WHOON"}, "Their brokers are told to follow the leader"},
 	graph.OfReplicas(model.OnlineReplica):             {[2]string{"Set WHOON online", "Set WHOON online"}, "Their brokers are told who leads"},
-	graph.OfReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, "Brokers that are up stop these replicas"},
+	graph.OfReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, ""},
 	graph.OfReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The brokers delete the logs, and the controller waits for their answers"},
 	graph.OfReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Record that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
 	graph.OfReplicas(model.ReplicaDeletionIneligible): {[2]string{"Set aside WHOON, which can't be deleted now", "Set aside WHOON, which can't be deleted now"}, "The deletion can't end without them"},
-	graph.OfReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, "ZooKeeper is updated last"},
+	graph.OfReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, inMemory + "; ZooKeeper is updated next"},
 }
 
 var (
-	queuedWords  = phaseWords{[2]string{"Queued WHO for deletion", "Queue WHO for deletion"}, "Its partitions go first, then its replicas, then its znodes"}
-	deletedWords = phaseWords{[2]string{"Removed the znodes of WHO", "Forget WHO"}, "The deletion is complete"}
-	retryWords   = phaseWords{[2]string{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}, "The retry waits until their broker can delete them"}
+	queuedWords      = phaseWords{[2]string{"Queued WHO for deletion", "Queue WHO for deletion"}, "Its partitions go first, then its replicas, then its znodes"}
+	deletedWords     = phaseWords{[2]string{"Removed the znodes of WHO", "Remove the znodes of WHO"}, "The deletion is complete"}
+	firstLeaderWords = phaseWords{[2]string{"Elected a first leader for WHO", "Elect a first leader for WHO"}, "The brokers are told who leads"}
+	retryWords       = phaseWords{[2]string{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}, ""}
 )
 
 func wordsOf(p *story.Phase) phaseWords {
@@ -56,6 +63,8 @@ func wordsOf(p *story.Phase) phaseWords {
 		return phaseWords{says: [2]string{"Could not move WHO to " + t.To.Short(), "Fail to move WHO to " + t.To.Short()}}
 	case t.From.Replica == model.ReplicaDeletionIneligible && t.To.Replica == model.OfflineReplica:
 		return retryWords
+	case t.From.Partition == model.NewPartition && t.To.Partition == model.OnlinePartition:
+		return firstLeaderWords
 	default:
 		return wordsByState[t.To]
 	}
@@ -86,6 +95,14 @@ var failedElection = regexp.MustCompile(`^failed to elect leader for partition \
 
 // phaseSentence says what the phase does, without a full stop.
 func phaseSentence(p *story.Phase, when tense) string {
+	switch e := p.Election; {
+	case e != nil && !p.Rest:
+		return marked(electionSentence(e, when), e.Inferred)
+	case p.Count == 0:
+		return marked(effectSentence(p, when), p.Inferred)
+	case e != nil:
+		return marked(restOfElection(e), e.Inferred)
+	}
 	brokers, on := "the brokers", ""
 	if p.Brokers != nil {
 		brokers = brokersText(p.Brokers)
@@ -99,11 +116,50 @@ func phaseSentence(p *story.Phase, when tense) string {
 	if t := p.Member; t.Refused && t.Reason != "" {
 		text += ": " + failedElection.ReplaceAllString(t.Reason, "")
 	}
+	if p.Others > 0 && p.Moves() {
+		text += ", and " + itoa(p.Others) + " of other topics"
+	}
 	return marked(text, p.Inferred)
 }
 
+// effectSentence says a phase without members: a write, some requests, or an answer.
+func effectSentence(p *story.Phase, when tense) string {
+	send, ok := p.Effect.(*model.Send)
+	switch {
+	case ok:
+	case when == doIt || p.Failure == "":
+		return stepSentence(p.Effect, when)
+	case deletesNothing(p):
+		return "Found no " + p.Effect.(*model.Call).Ops[0].Path + " to delete"
+	default:
+		return "Tried to " + lowerFirst(stepSentence(p.Effect, doIt)) + ": " + p.Failure
+	}
+	var parts []string
+	for kind, n := range p.Requests {
+		name := model.RequestKind(kind).String()
+		switch {
+		case n == 1 && model.RequestKind(kind) == send.Request.Kind():
+			parts = append(parts, name+" to broker "+itoa(send.Broker))
+		case n > 0:
+			parts = append(parts, name+" to "+model.Plural(n, "broker"))
+		}
+	}
+	return when.of("Sent ", "Send ") + strings.Join(parts, ", ")
+}
+
+// deletesNothing tells that a phase has deleted a znode that was not there, as every new controller does.
+func deletesNothing(p *story.Phase) bool {
+	call, ok := p.Effect.(*model.Call)
+	return ok && call.Ops[0].Kind == model.OpDelete && p.Failure == model.CodeNoNode.String()
+}
+
+func lowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
+
 func phaseStyle(p *story.Phase) style {
-	if p.Member.Refused {
+	switch e := p.Election; {
+	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
+		return bad
+	case e == nil && (p.Member.Refused || p.Count == 0 && p.Failure != "" && !deletesNothing(p)):
 		return bad
 	}
 	return plain
@@ -111,7 +167,7 @@ func phaseStyle(p *story.Phase) style {
 
 // stepSentence says a step that is part of no phase.
 func stepSentence(s model.Step, when tense) string {
-	verb := func(did, do string) string { return [...]string{didIt: did, doIt: do}[when] }
+	verb := when.of
 	switch s := s.(type) {
 	case *model.Begin:
 		return verb("Began", "Handle") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
@@ -125,6 +181,10 @@ func stepSentence(s model.Step, when tense) string {
 		return verb("Sent ", "Send ") + s.Request.Kind().String() + " to broker " + itoa(s.Broker)
 	case *model.Call:
 		return callSentence(s, verb)
+	case *model.Reply:
+		if answer, ok := s.Response.(*model.ControlledShutdownResponse); ok {
+			return verb("Answered", "Answer") + " the broker that shuts down: " + shutdownAnswer(answer)
+		}
 	case *model.Elect:
 		if s.Verdict.Leader == model.NoLeader {
 			return verb("Found", "Find") + " no leader for " + s.TopicPartition.String() + ": " + s.Verdict.Why
@@ -141,6 +201,16 @@ func stepSentence(s model.Step, when tense) string {
 	return capitalized(s.String())
 }
 
+func shutdownAnswer(r *model.ControlledShutdownResponse) string {
+	switch {
+	case r.Error != model.ErrNone:
+		return r.Error.String()
+	case len(r.Remaining) > 0:
+		return "it still leads " + model.Plural(len(r.Remaining), "partition")
+	}
+	return "it may stop"
+}
+
 func callSentence(s *model.Call, verb func(did, do string) string) string {
 	if len(s.Ops) == 0 {
 		return verb("Called", "Call") + " ZooKeeper"
@@ -148,6 +218,12 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	op := s.Ops[max(0, slices.IndexFunc(s.Ops, func(o model.Op) bool { return o.Kind.Writes() }))]
 	does := cmp.Or(map[model.OpKind]string{model.OpCreate: verb("Created ", "Create "), model.OpSet: verb("Wrote ", "Write "),
 		model.OpDelete: verb("Deleted ", "Delete "), model.OpChildren: verb("Listed ", "List ")}[op.Kind], "Read ")
+	if ref := model.ParsePath(op.Path); op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode {
+		if len(s.Ops) > 1 {
+			return does + "the state of " + model.Plural(len(s.Ops), "partition")
+		}
+		return does + "the state of " + ref.TopicPartition().String()
+	}
 	if len(s.Ops) > 1 {
 		return does + op.Path + " and " + model.Plural(len(s.Ops)-1, "more znode")
 	}
@@ -155,10 +231,10 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 }
 
 // phaseBrief is a phase in the list of a topic, or of all. It names the brokers if w columns have room for them.
-func phaseBrief(p *story.Phase, topic string, w int) string {
+func phaseBrief(p *story.Phase, when tense, topic string, w int) string {
 	t := p.Member
-	if !p.Moves() || t.Refused {
-		return withoutTopic(line{told(p, didIt)}, topic, w).text()
+	if !p.Moves() || t.Refused || p.Election != nil {
+		return withoutTopic(line{told(p, when)}, topic, w).text()
 	}
 	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
 	text = marked(text, p.Inferred)

@@ -24,7 +24,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "phases", deadBroker)
 	o.play("idle|space|~PAUSED|D|'orders|enter|y|before PAUSED begin")
-	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "@1 OnlineReplica -> Offline", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
+	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "call set /brokers/topics/orders/partitions/0/state", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
 		o.play("p|" + nextIs("PAUSED", phase))
 	}
@@ -38,7 +38,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 		{"I", "begin"}, {",", "brought the topics|<|~ PAST"}} {
 		o.play(x[0] + "|" + nextIs("PAST", x[1]))
 	}
-	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "@1 OnlineReplica") + "|]|" + nextIs("PAST", "Started"))
+	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "call set") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
 	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")

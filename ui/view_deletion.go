@@ -61,21 +61,13 @@ func bestFix(f *model.Frame, topic string) *model.Fix {
 	return nil
 }
 
-// departed is the followed deletion if its topic is no longer in the queue.
-func (l *deletionList) departed(f *model.Frame) (story.Deletion, bool) {
-	x, ok := l.following.Deletion(f, l.following.Topic())
-	return x, ok && !f.Cluster().IsQueued(x.Topic)
-}
-
 // deletionDetails is how many rows the followed topic has below its own, at most: its stages, its fix, and Kafka's sets.
 const deletionDetails = 3
 
 // height is what the queue needs for a title, its first topics, and some details of the followed one.
 func (l *deletionList) height(f *model.Frame, topics, details int) int {
-	n := f.Cluster().TopicsToBeDeleted.Len()
-	if _, ok := l.departed(f); ok {
-		n++
-	}
+	departed, _ := l.following.Departed(f)
+	n := f.Cluster().TopicsToBeDeleted.Len() + len(departed)
 	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
 		details = 0
 	}
@@ -86,28 +78,28 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	now := f
 	s, f := l.shown(f)
 	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.Topic()
+	rows, more := l.following.Departed(now)
 	info := "empty"
 	if n > 0 || l.query != "" {
 		info = l.info(n)
 	} else if f.View == nil {
 		info = "not known yet"
-	} else if _, ok := l.departed(now); ok {
+	} else if rows != nil {
 		info = ""
+	}
+	if hidden := more + max(0, len(rows)-a.h+1); hidden > 0 {
+		info = strings.TrimSpace(info + " " + model.Plural(hidden, "more deletion") + " under way")
 	}
 	a = a.title("Deletion queue", focused, info)
 	if s.has(followed) && !focused {
 		l.choose(followed)
-	}
-	var rows []story.Deletion
-	if x, ok := l.departed(now); ok {
-		rows = append(rows, x)
 	}
 	details := max(0, min(deletionDetails, a.h-len(rows)-n))
 	if focused || n > 1 {
 		details = max(details, min(deletionDetails, (a.h-1)/2))
 	}
 	listed := len(rows)
-	for _, topic := range l.rows(s, a.h-len(rows)-details) {
+	for _, topic := range l.rows(s, max(0, a.h-len(rows)-details)) {
 		if x, ok := l.following.Deletion(now, topic); ok {
 			rows = append(rows, x)
 		}

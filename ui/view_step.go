@@ -19,7 +19,7 @@ type graphs struct {
 
 func (g *graphs) keys() []binding {
 	return append(stepKeys(),
-		binding{Binding: bind("details", "enter"), does: "open the next step, or list the members of the selected state or edge", footer: viewing,
+		binding{Binding: bind("details", "enter"), does: "open the next step, or list the partitions of an election, or the members of the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
 		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(moveDown)})
 }
@@ -33,6 +33,9 @@ func graphsEnterLabel(d *dashboard) string {
 	if d.offersElection() {
 		return "next demo"
 	}
+	if d.listsElection() {
+		return "partitions"
+	}
 	return "details"
 }
 
@@ -42,13 +45,21 @@ func graphsEnter(d *dashboard) {
 		d.listMembers(d.graphs.selected, d.following.Topic())
 	case d.offersElection():
 		d.startDemo(electionDemo)
+	case d.listsElection():
+		open(newChoices)(d)
 	default:
 		open(newStepDetail)(d)
 	}
 }
 
+// listsElection tells that enter lists the partitions of the election on the screen.
+func (d *dashboard) listsElection() bool {
+	e := d.election()
+	return e != nil && e.Count() > 1 && d.view == &d.graphs
+}
+
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && !d.graphs.hasSelection() && !d.offersElection() {
+	if d.frame.At == nil && !d.graphs.hasSelection() && !d.offersElection() && !d.listsElection() {
 		return "there is no next step: the controller is idle"
 	}
 	return ""
@@ -57,6 +68,9 @@ func noStep(d *dashboard) string {
 func (g *graphs) move(_ *model.Frame, m movement) { g.selected = g.selected.moved(m) }
 
 func (g *graphs) chosen(f *model.Frame) model.Subject {
+	if e := g.Election(f); e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {
+		return model.PartitionAsSubject(e.Selected.TopicPartition)
+	}
 	if !f.Cluster().KnowsTopic(g.Topic()) {
 		return model.Subject{}
 	}

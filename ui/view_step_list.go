@@ -2,6 +2,7 @@ package ui
 
 import (
 	"cmp"
+	"sort"
 	"strings"
 
 	"kstate/model"
@@ -19,23 +20,30 @@ func (d *dashboard) drawSteps(a area) {
 	if width("─ Steps ─  ─"+of) > a.w {
 		of = "of this topic"
 	}
+	first := 0
+	if e := d.election(); e != nil && s.Topic == "" {
+		first, of = sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= e.EventFirst }), "since this event"
+	}
 	a = a.title("Steps", false, of)
 	done, n := s.Done(f), len(s.Phases)
 	var upcoming story.Phase
-	if f.Past == nil && (d.pace.held || f.Pace > 0) {
+	if f.Past == nil && done == n && (d.pace.held || f.Pace > 0) {
 		upcoming = s.Upcoming(f)
 	}
-	if upcoming.Count > 0 {
+	if upcoming.Exists() {
 		n++
 	}
-	top := max(0, min(done-a.h*2/3, n-a.h))
+	top := max(first, min(done-a.h*2/3, n-a.h))
 	for i := top; i < min(n, top+a.h); i++ {
 		p, row := &upcoming, a.sub(0, i-top, a.w, 1)
 		if i < len(s.Phases) {
 			p = &s.Phases[i]
 			row.onClick(gives(model.LookAt{Record: p.First}))
 		}
-		st := phaseStyle(p)
+		st, when := phaseStyle(p), didIt
+		if i >= done {
+			when = doIt
+		}
 		switch {
 		case i == done-1:
 			st = lastEdge
@@ -50,7 +58,7 @@ func (d *dashboard) drawSteps(a area) {
 		if a.w >= timesWidth {
 			x = row.put(x, 0, faint, d.clock(cmp.Or(p.At, f.Now))+" ")
 		}
-		row.put(x, 0, st, phaseBrief(p, s.Topic, a.w-x))
+		row.put(x, 0, st, phaseBrief(p, when, s.Topic, a.w-x))
 	}
 	if n == 0 {
 		a.put(1, 0, faint, "none that kstate has seen")
@@ -67,8 +75,7 @@ func (d *dashboard) drawNextStep(a area) {
 		lines = append(lines, wrap(line{{faint, pad(" "+label, margin)}, {plain, text}}, a.w, margin)...)
 	}
 	if p := d.nextPhase(); p.Edges == nil {
-		next, _ := d.nextSentence(doIt)
-		add("does", next.text)
+		add("does", d.nextSentence(doIt, 0).text)
 	} else {
 		for _, e := range p.Edges {
 			who := e.To.Noun() + "s"
@@ -77,8 +84,8 @@ func (d *dashboard) drawNextStep(a area) {
 			}
 			add("moves", who+" "+graph.EdgeText(e.Edge))
 		}
-		if t, _ := graph.TransitionOf(f.At); t.Reason != "" {
-			add("because", t.Reason)
+		if p.Member.Reason != "" {
+			add("because", p.Member.Reason)
 		}
 	}
 	for i, name := range *cmp.Or(f.Origin, &model.Origin{}) {

@@ -1,0 +1,148 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// standing is why one replica wins an election, or is passed over.
+type standing struct {
+	broker int32
+	wins   bool
+	why    span
+}
+
+var winnerWords = [...]string{
+	0:                                "elected; the source does not show why",
+	model.OfflineStrategy:            "the first replica that is up and in sync",
+	model.OfflineUncleanStrategy:     "the first replica that is up and in sync",
+	model.ReassignStrategy:           "the first target replica that is up and in sync",
+	model.PreferredStrategy:          "the preferred (first) replica, and it is up and in sync",
+	model.ControlledShutdownStrategy: "the first replica that is in sync and not shutting down",
+}
+
+// standings has each replica of a choice: the candidates in the order in which they were considered, and then those
+// that the strategy does not look at.
+func standings(f *model.Frame, c story.Choice) (list []standing) {
+	v := &c.Verdict
+	if v.Candidates == nil {
+		return unrecordedStandings(f, c)
+	}
+	for i := range v.Candidates {
+		x := &v.Candidates[i]
+		if x.Broker == v.Leader {
+			list = append(list, winner(v))
+		} else {
+			list = append(list, standing{broker: x.Broker, why: passedOver(x, v)})
+		}
+	}
+	others := v.Recipients
+	if c.Was != nil && v.Strategy == model.ReassignStrategy {
+		others = append([]int32{c.Was.Leader}, c.Was.ISR...)
+	}
+	for _, id := range others {
+		if id == model.NoLeader || slices.ContainsFunc(list, func(x standing) bool { return x.broker == id }) {
+			continue
+		}
+		why := notConsidered(v.Strategy)
+		if c.Was != nil && c.Was.Leader == id {
+			why = "the leader so far, but " + why
+		}
+		list = append(list, standing{broker: id, why: span{plain, why}})
+	}
+	return list
+}
+
+func winner(v *model.Verdict) standing {
+	if v.Unclean {
+		return standing{v.Leader, true, span{bad, "the first that is up, but NOT in sync: records it lacks are lost"}}
+	}
+	return standing{v.Leader, true, span{good, winnerWords[v.Strategy]}}
+}
+
+func notConsidered(s model.Strategy) string {
+	if s == model.ReassignStrategy {
+		return "not a target of the reassignment"
+	}
+	return "not the preferred replica"
+}
+
+func passedOver(c *model.Candidate, v *model.Verdict) span {
+	missed := ""
+	if c.InISR && (v.Unclean || v.Leader == model.NoLeader) {
+		missed = ", although it is in the ISR"
+	}
+	switch {
+	case c.Unknown:
+		return span{warn, "not known to be up"}
+	case !c.Registered:
+		return span{bad, "down" + missed}
+	case c.OfflineDir:
+		return span{bad, "its log directory has failed" + missed}
+	case c.ShuttingDown:
+		return span{warn, "shutting down"}
+	case c.InISR:
+		return span{plain, "in sync, but later in the order"}
+	case v.Unclean:
+		return span{plain, "not in sync either, and later in the order"}
+	case v.Leader == model.NoLeader && v.Strategy == model.OfflineStrategy:
+		return span{warn, "up, but not in sync, and an unclean election is not allowed"}
+	}
+	return span{warn, "up, but not in sync"}
+}
+
+// unrecordedStandings is for a recording that has only the outcome. The order of the replicas explains a part of it.
+func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
+	v := &c.Verdict
+	replicas := f.Cluster().Assignment(c.TopicPartition).Replicas
+	won := slices.Index(replicas, v.Leader)
+	if won < 0 && v.Leader != model.NoLeader {
+		list = append(list, winner(v))
+	}
+	for i, id := range replicas {
+		why := "passed over; the source does not show why"
+		switch {
+		case i == won:
+			list = append(list, winner(v))
+			continue
+		case v.Strategy == model.PreferredStrategy && i > 0:
+			why = notConsidered(v.Strategy)
+		case v.Strategy == 0:
+		case f.Cluster().ShowsWhoIsDown() && !f.Cluster().IsLiveOrShuttingDown(id):
+			why = marked("down", true)
+		case won >= 0 && i > won && v.Strategy != model.ReassignStrategy:
+			why = marked("later in the order", true)
+		}
+		list = append(list, standing{broker: id, why: span{plain, why}})
+	}
+	return list
+}
+
+// standingLines has a line for each of at most n replicas. The winner is never left out.
+func standingLines(list []standing, n int, inferred bool) (lines []line) {
+	hidden := 0
+	for len(list) > max(n, 2) || hidden > 0 && len(list) >= max(n, 2) { // the count takes a line
+		last := len(list) - 1
+		if list[last].wins {
+			last--
+		}
+		list, hidden = slices.Delete(list, last, last+1), hidden+1
+	}
+	ids := 0
+	for _, x := range list {
+		ids = max(ids, len(itoa(x.broker)))
+	}
+	for _, x := range list {
+		mark, name := span{plain, "     "}, span{plain, "broker " + pad(itoa(x.broker), ids+keyGap)}
+		if x.wins {
+			mark, name.st = span{heading, "   ► "}, strong
+		}
+		lines = append(lines, line{mark, name, {x.why.st, marked(x.why.text, inferred && x.why.text[0] != '~')}})
+	}
+	if hidden > 0 {
+		lines = append(lines, line{{faint, "     and " + model.Plural(hidden, "more replica")}})
+	}
+	return lines
+}

@@ -1,0 +1,164 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// This file says an election in sentences.
+
+var strategyWords = [...]string{
+	model.OfflineStrategy:            "offline",
+	model.OfflineUncleanStrategy:     "unclean",
+	model.ReassignStrategy:           "reassignment",
+	model.PreferredStrategy:          "preferred",
+	model.ControlledShutdownStrategy: "controlled shutdown",
+}
+
+// strategyText is " (offline)", or empty if the strategy is not known. An election is called unclean by its outcome:
+// the offline strategy can be, and the unclean one need not be.
+func strategyText(e *story.Election) string {
+	strategy := e.Strategy
+	switch unclean := e.Tally[model.ChangesUncleanly]; {
+	case strategy == 0:
+		return ""
+	case unclean > 0 && unclean == e.Elected():
+		strategy = model.OfflineUncleanStrategy
+	case strategy == model.OfflineUncleanStrategy && e.Elected() > 0:
+		strategy = model.OfflineStrategy
+	}
+	return " (" + strategyWords[strategy] + ")"
+}
+
+// electorateText names the partition of an election, or counts them.
+func electorateText(e *story.Election, n int) string {
+	switch {
+	case e.Partial:
+		return "at least " + model.Plural(n, "partition")
+	case n == 1:
+		return e.Selected.TopicPartition.String()
+	}
+	return model.Plural(n, "partition")
+}
+
+// electionSentence says what a whole election does, without a full stop.
+func electionSentence(e *story.Election, when tense) string {
+	verb, elected, written := when.of("Elected", "Elect"), e.Elected(), e.Elected()
+	if when == didIt {
+		written -= e.Unwritten
+	}
+	var text string
+	switch {
+	case elected == 0:
+		return verb + " nobody for " + electorateText(e, e.Count()) + strategyText(e)
+	case written == 0 && e.Conflicts == elected:
+		return "Could not write " + leadersText(e) + ": the state has changed since it was read"
+	case written == 0:
+		return "Could not write " + leadersText(e) + ": ZooKeeper answered " + e.Failure(e.Selected).String()
+	case e.Count() == 1 && !e.Partial:
+		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + electorateText(e, 1) + strategyText(e)
+	case written == 1:
+		text = verb + " a leader for 1 partition" + strategyText(e)
+	default:
+		text = verb + " leaders for " + electorateText(e, written) + strategyText(e)
+	}
+	if e.Retry {
+		text += ", in a retry"
+	}
+	if n := e.Tally[model.ChangesUncleanly]; n > 0 && n < elected {
+		text += ", " + itoa(n) + " uncleanly"
+	}
+	if n := e.Tally[model.CannotChange]; n > 0 {
+		text += "; nobody for " + itoa(n) + " more"
+	}
+	if written < elected {
+		text += "; " + itoa(elected-written) + " not written"
+	}
+	return text
+}
+
+func leadersText(e *story.Election) string {
+	if e.Count() == 1 {
+		return "the leader of " + electorateText(e, 1)
+	}
+	return model.Plural(e.Elected(), "leader")
+}
+
+// electionDetail follows the sentence of a single election, if there is room.
+func electionDetail(e *story.Election) string {
+	v := &e.Selected.Verdict
+	if e.Count() > 1 || v.New == nil {
+		return ""
+	}
+	return ": " + leaderEpochText(v.New) + ", ISR " + model.IDsOrNone(v.New.ISR)
+}
+
+// leaderEpochText is the change of the leader epoch, which each election raises by one.
+func leaderEpochText(written *model.LeaderAndIsr) string {
+	return fmt.Sprintf("leader epoch %d → %d", written.LeaderEpoch-1, written.LeaderEpoch)
+}
+
+// restOfElection says the transitions that follow the write.
+func restOfElection(e *story.Election) string {
+	return "Finish the election of " + electorateText(e, e.Count())
+}
+
+// electionOutcome says what comes of an election at the brokers, and before its write also in ZooKeeper.
+func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
+	told := toldText(f, e)
+	switch {
+	case e.Elected() > 0 && whole:
+		return "That is written to ZooKeeper, and " + told
+	case e.Elected() > e.Unwritten || e.Recipients != nil && e.Elected() == 0:
+		return capitalized(told)
+	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
+		return "Nothing is written. Without a leader, nobody can read or write"
+	}
+	return "Nothing is written, and the leader stays the same"
+}
+
+// toldText names the brokers that get LeaderAndIsr. All brokers get the new metadata.
+func toldText(f *model.Frame, e *story.Election) string {
+	registered := slices.DeleteFunc(slices.Clone(e.Recipients), func(id int32) bool { return !f.Cluster().IsLiveOrShuttingDown(id) })
+	switch len(registered) {
+	case 0:
+		return "the brokers are told"
+	case 1:
+		return brokersText(registered) + " is told"
+	}
+	return brokersText(registered) + " are told"
+}
+
+// electionLoss says which records an election gives up; empty if none.
+func electionLoss(f *model.Frame, e *story.Election) string {
+	switch n := e.Tally[model.ChangesUncleanly]; {
+	case n == 0:
+		return ""
+	case e.Count() == 1:
+		return "Records can be lost; " + toldText(f, e)
+	default:
+		return model.Plural(n, "partition") + " can lose records; the brokers are told"
+	}
+}
+
+// changeText says what an election writes for one partition, or why it writes nothing.
+func changeText(c story.Choice) string {
+	v := &c.Verdict
+	switch {
+	case v.New == nil:
+		return "no candidate, so nothing is written"
+	case c.Was == nil:
+		return "leader " + itoa(v.Leader) + ", ISR " + model.IDsOrNone(v.New.ISR) + ", " + leaderEpochText(v.New)
+	}
+	change := func(was, is string) string {
+		if was == is {
+			return is
+		}
+		return was + " → " + is
+	}
+	return "leader " + change(model.LeaderName(c.Was.Leader), itoa(v.Leader)) +
+		", ISR " + change(model.IDsOrNone(c.Was.ISR), model.IDsOrNone(v.New.ISR)) + ", " + leaderEpochText(v.New)
+}

@@ -1,0 +1,158 @@
+package ui
+
+import (
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// This file is the part of the Step view that follows an election.
+
+// election is the one that the Step view shows, or nil.
+func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
+
+// drawElection shows how far an election is, and why each replica of the selected partition wins or is passed over.
+// It takes at most h rows of the area.
+func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
+	f, c := d.frame, e.Selected
+	lines := []line{electionStages(f, e)}
+	if e.Count() > 1 {
+		lines = append(lines, outcomeCounts(e, a.w))
+	}
+	lines = append(lines, choiceLine(f, e, c, a.w))
+	replicas := standings(f, c)
+	if h-1-len(lines) < len(replicas) { // the sentences below say as much as the stages
+		lines = lines[1:]
+	}
+	lines = append(lines, standingLines(replicas, h-1-len(lines), e.Inferred)...)
+	if c.Setting != "" && len(lines) < h-1 {
+		lines = append(lines, line{{faint, "   " + c.Setting}})
+	}
+	pane := a.take(1 + len(lines))
+	title := marked("Election of "+electorateText(e, e.Count())+strategyText(e), e.Inferred)
+	title = fitNames(f.Cluster(), line{{plain, title}}, pane.w-frameWidth).text()
+	pane.title(title, false, d.electionCause(e)).putLines(lines)
+	if e.Count() > 1 {
+		pane.onClick(open(newChoices))
+	}
+}
+
+// electionCause names the event of an election, and the time of one that is over.
+func (d *dashboard) electionCause(e *story.Election) string {
+	var parts []string
+	f := d.frame
+	switch all, i := f.History.Episodes, f.History.Episodes.Search(e.EventFirst); {
+	case f.Event != nil && f.Past == nil && !e.Ended():
+		parts = append(parts, eventTitle(episodeOf(f, f.Event.Event)))
+	case i < all.Len() && all.At(i).First <= e.EventFirst && all.At(i).Event != nil:
+		parts = append(parts, eventTitle(all.At(i)))
+	}
+	if f.Past == nil && e.Ended() {
+		parts = append(parts, "at "+d.clock(e.At))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func electionStages(f *model.Frame, e *story.Election) line {
+	stage := e.Stage(f)
+	done := func(text string) line { return line{{good, "✓ "}, {plain, text}} }
+	ahead := func(text string) line { return line{{faint, "○ " + text}} }
+	chosen, written, told := done("chosen"), ahead("written to ZooKeeper"), ahead("brokers told")
+	switch {
+	case stage == story.Choosing:
+		chosen = line{{warn, "● "}, {strong, "choosing"}}
+	case e.Elected() == 0:
+		chosen, written, told = line{{bad, "✗ "}, {plain, "no candidate"}}, line{{faint, "nothing to write"}}, line{{faint, "nothing to tell"}}
+	case stage == story.Chosen:
+	case e.Unwritten == e.Elected():
+		written = line{{bad, "✗ not written"}}
+	case e.Unwritten > 0:
+		written = line{{warn, "● " + itoa(e.Elected()-e.Unwritten) + " of " + itoa(e.Elected()) + " written to ZooKeeper"}}
+	default:
+		written = done("written to ZooKeeper")
+	}
+	if stage == story.Told {
+		told = done(marked("brokers told", f.Mode.Beside()))
+	}
+	l := append(line{{plain, "   "}}, chosen...)
+	l = append(append(l, span{border, " ─ "}), written...)
+	return append(append(l, span{border, " ─ "}), told...)
+}
+
+var (
+	outcomeNames  = [...]string{model.ChangesUncleanly: "unclean", model.ChangesLeader: "new leader", model.CannotChange: "no candidate", model.ElectsAgain: "same leader"}
+	outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
+)
+
+// outcomeCounts counts the partitions by outcome. If there is room, it names the brokers that are elected.
+func outcomeCounts(e *story.Election, w int) line {
+	l := line{{plain, "   "}}
+	for effect, name := range outcomeNames {
+		if n := e.Tally[effect]; n > 0 {
+			l = append(l, span{outcomeStyles[effect], name + ": " + itoa(n)}, span{plain, "   "})
+		}
+	}
+	hint := line{{keyName, "enter"}, {plain, " lists them"}}
+	if winners := "elected: " + brokersText(e.Winners) + "   "; e.Winners != nil && width(l.text()+winners+hint.text()) <= w {
+		l = append(l, span{plain, winners})
+	}
+	return append(l, hint...)
+}
+
+// choiceLine says what the election does to one partition.
+func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
+	change := span{plain, changeText(c)}
+	if code := e.Failure(c); code != model.CodeOK && e.Stage(f) >= story.Written {
+		change = span{bad, "not written: ZooKeeper answered " + code.String()}
+	}
+	return fitNames(f.Cluster(), line{{plain, "   "}, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
+}
+
+// drawChoiceList lists the first partitions of an election. A click selects one.
+func (d *dashboard) drawChoiceList(a area, e *story.Election) {
+	a = a.title("Partitions of this election", false, itoa(e.Count()))
+	shown := 0
+	for _, list := range e.Choices {
+		for _, c := range list {
+			if shown == a.h-1 && e.Count() > a.h {
+				a.put(3, shown, faint, "and "+itoa(e.Count()-shown)+" more")
+				return
+			}
+			row := a.sub(0, shown, a.w, 1)
+			row.putLine(0, choiceLine(d.frame, e, c, a.w))
+			if c.Elect == e.Selected.Elect {
+				row.put(1, 0, heading, "►")
+			}
+			row.onClick(func(*dashboard) { e.Selected = c })
+			shown++
+		}
+	}
+}
+
+// newChoices lists the partitions of the election by outcome. The Step view then explains the one that is chosen.
+func newChoices(d *dashboard) dialog {
+	e := d.election()
+	m := &menu{name: "Partitions of this election", yes: "explain"}
+	if d.frame.At != nil {
+		m.items = append(m.items, menuItem{text: "the next step in full", yes: "open", do: outcome{close: 1, open: newStepDetail(d)}})
+	}
+	for effect, list := range e.Choices {
+		if len(list) == 0 {
+			continue
+		}
+		heading := capitalized(outcomeNames[effect]) + ": " + itoa(e.Tally[effect])
+		if len(list) < e.Tally[effect] {
+			heading += "; these are the first " + itoa(len(list)) + ", and the records (v) have all"
+		}
+		m.head(heading)
+		for _, c := range list {
+			if c.Elect == e.Selected.Elect {
+				m.at = len(m.items)
+			}
+			m.items = append(m.items, menuItem{text: c.TopicPartition.String(), note: changeText(c),
+				do: outcome{close: 1, then: func(*dashboard) { e.Selected = c }}})
+		}
+	}
+	return m
+}
