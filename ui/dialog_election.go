@@ -23,11 +23,11 @@ type method struct {
 }
 
 var methods = []method{
-	{"preferred", "preferred leader election", "Give each partition back to its first replica, if that is in sync.", model.PreferredStrategy, 0},
-	{"offline", "offline leader election", "Elect the first replica that is up and in sync, as when a leader fails.", model.OfflineStrategy, 0},
-	{"unclean", "unclean leader election", "Give offline partitions a leader, even one that lacks records.", model.OfflineUncleanStrategy, 0},
-	{"reassign", "reassign leader election", "Elect the first new replica that is in sync, as after a reassignment.", model.ReassignStrategy, 0},
-	{"controlled shutdown", "controlled shutdown leader election", "Elect the first replica in sync whose broker is not shutting down.", model.ControlledShutdownStrategy, 0},
+	{"preferred", "preferred leader election", "Kafka uses it to balance the leaders: it elects the first replica, if in sync.", model.PreferredStrategy, 0},
+	{"offline", "offline leader election", "Kafka uses it when a leader fails: the first replica that is up and in sync.", model.OfflineStrategy, 0},
+	{"unclean", "unclean leader election", "Kafka uses it, if allowed, when no in-sync replica is up: records can be lost.", model.OfflineUncleanStrategy, 0},
+	{"reassign", "reassign leader election", "Kafka uses it when a move removes the leader: the first target that is in sync.", model.ReassignStrategy, 0},
+	{"controlled shutdown", "controlled shutdown leader election", "Kafka uses it when a leader shuts down: the first in-sync replica that stays.", model.ControlledShutdownStrategy, 0},
 	{"balance", "balance leaders", "Spread the leaders evenly over the brokers, with the fewest changes.", 0, model.BalanceLeaders},
 	{"drain", "drain brokers or a rack", "Take all leaders off some brokers or a rack, and keep them off.", 0, model.DrainLeaders},
 	{"restore", "restore leaders", "Put the leaders back where they were before the last balance or drain.", 0, model.RestoreLeaders},
@@ -269,12 +269,14 @@ func (e *election) turn(method int) {
 	e.forget()
 }
 
-// offered are the chosen method, and those that can help now. The controller runs three of Kafka's strategies by
-// itself whenever they help. The palette has all methods.
+// offered are the chosen method, and those that can help now. kstate's own controller runs any of Kafka's strategies
+// on request; another one runs three of them only by itself. The palette has all methods.
 func (e *election) offered(f *model.Frame) (list []int) {
 	for i, m := range methods {
 		helps := m.goal != 0 || m.strategy == model.PreferredStrategy
 		switch changes, counted := e.changes[m.strategy]; {
+		case m.goal == 0 && !f.Mode.Beside():
+			helps = true
 		case m.strategy == model.OfflineUncleanStrategy:
 			helps = changes > 0 || !counted && f.Cluster().PartitionCounts[model.OfflinePartition] > 0
 		case m.goal == model.RestoreLeaders:
@@ -312,7 +314,9 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
 		return outcome{open: e.targetForm()}
 	case s == "y":
-		return e.run(d)
+		return e.run(d, false)
+	case s == stepThroughKey.Key && canStepThrough(d):
+		return e.run(d, true)
 	case turnOf(k) != 0:
 		offered := e.offered(d.frame)
 		at := max(0, slices.Index(offered, e.method)) + turnOf(k)
@@ -371,18 +375,33 @@ func (e *election) startable(d *dashboard) int32 {
 	return model.NoBroker
 }
 
-// run gives the command that was previewed, or on a real cluster confirms its plan.
-func (e *election) run(d *dashboard) outcome {
+var stepThroughKey = key.Help{Key: "s", Desc: "step"}
+
+// canStepThrough tells that the controller is kstate's own, and can be paused.
+func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Beside() && !d.frame.Mode.Replays() }
+
+// run gives the command that was previewed, or on a real cluster confirms its plan. If it is stepped, the
+// controller pauses first.
+func (e *election) run(d *dashboard, stepped bool) outcome {
 	c := e.forecast
-	switch {
-	case !e.sight.agrees():
-		e.message = span{warn, "Nothing was done: y came before the preview was complete. Press it again."}
+	switch refusal := e.refusal(d); {
+	case refusal != "":
+		e.message = span{warn, "Nothing was done: " + refusal + "."}
+	case !e.sight.agrees() || c == nil:
+		e.message = span{warn, "Nothing was done: the key came before the preview was complete. Press it again."}
 	case cannotWrite(d) != "":
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
+	case e.consent != nil && stepped:
+		return pauseFirst(d, e.confirm(d))
 	case e.consent != nil:
 		return e.confirm(d)
 	case c.run == nil:
 		e.message = span{plain, "There is nothing to do."}
+	case stepped:
+		return outcome{close: 1, then: func(d *dashboard) {
+			d.stepThrough()
+			d.do(c.run)
+		}}
 	case d.frame.Run == model.Paused: // nothing happens until the operator steps
 		return outcome{close: 1, command: c.run}
 	default:
@@ -436,6 +455,9 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	}
 	if c := e.forecast; c != nil && c.run != nil && cannotWrite(d) == "" && (e.consent == nil || e.consent.asking()) {
 		keys = append(keys, key.Help{Key: "y", Desc: c.verb})
+		if canStepThrough(d) {
+			keys = append(keys, stepThroughKey)
+		}
 	}
 	if e.planReady() {
 		keys = append(keys, key.Help{Key: "p", Desc: "plan"})

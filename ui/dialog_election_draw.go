@@ -79,13 +79,19 @@ func (e *election) remark(d *dashboard) span {
 
 // drawMethods shows the methods on offer and what the chosen one means, and returns the area below.
 func (e *election) drawMethods(a area, f *model.Frame) area {
-	const countsWidth = 140 // from which the counts fit into the same row
+	const (
+		strategiesWidth = 75  // from which Kafka's strategies fit into one row
+		countsWidth     = 160 // from which all methods do, with their counts
+	)
 	counted := a.w >= countsWidth && *e.scope() == e.rowScope
 	offered := e.offered(f)
 	names := make([]string, len(offered))
 	for i, number := range offered {
 		m := methods[number]
-		names[i] = m.name
+		names[i] = itoa(number+1) + " " + m.name
+		if a.w < strategiesWidth {
+			names[i] = strings.Replace(names[i], "controlled ", "", 1)
+		}
 		if n, known := e.changes[m.strategy]; known && counted {
 			names[i] += ": " + itoa(n)
 		}
@@ -94,7 +100,7 @@ func (e *election) drawMethods(a area, f *model.Frame) area {
 	if e.method != undecided {
 		a.put(0, 0, faint, methods[e.method].means)
 	}
-	if a.h < 2*reasonsRows {
+	if a.h < viewHeight {
 		return a.below(1)
 	}
 	return a.below(2)

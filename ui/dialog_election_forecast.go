@@ -22,6 +22,10 @@ type forecast struct {
 	verb string        // what that does
 	harm string        // what it loses or breaks; empty if nothing
 
+	unadvised      int // new leaders to which there is an objection
+	firstUnadvised model.TopicPartition
+	objection      string // to the leader of that one
+
 	atRisk []model.TopicPartition // a few of those that lose records
 	better *model.PreviewResult   // the first for which another replica would lose less; may be nil
 }
@@ -126,14 +130,14 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 	return c
 }
 
-// checkLeader notes the first objection to a new leader.
+// checkLeader notes an objection to a new leader.
 func (c *forecast) checkLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
-	if c.harm != "" {
+	why := objectionToReplica(f, tp, broker)
+	if why == "" {
 		return
 	}
-	if why := objectionToReplica(f, tp, broker); why != "" {
-		c.harm = fmt.Sprintf("Not advised for %s: %s. ", tp, why)
-		c.risk = append(c.risk, span{bad, c.harm})
+	if c.unadvised++; c.unadvised == 1 {
+		c.firstUnadvised, c.objection = tp, why
 	}
 }
 
@@ -142,6 +146,12 @@ func (c *forecast) judge(f *model.Frame) {
 	add := func(text string) {
 		c.risk = append(c.risk, span{bad, text + " "})
 		c.harm += text + " "
+	}
+	switch {
+	case c.unadvised == 1:
+		add(fmt.Sprintf("Not advised for %s: %s.", c.firstUnadvised, c.objection))
+	case c.unadvised > 1:
+		add(fmt.Sprintf("Not advised for %d partitions, such as %s: %s.", c.unadvised, c.firstUnadvised, c.objection))
 	}
 	if g := &c.groups[0]; g.effect == model.ChangesUncleanly {
 		add(model.LossText([]model.TopicPartition{g.row(f, 0).TopicPartition}, g.count))

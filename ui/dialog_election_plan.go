@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kstate/model"
 )
 
@@ -65,7 +67,7 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 	p := e.consent.plan
 	switch {
 	case p == nil:
-		if why := d.toldSince(e.consent.seen, model.Warn); why != "" {
+		if why := e.refusal(d); why != "" {
 			return append(risk, span{warn, "No plan: " + why + "."}), c.warnings
 		}
 		return append(risk, span{faint, "Testing it on a copy …"}), c.warnings
@@ -86,6 +88,14 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 	return risk, warnings
 }
 
+// refusal is why the plan that was asked for will not come; empty if it has come, or still may.
+func (e *election) refusal(d *dashboard) string {
+	if e.consent == nil || e.consent.plan != nil {
+		return ""
+	}
+	return d.toldSince(e.consent.seen, model.Warn)
+}
+
 // confirm agrees to the plan if y is enough, and all its warnings were on the screen. Otherwise it opens the plan.
 func (e *election) confirm(d *dashboard) outcome {
 	c := e.consent
@@ -102,3 +112,22 @@ func (e *election) confirm(d *dashboard) outcome {
 
 // planReady tells that the plan has come.
 func (e *election) planReady() bool { return e.consent != nil && e.consent.plan != nil }
+
+// steppedConsent is the confirmation of an election that the operator steps through.
+type steppedConsent struct{ *consent }
+
+func (c steppedConsent) press(d *dashboard, k tea.KeyPressMsg) outcome {
+	return pauseFirst(d, c.consent.press(d, k))
+}
+
+// pauseFirst pauses the controller before it gets a confirmed plan, and not earlier: the operator may still cancel.
+func pauseFirst(d *dashboard, o outcome) outcome {
+	if _, agreed := o.command.(model.Consent); agreed {
+		d.stepThrough()
+		return outcome{close: 1, command: o.command}
+	}
+	if c, asks := o.open.(*consent); asks {
+		o.open = steppedConsent{c}
+	}
+	return o
+}

@@ -92,3 +92,31 @@ func TestAPlanOfManyLeadersGoesByTopic(t *testing.T) {
 	}
 	holds(t, "the details", s.typed("tab").text(), "orders-9: leader 1 -> 2")
 }
+
+// On a real cluster, s takes the same confirmation as y, and pauses the controller only once that is given.
+func TestSConfirmsAndPauses(t *testing.T) {
+	control := func(risk model.Risk) *screen {
+		return plannedElection(func(f *model.Frame) { f.Mode, f.Plan.Risk = model.ControlMode, risk })
+	}
+	if s := control(model.NoDataLoss).typed("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.topDialog() != nil {
+		t.Errorf("without a loss: %#v\n%s", s.commands, s.text())
+	}
+	s := control(model.MayLoseData).typed("s")
+	if holds(t, "with a loss", s.text(), "To confirm, type all"); len(s.commands) != 2 {
+		t.Errorf("before the name: %#v", s.commands)
+	}
+	if s.typed("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
+		t.Errorf("after the name: %#v", s.commands)
+	}
+	if s := plannedElection(func(*model.Frame) {}).typed("s"); len(s.commands) != 2 {
+		t.Errorf("Kafka's own controller cannot be stepped: %#v", s.commands)
+	}
+}
+
+func TestYRepeatsWhyThereIsNoPlan(t *testing.T) {
+	s := plannedElection(func(f *model.Frame) {
+		f.Plan = nil
+		f.Notices.Add(testNow, model.Error, "the brokers do not answer")
+	})
+	holds(t, "y", s.typed("y").text(), "Nothing was done: the brokers do not answer.")
+}

@@ -46,11 +46,11 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 		})
 		o.typed("esc")
 	}
-	o.play(`V|~\[balance\].*8 leaders will change.*No data loss.*broker 1 +12 → +4|y`)
+	o.play(`V|~\[6 balance\].*8 leaders will change.*No data loss.*broker 1 +12 → +4|y`)
 	leads(4, 4, 4)
 	o.play(`3|down|:|'drain|enter|~Drain broker 2.*4 leaders will change|y`)
 	leads(6, 0, 6)
-	o.play(`V|~from before: drain broker 2.*\[restore\].*4 leaders will change|y`)
+	o.play(`V|~from before: drain broker 2.*\[8 restore\].*4 leaders will change|y`)
 	leads(4, 4, 4)
 	o.play(`1|V|9|'3|enter|~Make broker 3 the leader of all partitions.*8 leaders will change|y`)
 	leads(0, 0, 12)
@@ -96,5 +96,5 @@ func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}
 	s.setFrame(&f)
-	holds(t, "drained", s.previewed().text(), "[preferred]", "If you have drained broker 2, run kstate elect restore.")
+	holds(t, "drained", s.previewed().text(), "[1 preferred]", "If you have drained broker 2, run kstate elect restore.")
 }

@@ -72,7 +72,7 @@ func onlyUncleanHelps() *model.Frame {
 
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
 	s := newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed()
-	holds(t, "the strategy that helps", s.text(), "[unclean]")
+	holds(t, "the strategy that helps", s.text(), "[3 unclean]")
 	holds(t, "3 and y", s.typed("3", "y").text(), "Changing leaders")
 }
 
@@ -92,11 +92,11 @@ func TestTheElectionDialog(t *testing.T) {
 
 func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	s := newScreen(electionFrame(), 80, 24).typed("V").previewed()
-	holds(t, "preferred", s.text(), "[preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
+	holds(t, "preferred", s.text(), "[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
 	if s.typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
 		t.Errorf("V y gives %#v", s.given())
 	}
-	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[unclean]", "orders-0 loses records.")
+	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 loses records.")
 	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
 	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 are already right.", "There is nothing to do.")
 	holds(t, "offline, when healthy", healthy.typed("2").previewed().text(), "No leader would change.", "Same leader, new leader epoch: 6")

@@ -53,8 +53,7 @@ func (t *tabbed) keys(d *dashboard) []key.Help {
 }
 
 // drawChoices shows what ← and → go through, in as many rows as that takes, and returns the area below.
-// If they have numbers, which count from 0, a click on one presses its number. These are not drawn, because
-// a choice keeps its number while others come and go.
+// If they have numbers, which count from 0, a click on one presses its number.
 func drawChoices(a area, names []string, chosen int, numbers []int) area {
 	x := 0
 	for i, name := range names {

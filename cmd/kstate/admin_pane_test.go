@@ -94,7 +94,7 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	journal := filepath.Join(t.TempDir(), "session.journal")
 	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--journal", journal)
 	p.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))
-	p.follow([][]string{{"3", "ENDPOINTS"}, {"V", "balance   drain"}, {"7", "y move"}, {"y", "changed as planned", "broker 1  2 → 0"},
+	p.follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y move"}, {"y", "changed as planned", "broker 1  2 → 0"},
 		{"1", "broker 1 is drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
 	beside.await(testTimeout, "one event", holding("reordered: 2 leaders moved", "1 event"))
 	p.follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "2 events"}})

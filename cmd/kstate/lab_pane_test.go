@@ -279,7 +279,7 @@ func TestAnElectionByKeys(t *testing.T) {
 	p.await(testTimeout, "the partitions", holding("clicks-0"))
 	p.keys("Home")
 	p.asked("V", "Elect leaders", "3")
-	p.await(testTimeout, "the preview", holding("[unclean]", "none → 2", "clicks-0 loses records"))
+	p.await(testTimeout, "the preview", holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
 	p.keys("y")
 	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
 		for i := range st.Partitions {
