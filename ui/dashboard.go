@@ -154,8 +154,8 @@ func (d *dashboard) changeCluster() {
 	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
 	d.records.narrow(nil)
 	d.following.Restart()
-	d.stepper.forget()
-	if !d.inDemo(productionDemo) { // which begins with a reset
+	if !d.demoPrepares() { // a demo begins with a reset
+		d.stepper.forget()
 		d.demo = nil
 	}
 	d.trends = healthTrends{}

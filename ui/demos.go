@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // demo is an entry of the lab's first screen. The first three show the uses of kstate, and each leads to the next.
@@ -23,69 +24,129 @@ const productionScenario = "production"
 // demoRun is a demo that has been started.
 type demoRun struct {
 	demo
+	resets   int    // of the lab before; the demo begins when the next one is ready
+	begun    bool   // it has
 	deleting string // the topic of deletionDemo, until it is gone
+	electing bool   // the election of electionDemo is being stepped
+	over     bool   // its steps have all been taken
 }
 
 func (d *dashboard) inDemo(x demo) bool { return d.demo != nil && d.demo.demo == x }
 
-// demoDeletes tells that the deletion of the first demo is under way.
-func (d *dashboard) demoDeletes() bool { return d.demo != nil && d.demo.deleting != "" }
+// demoPrepares tells that a demo waits for its new lab.
+func (d *dashboard) demoPrepares() bool { return d.demo != nil && !d.demo.begun }
 
-// offersElection tells that the first demo has ended, and enter starts the second.
-func (d *dashboard) offersElection() bool {
-	return d.inDemo(deletionDemo) && !d.demoDeletes() && d.frame.Past == nil && d.view == &d.graphs && !d.graphs.hasSelection()
+// demoDeletes tells that the deletion of the first demo is under way, or about to be.
+func (d *dashboard) demoDeletes() bool { return d.inDemo(deletionDemo) && !d.demo.over }
+
+// offersNextDemo tells that a demo has been stepped to its end, and enter starts the next.
+func (d *dashboard) offersNextDemo() bool {
+	return d.demo != nil && d.demo.over && d.frame.Past == nil && d.view == &d.graphs && !d.graphs.hasSelection()
+}
+
+// reset is the command that gives a demo its new lab.
+func (x demo) reset() model.Command {
+	if x == productionDemo {
+		return model.ResetLab{Scenario: productionScenario}
+	}
+	return model.ResetLab{Plain: true}
 }
 
 func (d *dashboard) startDemo(x demo) {
 	if x == moreExercises {
-		open(newPicker)(d)
+		open(newExercisePicker)(d)
 		return
 	}
-	d.demo = &demoRun{demo: x}
+	d.do(model.LookAt{Record: model.Now})
+	d.do(x.reset())
+	d.awaitDemo(x)
+}
+
+// awaitDemo is called once the demo's lab has been asked for.
+func (d *dashboard) awaitDemo(x demo) {
+	d.demo = &demoRun{demo: x, resets: d.frame.Resets}
 	d.home.demo = x + 1
-	d.show(&d.home)
+	d.stepper = stepper{size: model.EffectGrain}
 	d.following.Follow(d.frame, "", false)
-	switch x {
+	d.graphs.selected = graphItem{}
+	if x == deletionDemo {
+		d.show(&d.graphs)
+	} else {
+		d.show(&d.home)
+	}
+}
+
+// followDemo takes a demo on. It ends when the operator turns away.
+func (d *dashboard) followDemo() {
+	switch f, run := d.frame, d.demo; {
+	case run == nil || f.Past != nil:
+	case !run.begun:
+		d.beginDemo()
+	case run.over && !d.showsSteps():
+		d.demo = nil
+	case run.over:
+	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.electing && d.electionIsTold():
+		run.over = true
+		d.do(model.Continue{})
+	case run.demo == electionDemo && !run.electing && len(d.dialogs) == 0:
+		d.demo = nil
+	}
+}
+
+func (d *dashboard) electionIsTold() bool {
+	e := d.election()
+	return e != nil && e.Strategy == model.PreferredStrategy && e.Stage(d.frame) == story.Told
+}
+
+// beginDemo waits until the controller of the new lab has brought its partitions online.
+func (d *dashboard) beginDemo() {
+	f, run := d.frame, d.demo
+	v := f.Cluster()
+	switch {
+	case f.Resets == run.resets:
+		return
+	case run.demo == productionDemo:
+		d.do(model.Continue{})
+	case f.Run == model.Paused: // the lab was started with --paused
+		d.do(model.Continue{})
+		return
+	case !f.Controller.Self || f.At != nil || awaitsAnswer(f) || v.PartitionCounts[model.OnlinePartition] < max(1, v.PartitionCount()):
+		return
+	}
+	run.begun = true
+	switch run.demo {
 	case deletionDemo:
 		d.showDeletion()
 	case electionDemo:
 		d.showElection()
-	default:
-		d.do(model.Continue{})
-		d.do(model.ResetLab{Scenario: productionScenario})
-	}
-}
-
-// followDemo lets the controller run again once the deletion is over. A demo ends when the operator turns away.
-func (d *dashboard) followDemo() {
-	switch f := d.frame; {
-	case d.inDemo(electionDemo) && len(d.dialogs) == 0:
-		d.demo = nil
-	case !d.inDemo(deletionDemo) || f.Past != nil:
-	case !d.demoDeletes() && !d.showsSteps():
-		d.demo = nil
-	case d.demoDeletes() && !f.Cluster().KnowsTopic(d.demo.deleting):
-		d.demo.deleting = ""
-		d.do(model.Continue{})
 	}
 }
 
 // demoHint says which key takes the demo on; nil if there is none, or a dialog says it.
 func (d *dashboard) demoHint() line {
-	press := func(key, does string) line {
-		return line{{heading, "Demo " + itoa(int(d.demo.demo)+1) + " of 3: "}, {strong, "press "}, {keyName, key}, {strong, " " + does}}
+	f, run := d.frame, d.demo
+	if run == nil {
+		return nil
 	}
-	switch f := d.frame; {
-	case d.offersElection():
-		return press("enter", "for the next demo: elect the preferred leaders")
-	case d.demoDeletes() && !d.showsSteps():
-		return press("4", "to return to the deletion")
-	case d.demoDeletes() || d.inDemo(deletionDemo) && f.Past != nil && d.showsSteps():
+	title := span{heading, "Demo " + itoa(int(run.demo)+1) + " of 3: "}
+	press := func(key, does string) line {
+		return line{title, {strong, "press "}, {keyName, key}, {strong, " " + does}}
+	}
+	switch stepped := d.demoDeletes() || run.electing && !run.over; {
+	case d.offersNextDemo():
+		return press("enter", "for the next demo: "+lowerFirst(demoMenu(f)[run.demo+1].name))
+	case !run.begun:
+		return line{title, {faint, "starting a new lab …"}}
+	case stepped && !d.showsSteps():
+		return press("4", "to return to the steps")
+	case run.demo == deletionDemo && d.showsSteps():
 		return press("→", "for the controller's next step, until the topic is gone")
-	case !d.inDemo(productionDemo) || f.Scenario == nil || f.Scenario.Name != productionScenario || !f.Scenario.Ready:
+	case run.electing && d.showsSteps():
+		return press("→", "to let the controller write its choice, and tell the brokers")
+	case run.demo != productionDemo || f.Scenario == nil || !f.Scenario.Ready:
 		return nil
 	case f.Scenario.Reached:
-		return line{{heading, "That was the last demo. "}, {plain, "Your own cluster: "}, {strong, ownCluster}}
+		return line{{heading, "That was the last demo; "}, {keyName, "x"}, {plain, " lists all. Try: "}, {strong, ownCluster}}
 	}
 	return press("2", "for the worst topics, w for the cause, f for the fix")
 }
@@ -99,7 +160,8 @@ func (d *dashboard) showDeletion() {
 		}
 	}
 	if largest == nil {
-		d.say(model.Info, "there is no small topic to delete; C creates one, and X resets the lab")
+		d.say(model.Info, "there is no small topic to delete; C creates one")
+		d.demo = nil
 		return
 	}
 	d.demo.deleting = largest.Name
@@ -107,21 +169,18 @@ func (d *dashboard) showDeletion() {
 	d.do(model.DeleteTopic{Topic: largest.Name})
 }
 
-// electionTopic gives each broker some partitions to lead, whatever was deleted before.
+// electionTopic gives each broker some partitions to lead.
 const electionTopic = "payments"
 
 // showElection restarts a broker first, so that there is something to elect.
 func (d *dashboard) showElection() {
 	f := d.frame
-	d.do(model.Continue{})
 	live := f.Cluster().Brokers()
 	if len(live) < 2 {
 		open(newElection)(d)
 		return
 	}
-	if !f.Cluster().KnowsTopic(electionTopic) {
-		d.do(model.CreateTopic{Topic: electionTopic, Partitions: 6 * len(live), ReplicationFactor: min(usualFactor, len(live))})
-	}
+	d.do(model.CreateTopic{Topic: electionTopic, Partitions: 6 * len(live), ReplicationFactor: min(usualFactor, len(live))})
 	says := question{name: "Restarting broker " + itoa(live[0].ID),
 		lines: []string{"It hands its leaders to the other brokers.", "When it is back, an election can return them."}}
 	d.settle(outcome{open: &restarting{question: says, before: live[0]}})
@@ -151,7 +210,7 @@ func (r *restarting) follow(d *dashboard) {
 	}
 	if f.Attention != nil && f.Attention.UnderReplicated == 0 { // the election begins on what the findings call for
 		e := electionOf(d, undecided, model.Scope{})
-		e.message = span{heading, "Demo 2 of 3: broker " + itoa(id) + " has restarted; press y to give it its leaders back"}
+		e.message = span{heading, "Demo 2 of 3: broker " + itoa(id) + " has restarted; press s to step through the election"}
 		d.settle(outcome{close: 1, open: e})
 	}
 }

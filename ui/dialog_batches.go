@@ -129,7 +129,7 @@ func (b *batches) press(d *dashboard, k tea.KeyPressMsg) outcome {
 
 func (b *batches) keys(d *dashboard) []key.Help {
 	if d.inDemo(electionDemo) {
-		return []key.Help{{Key: "enter", Desc: "next demo: find what is wrong, in a new lab"}, closeKey}
+		return []key.Help{{Key: "enter", Desc: "next demo: find what is wrong"}, closeKey}
 	}
 	if b.running() {
 		return []key.Help{stopKey, {Key: "esc", Desc: "close; V shows it again"}}

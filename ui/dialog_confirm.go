@@ -79,6 +79,9 @@ func describeChange(c model.Command) (lines []string) {
 		}
 		return lines
 	case model.ResetLab:
+		if c.Plain {
+			return []string{"replace everything in the lab with a new cluster"}
+		}
 		return []string{"replace everything in the lab with " + cmp.Or(c.Scenario, "its initial state")}
 	case model.CreateTopic: // its assignment can fill the screen
 		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d", c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}

@@ -29,7 +29,7 @@ func TestTheHelpHasTwentyKeysAndFits(t *testing.T) {
 
 func TestThePaletteFindsCommands(t *testing.T) {
 	for text, want := range map[string]string{"": "elect", "preferred": "preferred leader election", "leader election": "preferred leader election",
-		"unclean le": "unclean leader election", "kill -9": "kill", "automatic balancer": "leadership", "balance": "balance leaders", "orders": "topic orders"} {
+		"unclean le": "unclean leader election", "strateg": "preferred leader election", "kill -9": "kill", "automatic balancer": "leadership", "balance": "balance leaders", "orders": "topic orders"} {
 		p := newScreen(troubleFrame(), 80, 24).typed(":", "'"+text).topDialog().(*palette)
 		if len(p.items) == 0 || p.items[0].text != want {
 			t.Errorf("%q finds %+v first, want %q", text, p.items[:min(1, len(p.items))], want)

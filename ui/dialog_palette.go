@@ -50,7 +50,11 @@ func newPalette(d *dashboard) dialog {
 		}
 	}
 	for i, m := range methods {
-		addKey(&binding{Binding: bind(m.command, "V"), does: m.means, disabled: cannotKnow, run: func(d *dashboard) {
+		does := m.means
+		if m.goal == 0 {
+			does = "strategy " + itoa(i+1) + ". " + does
+		}
+		addKey(&binding{Binding: bind(m.command, "V"), does: does, disabled: cannotKnow, run: func(d *dashboard) {
 			scope := model.Scope{}
 			if m.goal == model.NamedLeader {
 				scope = scopesOf(d.row())[0]
@@ -59,6 +63,11 @@ func newPalette(d *dashboard) dialog {
 			d.settle(outcome{open: e})
 			d.settle(e.begin())
 		}})
+	}
+	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {
+		item := demoItem(d.frame, x)
+		item.text, item.note = "demo "+itoa(int(x)+1), pad("x", helpKey)+lowerFirst(item.text)
+		p.all = append(p.all, item)
 	}
 	for _, c := range d.healthCounts() {
 		add(c.text, pad("", helpKey)+"list these "+itoa(c.n), "", c.open)

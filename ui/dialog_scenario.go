@@ -88,21 +88,42 @@ func (e *exercise) keys(*dashboard) []key.Help {
 	return []key.Help{{Key: "h", Desc: "hint"}, {Key: "s", Desc: "solution"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
 }
 
-// newPicker lists the scenarios. After a goal was reached, the next one is selected.
-func newPicker(d *dashboard) dialog {
+// newPicker lists the demos and the scenarios. After a goal was reached, the next one is selected.
+func newPicker(d *dashboard) dialog { return pickerOf(d) }
+
+// newExercisePicker is newPicker with the first scenario selected.
+func newExercisePicker(d *dashboard) dialog {
+	m := pickerOf(d)
+	m.at = max(m.at, len(m.items)-len(d.frame.Scenarios))
+	return m
+}
+
+func pickerOf(d *dashboard) *menu {
 	f := d.frame
-	m := &menu{name: "Scenarios", yes: "start", about: []line{{{faint, "A scenario replaces everything in the lab."}}}}
+	m := &menu{name: "Demos and scenarios", yes: "start", about: []line{{{faint, "Each replaces everything in the lab."}}}}
+	m.head("Demos")
+	for x := range moreExercises {
+		m.items = append(m.items, demoItem(f, x))
+	}
+	m.head("Scenarios")
+	first := len(m.items)
 	for i, s := range f.Scenarios {
 		m.add(s.Title, "", model.ResetLab{Scenario: s.Name})
-		m.items[i].do.then = show(&d.home)
-		if f.Scenario != nil && f.Scenario.Name == s.Name {
-			m.at = i
-			if f.Scenario.Reached {
-				m.items[i].note, m.at = "✓", (i+1)%len(f.Scenarios)
-			}
+		item := &m.items[first+i]
+		item.do.then = show(&d.home)
+		if f.Scenario == nil || f.Scenario.Name != s.Name || d.demo != nil {
+			continue
+		}
+		m.at = first + i
+		if f.Scenario.Reached {
+			item.note, m.at = "✓", first+(i+1)%len(f.Scenarios)
 		}
 	}
 	return m
+}
+
+func demoItem(f *model.Frame, x demo) menuItem {
+	return menuItem{text: demoMenu(f)[x].name, do: outcome{close: 1, command: x.reset(), then: func(d *dashboard) { d.awaitDemo(x) }}}
 }
 
 func noScenarios(d *dashboard) string {

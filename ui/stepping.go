@@ -45,6 +45,9 @@ func (d *dashboard) stepThrough() {
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}
 	d.stepper = stepper{size: model.EffectGrain, approaches: true}
+	if d.inDemo(electionDemo) {
+		d.demo.electing = true
+	}
 }
 
 // keyWaitMillis is for how long a key waits for a controller that is idle: a watch may be about to fire.
@@ -113,6 +116,8 @@ func (d *dashboard) stepOn(g model.Grain) {
 	f, s := d.frame, &d.stepper
 	s.use(g)
 	switch {
+	case d.demoPrepares():
+		s.wait(f, g)
 	case s.approaches && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
 		s.wait(f, g)
 	case f.Past != nil || s.backs > 0:
@@ -156,7 +161,7 @@ func (d *dashboard) catchUp() {
 	if f.Past != nil {
 		s.backs = 0
 	}
-	if f.Run != model.Paused || f.Past != nil || f.Position == s.sentAt {
+	if f.Run != model.Paused || f.Past != nil || f.Position == s.sentAt || d.demoPrepares() {
 		return
 	}
 	s.sentAt = 0

@@ -30,7 +30,7 @@ func graphsEnterLabel(d *dashboard) string {
 	if d.graphs.hasSelection() {
 		return "members"
 	}
-	if d.offersElection() {
+	if d.offersNextDemo() {
 		return "next demo"
 	}
 	if d.listsElection() {
@@ -43,8 +43,8 @@ func graphsEnter(d *dashboard) {
 	switch {
 	case d.graphs.hasSelection():
 		d.listMembers(d.graphs.selected, d.following.Topic())
-	case d.offersElection():
-		d.startDemo(electionDemo)
+	case d.offersNextDemo():
+		d.startDemo(d.demo.demo + 1)
 	case d.listsElection():
 		open(newChoices)(d)
 	default:
@@ -59,7 +59,7 @@ func (d *dashboard) listsElection() bool {
 }
 
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && !d.graphs.hasSelection() && !d.offersElection() && !d.listsElection() {
+	if d.frame.At == nil && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
 		return "there is no next step: the controller is idle"
 	}
 	return ""

@@ -34,7 +34,7 @@ func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("enter|" + strings.Repeat("right|", 10) + `~9 of 9 +deleted.*orders is deleted|~RUNNING  `)
-	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove 9 replicas from memory|.|~RUNNING|1|~► Elect the preferred")
+	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove the znodes of orders|.|~RUNNING|1|~► Step through an election")
 }
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
@@ -50,10 +50,16 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("~enter start|enter|~Demo 1 of 3: press →.*No step yet.*Next ═  Handle.*PAUSED|" + strings.Repeat("right|", 10) + "~orders is deleted")
-	o.play(`~press enter for the next demo|enter|~Demo 2 of 3.*y elect|y|~changed.*before → now.* 0 → +[1-9].*enter next demo|enter`)
+	o.play("~enter start|enter|~Demo 1 of 3: press →.*No step yet.*Next ═  Handle.*PAUSED|left|~the deletion of orders begins here")
+	o.play(strings.Repeat("right|", 10) + "~orders is deleted")
+	o.play(`~press enter for the next demo|enter|~Demo 2 of 3.*s step|s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(preferred\)`)
+	o.play(`right|~press enter for the next demo.*✓ brokers told|enter`)
 	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~Goal reached.*the last demo")
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
+	o.play(":|'demo|~demo 1 +x +step through a deletion|esc|x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press →.*► orders.*Next ═  Handle")
+	if o.frame.Scenario != nil || o.frame.View.TopicCount != 3 {
+		t.Errorf("the first demo has no new lab:\n%s", o.text())
+	}
 	if o.press(keyPress("q")) == nil {
 		t.Errorf("q does not quit:\n%s", o.text())
 	}
@@ -115,13 +121,14 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 		o.play("~9 of 9 +deleted.*orders is deleted")
 		live.Session().Do(model.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
 		o.until("the other topic", func() bool { return o.frame.View.KnowsTopic("later") })
-		o.play("left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
+		o.play("left|~Next ═  .*Remove the znodes of orders|left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
 		for range 4 {
 			at := o.frame.Moment()
 			o.typed("left").draw()
 			o.until("an earlier moment", func() bool { return o.frame.Moment() < at })
 		}
 		o.play("~0 of 9.*9 ●●●●●●●●●.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
+		o.play(`esc|~Deletion queue[^\n]*\n +orders [^\n]*~ 0 of 9`)
 		return nil
 	})
 	if err != nil {
@@ -164,7 +171,7 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 	seen := 0
 	s.deleteTopic("logs").run(func() {
 		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
-			holds(t, "the next step", newScreen(s.frame(), 80, 24).typed("4").text(), fmt.Sprintf("Next ═  Take %d replicas offline.", 600-200*seen))
+			holds(t, "the next step", newScreen(s.frame(), 80, 24).typed("4").text(), fmt.Sprintf("Next ═  Take %d replicas offline (already written to ZooKeeper for broker %d).", 600-200*seen, move.Broker))
 			seen++
 		}
 	})

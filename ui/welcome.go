@@ -12,8 +12,8 @@ type demoEntry struct{ name, about string }
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
 		deletionDemo:   {"Step through a deletion", "the controller waits for you at each step"},
-		electionDemo:   {"Elect the preferred leaders", "after a restart; see what changes first"},
-		productionDemo: {"Find what is wrong", "in a new lab: 202 topics, one broker down"},
+		electionDemo:   {"Step through an election", "see who will lead, and why not the others"},
+		productionDemo: {"Find what is wrong", "202 topics, and one broker is down"},
 		moreExercises:  {model.Plural(len(f.Scenarios), "exercise"), "each with a goal and hints"},
 	}
 }
@@ -51,7 +51,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	}
 	for i, x := range all {
 		item := a.sub(0, rows*i, a.w, rows)
-		end := item.put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+1))
+		end := item.put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+keyGap))
 		if rows == 1 {
 			item.put(end+1, 0, plain, x.about)
 		} else {
