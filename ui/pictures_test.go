@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
 )
 
 // The pictures of README.md and docs/tour.md are what the screen draws.
@@ -31,25 +30,33 @@ func TestPictures(t *testing.T) {
 	home.setFrame(s.kill(3).run(nil))
 	picture("broker-down", home)
 
+	orders := ordersStage([]int32{3, 1, 2})
+	defer orders.engine.Close()
+	picture("election-step", newScreen(orders.kill(3).atElection().frame(), 80, 24).typed("4"))
+
 	var film []*screen
-	var last model.Phase
-	shoot := func() { // once for each phase, and at rest
-		if r := (&model.Record{Step: s.engine.At(), EventSeq: s.engine.EventSeq()}); r.Step != nil {
-			if t, _ := graph.TransitionOf(r.Step); t.Subject.Topic != "orders" || r.Phase() == last {
-				return
-			}
-			last = r.Phase()
-		}
+	shoot := func() {
 		f := s.frame()
 		f.Run = model.Paused
-		film = append(film, newScreen(f, 120, 36))
-		film[len(film)-1].following.Follow(f, "orders", true)
-		film[len(film)-1].typed("4")
+		screen := newScreen(f, 120, 36)
+		screen.following.Follow(f, "orders", true)
+		if screen.typed("4"); f.At == nil || screen.goesOn() {
+			film = append(film, screen)
+		}
 	}
-	s.deleteTopic("orders").run(shoot)
-	shoot()
-	s.start(3).run(shoot)
-	shoot()
+	shootPhases := func() {
+		s.takeUntil(func(at model.Step) bool {
+			if s.history.BeginsPhase(at) {
+				shoot()
+			}
+			return false
+		})
+		shoot()
+	}
+	s.deleteTopic("orders")
+	shootPhases()
+	s.start(3)
+	shootPhases()
 	const poster = 4 // the loop begins in the middle, for viewers that show only its first picture
 	picture("deletion", slices.Concat(film[poster:], film[:poster])...)
 }

@@ -102,10 +102,17 @@ func (s *stage) run(paused func()) *model.Frame {
 func (s *stage) rest() { s.take(nil) }
 
 func (s *stage) take(paused func()) {
-	for {
-		if _, moves := graph.TransitionOf(s.engine.At()); moves && paused != nil {
+	s.takeUntil(func(at model.Step) bool {
+		if _, moves := graph.TransitionOf(at); moves && paused != nil {
 			paused()
 		}
+		return false
+	})
+}
+
+// takeUntil takes steps until the next one is wanted, or the controller is at rest.
+func (s *stage) takeUntil(wanted func(at model.Step) bool) {
+	for !wanted(s.engine.At()) {
 		step, result := s.TakeStep(s.engine)
 		if step == nil {
 			return
@@ -115,13 +122,24 @@ func (s *stage) take(paused func()) {
 	}
 }
 
-func (s *stage) frame() *model.Frame {
+func isWrite(at model.Step) bool {
+	call, ok := at.(*model.Call)
+	return ok && call.Writes()
+}
+
+// bareFrame has no findings.
+func (s *stage) bareFrame() *model.Frame {
 	f := labFrame()
 	f.Now, f.View, f.History, f.At, f.Position = s.Now, s.engine.View(), s.history.Snapshot(), s.engine.At(), s.steps+1
 	if f.At != nil {
-		f.Run = model.Paused
+		f.Run, f.Event = model.Paused, s.engine.Current()
 	}
 	f.Brokers = f.View.BrokerStatuses()
+	return f
+}
+
+func (s *stage) frame() *model.Frame {
+	f := s.bareFrame()
 	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), s.settings), f) != nil {
 		s.found = s.monitor.Try()
 	}

@@ -1,0 +1,248 @@
+package ui
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+const announcedLab = `brokers 4
+topic orders assignment 1,2,3;2,3,4;3,4,1
+topic clicks assignment 1,2;2,3;4,1
+topic visits assignment 1,2;3,4 config unclean.leader.election.enable=true
+start:
+ wait idle
+`
+
+// Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
+// what the rows Next and Then have said. The test reads nothing but the screen, the znodes and the requests.
+func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			o, l := openScenario(t, "announced", announcedLab)
+			o.resize(200, 40)
+			o.play("4|space|~PAUSED")
+			s := &randomStepper{o, l, rand.New(rand.NewPCG(seed, 57))}
+			for i := range 7 {
+				s.operate(i)
+				for s.hasNextStep() {
+					s.step()
+				}
+			}
+		})
+	}
+}
+
+type randomStepper struct {
+	*operator
+	lab    *app.Lab
+	random *rand.Rand
+}
+
+func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
+
+// operate does something to the cluster, and waits until the controller has heard of it or has refused it.
+func (s *randomStepper) operate(round int) {
+	v := s.frame.Cluster()
+	var topics []string
+	for t := range v.Topics() {
+		topics = append(topics, t.Name)
+	}
+	broker, told := s.random.Int32N(4)+1, s.frame.Notices.Seq()
+	var c model.Command
+	switch kind := s.random.IntN(9); {
+	case kind < 4 && !v.IsLiveOrShuttingDown(broker):
+		s.give(model.StartBroker{Broker: broker})
+	case kind < 3:
+		session := s.lab.Cluster().Cluster().Broker(broker).SessionID()
+		s.execute(model.KillBroker{Broker: broker})
+		s.lab.Cluster().Store().Expire(session)
+	case kind < 4:
+		s.give(model.ShutDownBroker{Broker: broker})
+	case kind < 5 || topics == nil:
+		c = model.CreateTopic{Topic: fmt.Sprint("new", round), Assignment: [][]int32{{broker, broker%4 + 1}}}
+	case kind < 6:
+		c = model.DeleteTopic{Topic: pick(s.random, topics)}
+	case kind < 7:
+		s.give(model.Reassign{TopicPartition: model.TP(pick(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
+	default:
+		c = model.RunElection{Strategy: pick(s.random, model.Strategies), Scope: model.Scope{Subject: topicSubject(pick(s.random, topics))}}
+	}
+	if c != nil {
+		s.execute(c)
+	}
+	s.until("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > told })
+}
+
+// execute ignores a refusal: the operations are chosen blindly.
+func (s *randomStepper) execute(c model.Command) { _, _ = s.lab.Session().Execute(s.t.Context(), c) }
+
+// hasNextStep waits for the answers of the brokers that are up.
+func (s *randomStepper) hasNextStep() bool {
+	awaited := func(c model.Channel) bool {
+		b := brokerOf(s.frame, c.Broker)
+		return c.Depth > 0 && c.Connected && b != nil && b.State == model.BrokerLive
+	}
+	s.until("a pause", func() bool {
+		return s.frame.Run == model.Paused && (s.frame.At != nil || !slices.ContainsFunc(s.frame.Channels, awaited))
+	})
+	return s.frame.At != nil
+}
+
+var (
+	announcedRows = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Then +([^│\n]*))?`)
+	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
+	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
+	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
+	saysWrite     = regexp.MustCompile(`^(Write|Create|Delete) (/|the state)|^Remove the znodes|written to ZooKeeper|change in ZooKeeper|NO WAY BACK +(Records|\d+ partition)`)
+	saysRequests  = regexp.MustCompile(`^(Send|Ask) |told|brokers stop`)
+)
+
+// step presses →, and compares what it has done with what the screen had said.
+func (s *randomStepper) step() {
+	screen, store := s.text(), s.lab.Cluster().Store()
+	m := announcedRows.FindStringSubmatch(screen)
+	if m == nil {
+		s.t.Fatalf("no row Next:\n%s", screen)
+	}
+	said := strings.TrimSpace(m[1]) + " " + strings.TrimSpace(m[2])
+	raced := s.race(said)
+	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
+	s.typed("right")
+	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
+	after := store.Znodes()
+	x := stepEffects{said: said, raced: raced, before: &before, after: &after}
+	for n := from; n < s.frame.History.End(); n++ {
+		if send, ok := s.frame.History.Record(n).Step.(*model.Send); ok {
+			x.sent = append(x.sent, send)
+		}
+	}
+	if why := x.unannounced(); why != "" {
+		s.t.Fatalf("%s\n%s", why, screen)
+	}
+	if raced && electedBroker.MatchString(said) {
+		holds(s.t, "after a conflict", s.text(), "Could not write", "in a retry")
+	}
+}
+
+// race now and then rewrites a state znode that the next step is about to write, so that the controller has to retry.
+func (s *randomStepper) race(said string) bool {
+	call, ok := s.frame.At.(*model.Call)
+	if !ok || call.Purpose != "update_state" || strings.Contains(said, "retry") || s.random.IntN(4) > 0 {
+		return false
+	}
+	path := pick(s.random, call.Ops).Path
+	data, _, _ := s.lab.Cluster().Store().Get(path)
+	s.execute(model.WriteZnode{Path: path, Data: data})
+	return true
+}
+
+// stepEffects is what one key has done.
+type stepEffects struct {
+	said          string
+	raced         bool
+	before, after *znodes.Tree
+	sent          []*model.Send
+}
+
+func stateIn(t *znodes.Tree, tp model.TopicPartition) (model.LeaderAndIsr, bool) {
+	z := t.Znode(model.TopicPartitionStatePath(tp))
+	l, present, err := model.DecodePartitionState(z.Path, z.Data)
+	return l.LeaderAndIsr, present && err == nil && !z.Missing
+}
+
+// unannounced names an effect that the screen had not said, or that it had said and that has not happened.
+func (x *stepEffects) unannounced() (why string) {
+	var states []model.TopicPartition
+	znodes.Diff(x.before, x.after, func(z model.Znode) {
+		ref := model.ParsePath(z.Path)
+		switch {
+		case ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode: // the brokers write as well
+		case !saysWrite.MatchString(x.said):
+			why = z.Path + " has changed"
+		case z.Missing && ref.Kind == model.TopicZnode && !strings.HasPrefix(x.said, "Remove the znodes of "+ref.Topic):
+			why = z.Path + " is gone"
+		case ref.Kind == model.PartitionStateZnode && !z.Missing:
+			states = append(states, ref.TopicPartition())
+		}
+	})
+	for _, check := range []string{why, x.unannouncedLeaders(states), x.unannouncedRequests()} {
+		if check != "" {
+			return check
+		}
+	}
+	return ""
+}
+
+func (x *stepEffects) unannouncedLeaders(changed []model.TopicPartition) string {
+	lost := false
+	for _, tp := range changed {
+		was, existed := stateIn(x.before, tp)
+		is, _ := stateIn(x.after, tp)
+		if is.Leader != model.NoLeader && (!existed || is.Leader != was.Leader) && !strings.HasPrefix(x.said, "Elect ") {
+			return tp.String() + " has a new leader"
+		}
+		lost = lost || existed && is.Leader != model.NoLeader && !slices.Contains(was.ISR, is.Leader)
+	}
+	switch warned := strings.Contains(x.said, "NO WAY BACK"); {
+	case lost && !warned:
+		return "an election was unclean"
+	case x.raced:
+		return ""
+	case warned && !lost && strings.HasPrefix(x.said, "Elect "):
+		return "no election was unclean"
+	}
+	if m := electedMany.FindStringSubmatch(x.said); m != nil && m[1] != itoa(len(changed)) {
+		return fmt.Sprint("the states of ", changed, " have changed")
+	}
+	m := electedBroker.FindStringSubmatch(x.said)
+	if m == nil {
+		return ""
+	}
+	tp, _ := model.ParseTopicPartition(m[2])
+	was, _ := stateIn(x.before, tp)
+	is, _ := stateIn(x.after, tp)
+	got := []string{itoa(is.Leader), tp.String(), itoa(was.LeaderEpoch), itoa(is.LeaderEpoch), model.JoinIDs(is.ISR)}
+	if !slices.Equal(got, m[1:]) || len(changed) != 1 {
+		return fmt.Sprint("it has written ", got, " of ", changed)
+	}
+	return ""
+}
+
+func (x *stepEffects) unannouncedRequests() string {
+	var led []int32
+	for _, send := range x.sent {
+		stop, stops := send.Request.(*model.StopReplicaRequest)
+		deletes := stops && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
+		switch {
+		case !saysRequests.MatchString(x.said), deletes && !strings.HasPrefix(x.said, "Ask "):
+			return send.String()
+		case send.Request.Kind() == model.LeaderAndIsrKind:
+			led = append(led, send.Broker)
+		}
+	}
+	m := toldBrokers.FindStringSubmatch(x.said)
+	if m == nil || x.raced {
+		return ""
+	}
+	var named []int32
+	for _, id := range aNumber.FindAllString(m[1], -1) {
+		n, _ := strconv.Atoi(id)
+		named = append(named, int32(n))
+	}
+	if !slices.Equal(named, led) {
+		return fmt.Sprint("LeaderAndIsr went to ", led)
+	}
+	return ""
+}

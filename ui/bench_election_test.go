@@ -1,0 +1,75 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// largeStage has that many partitions, in topics of a hundred.
+func largeStage(partitions int) *stage {
+	s := stageOf(func(s *stage) {
+		for id := range int32(3) {
+			s.start(id + 1)
+		}
+		for i := range partitions / 100 {
+			s.topic(fmt.Sprintf("topic-%05d", i), slices.Repeat([][]int32{{1, 2, 3}}, 100)...)
+		}
+	})
+	s.history = model.NewHistory(1 << 30)
+	return s
+}
+
+// electAll runs an election of all partitions up to its write.
+func (s *stage) electAll() {
+	s.Push(&model.OperatorElects{Strategy: model.OfflineStrategy, Partitions: engine.PartitionsOf(s.engine.View(), model.Subject{})})
+	s.takeUntil(isWrite)
+}
+
+// BenchmarkElection100000 steps through an election of 100,000 partitions: the controller's work, the history, and
+// the Step view before and after the write. "paused" is each further frame before the write.
+func BenchmarkElection100000(b *testing.B) {
+	s := largeStage(100_000)
+	defer s.engine.Close()
+	screen := newScreen(s.bareFrame(), 160, 50).at("Step")
+	show := func() {
+		screen.setFrame(s.bareFrame())
+		screen.draw()
+	}
+	b.Run("step", func(b *testing.B) {
+		b.ReportAllocs()
+		for b.Loop() {
+			s.electAll()
+			show()
+			s.rest()
+			show()
+		}
+	})
+	s.electAll()
+	show()
+	b.Run("paused", func(b *testing.B) {
+		b.ReportAllocs()
+		for b.Loop() {
+			show()
+		}
+	})
+}
+
+func TestAPausedFrameDoesNotGrowWithTheElection(t *testing.T) {
+	allocations := func(partitions int) float64 {
+		s := largeStage(partitions)
+		defer s.engine.Close()
+		s.electAll()
+		screen := newScreen(s.bareFrame(), 160, 50).at("Step")
+		return testing.AllocsPerRun(2, func() {
+			screen.setFrame(s.bareFrame())
+			screen.draw()
+		})
+	}
+	if few, many := allocations(300), allocations(3000); many > few*1.2 {
+		t.Errorf("%.0f allocations for 300 partitions, and %.0f for 3,000", few, many)
+	}
+}

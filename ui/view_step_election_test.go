@@ -1,0 +1,191 @@
+package ui
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+func (s *stage) elect(strategy model.Strategy, tps ...model.TopicPartition) {
+	s.Push(&model.OperatorElects{Strategy: strategy, Partitions: tps})
+}
+
+// atElection takes steps until an election has been decided, and nothing of it is done.
+func (s *stage) atElection() *stage {
+	s.takeUntil(func(at model.Step) bool { _, decides := at.(*model.Elect); return decides })
+	s.takeUntil(func(at model.Step) bool { return (&model.Record{Step: at}).IsEffect() })
+	return s
+}
+
+func (s *stage) shutDown(id int32) {
+	s.Push(&model.Asked{ID: 100, Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: s.engine.View().Broker(id).Epoch}})
+}
+
+func ordersStage(replicas ...[]int32) *stage {
+	return stageOf(func(s *stage) {
+		for id := range int32(4) {
+			s.start(id + 1)
+		}
+		s.topic("orders", replicas...)
+	})
+}
+
+// electionCases begin an election in a cluster with orders-0 on brokers 3, 1 and 2.
+var electionCases = []struct {
+	name  string
+	begin func(*stage)
+	shown []string
+}{
+	{"offline", func(s *stage) { s.kill(3) }, []string{"Election of orders-0 (offline) ─ broker 3 went down",
+		"broker 3  down", "► broker 1  the first replica that is up and in sync", "broker 2  in sync, but later in the order",
+		"Next ═  Elect broker 1 for orders-0 (offline): leader epoch 0 → 1, ISR 1,2.", "brokers 1 and 2 are told."}},
+	{"preferred", func(s *stage) {
+		s.kill(3).rest()
+		s.start(3).rest()
+		s.catchUp().rest()
+		s.elect(model.PreferredStrategy, model.TP("orders", 0))
+	}, []string{"► broker 3  the preferred (first) replica", "broker 1  the leader so far, but not the preferred replica",
+		"broker 2  not the preferred replica", "Elect broker 3 for orders-0 (preferred)"}},
+	{"unclean", func(s *stage) {
+		s.kill(1).kill(2).rest()
+		s.kill(3).rest()
+		s.start(1).start(2).rest()
+		s.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
+	}, []string{"broker 3  down, although it is in the ISR", "► broker 1  the first that is up, but NOT in sync", "broker 2  not in sync either",
+		"Elect broker 1 for orders-0 (unclean)", "NO WAY BACK  Records can be lost; brokers 1 and 2 are told."}},
+	{"no candidate", func(s *stage) {
+		s.kill(1).kill(2).rest()
+		s.start(1).rest()
+		s.kill(3)
+	}, []string{"✗ no candidate", "broker 1  up, but not in sync, and an unclean election is not allowed", "broker 2  down",
+		"Elect nobody for orders-0 (offline)", "Nothing is written"}},
+	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down",
+		"► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (controlled shutdown)"}},
+	{"reassignment", func(s *stage) {
+		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
+		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
+	}, []string{"► broker 2  the first target replica", "broker 3  the leader so far, but not a target", "Elect broker 2 for orders-0 (reassignment)"}},
+}
+
+// Before its write, each election says who will lead and why not the others.
+func TestEachElectionHasItsStory(t *testing.T) {
+	var all strings.Builder
+	for _, c := range electionCases {
+		s := ordersStage([]int32{3, 1, 2})
+		c.begin(s)
+		f := s.atElection().frame()
+		for _, size := range [][2]int{{80, 24}, {120, 36}} {
+			text := newScreen(f, size[0], size[1]).typed("4").text()
+			holds(t, c.name, text, c.shown...)
+			if strings.Contains(text, "Deletion queue") || strings.Contains(text, "NO WAY BACK") != (c.name == "unclean") {
+				t.Errorf("%s:\n%s", c.name, text)
+			}
+			fmt.Fprintln(&all, text)
+		}
+		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).typed("4").text(), "Election of orders-0", "broker 1 ", "Next ═  Elect ")
+		s.engine.Close()
+	}
+	golden(t, "election_steps", all.String())
+}
+
+// A finer step or a breakpoint can stop behind the write.
+func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
+	s := ordersStage([]int32{3, 1, 2})
+	defer s.engine.Close()
+	at := func(want func(model.Step) bool, keys ...string) string {
+		s.takeUntil(want)
+		return newScreen(s.frame(), 80, 24).typed(keys...).text()
+	}
+	online := func(at model.Step) bool {
+		m, ok := at.(*model.MovePartition)
+		return ok && m.To == model.OnlinePartition
+	}
+	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
+	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
+	s.kill(3)
+	holds(t, "the transition", at(online, "4"), "✓ written to ZooKeeper ─ ○ brokers told", "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1 and 2 are told.")
+	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper).")
+	holds(t, "in another view", at(online, "2"), "(already written")
+	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
+	holds(t, "the requests", at(sends, "4"), "○ brokers told", "Send LeaderAndIsr to 2 brokers, UpdateMetadata to 3 brokers", "written")
+	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ brokers told") {
+		t.Errorf("the election has left nothing to write for the replica:\n%s", text)
+	}
+	s.rest()
+	s.kill(2)
+	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take the replica of orders-0 on broker 2 offline.", "Leader and ISR change in ZooKeeper")
+	holds(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
+}
+
+func TestALargeElectionIsCountedByOutcome(t *testing.T) {
+	f := productionStage(t).kill(5).atElection().frame()
+	screen := newScreen(f, 80, 24).typed("4")
+	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "new leader: 96", "no candidate: 2", "enter lists them",
+		"Elect leaders for 96 partitions (offline); nobody for 2 more.", "broker 5  down")
+	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
+	holds(t, "the list", screen.typed("enter", "end").text(), "No candidate: 2")
+	holds(t, "another partition", screen.typed("enter").text(), "no candidate, so nothing is written", "broker 5  down, although it is in the ISR")
+}
+
+func TestAFollowedDeletionKeepsTheView(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.kill(3).rest()
+	s.deleteTopic("clicks").rest()
+	screen := newScreen(s.kill(1).atElection().frame(), 80, 24).typed("4")
+	if text := screen.text(); strings.Contains(text, "Election of") || !strings.Contains(text, "Next ═  Elect leaders for 2 partitions") {
+		t.Errorf("while clicks is followed:\n%s", text)
+	}
+	holds(t, "after esc", screen.typed("esc").text(), "Election of 3 partitions", "Deletion queue")
+}
+
+// V offers each of Kafka's strategies, and s stops before the write of any.
+func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
+	t.Parallel()
+	o, l := openScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
+	tp := model.TP("orders", 0)
+	epoch := func() int32 {
+		tree := l.Cluster().Store().Znodes()
+		state, _ := stateIn(&tree, tp)
+		return state.LeaderEpoch
+	}
+	o.play("V|~1 preferred.*2 offline.*3 unclean.*4 reassign.*5 controlled shutdown|esc")
+	for i, c := range [][2]string{{"2", "offline"}, {"4", "reassignment"}, {"5", "controlled shutdown"}} {
+		o.play("V|" + c[0] + `|~Kafka uses it when.*s step|s|~○ written.*Next ═  Elect broker 1 for orders-0 \(` + c[1] + `\).*PAUSED`)
+		if got := epoch(); got != int32(i) {
+			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
+		}
+		o.play("right|~✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
+		if got := epoch(); got != int32(i+1) {
+			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
+		}
+	}
+}
+
+// Of Kafka's own controller, going back tells the same story.
+func TestAnObserverGoesBackToAnElection(t *testing.T) {
+	t.Parallel()
+	_, live := openScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
+		o := newOperator(t, s)
+		o.play("~1 topic|4")
+		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		live.Session().Do(model.KillBroker{Broker: 3})
+		o.play(`~Election of orders-0 \(offline\).*✓ ~ brokers told.*► broker 1  the first replica`)
+		o.play(`left|~Next ═  Take the replica|left|~○ written.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(offline\)`)
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
