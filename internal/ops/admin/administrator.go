@@ -36,6 +36,7 @@ type Administrator struct {
 
 	stages  *progress.Task                   // see CountStages; may be nil
 	open    sync.Map                         // has each *Operation of the dashboard that was written, and has not ended
+	asked   atomic.Pointer[client.Client]    // see throughAsked; nil until it is needed
 	running atomic.Pointer[background]       // the last batches of the screen
 	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see FollowOrders
 }
@@ -69,8 +70,8 @@ func (a *Administrator) Close() {
 	if a.Audit != nil {
 		a.Audit.Close()
 	}
-	if a.Brokers != nil {
-		a.Brokers.Close()
+	if c := a.requester(); c != nil {
+		c.Close()
 	}
 }
 
@@ -108,7 +109,7 @@ func (a *Administrator) plan(c model.Command) (*Operation, error) {
 		return a.planElection(c)
 	case model.MoveLeaders:
 		c.Order = cmp.Or(c.Order, a.SavedOrder())
-		return a.MoveLeaders(c, "")
+		return a.planLeaders(c)
 	}
 	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
 }
@@ -140,7 +141,7 @@ func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 }
 
 func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
-	if why := NoWayFromOutside(c.Strategy, a.Brokers != nil); why != "" && a.Engine == nil {
+	if why := NoWayFromOutside(c.Strategy, true); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
 	scope := electionScope{broker: model.NoBroker}
@@ -161,6 +162,10 @@ func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
 	case preferred: // every release takes the znode
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.Elect(c.Strategy, scope.topic, scope.partitions, "") })
+	case a.lacksRoute():
+		return a.throughAsked(func(p *Planner, via string) (*Plan, error) {
+			return p.Elect(c.Strategy, scope.topic, scope.partitions, via)
+		})
 	}
 	return a.Elect(c.Strategy, scope.topic, scope.partitions)
 }

@@ -53,7 +53,8 @@ func (a *Administrator) stepTimeout() time.Duration {
 // electLeaders sends ElectLeaders to the controller, whichever that is.
 func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders) ([]model.ElectionResult, error) {
 	if a.Engine == nil {
-		return a.Brokers.ElectLeaders(ctx, r.Type, r.Partitions, a.Brokers.Timeout)
+		c := a.requester()
+		return c.ElectLeaders(ctx, r.Type, r.Partitions, c.Timeout)
 	}
 	response, err := a.Engine.Ask(ctx, r)
 	if err != nil {
@@ -65,7 +66,8 @@ func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders)
 // reassign sends AlterPartitionReassignments to the controller, whichever that is.
 func (a *Administrator) reassign(ctx context.Context, targets []model.ReassignmentTarget) (results []client.ReassignResult, err error) {
 	if a.Engine == nil {
-		return a.Brokers.Reassign(ctx, targets, a.Brokers.Timeout)
+		c := a.requester()
+		return c.Reassign(ctx, targets, c.Timeout)
 	}
 	response, err := a.Engine.Ask(ctx, &model.AlterPartitionReassignments{Partitions: targets})
 	if err != nil {

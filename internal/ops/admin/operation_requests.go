@@ -14,17 +14,22 @@ import (
 // requested is Prepare for a request. For a live cluster, it also checks that the brokers
 // belong to the same cluster as the znodes, and adds the result to the plan.
 func (a *Administrator) requested(plan PlanFunc) (*Operation, error) {
+	return a.requestedOf(a.Brokers, plan)
+}
+
+// requestedOf is requested for the brokers of a client, which may be nil.
+func (a *Administrator) requestedOf(brokers *client.Client, plan PlanFunc) (*Operation, error) {
 	ch, err := a.Prepare(plan)
-	if err != nil || a.Conn == nil || a.Brokers == nil {
+	if err != nil || a.Conn == nil || brokers == nil {
 		return ch, err
 	}
-	ctx, cancel := context.WithTimeout(a.Ctx, a.Brokers.Timeout)
+	ctx, cancel := context.WithTimeout(a.Ctx, brokers.Timeout)
 	defer cancel()
-	id, err := a.Brokers.ClusterID(ctx)
+	id, err := brokers.ClusterID(ctx)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
-	ch.plan.SameCluster(id, a.Brokers.Via)
+	ch.plan.SameCluster(id, brokers.Via)
 	return ch, nil
 }
 
