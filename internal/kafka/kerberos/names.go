@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"kstate/internal/kafka/javaregex"
 )
 
 // ShortNamer turns principals into the names of users, by rules as in auth_to_local.
@@ -17,13 +19,13 @@ type ShortNamer struct {
 
 // nameRule is DEFAULT, or RULE:[components:format](match)s/from/to/g/L.
 type nameRule struct {
-	isDefault   bool
-	components  int
-	format      string
-	match, from *regexp.Regexp // may be nil
-	to          string
-	everywhere  bool
-	letterCase  string // L, U or ""
+	isDefault  bool
+	components int
+	format     string
+	match      *javaregex.Pattern  // may be nil
+	replacer   *javaregex.Replacer // may be nil
+	everywhere bool
+	letterCase string // L, U or ""
 }
 
 var (
@@ -55,13 +57,18 @@ func parseNameRule(text string) (r nameRule, err error) {
 	if parts == nil {
 		return r, errors.New("it is neither DEFAULT nor RULE:[N:FORMAT](MATCH)s/FROM/TO/")
 	}
-	r = nameRule{format: parts[2], to: numbered.ReplaceAllString(parts[5], "$${$1}"), everywhere: parts[6] != "", letterCase: parts[7]}
+	r = nameRule{format: parts[2], everywhere: parts[6] != "", letterCase: parts[7]}
 	if r.components, err = strconv.Atoi(parts[1]); err == nil && parts[3] != "" {
-		r.match, err = regexp.Compile("^(?:" + parts[3] + ")$")
+		r.match, err = javaregex.Compile(parts[3])
 	}
-	if err == nil && parts[4] != "" {
-		r.from, err = regexp.Compile(parts[4])
+	if err != nil || parts[4] == "" {
+		return r, err
 	}
+	from, err := javaregex.Compile(parts[4])
+	if err != nil {
+		return r, err
+	}
+	r.replacer, err = from.Replacer(parts[5])
 	return r, err
 }
 
@@ -71,7 +78,10 @@ func (n *ShortNamer) ShortName(p Principal) (string, error) {
 	for _, r := range n.rules {
 		name, applies := components[0], p.Realm == n.defaultRealm
 		if !r.isDefault {
-			name, applies = r.apply(components, p.Realm)
+			var err error
+			if name, applies, err = r.apply(components, p.Realm); err != nil {
+				return "", fmt.Errorf("%q is refused: %w", p, err)
+			}
 		}
 		if !applies {
 			continue
@@ -84,9 +94,9 @@ func (n *ShortNamer) ShortName(p Principal) (string, error) {
 	return "", fmt.Errorf("no rule applies to %s", p)
 }
 
-func (r nameRule) apply(components []string, realm string) (name string, applies bool) {
+func (r nameRule) apply(components []string, realm string) (name string, applies bool, err error) {
 	if len(components) != r.components {
-		return "", false
+		return "", false, nil
 	}
 	values := append([]string{realm}, components...)
 	name = numbered.ReplaceAllStringFunc(r.format, func(parameter string) string {
@@ -95,28 +105,27 @@ func (r nameRule) apply(components []string, realm string) (name string, applies
 		}
 		return parameter
 	})
-	if r.match != nil && !r.match.MatchString(name) {
-		return "", false
+	if r.match != nil {
+		if matches, err := r.match.Matches(name); !matches {
+			return "", false, err
+		}
 	}
-	switch name = r.replace(name); r.letterCase {
+	name, err = r.replace(name)
+	switch r.letterCase {
 	case "L":
-		return strings.ToLower(name), true
+		name = strings.ToLower(name)
 	case "U":
-		return strings.ToUpper(name), true
+		name = strings.ToUpper(name)
 	}
-	return name, true
+	return name, true, err
 }
 
-func (r nameRule) replace(name string) string {
-	if r.from == nil {
-		return name
+func (r nameRule) replace(name string) (string, error) {
+	switch {
+	case r.replacer == nil:
+		return name, nil
+	case r.everywhere:
+		return r.replacer.ReplaceAll(name)
 	}
-	if r.everywhere {
-		return r.from.ReplaceAllString(name, r.to)
-	}
-	first := r.from.FindStringSubmatchIndex(name)
-	if first == nil {
-		return name
-	}
-	return name[:first[0]] + string(r.from.ExpandString(nil, r.to, name, first)) + name[first[1]:]
+	return r.replacer.ReplaceFirst(name)
 }

@@ -1,0 +1,99 @@
+package javaregex
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// Replacer replaces the matches of a pattern.
+type Replacer struct {
+	pattern  *Pattern
+	template string // in the syntax of regexp.Expand
+}
+
+// Replacer reads a replacement in Java's syntax: $1 and ${name} are groups, and a backslash quotes a character.
+// Java: Matcher.appendReplacement, which finds the same errors only when it has a match.
+func (p *Pattern) Replacer(replacement string) (*Replacer, error) {
+	var template strings.Builder
+	for rest := replacement; rest != ""; {
+		if reference, ok := strings.CutPrefix(rest, "$"); ok {
+			group, after, err := p.cutGroup(reference)
+			if err != nil {
+				return nil, err
+			}
+			if slices.Contains(p.looped, group) {
+				return nil, fmt.Errorf("kstate cannot evaluate group %d as Java does, because it is inside a repetition", group)
+			}
+			fmt.Fprintf(&template, "${%d}", group)
+			rest = after
+			continue
+		}
+		rest = strings.TrimPrefix(rest, `\`)
+		if rest == "" {
+			return nil, errors.New("the replacement ends with a backslash")
+		}
+		template.WriteString(strings.ReplaceAll(rest[:1], "$", "$$"))
+		rest = rest[1:]
+	}
+	return &Replacer{p, template.String()}, nil
+}
+
+// cutGroup reads what follows a $. A number takes as many digits as still name a group.
+func (p *Pattern) cutGroup(text string) (group int, rest string, err error) {
+	if braced, ok := strings.CutPrefix(text, "{"); ok {
+		name, rest, closed := strings.Cut(braced, "}")
+		group := p.anywhere.SubexpIndex(name)
+		if !closed || group < 0 {
+			return 0, "", errors.New("the replacement names a group that the pattern lacks")
+		}
+		return group, rest, nil
+	}
+	digits := 0
+	for ; digits < len(text) && '0' <= text[digits] && text[digits] <= '9'; digits++ {
+		longer := 10*group + int(text[digits]-'0')
+		if longer > p.Groups() {
+			break
+		}
+		group = longer
+	}
+	if digits == 0 {
+		return 0, "", errors.New(`the replacement has a $ that names no group of the pattern; a dollar sign is \$`)
+	}
+	return group, text[digits:], nil
+}
+
+// ReplaceFirst replaces the first match. Java: Matcher.replaceFirst.
+func (r *Replacer) ReplaceFirst(text string) (string, error) { return r.replace(text, false) }
+
+// ReplaceAll replaces every match. Unlike in Go, that includes an empty one right after another: .* matches twice.
+// Java: Matcher.replaceAll.
+func (r *Replacer) ReplaceAll(text string) (string, error) { return r.replace(text, true) }
+
+func (r *Replacer) replace(text string, all bool) (string, error) {
+	if err := checkText(text); err != nil {
+		return "", err
+	}
+	var out []byte
+	copied := 0
+	for offset := 0; ; {
+		groups := r.pattern.find(text, offset)
+		if groups == nil {
+			break
+		}
+		start, end := groups[0], groups[1]
+		out = append(out, text[copied:start]...)
+		out = r.pattern.anywhere.ExpandString(out, r.template, text, groups)
+		copied, offset = end, end
+		if !all || start == len(text) {
+			break
+		}
+		if start == end {
+			_, size := utf8.DecodeRuneInString(text[end:])
+			offset += size
+		}
+	}
+	return string(out) + text[copied:], nil
+}
