@@ -82,7 +82,7 @@ type Control struct {
 // NewControl checks whether the cluster may have a ZooKeeper controller, chooses an id for
 // it, and creates the recording. Call Run next.
 func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
-	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
+	c := &Control{opt: opt, settings: clusterSettings{given: opt.Settings, listeners: opt.Listeners, ownRules: opt.Rules != nil, wake: make(chan struct{}, 1)}}
 	c.settings.survey.Store(&brokerSurvey{})
 	c.traffic.deniedSince = map[int32]time.Time{}
 	clusterID, err := c.prepare(ctx)

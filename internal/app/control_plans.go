@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"kstate/engine"
@@ -67,7 +68,7 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 		notes = append(notes, "the dynamic setting in "+path+" wins: "+model.UncleanSetting+"="+value)
 	}
 	survey := e.freshSurvey(e.admin.Ctx)
-	warnings = append(survey.warnings(e.outside.Self()), known.warnings...)
+	warnings = slices.Concat(survey.warnings(e.outside.Self()), e.outside.ListenerWarnings(), known.warnings)
 	if doubt := e.authorizerDoubt(survey); doubt != "" {
 		warnings = append(warnings, doubt)
 	}

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"kstate/internal/config"
+	"kstate/internal/debug/env"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
@@ -23,12 +25,13 @@ const (
 
 // clusterSettings gives kstate's controller the settings of the cluster's own.
 type clusterSettings struct {
-	given    *config.Controller
-	ownRules bool          // the operator has given --authorization
-	wake     chan struct{} // a broker has registered
-	asking   sync.Mutex    // from a question until its answer is applied
-	current  atomic.Pointer[knownSettings]
-	survey   atomic.Pointer[brokerSurvey] // the newest; never nil
+	given     *config.Controller
+	listeners []env.Listener
+	ownRules  bool          // the operator has given --authorization
+	wake      chan struct{} // a broker has registered
+	asking    sync.Mutex    // from a question until its answer is applied
+	current   atomic.Pointer[knownSettings]
+	survey    atomic.Pointer[brokerSurvey] // the newest; never nil
 }
 
 // knownSettings are what the last answer has led to.
@@ -55,6 +58,9 @@ func (s *clusterSettings) ask(ctx context.Context, zr *znodeReader) *knownSettin
 		err = zr.dropDynamicUnclean(reported.Values)
 	}
 	k := &knownSettings{Adopted: s.given.Adopt(reported), broker: reported.Broker, err: err, warnings: s.given.Unenforced(reported, s.ownRules)}
+	for _, l := range s.listeners {
+		k.warnings = append(k.warnings, security.NamingWarnings(l.Name, l.Protocol, s.given.Security, reported.Values)...)
+	}
 	if assumed := k.Assumed(); assumed != nil {
 		why := fmt.Sprintf("broker %d does not report them", k.broker)
 		if err != nil {

@@ -62,6 +62,7 @@ type Live struct {
 	Server   *wire.Server
 	self     model.Broker
 	open     []string // listeners where everybody may do everything
+	warnings []string // see ListenerWarnings
 
 	view      atomic.Pointer[model.View] // nil without the role
 	clusterID atomic.Pointer[string]
@@ -199,6 +200,9 @@ func (o *Live) listen(l Listener) error {
 	if !how.Authenticates() && o.opt.Rules == nil && o.opt.Authorizer == nil {
 		o.open = append(o.open, l.Name)
 	}
+	if warning := how.HostWarning(host); warning != "" {
+		o.warnings = append(o.warnings, "on listener "+l.Name+", "+warning)
+	}
 	port := ln.(*net.TCPAddr).Port
 	o.self.Endpoints = append(o.self.Endpoints, model.Endpoint{Listener: l.Name, Protocol: string(l.Protocol), Host: host, Port: int32(port)})
 	return nil
@@ -209,6 +213,9 @@ func (o *Live) Self() model.Broker { return o.self }
 
 // Unprotected are the names of the listeners with neither authentication nor authorization.
 func (o *Live) Unprotected() []string { return o.open }
+
+// ListenerWarnings say which clients will not accept a listener.
+func (o *Live) ListenerWarnings() []string { return o.warnings }
 
 func (o *Live) cluster() wire.Cluster {
 	c := wire.Cluster{ControllerID: o.opt.ControllerID, ClusterID: *o.clusterID.Load(), Self: &o.self}

@@ -69,8 +69,8 @@ func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 	return &gssapiServer{login, names}, nil
 }
 
-// CheckHost fails if clients that connect to this host would ask for tickets that the listener can't read.
-func (l *Listener) CheckHost(host string) error {
+// checkKeytab fails if clients that connect to this host would ask for tickets that the listener can't read.
+func (l *Listener) checkKeytab(host string) error {
 	if l.kerberos == nil || net.ParseIP(host) != nil { // clients look up the name of an address
 		return nil
 	}

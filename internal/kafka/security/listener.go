@@ -2,6 +2,8 @@ package security
 
 import (
 	"crypto/tls"
+	"crypto/x509"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +24,8 @@ type Listener struct {
 	users       map[string]string // PLAIN
 	kerberos    *gssapiServer
 	credentials ScramLookup
+	mapper      principalMapper // nil unless a certificate says who the client is
+	checksNames bool            // the brokers require the certificate to name the listener's host
 }
 
 // Exchange is the server's side of one authentication. Next takes a message of the client
@@ -40,11 +44,19 @@ func (r *Refusal) Error() string { return r.Text }
 // NewListener reads a broker's settings for the listener with that name and protocol.
 func NewListener(name string, p Protocol, all Settings, credentials ScramLookup) (*Listener, error) {
 	s := all.forListener(name)
-	l := &Listener{Protocol: p, credentials: credentials}
+	l := &Listener{Protocol: p, credentials: credentials, checksNames: s.checksNames()}
 	var err error
 	if p.TLS() {
 		if l.TLS, err = serverTLS(s); err != nil {
 			return nil, err
+		}
+	}
+	if p == SSL && s.asksForCertificates() {
+		if err := s.resolved(mappingRulesSetting); err != nil {
+			return nil, err
+		}
+		if l.mapper, err = newPrincipalMapper(s.rules(mappingRulesSetting)); err != nil {
+			return nil, s.bad(mappingRulesSetting, "%v", err)
 		}
 	}
 	if !p.SASL() {
@@ -112,6 +124,17 @@ func (l *Listener) SASL() bool { return l != nil && len(l.Mechanisms) > 0 }
 // Authenticates tells whether clients must show who they are, with SASL or a certificate.
 func (l *Listener) Authenticates() bool {
 	return l.SASL() || l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert
+}
+
+// UserOf is the user that a client's certificate stands for, on a listener without SASL.
+// Kafka: DefaultKafkaPrincipalBuilder.applySslPrincipalMapper.
+func (l *Listener) UserOf(c *x509.Certificate) (string, error) {
+	name := SubjectName(c)
+	user, err := l.mapper.userOf(name)
+	if err != nil {
+		return "", fmt.Errorf("%s: %q is refused: %w", mappingRulesSetting, name, err)
+	}
+	return user, nil
 }
 
 // Begin starts an authentication with a mechanism; false if the listener does not accept

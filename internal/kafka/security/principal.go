@@ -24,9 +24,9 @@ type (
 	}
 )
 
-// SubjectName is the distinguished name of a certificate's subject as Kafka uses it for a
-// user's name: the most specific part first, as in CN=ann,O=example.
-// Kafka: SslPrincipalMapper with the rule DEFAULT.
+// SubjectName is the distinguished name of a certificate's subject as Kafka's mapping
+// rules get it: the most specific part first, as in CN=ann,O=example.
+// Java: X500Principal.getName.
 func SubjectName(c *x509.Certificate) string {
 	var name nameSequence
 	if rest, err := asn1.Unmarshal(c.RawSubject, &name); err != nil || len(rest) > 0 {

@@ -49,10 +49,9 @@ func TestServerSettings(t *testing.T) {
 		}
 	}
 	for want, settings := range map[string]Settings{
-		"needs a certificate":         {},
-		"ssl.client.auth":             with("ssl.client.auth", "maybe"),
-		"ssl.principal.mapping.rules": with("ssl.client.auth", "required", "ssl.principal.mapping.rules", "RULE:x/y/"),
-		"ssl.cipher.suites":           with("ssl.cipher.suites", "TLS_NULL"),
+		"needs a certificate": {},
+		"ssl.client.auth":     with("ssl.client.auth", "maybe"),
+		"ssl.cipher.suites":   with("ssl.cipher.suites", "TLS_NULL"),
 	} {
 		if _, err := serverTLS(settings); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)

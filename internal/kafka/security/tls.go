@@ -26,15 +26,21 @@ func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity stri
 			return nil, "", err
 		}
 	}
-	const setting = "ssl.endpoint.identification.algorithm"
-	switch algorithm, set := s.Values[setting]; {
-	case !set, strings.EqualFold(s.get(setting), "https"):
-	case s.get(setting) == "":
+	switch algorithm, set := s.Values[identificationSetting]; {
+	case !s.checksNames():
 		verifyWith(config, func(tls.ConnectionState) error { return nil })
-	default:
-		return nil, "", s.bad(setting, "%q is neither https nor empty", Excerpt(algorithm))
+	case set && !strings.EqualFold(s.get(identificationSetting), "https"):
+		return nil, "", s.bad(identificationSetting, "%q is neither https nor empty", Excerpt(algorithm))
 	}
 	return config, identity, nil
+}
+
+const identificationSetting = "ssl.endpoint.identification.algorithm"
+
+// checksNames tells whether a client with these settings requires a server's certificate to name its host.
+func (s Settings) checksNames() bool {
+	_, set := s.Values[identificationSetting]
+	return !set || s.get(identificationSetting) != ""
 }
 
 // serverTLS is the TLS configuration of a listener: its certificate (ssl.keystore.*),
@@ -63,9 +69,6 @@ func serverTLS(s Settings) (*tls.Config, error) {
 		config.ClientAuth = tls.RequireAndVerifyClientCert
 	default:
 		return nil, s.bad("ssl.client.auth", "%q is not none, requested or required", Excerpt(how))
-	}
-	if rules := s.get("ssl.principal.mapping.rules"); config.ClientAuth != tls.NoClientCert && rules != "" && !strings.EqualFold(rules, "DEFAULT") {
-		return nil, s.bad("ssl.principal.mapping.rules", "only DEFAULT is supported. Give that with --override, and name users by their whole distinguished name in super.users and --authorization")
 	}
 	return config, nil
 }

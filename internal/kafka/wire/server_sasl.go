@@ -60,13 +60,16 @@ func (sc *serverConn) meet() error {
 		if err := encrypted.HandshakeContext(ctx); err != nil {
 			return fmt.Errorf("TLS: %w", err)
 		}
-		if shown := encrypted.ConnectionState().PeerCertificates; len(shown) > 0 {
-			i.user = security.SubjectName(shown[0])
+		if shown := encrypted.ConnectionState().PeerCertificates; len(shown) > 0 && !i.how.SASL() {
+			user, err := i.how.UserOf(shown[0])
+			if err != nil {
+				return err
+			}
+			i.user = user
 		}
 	}
 	if i.how.SASL() {
-		i.user = Anonymous // until it authenticates, whatever its certificate says
-		return nil
+		return nil // it is anonymous until it authenticates, whatever its certificate says
 	}
 	i.until = time.Time{}
 	return nil

@@ -144,6 +144,34 @@ func TestEveryProtocolAndMechanism(t *testing.T) {
 	}
 }
 
+func TestACertificateIsMappedToAUser(t *testing.T) {
+	users := make(chan string, 100)
+	ts := newTestServer(t, func(o *ServerOptions) {
+		o.Quota = func(user, _ string) (string, float64) { users <- user; return "", 0 }
+	})
+	s := newSecured(t)
+	connect := func(rules string) *client {
+		addr := s.listen(t, ts, security.SSL, "ssl.client.auth", "required", "listener.name.x.ssl.principal.mapping.rules", rules)
+		conn, err := s.dialer(t, security.SSL).Dial(t.Context(), addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { conn.Close() })
+		return &client{t: t, c: conn}
+	}
+	connect("RULE:^CN=(.*)'s machine$/$1/U").send(kmsg.NewPtrCreateTopicsRequest(), 7, 9)
+	if got := take(t, users, "question for a quota"); got != "ANN" {
+		t.Errorf("the client is %s", got)
+	}
+	stranger := connect("RULE:^CN=bob$/bob/")
+	if got := fmt.Sprint(take(t, ts.failures, "refusal")); !strings.Contains(got, `"CN=ann's machine" is refused: no rule applies`) {
+		t.Error(got)
+	}
+	if _, err := stranger.c.Read(make([]byte, 1)); err == nil {
+		t.Error("the connection is still served")
+	}
+}
+
 // A client of another make, over SASL_SSL.
 func TestForeignClientAuthenticates(t *testing.T) {
 	ts := newTestServer(t, nil)

@@ -59,7 +59,7 @@ var packages = map[string]rule{
 	"internal/config":         {modules: []string{"go.yaml.in/yaml/v3"}},
 	"internal/ops/migrate":    {modules: []string{kmsg}},
 	"internal/kafka/wire":     {modules: []string{kmsg}},
-	"internal/kafka/security": {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl"}},
+	"internal/kafka/security": {modules: []string{kmsg, "github.com/twmb/franz-go/pkg/sasl", "golang.org/x/text"}},
 	"internal/kafka/kerberos": {modules: []string{"github.com/jcmturner/gokrb5/v8"}},
 	"internal/kafka/keystore": {modules: []string{"github.com/pavlo-v-chernykh/keystore-go/v4", "software.sslmate.com/src/go-pkcs12", "github.com/youmark/pkcs8"}},
 

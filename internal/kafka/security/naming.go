@@ -1,0 +1,69 @@
+package security
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+const (
+	defaultRules            = "DEFAULT"
+	principalBuilderSetting = "principal.builder.class"
+)
+
+// kafkasPrincipalBuilders name users as kstate does: the default since Kafka 1.0, and the one before.
+var kafkasPrincipalBuilders = []string{"",
+	"org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
+	"org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",
+}
+
+// NamingWarnings say why the listener with this name and protocol may know a client under another name than a broker
+// does. The broker's ACLs would then apply to the wrong users. reported are the broker's settings.
+func NamingWarnings(name string, p Protocol, own Settings, reported map[string]string) (warnings []string) {
+	ours, theirs := own.forListener(name), Settings{Values: reported}.forListener(name)
+	add := func(difference, advice string) {
+		warnings = append(warnings, fmt.Sprintf("on listener %s, %s. kstate may name clients differently, and deny what the ACLs allow or the reverse%s",
+			name, difference, advice))
+	}
+	compare := func(setting string, split func(string) []string) {
+		_, known := theirs.Values[setting]
+		if known && !slices.Equal(split(ours.rules(setting)), split(theirs.rules(setting))) {
+			add(fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.rules(setting)), ". Give theirs with --properties")
+		}
+	}
+	if p == SSL && (ours.asksForCertificates() || theirs.asksForCertificates()) {
+		if !ours.asksForCertificates() {
+			add("the brokers ask clients for a certificate (ssl.client.auth), and kstate does not", ". Give their settings with --properties")
+		}
+		compare(mappingRulesSetting, mappingRuleTexts)
+	}
+	if p.SASL() && slices.Contains(enabledMechanisms(ours), string(GSSAPI)) {
+		compare(nameRulesSetting, words)
+	}
+	if class := theirs.get(principalBuilderSetting); !slices.Contains(kafkasPrincipalBuilders, class) {
+		add(fmt.Sprintf("the brokers name clients with a Java class that kstate cannot run (%s=%s)", principalBuilderSetting, Excerpt(class)), "")
+	}
+	return warnings
+}
+
+// rules is the value of a setting with rules for the names of users, or its default.
+func (s Settings) rules(setting string) string {
+	if _, set := s.Values[setting]; !set {
+		return defaultRules
+	}
+	return s.get(setting)
+}
+
+func (s Settings) asksForCertificates() bool {
+	how := strings.ToLower(s.get("ssl.client.auth"))
+	return how == "required" || how == "requested"
+}
+
+// mappingRuleTexts are the rules without the spaces between them; nil if they cannot be read.
+func mappingRuleTexts(text string) (texts []string) {
+	rules, _ := splitMappingRules(text)
+	for _, groups := range rules {
+		texts = append(texts, groups[1])
+	}
+	return texts
+}
