@@ -21,6 +21,8 @@ func drawEnsemble(a area, e *model.Ensemble) area {
 	rows := t.header(a.takeLast(height).title("ZooKeeper", false, info))
 	for y, s := range e.Servers {
 		switch {
+		case s.State == model.ServerServing && s.Role == "": // only kstate's own session shows that
+			t.row(rows, y, plain, s.Address, s.State.String(), notKnown)
 		case s.State == model.ServerServing:
 			latency := fmt.Sprintf("%.1f / %d ms", float64(s.Latency)/float64(time.Millisecond), s.MaxLatency.Milliseconds())
 			t.row(rows, y, plain, s.Address, s.Role, latency)

@@ -26,6 +26,10 @@ const (
 // AskServers sends srvr, the only four-letter word that ZooKeeper allows by default, to all servers at once.
 // It takes at most a second.
 func (c *Conn) AskServers(ctx context.Context) *model.Ensemble {
+	return c.withOwnServer(c.askServers(ctx))
+}
+
+func (c *Conn) askServers(ctx context.Context) *model.Ensemble {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	byName := make([][]model.EnsembleServer, len(c.address.Servers))
@@ -35,6 +39,43 @@ func (c *Conn) AskServers(ctx context.Context) *model.Ensemble {
 	}
 	all.Wait()
 	return &model.Ensemble{Servers: slices.Concat(byName...)}
+}
+
+// withOwnServer corrects answers that are old or were too slow: the server that holds the session is serving. Its
+// quorum also outdates answers that show none. e may be nil.
+func (c *Conn) withOwnServer(e *model.Ensemble) *model.Ensemble {
+	s := c.session()
+	if e == nil || s == nil {
+		return e
+	}
+	s.mu.Lock()
+	l := s.link
+	s.mu.Unlock()
+	if l == nil || l.readOnly {
+		return e
+	}
+	own := slices.IndexFunc(e.Servers, func(x model.EnsembleServer) bool {
+		return x.Address == l.server || x.Address == l.RemoteAddr().String()
+	})
+	if own < 0 || e.Servers[own].State == model.ServerServing {
+		return e
+	}
+	servers := slices.Clone(e.Servers)
+	for i := range servers {
+		if e.LacksQuorum() && servers[i].State != model.ServerRefusing && servers[i].State.Out() {
+			servers[i].State = model.ServerUnknown
+		}
+	}
+	servers[own].State = model.ServerServing
+	return &model.Ensemble{Servers: servers}
+}
+
+// isServing tells whether every address of a server's name says that it is part of a quorum.
+func (c *Conn) isServing(ctx context.Context, name string) bool {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	e := model.Ensemble{Servers: c.askName(ctx, name)}
+	return e.Count(model.ServerServing) == len(e.Servers)
 }
 
 // HasOtherServers tells whether the connection string stands for more than one address.
@@ -119,7 +160,9 @@ func parseSrvr(answer string) (s model.EnsembleServer) {
 
 // Ensemble is the last result of AskServers, or nil. It never waits: if that is old, it asks again for a
 // later call. That is every 10 s, and more often without a connection.
-func (c *Conn) Ensemble() *model.Ensemble {
+func (c *Conn) Ensemble() *model.Ensemble { return c.withOwnServer(c.lastAnswers()) }
+
+func (c *Conn) lastAnswers() *model.Ensemble {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	interval := askInterval
@@ -128,7 +171,7 @@ func (c *Conn) Ensemble() *model.Ensemble {
 	}
 	if !c.closed && time.Since(c.askedAt) >= interval {
 		c.askedAt = time.Now()
-		go func() { c.ensemble.Store(c.AskServers(context.Background())) }()
+		go func() { c.ensemble.Store(c.askServers(context.Background())) }()
 	}
 	return c.ensemble.Load()
 }
@@ -138,7 +181,7 @@ func (c *Conn) Ensemble() *model.Ensemble {
 func (c *Conn) awaitLostQuorum(ctx context.Context) bool {
 	sleep(ctx, slowDial)
 	for again := false; ctx.Err() == nil; again = true {
-		e := c.AskServers(ctx)
+		e := c.askServers(ctx)
 		if ctx.Err() != nil {
 			break
 		}

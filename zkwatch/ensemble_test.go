@@ -6,11 +6,13 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -69,5 +71,53 @@ func TestALostQuorumIsToldAtOnce(t *testing.T) {
 			}
 			time.Sleep(time.Minute) // until go-zookeeper has ended
 		})
+	}
+}
+
+// The clock is simulated.
+func TestAControllerKeepsItsSessionThroughALostQuorum(t *testing.T) {
+	for refuser, kept := range map[string]bool{"lonely:1": true, "shy:1": true, "leader:1": false} {
+		synctest.Test(t, func(t *testing.T) {
+			first := server.NewServer(server.NewStore(server.Options{FirstZxid: 1}), server.ServerOptions{})
+			var refusing, expired atomic.Bool
+			c, err := Dial(t.Context(), Options{Servers: "zk:1", Gate: Outsider(1000), OnInput: func(model.Input) { expired.Store(true) },
+				Dialer: func(ctx context.Context, network, _ string) (net.Conn, error) {
+					if refusing.Load() {
+						return dialByName(ctx, network, refuser)
+					}
+					return first.Dial("")
+				}})
+			must(t, err)
+			refusing.Store(true)
+			first.Close()
+			time.Sleep(5 * time.Minute)
+			if expired.Load() == kept {
+				t.Errorf("refused by %s, it is %s: %v", refuser, c.State().Phase, c.State().Err)
+			}
+			c.Close()
+			time.Sleep(time.Minute) // until go-zookeeper has ended
+		})
+	}
+}
+
+func TestTheServerOfTheSessionIsServing(t *testing.T) {
+	t.Parallel()
+	c := newLab(t).connect(Options{})
+	type states = [3]model.ServerState
+	const serving, lonely, down, unknown = model.ServerServing, model.ServerNotServing, model.ServerRefusing, model.ServerUnknown
+	for answers, want := range map[states]states{
+		{lonely, lonely, down}:     {serving, unknown, down},
+		{unknown, unknown, down}:   {serving, unknown, down},
+		{unknown, serving, lonely}: {serving, serving, lonely},
+		{serving, lonely, down}:    {serving, lonely, down},
+	} {
+		c.mu.Lock()
+		c.askedAt = time.Now().Add(time.Hour) // so that it does not ask again
+		c.mu.Unlock()
+		c.ensemble.Store(&model.Ensemble{Servers: []model.EnsembleServer{
+			{Address: c.State().Server, State: answers[0]}, {Address: "b:1", State: answers[1]}, {Address: "c:1", State: answers[2]}}})
+		if got := c.Ensemble().Servers; (states{got[0].State, got[1].State, got[2].State}) != want {
+			t.Errorf("after the answers %q: %v", answers, got)
+		}
 	}
 }

@@ -38,6 +38,7 @@ type session struct {
 	granted   time.Duration
 	upAt      time.Time          // when a link was last ready
 	rejected  int                // handshakes in a row that the server didn't answer
+	unwanted  int                // those of them that count towards giving the session up
 	stranger  *WrongClusterError // see lookForStranger
 	lastZxid  int64
 	watches   watchTable
@@ -95,7 +96,9 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 			return nil, refused
 		}
 		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", try.server, err)
-		s.c.noteError(err)
+		if s.c.State().Phase != AuthFailed { // a server that is down must not hide why the others refuse
+			s.c.noteError(err)
+		}
 		return nil, err
 	}
 	l := newLink(s, conn, try)
@@ -130,7 +133,7 @@ func (s *session) mayGreet(body []byte) error {
 func (s *session) shook(h handshake) error {
 	s.mu.Lock()
 	known := s.id
-	s.rejected, s.stranger = 0, nil
+	s.rejected, s.unwanted, s.stranger = 0, 0, nil
 	if h.session != 0 && (known == 0 || h.session == known) {
 		s.id = h.session
 		s.granted = time.Duration(h.timeoutMillis) * time.Millisecond
@@ -151,16 +154,27 @@ func (s *session) shook(h handshake) error {
 // turnedAway counts handshakes without an answer. If a server is behind what the client has
 // already seen, it closes the connection every time. go-zookeeper would try again forever,
 // and so would the Java client. We give up the session after twice its timeout.
+//
+// A server without a quorum does the same, but the session is still there when the quorum returns.
+// One that was given up would then hold /controller until it expires. So a controller counts only
+// the refusals of a server that says it is serving.
 func (s *session) turnedAway(server string, err error) {
 	s.mu.Lock()
 	s.rejected++
-	stuck := s.id != 0 && s.rejected >= minRejections && time.Since(s.upAt) > 2*s.granted
+	overdue := s.id != 0 && time.Since(s.upAt) > 2*s.granted
 	n, resumes := s.rejected, s.id != 0
 	s.mu.Unlock()
 	s.c.noteError(err)
 	if resumes && s.c.opt.ClusterID != "" && bits.OnesCount(uint(n)) == 1 { // ever more rarely
 		go s.lookForStranger(server)
 	}
+	counts := s.c.opt.Gate.mode != gateController || overdue && s.c.isServing(s.ctx, server)
+	s.mu.Lock()
+	if counts {
+		s.unwanted++
+	}
+	stuck := overdue && s.unwanted >= minRejections
+	s.mu.Unlock()
 	if stuck {
 		s.end(fmt.Errorf("%w, %d times in a row: kstate opens a new session, because this server may have missed what the old one has seen", err, n))
 	}
