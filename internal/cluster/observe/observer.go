@@ -99,12 +99,6 @@ type Observer struct {
 	admin      *Administration
 }
 
-// lost says since when changes are missed, and why.
-type lost struct {
-	since int64 // ms since 1970
-	why   string
-}
-
 // New makes an observer; Run starts it.
 func New(opt Options) *Observer {
 	o := &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), copies: make(chan chan surveyCopy), done: make(chan struct{}),
@@ -238,11 +232,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 		case zkwatch.Lost:
 			fed = append(fed, shadow.Update{Mark: shadow.Lost})
 			o.lost = &lost{since: now}
-			if c.Err != nil {
-				o.lost.why = c.Err.Error()
-			}
-			o.notice(model.Error, "kstate is missing changes: "+o.lost.why)
-			o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: o.lost.why})
+			o.tellLost(now, c.Err)
 		default:
 			if o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid); !o.synced {
 				o.loadZnode(c, now)
@@ -465,35 +455,4 @@ func (o *Observer) view() *model.View {
 		return &model.View{}
 	}
 	return o.survey.Freeze()
-}
-
-// checkLogin tells when the connection goes on without its login, and when it has that again.
-func (o *Observer) checkLogin() {
-	why := o.opt.Conn.State().Anonymous
-	switch {
-	case why != nil && !o.anonymous:
-		o.notice(model.Warn, model.Printable(why.Error()))
-	case why == nil && o.anonymous:
-		o.notice(model.Info, "authenticated to ZooKeeper")
-	}
-	o.anonymous = why != nil
-}
-
-// connection counts as lost until the missed changes have been read: until then, the
-// screen is old.
-func (o *Observer) connection() model.Connection {
-	state := o.opt.Conn.State()
-	c := model.Connection{Connected: state.Phase == zkwatch.Connected && o.lost == nil, Since: state.Since.UnixMilli(), Heard: o.opt.Conn.Heard(), Text: state.Phase.String()}
-	c.Ensemble = o.opt.Conn.Ensemble()
-	if state.Err != nil && state.Phase != zkwatch.Connected {
-		c.Text += ": " + state.Err.Error()
-	}
-	if o.lost == nil {
-		return c
-	}
-	c.Since = o.lost.since
-	if state.Phase == zkwatch.Connected {
-		c.Text = "connected again, reading what was missed"
-	}
-	return c
 }
