@@ -7,6 +7,7 @@ import (
 	"maps"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -114,15 +115,8 @@ func (f *follower) breakOff() {
 
 // protocol is what the controller probably has.
 func (f *follower) protocol() model.InterBrokerProtocol {
-	withID, names := false, []string(nil)
-	if topics := f.tree.Find(model.TopicsPath); topics != nil {
-		names = topics.Names()
-		for _, name := range names[max(0, len(names)-20):] {
-			a, _, err := model.DecodeTopic(model.TopicPath(name), topics.Child(name).Data)
-			withID = withID || err == nil && !a.ID.IsZero()
-		}
-	}
-	return model.GuessProtocol(len(names) > 0, withID, f.tree.Find(model.FeaturePath) != nil)
+	protocol, _ := state.InferTree(&f.tree).Protocol() // an inferred one is valid
+	return protocol
 }
 
 // listener is one that most brokers have. Nobody is called on it.

@@ -17,7 +17,7 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 	}
 	c := DefaultConfig()
 	c.Inferred = Inferred{Release: seen.release(), Listener: model.CommonListener(seen.brokers),
-		Protocol: model.GuessProtocol(seen.topics, seen.topicID, seen.features).String()}
+		Protocol: seen.protocol().String()}
 	return c
 }
 
@@ -52,6 +52,7 @@ type formats struct {
 	topics, topicID, features bool
 	controller                int32 // the version of a broker's /controller; 0 if there is none
 	since                     model.InterBrokerProtocol
+	finalized                 *model.FinalizedFeatures // nil unless /feature can be decoded
 }
 
 func (f *formats) add(path string, data []byte) {
@@ -64,6 +65,9 @@ func (f *formats) add(path string, data []byte) {
 	case path == model.FeaturePath:
 		features, err := model.DecodeFeatures(path, data)
 		f.features = true
+		if err == nil {
+			f.finalized = &features
+		}
 		f.needs(true, model.IBP_2_7_IV0)
 		f.needs(err == nil && features.Version >= 2, model.IBP_3_3_IV0)
 	case path == model.ControllerPath:
@@ -77,6 +81,22 @@ func (f *formats) add(path string, data []byte) {
 		f.needs(a.Version >= 2, model.IBP_2_4_IV0)
 		f.needs(f.topicID, model.IBP_2_8_IV0) // version 3 without an id may be the work of a tool
 	}
+}
+
+// protocol is the newest that explains the formats. Each new controller makes /feature match its own protocol, so
+// that znode counts for more than the topics, which keep their format.
+// Kafka: KafkaController.maybeSetupFeatureVersioning.
+func (f *formats) protocol() model.InterBrokerProtocol {
+	guess := model.GuessProtocol(f.topics, f.topicID, f.features)
+	switch {
+	case f.finalized == nil:
+		return guess
+	case f.finalized.Status == model.FeaturesDisabled:
+		return model.IBP_2_6_IV0
+	case f.finalized.Version < model.IBP_3_3_IV0.FeatureZnodeVersion():
+		return min(guess, model.IBP_3_2_IV0)
+	}
+	return model.LatestIBP
 }
 
 // needs notes a format that no release before v writes.

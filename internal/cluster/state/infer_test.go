@@ -32,6 +32,32 @@ func TestReleaseFromZnodes(t *testing.T) {
 	}
 }
 
+func TestProtocolFromZnodes(t *testing.T) {
+	const withID, withoutID = `{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAAAg","partitions":{"0":[1]}}`, `{"version":2,"partitions":{"0":[1]}}`
+	for _, c := range []struct {
+		feature, topic string
+		want           model.InterBrokerProtocol
+	}{
+		{"", withoutID, model.IBP_2_6_IV0},
+		{`{"version":1,"features":{},"status":0}`, withoutID, model.IBP_2_6_IV0},
+		{`{"version":1,"features":{},"status":1}`, withoutID, model.IBP_2_7_IV2},
+		{`{"version":1,"features":{},"status":1}`, withID, model.IBP_3_2_IV0},
+		{`{"version":1,"features":{},"status":1}`, "", model.IBP_3_2_IV0},
+		{`{"version":2,"features":{},"status":1}`, withID, model.LatestIBP},
+		{`{"version":2,"features":{},"status":1}`, withoutID, model.LatestIBP},
+		{"damaged", withID, model.LatestIBP},
+	} {
+		got := Infer(func(yield func(string, []byte) bool) {
+			for path, data := range map[string]string{model.FeaturePath: c.feature, model.TopicPath("t"): c.topic} {
+				if data != "" {
+					yield(path, []byte(data))
+				}
+			}
+		})
+		equal(t, c.feature+" with "+c.topic, got.Inferred.Protocol, c.want.String())
+	}
+}
+
 // An export has the protocol that was guessed. Reading it must not make a fact of that.
 func TestAGuessedProtocolStaysAGuess(t *testing.T) {
 	for config, known := range map[string]bool{`{}`: false, `{"ibp":"3.9-IV0"}`: false, `{"ibp":"3.9"}`: true, `{"ibp":"3.7"}`: true, `{"ibp":"3.6"}`: false} {
