@@ -146,6 +146,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 	var said sharedText
 	opt := controlOptions(t, l)
 	opt.TakeOver = true
+	opt.MinTimeout = testTimeout
 	opt.Settings.Engine.IBP = protocol
 	opt.Say = func(line string) { fmt.Fprintln(&said, line) }
 	c, err := app.NewControl(t.Context(), opt)

@@ -54,6 +54,8 @@ type ControlOptions struct {
 	Say func(string)
 	// ResumeOnLeaderDeath ends a pause at once when a broker that leads partitions dies.
 	ResumeOnLeaderDeath bool
+	// MinTimeout raises the timeouts at the end of a term, so that a test does not depend on the machine's speed.
+	MinTimeout time.Duration
 }
 
 // Control runs kstate as the controller of real brokers.

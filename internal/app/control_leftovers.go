@@ -73,7 +73,7 @@ func (c *Control) unknownLeftovers(why error) []string {
 // awaitDelisting waits until the successor's metadata has reached the brokers. Until then they count kstate as a
 // broker when they create a topic.
 func (c *Control) awaitDelisting(zr *znodeReader) (stillListed bool) {
-	ctx, cancel := context.WithTimeout(context.Background(), successorTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), c.timeout(successorTimeout))
 	defer cancel()
 	brokers, _ := zr.brokersToAsk() // the caller's next read reports a failure
 	if holder, _ := zr.holder(); holder == engine.NoController {

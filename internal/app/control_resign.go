@@ -20,6 +20,9 @@ const successorTimeout = 3 * time.Second
 
 const successorPollPeriod = 50 * time.Millisecond
 
+// timeout is one of the timeouts at the end of a term, as it applies.
+func (c *Control) timeout(usual time.Duration) time.Duration { return max(usual, c.opt.MinTimeout) }
+
 // within gives up on work that takes too long: a call to ZooKeeper waits for a lost connection until that is closed.
 func within[T any](limit time.Duration, late T, work func() T) T {
 	done := make(chan T, 1)
@@ -44,7 +47,7 @@ func (c *Control) stepDown() (report []string) {
 	outcome := "kstate is not the controller"
 	if t := c.term.Load(); t != nil {
 		t.end()
-		outcome = within(successorTimeout+time.Second, unknownSuccessor, c.awaitSuccessor)
+		outcome = within(c.timeout(successorTimeout)+time.Second, unknownSuccessor, c.awaitSuccessor)
 		c.auditRole("resign as the controller", outcome)
 	}
 	report = append(report, "stopped; "+outcome)
@@ -52,20 +55,21 @@ func (c *Control) stepDown() (report []string) {
 	case outcome == unknownSuccessor:
 		report = append(report, c.unknownLeftovers(errNoAnswer)...)
 	case c.served.Load():
-		report = append(report, within(leftoversTimeout, c.unknownLeftovers(errNoAnswer), c.findLeftovers)...)
+		report = append(report, within(c.timeout(leftoversTimeout), c.unknownLeftovers(errNoAnswer), c.findLeftovers)...)
 	}
 	return report
 }
 
 // resign gives up the controller's role. After an error, closing the session has the same effect.
 func (c *Control) resign() error {
-	ctx, cancel := context.WithTimeout(context.Background(), resignTimeout)
+	timeout := c.timeout(resignTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	if err := c.Session().Resign(ctx); err != nil {
-		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", resignTimeout)
+		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", timeout)
 	}
-	late := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, resignTimeout)
-	if err := within(resignTimeout, late, c.leave); err != nil {
+	late := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, timeout)
+	if err := within(timeout, late, c.leave); err != nil {
 		return fmt.Errorf("%w; it will disappear with the session", err)
 	}
 	return nil
@@ -100,7 +104,8 @@ const unknownSuccessor = "ZooKeeper does not answer, so it is not known which br
 // awaitSuccessor says which broker has taken over from kstate.
 func (c *Control) awaitSuccessor() string {
 	zr := &znodeReader{c.admin.Conn}
-	for start := time.Now(); time.Since(start) < successorTimeout; time.Sleep(successorPollPeriod) {
+	timeout := c.timeout(successorTimeout)
+	for start := time.Now(); time.Since(start) < timeout; time.Sleep(successorPollPeriod) {
 		holder, err := zr.holder()
 		if err != nil {
 			return unknownSuccessor
@@ -112,5 +117,5 @@ func (c *Control) awaitSuccessor() string {
 			return "kstate is not the controller, and no broker is registered that could take over"
 		}
 	}
-	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", successorTimeout)
+	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", timeout)
 }
