@@ -57,19 +57,6 @@ func TestConsentIsTyped(t *testing.T) {
 	}
 }
 
-func TestADeletionNamesItsTopicIfThatFits(t *testing.T) {
-	for length, fits := range map[int]bool{34: true, 63: true, 64: false} {
-		topic := strings.Repeat("n", length)
-		want := "delete the topic"
-		if fits {
-			want = "delete topic " + topic
-		}
-		if have := deletionSummary((&model.Plan{What: "delete topic " + topic}).Summary(), topic)[0].Text; have != want {
-			t.Errorf("the title is %q, want %q", have, want)
-		}
-	}
-}
-
 func TestTheOutcomeIsShown(t *testing.T) {
 	f := adminFrame()
 	s := newScreen(f, 160, 50).typed("2", "down", "A", "enter")
@@ -201,17 +188,22 @@ func TestNoPlanComes(t *testing.T) {
 	}
 }
 
-func TestALongNameIsShownWholeAndOnce(t *testing.T) {
-	for _, length := range []int{40, 76, 249} {
+// The question has the whole name. The title repeats it only if that fits into a row.
+func TestALongNameIsShownWhole(t *testing.T) {
+	for length, inTitle := range map[int]bool{34: true, 63: true, 64: false, 76: false, 249: false} {
 		f, plan, name := adminFrame(), samplePlan(2), strings.Repeat("Q", length)
 		plan.What = "delete topic " + name
 		plan.Confirm = name
 		s := newScreen(f, 80, 24)
 		s.settle(outcome{command: model.DeleteTopic{Topic: name}})
 		s.setFrame(with(f, plan, nil))
-		holds(t, "the plan", s.text(), "delete the topic", "enter delete")
-		if n := strings.Count(s.text(), "Q"); n != length {
-			t.Errorf("%d letters of %d:\n%s", n, length, s.text())
+		title, letters := "delete the topic", length
+		if inTitle {
+			title, letters = plan.What, 2*length
+		}
+		holds(t, "the plan", s.text(), title, "enter delete")
+		if n := strings.Count(s.text(), "Q"); n != letters {
+			t.Errorf("%d letters of %d:\n%s", n, letters, s.text())
 		}
 	}
 }
