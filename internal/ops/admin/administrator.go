@@ -84,6 +84,9 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 	if b := a.running.Load(); ch.plan.batches != nil && b != nil && !b.isOver() {
 		ch.plan.Check("no other change of leaders is under way", false, "another change of leaders is under way: wait for it, or stop it")
 	}
+	if UnderWay(ch.Plan()) { // the dashboard follows only what it has written, and must not call this nothing to do
+		ch.plan.Check("the change was not requested before", false, ch.plan.Nothing)
+	}
 	return ch, nil
 }
 

@@ -7,6 +7,8 @@
 // An Administrator tries each plan on a copy (the preflight), and makes an Operation of it, which
 // is confirmed, planned again and compared (the recheck), recorded, written and followed.
 //
+// A plan whose work was requested earlier and still runs writes nothing, and is only followed; see UnderWay.
+//
 // Elections and reorders go in batches instead. Each step of a batch is a plan of its own, made from
 // the cluster as it is just then, and is recorded and written like any other.
 //

@@ -64,6 +64,14 @@ func TestRequestedIsNotDone(t *testing.T) {
 	}
 }
 
+func TestTheDashboardRefusesAMoveThatRuns(t *testing.T) {
+	moving := world("/brokers/topics/u", `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`)
+	op, err := onSaved(t, moving.Snapshot()).Plan(model.Reassign{TopicPartition: model.TP("u", 0), Target: []int32{1}})
+	if err != nil || !strings.Contains(op.Plan().Refused(), "is still running: u-0") {
+		t.Errorf("%+v, %v", op, err)
+	}
+}
+
 // The second half of a replacement is done only with the first.
 func TestARepairAlsoWaitsForItsRunningMoves(t *testing.T) {
 	const running = `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`
