@@ -29,6 +29,8 @@ type Episode struct {
 	// ISRChanges are in the order in which they first happened. Of kstate's own controller, they are only those
 	// that leaders have asked for.
 	ISRChanges []ISRChange
+	// Relocated are the brokers that came up at other addresses than they had before.
+	Relocated []Broker
 
 	otherZnodes   bool  // more than the states of partitions was seen to change
 	beyondLeaders bool  // more than a change of leaders writes
@@ -210,12 +212,15 @@ type episodes struct {
 	open    Episode
 	remarks []Episode // made while an event runs; they follow it
 	outcome outcomeTracker
+
+	addresses map[int32][]Endpoint // the last known of each broker, also of one that is down
 }
 
 func (h *episodes) note(r *Record, n int) {
 	fresh := Episode{First: n, Last: n, At: r.At, Input: r.Input, Inferred: r.Inferred, Assumed: r.Inferred}
 	if r.Before != nil && h.open.Event == nil {
 		h.outcome.before = r.Before.View
+		h.learnAddresses(r.Before.View)
 	}
 	if begin, ok := r.Step.(*Begin); ok {
 		fresh.Event = begin.Event.Event
@@ -245,10 +250,40 @@ func (h *episodes) note(r *Record, n int) {
 		h.open.add(r, k, broker)
 		h.open.Inferred = h.open.Inferred || r.Inferred
 	}
+	if link, ok := r.Step.(*Link); ok {
+		h.noteAddress(link)
+	}
 	h.outcome.note(&h.open, r)
 	if _, end := r.Step.(*End); end {
 		h.start(Episode{})
 	}
+}
+
+// learnAddresses is for the brokers that came up before the history began. v may be nil.
+func (h *episodes) learnAddresses(v *View) {
+	if v == nil || len(h.addresses) > 0 {
+		return
+	}
+	for _, b := range v.Brokers() {
+		h.noteAddress(&Link{Broker: b, Up: true})
+	}
+}
+
+// noteAddress finds brokers that come back elsewhere. Another machine may have taken the id, with an empty disk.
+func (h *episodes) noteAddress(link *Link) {
+	if h.addresses == nil {
+		h.addresses = map[int32][]Endpoint{}
+	}
+	id := link.Broker.ID
+	now := link.Broker.Endpoints
+	if !link.Up || len(now) == 0 {
+		return
+	}
+	isAsBefore := func(e Endpoint) bool { return slices.Contains(h.addresses[id], e) }
+	if len(h.addresses[id]) > 0 && !slices.ContainsFunc(now, isAsBefore) {
+		h.open.Relocated = append(slices.Clip(h.open.Relocated), link.Broker) // a snapshot may have the old list
+	}
+	h.addresses[id] = now
 }
 
 // isStaleMetadataAnswer tells that a broker has refused metadata that was sent before it restarted. Kafka logs that

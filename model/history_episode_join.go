@@ -56,6 +56,7 @@ func (e *Episode) join(next *Episode) bool {
 		e.Input = next.Input
 	}
 	e.Inferred, e.Resigned, e.Trouble = e.Inferred || next.Inferred, next.Resigned, next.Trouble
+	e.Relocated = slices.Concat(e.Relocated, next.Relocated)
 	e.Failovers += next.Failovers
 	e.Offline += next.Offline
 	for _, change := range next.ISRChanges {

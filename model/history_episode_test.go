@@ -69,6 +69,26 @@ func TestAControllerThatResignsLosesNoBrokers(t *testing.T) {
 	}
 }
 
+func TestABrokerThatComesBackElsewhereIsNoted(t *testing.T) {
+	upAt := func(host string) Step {
+		return &Link{Broker: Broker{ID: 1, Endpoints: []Endpoint{{Listener: "PLAINTEXT", Host: host, Port: 9092}}}, Up: true}
+	}
+	h := &recorder{History: NewHistory(0)}
+	for _, step := range []Step{upAt("a"), linkDown(1), upAt("a"), linkDown(1), upAt("b")} {
+		h.event(&BrokerChange{}, step)
+	}
+	all := h.Snapshot().Episodes
+	var relocated []int
+	for i := range all.Len() {
+		if all.At(i).Relocated != nil {
+			relocated = append(relocated, i)
+		}
+	}
+	if !slices.Equal(relocated, []int{4}) {
+		t.Errorf("the address changes in the episodes %v", relocated)
+	}
+}
+
 func TestRoutineEventsAreFolded(t *testing.T) {
 	h := &recorder{History: NewHistory(0)}
 	isrChange := func(steps ...Step) { h.event(&AlterPartitionReceived{}, append(steps, aWrite)...) }

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"cmp"
+	"net"
 	"slices"
 	"strings"
 
@@ -128,7 +129,16 @@ func brokerChange(e *model.Episode) string {
 			parts = append(parts, brokersText(x.Brokers)+map[bool]string{true: " came up", false: " went down"}[link.Up])
 		}
 	}
-	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed")
+	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed") + newAddresses(e)
+}
+
+// newAddresses continues the text about brokers that came up.
+func newAddresses(e *model.Episode) (text string) {
+	for _, b := range e.Relocated {
+		address := net.JoinHostPort(b.Endpoints[0].Host, itoa(b.Endpoints[0].Port))
+		text += "; broker " + itoa(b.ID) + " has a new address, " + model.Printable(address)
+	}
+	return text
 }
 
 // isrChanges also names a change of another znode that came at the same time, which has no event of its own.

@@ -20,3 +20,15 @@ func TestOldReplicasAreCountedOnceAtTheEndOfAMove(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestANewAddressOfABrokerIsNamed(t *testing.T) {
+	b := model.Broker{ID: 1, Endpoints: []model.Endpoint{{Host: "spare", Port: 9092}}}
+	e := &model.Episode{
+		Event:     &model.BrokerChange{},
+		Effects:   []model.Effect{{Step: &model.Link{Broker: b, Up: true}, Count: 1, Brokers: []int32{1}}},
+		Relocated: []model.Broker{b},
+	}
+	if got, want := episodeTitle(e), "broker 1 came up; broker 1 has a new address, spare:9092"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
