@@ -22,8 +22,15 @@ func (a BrokerAnswers) Unasked() string {
 	if first.Address != "" {
 		text += first.Address + ": "
 	}
-	return text + first.Err
+	if first.Contact != Unreachable {
+		return text + first.Err
+	}
+	return text + first.Err + noneReached
 }
+
+// noneReached continues the error of a broker when no other one can be reached either.
+const noneReached = ". Either no broker runs, this machine has no path to them, or advertised.listeners is wrong, " +
+	"and then the controller and the clients cannot connect either"
 
 var questionTexts = map[Question]string{
 	AboutLeaders:  "what clients are told by",

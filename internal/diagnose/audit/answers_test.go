@@ -102,6 +102,7 @@ func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
 	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || !strings.HasPrefix(c.Brokers.Unasked(), "brokers 1, 2 and 3 could not be asked") {
 		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
 	}
+	says(t, c.Brokers.Unasked(), "no path to them", "advertised.listeners")
 }
 
 func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
