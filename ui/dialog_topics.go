@@ -115,7 +115,9 @@ func layoutLines(d *dashboard, v []string) (out []line) {
 func buildCreateTopic(d *dashboard, v []string) (model.Command, error) {
 	c := model.CreateTopic{Topic: v[0]}
 	err := model.ValidateTopicName(c.Topic)
-	if err == nil && d.frame.Cluster().KnowsTopic(c.Topic) {
+	if err == nil && d.frame.Cluster().IsQueued(c.Topic) {
+		err = fmt.Errorf("topic %s is being deleted: wait until it is gone", c.Topic)
+	} else if err == nil && d.frame.Cluster().KnowsTopic(c.Topic) {
 		err = fmt.Errorf("topic %s already exists", c.Topic)
 	}
 	if err == nil && v[3] != "" {

@@ -169,6 +169,7 @@ func TestWhatIsRefused(t *testing.T) {
 		"an illegal name":           {world(), Settings{}, creates(model.CreateTopic{Topic: "a b", Partitions: 1, ReplicationFactor: 1}), "topic name \"a b\""},
 		"a topic that exists":       {world(), Settings{}, creates(model.CreateTopic{Topic: "t", Partitions: 1, ReplicationFactor: 1}), "topic t already exists"},
 		"a name that collides":      {world("/brokers/topics/a.b", `{"version":1,"partitions":{"0":[1]}}`), Settings{}, creates(model.CreateTopic{Topic: "a_b", Partitions: 1, ReplicationFactor: 1}), "topic a.b already exists, and its metrics"},
+		"a name not yet free":       {world("/admin/delete_topics/t", ""), Settings{}, creates(model.CreateTopic{Topic: "t", Partitions: 1, ReplicationFactor: 1}), "topic t is being deleted"},
 		"a topic being deleted":     {world("/admin/delete_topics/new", ""), Settings{}, creates(valid), "topic new is being deleted"},
 		"too few brokers":           {world(), Settings{}, creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 4}), "larger than the number of available brokers (brokers that are up: 1,2,3)"},
 		"no partitions":             {world(), Settings{}, creates(model.CreateTopic{Topic: "new", ReplicationFactor: 1}), "partitions must be larger than 0"},

@@ -91,7 +91,11 @@ func (d *draft) checkNewName(topic string) {
 	}
 	d.check("the name is valid", true, "%s", topic)
 	if z := d.get(model.TopicPath(topic)); !z.Missing {
-		d.check("the name is free", false, "topic %s already exists", topic)
+		if d.get(model.DeleteTopicPath(topic)).Missing {
+			d.check("the name is free", false, "topic %s already exists", topic)
+		} else {
+			d.notDeleted(topic)
+		}
 		return
 	}
 	d.check("the name is free", true, "%s does not exist", model.TopicPath(topic))
