@@ -90,8 +90,11 @@ func (r *repairer) repair(words string, values ...string) {
 			if argv, err := r.throughShell(line); err == nil || len(values) == 0 {
 				r.t.Fatalf("%s runs as %q, or the row has no value for it", line, argv)
 			}
-			line = blank.ReplaceAllLiteralString(line, "'"+values[0]+"'")
-			values = values[1:]
+			line = blank.ReplaceAllStringFunc(line, func(string) string {
+				value := values[0]
+				values = values[1:]
+				return "'" + value + "'"
+			})
 		}
 		switch {
 		case line != "":

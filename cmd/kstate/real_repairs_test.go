@@ -89,15 +89,15 @@ var throttled = map[string]string{"retention.ms": "-1", "follower.replication.th
 var settingRepairs = []repair{
 	{name: "invalid-retention", covers: "correctSettings", run: func(r *repairer) {
 		r.overwriteConfig(`"retention.ms":"365d"`)
-		r.repair("retention.ms")
+		r.repair("retention.ms", "-1")
 	}},
 	{name: "invalid-policy", covers: "correctSettings", settings: map[string]string{"cleanup.policy": "compact"}, run: func(r *repairer) {
 		r.overwriteConfig(`"cleanup.policy":"compacted"`)
-		r.repair("cleanup.policy")
+		r.repair("cleanup.policy", "compact")
 	}},
 	{name: "invalid-others", covers: "correctSettings", run: func(r *repairer) {
 		r.overwriteConfig(`"retention.ms":"-1","segment.ms":"1d","min.insync.replicas":"all","delete.retention.ms":"1y","min.compaction.lag.ms":"1y"`)
-		r.repair("remove segment.ms")
+		r.repair("segment.ms", "31536000000", "31536000000", "2", "86400000")
 	}},
 	{name: "broken-config", covers: "ConfigUnparsable removeInvalidSettings", run: func(r *repairer) {
 		r.repair("write the configuration", r.overwrite(model.TopicConfigPath(r.topic), `{"version":1,"config":{"retention.ms":-1}}`))

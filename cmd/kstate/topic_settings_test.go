@@ -82,14 +82,14 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 		severity              model.Severity
 		remedy                string
 	}{
-		{false, true, "orders", "remote.storage.enable=true", tiered + "false", stops, model.SeverityError, "remove remote.storage.enable from /config/topics/orders"},
-		{false, true, "orders", "remote.storage.enable=true", "", may, model.SeverityWarning, "remove remote.storage.enable from /config/topics/orders"},
-		{false, false, "orders", "remote.storage.enable=true", "", may, model.SeverityInfo, "remove remote.storage.enable"},
+		{false, true, "orders", "remote.storage.enable=true", tiered + "false", stops, model.SeverityError, "correct remote.storage.enable in /config/topics/orders"},
+		{false, true, "orders", "remote.storage.enable=true", "", may, model.SeverityWarning, "correct remote.storage.enable in /config/topics/orders"},
+		{false, false, "orders", "remote.storage.enable=true", "", may, model.SeverityInfo, "correct remote.storage.enable"},
 		{false, true, "orders", "remote.storage.enable=true", tiered + "true", "", "", ""},
 		{true, false, "orders", "remote.storage.enable=true", "", "", "", ""},
-		{true, true, "orders", "compression.type=zstd", "", may, model.SeverityWarning, "remove compression.type"},
+		{true, true, "orders", "compression.type=zstd", "", may, model.SeverityWarning, "correct compression.type"},
 		{false, false, "orders", "compression.type=zstd", "", "", "", ""},
-		{true, false, "orders", "message.format.version=3.0", "", stops, model.SeverityError, "remove message.format.version"},
+		{true, false, "orders", "message.format.version=3.0", "", stops, model.SeverityError, "correct message.format.version"},
 		{false, false, "gone", "retention.ms=soon", tiered + "true", stops, model.SeverityError, "delete /config/topics/gone"},
 		{true, false, "gone", "retention.ms=soon", "", "", "", ""},
 	} {

@@ -257,7 +257,7 @@ func TestABrokenSettingOfAnotherTopicDoesNotLeaveOnlyAnUncleanElection(t *testin
 	c.lead("t", -1, 1, "3")
 	c.set("topics/u", "retention.ms", "soon")
 	e, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "set retention.ms=-1 in /config/topics/u", "3. start broker 3")
+	says(t, text, "correct retention.ms in /config/topics/u", "3. start broker 3")
 	if first := e.Causes[0].Resumes; len(first) == 0 || !first[0].Tried || first[0].Worst() != model.Harmless {
 		t.Errorf("%s", text)
 	}

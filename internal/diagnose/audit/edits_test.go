@@ -9,19 +9,11 @@ import (
 	"kstate/model"
 )
 
-func TestNoSettingThatProtectsRecordsIsJustRemoved(t *testing.T) {
-	for key, want := range map[string]string{
-		"retention.ms":          `{"retention.ms":"-1"}`,
-		"retention.bytes":       `{"retention.bytes":"-1"}`,
-		"cleanup.policy":        `"retention.ms":"-1"`,
-		"min.compaction.lag.ms": `{"min.compaction.lag.ms":"3153600000000"}`,
-		"min.insync.replicas":   `{"min.insync.replicas":"2"}`,
-		model.UncleanSetting:    `{"unclean.leader.election.enable":"false"}`,
-		"segment.ms":            `"config":{}`,
-	} {
+func TestNoSettingIsJustRemoved(t *testing.T) {
+	for _, key := range []string{"retention.ms", "retention.bytes", "cleanup.policy", "min.insync.replicas", model.UncleanSetting, "segment.ms"} {
 		c := healthy()
 		c.set("topics/t", key, "much")
-		says(t, auditText(t, c.Snapshot), want)
+		says(t, auditText(t, c.Snapshot), `{"`+key+`":"'<NEW_VALUE>'"}`)
 	}
 }
 

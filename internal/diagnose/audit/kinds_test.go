@@ -252,7 +252,7 @@ func TestRemediesOfDamagedClusters(t *testing.T) {
 		t.Errorf("a broker that is down: %q", have)
 	}
 	damage[rules.SettingStopsBrokers](c)
-	if have := fixes(c.Snapshot, rules.BrokerDown); !slices.Equal(have, []string{"set retention.ms=-1 in /config/topics/t, then start broker 3"}) {
+	if have := fixes(c.Snapshot, rules.BrokerDown); !slices.Equal(have, []string{"correct retention.ms in /config/topics/t, then start broker 3"}) {
 		t.Errorf("a broker that would not start: %q", have)
 	}
 	files, _ := filepath.Glob(reports + "69-*.json")

@@ -31,6 +31,9 @@ const (
 	BlankLogin       = "<USER:PASSWORD>"
 )
 
+// gap marks where a part of a word is a blankValue. No argument of a program can have this byte.
+const gap = "\x00"
+
 func isBlank(word string) bool {
 	return word == blankValue || word == blankACL || word == blankAdminConfig || word == BlankLogin
 }
@@ -103,7 +106,7 @@ func (c command) line(to Target) string {
 	words := c.words(to)
 	for i, word := range words {
 		if !isBlank(word) {
-			words[i] = shellQuote(word)
+			words[i] = strings.ReplaceAll(shellQuote(word), gap, "'"+blankValue+"'")
 		}
 	}
 	return strings.Join(words, " ")
@@ -112,7 +115,8 @@ func (c command) line(to Target) string {
 // argv is what a shell makes of the printed command. It is not complete if the operator has to fill something in.
 func (c command) argv(to Target) (argv []string, complete bool) {
 	argv = shellSplit(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
-	return argv, !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
+	hasGap := slices.ContainsFunc(c.args, func(arg string) bool { return strings.Contains(arg, gap) })
+	return argv, !hasGap && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
 }
 
 // shellQuote keeps a word one word. Anybody may have written it into a znode.

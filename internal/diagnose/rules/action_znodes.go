@@ -71,12 +71,7 @@ func (c *Checker) write(words, path string, data []byte) Plan {
 			shown = string(data)
 		}
 	}
-	a.command = command{zookeeperShell, []string{"create", path, shown}}
-	plan := planOf(a)
-	if c.lookup(path).Exists {
-		a.command = c.versioned("set", path, shown)
-		plan = then(saveValue(path), planOf(a)).noting(c.shellCaveat())
-	}
+	plan := c.edit(a, shown)
 	if shown == blankValue {
 		return plan.noting("replace " + blankValue + " by the znode's whole value, in single quotes").noting(c.formOf(path))
 	}
@@ -84,6 +79,29 @@ func (c *Checker) write(words, path string, data []byte) Plan {
 		return plan.asOneStep(words)
 	}
 	return plan
+}
+
+// writeWithGaps gives a znode data of which only the operator knows some parts. A copy gets the stand-in.
+func (c *Checker) writeWithGaps(words, path, shown string, standIn []byte) Plan {
+	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{c.written(path, standIn)}}
+	if len(shown) > maxArgument {
+		return c.write(words, path, nil)
+	}
+	plan := c.edit(a, shown)
+	if len(shown) > maxDataShown {
+		return plan.asOneStep(words)
+	}
+	return plan
+}
+
+// edit gives an action the command that writes a value into its znode.
+func (c *Checker) edit(a action, value string) Plan {
+	if !c.lookup(a.path).Exists {
+		a.command = command{zookeeperShell, []string{"create", a.path, value}}
+		return planOf(a)
+	}
+	a.command = c.versioned("set", a.path, value)
+	return then(saveValue(a.path), planOf(a)).noting(c.shellCaveat())
 }
 
 // formOf shows what the value of a znode looks like; empty for an unusual one.

@@ -1,92 +1,51 @@
 package rules
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
-	"strconv"
+	"slices"
 	"strings"
 
-	"kstate/internal/config"
 	"kstate/model"
 )
 
-// A running broker keeps the last valid value of a topic's setting. Once that is removed, the broker takes its default
-// at the next start, and may delete records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
+// Only the operator knows what an invalid value of a topic's setting should have been. Removing it is no way out: a
+// running broker keeps the last valid value, takes its default at the next start, and may then delete or refuse
+// records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
 
-// aCentury stands for no limit in ms, where a setting has no value for that. Brokers add it to the present time.
-const aCentury = "3153600000000"
-
-// safeValues has, for each setting that protects records, what to write in place of an invalid value.
-var safeValues = map[string]map[string]string{
-	"cleanup.policy":        {"cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1"},
-	"retention.ms":          {"retention.ms": "-1"},
-	"retention.bytes":       {"retention.bytes": "-1"},
-	"delete.retention.ms":   {"delete.retention.ms": aCentury},
-	"min.compaction.lag.ms": {"min.compaction.lag.ms": aCentury},
-	model.UncleanSetting:    {model.UncleanSetting: "false"},
-}
-
-// correction is a change that makes the settings of a topic valid, and costs no record.
-type correction struct {
-	path    string
-	removed []string
-	set     map[string]string
-}
-
-func (c *Checker) correctionOf(topic string, broken []string) correction {
-	fix := correction{path: model.TopicConfigPath(topic), set: map[string]string{}}
-	for _, key := range broken {
-		switch {
-		case key == config.MinISR:
-			fix.set[key] = strconv.Itoa(c.safeMinISR(topic))
-		case safeValues[key] != nil:
-			maps.Copy(fix.set, safeValues[key])
-		default:
-			fix.removed = append(fix.removed, key)
-		}
-	}
-	return fix
-}
-
-// safeMinISR lets no acknowledged record depend on one disk, if the topic has the replicas for that.
-func (c *Checker) safeMinISR(topic string) int {
-	if t := c.view.Topic(topic); t != nil {
-		for _, p := range t.Partitions() {
-			if len(p.Assignment.Replicas) < 2 {
-				return 1
-			}
-		}
-	}
-	return 2
-}
-
-func (fix correction) String() string {
-	var pairs []string
-	for _, key := range sorted(fix.set) {
-		pairs = append(pairs, key+"="+fix.set[key])
-	}
-	set := "set " + strings.Join(pairs, " and ")
-	remove := fmt.Sprintf("remove %s from %s", strings.Join(fix.removed, " and "), fix.path)
-	switch {
-	case pairs == nil:
-		return remove
-	case fix.removed == nil:
-		return set + " in " + fix.path
-	}
-	return remove + ", and " + set + " there"
+// correctionOf says in words how to make these settings of a topic valid.
+func (c *Checker) correctionOf(topic string, broken []string) string {
+	return fmt.Sprintf("correct %s in %s", strings.Join(broken, " and "), model.TopicConfigPath(topic))
 }
 
 // correctSettings edits the znode, because a broker would fail at broken settings. These may be all that has
 // prevented an unclean election so far.
 func (c *Checker) correctSettings(topic string, broken []string) Plan {
-	fix := c.correctionOf(topic, broken)
-	caveat := ""
-	if len(fix.set) > 0 {
-		caveat = "kstate writes values that lose no records, which the brokers' defaults might: " +
-			"set those that you meant afterwards, with kafka-configs.sh"
+	path, words, fixed := model.TopicConfigPath(topic), c.correctionOf(topic, broken), map[string]string{}
+	if t := c.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (c.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
+		fixed[model.UncleanSetting] = "false"
+		broken = slices.DeleteFunc(slices.Clone(broken), func(key string) bool { return key == model.UncleanSetting })
+		if len(broken) == 0 {
+			return c.write("set "+model.UncleanSetting+"=false in "+path, path, c.changedSettings(topic, nil, fixed))
+		}
+		words = c.correctionOf(topic, broken) + ", and set " + model.UncleanSetting + "=false there"
 	}
-	if t := c.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && c.mayBeUnclean(topic) {
-		fix.set[model.UncleanSetting] = "false"
+	standIn := c.changedSettings(topic, broken, fixed) // to a copy, any valid value is as good as the default
+	return c.writeWithGaps(words, path, c.settingsWithGaps(topic, broken, fixed), standIn).
+		noting("replace " + blankValue + " by the value that was meant, in single quotes").
+		noting("do not remove a setting: brokers would take their default at the next start, and may delete or refuse records")
+}
+
+// settingsWithGaps is changedSettings with a gap for the value of each of these keys.
+func (c *Checker) settingsWithGaps(topic string, keys []string, set map[string]string) string {
+	set = maps.Clone(set)
+	for _, key := range keys {
+		set[key] = ""
 	}
-	return c.write(fix.String(), fix.path, c.changedSettings(topic, fix.removed, fix.set)).noting(caveat)
+	data := c.changedSettings(topic, nil, set)
+	for _, key := range keys {
+		data = bytes.Replace(data, fmt.Appendf(nil, `"%s":""`, key), fmt.Appendf(nil, `"%s":"%s"`, key, gap), 1)
+	}
+	return string(data)
 }
