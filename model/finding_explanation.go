@@ -56,6 +56,8 @@ type Cause struct {
 	Fix       []Remedy   `json:"fix"`     // those that were tried on a copy, and help
 	// Implied tells that the answer says it already, so that a text leaves it out.
 	Implied bool `json:"-"`
+	// Partitions are those of a topic that the cause is about, in ascending order; nil if it is not about some of them.
+	Partitions []int32 `json:"-"`
 }
 
 // Advice is something that may help. In JSON it is only the words.
@@ -77,6 +79,8 @@ type Evidence struct {
 	Says    string `json:"says"`
 	Broker  *int32 `json:"broker,omitempty"` // that was asked, instead of a Path
 	Pasted  bool   `json:"pasted,omitempty"` // it stands in a paste, which has no paths
+	// Background tells that it is no evidence of a fault, so that a text leaves it out if there is one.
+	Background bool `json:"-"`
 }
 
 // ReplicaVerdict is one replica, and whether it can be elected. A nil
@@ -143,6 +147,7 @@ type ExplanationLine struct {
 // LineParts is what a line was made of, for those who lay it out themselves.
 type LineParts struct {
 	Remedy []RemedyPart // of a ResumesLine, behind its label, which is Indent bytes long
+	Case   *Remedy      // of a remedy, to which a ResumesLine belongs; nil if it only refers to one
 	Cells  []string     // of a row of a table, or its titles
 	Down   bool         // the row is about a broker that is down
 	More   int          // how many entries of a list are left out
@@ -151,24 +156,51 @@ type LineParts struct {
 // UnknownCell is in a table where nothing shows the value.
 const UnknownCell = "unknown"
 
-// Lines is the explanation as text, not wrapped: the answer, what to do, and what
-// was seen. At most max causes and rows of each table are shown (0: all); the rest
-// is counted.
+// Lines is the explanation as text, not wrapped: the answer, each cause with its effects and what to do, and what
+// was seen. At most max causes and rows of each table are shown (0: all); the rest is counted.
 func (e *Explanation) Lines(max int) []ExplanationLine {
 	l := &explanationLines{max: max, remedies: RemedyWriter{Flags: cmp.Or(e.Flags, " --zookeeper ..."), WhyFlags: e.WhyFlags, Margin: "  ", Whole: max == 0}}
 	l.add(AnswerLine, 2, e.Answer)
 	causes := slices.DeleteFunc(slices.Clone(e.Causes), func(c Cause) bool { return c.Implied })
-	for i := range l.shown(len(causes)) {
-		l.cause(&causes[i], i == 0 && endsWith(e.Answer, causes[i].Subject))
+	for i, group := range withEffects(causes[:l.shown(len(causes))]) {
+		l.cause(group, i == 0 && endsWith(e.Answer, group[0].Subject))
 	}
 	l.more(len(causes))
 	l.replicas(e.Replicas)
 	l.balance(e.Balance, e.BalancingOff)
-	facts := distinctEvidence(causes[:l.shown(len(causes))], e.Facts)
+	facts := distinctEvidence(causes[:l.shown(len(causes))], e.relevantFacts())
 	l.section("Evidence", EvidenceLine, facts[:l.shown(len(facts))])
 	l.more(len(facts))
 	l.section("Not known", NotKnownLine, e.NotKnown)
 	return l.out
+}
+
+// withEffects groups the causes. Each group begins with a cause; the others in it are held up by the same things.
+func withEffects(causes []Cause) (groups [][]*Cause) {
+	for i := range causes {
+		c := &causes[i]
+		at := slices.IndexFunc(groups, func(group []*Cause) bool { return c.followsFrom(group[0]) })
+		if at < 0 {
+			groups = append(groups, []*Cause{c})
+		} else {
+			groups[at] = append(groups[at], c)
+		}
+	}
+	return groups
+}
+
+func (c *Cause) followsFrom(other *Cause) bool {
+	isOwn := func(blocker string) bool { return !slices.Contains(other.BlockedBy, blocker) }
+	return len(c.BlockedBy) > 0 && !slices.ContainsFunc(c.BlockedBy, isOwn)
+}
+
+// relevantFacts leaves out the background, unless nothing is wrong.
+func (e *Explanation) relevantFacts() []Evidence {
+	isFault := func(f Finding) bool { return f.Severity != SeverityInfo }
+	if !e.Found && !slices.ContainsFunc(e.Problems, isFault) {
+		return e.Facts
+	}
+	return slices.DeleteFunc(slices.Clone(e.Facts), func(fact Evidence) bool { return fact.Background })
 }
 
 // endsWith ignores upper and lower case: the answer may begin with the cause.
@@ -228,23 +260,55 @@ func distinctEvidence(causes []Cause, facts []Evidence) (texts []string) {
 	return texts
 }
 
-// cause leaves out the advice that was given before, and its sentence if the answer has it.
-func (l *explanationLines) cause(c *Cause, answered bool) {
+// cause has the sentences of a cause and its effects, and then their advice. It leaves out the first sentence if
+// the answer has it.
+func (l *explanationLines) cause(group []*Cause, answered bool) {
 	if !answered {
-		if last := l.out[len(l.out)-1].Kind; last != HoldsLine && last != RemarkLine {
+		if last := l.out[len(l.out)-1]; !strings.HasPrefix(last.Text, alsoLead) {
 			l.add(BlankLine, 0, "")
 		}
-		kind := RemarkLine
-		if c.Holds {
-			kind = HoldsLine
-		}
-		l.add(kind, 2, "Also: "+c.Subject)
+		l.add(group[0].lineKind(), 2, alsoLead+group[0].Subject)
 	}
+	for _, effect := range group[1:] {
+		l.add(effect.lineKind(), len(effectLead), effectLead+effect.Subject)
+	}
+	l.advice(adviceOf(group))
+}
+
+// adviceOf is that of a cause, and then that of its effects. But what gives something up waits for their cures.
+func adviceOf(group []*Cause) []Advice {
+	givesUp := func(a Advice) bool { return a.rank() >= int(LosesRecords) }
+	var cures, rest []Advice
+	for _, c := range group {
+		end := slices.IndexFunc(c.Resumes, givesUp)
+		if end < 0 {
+			end = len(c.Resumes)
+		}
+		cures = append(cures, c.Resumes[:end]...)
+		rest = append(rest, c.Resumes[end:]...)
+	}
+	return append(cures, rest...)
+}
+
+const (
+	alsoLead   = "Also: "
+	effectLead = "  - "
+)
+
+func (c *Cause) lineKind() LineKind {
+	if c.Holds {
+		return HoldsLine
+	}
+	return RemarkLine
+}
+
+// advice leaves out what was given before.
+func (l *explanationLines) advice(list []Advice) {
 	var previous *Remedy
-	for i := range c.Resumes {
-		r := &c.Resumes[i].Remedy
+	for i := range list {
+		r := &list[i].Remedy
 		label := r.labelAfter(previous)
-		if previous == nil && i > 0 && r.rank() > c.Resumes[0].rank() { // the better one stands further up
+		if previous == nil && i > 0 && r.rank() > list[0].rank() { // the better one stands further up
 			label = OrLabel
 		}
 		if lines := l.remedies.Lines(label, r); lines != nil {

@@ -69,6 +69,7 @@ func (w *RemedyWriter) oneCase(label string, r *Remedy) []ExplanationLine {
 	for i := range lines {
 		lines[i].Text = w.Margin + label + lines[i].Text
 		lines[i].Indent += len(w.Margin + label)
+		lines[i].Parts.Case = r
 		label = remedyIndent
 	}
 	return lines

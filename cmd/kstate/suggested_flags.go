@@ -43,9 +43,6 @@ func clusterFlags(inv *invocation, from source.Source) string {
 	if _, live := from.(source.Live); live {
 		flags = addressArguments(inv, from) + zookeeperLogin(inv)
 	}
-	if saved, ok := from.(source.File); ok && saved.Saved.Config.Pasted() { // then all that is suggested only reads
-		flags = " --tree " + model.QuoteTopic(from.String())
-	}
 	return flags + settingsArguments(inv)
 }
 

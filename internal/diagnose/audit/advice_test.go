@@ -268,7 +268,7 @@ func TestADeadBrokerNamesThePartitionsThatRefuseWrites(t *testing.T) {
 	c.withoutBroker3()
 	c.set("topics/t", config.MinISR, "3")
 	_, text := why(t, c.Snapshot, model.BrokerSubject, "3")
-	says(t, text, "Fix: start broker 3", "producers with acks=all are refused: t-0")
+	says(t, text, "producers with acks=all are refused: t-0", "Fix: start broker 3")
 }
 
 func TestAnswersFromBeforeADeletionDoNotShowWhatIsLeft(t *testing.T) {

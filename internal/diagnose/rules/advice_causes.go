@@ -154,11 +154,21 @@ func ShowRemedies(e *model.Explanation, related []model.Finding) {
 }
 
 func findingsBehind(x *model.Cause, findings []*model.Finding, subject model.Subject) []*model.Finding {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return isOfOtherPartition(f, x) })
 	itself := slices.ContainsFunc(findings, func(f *model.Finding) bool { return isCause(f, x) })
-	return slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
+	return slices.DeleteFunc(findings, func(f *model.Finding) bool {
 		standsFor := !itself && isAbout(f, subject) && Explains(x, f)
 		return !standsFor && !f.Is(summedUp[x.What]...) && !isCause(f, x) && !blocks(f, x)
 	})
+}
+
+// isOfOtherPartition tells that a cause is about some partitions of a topic, and a finding about another one.
+func isOfOtherPartition(f *model.Finding, x *model.Cause) bool {
+	if x.Partitions == nil || f.Partition == "" {
+		return false
+	}
+	_, among := slices.BinarySearch(x.Partitions, partitionOf(f).Partition)
+	return !among
 }
 
 // showRemedies has all remedies of the subject itself, and only the best for its many partitions.

@@ -132,7 +132,8 @@ func (p *paragraph) worthFixing() []*model.Finding {
 			return true
 		}
 		first := &f.Advice[0]
-		return f.Severity == model.SeverityInfo && (p.severity != model.SeverityInfo || f.Fix == nil || first.Retreat || first.Worst() > model.Harmless)
+		helps := f.Fix != nil || first.Kind == ElectPreferred // of a paste, where nothing is tried
+		return f.Severity == model.SeverityInfo && (p.severity != model.SeverityInfo || !helps || first.Retreat || first.Worst() > model.Harmless)
 	})
 }
 

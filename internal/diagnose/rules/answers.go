@@ -159,6 +159,9 @@ func (e *explainer) addLeadersOutOfAction(t *testimony, topic string) {
 			e.addFault(t, x)
 		}
 	}
+	if t.faults != nil { // followers that are behind are their effect
+		holdingFirst(e.Causes)
+	}
 }
 
 func (e *explainer) addBrokerFacts(id int32) {

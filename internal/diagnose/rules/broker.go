@@ -233,7 +233,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	}
 	if refusing := e.withTooFewInSync(w.lagging); len(refusing) > 0 && b == nil {
 		say(model.Cause{What: string(UnderMinISR), Subject: "without it, producers with acks=all are refused: " + NamePartitions(refusing),
-			Evidence: e.someStates(refusing[:1])})
+			BlockedBy: block, Evidence: e.someStates(refusing[:1])})
 	}
 	if n := len(w.moves); n > 0 {
 		say(model.Cause{What: string(ReassignmentInProgress), Subject: fmt.Sprintf("it is the target of %s: %s", model.Plural(n, "running reassignment"), Examples(w.moves)), Holds: b == nil,
@@ -246,6 +246,25 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	e.addCauses()
+}
+
+// addNewIDs names the brokers that may be one which the subject waits for, back with another id.
+func (e *explainer) addNewIDs() {
+	awaited := func(id int32) bool {
+		return slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return slices.Contains(x.BlockedBy, because(id)) })
+	}
+	for _, f := range e.clusterFindings() {
+		if !f.Is(BrokerWithoutReplicas) || isAbout(&f, e.Subject) {
+			continue
+		}
+		x := e.causeOf(&f)
+		for _, id := range slices.DeleteFunc(e.downBefore(*f.Broker), func(id int32) bool { return !awaited(id) }) {
+			x.BlockedBy = append(x.BlockedBy, because(id))
+		}
+		if x.BlockedBy != nil {
+			e.Causes = append(e.Causes, x)
+		}
+	}
 }
 
 func (c *Checker) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {

@@ -30,6 +30,14 @@ type explainer struct {
 	*model.Explanation
 }
 
+// addBackground adds facts that describe the subject, and show no fault.
+func (e *explainer) addBackground(facts ...model.Evidence) {
+	for _, fact := range facts {
+		fact.Background = true
+		e.Facts = append(e.Facts, fact)
+	}
+}
+
 // Explain says what is wrong with a subject. The error is an UnknownError if there is no such subject.
 func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 	return c.ExplainWith(s, c, nil, Target{})
@@ -60,6 +68,7 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	if s.Kind != model.LeadershipSubject { // its table names them
 		e.addCauses()
 	}
+	e.addNewIDs()
 	e.addStuckController()
 	told := e.fromBrokers()
 	if e.waitsForStuckController() {

@@ -17,6 +17,8 @@ type opening struct {
 	link  link // to the first cause, if the words don't name it
 	// flawless takes the place of the words if nothing at all was found; it may be empty.
 	flawless string
+	// afterword ends the answer, unless something is wrong.
+	afterword string
 }
 
 // link continues an answer with a cause.
@@ -80,6 +82,9 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 	if o.link != "" && len(e.Causes) > 0 && Kind(e.Causes[0].What) != NoPermission {
 		named = e.Causes[0].Subject
 		answer += string(o.link) + e.shortened(named)
+		if isOutageOfTopic(&e.Causes[0]) && o.well == state.Yes {
+			answer = named
+		}
 	}
 	for _, fault := range told.faults {
 		if fault != named {
@@ -88,6 +93,9 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 	}
 	if e.Undecided && o.well == state.Yes {
 		answer += ". There may be more: " + lack.Why()
+	}
+	if !e.Found {
+		answer += o.afterword
 	}
 	e.Answer = answer
 	e.noteUnread(lack)
@@ -115,11 +123,11 @@ func (e *explainer) noteUnread(lack *state.Lack) {
 // complete sorts the causes, collects what blocks the subject, and replaces nil by
 // empty lists.
 func complete(e *model.Explanation) {
-	slices.SortStableFunc(e.Causes, func(a, b model.Cause) int { return order(a.Holds) - order(b.Holds) })
+	holdingFirst(e.Causes)
 	for i := range e.Causes {
 		x := &e.Causes[i]
 		x.BlockedBy, x.Evidence, x.Resumes = listed(x.BlockedBy), listed(x.Evidence), listed(x.Resumes)
-		if !x.Holds {
+		if !x.Holds || e.State == NotDeleting { // of a topic, the list is about its deletion
 			continue
 		}
 		for _, b := range x.BlockedBy {
@@ -131,6 +139,10 @@ func complete(e *model.Explanation) {
 	e.Problems = listed(e.Problems)
 	e.Why, e.IneligibleReasons, e.BlockedBy = listed(e.Why), listed(e.IneligibleReasons), listed(e.BlockedBy)
 	e.Causes, e.Facts, e.Replicas, e.Balance, e.NotKnown = listed(e.Causes), listed(e.Facts), listed(e.Replicas), listed(e.Balance), listed(e.NotKnown)
+}
+
+func holdingFirst(causes []model.Cause) {
+	slices.SortStableFunc(causes, func(a, b model.Cause) int { return order(a.Holds) - order(b.Holds) })
 }
 
 func order(holds bool) int {

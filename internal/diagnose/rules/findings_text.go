@@ -208,7 +208,7 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 	if c.retirement != nil && (w.Whole || *p.cause.Broker == lastStaticID) { // there may be no such broker to start
 		write(c.retirement.Label(), c.retirement)
 	} else if c.retirement != nil {
-		notes = append(notes, BlockNote{Text: term.Plain.Each(sentence(briefRetirement(c.retirement.If, *p.cause.Broker)))})
+		notes = append(notes, BlockNote{Text: term.Plain.Each(sentence(briefRetirement(c.retirement, *p.cause.Broker)))})
 	}
 	if c.more > 0 {
 		notes = append(notes, BlockNote{Text: term.Faint.Each(fmt.Sprintf("(other remedies for %d more: --json has them)", c.more))})

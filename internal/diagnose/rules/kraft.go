@@ -105,7 +105,7 @@ func (e *explainer) replicaByState(tp model.TopicPartition, p *model.Partition) 
 		return well("%s is an observer, and need not be in sync", sentence(name))
 	default:
 		x := model.Cause{What: NotInISR, Subject: "it has not caught up with its leader", Holds: true, Evidence: []model.Evidence{e.stateEvidence(tp)},
-			Resumes: e.hints(e.regain(p, id)...)}
+			Resumes: e.hints(e.regain(tp, p, id)...)}
 		e.Causes = append(e.Causes, x)
 		return unwell("%s is not in sync: %s", sentence(name), x.Subject)
 	}

@@ -139,7 +139,7 @@ func (e *explainer) leadershipOpening(total, queued int, left *uncounted, skew *
 	case skew != nil && elsewhere > 0:
 		words += ". Besides, " + skew.Subject
 	}
-	e.Facts = append(e.Facts, e.controllerEvidence())
+	e.addBackground(e.controllerEvidence())
 	return e.byCauses(words)
 }
 

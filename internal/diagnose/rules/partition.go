@@ -28,7 +28,8 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 	}
 	e.State = state.PartitionStateName(p)
 	e.Availability, e.Leadership = e.verdict(p)
-	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p), e.epochEvidence(), e.controllerEvidence())
+	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
+	e.addBackground(e.epochEvidence(), e.controllerEvidence())
 	if why := e.whyUnseen(tp, p); why != "" {
 		e.Availability, e.Leadership = notKnown, notKnown
 		return undecided("It is not known whether %s is online: %s", tp, why)
@@ -67,20 +68,35 @@ func (c *Checker) why(tp model.TopicPartition) []string {
 	})
 }
 
+// rootWord is the word of why that explains the others. It is empty between two steps of a controller.
+func (c *Checker) rootWord(tp model.TopicPartition) string {
+	why := c.why(tp)
+	if i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) }); i >= 0 {
+		return rootFirst[i]
+	}
+	return ""
+}
+
 // whyNotOnline is the root cause in a few words.
 func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
-	why := c.why(tp)
-	i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) })
-	if i < 0 {
-		return "the controller has not decided its state" // between two of its steps
-	}
-	switch rootFirst[i] { // these can hit all partitions at once, and their evidence is dear
+	word := c.rootWord(tp)
+	switch word { // these can hit all partitions at once, and their evidence is dear
+	case "":
+		return "the controller has not decided its state"
 	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
 	case state.NoLiveIsrMember:
 		return c.lostISR(p.Leadership.ISR)
 	}
-	return c.notOnline(tp, p, rootFirst[i]).Subject
+	return c.notOnline(tp, p, word).Subject
+}
+
+// withOutages continues the root cause of a partition if that only calls replicas offline, and does not say why.
+func (c *Checker) withOutages(cause string, tp model.TopicPartition, p *model.Partition) string {
+	if !strings.HasSuffix(cause, " offline") {
+		return cause
+	}
+	return cause + becauseOf(c.outageReasons(tp, c.returning(p)))
 }
 
 func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) opening {
@@ -100,6 +116,7 @@ func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) ope
 		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(f))
 	}
 	e.Causes = slices.Concat(e.Causes, e.coordinatorCause(tp), e.controllerCauses())
+	e.Causes[0].Subject = e.withOutages(e.Causes[0].Subject, tp, p)
 	if p.State == model.NewPartition {
 		return unwell("%s has no leader: %s", tp, e.Causes[0].Subject)
 	}

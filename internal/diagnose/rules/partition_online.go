@@ -2,8 +2,11 @@ package rules
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -33,6 +36,92 @@ func (c *Checker) whyBehind(tp model.TopicPartition, p *model.Partition) (blocke
 		}
 	}
 	return blockedBy, evidence
+}
+
+// outageReasons say why the replicas on these brokers are offline. Those that are online are passed over.
+func (c *Checker) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
+	var absent []int32
+	for _, id := range slices.Sorted(slices.Values(model.Distinct(ids))) {
+		switch outage := c.outage(id, tp); {
+		case outage == "", id < 0:
+		case outage == BrokerNotRegistered && !c.illegible(id):
+			absent = append(absent, id)
+		default:
+			reasons = append(reasons, c.offline(outage, id).Subject)
+		}
+	}
+	if absent == nil {
+		return reasons
+	}
+	absence := c.absence(absent...)
+	if !c.view.ShowsWhoIsDown() {
+		absence = "out of sync, and may be down"
+	}
+	return slices.Insert(reasons, 0, fmt.Sprintf("%s %s %s", brokers(absent), is(len(absent)), absence))
+}
+
+// reasonsBehind is whyBehind in words. The last reason names the replicas for which nothing shows one; explained
+// tells that there is another.
+func (c *Checker) reasonsBehind(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
+	reasons = c.outageReasons(tp, outOfSync(p))
+	var lagging []int32
+	for _, id := range outOfSync(p) {
+		if c.outage(id, tp) != "" {
+			continue
+		}
+		if why, _ := c.hindrance(tp, p, id); why == nil {
+			lagging = append(lagging, id)
+		} else if !slices.Contains(reasons, why.Subject) {
+			reasons = append(reasons, why.Subject)
+		}
+	}
+	explained = reasons != nil
+	if lagging != nil {
+		slices.Sort(lagging)
+		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", brokers(lagging), byNumber(lagging, "has", "have")))
+	}
+	return reasons, explained
+}
+
+// becauseOf continues a sentence; it is empty without reasons.
+func becauseOf(reasons []string) string {
+	if len(reasons) == 0 {
+		return ""
+	}
+	return ", because " + strings.Join(reasons, ", and ")
+}
+
+// tooFewInSync continues "it" for a partition that refuses producers with acks=all.
+func (c *Checker) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
+	reasons, _ := c.reasonsBehind(tp, p)
+	return fmt.Sprintf("has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), c.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
+}
+
+func (c *Checker) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+	x.Subject = "producers with acks=all are refused: it " + c.tooFewInSync(tp, p)
+	var outages []model.Evidence
+	x.BlockedBy, outages = c.whyBehind(tp, p)
+	x.Evidence = append([]model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}, outages...)
+}
+
+func (c *Checker) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+	var outages []model.Evidence
+	x.BlockedBy, outages = c.whyBehind(tp, p)
+	x.Evidence = append([]model.Evidence{c.stateEvidence(tp)}, outages...)
+	reasons, explained := c.reasonsBehind(tp, p)
+	if !explained || c.obstacle(tp, p) == state.TooFewInSync { // the refusal has the reasons
+		return
+	}
+	x.Subject = "it " + someInSync(p) + becauseOf(reasons)
+	if progress := c.Progress(tp, outOfSync(p)); progress != nil {
+		x.Subject += " (" + progress.String() + ")"
+	}
+}
+
+// someInSync continues the name of a partition that is under-replicated.
+func someInSync(p *model.Partition) string {
+	inSync := slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)
+	return fmt.Sprintf("has only %d of %s in sync", len(inSync), model.Plural(len(p.SyncReplicas()), "replica"))
 }
 
 func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partition, x *model.Cause) {

@@ -121,6 +121,32 @@ func (c *Checker) mayBeAdded(id int32) bool {
 	return true
 }
 
+// mayBeMoving tells that a pasted partition has the usual number of replicas in sync, and others besides. Only the
+// tools that print topic ids certainly show a reassignment.
+func (c *Checker) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
+	t := c.view.Topic(tp.Topic)
+	if !c.pasted() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
+		return false
+	}
+	return len(p.ISR()) >= c.usualReplicas()[t.Name]
+}
+
+// countUsualReplicas has, for each topic, how many replicas its partitions probably have outside a reassignment.
+func (c *Checker) countUsualReplicas() map[string]int {
+	usual := map[string]int{}
+	for t := range c.view.Topics() {
+		usual[t.Name] = usualFactor
+		for _, p := range t.Partitions() {
+			usual[t.Name] = min(usual[t.Name], len(p.Assignment.Replicas))
+		}
+	}
+	return usual
+}
+
+func lookForMoves() Plan {
+	return planOf(action{verb: model.ActionLook, words: "see whether a reassignment is running; if so, wait for it", command: kstate("reassign --list")})
+}
+
 // missing are the replicas that a partition lacks in order to have a leader, or all replicas in sync.
 func missing(p *model.Partition) []int32 {
 	switch {
@@ -143,16 +169,28 @@ func (c *Checker) adviseByState(f *model.Finding) []Plan {
 	if f.Is(TopicWithoutISRs, OfflinePartition) && c.topicsWithoutISRs()[f.About().Topic] {
 		return []Plan{look("give --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
 	}
-	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR) {
+	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent, LeaderNotPreferred) {
 		return nil
 	}
-	p := c.view.Partition(partitionOf(f))
-	return c.regain(p, missing(p)...)
+	tp := partitionOf(f)
+	p := c.view.Partition(tp)
+	switch {
+	case f.Is(LeaderNotPreferred) && c.pasted() && slices.Contains(p.ISR(), p.Assignment.Replicas[0]):
+		return []Plan{c.electAllPreferred().withoutTrial()}
+	case f.Is(LeaderNotPreferred):
+		return nil
+	case f.Is(UncleanElectionImminent):
+		return append(c.regain(tp, p, missing(p)...), c.keepUncleanOff(tp.Topic).withoutTrial())
+	}
+	return c.regain(tp, p, missing(p)...)
 }
 
 // regain is lookAt for one partition, whose followers may only need time.
-func (c *Checker) regain(p *model.Partition, ids ...int32) []Plan {
+func (c *Checker) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	list := c.lookAt(ids)
+	if c.mayBeMoving(tp, p) {
+		list = slices.Insert(list, 0, lookForMoves())
+	}
 	if up := model.Without(ids, c.downOf(ids)); len(up) > 0 && p.IsOnline() {
 		list = append(list, waitFor(up...))
 	}

@@ -51,6 +51,10 @@ func (e *explainer) addCausesOf(list []model.Finding, kinds ...Kind) {
 		if kinds != nil && !slices.Contains(kinds, rule.Kind) || slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return rule.standsFor(&x) }) {
 			continue
 		}
+		if same[0].Partition != "" && e.Subject.Kind == model.TopicSubject {
+			e.Causes = append(e.Causes, e.partitionCauses(same)...)
+			continue
+		}
 		if same[0].Partition != "" && e.Subject.Kind != model.PartitionSubject {
 			e.Causes = append(e.Causes, e.summary(same))
 			continue

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
@@ -213,28 +214,36 @@ func (c *Checker) replaceBrokers(r *retirement) (plan Plan) {
 
 func isRetirement(a model.Advice) bool { return a.Kind == RetireBroker }
 
-// briefRetirement is its one line.
-func briefRetirement(condition string, broker int32) string {
-	return fmt.Sprintf("%s, reassign the replicas (see kstate why broker %d)", condition, broker)
+// briefRetirement is a retirement in one line, with the worst of its losses.
+func briefRetirement(r *model.Remedy, broker int32) string {
+	loss := ""
+	if r.Worst() >= model.LosesRecords {
+		worst, _, _ := strings.Cut(r.Price, "; ")
+		loss = "; DATA LOSS: " + worst
+	}
+	return fmt.Sprintf("%s, reassign the replicas%s (see kstate why broker %d)", r.If, loss, broker)
 }
 
-// MentionRetirement shortens it to one line, unless the explanation is about a broker.
+// MentionRetirement shortens it to one line behind all other advice, unless the explanation is about a broker.
 func (c *Checker) MentionRetirement(e *model.Explanation) {
-	if e.Subject.Kind == model.BrokerSubject || len(e.Causes) == 0 {
+	if e.Subject.Kind == model.BrokerSubject {
 		return
 	}
+	mentioned := First(e.Problems, DeletionBlocked) != nil // that has a shorter way of its own
 	for i := range e.Causes {
-		e.Causes[i].Resumes = slices.DeleteFunc(e.Causes[i].Resumes, isRetirement)
-	}
-	if First(e.Problems, DeletionBlocked) != nil { // that has a shorter way of its own
-		return
-	}
-	gone := c.retirable()
-	for _, id := range gone {
-		if slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == because(id) }) {
-			line := briefRetirement(ifGoneForGood(gone), id)
-			e.Causes[0].Resumes = append(e.Causes[0].Resumes, advise(line)...)
-			return
+		x := &e.Causes[i]
+		at := slices.IndexFunc(x.Resumes, isRetirement)
+		if at < 0 {
+			continue
+		}
+		full := x.Resumes[at].Remedy
+		x.Resumes = slices.DeleteFunc(x.Resumes, isRetirement)
+		down := c.downBrokers()
+		awaited := slices.IndexFunc(down, func(id int32) bool { return slices.Contains(x.BlockedBy, because(id)) })
+		if !mentioned && awaited >= 0 {
+			brief := byHand("%s", briefRetirement(&full, down[awaited])).asRetreat()
+			x.Resumes = append(x.Resumes, model.Advice{Remedy: brief.Remedy(Target{})})
+			mentioned = true
 		}
 	}
 }

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -80,14 +79,18 @@ var partitionRules = []Rule{
 		Goal:     whenOnline(nil),
 	},
 	{
-		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States | state.TopicSettings | state.Deletions,
+		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States | state.TopicSettings | state.Deletions,
 		Means: "the next election loses records: only replicas that are out of sync are up, and unclean election is enabled", Many: "partitions lose records in the next election",
 		Partition: func(r *finder, tp model.TopicPartition, p *model.Partition) {
 			if !r.isNeeded(tp, p, model.OfflinePartition) || len(r.onlineReplicas(tp)) == 0 {
 				return
 			}
 			if v := r.elected(tp, model.OfflineStrategy); v != nil && v.Unclean {
-				r.add(ofPartition(tp), "the next election makes broker %d the leader of %s, and loses records", v.New.Leader, tp).Because = r.lastLeaderOffline(tp, p)
+				f := r.add(ofPartition(tp), "the next election makes broker %d the leader of %s, and loses records", v.New.Leader, tp)
+				f.Because = r.lastLeaderOffline(tp, p)
+				if r.pasted() {
+					detailed(f, ": unclean election is enabled, but does not seem to be in force. The controller may not have been restarted since")
+				}
 			}
 		},
 		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
@@ -95,8 +98,7 @@ var partitionRules = []Rule{
 			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)}
 		}),
 		Remedies: []Proposer{startBrokers, each(func(c *Checker, f *model.Finding) []Plan {
-			plan := c.disableUnclean([]string{partitionOf(f).Topic})
-			return []Plan{plan.adding(" before any other broker starts or stops, and before the controller changes")}
+			return []Plan{c.keepUncleanOff(partitionOf(f).Topic)}
 		})},
 	},
 	{
@@ -132,16 +134,7 @@ var partitionRules = []Rule{
 			}
 			return append(sinceItsState(c, f), setting)
 		},
-		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			inSync := len(p.ISR())
-			x.Subject = fmt.Sprintf("producers with acks=all are refused: it has %s in sync and needs %d", model.Plural(inSync, "replica"), c.minISR.Effective(tp.Topic, p))
-			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}
-			x.BlockedBy, _ = c.whyBehind(tp, p)
-			if b := c.blockageOf(tp, outOfSync(p)...); b != nil {
-				headline, _ := c.describeBlockage(b)
-				x.Subject += "; " + headline
-			}
-		}),
+		Explain: ofItsPartition((*Checker).explainUnderMinISR),
 		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
 			return after.obstacle(tp, p) != state.TooFewInSync
 		}),
@@ -159,9 +152,12 @@ var partitionRules = []Rule{
 			if len(out) > 0 {
 				without = ", without " + brokers(out)
 			}
-			f := r.add(ofPartition(tp), "%s has only %d of %s in sync%s", tp, len(slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)), model.Plural(len(p.SyncReplicas()), "replica"), without)
+			f := r.add(ofPartition(tp), "%s %s%s", tp, someInSync(p), without)
 			f.Because = cmp.Or(r.firstOffline(tp, out), r.hindranceRoot(tp, p, out), r.replication().root())
 			r.addProgress(f, tp, out)
+			if r.mayBeMoving(tp, p) {
+				detailed(f, ". It has more replicas than usual, so a reassignment may still be copying it")
+			}
 		},
 		Logged: func(r *finder, _ *model.Frame) {
 			for tp, p := range neededPartitions(r.view) {
@@ -170,12 +166,8 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Since: sinceItsState,
-		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			var outages []model.Evidence
-			x.BlockedBy, outages = c.whyBehind(tp, p)
-			x.Evidence = append([]model.Evidence{c.stateEvidence(tp)}, outages...)
-		}),
+		Since:   sinceItsState,
+		Explain: ofItsPartition((*Checker).explainUnderReplicated),
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return !p.IsUnderReplicated()
 		}),
@@ -335,6 +327,11 @@ var partitionRules = []Rule{
 			return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
 		}),
 	},
+}
+
+// keepUncleanOff prevents an unclean election that the next event would bring.
+func (c *Checker) keepUncleanOff(topic string) Plan {
+	return c.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
 }
 
 // ofItsPartition makes a Rule.Explain of a function that needs the finding's partition.

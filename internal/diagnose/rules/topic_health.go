@@ -1,16 +1,26 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/term"
 	"kstate/model"
 )
 
-// notDeleting says briefly how a topic is that nobody deletes.
+// This file explains a topic that nobody deletes. Partitions that have the same trouble for the same reason share
+// a cause.
+
+// notDeleting says how a topic is that nobody deletes.
 func (e *explainer) notDeleting(name string) opening {
 	e.State = NotDeleting
 	e.topicFact(name)
-	e.creationFact(name)
+	for i := range e.Facts { // that it exists, and that no deletion is pending
+		e.Facts[i].Background = true
+	}
+	afterword := e.noteCreation(name)
 	if e.flaggedOff() {
 		e.Facts = append(e.Facts, e.flagEvidence())
 	}
@@ -20,29 +30,8 @@ func (e *explainer) notDeleting(name string) opening {
 	if why := e.unreadableTopic(name); why != "" {
 		return e.brokenTopic(name, why)
 	}
-	var bad, unseen []int32
-	t := e.view.Topic(name)
-	for n, p := range t.Partitions() {
-		switch {
-		case e.whyUnseen(model.TP(name, n), p) != "":
-			unseen = append(unseen, n)
-		case p.State != model.OnlinePartition:
-			bad = append(bad, n)
-		}
-	}
-	o := well("%s is not being deleted", name)
-	switch {
-	case len(bad) > 0:
-		e.Causes = append(e.Causes, model.Cause{What: string(OfflinePartition), Subject: offlineText(t, bad), Holds: true,
-			Evidence: []model.Evidence{e.stateEvidence(model.TP(name, bad[0]))}, Resumes: seePartition(model.TP(name, bad[0]))})
-		o = unwell("%s", offlineText(t, bad))
-	case len(unseen) > 0:
-		o = undecided("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
-			e.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
-	case t != nil && t.PartitionCount() > 0:
-		o = well("%s has a leader for each partition", name)
-		o.flawless = name + " is healthy"
-	}
+	o := e.leadersOf(name)
+	o.afterword = afterword
 	e.Causes = append(e.Causes, e.droppedRequests(name)...)
 	if e.view.TopicsIneligibleForDeletion.Has(name) {
 		e.Causes = append(e.Causes, model.Cause{What: TopicMarkedIneligible, Subject: "it cannot be deleted at once: the controller still remembers that an earlier topic of this name could not be deleted",
@@ -51,10 +40,194 @@ func (e *explainer) notDeleting(name string) opening {
 	return o
 }
 
-func offlineText(t *model.Topic, offline []int32) string {
-	if len(offline) == 1 {
-		return model.TP(t.Name, offline[0]).String() + " is offline"
+// leadersOf says whether each partition of a topic has a leader, and adds the causes of those that have none.
+func (e *explainer) leadersOf(name string) opening {
+	var offline, unseen []int32
+	t := e.view.Topic(name)
+	for n, p := range t.Partitions() {
+		switch {
+		case e.whyUnseen(model.TP(name, n), p) != "":
+			unseen = append(unseen, n)
+		case p.State != model.OnlinePartition:
+			offline = append(offline, n)
+		}
 	}
-	return fmt.Sprintf("%d of %d partitions of %s are offline: %s",
-		len(offline), t.PartitionCount(), t.Name, model.FirstOf(offline, numbersShown, ","))
+	switch {
+	case len(offline) > 0:
+		causes := e.causesByReason(t, offline, e.offlineTrouble())
+		e.Causes = append(e.Causes, causes...)
+		return unwell("%s", causes[0].Subject)
+	case len(unseen) > 0:
+		return undecided("It is not known whether %s has a leader for %d of %s: %s", name, len(unseen), model.Plural(t.PartitionCount(), "partition"),
+			e.whyUnseen(model.TP(name, unseen[0]), t.Partition(unseen[0])))
+	case t == nil || t.PartitionCount() == 0:
+		return well("%s is not being deleted", name)
+	}
+	o := well("%s has a leader for each partition", name)
+	o.flawless = name + " is healthy"
+	return o
+}
+
+// trouble is one kind of fault that partitions of a topic can have.
+type trouble struct {
+	kind Kind
+	// one and several are formats for the partitions and their reason. rest is for those with various reasons.
+	one, several, rest string
+	reason             func(model.TopicPartition, *model.Partition) string
+	// explain gives a cause the evidence of its first partition, and what blocks that.
+	explain func(model.TopicPartition, *model.Partition, *model.Cause)
+}
+
+func (c *Checker) offlineTrouble() trouble {
+	return trouble{
+		kind: OfflinePartition, one: "%s is offline: %s", several: "%s are offline, each because %s", rest: "%s are offline",
+		reason: func(tp model.TopicPartition, p *model.Partition) string {
+			if c.knownByState() {
+				return c.leaderless(tp, p).Subject
+			}
+			return c.withOutages(c.whyNotOnline(tp, p), tp, p)
+		},
+		explain: func(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			*x = c.notOnline(tp, p, c.rootWord(tp))
+		},
+	}
+}
+
+// knownByState tells that only the states of partitions are known, and not what a controller in ZooKeeper makes of them.
+func (c *Checker) knownByState() bool { return c.pasted() || c.view.KRaft }
+
+func (c *Checker) refusalTrouble() trouble {
+	return trouble{
+		kind: UnderMinISR, one: "%s refuses producers with acks=all: it %s", several: "%s refuse producers with acks=all: each %s",
+		rest: "%s refuse producers with acks=all", reason: c.tooFewInSync, explain: c.explainUnderMinISR,
+	}
+}
+
+func (c *Checker) replicationTrouble() trouble {
+	return trouble{
+		kind: UnderReplicated, one: "%s is under-replicated%s", several: "%s are under-replicated%s", rest: "%s are under-replicated",
+		reason: func(tp model.TopicPartition, p *model.Partition) string {
+			reasons, _ := c.reasonsBehind(tp, p)
+			if c.mayBeMoving(tp, p) {
+				return becauseOf(reasons) + ". With more replicas than usual, that may be a reassignment"
+			}
+			return becauseOf(reasons)
+		},
+		explain: c.explainUnderReplicated,
+	}
+}
+
+// isOutageOfTopic tells that a cause is what a topic's users meet, and names the topic. It needs no introduction.
+func isOutageOfTopic(x *model.Cause) bool {
+	return x.Partitions != nil && slices.Contains([]Kind{UnderMinISR, UnderReplicated}, Kind(x.What))
+}
+
+// partitionCauses stand for findings of one kind about partitions of the topic that is explained.
+func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
+	var numbers []int32
+	for _, f := range same {
+		numbers = append(numbers, partitionOf(f).Partition)
+	}
+	slices.Sort(numbers)
+	t := e.view.Topic(e.Subject.Topic)
+	switch first := same[0]; {
+	case awaitsController(first):
+	case first.Is(OfflinePartition): // of a paste: leadersOf has those of other sources
+		return e.causesByReason(t, numbers, e.offlineTrouble())
+	case first.Is(UnderMinISR):
+		return e.causesByReason(t, numbers, e.refusalTrouble())
+	case first.Is(UnderReplicated):
+		causes := e.causesByReason(t, numbers, e.replicationTrouble())
+		for i := range causes {
+			causes[i].Implied = e.allRefuse(t, causes[i].Partitions)
+		}
+		return causes
+	}
+	x := e.summary(same)
+	x.Partitions, x.Resumes = numbers, nil // the findings have the remedies
+	root := same[0].Because
+	isDown := slices.ContainsFunc(e.downBrokers(), func(id int32) bool { return because(id) == root })
+	if isDown && !e.knownByState() && !slices.ContainsFunc(same, func(f *model.Finding) bool { return f.Because != root }) {
+		x.BlockedBy = []string{root}
+	}
+	return []model.Cause{x}
+}
+
+// allRefuse tells that each of these partitions has too few replicas in sync for producers with acks=all.
+func (c *Checker) allRefuse(t *model.Topic, numbers []int32) bool {
+	return !slices.ContainsFunc(numbers, func(n int32) bool {
+		return c.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync
+	})
+}
+
+// sharedReason is why some partitions of a topic have a trouble.
+type sharedReason struct {
+	reason  string
+	numbers []int32
+}
+
+// causesByReason has a cause for each of the commonest reasons of these partitions, and one for all the rest.
+func (c *Checker) causesByReason(t *model.Topic, numbers []int32, what trouble) (causes []model.Cause) {
+	groups := groupByReason(t, numbers, what)
+	shown := len(groups)
+	if shown > FewLines+1 {
+		shown = FewLines
+	}
+	for _, g := range groups[:shown] {
+		x := c.causeOfPartitions(t, g.numbers, what)
+		x.Subject = fmt.Sprintf(byNumber(g.numbers, what.one, what.several), someOf(t, g.numbers), g.reason)
+		causes = append(causes, x)
+	}
+	var rest []int32
+	for _, g := range groups[shown:] {
+		rest = append(rest, g.numbers...)
+	}
+	if rest == nil {
+		return causes
+	}
+	slices.Sort(rest)
+	x := c.causeOfPartitions(t, rest, what)
+	x.Subject = fmt.Sprintf(what.rest, someOf(t, rest)) + fmt.Sprintf(" for %d other reasons", len(groups)-shown)
+	x.BlockedBy, x.Resumes = nil, seePartition(model.TP(t.Name, rest[0]))
+	return append(causes, x)
+}
+
+// groupByReason puts the reason of the most partitions first.
+func groupByReason(t *model.Topic, numbers []int32, what trouble) (groups []sharedReason) {
+	at := map[string]int{}
+	for _, n := range numbers {
+		reason := what.reason(model.TP(t.Name, n), t.Partition(n))
+		if _, seen := at[reason]; !seen {
+			at[reason] = len(groups)
+			groups = append(groups, sharedReason{reason: reason})
+		}
+		groups[at[reason]].numbers = append(groups[at[reason]].numbers, n)
+	}
+	slices.SortStableFunc(groups, func(a, b sharedReason) int { return cmp.Compare(len(b.numbers), len(a.numbers)) })
+	return groups
+}
+
+// causeOfPartitions lacks its sentence.
+func (c *Checker) causeOfPartitions(t *model.Topic, numbers []int32, what trouble) (x model.Cause) {
+	if first := model.TP(t.Name, numbers[0]); c.knownByState() {
+		x.Evidence = []model.Evidence{c.stateEvidence(first)}
+	} else {
+		what.explain(first, t.Partition(first.Partition), &x)
+	}
+	x.What, x.Partitions, x.Holds = string(what.kind), numbers, what.kind == OfflinePartition
+	for _, n := range term.First(numbers, FewLines)[1:] {
+		x.Evidence = append(x.Evidence, c.stateEvidence(model.TP(t.Name, n)))
+	}
+	return x
+}
+
+// someOf names partitions of a topic, as the subject of a sentence.
+func someOf(t *model.Topic, numbers []int32) string {
+	switch len(numbers) {
+	case 1:
+		return model.TP(t.Name, numbers[0]).String()
+	case t.PartitionCount():
+		return fmt.Sprintf("%d of %[1]d partitions of %s", len(numbers), t.Name)
+	}
+	return fmt.Sprintf("%d of %d partitions of %s (%s)", len(numbers), t.PartitionCount(), t.Name, model.FirstOf(numbers, numbersShown, ","))
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"io"
+	"strings"
 
 	"kstate/internal/jsonout"
 	"kstate/internal/term"
@@ -81,11 +82,11 @@ func printLine(p *term.Printer, l *model.ExplanationLine, e *model.Explanation) 
 		style := answerStyle(e)
 		p.Verdict(style, style.Of(l.Text))
 	case model.HoldsLine:
-		p.Verdict(term.Bad, term.Strong.Of(l.Text))
+		printCause(p, l, term.Bad)
 	case model.RemarkLine:
-		p.Verdict(term.Warn, term.Strong.Of(l.Text))
+		printCause(p, l, term.Warn)
 	case model.ResumesLine:
-		p.Item(term.Good.Of(l.Text[:l.Indent]), remedySpans(l.Parts.Remedy)...)
+		p.Item(labelStyle(l.Parts.Case).Of(l.Text[:l.Indent]), remedySpans(l.Parts.Remedy)...)
 	case model.HeadingLine:
 		if l.Parts != nil {
 			p.More(l.Parts.More)
@@ -95,6 +96,23 @@ func printLine(p *term.Printer, l *model.ExplanationLine, e *model.Explanation) 
 	default:
 		p.Line(term.Faint.Of(l.Text))
 	}
+}
+
+// printCause gives a cause the sign of its style. An effect is indented below its cause, and has none.
+func printCause(p *term.Printer, l *model.ExplanationLine, style term.Style) {
+	if strings.HasPrefix(l.Text, " ") {
+		p.Item(style.Of(l.Text[:l.Indent]), term.Plain.Of(l.Text[l.Indent:]))
+	} else {
+		p.Verdict(style, term.Strong.Of(l.Text))
+	}
+}
+
+// labelStyle is green only for a remedy that gives nothing up. r may be nil.
+func labelStyle(r *model.Remedy) term.Style {
+	if r != nil && !isCure(r) {
+		return term.Warn
+	}
+	return term.Good
 }
 
 // answerStyle is good only if there is nothing to remark.
