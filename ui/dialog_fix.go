@@ -166,6 +166,7 @@ func (d *dashboard) fix() {
 // explainFix is for a remedy that the operator has to carry out. The explanation has its steps and its other cases.
 func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.explainSubject(c.About)
+	d.inspector.unfolded = mayFold(&x.Remedy)
 	if d.frame.Past != nil {
 		d.say(model.Info, inPast(d))
 	} else {

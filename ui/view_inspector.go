@@ -10,6 +10,7 @@ type inspector struct {
 	scroll
 	subject  model.Subject
 	why      bool // explains the subject instead
+	unfolded bool // shows the steps of the explanation's long remedies
 	payloads payloads
 	decoded  decoded
 	seen     seenZnodes
@@ -25,12 +26,15 @@ const factsKept = 6
 
 func (in *inspector) choose(s model.Subject) {
 	in.subject, in.scroll, in.why, in.seen = s, scroll{}, false, nil
+	in.unfolded = false
 }
 
 func (in *inspector) keys() []binding {
 	return []binding{
 		{Binding: bind("why", "w"), does: "explain what is wrong, with evidence and fixes; press it again to go back",
 			footer: viewing, label: turnOverLabel, disabled: nothingInspected, run: (*dashboard).turnOver},
+		{Binding: bind("steps", "enter"), does: "in an explanation, show or fold the steps of a long remedy that loses data",
+			footer: viewing, label: foldLabel, disabled: nothingFolds, run: (*dashboard).toggleFolds},
 		scrollLeft, scrollRight,
 	}
 }

@@ -36,11 +36,12 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 		return []line{{{faint, "looking for the cause …"}}}
 	}
 	var out []line
-	for _, l := range withFlags(e, f).Lines(causesShown) {
-		st := whyStyle(l.Kind, e)
-		if l.Kind == model.ResumesLine && l.Parts.Remedy[0].Kind == model.RemedyPrice {
-			st = bad
-		}
+	lines := withFlags(e, f).Lines(causesShown)
+	if !in.unfolded {
+		lines = withRetreatsFolded(lines)
+	}
+	for _, l := range lines {
+		st := whyStyle(&l, e)
 		if l.Kind == model.TableLine || l.Kind == model.HeadingLine {
 			out = append(out, line{{st, l.Text}})
 			continue
@@ -53,8 +54,8 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 	return out
 }
 
-func whyStyle(k model.LineKind, e *model.Explanation) style {
-	switch k {
+func whyStyle(l *model.ExplanationLine, e *model.Explanation) style {
+	switch l.Kind {
 	case model.AnswerLine:
 		switch {
 		case e.Found:
@@ -68,11 +69,22 @@ func whyStyle(k model.LineKind, e *model.Explanation) style {
 	case model.RemarkLine:
 		return warn
 	case model.ResumesLine:
-		return good
+		return adviceStyle(l)
 	case model.HeadingLine, model.NotKnownLine:
 		return faint
 	}
 	return plain
+}
+
+// adviceStyle is green only for a remedy that gives nothing up.
+func adviceStyle(l *model.ExplanationLine) style {
+	switch r := l.Parts.Case; {
+	case l.Parts.Remedy[0].Kind == model.RemedyPrice:
+		return bad
+	case r != nil && (r.Retreat || r.Worst() >= model.LosesRecords):
+		return plain
+	}
+	return good
 }
 
 // explain explains the selected row. Without one, it explains the controller.
