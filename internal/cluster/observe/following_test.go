@@ -133,6 +133,29 @@ func TestWhatIsNoSilence(t *testing.T) {
 	})
 }
 
+// All elections fail together at one invalid setting, so a dead leader says nothing about the controller.
+func TestElectionsThatASettingBlocksAreNoSilence(t *testing.T) {
+	t.Parallel()
+	s, _ := withController(t)
+	s.write(server.Create("/config", nil, 0))
+	s.write(server.Create("/config/topics", nil, 0))
+	s.write(server.Create("/config/topics/bad", []byte(`{"version":1,"config":{"unclean.leader.election.enable":"perhaps"}}`), 0))
+	s.write(server.Create("/brokers/topics/bad", []byte(`{"version":1,"partitions":{"0":[2]}}`), 0))
+	s.write(server.Create("/brokers/topics/bad/partitions", nil, 0))
+	s.write(server.Create("/brokers/topics/bad/partitions/0", nil, 0))
+	s.write(server.Create("/brokers/topics/bad/partitions/0/state", []byte(`{"controller_epoch":3,"leader":2,"version":1,"leader_epoch":0,"isr":[2]}`), 0))
+	s.await("the topic is seen", func(f *model.Frame) bool { return f.View.Leadership(model.TP("bad", 0)) != nil })
+	s.write(server.Delete("/brokers/ids/2", -1))
+	s.await("the broker is gone", func(f *model.Frame) bool { return !f.View.IsLive(2) })
+	begin := time.Now()
+	s.await("twice the limit is over", func(f *model.Frame) bool {
+		if f.Alert != "" {
+			t.Fatalf("alarm: %s", f.Alert)
+		}
+		return time.Since(begin) > 2*time.Second
+	})
+}
+
 // A marker that vanishes is explained, and so is a new controller.
 func TestAVanishedMarkerIsExplained(t *testing.T) {
 	s, l := withController(t)

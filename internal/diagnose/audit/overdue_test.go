@@ -92,6 +92,10 @@ func TestADeletionThatHasBegunIsLaidToWhomTheEvidenceShows(t *testing.T) {
 		if err != nil || !e.Found || !strings.Contains(e.Answer, strings.TrimPrefix(x.says, "waits for ")) {
 			t.Errorf("%s: why topic: %+v, %v", name, e, err)
 		}
+		e, err = r.Explain(model.Subject{Kind: model.ControllerSubject})
+		if err != nil || e.Undecided != (x.kind == rules.DeletionNotBlocked) {
+			t.Errorf("%s: why controller: %+v, %v", name, e, err)
+		}
 		if mayStop(t, r, 1) {
 			t.Errorf("%s: broker 1 may be stopped", name)
 		}

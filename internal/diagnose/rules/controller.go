@@ -25,6 +25,7 @@ func (e *explainer) controller() opening {
 	}
 	e.pendingFacts()
 	e.queueFacts()
+	_, inDoubt := e.znodes.Backlog().ControllerInDoubt()
 	switch {
 	case st.Status == model.ControllerUnknown:
 		return undecided("It is not known who the controller is")
@@ -32,6 +33,8 @@ func (e *explainer) controller() opening {
 		return e.byCauses(sentence(trouble[0].Subject))
 	case st.ID < 0:
 		return e.byCauses(sentence(holder(st))).then(and)
+	case inDoubt && !e.held():
+		return undecided("%s", sentence(holder(st))).then(but)
 	}
 	return e.byCauses(sentence(holder(st))).then(but)
 }

@@ -100,8 +100,8 @@ func (c *Checker) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
 // reachDeleter is for a broker that answers kstate, and does not carry out the controller's request to delete a log.
 func (c *Checker) reachDeleter(id int32) []Plan {
 	controller := c.status().ID
-	plans := []Plan{look("see why broker %d does not delete: the controller.log of broker %d shows failed connections to it, "+
-		"and its own state-change.log a StopReplica request that has failed", id, controller)}
+	plans := []Plan{look("see why broker %d does not delete its logs: look for failed connections to it in the controller.log of broker %d, "+
+		"and for a failed StopReplica request in its own state-change.log", id, controller)}
 	if id != controller {
 		words := fmt.Sprintf("repair the connection from the controller, broker %d, to broker %d", controller, id)
 		plans = append(plans, then(Plan{condition: "if connections fail"}, repairNetwork(words, controller, id)))
