@@ -11,7 +11,7 @@ func migrateBackCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "back",
 		Short: "Roll back a migration to KRaft, so that a broker is the controller again",
-		Long: `First stop all KRaft controllers, and restart each KRaft broker in ZooKeeper mode, with the migration flag. The command is refused until you have done so.
+		Long: `First restart each KRaft broker in ZooKeeper mode, with the migration flag. Then stop all KRaft controllers. The command is refused until you have done so.
 
 It raises the controller's epoch above every other, and deletes /controller and /migration, all in one transaction. Without the higher epoch, some partitions would refuse producers with acks=all after the next failure (KAFKA-20488).` + changeDetail,
 		Annotations: changeExits.annotations(),

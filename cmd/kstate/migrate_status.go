@@ -26,7 +26,7 @@ func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
 		Short: "Show the phase of a migration, and whether you can finalize or roll back",
-		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated.`,
+		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated. With --bootstrap-server it also asks the KRaft controllers, with the login of --command-config.`,
 		Annotations: exits{
 			exitOK:      "all is well, or --until was reached",
 			exitFound:   "a problem needs action; with --until, only an urgent one counts",
@@ -79,9 +79,9 @@ func migrateStatus(inv *invocation) error {
 // statusCode is the exit code for a status. Once --until has waited for it, only what strikes now
 // matters, so that a script can go on.
 func statusCode(st *migrate.Status, waited bool) int {
-	now := slices.Contains(st.Dangers, migrate.CopySkipped) || slices.Contains(st.Dangers, migrate.CutOff)
+	now := slices.ContainsFunc(st.Dangers, migrate.Danger.Urgent)
 	switch {
-	case now, !waited && len(st.Dangers) > 0:
+	case now, !waited && len(st.Problems()) > 0:
 		return exitFound
 	case !waited && !st.Known():
 		return exitUnknown

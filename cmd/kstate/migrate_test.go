@@ -134,7 +134,9 @@ func TestMigrateStatusUntil(t *testing.T) {
 	}{
 		{migrate.Copying, &no, "", "", exitOK, exitOK},
 		{migrate.DualWrite, &no, "", "dual-write", exitOK, exitOK},
-		{migrate.DualWrite, &yes, migrate.EpochAbove, "dual-write finalizable", exitFound, exitOK},
+		{migrate.DualWrite, &yes, migrate.EpochAbove, "dual-write finalizable", exitOK, exitOK},
+		{migrate.Waiting, &no, migrate.QuorumLost, "", exitFound, exitFound},
+		{migrate.DualWrite, &no, migrate.FlagMissing, "dual-write", exitFound, exitFound},
 		{migrate.DualWrite, &no, migrate.CopySkipped, "dual-write", exitFound, exitFound},
 		{migrate.Finalized, &no, "", "dual-write finalizable", exitOK, exitOK},
 		{migrate.Finalized, &no, migrate.CutOff, "dual-write finalizable", exitFound, exitFound},

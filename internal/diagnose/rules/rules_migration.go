@@ -5,7 +5,7 @@ import (
 	"kstate/model"
 )
 
-// Kinds of findings about a migration to KRaft. Package migrate reports the last four on the screen,
+// Kinds of findings about a migration to KRaft. Package migrate reports all but the first on the screen,
 // where it can also ask the brokers.
 const (
 	MigrationStatePresent Kind = "migration-state-present"
@@ -13,6 +13,8 @@ const (
 	CopySkipped           Kind = "copy-skipped"
 	StateEpochAbove       Kind = "state-epoch-above-controller-epoch"
 	BrokerCutOff          Kind = "broker-cut-off"
+	KRaftQuorumLost       Kind = "kraft-quorum-lost"
+	KRaftFlagMissing      Kind = "controller-without-flag"
 )
 
 var migrationRules = []Rule{
@@ -48,17 +50,22 @@ var migrationRules = []Rule{
 	},
 	{
 		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: state.ControllerID | state.ControllerEpoch,
-		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; a warning before that)",
+		Means: "after rolling back a migration, the controller can't change some partitions (KAFKA-20488; info before that)",
 		Cluster: func(r *finder) {
 			switch f := ofZnode(model.MigrationPath); {
 			case !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes):
 			case r.dualWrite():
-				r.add(f, "if you roll the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityWarning
+				r.add(f, "if you roll the migration back by deleting znodes, the controller can't change some partitions (KAFKA-20488)").Severity = model.SeverityInfo
 			case !r.view.KRaft: // else the migration may be finalized, and then it does not matter
 				r.add(f, "the controller can't change some partitions since a migration was rolled back (KAFKA-20488)")
 			}
 		},
-		Remedies: []Proposer{fixed(migrateBack("raise the controller's epoch"))},
+		Remedies: []Proposer{each(func(c *Checker, _ *model.Finding) []Plan {
+			if c.dualWrite() { // nothing is wrong yet, and the remedy would be the rollback
+				return nil
+			}
+			return []Plan{migrateBack("raise the controller's epoch")}
+		})},
 	},
 	{
 		Kind: CopySkipped, Severity: model.SeverityError,
@@ -67,6 +74,14 @@ var migrationRules = []Rule{
 	{
 		Kind: BrokerCutOff, Severity: model.SeverityError,
 		Means: "only on the dashboard, with `--bootstrap-server`: a migration was finalized while a broker ran in ZooKeeper mode",
+	},
+	{
+		Kind: KRaftQuorumLost, Severity: model.SeverityError,
+		Means: "only on the dashboard, with `--bootstrap-server`: the KRaft controllers of a migration have no leader",
+	},
+	{
+		Kind: KRaftFlagMissing, Severity: model.SeverityError,
+		Means: "only on the dashboard, with `--bootstrap-server`: the next failover may finalize a migration while a broker runs in ZooKeeper mode",
 	},
 }
 

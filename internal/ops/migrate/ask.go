@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
@@ -30,6 +32,7 @@ type Node struct {
 	Mode     Mode
 	Offset   int64             // up to where it knows the metadata log; -1 if it has none
 	Settings map[string]string // nil if it does not tell them
+	Problem  string            // why it does not
 }
 
 // describeQuorum is a request that only nodes in KRaft mode know.
@@ -67,14 +70,20 @@ func modeOf(kraft, ready bool) Mode {
 // ask fills in the mode and, where it is allowed, the settings.
 func (n *Node) ask(ctx context.Context, c *client.Client) {
 	a, err := c.APIVersions(ctx, n.Address)
+	if _, refused := errors.AsType[*security.LoginError](err); refused { // then it is not down
+		a, err = c.APIVersionsBeforeLogin(ctx, n.Address)
+	}
 	if err != nil {
+		n.Problem = err.Error()
 		return
 	}
 	kraft := slices.ContainsFunc(a.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == describeQuorum })
 	if n.Mode = modeOf(kraft, a.ZkMigrationReady); kraft {
 		n.Offset = a.FinalizedFeaturesEpoch
 	}
-	n.Settings, _ = c.BrokerSettings(ctx, n.Address, n.ID) // it need not tell them
+	if n.Settings, err = c.BrokerSettings(ctx, n.Address, n.ID); err != nil {
+		n.Problem = err.Error()
+	}
 }
 
 // AskTopicIDs asks a broker for all topics and their ids, which are zero before Kafka 2.8. It

@@ -182,15 +182,14 @@ func TestAsking(t *testing.T) {
 	if s := nodes[1].Settings; len(s) != 1 || s["controller.quorum.voters"] != "3000@"+controller.address {
 		t.Errorf("settings %v", s)
 	}
-	q := AskQuorum(context.Background(), c, nodes)
-	if q == nil || !q.Answers || !q.Ready || q.Epoch != 7 || q.Offset != 2 || !reflect.DeepEqual(q.Brokers, []int32{1, 2}) {
-		t.Fatalf("quorum %+v", q)
-	}
-	if q.Copied == nil || *q.Copied {
-		t.Errorf("copied %v, want false", q.Copied)
+	q := AskQuorum(context.Background(), c, nodes, nil)
+	want := Quorum{Controllers: Controllers{{ID: 3000, Address: controller.address, Contact: Answered, Flag: new(true), Active: true}},
+		Leader: &Leader{ID: 3000, Epoch: 7, Offset: 2, Brokers: []int32{1, 2}, Copied: new(false)}}
+	if !reflect.DeepEqual(q, want) {
+		t.Fatalf("quorum %+v with leader %+v", q, q.Leader)
 	}
 	copied.Store(true)
-	if q = AskQuorum(context.Background(), c, nodes); q.Copied == nil || !*q.Copied {
-		t.Errorf("copied %v, want true", q.Copied)
+	if l := AskQuorum(context.Background(), c, nodes, nil).Leader; l.Copied == nil || !*l.Copied {
+		t.Errorf("copied %v, want true", l.Copied)
 	}
 }

@@ -15,11 +15,14 @@ func Back(seen Observation) admin.Migration {
 	if j.written != nil {
 		out.Highest = max(out.Highest, j.written.KRaftControllerEpoch)
 	}
+	running := seen.Cluster.Config().DualWrite || j.Quorum.runs()
 	switch kraft := j.brokers(KRaftMode); {
 	case j.is(Finalized):
 		out.Against = "the migration is finalized: there is no way back"
-	case seen.Cluster.Config().DualWrite, seen.Quorum != nil && seen.Quorum.Answers:
-		out.Against = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
+	case len(kraft) > 0 && running:
+		out.Against = "a KRaft controller is running, and " + runsIn(kraft, "KRaft") + ". kstate migrate status says what to do first"
+	case running:
+		out.Against = "a KRaft controller is running, and would begin again: stop all KRaft controllers first" + stillRunning(j.st.Controllers)
 	case len(kraft) > 0:
 		out.Against = "restart " + naming(kraft) + " in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper"
 	default:
@@ -28,13 +31,24 @@ func Back(seen Observation) admin.Migration {
 	if j.maybe(Finalized) {
 		out.Warnings = append(out.Warnings, "if you have finalized the migration, don't go back: what has changed since then is lost")
 	}
-	if seen.Quorum == nil {
+	if all := j.st.Controllers; len(all) == 0 {
 		out.Warnings = append(out.Warnings, "kstate can't see whether a KRaft controller is running: make sure that all of them are stopped")
+	} else {
+		out.Warnings = append(out.Warnings, "KRaft "+all.String()+" did not answer, but this host may have no route there: make sure that all of them are stopped")
 	}
 	if down := j.brokers(Down); len(down) > 0 {
 		out.Warnings = append(out.Warnings, naming(down)+" did not answer: start it in ZooKeeper mode only")
 	}
 	return out
+}
+
+// stillRunning names the controllers that are known to run, in brackets.
+func stillRunning(all Controllers) string {
+	running := all.where(Controller.runs)
+	if len(running) == 0 {
+		return ""
+	}
+	return " (" + running.String() + running.inflect(" is", " are") + " up)"
 }
 
 // against is why there is no way back yet even if no KRaft controller is running, or empty.

@@ -97,13 +97,14 @@ func TestStatusAndPlanAgree(t *testing.T) {
 	for i := range steps {
 		for _, asked := range []bool{true, false} {
 			seen := steps[i].seen()
-			seen.Quorum = nil
+			seen.Quorum = Quorum{}
 			seen.Cluster.SetDualWrite(false)
 			if !asked {
 				seen.Nodes = nil
 			}
 			st, m := StatusOf(seen), Back(seen)
-			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Against, st.Back.Reason) && m.Against != "" {
+			firstStep, _, _ := strings.Cut(st.Back.Reason, ", one at a time")
+			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Against, firstStep) && m.Against != "" {
 				t.Errorf("%s: %s\nbut %s", steps[i].Step, st.Back.Reason, m.Against)
 			}
 		}

@@ -38,7 +38,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		for _, id := range slices.Sorted(maps.Keys(nodes)) {
 			name := fmt.Sprintf("Broker %d", id)
 			if nodes[id].Settings == nil {
-				not = append(not, "the settings of "+strings.ToLower(name)+": it does not answer, or does not report them")
+				not = append(not, "the settings of "+strings.ToLower(name)+": "+nodes[id].Problem)
 				continue
 			}
 			also.Processes = append(also.Processes, Process{Name: name, Settings: nodes[id].Settings})
@@ -53,6 +53,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		return nil, err
 	}
 	r := Check(f, also)
+	not = append(not, r.NotChecked...)
 	r.NotChecked = not
 	if past, ok := from.(*source.DataDir); ok {
 		if why := past.Unsure(); len(why) > 0 {
@@ -110,18 +111,34 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 
 // askAll adds what the brokers and the KRaft controllers say. brokers may be nil.
 func askAll(ctx context.Context, brokers *client.Client, seen *Observation) error {
-	return ask(ctx, brokers, seen, seen.Cluster.View().TopicCount == 0)
+	return ask(ctx, brokers, seen, cuesOf(seen.Cluster))
 }
 
-func ask(ctx context.Context, brokers *client.Client, seen *Observation, noTopics bool) (err error) {
+// cues are what the questions depend on. Unlike the cluster, they can be handed to another goroutine.
+type cues struct {
+	noTopics bool
+	written  *model.MigrationState // nil if there is no /migration, or it can't be read
+}
+
+func cuesOf(s *state.Cluster) cues {
+	c := cues{noTopics: s.View().TopicCount == 0}
+	if z, ok := s.Znode(model.MigrationPath); ok {
+		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
+			c.written = &m
+		}
+	}
+	return c
+}
+
+func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cues) (err error) {
 	if brokers == nil {
 		return nil
 	}
 	if seen.Nodes, err = AskBrokers(ctx, brokers); err != nil {
 		return source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
-	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes)
-	if noTopics {
+	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.written)
+	if from.noTopics {
 		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
 	}
 	return nil
@@ -156,7 +173,7 @@ func SummaryByZnodes(s *state.Cluster) *model.Migration {
 }
 
 // askTimeout is how long the brokers may take for one round of questions.
-const askTimeout = 20 * time.Second
+const askTimeout = time.Minute
 
 // Follow is observe.Options.Migration. The brokers are asked beside the observer's loop, and only
 // while there is a migration; brokers may be nil.
@@ -181,15 +198,15 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 			last, asking = none, nil
 		} else if asking == nil && brokers != nil {
 			asking = make(chan answer, 1)
-			go func(done chan<- answer, noTopics bool) {
+			go func(done chan<- answer, from cues) {
 				ctx, cancel := context.WithTimeout(ctx, askTimeout)
 				defer cancel()
 				var a answer
-				if err := cmp.Or(ask(ctx, brokers, &a.seen, noTopics), ctx.Err()); err != nil {
+				if err := cmp.Or(ask(ctx, brokers, &a.seen, from), ctx.Err()); err != nil {
 					a = answer{why: err.Error()}
 				}
 				done <- a
-			}(asking, s.View().TopicCount == 0)
+			}(asking, cuesOf(s))
 		}
 		last.seen.Cluster = s
 		return Summary(last.seen, last.why)

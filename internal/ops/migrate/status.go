@@ -1,7 +1,6 @@
 package migrate
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,41 +44,34 @@ const (
 	CopySkipped = Danger(rules.CopySkipped)         // this migration has copied nothing, and deletes all topics
 	EpochAbove  = Danger(rules.StateEpochAbove)     // KAFKA-20488: the next ZooKeeper controller may not change some partitions
 	CutOff      = Danger(rules.BrokerCutOff)        // KAFKA-20960: it hears nothing of the finalized cluster
+	QuorumLost  = Danger(rules.KRaftQuorumLost)     // no KRaft controller is active
+	FlagMissing = Danger(rules.KRaftFlagMissing)    // the next failover may finalize, while brokers run in ZooKeeper mode
 )
 
 // Observation is what can be seen of a migration from outside.
 type Observation struct {
 	Cluster *state.Cluster
 	Nodes   map[int32]*Node // what the brokers say; nil if nobody asked them
-	Quorum  *Quorum         // what the KRaft controllers say; nil if nobody knows them
+	Quorum  Quorum          // what the KRaft controllers say
 	Lost    int             // topics that brokers know although ZooKeeper has none at all
-}
-
-// Verdict says whether a step is safe. Safe is nil if there is nothing to do.
-type Verdict struct {
-	Safe   *bool  `json:"safe"`
-	Reason string `json:"reason"`
-}
-
-func verdict(safe bool, format string, args ...any) Verdict {
-	return Verdict{&safe, fmt.Sprintf(format, args...)}
 }
 
 // Status is how far a migration is, and what can be done now.
 type Status struct {
-	Phases   []Phase         `json:"phases"` // all that fit what was seen
-	Modes    map[string]Mode `json:"modes"`  // by broker id
-	Finalize Verdict         `json:"finalize"`
-	Back     Verdict         `json:"back"`
-	Dangers  []Danger        `json:"dangers"`
-	WaitsFor []string        `json:"waits_for"`            // brokers that are not ready, while the new controllers wait
-	Since    int64           `json:"since,omitempty"`      // when the phase began, in ms since 1970; 0 if that is not known
-	Deletes  *int64          `json:"deletes_in,omitempty"` // seconds until topics are deleted, at least, if the copy was skipped
-	NotKnown []string        `json:"not_known"`            // what could not be found out, and why
+	Phases      []Phase         `json:"phases"`      // all that fit what was seen
+	Modes       map[string]Mode `json:"modes"`       // by broker id
+	Controllers Controllers     `json:"controllers"` // the KRaft controllers that the brokers know
+	Finalize    Verdict         `json:"finalize"`
+	Back        Verdict         `json:"back"`
+	Dangers     []Danger        `json:"dangers"`
+	WaitsFor    []string        `json:"waits_for"`            // brokers that are not ready, while the new controllers wait
+	Since       int64           `json:"since,omitempty"`      // when the phase began, in ms since 1970; 0 if that is not known
+	Deletes     *int64          `json:"deletes_in,omitempty"` // seconds until topics are deleted, at least, if the copy was skipped
+	NotKnown    []string        `json:"not_known"`            // what could not be found out, and why
 
 	highest, epoch int32 // of the controller: the highest one in a partition's state, and the present one
 	byKRaft        bool  // a KRaft controller has /controller
-	unheard        bool  // no KRaft controller has answered
+	leaderless     bool  // see Quorum
 }
 
 // judge has what the verdicts depend on.
@@ -88,6 +80,7 @@ type judge struct {
 	st      *Status
 	owner   model.ControllerRegistration // the KRaft controller in /controller; zero if there is none
 	byKRaft bool                         // there is one
+	writing bool                         // it keeps ZooKeeper up to date
 	written *model.MigrationState        // /migration; nil if there is none, or it can't be read
 	byOther bool                         // /controller belongs to a broker, or to nobody
 	unclear bool                         // /controller or /migration can't be read, or they contradict each other
@@ -100,19 +93,32 @@ func StatusOf(seen Observation) *Status { return newJudge(seen).st }
 func newJudge(seen Observation) *judge {
 	j := &judge{Observation: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
 	began := j.read()
-	j.st.unheard = seen.Quorum == nil || !seen.Quorum.Answers
+	j.settleQuorum()
 	j.st.Phases = j.phases()
 	j.modes()
+	j.explainDoubt()
 	j.epochs()
 	j.dangers()
 	j.st.Finalize, j.st.Back = j.finalize(), j.back()
 	if j.is(Waiting) {
 		j.waitsFor()
 	}
-	if j.is(Waiting) || j.byKRaft {
+	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless { // nothing shows when the quorum was lost
 		j.st.Since = began
 	}
 	return j
+}
+
+// settleQuorum adds what ZooKeeper shows of the quorum: the controller that keeps it up to date is the active one.
+func (j *judge) settleQuorum() {
+	q := &j.Quorum
+	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == j.owner.Broker && c.lacksFlag() })
+	j.writing = j.byKRaft && j.Cluster.Config().DualWrite && !ownerLacksFlag // else it was restarted since
+	if j.writing && q.Leader == nil && !q.Leaderless {
+		q.markActive(j.owner.Broker)
+	}
+	j.st.Controllers = append(Controllers{}, q.Controllers...)
+	j.st.leaderless = q.Leaderless && !j.writing // else that controller is only cut off from the others
 }
 
 // is tells whether this is the only possible phase.
@@ -135,29 +141,41 @@ func (j *judge) phases() []Phase {
 		return []Phase{Waiting}
 	case !j.byKRaft: // an offset is left of an earlier migration
 		switch {
-		case j.Quorum != nil && j.Quorum.Ready:
+		case j.Quorum.Controllers.has(Controller.hasFlag):
 			return []Phase{Waiting}
-		case j.Nodes != nil:
-			if j.Quorum == nil {
+		case j.Nodes != nil && !j.Quorum.runs():
+			if len(j.Quorum.Controllers) == 0 {
 				j.notKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
 			}
 			return []Phase{RolledBack}
 		}
 		return []Phase{RolledBack, Waiting}
+	case m.KRaftMetadataOffset >= 0 && j.Quorum.finalized():
+		return []Phase{Finalized}
 	case m.KRaftControllerEpoch < j.owner.KRaftEpoch:
 		return []Phase{Claimed}
 	case m.KRaftMetadataOffset < 0:
 		return []Phase{Copying}
-	case j.Cluster.Config().DualWrite:
+	case j.writing:
 		return []Phase{DualWrite}
-	case j.Quorum != nil && j.Quorum.Ready:
+	case j.leaderIsMigrating() && j.Quorum.majorityRuns(): // a leader without followers writes nothing
 		return []Phase{WritingBack}
-	case j.Quorum != nil && j.Quorum.Answers:
-		return []Phase{Finalized}
-	case j.zooKeeperHasAll():
+	case j.leaderIsMigrating(), j.zooKeeperHasAll():
 		return []Phase{WritingBack, DualWrite}
 	}
 	return []Phase{WritingBack, DualWrite, Finalized}
+}
+
+// leaderIsMigrating tells whether the active controller proves that the migration is not finalized. Its flag does
+// not: Kafka ignores that once another controller has finalized. But then it no longer claims /controller. Kafka:
+// KRaftMigrationDriver.WaitForControllerQuorumEvent.
+func (j *judge) leaderIsMigrating() bool {
+	l := j.Quorum.Leader
+	if l == nil {
+		return false
+	}
+	isFalse := func(b *bool) bool { return b != nil && !*b }
+	return j.byKRaft && l.Epoch == j.owner.KRaftEpoch || isFalse(l.Finalized) || isFalse(l.Copied)
 }
 
 // underway is how many records of the metadata log may not have reached ZooKeeper when the last
@@ -167,6 +185,9 @@ const underway = 2
 // zooKeeperHasAll tells whether brokers in KRaft mode know nothing newer than what was written to
 // ZooKeeper. After finalizing, the log grows by more than that within a second.
 func (j *judge) zooKeeperHasAll() bool {
+	if j.Quorum.Controllers.has(Controller.lacksFlag) { // it may have finalized just before the log stood still
+		return false
+	}
 	asked := false
 	for _, n := range j.Nodes {
 		if n.Mode == KRaftMode {
@@ -247,17 +268,23 @@ func (j *judge) epochs() {
 
 func (j *judge) dangers() {
 	add := func(d Danger) { j.st.Dangers = append(j.st.Dangers, d) }
-	q := j.Quorum
+	leader := j.Quorum.Leader
 	switch {
 	case j.written == nil || !rules.SkipsCopy(j.written):
 	case !j.byKRaft:
 		add(LeftBehind)
-	case j.is(Finalized), j.Lost == 0 && (q == nil || q.Copied == nil || *q.Copied):
+	case j.is(Finalized), j.Lost == 0 && (leader == nil || leader.Copied == nil || *leader.Copied):
 	default:
 		add(CopySkipped)
-		if j.is(WritingBack) && q != nil {
+		if j.is(WritingBack) && leader != nil {
 			j.st.Deletes = j.countdown()
 		}
+	}
+	if j.st.leaderless {
+		add(QuorumLost)
+	}
+	if j.byKRaft && !j.maybe(Finalized) && j.st.Controllers.has(Controller.lacksFlag) && len(j.brokers(ZooKeeperMode, HybridMode)) > 0 {
+		add(FlagMissing)
 	}
 	if !j.is(Finalized) && rules.EpochAboveController(j.Cluster) {
 		add(EpochAbove)
@@ -272,84 +299,25 @@ func (j *judge) dangers() {
 // one is enough, too.
 func (j *judge) countdown() *int64 {
 	left := int64(0)
-	if j.Quorum.Epoch <= j.written.KRaftMetadataEpoch {
-		left = max(0, (j.written.KRaftMetadataOffset-j.Quorum.Offset)/2)
+	if j.Quorum.Leader.Epoch <= j.written.KRaftMetadataEpoch {
+		left = max(0, (j.written.KRaftMetadataOffset-j.Quorum.Leader.Offset)/2)
 	}
 	return &left
 }
 
 func (j *judge) skipped() bool { return slices.Contains(j.st.Dangers, CopySkipped) }
 
-func (j *judge) finalize() Verdict {
-	switch old := j.brokers(ZooKeeperMode, HybridMode); {
-	case j.is(Finalized):
-		return verdict(false, "it is finalized already")
-	case j.skipped():
-		return verdict(false, "nothing was copied from ZooKeeper: KRaft knows no topics")
-	case !j.is(DualWrite) && j.maybe(DualWrite):
-		return verdict(false, "it is not known whether the copy is complete: the KRaft controllers don't answer, or nobody asked them")
-	case len(j.st.phaseTexts()) > 1:
-		return verdict(false, "it is not known how far the migration is")
-	case !j.is(DualWrite):
-		return verdict(false, "%s", j.st.PhaseText())
-	case len(old) > 0:
-		return verdict(false, "%s in ZooKeeper mode, and would be cut off", runs(old))
-	case len(j.brokers(Down, unknownMode)) > 0:
-		return verdict(false, "kstate cannot determine the mode of %s", naming(j.brokers(Down, unknownMode)))
-	}
-	return verdict(true, "KRaft controllers are in charge, and every broker runs in KRaft mode")
-}
-
-func runs(ids []string) string {
-	if len(ids) == 1 {
-		return naming(ids) + " still runs"
-	}
-	return naming(ids) + " still run"
-}
-
-func (j *judge) back() Verdict {
-	kraft := j.brokers(KRaftMode)
-	switch {
-	case j.is(Finalized):
-		return verdict(false, "it is finalized: there is no way back")
-	case !j.byKRaft && !j.maybe(Waiting) && slices.Contains(j.st.Dangers, EpochAbove):
-		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
-	case !j.byKRaft && !j.maybe(Waiting):
-		return Verdict{Reason: "there is nothing to go back from"}
-	case j.hidden != "":
-		return verdict(false, "permission denied on %s, which the rollback needs", j.hidden)
-	}
-	if why := j.against(); why != "" {
-		return verdict(false, "%s", why)
-	}
-	if lost := j.lostIDs(); len(lost) > 0 {
-		return verdict(false, "the next controller would empty topics that have lost their id. kstate migrate back says what to do")
-	}
-	switch {
-	case j.skipped():
-		return verdict(true, "stop the KRaft controllers at once, before they delete the topics from ZooKeeper. Then run kstate migrate back")
-	case j.st.highest-1 > j.st.epoch:
-		return verdict(false, "not by deleting znodes: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first", j.st.epoch+1, j.st.highest)
-	case j.maybe(Finalized) && len(kraft) > 0 && len(j.brokers(ZooKeeperMode, HybridMode)) == 0:
-		return verdict(false, "it may be finalized already: start a KRaft controller to find out")
-	case len(kraft) > 0:
-		return verdict(true, "restart %s in ZooKeeper mode first", naming(kraft))
-	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
-		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
-	case j.maybe(Finalized):
-		return verdict(true, "unless you have finalized it already. Stop the KRaft controllers, then run kstate migrate back")
-	}
-	return verdict(true, "stop the KRaft controllers, then run kstate migrate back")
-}
-
 // waitsFor lists the brokers that the new controllers still wait for.
 func (j *judge) waitsFor() {
+	for _, c := range j.st.Controllers.where(Controller.lacksFlag) { // Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
+		j.st.WaitsFor = append(j.st.WaitsFor, "controller "+c.name()+": restart it with the migration flag")
+	}
 	for _, id := range j.brokers(ZooKeeperMode) {
 		j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": restart it with the migration flag")
 	}
-	if j.Quorum != nil && j.Quorum.Brokers != nil {
+	if j.Quorum.Leader != nil {
 		for _, id := range j.brokers(HybridMode) {
-			if n, ok := model.ParseID(id); ok && !slices.Contains(j.Quorum.Brokers, n) {
+			if n, ok := model.ParseID(id); ok && !slices.Contains(j.Quorum.Leader.Brokers, n) {
 				j.st.WaitsFor = append(j.st.WaitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
 			}
 		}
@@ -366,11 +334,14 @@ func (j *judge) waitsFor() {
 
 // PhaseText says in words what may be going on.
 func (st *Status) PhaseText() string {
+	if st.leaderless {
+		return "the KRaft controllers have lost their quorum: none is active"
+	}
 	texts := st.phaseTexts()
 	if len(texts) > 1 {
 		return "either " + strings.Join(texts, "; or ")
 	}
-	if st.Is(Waiting) && st.unheard {
+	if st.Is(Waiting) && !st.Controllers.has(Controller.runs) {
 		return texts[0] + ", if they are still running"
 	}
 	return texts[0]

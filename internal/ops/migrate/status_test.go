@@ -24,7 +24,7 @@ type recordedStep struct {
 		KRaft, Ready bool
 		Offset       int64
 	}
-	Quorum *Quorum
+	Quorum *loneController
 	Want   struct {
 		Phase          Phase
 		Phases         []Phase // those that can't be told apart
@@ -32,6 +32,25 @@ type recordedStep struct {
 		Finalize, Back *bool
 		Dangers        []Danger
 	}
+}
+
+// loneController is what the only controller of a quorum said.
+type loneController struct {
+	Answers, Ready bool
+	Epoch          int32
+	Offset         int64
+	Copied         *bool
+}
+
+func (c *loneController) quorum() Quorum {
+	switch {
+	case c == nil:
+		return Quorum{}
+	case !c.Answers:
+		return Quorum{Controllers: Controllers{{ID: 3000, Contact: NoAnswer}}}
+	}
+	return Quorum{Controllers: Controllers{{ID: 3000, Contact: Answered, Flag: &c.Ready, Active: true}},
+		Leader: &Leader{ID: 3000, Epoch: c.Epoch, Offset: c.Offset, Copied: c.Copied}}
 }
 
 func (s *recordedStep) znode(path string) model.Znode {
@@ -51,7 +70,7 @@ func (s *recordedStep) seen() Observation {
 		survey.Apply(s.znode(path))
 	}
 	survey.SetDualWrite(s.Rises)
-	seen := Observation{Cluster: survey, Quorum: s.Quorum}
+	seen := Observation{Cluster: survey, Quorum: s.Quorum.quorum()}
 	for name, n := range s.Nodes {
 		if seen.Nodes == nil {
 			seen.Nodes = map[int32]*Node{}
@@ -88,7 +107,8 @@ func TestRecordedMigrations(t *testing.T) {
 					t.Errorf("%s can be ruled out: it is one of %v", p, w.Phases)
 				}
 			}
-			if !reflect.DeepEqual(have.Back.Safe, w.Back) {
+			unproven := s.Nodes == nil && slices.Contains(w.Phases, Finalized)
+			if unproven != have.Back.Unknown && s.Nodes == nil || !unproven && !reflect.DeepEqual(have.Back.Safe, w.Back) {
 				t.Errorf("back %v, want %v", have.Back, w.Back)
 			}
 			if s.Nodes == nil {
@@ -118,20 +138,20 @@ func TestDangers(t *testing.T) {
 	late := Node{ID: 3, Mode: HybridMode}
 	for _, c := range []struct {
 		name   string
-		quorum Quorum
+		quorum loneController
 		lost   int
 		want   Danger
 		left   int64 // seconds until topics are deleted; -1 if that does not apply
 		back   bool
 	}{
-		{"the copy was skipped", Quorum{Answers: true, Ready: true, Epoch: 2, Offset: 100, Copied: &no}, 0, CopySkipped, 39, true},
-		{"a new quorum has a higher epoch", Quorum{Answers: true, Ready: true, Epoch: 3, Offset: 100, Copied: &no}, 0, CopySkipped, 0, true},
-		{"the topics are gone, and no controller answers", Quorum{}, 5, CopySkipped, -1, false},
-		{"finalized too early", Quorum{Answers: true}, 0, CutOff, -1, false},
+		{"the copy was skipped", loneController{Answers: true, Ready: true, Epoch: 2, Offset: 100, Copied: &no}, 0, CopySkipped, 39, true},
+		{"a new quorum has a higher epoch", loneController{Answers: true, Ready: true, Epoch: 3, Offset: 100, Copied: &no}, 0, CopySkipped, 0, true},
+		{"the topics are gone, and no controller answers", loneController{}, 5, CopySkipped, -1, false},
+		{"finalized too early", loneController{Answers: true}, 0, CutOff, -1, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			seen := (&recordedStep{Znodes: znodes}).seen()
-			seen.Quorum, seen.Lost, seen.Nodes = &c.quorum, c.lost, map[int32]*Node{3: &late}
+			seen.Quorum, seen.Lost, seen.Nodes = c.quorum.quorum(), c.lost, map[int32]*Node{3: &late}
 			st := StatusOf(seen)
 			if !slices.Equal(st.Dangers, []Danger{c.want}) || *st.Back.Safe != c.back || *st.Finalize.Safe {
 				t.Errorf("%+v", st)
@@ -155,8 +175,9 @@ func TestWhomAMigrationWaitsFor(t *testing.T) {
 	}}
 	seen := s.seen()
 	seen.Nodes = map[int32]*Node{1: {Mode: HybridMode}, 2: {Mode: HybridMode}, 3: {Mode: ZooKeeperMode}}
-	seen.Quorum = &Quorum{Answers: true, Ready: true, Brokers: []int32{1}}
+	seen.Quorum = Quorum{Controllers: Controllers{{ID: 3001, Contact: Answered, Flag: new(false)}}, Leader: &Leader{Brokers: []int32{1}}}
 	want := []string{
+		"controller 3001: restart it with the migration flag",
 		"broker 3: restart it with the migration flag",
 		"broker 2: it does not reach the KRaft controllers. Check controller.quorum.voters and the network",
 		"broker 4: it is down",

@@ -14,6 +14,7 @@ var dangerTexts = map[Danger]string{
 	LeftBehind:  "/migration was left behind by an earlier migration. The next one would copy nothing, and delete all topics. Run kstate migrate back --clean before you start it",
 	CopySkipped: "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. Stop the KRaft controllers now, then run kstate migrate back",
 	EpochAbove:  "If ZooKeeper mode comes back, its controller could not change some partitions: they would refuse producers with acks=all after the next failure (KAFKA-20488). kstate migrate back prevents that",
+	QuorumLost:  "No leader can be elected for any partition, and no ISR can change: if a broker stops now, its partitions refuse producers",
 	CutOff:      "The migration is finalized, but some brokers still run in ZooKeeper mode. They will get leaderships that they never hear of, and those partitions can't be written. Restart these brokers in KRaft mode now",
 }
 
@@ -29,7 +30,7 @@ func (st *Status) WriteJSON(w io.Writer) error {
 func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	p := term.NewPrinter(w)
 	text, style := st.PhaseText(), term.Strong
-	if len(st.Dangers) > 0 {
+	if len(st.Problems()) > 0 {
 		style = term.Bad
 	} else if !st.Known() {
 		style = term.Warn
@@ -39,7 +40,7 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 		phase = append(phase, term.Faint.Sprintf(" (for %v)", since))
 	}
 	p.Verdict(style, phase...)
-	for _, d := range st.Dangers {
+	for _, d := range st.Problems() {
 		p.Line()
 		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
 		if d == CopySkipped && st.Deletes != nil {
@@ -65,12 +66,16 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 			p.Line(style.Of(m.text + ": " + naming(ids)))
 		}
 	}
+	st.printControllers(p)
 	for _, what := range st.WaitsFor {
 		p.Item(term.Warn.Of("Waits for "), term.Plain.Of(what))
 	}
 	p.Line()
 	p.Item(term.Heading.Of("Finalize: "), st.Finalize.spans()...)
 	p.Item(term.Heading.Of("Go back:  "), st.Back.spans()...)
+	if st.Back.Note != "" {
+		p.Item(term.Faint.Of("          Note: "), term.Plain.Of(st.Back.Note))
+	}
 	if next := st.Next(); next != "" {
 		p.Line()
 		p.Item(term.Good.Of("Next: "), term.Plain.Of(next))
@@ -78,9 +83,57 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	return p.Flush()
 }
 
+// printControllers gives each controller a line, and says once why they refuse the login.
+func (st *Status) printControllers(p *term.Printer) {
+	if len(st.Controllers) == 0 {
+		return
+	}
+	p.Line()
+	for _, c := range st.Controllers {
+		style := term.Plain
+		if c.silent() {
+			style = term.Warn
+		}
+		p.Item(style.Of("Controller "+c.name()+": "), style.Of(c.describe()))
+	}
+	if refusing := st.Controllers.where(Controller.refuses); len(refusing) > 0 {
+		p.Item(term.Warn.Of("Login refused: "), term.Plain.Of(refusing[0].Problem+". "+mendLogin))
+	}
+}
+
+func (c Controller) describe() string {
+	var parts []string
+	if c.Active {
+		parts = append(parts, "active")
+	} else if c.runs() {
+		parts = append(parts, "up")
+	}
+	if c.hasFlag() {
+		parts = append(parts, "with the migration flag")
+	} else if c.lacksFlag() {
+		parts = append(parts, "without the migration flag")
+	}
+	switch {
+	case c.refuses():
+		parts = append(parts, "refuses the login")
+	case c.Contact == NoAnswer:
+		parts = append(parts, "does not answer ("+c.Problem+")")
+	case c.Problem != "":
+		parts = append(parts, "does not name the leader ("+c.Problem+")")
+	}
+	return strings.Join(parts, ", ")
+}
+
 func (st *Status) dangerText(d Danger) string {
-	if d == EpochAbove && !st.byKRaft {
+	switch {
+	case d == EpochAbove && !st.byKRaft:
 		return epochAboveNow
+	case d == QuorumLost && !st.byKRaft:
+		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
+	case d == FlagMissing:
+		flagless := st.Controllers.where(Controller.lacksFlag)
+		return "The next failover may finalize the migration, and cut off " + naming(st.Brokers(ZooKeeperMode, HybridMode)) + ": " +
+			flagless.String() + flagless.inflect(" has", " have") + " no migration flag"
 	}
 	return dangerTexts[d]
 }
@@ -91,38 +144,10 @@ func (v *Verdict) spans() []term.Span {
 		return term.Plain.Each(v.Reason)
 	case *v.Safe:
 		return []term.Span{term.Good.Of("yes"), term.Plain.Of(", " + v.Reason)}
+	case v.Unknown:
+		return []term.Span{term.Warn.Of("not known"), term.Plain.Of(", " + v.Reason)}
+	case v.onlyWithKstate:
+		return []term.Span{term.Good.Of("only with kstate"), term.Plain.Of(": " + v.Reason)}
 	}
 	return []term.Span{term.Bad.Of("no"), term.Plain.Of(", " + v.Reason)}
-}
-
-// Known tells whether it is clear how far the migration is, and nothing was left out.
-func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.NotKnown) == 0 }
-
-// Next is what the operator does next, or empty if that is not clear.
-func (st *Status) Next() string {
-	if len(st.Phases) != 1 && st.Phases[0] != NotBegun || len(st.Dangers) > 0 || len(st.NotKnown) > 0 {
-		return ""
-	}
-	old := st.Brokers(ZooKeeperMode, HybridMode)
-	switch st.Phases[0] {
-	case NotBegun:
-		return "see whether a migration would go through: kstate migrate check"
-	case Waiting:
-		if len(st.WaitsFor) == 0 {
-			return "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
-		}
-		return "fix the brokers above. The migration continues within a minute after that"
-	case Claimed, Copying, WritingBack:
-		return "wait. If it takes more than a few minutes, read the log of the KRaft controller"
-	case DualWrite:
-		switch {
-		case *st.Finalize.Safe:
-			return "finalize it: restart the KRaft controllers without the migration flag. After that there is no way back"
-		case len(old) > 0:
-			return "restart " + naming(old[:1]) + " in KRaft mode"
-		}
-	case Finalized:
-		return "switch ZooKeeper off"
-	}
-	return ""
 }

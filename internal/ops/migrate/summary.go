@@ -31,8 +31,8 @@ func Summary(seen Observation, unasked string) *model.Migration {
 		m.Dangers = append(m.Dangers, st.finding(d))
 	}
 	switch {
-	case len(st.Dangers) > 0:
-		m.Next = "resolve the danger first"
+	case len(st.Problems()) > 0:
+		m.Next = cmp.Or(st.Next(), "resolve the danger first")
 	case len(st.WaitsFor) > 0:
 		m.Next = model.FirstOf(st.WaitsFor, 1, "")
 	case len(st.NotKnown) > 0:
@@ -58,6 +58,13 @@ func (st *Status) finding(d Danger) model.Finding {
 		}
 	case d == CutOff:
 		f.Try = []model.Remedy{{Do: "restart " + naming(st.Brokers(ZooKeeperMode, HybridMode)) + " in KRaft mode"}}
+	case d == QuorumLost:
+		f.Text = "The KRaft controllers have lost their quorum. " + f.Text
+		f.Try = []model.Remedy{{Do: st.restoreQuorum()}}
+	case d == FlagMissing:
+		f.Try = []model.Remedy{{Do: st.restoreFlags()}}
+	case st.isNote(d):
+		f.Severity = model.SeverityInfo
 	case st.byKRaft: // it matters only on the way back
 		f.Severity = model.SeverityWarning
 	default:

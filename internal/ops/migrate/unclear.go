@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -73,11 +74,49 @@ func (j *judge) unclearPhases() []Phase {
 	case j.byOther:
 		fit = fit[:2]
 	}
-	if q := j.Quorum; q != nil && q.Answers {
-		likely := slices.DeleteFunc(slices.Clone(fit), func(p Phase) bool { return q.Ready == (p == Finalized) || p == RolledBack })
-		if len(likely) > 0 {
-			return likely
-		}
+	if j.Quorum.finalized() && slices.Contains(fit, Finalized) {
+		return []Phase{Finalized}
+	}
+	if j.Quorum.runs() {
+		return slices.DeleteFunc(fit, func(p Phase) bool { return p == RolledBack || p == Finalized && j.leaderIsMigrating() })
 	}
 	return fit
+}
+
+// mendLogin is what to do about a controller that refuses kstate's login.
+const mendLogin = "Give --command-config a login that the controllers' listener accepts"
+
+// explainDoubt says why the controllers have not shown whether the migration is finalized, or still going on.
+func (j *judge) explainDoubt() {
+	if j.Nodes == nil || !j.maybe(DualWrite) || j.is(DualWrite) || j.st.leaderless {
+		return
+	}
+	all := j.st.Controllers
+	var why []string
+	if silent := all.where(Controller.silent); len(silent) > 0 {
+		why = append(why, silent.String()+silent.inflect(" does", " do")+" not answer")
+	}
+	if refusing := all.where(Controller.refuses); len(refusing) > 0 {
+		why = append(why, refusing.String()+refusing.inflect(" refuses", " refuse")+" kstate's login")
+	}
+	if len(all) == 0 {
+		why = append(why, j.whyNoControllers())
+	}
+	if j.Quorum.BrokerProblem != "" {
+		why = append(why, j.Quorum.BrokerProblem)
+	}
+	if len(why) == 0 {
+		why = append(why, "no active controller writes to ZooKeeper, and kstate could not find out why. Ask again in a moment")
+	}
+	j.notKnown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
+}
+
+// whyNoControllers says why no broker has given the addresses of the controllers.
+func (j *judge) whyNoControllers() string {
+	for _, id := range slices.Sorted(maps.Keys(j.Nodes)) {
+		if n := j.Nodes[id]; n.Mode != Down && n.Problem != "" {
+			return fmt.Sprintf("broker %d does not tell its settings, which have their addresses (%s)", id, n.Problem)
+		}
+	}
+	return "no broker has their addresses"
 }

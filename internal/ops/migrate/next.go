@@ -1,0 +1,85 @@
+package migrate
+
+import "slices"
+
+// Urgent tells whether the danger strikes now, or may at any moment.
+func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
+
+// Problems are the dangers that the operator has to act on.
+func (st *Status) Problems() []Danger { return slices.DeleteFunc(slices.Clone(st.Dangers), st.isNote) }
+
+// isNote tells that a danger is none while the KRaft controllers run: the epoch matters only on the way back.
+func (st *Status) isNote(d Danger) bool {
+	return d == EpochAbove && (st.Is(DualWrite) || st.byKRaft && st.Controllers.has(Controller.runs))
+}
+
+// Known tells whether it is clear how far the migration is, and nothing was left out.
+func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.NotKnown) == 0 }
+
+// Next is what the operator does next, or empty if that is not clear.
+func (st *Status) Next() string {
+	problems := st.Problems()
+	switch {
+	case slices.Contains(problems, CopySkipped), slices.Contains(problems, LeftBehind): // more controllers would do harm
+		return ""
+	case slices.Contains(problems, QuorumLost):
+		return st.restoreQuorum()
+	case slices.Contains(problems, FlagMissing):
+		return st.restoreFlags()
+	case len(problems) > 0, !st.Known():
+		return ""
+	}
+	switch st.Phases[0] {
+	case NotBegun:
+		return "see whether a migration would go through: kstate migrate check"
+	case Waiting:
+		if len(st.WaitsFor) == 0 {
+			return "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
+		}
+		return "fix what it waits for. The migration continues within a minute after that"
+	case Claimed, Copying, WritingBack:
+		return "wait. If it takes more than a few minutes, read the log of the KRaft controller"
+	case DualWrite:
+		return st.nextInDualWrite()
+	case Finalized:
+		if flagged := st.Controllers.where(Controller.hasFlag); len(flagged) > 0 {
+			return "restart " + flagged.String() + " without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off"
+		}
+		return "switch ZooKeeper off"
+	}
+	return ""
+}
+
+func (st *Status) nextInDualWrite() string {
+	old := st.Brokers(ZooKeeperMode, HybridMode)
+	silent := st.Controllers.where(Controller.silent)
+	flagless := st.Controllers.where(Controller.lacksFlag)
+	reachesSome := st.Controllers.has(func(c Controller) bool { return c.Contact != NoAnswer }) // else this host has no route to them
+	switch {
+	case len(silent) > 0 && reachesSome:
+		return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
+	case len(st.Brokers(Down)) > 0:
+		return "start " + naming(st.Brokers(Down))
+	case len(old) > 0:
+		return "restart " + naming(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it"
+	case !*st.Finalize.Safe:
+		return ""
+	case len(flagless) > 0:
+		return "restart the other controllers without the migration flag, one at a time. The way back ends as soon as one without it is active, as " +
+			flagless.String() + " may be after the next failover"
+	}
+	return "finalize it: restart the KRaft controllers without the migration flag, one at a time. The way back can end with the first restart"
+}
+
+// restoreQuorum is what to do if no controller is active.
+func (st *Status) restoreQuorum() string {
+	if silent := st.Controllers.where(Controller.silent); len(silent) > 0 {
+		return "start " + silent.String() + ", which " + silent.inflect("does", "do") + " not answer. Stop no broker until a controller is active"
+	}
+	return "read the logs of the controllers: they run, but elect no leader. Check the network between them, their login and super.users"
+}
+
+// restoreFlags is what keeps a failover from finalizing the migration.
+func (st *Status) restoreFlags() string {
+	return "restart " + st.Controllers.where(Controller.lacksFlag).String() + " with the migration flag"
+}

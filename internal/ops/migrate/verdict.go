@@ -1,0 +1,121 @@
+package migrate
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Verdict says whether a step is safe. Safe is nil if there is nothing to do.
+type Verdict struct {
+	Safe    *bool  `json:"safe"`
+	Reason  string `json:"reason"`
+	Unknown bool   `json:"unknown,omitempty"` // safe is false because kstate cannot tell
+	Note    string `json:"note,omitempty"`    // what else to know before this step
+
+	onlyWithKstate bool // Safe is false only because deleting the znodes by hand would do harm
+}
+
+func verdict(safe bool, format string, args ...any) Verdict {
+	return Verdict{Safe: &safe, Reason: fmt.Sprintf(format, args...)}
+}
+
+func (j *judge) finalize() Verdict {
+	switch old := j.brokers(ZooKeeperMode, HybridMode); {
+	case j.is(Finalized):
+		return verdict(false, "it is finalized already")
+	case j.skipped():
+		return verdict(false, "nothing was copied from ZooKeeper: KRaft knows no topics")
+	case j.st.leaderless:
+		return verdict(false, "no KRaft controller is active")
+	case !j.is(DualWrite) && j.maybe(DualWrite):
+		return verdict(false, "it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper")
+	case len(j.st.phaseTexts()) > 1:
+		return verdict(false, "it is not known how far the migration is")
+	case !j.is(DualWrite):
+		return verdict(false, "%s", j.st.PhaseText())
+	case len(old) > 0:
+		return verdict(false, "%s, and would be cut off", runsIn(old, "ZooKeeper"))
+	case len(j.brokers(Down, unknownMode)) > 0:
+		return verdict(false, "kstate cannot determine the mode of %s", naming(j.brokers(Down, unknownMode)))
+	}
+	return verdict(true, "KRaft controllers are in charge, and every broker runs in KRaft mode")
+}
+
+// runsIn is "broker 1 still runs in KRaft mode".
+func runsIn(ids []string, mode string) string {
+	if len(ids) == 1 {
+		return naming(ids) + " still runs in " + mode + " mode"
+	}
+	return naming(ids) + " still run in " + mode + " mode"
+}
+
+// back is the verdict on the way back, with the note on the epochs.
+func (j *judge) back() Verdict {
+	v := j.wayBack()
+	if v.Safe == nil || j.is(Finalized) || j.st.highest-1 <= j.st.epoch {
+		return v
+	}
+	v.Note = fmt.Sprintf("do not delete the znodes by hand: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first",
+		j.st.epoch+1, j.st.highest)
+	if *v.Safe && !j.skipped() {
+		v.Safe, v.onlyWithKstate = new(false), true
+	}
+	return v
+}
+
+func (j *judge) wayBack() Verdict {
+	switch {
+	case j.is(Finalized):
+		return verdict(false, "it is finalized: there is no way back")
+	case !j.byKRaft && !j.maybe(Waiting) && slices.Contains(j.st.Dangers, EpochAbove):
+		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
+	case !j.byKRaft && !j.maybe(Waiting):
+		return Verdict{Reason: "there is nothing to go back from"}
+	case j.hidden != "":
+		return verdict(false, "permission denied on %s, which the rollback needs", j.hidden)
+	}
+	if why := j.against(); why != "" {
+		return verdict(false, "%s", why)
+	}
+	if lost := j.lostIDs(); len(lost) > 0 {
+		return verdict(false, "the next controller would empty topics that have lost their id. kstate migrate back says what to do")
+	}
+	const restartBrokers = "restart %s in ZooKeeper mode first, one at a time, with the migration flag"
+	switch kraft := j.brokers(KRaftMode); {
+	case j.skipped():
+		return verdict(true, "stop the KRaft controllers at once, before they delete the topics from ZooKeeper. Then run kstate migrate back")
+	case j.maybe(Finalized):
+		return j.backIsUnknown()
+	case len(kraft) > 0 && j.st.leaderless:
+		return verdict(false, "not before a KRaft controller is active again: a broker that is restarted waits for one")
+	case j.byKRaft && j.st.Controllers.has(Controller.lacksFlag):
+		return verdict(true, "but first %s: the next failover may finalize the migration", j.st.restoreFlags())
+	case len(kraft) > 0:
+		return verdict(true, restartBrokers, naming(kraft))
+	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
+		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
+	}
+	return verdict(true, "stop the KRaft controllers, then run kstate migrate back")
+}
+
+// backIsUnknown is the verdict while nothing proves that the migration is not finalized.
+func (j *judge) backIsUnknown() Verdict {
+	var advice string
+	switch {
+	case j.Nodes == nil:
+		advice = "Give --bootstrap-server to find out"
+	case j.st.leaderless:
+		advice = "That shows once a controller is active again"
+	case j.st.Controllers.has(Controller.refuses):
+		advice = mendLogin
+	case j.Quorum.runs():
+		advice = "Ask again once a majority of the controllers answers"
+	case len(j.brokers(KRaftMode)) > 0:
+		advice = "Start the KRaft controllers as they ran last, or ask from a host that reaches them"
+	default:
+		advice = "If you have stopped the KRaft controllers, and none ever ran without the migration flag, run kstate migrate back"
+	}
+	v := verdict(false, "the migration may be finalized already. %s", advice)
+	v.Unknown = true
+	return v
+}
