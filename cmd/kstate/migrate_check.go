@@ -15,7 +15,9 @@ func migrateCheckCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
 		Short: "Check whether a migration to KRaft would succeed, and what to do first",
-		Long:  `The answer is for a migration through Kafka 3.9.2 that is started now, with a new KRaft quorum. Each finding says what would happen, and how to prevent it.`,
+		Long: `The answer is for a migration through Kafka 3.9.2 that is started now, with a new KRaft quorum. Each finding says what would happen, and how to prevent it.
+
+The files of the KRaft controllers and brokers are compared with what the brokers enforce today: authorization, defaults for new topics, deletion, elections and policies. During dual-write, only the settings are checked.`,
 		Annotations: exits{
 			exitOK:      "it would succeed, perhaps with warnings",
 			exitFound:   "something blocks it",
@@ -26,7 +28,7 @@ func migrateCheckCommand() *cobra.Command {
   kstate migrate check --tree tree.json --json`,
 		RunE: answering(migrateCheck),
 	}, znodeFlags(), brokerFlags(),
-		repeated(file("properties", "FILE", "the server.properties of a broker or of a new KRaft controller, to check its settings; the first also gives ZooKeeper's address and TLS")), overrideFlag(), jsonFlag(),
+		repeated(file("properties", "FILE", "the server.properties of a broker, in either mode, or of a KRaft controller, to check its settings; the first also gives ZooKeeper's address and TLS")), overrideFlag(), jsonFlag(),
 		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all)"))
 }
 

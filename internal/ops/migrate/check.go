@@ -15,14 +15,16 @@ import (
 	"kstate/model"
 )
 
-// Finding is one thing that matters to a migration. The kinds are in docs/migration.md.
+// Finding is one thing that matters to a migration. The kinds are in docs/migration-reference.md.
 type Finding struct {
 	Kind     string   `json:"kind"`
 	Subject  string   `json:"subject"` // a topic, a partition (orders-0), a broker id, or a path below the chroot
 	Severity Severity `json:"severity"`
-	Text     string   `json:"text"`            // what was found
-	Then     string   `json:"then"`            // what happens in the migration
-	First    string   `json:"first,omitempty"` // what to do before it
+	Text     string   `json:"text"`              // what was found
+	Then     string   `json:"then"`              // what happens in the migration
+	First    string   `json:"first,omitempty"`   // what to do before it
+	Setting  string   `json:"setting,omitempty"` // the setting that it is about
+	Lines    []string `json:"lines,omitempty"`   // what a file needs, as name=value
 
 	stage stage
 	rule  *rule
@@ -31,25 +33,28 @@ type Finding struct {
 // Report is what a migration would come to if it were started now with a new KRaft quorum.
 type Report struct {
 	Outcome     Outcome   `json:"outcome"`
-	Begun       bool      `json:"begun,omitempty"` // a KRaft controller has taken over: a migration may be running, or finished
-	Findings    []Finding `json:"findings"`        // worst first
-	Controllers []int32   `json:"controller_ids"`  // ids that are free for the KRaft controllers
-	NotChecked  []string  `json:"not_checked"`     // what kstate could not look at, and how it could
+	Begun       bool      `json:"begun,omitempty"`      // a KRaft controller has taken over: a migration may be running, or finished
+	DualWrite   bool      `json:"dual_write,omitempty"` // the metadata is copied and kept up to date, so only the settings were checked
+	Findings    []Finding `json:"findings"`             // worst first
+	Controllers []int32   `json:"controller_ids"`       // ids that are free for the KRaft controllers
+	NotChecked  []string  `json:"not_checked"`          // what kstate could not look at, and how it could
 }
 
 // checker collects findings.
 type checker struct {
-	f        *state.Snapshot
-	s        *state.Cluster
-	v        *model.View
-	audit    *rules.Checker // finds what is also wrong without a migration
-	list     []Finding
-	deleting map[string]bool // topics that are marked for deletion
-	orphans  map[string]bool // topics that have only settings
-	brokers  map[int32]bool  // all registrations, readable or not
-	taken    map[int32]bool  // ids that a controller can't have
-	noted    map[string]bool // see once
-	begun    bool            // see Report
+	f         *state.Snapshot
+	s         *state.Cluster
+	v         *model.View
+	audit     *rules.Checker // finds what is also wrong without a migration
+	list      []Finding
+	deleting  map[string]bool // topics that are marked for deletion
+	orphans   map[string]bool // topics that have only settings
+	brokers   map[int32]bool  // all registrations, readable or not
+	taken     map[int32]bool  // ids that a controller can't have
+	noted     map[string]bool // see once
+	begun     bool            // see Report
+	dualWrite bool            // see Report
+	unchecked []string        // settings that could not be compared, and why
 }
 
 // Check predicts a migration from a snapshot, which must have all znodes. What else is known may be
@@ -60,6 +65,7 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	c := &checker{f: f, s: s, v: s.View(), audit: rules.OfCluster(s),
 		deleting: map[string]bool{}, orphans: map[string]bool{}, brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}
 	c.begun = c.takenOver()
+	c.dualWrite = c.begun && s.Config().DualWrite
 	for t := range s.Topics() {
 		c.deleting[t.Name] = t.Deleting
 	}
@@ -71,12 +77,15 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	for _, name := range also.Identities {
 		c.once("secured-znodes", name)
 	}
+	if c.dualWrite { // the znodes have been copied, so nothing in them is in the way
+		c.list = nil
+	}
 	c.processes(also.overridden())
 	if _, given := also.Overrides.Lookup(config.Protocol); given && !slices.ContainsFunc(also.Processes, func(p Process) bool { return p.isZooKeeperBroker() }) {
 		c.protocol(&Process{Name: "--override", Settings: also.Overrides.Texts()})
 	}
 	c.keepControllers()
-	r := &Report{Begun: c.begun, Findings: c.list, Controllers: c.freeIDs()}
+	r := &Report{Begun: c.begun, DualWrite: c.dualWrite, Findings: c.list, Controllers: c.freeIDs(), NotChecked: c.unchecked}
 	r.sort()
 	r.Outcome = outcome(r.Findings)
 	return r
@@ -129,13 +138,18 @@ func (f *Finding) because(why string) *Finding {
 	return f
 }
 
-// sort puts the findings into the order of the kinds.
+// sort puts the findings into the order of the kinds, and of the settings.
 func (r *Report) sort() {
 	order := map[string]int{}
 	for i := range kinds {
 		order[kinds[i].kind] = i
 	}
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(order[a.Kind], order[b.Kind]) })
+	position := func(setting string) int {
+		return slices.IndexFunc(carriedSettings, func(s carried) bool { return s.name == setting })
+	}
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(order[a.Kind], order[b.Kind]), cmp.Compare(position(a.Setting), position(b.Setting)))
+	})
 }
 
 // outcome is that of the fault that strikes first.

@@ -8,35 +8,50 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the table in docs/migration.md")
+var update = flag.Bool("update", false, "rewrite the tables in docs/migration-reference.md")
 
-// docs/migration.md explains each kind of finding.
-func TestTheFindingsAreDocumented(t *testing.T) {
+func TestTheReferenceIsUpToDate(t *testing.T) {
 	const (
-		path  = "../../../docs/migration.md"
+		path  = "../../../docs/migration-reference.md"
 		start = "<!-- Made by go test ./internal/ops/migrate -update -->\n"
-		end   = "<!-- End -->\n"
 	)
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, rest, ok := strings.Cut(string(data), start)
-	_, after, closed := strings.Cut(rest, end)
-	if !ok || !closed {
-		t.Fatalf("%s has no place for the table", path)
+	parts := strings.Split(string(data), start)
+	tables := []string{settingsTable(), findingsTable()}
+	if len(parts) != 1+len(tables) {
+		t.Fatalf("%s has no place for %d tables", path, len(tables))
 	}
-	want := before + start + table() + end + after
-	if *update {
+	for i, table := range tables {
+		_, after, _ := strings.Cut(parts[i+1], "<!-- End -->\n")
+		parts[i+1] = table + "<!-- End -->\n" + after
+	}
+	if want := strings.Join(parts, start); *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	} else if want != string(data) {
-		t.Errorf("the table in %s is not up to date: go test ./internal/ops/migrate -update", path)
+		t.Errorf("the tables in %s are not up to date: go test ./internal/ops/migrate -update", path)
 	}
 }
 
-func table() string {
+func settingsTable() string {
+	var b strings.Builder
+	b.WriteString("| setting | Kafka's default | needed by | it decides |\n|---|---|---|---|\n")
+	who := map[readers]string{byControllers: "controllers", byKRaftBrokers: "brokers", byBoth: "both"}
+	for _, s := range carriedSettings {
+		byKafka := "none"
+		if s.byKafka != "" {
+			byKafka = "`" + s.byKafka[strings.LastIndex(s.byKafka, ".")+1:] + "`"
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.name, byKafka, who[s.readers], s.effect)
+	}
+	return b.String()
+}
+
+func findingsTable() string {
 	var b strings.Builder
 	b.WriteString("| kind | subject | severity | what happens | what to do first |\n|---|---|---|---|---|\n")
 	for _, r := range kinds {

@@ -28,6 +28,7 @@ const (
 	backRest                 // while everything else is written back
 	lost                     // a topic is missing in KRaft
 	restarts                 // while the brokers are restarted
+	afterwards               // all works, but for everybody
 )
 
 // Outcome is what a migration comes to.
@@ -40,11 +41,12 @@ const (
 	Stuck         Outcome = "stuck-after-copy"
 	Breaks        Outcome = "breaks-in-dual-write"
 	DeletesTopics Outcome = "deletes-topics"
+	LosesACLs     Outcome = "loses-access-control"
 	Unknown       Outcome = "unknown"
 )
 
 var strikes = [...]Outcome{harmless: GoesThrough, preparation: Waits, takeover: Waits, copyTopics: StopsControl, copyRest: StopsControl,
-	backTopics: Stuck, deletion: DeletesTopics, backRest: Stuck, lost: DeletesTopics, restarts: Breaks}
+	backTopics: Stuck, deletion: DeletesTopics, backRest: Stuck, lost: DeletesTopics, restarts: Breaks, afterwards: LosesACLs}
 
 // outcomes say in words what happens, worst last.
 var outcomes = []struct {
@@ -56,6 +58,7 @@ var outcomes = []struct {
 	{StopsControl, "The migration would leave the cluster without a controller: the new controllers take over, and then exit one after the other."},
 	{Stuck, "The migration would get stuck halfway: the new controllers take over, but the brokers never hear from them."},
 	{Breaks, "The migration would seem to work, and break as soon as you restart the brokers."},
+	{LosesACLs, "The migration would switch access control off: users could do what no ACL allows."},
 	{DeletesTopics, "The migration would delete topics."},
 	{Unknown, "It is not known whether the migration goes through: permission was denied on some znodes."},
 }
@@ -72,7 +75,7 @@ type rule struct {
 	first    string // what to do before it
 }
 
-// kinds are all kinds of findings. docs/migration.md has a table that is made from them. Within
+// kinds are all kinds of findings. docs/migration-reference.md has a table that is made from them. Within
 // a severity, they are in the order in which they are reported.
 var kinds = []rule{
 	{"topic-without-id", Error, preparation, "topic",
@@ -215,6 +218,22 @@ var kinds = []rule{
 		"%s has settings that don't fit a migration", "These have settings that don't fit a migration: %s",
 		"It doesn't start, or takes no part in the migration.",
 		"Correct the settings."},
+	{"authorizer-missing", Error, afterwards, "broker or file",
+		"%s has no authorizer, although the brokers enforce ACLs", "These have no authorizer, although the brokers enforce ACLs: %s",
+		"It allows every user everything.",
+		"Set authorizer.class.name."},
+	{"authorizer-of-other-mode", Error, restarts, "broker or file",
+		"%s has the authorizer of the other mode", "These have the authorizer of the other mode: %s",
+		"AclAuthorizer needs ZooKeeper, and StandardAuthorizer needs KRaft. A node that lacks what its authorizer needs does not start.",
+		"Use AclAuthorizer in ZooKeeper mode, and StandardAuthorizer in KRaft mode."},
+	{"super-users-missing", Error, preparation, "file",
+		"%s lacks the super.users of the cluster", "These lack the super.users of the cluster: %s",
+		"It refuses the requests of the controllers and the brokers. Controllers without them elect no leader.",
+		"Set super.users to the users as which the controllers and the brokers log in."},
+	{"acl-default-opened", Error, afterwards, "file",
+		"%s has allow.everyone.if.no.acl.found=true, unlike the brokers", "These have allow.everyone.if.no.acl.found=true, unlike the brokers: %s",
+		"Every user may do everything with a resource that has no ACL.",
+		"Set it to false."},
 	{"controller-expects-other-listener", Error, preparation, "file",
 		"%s expects an inter-broker listener that brokers lack", "These expect an inter-broker listener that brokers lack: %s",
 		"The KRaft controller refuses their registrations (INVALID_REGISTRATION), and waits for them.",
@@ -240,6 +259,18 @@ var kinds = []rule{
 		"The brokers' protocol is older than Kafka 3.9, so the controllers need --release-version %s", "",
 		"Controllers that are formatted without it get the version of their own release, and refuse every broker (UNSUPPORTED_VERSION).",
 		"Give that flag to kafka-storage.sh format, or raise inter.broker.protocol.version to 3.9 first."},
+	{"setting-differs", Warning, harmless, "broker or file",
+		"%s differs from the brokers of today", "These differ from the brokers of today: %s",
+		"The cluster behaves differently, as the table of settings says.",
+		"Give the file the brokers' value."},
+	{"controllers-need-settings", Warning, harmless, "controllers",
+		"The brokers have settings that the KRaft controllers must have in their own file", "",
+		"The migration does not copy them, so Kafka's defaults would apply.",
+		"Give their file the lines that kstate lists, and check it with --properties."},
+	{"controller-finalizes", Warning, harmless, "file",
+		"%s has no migration flag", "These have no migration flag: %s",
+		"A controller with this file finalizes the migration as soon as it is active. Then there is no way back.",
+		"Use it only when every broker runs in KRaft mode."},
 	{"kraft-broker-for-later", Warning, harmless, "file",
 		"%s is for after the metadata is copied: process.roles has broker", "These are for after the metadata is copied, because process.roles has broker: %s",
 		"A broker that is restarted with these settings any earlier is refused, and stops.",
@@ -291,6 +322,8 @@ var kinds = []rule{
 
 	{"no-migration-flag", Note, harmless, "broker or file",
 		"%s has no migration flag", "These have no migration flag: %s", "The migration begins once every broker was restarted with it.", ""},
+	{"more-super-users", Note, harmless, "file",
+		"%s has super.users that the brokers do not have", "These have super.users that the brokers do not have: %s", "They may do everything there without an ACL.", ""},
 	{"orphan-topic-config", Note, harmless, "topic",
 		"There are settings of topic %s, which does not exist", "There are settings of topics that do not exist: %s", "They are deleted.", ""},
 	{"acl-resource-type-unknown", Note, harmless, "path",
@@ -313,11 +346,13 @@ var elects = []string{"stale-migration-znode", "kraft-controller-epoch-too-high"
 const onlyThen = "First write back what the topics above have lost, because this elects a new controller. "
 
 // sinceTakeover are the rules while a KRaft controller has /controller, and perhaps runs. Nobody may
-// change znodes then, so there are no fixes but one. In the table are the texts that would be wrong.
+// change znodes then, so there are no fixes but one, and those for files. In the table are the texts that would be wrong.
 var sinceTakeover = func() map[string]*rule {
 	m := map[string]*rule{}
 	for _, r := range kinds {
-		r.first = ""
+		if !strings.HasSuffix(r.subject, "file") {
+			r.first = ""
+		}
 		m[r.kind] = &r
 	}
 	for _, r := range []rule{

@@ -18,7 +18,7 @@ import (
 type Process struct {
 	Name     string // for people: Broker 3, or the name of the file
 	Settings map[string]string
-	Secrets  bool // Settings has the secrets, too
+	Secrets  bool // Settings is from a file, and has the secrets, too
 }
 
 // placeholder is what a template, a shell or a container fills in later.
@@ -162,6 +162,7 @@ func (c *checker) processes(list []Process) {
 		}
 	}
 	c.sameVoters(list)
+	c.carriedOver(list)
 	if len(protocols) > 1 {
 		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == "protocol-below-release" })
 		for _, v := range slices.Sorted(maps.Keys(protocols)) {
@@ -204,9 +205,7 @@ func (c *checker) broker(p *Process) {
 	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reserved(p) >= int(id)) {
 		c.drop("generated-broker-id", strconv.Itoa(int(id)))
 	}
-	switch class := strings.TrimSpace(p.Settings["authorizer.class.name"]); class {
-	case "", "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer":
-	default:
+	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) {
 		c.add("custom-authorizer", p.Name).because(class)
 	}
 	if !isOn(p.Settings, "zookeeper.metadata.migration.enable") {
@@ -279,7 +278,12 @@ func noQuorum(p *Process) bool {
 // kraftController checks a controller of the new quorum.
 func (c *checker) kraftController(p *Process) {
 	missing := p.missing("zookeeper.connect", "controller.listener.names")
-	if !isOn(p.Settings, "zookeeper.metadata.migration.enable") {
+	switch {
+	case isOn(p.Settings, "zookeeper.metadata.migration.enable"):
+	case c.dualWrite:
+		c.add("controller-finalizes", p.Name)
+		missing = p.missing("controller.listener.names")
+	default:
 		missing = append(missing, "zookeeper.metadata.migration.enable=true")
 	}
 	if noQuorum(p) {

@@ -49,7 +49,7 @@ func TestSettings(t *testing.T) {
 		{"no flag yet", with(broker, "zookeeper.metadata.migration.enable=", "controller.listener.names="), controller, "no-migration-flag B"},
 		{"half of the settings", with(broker, "zookeeper.metadata.migration.enable="), controller, "migration-settings-wrong B,no-migration-flag B"},
 		{"no quorum", with(broker, "controller.quorum.voters="), controller, "migration-settings-wrong B"},
-		{"a custom authorizer", with(broker, "authorizer.class.name=com.example.Mine"), controller, "custom-authorizer B"},
+		{"a custom authorizer", with(broker, "authorizer.class.name=com.example.Mine"), controller, "authorizer-missing C,custom-authorizer B"},
 		{"the controller lacks the flag", broker, with(controller, "zookeeper.metadata.migration.enable=false"), "migration-settings-wrong C"},
 		{"the controller has a broker's id", with(broker, "controller.quorum.voters=2@c:9093"), with(controller, "node.id=2", "controller.quorum.voters=2@c:9093"), "controller-id-taken 2"},
 		{"another listener", broker, with(controller, "security.inter.broker.protocol=SSL"), "controller-expects-other-listener C"},

@@ -29,20 +29,21 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 	case r.Outcome == Unknown || slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Severity == Warning }):
 		style = term.Warn
 	}
-	for _, o := range outcomes {
-		if o.outcome == r.Outcome && !r.Begun {
-			p.Verdict(style, style.Of(o.text))
-		}
-	}
-	if r.Begun {
+	switch {
+	case r.DualWrite:
+		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+r.tally()+"."))
+		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
+	case r.Begun:
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already, and is perhaps finished."))
 		p.Line(term.Plain.Of(askStatus))
 		p.Section("This is what a new migration would run into now:")
+	default:
+		p.Verdict(style, style.Of(r.outcomeText()))
 	}
 	cut := false
 	for rest := r.Findings; len(rest) > 0; {
 		n := 1
-		for n < len(rest) && rest[n].Kind == rest[0].Kind {
+		for n < len(rest) && rest[n].sharesBlock(&rest[0]) {
 			n++
 		}
 		p.Line()
@@ -50,7 +51,9 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		rest, cut = rest[n:], cut || names > 0 && n > max(names, rules.FewLines)
 	}
 	p.Line()
-	p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
+	if !r.DualWrite {
+		p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
+	}
 	for i, what := range r.NotChecked {
 		p.Item(term.Faint.Of([...]string{"Not checked: ", "             "}[min(i, 1)]), term.Faint.Of(what))
 	}
@@ -58,6 +61,32 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		rules.PrintNamesCut(p, names)
 	}
 	return p.Flush()
+}
+
+func (r *Report) outcomeText() string {
+	if r.Outcome == GoesThrough && slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Kind == "setting-differs" }) {
+		return "The migration would succeed, but change how the cluster behaves."
+	}
+	for _, o := range outcomes {
+		if o.outcome == r.Outcome {
+			return o.text
+		}
+	}
+	return string(r.Outcome)
+}
+
+// tally counts the errors and the warnings.
+func (r *Report) tally() string {
+	count := map[Severity]int{}
+	for i := range r.Findings {
+		count[r.Findings[i].Severity]++
+	}
+	return model.Plural(count[Error], "error") + ", " + model.Plural(count[Warning], "warning")
+}
+
+// sharesBlock tells whether two findings have the same consequence and the same fix.
+func (f *Finding) sharesBlock(other *Finding) bool {
+	return f.Kind == other.Kind && f.Then == other.Then && f.First == other.First
 }
 
 // blockOf words the findings of one kind.
@@ -76,6 +105,9 @@ func blockOf(same []Finding, names int) *rules.Block {
 	}
 	if first.First != "" && first.First != askStatus { // that one is at the top
 		b.Notes = append(b.Notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.First)})
+	}
+	for _, line := range first.Lines {
+		b.Notes = append(b.Notes, rules.BlockNote{Label: "     ", Text: term.Plain.Each(line)})
 	}
 	return b
 }

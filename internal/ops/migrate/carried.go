@@ -1,0 +1,193 @@
+package migrate
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/config"
+)
+
+// readers are the KRaft nodes that read a setting from their own file.
+type readers int
+
+const (
+	byControllers readers = 1 << iota
+	byKRaftBrokers
+	byBoth = byControllers | byKRaftBrokers
+)
+
+// valueType says which spellings of a value mean the same.
+type valueType int
+
+const (
+	textValue       valueType = iota // as it is
+	boolValue                        // in any letter case
+	numberValue                      // with or without leading zeros or a sign
+	listValue                        // separated by commas, in order
+	principalsValue                  // separated by semicolons, in any order
+	secretValue                      // as it is, and never shown
+)
+
+// carried is a setting that the brokers enforce in ZooKeeper mode, and that a KRaft node reads from a file of
+// its own. The migration does not copy it.
+type carried struct {
+	name    string
+	typ     valueType
+	byKafka string // Kafka's default
+	readers readers
+	effect  string // what it decides, as the object of "It decides"
+
+	needs string // another setting, which must be set or true for this one to matter; or empty
+}
+
+// The settings that have rules of their own.
+const (
+	authorizerSetting    = "authorizer.class.name"
+	superUsersSetting    = "super.users"
+	allowEveryoneSetting = "allow.everyone.if.no.acl.found"
+	tokenKeySetting      = "delegation.token.secret.key"
+	autoCreateSetting    = "auto.create.topics.enable"
+	rebalanceSetting     = "auto.leader.rebalance.enable"
+)
+
+// carriedSettings drive the comparison of the files, and the table in docs/migration-reference.md. Kafka 3.9:
+// ControllerServer.startup, ControllerApis.deleteTopics, ConfigurationControlManager.getTopicConfig,
+// ControllerConfigurationValidator, StandardAuthorizer.configure, QuotaFactory.instantiate,
+// DefaultAutoTopicCreationManager.creatableTopic. A controller reads min.insync.replicas only for eligible leader
+// replicas, which 3.9 does not have yet.
+var carriedSettings = []carried{
+	{name: authorizerSetting, readers: byBoth,
+		effect: "whether ACLs are enforced"},
+	{name: superUsersSetting, typ: principalsValue, readers: byBoth, needs: authorizerSetting,
+		effect: "who may do everything without an ACL"},
+	{name: allowEveryoneSetting, typ: boolValue, byKafka: "false", readers: byBoth, needs: authorizerSetting,
+		effect: "whether a resource without an ACL is open to everybody"},
+	{name: "principal.builder.class", byKafka: "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", readers: byBoth,
+		effect: "who the sender of a request is, also of one that a broker passes on"},
+	{name: "ssl.principal.mapping.rules", byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
+		effect: "which user a certificate stands for"},
+	{name: "sasl.kerberos.principal.to.local.rules", typ: listValue, byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
+		effect: "which user a Kerberos principal stands for"},
+
+	{name: "default.replication.factor", typ: numberValue, byKafka: "1", readers: byBoth,
+		effect: "how many replicas a new topic gets by default"},
+	{name: "num.partitions", typ: numberValue, byKafka: "1", readers: byBoth,
+		effect: "how many partitions a new topic gets by default"},
+	{name: autoCreateSetting, typ: boolValue, byKafka: "true", readers: byKRaftBrokers,
+		effect: "whether a client creates a topic by using it"},
+	{name: config.DeleteTopicEnable, typ: boolValue, byKafka: "true", readers: byControllers,
+		effect: "whether topics can be deleted"},
+	{name: config.MinISR, typ: numberValue, byKafka: "1", readers: byKRaftBrokers,
+		effect: "how many replicas must have a record with acks=all"},
+
+	{name: "unclean.leader.election.enable", typ: boolValue, byKafka: "false", readers: byControllers,
+		effect: "whether a replica that is not in sync may become the leader, which loses records"},
+	{name: rebalanceSetting, typ: boolValue, byKafka: "true", readers: byControllers,
+		effect: "whether preferred replicas get their leadership back by themselves"},
+	{name: "leader.imbalance.check.interval.seconds", typ: numberValue, byKafka: "300", readers: byControllers, needs: rebalanceSetting,
+		effect: "how often preferred replicas get their leadership back"},
+
+	{name: "create.topic.policy.class.name", readers: byControllers,
+		effect: "which new topics are refused"},
+	{name: "alter.config.policy.class.name", readers: byControllers,
+		effect: "which changes of settings are refused"},
+	{name: "remote.log.storage.system.enable", typ: boolValue, byKafka: "false", readers: byBoth,
+		effect: "whether topics may use tiered storage"},
+
+	{name: "client.quota.callback.class", readers: byBoth,
+		effect: "which quota applies to a client"},
+	{name: "controller.quota.window.num", typ: numberValue, byKafka: "11", readers: byControllers,
+		effect: "over how many samples the quota for changes of topics is measured"},
+	{name: "controller.quota.window.size.seconds", typ: numberValue, byKafka: "1", readers: byControllers,
+		effect: "how long each sample of the quota for changes of topics is"},
+
+	{name: tokenKeySetting, typ: secretValue, readers: byBoth,
+		effect: "whether delegation tokens can be created, and which are valid"},
+	{name: "delegation.token.max.lifetime.ms", typ: numberValue, byKafka: "604800000", readers: byControllers,
+		effect: "for how long a delegation token can be renewed"},
+	{name: "delegation.token.expiry.time.ms", typ: numberValue, byKafka: "86400000", readers: byControllers,
+		effect: "how soon a delegation token must be renewed"},
+	{name: "delegation.token.expiry.check.interval.ms", typ: numberValue, byKafka: "3600000", readers: byControllers,
+		effect: "how often expired delegation tokens are removed"},
+}
+
+func carriedNamed(name string) *carried {
+	return &carriedSettings[slices.IndexFunc(carriedSettings, func(s carried) bool { return s.name == name })]
+}
+
+// valueIn is the effective value for a process, in one spelling. It is not known if it is a placeholder, or if a
+// running broker keeps it to itself, as it does with secrets and with the settings of its authorizer.
+func (s *carried) valueIn(p *Process) (value string, known bool) {
+	text, set := p.Settings[s.name]
+	if !set && s.name == tokenKeySetting {
+		text, set = p.Settings["delegation.token.master.key"] // its name before Kafka 2.8
+	}
+	if !set {
+		withheld := s.typ == secretValue || s.name == superUsersSetting || s.name == allowEveryoneSetting
+		return s.byKafka, p.Secrets || !withheld
+	}
+	return s.typ.normalize(strings.TrimSpace(text)), !placeholder.MatchString(text) || s.isRule()
+}
+
+// isRule tells that the value has regular expressions, whose $ is no placeholder.
+func (s *carried) isRule() bool { return strings.HasSuffix(s.name, ".rules") }
+
+func (t valueType) normalize(text string) string {
+	switch t {
+	case boolValue:
+		return strings.ToLower(text)
+	case numberValue:
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return strconv.FormatInt(n, 10)
+		}
+	case listValue:
+		return strings.Join(listed(text), ",")
+	case principalsValue:
+		return strings.Join(principals(text), ";")
+	}
+	return text
+}
+
+// principals splits a list of users, and sorts it.
+func principals(text string) (out []string) {
+	for name := range strings.SplitSeq(text, ";") {
+		if name = strings.TrimSpace(name); name != "" {
+			out = append(out, name)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// mattersTo tells whether a process makes use of the setting, as far as its other settings go.
+func (s *carried) mattersTo(p *Process) bool {
+	if s.needs == "" {
+		return true
+	}
+	other, _ := carriedNamed(s.needs).valueIn(p)
+	return other != "" && other != "false"
+}
+
+// isReadBy tells whether a KRaft node reads the setting from its file.
+func (s *carried) isReadBy(p *Process) bool {
+	if p.isController() && s.readers&byControllers != 0 {
+		return true
+	}
+	if !strings.Contains(p.Settings["process.roles"], "broker") || s.readers&byKRaftBrokers == 0 {
+		return false
+	}
+	if s.name == "default.replication.factor" || s.name == "num.partitions" { // only for the topics that it creates itself
+		creates, _ := carriedNamed(autoCreateSetting).valueIn(p)
+		return creates != "false"
+	}
+	return true
+}
+
+// line is the setting as a line of a file, without a secret.
+func (s *carried) line(value string) string {
+	if s.typ == secretValue && value != "" {
+		return s.name + "=(that of the brokers)"
+	}
+	return s.name + "=" + value
+}

@@ -1,0 +1,240 @@
+package migrate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// standardAuthorizer keeps its ACLs in the metadata log, where the migration copies them.
+const standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+
+// zooKeeperAuthorizers keep their ACLs in ZooKeeper.
+var zooKeeperAuthorizers = []string{"kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer"}
+
+func (p *Process) authorizer() string { return strings.TrimSpace(p.Settings[authorizerSetting]) }
+
+// carriedOver checks that the KRaft nodes will enforce what the brokers enforce today.
+func (c *checker) carriedOver(list []Process) {
+	today := brokersOfToday(list)
+	for i := range list {
+		p := &list[i]
+		c.authorizer(p, today)
+		c.ownSuperUsers(p, today)
+		for k := range carriedSettings {
+			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.mattersTo(p) {
+				c.compare(s, p, today)
+			}
+		}
+	}
+	switch {
+	case len(today) == 0 && len(list) > 0:
+		c.notChecked("whether the KRaft nodes have the settings that the brokers enforce today. Give a broker's present file with --properties, or --bootstrap-server")
+	case !slices.ContainsFunc(list, func(p Process) bool { return p.isController() }):
+		c.controllersNeed(today)
+	}
+}
+
+// brokersOfToday are the brokers in ZooKeeper mode or, if there is none, those that run in KRaft mode already.
+func brokersOfToday(list []Process) []*Process {
+	var old, running []*Process
+	for i := range list {
+		if p := &list[i]; p.isZooKeeperBroker() {
+			old = append(old, p)
+		} else if !p.Secrets {
+			running = append(running, p)
+		}
+	}
+	if len(old) > 0 {
+		return old
+	}
+	return running
+}
+
+// authorizer checks that a process has one if a broker has one today, and that it suits the mode.
+func (c *checker) authorizer(p *Process, today []*Process) {
+	enforced := slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() != "" })
+	fitting := standardAuthorizer
+	if p.isZooKeeperBroker() {
+		fitting = zooKeeperAuthorizers[0]
+	}
+	switch class := p.authorizer(); {
+	case class == "" && enforced:
+		f := c.add("authorizer-missing", p.Name).set(authorizerSetting, fitting)
+		f.Then = "Every user may read and write every topic through it."
+		if p.isController() {
+			f.Then = "Once it is active, every user may create, change and delete every topic and every setting."
+		}
+	case p.isZooKeeperBroker() && class == standardAuthorizer:
+		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting).at(preparation)
+	case p.isZooKeeperBroker():
+	case slices.Contains(zooKeeperAuthorizers, class):
+		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting)
+	case class != "" && !enforced && len(today) > 0:
+		c.differs(carriedNamed(authorizerSetting), p, class, "")
+	}
+}
+
+// ownSuperUsers finds a controller that would refuse its own cluster. Before it has read the metadata log, it
+// lets only super users in, so voters elect no leader. And the brokers' ACLs are copied only after the brokers
+// have registered. Kafka: StandardAuthorizerData.authorize.
+func (c *checker) ownSuperUsers(p *Process, today []*Process) {
+	users, known := carriedNamed(superUsersSetting).valueIn(p)
+	open, _ := carriedNamed(allowEveryoneSetting).valueIn(p)
+	if !p.isController() || p.authorizer() != standardAuthorizer || !known || users != "" || open == "true" && len(p.voters()) <= 1 {
+		return
+	}
+	f := c.add("super-users-missing", p.Name)
+	f.Setting = superUsersSetting
+	if values, _ := valuesOf(carriedNamed(superUsersSetting), today); len(values) > 0 && values[0] != "" {
+		f.set(superUsersSetting, values[0])
+	}
+}
+
+// valuesOf are the known values of a setting on the brokers to which it matters. unknown names a broker whose
+// value is not known.
+func valuesOf(s *carried, brokers []*Process) (values []string, unknown *Process) {
+	for _, b := range brokers {
+		switch value, known := s.valueIn(b); {
+		case !s.mattersTo(b):
+		case !known:
+			unknown = b
+		case !slices.Contains(values, value):
+			values = append(values, value)
+		}
+	}
+	return values, unknown
+}
+
+// compare checks one setting of a KRaft node. If the brokers differ among themselves, each of their values is right.
+func (c *checker) compare(s *carried, p *Process, today []*Process) {
+	if c.isSetForCluster(s.name) || c.reported(p, s.name) {
+		return
+	}
+	value, known := s.valueIn(p)
+	values, unknown := valuesOf(s, today)
+	switch {
+	case !known && p.Secrets:
+		c.notChecked(s.name + " in " + p.Name + ": it has a placeholder")
+	case !known, slices.Contains(values, value):
+	case len(values) == 0:
+		c.notComparable(s, unknown)
+	case s.name == superUsersSetting:
+		c.superUsers(p, principals(value), principals(values[0]))
+	case s.name == allowEveryoneSetting && value == "true":
+		c.add("acl-default-opened", p.Name).set(s.name, values[0])
+	default:
+		c.differs(s, p, value, values[0])
+	}
+}
+
+// notComparable notes that a broker's value is not known. broker may be nil.
+func (c *checker) notComparable(s *carried, broker *Process) {
+	switch {
+	case broker == nil:
+	case broker.Secrets:
+		c.notChecked(s.name + " in " + broker.Name + ": it has a placeholder")
+	case s.typ != secretValue: // the finding on delegation tokens stands for that
+		c.notChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Give a broker's present file with --properties")
+	}
+}
+
+// reported tells whether there is a finding about this setting of a process already.
+func (c *checker) reported(p *Process, setting string) bool {
+	return slices.ContainsFunc(c.list, func(f Finding) bool { return f.Subject == p.Name && f.Setting == setting })
+}
+
+// isSetForCluster tells whether ZooKeeper has a value for all brokers. That is copied, and wins over every file.
+func (c *checker) isSetForCluster(name string) bool {
+	if name != config.MinISR && name != "unclean.leader.election.enable" { // the others cannot be set there
+		return false
+	}
+	z, _ := c.s.Znode(model.ConfigBrokersPath + "/" + model.DefaultEntity)
+	defaults, _ := settings(z.Path, z.Data, z.Err == "" && z.Data != nil) // unparsableSettings reports the error
+	return defaults[name] != ""
+}
+
+func (c *checker) differs(s *carried, p *Process, value, today string) {
+	shown := func(value string) string {
+		switch {
+		case value == "":
+			return "not set"
+		case s.typ == secretValue:
+			return "a secret"
+		}
+		return value
+	}
+	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, shown(value), shown(today))
+	if shown(value) == shown(today) {
+		what = s.name + " is not that of the brokers"
+	}
+	f := c.add("setting-differs", p.Name).because(what)
+	f.Setting, f.Then, f.First = s.name, "It decides "+s.effect+".", "Set "+s.line(today)
+	if today == "" {
+		f.First = "Remove " + s.name + ", unless you want that change."
+	}
+}
+
+// superUsers compares two sets. The line to add keeps those of the file: the controllers may need their own.
+func (c *checker) superUsers(p *Process, has, today []string) {
+	without := func(all, some []string) []string {
+		return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(some, name) })
+	}
+	missing, more := without(today, has), without(has, today)
+	both := strings.Join(slices.Concat(has, missing), ";")
+	switch {
+	case len(missing) > 0 && len(missing) == len(today):
+		f := c.add("super-users-missing", p.Name).set(superUsersSetting, both)
+		if !p.isController() {
+			f.at(restarts)
+		}
+	case len(missing) > 0:
+		f := c.add("setting-differs", p.Name).because(superUsersSetting+" lacks "+strings.Join(missing, ", ")).set(superUsersSetting, both)
+		f.Then = "It decides " + carriedNamed(superUsersSetting).effect + "."
+	}
+	if len(more) > 0 {
+		c.add("more-super-users", p.Name).because(strings.Join(more, ", ")).Setting = superUsersSetting
+	}
+}
+
+// controllersNeed lists the lines that a controller's file needs, if no such file was given.
+func (c *checker) controllersNeed(today []*Process) {
+	var lines []string
+	for i := range carriedSettings {
+		s := &carriedSettings[i]
+		if s.readers&byControllers == 0 || c.isSetForCluster(s.name) {
+			continue
+		}
+		values, unknown := valuesOf(s, today)
+		if len(values) == 0 {
+			c.notComparable(s, unknown)
+		}
+		values = slices.DeleteFunc(values, func(value string) bool { return value == s.byKafka })
+		switch {
+		case len(values) == 0:
+		case s.name == authorizerSetting && slices.Contains(zooKeeperAuthorizers, values[0]):
+			lines = append(lines, s.line(standardAuthorizer))
+		default:
+			lines = append(lines, s.line(values[0]))
+		}
+	}
+	if len(lines) > 0 {
+		f := c.add("controllers-need-settings", "controllers")
+		f.Lines, f.First = lines, "Give their file these lines, and check it with --properties:"
+	}
+}
+
+// set makes it the fix to give a setting this value.
+func (f *Finding) set(name, value string) *Finding {
+	f.Setting, f.First = name, "Set "+name+"="+value
+	return f
+}
+
+func (c *checker) notChecked(what string) {
+	if !slices.Contains(c.unchecked, what) {
+		c.unchecked = append(c.unchecked, what)
+	}
+}
