@@ -128,6 +128,9 @@ func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 	}
 }
 
+// errKRaft is why a round has no answers during a migration: the brokers' registrations are incomplete.
+var errKRaft = errors.New("a KRaft controller is in charge. kstate migrate status asks them")
+
 // round asks once. owed is how long the brokers must be left alone then, and rest how long they should be.
 func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error)) (owed, rest time.Duration) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -155,6 +158,9 @@ func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error))
 	for _, b := range answers.Brokers {
 		owed = max(owed, time.Duration(b.Traffic)*time.Second/maxTraffic)
 		b.Traffic = 0 // so that it makes no two rounds differ
+	}
+	if err == nil && cluster.View().KRaft {
+		err = errKRaft
 	}
 	p.take(ctx, answers, err)
 	return owed, rest
