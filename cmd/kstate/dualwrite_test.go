@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -49,6 +50,20 @@ func TestAMigrationIsExplained(t *testing.T) {
 	for _, c := range duringMigration {
 		kstate(t, append(c.args, "--tree", dualWrite)...).check(t, c.code, c.out, "")
 		kstate(t, append(c.args, "--tree", finalized)...).check(t, exitUnknown, c.unknown, "KRaft controller 3000 owns the cluster, and kstate did not see it write to ZooKeeper")
+	}
+}
+
+func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
+	const tool = "kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type preferred"
+	for want, scope := range map[string][]string{
+		tool + " --all-topic-partitions":                                           {"--all"},
+		tool + " --topic orders --partition 1":                                     {"--topic", "orders", "--partition", "1"},
+		"for p in $(seq 0 2); do " + tool + " --topic orders --partition $p; done": {"--topic", "orders"},
+	} {
+		o := kstate(t, append([]string{"elect", "run", "--strategy", "preferred", "--dry-run", "--tree", dualWrite}, scope...)...)
+		if o.code != exitError || !strings.Contains(o.out+o.err, want) {
+			t.Errorf("%v: %+v", scope, o)
+		}
 	}
 }
 

@@ -105,6 +105,7 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 	if s == model.OfflineUncleanStrategy {
 		d.plan.Risk = model.MayLoseData
 	}
+	d.referToKafkasTool(s, scope)
 	c := d.surveyElection(scope)
 	if d.refused() {
 		return d.done()
