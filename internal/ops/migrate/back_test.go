@@ -103,7 +103,7 @@ func TestStatusAndPlanAgree(t *testing.T) {
 				seen.Nodes = nil
 			}
 			st, m := StatusOf(seen), Back(seen)
-			firstStep, _, _ := strings.Cut(st.Back.Reason, ", one at a time")
+			firstStep, _, _ := strings.Cut(st.Back.Reason, ", with the migration flag")
 			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Against, firstStep) && m.Against != "" {
 				t.Errorf("%s: %s\nbut %s", steps[i].Step, st.Back.Reason, m.Against)
 			}

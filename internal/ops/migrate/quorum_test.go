@@ -186,6 +186,9 @@ func TestEveryQuorumOfThree(t *testing.T) {
 		} else {
 			must(!strings.Contains(text, "Next: wait") && !*st.Finalize.Safe, "waiting does not help")
 		}
+		if id == unknownID && w.brokers == KRaftMode && w.count(down) < 3 {
+			must(!*st.Back.Safe, "a broker that is restarted without an active controller stays down")
+		}
 		lost := id == unknownID && w.count(follower) > 0
 		must(slices.Contains(st.Problems(), QuorumLost) == lost, "a lost quorum is a problem, if a controller says so")
 		if lost {

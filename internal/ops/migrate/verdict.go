@@ -80,22 +80,33 @@ func (j *judge) wayBack() Verdict {
 	if lost := j.lostIDs(); len(lost) > 0 {
 		return verdict(false, "the next controller would empty topics that have lost their id. kstate migrate back says what to do")
 	}
-	const restartBrokers = "restart %s in ZooKeeper mode first, one at a time, with the migration flag"
 	switch kraft := j.brokers(KRaftMode); {
 	case j.skipped():
 		return verdict(true, "stop the KRaft controllers at once, before they delete the topics from ZooKeeper. Then run kstate migrate back")
 	case j.maybe(Finalized):
 		return j.backIsUnknown()
-	case len(kraft) > 0 && j.st.leaderless:
-		return verdict(false, "not before a KRaft controller is active again: a broker that is restarted waits for one")
+	case len(kraft) > 0 && j.Quorum.runs() && j.Quorum.Leader == nil && !j.writing:
+		return verdict(false, "not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
 	case j.byKRaft && j.st.Controllers.has(Controller.lacksFlag):
 		return verdict(true, "but first %s: the next failover may finalize the migration", j.st.restoreFlags())
 	case len(kraft) > 0:
-		return verdict(true, restartBrokers, naming(kraft))
+		return verdict(true, "%s", j.restartInZooKeeperMode(kraft))
 	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
 		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
 	}
 	return verdict(true, "stop the KRaft controllers, then run kstate migrate back")
+}
+
+// restartInZooKeeperMode is the first step back for brokers in KRaft mode.
+func (j *judge) restartInZooKeeperMode(brokers []string) string {
+	text := "restart " + naming(brokers) + " in ZooKeeper mode first, with the migration flag"
+	if len(brokers) > 1 {
+		text += ", one at a time"
+	}
+	if !j.writing && !j.Quorum.runs() {
+		text += ". Before that, see that the KRaft controllers run: a broker that is restarted waits for them"
+	}
+	return text
 }
 
 // backIsUnknown is the verdict while nothing proves that the migration is not finalized.
