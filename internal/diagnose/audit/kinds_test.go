@@ -105,6 +105,8 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.ControllerPaused:   "TestWhatWaitsForAPausedControllerNeedsNoOtherRemedy",
 	rules.ControllerReplaced: "TestAReplacedController",
 	rules.BrokerCutOff:       "migrate.TestDangers",
+	rules.KRaftQuorumLost:    "migrate.TestEveryQuorumOfThree",
+	rules.KRaftFlagMissing:   "migrate.TestEveryQuorumOfThree",
 }
 
 // cluster builds a snapshot.
