@@ -105,7 +105,7 @@ func nothingChosen(d *dashboard) string {
 }
 
 func noFilter(d *dashboard) string {
-	if _, ok := d.view.(searchable); !ok {
+	if _, ok := d.view.(searchable); !ok || d.view == &d.home && showsSummary(d.frame) {
 		return "this view is not a list"
 	}
 	return ""

@@ -10,7 +10,7 @@ const (
 // drawHome shows what needs attention, the graphs, the deletion queue, and what just happened. Partitions
 // and brokers get the room that is left.
 func (d *dashboard) drawHome(a area) {
-	if d.frame.Summary != nil {
+	if showsSummary(d.frame) {
 		d.drawHomeOfLogs(a)
 		return
 	}

@@ -48,7 +48,7 @@ func concernTexts(c *model.Concern) []string {
 }
 
 func (h *home) cells(f *model.Frame) []string {
-	if c, ok := h.current(f); ok {
+	if c, ok := h.current(f); ok && !showsSummary(f) {
 		return []string{c.Text}
 	}
 	return nil
@@ -86,7 +86,7 @@ func homeEnter(d *dashboard) {
 
 func (h *home) move(f *model.Frame, m movement) {
 	switch {
-	case f.Summary != nil:
+	case showsSummary(f):
 		h.summary.move(m)
 	case !h.inMenu(f):
 		before := h.concern(f)
@@ -138,6 +138,9 @@ func (h *home) findingsHeight(f *model.Frame, w int) int {
 
 // concern is the selected one, or nil.
 func (h *home) concern(f *model.Frame) *model.Concern {
+	if showsSummary(f) {
+		return nil
+	}
 	h.set = h.set && h.moved
 	c, _ := h.current(f)
 	return c
@@ -196,7 +199,7 @@ const selectedRows = 2
 
 func (h *home) draw(a area, f *model.Frame, focused bool) {
 	switch {
-	case f.Summary != nil:
+	case showsSummary(f):
 		h.drawSummary(a, f, focused)
 	case !welcomes(f):
 		h.drawFindings(a, f, focused)

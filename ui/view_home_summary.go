@@ -6,7 +6,11 @@ import (
 	"kstate/model"
 )
 
-// Kafka's logs have no znodes, and so no findings. Home shows their summary instead.
+// showsSummary tells whether Home has the conclusion of Kafka's logs. An earlier moment has its own findings and
+// graphs instead, if the logs name any partition.
+func showsSummary(f *model.Frame) bool {
+	return f.Summary != nil && (f.Past == nil || f.Past.Record >= f.History.End()-1 || f.Cluster().TopicCount == 0)
+}
 
 // summaryLines are the entries, broken at w columns.
 func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
