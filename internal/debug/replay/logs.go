@@ -74,7 +74,8 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 			k.reportUnreached()
 			k.reportUnanswered()
 		}
-		if (err == nil || errors.Is(err, errEnough)) && first != 0 && k.extent.From <= k.extent.To {
+		whole := err == nil || errors.Is(err, errEnough) && p.to != 0 && k.line != nil && k.line.At > p.to // else the memory for a screen is full
+		if whole && first != 0 && k.extent.From <= k.extent.To {
 			p.summary = k.summary()
 		}
 		return err

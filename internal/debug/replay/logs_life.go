@@ -35,7 +35,8 @@ type life struct {
 
 	expired, connected, registered int64 // when that last happened to its session with ZooKeeper
 
-	recovers bool                    // it found no mark of a clean shutdown
+	recovers bool                    // it has logs to recover
+	unmarked bool                    // it found no mark of a clean shutdown, as is also so at its first start
 	dirs     map[string]loadProgress // by log directory; releases before 2.7 name none, and no total
 	segments string                  // how far the recovery of the last log is; empty if that is not logged
 	forced   bool                    // it stops without having handed over all leaders
@@ -139,7 +140,8 @@ func (k *kafka) noteExit(text string) bool {
 
 func (k *kafka) loadingBegins(string, []string) {
 	l := k.life()
-	l.recovers, l.dirs, l.segments = false, nil, ""
+	l.recovers, l.unmarked = false, false
+	l.dirs, l.segments = nil, ""
 	k.enter(l, loading, "is loading its logs")
 }
 
@@ -169,6 +171,8 @@ func (k *kafka) uncleanDirFound(who string, m []string) {
 	k.cleanDirFound(who, m)
 	k.noteRecovery(k.life())
 }
+
+func (k *kafka) unmarkedDirFound(string, []string) { k.whileLoading().unmarked = true }
 
 func (k *kafka) segmentRecovered(_ string, m []string) {
 	if k.life().phase == running { // a replica that was created anew, or has moved

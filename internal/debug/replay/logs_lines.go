@@ -317,7 +317,7 @@ func (k *kafka) deletionPutOff(_ string, m []string) {
 }
 
 func (k *kafka) countHalted(topic string) {
-	k.countAbout(haltedDeletion, subjects{details: map[string]string{"topic": strings.Clone(topic)}}, "")
+	k.countAbout(haltedDeletion, subjects{topics: []string{strings.Clone(topic)}}, "")
 }
 
 func (k *kafka) deletionDone(text string, m []string) {

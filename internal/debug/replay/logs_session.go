@@ -23,6 +23,7 @@ var brokerRules = newTextRules([]textRule{
 	{"Loading logs", expression(`^(?:\.$| from log dirs)`), (*kafka).loadingBegins},
 	{"Skipping recovery of ", expression(`^(\d+) logs from (.+) since `), (*kafka).cleanDirFound},
 	{"Recovering ", expression(`^([1-9]\d*) logs from (.+) since no `), (*kafka).uncleanDirFound},
+	{"Attempting recovery for all logs", expression(`^`), (*kafka).unmarkedDirFound},
 	{"Recovering unflushed segment ", expression(`^\d+(?:\. (\d+)/(\d+) recovered for ([\w.-]+)\.)?`), (*kafka).segmentRecovered},
 	{"Completed load of ", expression(`^[Ll]og(?:.* \((\d+)/(\d+) (?:completed|loaded) in (.+)\)$)?`), (*kafka).logLoaded},
 	{"Logs loading complete", expression(`^`), (*kafka).loadingDone},

@@ -14,8 +14,8 @@ import (
 // problemKind is a row in the table of what the warnings and errors of Kafka 0.11 to 3.9 mean.
 //
 // Its texts may have {broker}, who has logged it, and {id}; {peer}, the other end of a connection; {partitions},
-// and {partition} or {topic} for a command; {dir}; and the named groups of details. One text stands for one broker
-// or partition as well as for several, so it avoids verbs that tell the number.
+// {topics}, and {partition} or {topic} for a command; {dir}; and the named groups of details. One text stands
+// for one broker or partition as well as for several, so it avoids verbs that tell the number.
 type problemKind struct {
 	logged  []string       // phrases, of which a message with its exception has one; * stands for any text
 	details *regexp.Regexp // may be nil
@@ -123,7 +123,7 @@ func hasPhrase(text, phrase string) bool {
 type subjects struct {
 	brokers, peers []int32
 	partitions     []model.TopicPartition
-	dirs           []string
+	dirs, topics   []string
 	details        map[string]string // of the first line
 }
 
@@ -149,6 +149,9 @@ func (kind *problemKind) subjectsIn(logged string, broker int32) subjects {
 		if name := kind.details.SubexpNames()[i]; name != "" && value != "" {
 			s.details[name] = strings.Clone(value)
 		}
+	}
+	if topic := s.details["topic"]; topic != "" {
+		s.topics = []string{topic}
 	}
 	return s
 }
@@ -224,6 +227,8 @@ func (s *subjects) named(name string) string {
 		return cmp.Or(model.FirstOf(s.partitions, namesShown, ", "), "some partitions")
 	case "dir":
 		return cmp.Or(model.FirstOf(s.dirs, namesShown, ", "), "a log directory")
+	case "topics":
+		return cmp.Or(model.FirstOf(s.topics, namesShown, ", "), "some topics")
 	case "id":
 		if len(s.brokers) == 1 {
 			return strconv.Itoa(int(s.brokers[0]))
@@ -235,6 +240,9 @@ func (s *subjects) named(name string) string {
 		}
 		return "TOPIC-PARTITION"
 	case "topic":
+		if len(s.topics) > 0 {
+			return s.topics[0]
+		}
 		if len(s.partitions) > 0 {
 			return s.partitions[0].Topic
 		}

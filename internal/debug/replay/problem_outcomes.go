@@ -190,7 +190,7 @@ func toldSince(k *kafka, t *tally) (bool, string) {
 }
 
 func deletedSince(k *kafka, t *tally) (bool, string) {
-	if !k.IsQueued(t.topic) {
+	if t.topic != "" && !k.IsQueued(t.topic) {
 		return true, "the deletion was completed"
 	}
 	return false, "the log does not show its end"

@@ -14,7 +14,7 @@ type tallyKey struct {
 	writer    kafkalog.Writer
 	peer      int32  // or unknown
 	dir       string // may be empty
-	topic     string // only if the kind has it among its details
+	topic     string // only for a problem of a whole topic
 	exception string // its class, if the kind is quoted
 }
 
@@ -61,9 +61,12 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 		return &tally{}
 	}
 	k.life() // notes where this broker's log ends
-	key := tallyKey{kind: kind, writer: k.line.Writer(), peer: unknown, topic: s.details["topic"]}
+	key := tallyKey{kind: kind, writer: k.line.Writer(), peer: unknown}
 	if len(s.peers) > 0 {
 		key.peer = s.peers[0]
+	}
+	if len(s.topics) > 0 {
+		key.topic = s.topics[0]
 	}
 	if len(s.dirs) > 0 {
 		key.dir = s.dirs[0]

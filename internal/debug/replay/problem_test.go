@@ -29,7 +29,7 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 		if kind.title == "" || kind.cause == "" || kind.severity == "" || kind.next == "" && !overAtOnce {
 			t.Errorf("%q lacks a title, a cause, a severity or a next step", kind.title)
 		}
-		names := []string{"broker", "id", "peer", "partitions", "partition", "topic", "dir"}
+		names := []string{"broker", "id", "peer", "partitions", "partition", "topics", "topic", "dir"}
 		if kind.details != nil {
 			names = append(names, kind.details.SubexpNames()[1:]...)
 		}

@@ -30,7 +30,7 @@ var electionProblems = []*problemKind{
 	{
 		logged:   []string{"NoNode for /brokers/topics/"},
 		details:  regexp.MustCompile(`NoNode for /brokers/topics/(?P<topic>[\w.-]+)`),
-		title:    "{broker} missed a znode of the topic {topic}",
+		title:    "{broker} missed a znode of {topics}",
 		cause:    "the topic was being deleted, or its znodes were removed by hand while the brokers still know it",
 		next:     "kstate why topic {topic} --ask-brokers shows what is left of it",
 		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
@@ -100,7 +100,7 @@ var electionProblems = []*problemKind{
 
 // haltedDeletion is logged at INFO. Kafka: TopicDeletionManager.
 var haltedDeletion = &problemKind{
-	title:    "the deletion of {topic} was put off",
+	title:    "the deletion of {topics} was put off",
 	cause:    "a replica is offline or could not be deleted, or a partition is being reassigned; the deletion goes on when that ends",
 	next:     "kstate why topic {topic} says what it waits for",
 	severity: model.SeverityWarning, course: passes, outcome: deletedSince,
@@ -134,6 +134,13 @@ var controllerProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	{
+		logged:   []string{"Failed to parse the controller info"},
+		title:    "{broker} could not read /controller",
+		cause:    "the znode is not the JSON that a controller writes, as after an edit by hand",
+		next:     "kstate why controller says whether the cluster has one",
+		severity: model.SeverityError,
+	},
+	{
 		logged:   []string{"stale broker epoch", "STALE_BROKER_EPOCH", "StaleBrokerEpochException", "AllocateProducerIds due to unknown broker"},
 		title:    "a request between the controller and a broker was meant for an earlier registration",
 		cause:    "the broker has just restarted or registered again, and the controller had not noticed yet",
@@ -150,7 +157,7 @@ var controllerProblems = []*problemKind{
 	{
 		logged:   []string{"since delete topic is disabled"},
 		details:  regexp.MustCompile(`/admin/delete_topics/(?P<topic>[\w.-]+)`),
-		title:    "the controller dropped the request to delete {topic}",
+		title:    "the controller dropped the request to delete {topics}",
 		cause:    "delete.topic.enable is false on that broker, as it is by default before Kafka 1.0",
 		next:     "set it to true on all brokers, which read it only at their start, and ask again",
 		severity: model.SeverityWarning,

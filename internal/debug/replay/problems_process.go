@@ -139,6 +139,13 @@ var startProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess | failedStorage, outcome: startedSince, quoted: true,
 	},
 	{
+		logged:   []string{"Error while creating ephemeral at /brokers/ids/", "Failed to generate broker.id"},
+		title:    "{broker} could not register in ZooKeeper",
+		cause:    "ZooKeeper refused the write or did not answer; NOAUTH means that the ACL of /brokers does not allow it",
+		next:     "run kstate audit with the brokers' login; then start the broker",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
+	},
+	{
 		logged:   []string{"Duplicate log directories"},
 		title:    "{broker} found the same partition in two log directories",
 		cause:    "a replica was created again while its directory was offline, or was copied by hand",
@@ -155,8 +162,19 @@ var unknownExit = &problemKind{
 	severity: model.SeverityError, effectOf: failedProcess, outcome: startedSince, quoted: true,
 }
 
-// exitProblems are those of a shutdown. Kafka: KafkaServer.shutdown, KafkaServer.controlledShutdown.
+// exitProblems are a configuration that Kafka refuses, and the problems of a shutdown. Kafka: KafkaConfig.validateValues,
+// KafkaServer.shutdown, KafkaServer.controlledShutdown.
 var exitProblems = []*problemKind{
+	{
+		logged: []string{
+			"Exiting Kafka*ConfigException", "Exiting Kafka*requirement failed",
+			"Fatal error during KafkaServer*ConfigException", "Fatal error during KafkaServer*requirement failed",
+		},
+		title:    "{broker} refused its configuration",
+		cause:    "a setting is missing, has an invalid value, or contradicts another one",
+		next:     "correct the setting that the exception names, and start the broker",
+		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
+	},
 	{
 		logged:   []string{"Fatal error during KafkaServer shutdown", "Fatal error during KafkaServerStable shutdown", "error in one of the threads during LogManager shutdown"},
 		title:    "{broker} failed to shut down cleanly",
@@ -172,7 +190,7 @@ var exitProblems = []*problemKind{
 		severity: model.SeverityWarning, outcome: startedSince,
 	},
 	{
-		logged:   []string{"Retrying controlled shutdown", "Error during controlled shutdown"},
+		logged:   []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
 		title:    "{broker} had to repeat the request for a controlled shutdown",
 		cause:    "the controller was changing or busy, or a partition had no other in-sync replica; Kafka tries three times",
 		severity: model.SeverityInfo, course: passes,
@@ -205,6 +223,7 @@ var routineWarnings = []*problemKind{
 			"gnoring LeaderAndIsr request *since its associated leader epoch", "gnoring StopReplica request *since its associated leader epoch",
 			"Not sending request *since it is offline", "Setting entity configs without any checks", "Found an orphaned index file",
 			"Connected to an old server; r-o mode", "An exception was thrown while closing send thread", "Non-monotonic update of high watermark",
+			"in-flight flag when no apparent request", "Future replica for partition *latest offset", "Cannot remove replica *leaderAndIsr is empty",
 		},
 		course: routine,
 	},

@@ -172,5 +172,12 @@ var replicaProblems = []*problemKind{
 		next:     "read the leader's server.log with kstate replay",
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut, quoted: true,
 	},
+	{
+		logged:   []string{"Error processing fetch*IllegalStateException", "Error processing fetch*KafkaException", "Error processing fetch*IllegalArgumentException"},
+		title:    "{broker} could not read {partitions} for a fetch",
+		cause:    "the exception that Kafka logged; a segment or its index may be damaged",
+		next:     "check the segment with that offset with kafka-dump-log.sh; kstate why partition {partition} says whether another replica can lead",
+		severity: model.SeverityError, every: timedOut, quoted: true,
+	},
 	stoppedFollower,
 }

@@ -23,9 +23,9 @@ type problem struct {
 }
 
 type problemKey struct {
-	kind             *problemKind
-	status           status
-	topic, exception string
+	kind      *problemKind
+	status    status
+	exception string
 }
 
 // sameTime is how far apart a cause and its effect may be logged, in ms.
@@ -68,6 +68,9 @@ func (t *tally) subjects() subjects {
 	if t.peer != unknown {
 		s.peers = []int32{t.peer}
 	}
+	if t.topic != "" {
+		s.topics = []string{t.topic}
+	}
 	if t.dir != "" {
 		s.dirs = []string{t.dir}
 	}
@@ -77,6 +80,7 @@ func (t *tally) subjects() subjects {
 func (s *subjects) add(other subjects) {
 	s.brokers = append(s.brokers, other.brokers...)
 	s.peers = append(s.peers, other.peers...)
+	s.topics = append(s.topics, other.topics...)
 	s.dirs = append(s.dirs, other.dirs...)
 	s.partitions = append(s.partitions, other.partitions...)
 	if s.details == nil {
@@ -87,6 +91,7 @@ func (s *subjects) add(other subjects) {
 func (s *subjects) sort() {
 	s.brokers = slices.Compact(slices.Sorted(slices.Values(s.brokers)))
 	s.peers = slices.Compact(slices.Sorted(slices.Values(s.peers)))
+	s.topics = slices.Compact(slices.Sorted(slices.Values(s.topics)))
 	s.dirs = slices.Compact(slices.Sorted(slices.Values(s.dirs)))
 	s.partitions = slices.Compact(slices.SortedFunc(slices.Values(s.partitions), model.TopicPartition.Compare))
 }
@@ -109,7 +114,7 @@ func (k *kafka) distinctProblems() []*problem {
 		if k.isFlapping(t) {
 			stands, evidence = needsAction, "it drops out again and again"
 		}
-		key := problemKey{t.kind, stands, t.topic, t.exception}
+		key := problemKey{t.kind, stands, t.exception}
 		p := byKey[key]
 		if p == nil {
 			p = &problem{problemKey: key, first: t.first, example: t.example}

@@ -50,7 +50,7 @@ func (k *kafka) endingOf(name string, l *life) model.SummaryEntry {
 	switch {
 	case l.phase == starting:
 		return unfinished("is starting, since "+since+": it connects to ZooKeeper, and then loads its logs", hangs)
-	case l.phase == loading && l.recovers:
+	case l.phase == loading && (l.recovers || l.unmarked):
 		return unfinished("is recovering its logs after an unclean shutdown, since "+since+l.progress(),
 			"The broker registers only afterwards, and a restart begins the recovery again. "+hangs)
 	case l.phase == loading:

@@ -85,6 +85,9 @@ func TestHowALogEnds(t *testing.T) {
 			[]string{"broker 7 is recovering", "3 of 12 logs", "5 of 20 segments of x-3", "wait"}},
 		"recovering in 1.1": {[]string{"INFO Loading logs.", "INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"},
 			[]string{"is recovering", "1 log done"}},
+		"a first start of 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found", hasStarted}, []string{"nothing to act on."}},
+		"recovering in 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found",
+			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 loaded in /a)"}, []string{"is recovering", "2 of 8 logs"}},
 		"recovered":     {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "dmesg"}},
 		"a new replica": {[]string{hasStarted, "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"}, []string{"broker 3 started", "!loading"}},
 		"two brokers":   {[]string{"INFO starting", "INFO [KafkaServer id=1] started", "INFO starting", hasStarted}, []string{"broker 1 started", "broker 3 started", "!starting"}},
@@ -153,6 +156,24 @@ func TestASummaryIsOfItsSpan(t *testing.T) {
 	says(t, "from", summaryIn(replay.Span{From: second(100)}, log), "in what kstate can explain", "shutting down", "1 error", "something new", "!ACL")
 }
 
+func TestLikeProblemsAreOneEntry(t *testing.T) {
+	const halted = "INFO [Topic Deletion Manager 1] Halted deletion of topics a,b,c due to offline replicas"
+	got := summaryOf(logOf(halted, "INFO [Topic Deletion Manager 1] Deletion of topic b successfully completed"))
+	says(t, "deletions", got, "Not known to be over", "deletion of a, c was put off", "why topic a ", "Over:", "deletion of b was put off")
+}
+
+// A screen that has no room for the end of a log must not conclude from the rest.
+func TestOnlyALogThatWasReadToItsEndHasASummary(t *testing.T) {
+	log := logsOf(during(1, 3000, "WARN something new") + once(3001, noACL))
+	atOnce := func(*replay.Entry) bool { return true }
+	if l := must(log.Load(replay.Span{}, 1<<30, atOnce)); l.Frame.Summary == nil {
+		t.Error("the whole log has no summary")
+	}
+	if l := must(log.Load(replay.Span{}, 50_000, atOnce)); l.Frame.Summary != nil {
+		t.Errorf("a part has the summary %v", l.Frame.Summary)
+	}
+}
+
 func TestASummaryHidesSecrets(t *testing.T) {
 	says(t, "secrets", summaryOf(logOf("ERROR Exiting Kafka.\njava.lang.RuntimeException: bad password=hunter2", "WARN token=hunter2")), "masked", "masked", "!hunter2")
 }
@@ -166,7 +187,7 @@ func TestASummaryHasFortyLinesAtMost(t *testing.T) {
 			log += once(i, fmt.Sprintf("ERROR [Controller id=1] Error processing event X\njava.lang.Kind%dException: no", i))
 		}
 		for i := range warnings {
-			log += once(99, fmt.Sprintf("INFO [Topic Deletion Manager 1] Halted deletion of topics t%d due to offline replicas", i))
+			log += once(50+i, fmt.Sprintf("ERROR Exception while deleting x\njava.lang.Kind%dException: no", i))
 		}
 		for i := range brokers + 1 {
 			log += once(100, fmt.Sprintf("INFO [KafkaServer id=%d] shutting down", i+2))

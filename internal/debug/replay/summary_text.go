@@ -47,11 +47,13 @@ func shortenedSummary(entries []model.SummaryEntry, lines int) []model.SummaryEn
 	if length <= lines {
 		return entries
 	}
-	const keptWhole = 5 // entries with details
+	const keptWhole = 4 // problems that keep their details
 	entries = slices.Clone(entries)
-	var detailed []int
+	var detailed []int // the problems, which begin after the first heading
+	afterHeading := false
 	for i, e := range entries {
-		if e.Details != nil {
+		afterHeading = afterHeading || i > 0 && e.Severity == ""
+		if afterHeading && e.Details != nil {
 			detailed = append(detailed, i)
 		}
 	}
