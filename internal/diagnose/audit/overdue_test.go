@@ -222,8 +222,8 @@ func TestAnAddedPartitionIsNewAndNotDamaged(t *testing.T) {
 		t.Errorf("young: %+v", spoken(t, young.Audit, ""))
 	}
 	checkSpoken(t, []spokenCase{
-		{name: "audit", change: (*cluster).addPartition, says: []string{"lasted"}, never: []string{"DATA LOSS", "restart"}},
-		{name: "why", change: (*cluster).addPartition, why: "partition t-1", says: []string{"lasted"}, never: []string{"DATA LOSS", "restart"}},
+		{name: "audit", change: (*cluster).addPartition, says: []string{"was added", "lasted"}, never: []string{"DATA LOSS", "restart"}},
+		{name: "why", change: (*cluster).addPartition, why: "partition t-1", says: []string{"was added"}, never: []string{"DATA LOSS", "restart"}},
 		{name: "a broker has its log", says: []string{"removed by hand"}, never: []string{"was added"}, change: func(c *cluster) {
 			c.addPartition()
 			c.ask(2).Logs["t"] = []state.Log{{}, {Partition: 1, Bytes: 10}}

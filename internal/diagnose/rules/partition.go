@@ -315,6 +315,8 @@ func (c *Checker) whyNotCreated(tp model.TopicPartition) string {
 	switch {
 	case c.view.IsQueued(tp.Topic):
 		return missing + ", and nothing will create it while the topic is marked for deletion"
+	case c.znodes.IsAdded(tp):
+		return "it was added to its topic, and the controller has not created its state znode yet"
 	case c.leftover(tp) == state.LostState && c.mayBeNew(tp):
 		return missing + ", nor does any other of its topic: the controller may never have written them, or they were removed by hand"
 	case c.leftover(tp) == state.LostState:
@@ -393,26 +395,8 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	}
 }
 
-// failingElection finds a partition that lets each election of several partitions fail: no
-// replica in sync is up, so the controller has to read the topic's settings, and one of them
-// is invalid.
 func (c *Checker) failingElection() (model.TopicPartition, error) {
-	for t := range c.view.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || c.view.IsQueued(t.Name) {
-			continue
-		}
-		config, _ := c.data(model.TopicConfigPath(t.Name))
-		_, err := engine.UncleanAllowed(nil, config)
-		if err == nil {
-			continue
-		}
-		for n, p := range t.Partitions() {
-			if p.State == model.OfflinePartition && !slices.ContainsFunc(p.Leadership.ISR, c.view.IsLive) {
-				return model.TP(t.Name, n), err
-			}
-		}
-	}
-	return model.TopicPartition{}, nil
+	return state.FailingElection(c.view, c.data)
 }
 
 func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition) {
