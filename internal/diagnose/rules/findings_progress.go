@@ -11,19 +11,6 @@ import (
 // workInProgress stands for the rule of the one bundle that has all findings with InProgress.
 var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
 
-// progressWords continue a number of partitions or topics. Kinds with the same words are counted together.
-var progressWords = map[Kind]string{
-	DeletionNotBlocked:        "topics are being deleted",
-	StaleDeleteMarker:         "topics are being deleted",
-	PartitionNotInitialized:   "partitions are being created",
-	ReassignmentInProgress:    "partitions are being reassigned",
-	ReassignmentCompleteInISR: "partitions are being reassigned",
-	UnderReplicated:           "partitions are being reassigned",
-	LeaderNotPreferred:        "partitions are part of a running preferred election",
-	ReassignmentThrottled:     "reassignments are throttled",
-	LeftoverThrottle:          "topics stay throttled until the others have moved",
-}
-
 // progressNote sums up work in progress. word has the text of each sort of work.
 func progressNote(list []*model.Finding, word func(bundle) string) string {
 	var sorts []bundle
@@ -36,7 +23,7 @@ func progressNote(list []*model.Finding, word func(bundle) string) string {
 			continue
 		}
 		said[f.Text] = true
-		many := progressWords[KindOf(f)]
+		many := Of(f).ManyInProgress
 		i := slices.IndexFunc(sorts, func(b bundle) bool { return many != "" && b.rule.Many == many })
 		if i < 0 {
 			i = len(sorts)

@@ -13,56 +13,17 @@ import (
 // The same znodes mean work or damage, depending on how long they have stood. state.Backlog decides that, and this
 // file applies its judgement to the findings.
 
-// taskOf is the step of the controller that would end a finding, and what to say while that is in progress. There are
-// no such words for what clients meet now: that is reported at any age.
+// taskOf applies Rule.Task.
 func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
-	ofTopic := func(kind state.TaskKind) state.TaskID { return state.TaskID{Kind: kind, Topic: f.About().Topic} }
-	switch KindOf(f) {
-	case DeletionNotBlocked, StaleDeleteMarker:
-		return ofTopic(state.DeleteTopic), f.Topic + " is being deleted"
-	case DeletionBlocked:
-		return ofTopic(state.DeleteTopic), ""
-	case OrphanTopicConfig:
-		if c.view.IsQueued(f.Topic) {
-			return ofTopic(state.DeleteTopic), f.Topic + " is being deleted"
-		}
-		return ofTopic(state.CreateTopic), f.Topic + " is being created"
-	case PartitionNotInitialized:
-		if c.znodes.IsBeingCreated(partitionOf(f)) {
-			return ofTopic(state.CreateTopic), f.Partition + " is being created"
-		}
-	case UnderReplicated: // the controller takes the old replicas out of the ISR before it ends a move
-		tp := partitionOf(f)
-		p := c.view.Partition(tp)
-		if !p.Reassigning || c.moveOf(tp, p).stage != copied || c.firstOffline(tp, outOfSync(p)) != "" {
-			break
-		}
-		fallthrough
-	case ReassignmentCompleteInISR:
-		return ofTopic(state.FinishMove), "the reassignment of " + f.Partition + " is being finished"
-	case ReassignmentEntryStale:
-		if c.isObsoleteEntry(partitionOf(f)) {
-			return ofTopic(state.DropMoves), "a request for a reassignment is being handled"
-		}
-		fallthrough
-	case ReassignmentZnodePresent:
-		return state.TaskID{Kind: state.HandleMoves}, "a request for a reassignment is being handled"
-	case ElectionPending:
-		list, _, _ := c.requestedElection()
-		return state.TaskID{Kind: state.HandleElection}, "a preferred election of " + model.Plural(len(list), "partition") + " is running"
-	case LeaderNotPreferred:
-		if f.Because == "" && c.electing()[partitionOf(f)] {
-			return state.TaskID{Kind: state.HandleElection}, f.Partition + " is part of a running preferred election"
-		}
-	case ISRNotificationsPending:
-		return state.TaskID{Kind: state.ReadISRChanges}, "changes of in-sync replicas are being announced"
-	case OfflinePartition:
-		tp := partitionOf(f)
-		if leader := c.view.Partition(tp).Leader(); c.inSyncIsUp(tp) && leader >= 0 {
-			return state.TaskID{Kind: state.ReplaceBroker, Broker: leader}, ""
-		}
+	if task := Of(f).Task; task != nil {
+		return task(c, f)
 	}
 	return state.TaskID{}, ""
+}
+
+// topicTask names a task for the topic that a finding is about.
+func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
+	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
 func (c *Checker) statusOf(id state.TaskID) state.TaskStatus { return c.znodes.Backlog().Status(id) }

@@ -43,6 +43,16 @@ type Rule struct {
 	// Since lists the znodes that alone make up a finding. It is there since the last of them was written.
 	Since func(c *Checker, f *model.Finding) (paths []string)
 
+	// Task is the step of the controller that would end a finding, or the zero value; state.Backlog judges it. While
+	// that is in progress, the finding is a note with the text inProgress. That is empty for what clients meet now,
+	// which is reported at any age.
+	Task func(c *Checker, f *model.Finding) (id state.TaskID, inProgress string)
+	// ManyInProgress is Many for such notes. Kinds with the same words are counted together.
+	ManyInProgress string
+	// MayBeTorn tells that a finding may come only from znodes that kept changing, and so were read at different
+	// times. It is then left out.
+	MayBeTorn func(c *Checker, f *model.Finding) bool
+
 	// Advice is a last remedy that has only words, and needs a person.
 	Advice string
 	// Explain improves the cause that kstate why shows for a finding. It gets one with the finding's

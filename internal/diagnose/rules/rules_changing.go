@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"slices"
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -22,26 +20,23 @@ var changingRules = []Rule{
 	},
 }
 
-// mayBeTorn tells that a finding may come only from znodes that were read at different times.
+// mayBeTorn applies Rule.MayBeTorn.
 func (c *Checker) mayBeTorn(f *model.Finding) bool {
-	changing := c.znodes.Changing()
-	about := f.About()
-	tp := model.TP(about.Topic, about.Partition)
-	whole := changing.Topic(about.Topic)
-	switch KindOf(f) {
-	case ControllerNotRegistered:
-		return changing.Members()
-	case StaleDeleteMarker, OrphanTopicConfig, UnderMinISR, ISREmpty:
-		return whole && f.Because == ""
-	case OfflinePartition:
-		p := c.view.Partition(tp)
-		certain := !slices.ContainsFunc(p.ISR(), c.view.IsLive) || p.Leader() == model.NoLeader && !whole
-		return changing.Partition(tp) && !certain
-	case PartitionNotInitialized, UnderReplicated:
-		return changing.Partition(tp) && f.Because == ""
-	case ISRMemberDown, ISRMemberNotAssigned, StateFromNewerEpoch, OrphanPartitionZnode, LeaderNotPreferred,
-		ReassignmentCompleteInISR, ReassignmentEntryStale:
-		return changing.Partition(tp)
-	}
-	return false
+	torn := Of(f).MayBeTorn
+	return torn != nil && torn(c, f)
+}
+
+// tornWithItsTopic is Rule.MayBeTorn for a finding without a known cause, if its topic as a whole kept changing.
+func tornWithItsTopic(c *Checker, f *model.Finding) bool {
+	return f.Because == "" && c.znodes.Changing().Topic(f.About().Topic)
+}
+
+// tornWithItsPartition is Rule.MayBeTorn for a finding whose partition kept changing.
+func tornWithItsPartition(c *Checker, f *model.Finding) bool {
+	return c.znodes.Changing().Partition(partitionOf(f))
+}
+
+// tornUnlessExplained is tornWithItsPartition for a finding without a known cause.
+func tornUnlessExplained(c *Checker, f *model.Finding) bool {
+	return f.Because == "" && tornWithItsPartition(c, f)
 }

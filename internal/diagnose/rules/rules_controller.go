@@ -61,6 +61,7 @@ var controllerRules = []Rule{
 			}
 			return nil
 		})},
+		MayBeTorn: func(c *Checker, _ *model.Finding) bool { return c.znodes.Changing().Members() },
 	},
 	{
 		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
@@ -210,6 +211,9 @@ var controllerRules = []Rule{
 		Goal: func(after *Checker, f *model.Finding) bool {
 			return f.Count >= state.ManyNotifications && after.children(f.Path) == 0
 		}, // a few go by themselves
+		Task: func(*Checker, *model.Finding) (state.TaskID, string) {
+			return state.TaskID{Kind: state.ReadISRChanges}, "changes of in-sync replicas are being announced"
+		},
 	},
 }
 

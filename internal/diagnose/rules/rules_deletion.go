@@ -58,6 +58,7 @@ var deletionRules = []Rule{
 			return deletionSettled(after, f) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 		},
 		Remedies: []Proposer{startBrokers, anotherController, each((*Checker).unblockDeletion)},
+		Task:     func(_ *Checker, f *model.Finding) (state.TaskID, string) { return topicTask(state.DeleteTopic, f), "" },
 	},
 	{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
@@ -88,6 +89,7 @@ var deletionRules = []Rule{
 			}
 			return anotherController(c, same)
 		}},
+		Task: awaitsDeletion, ManyInProgress: "topics are being deleted",
 	},
 	{
 		Kind: DeletionDisabled, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
@@ -112,6 +114,8 @@ var deletionRules = []Rule{
 		},
 		Explain:  func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.staleMarkerCause(f.Topic) },
 		Remedies: usualRemedies, Goal: znodeGone,
+		Task: awaitsDeletion, ManyInProgress: "topics are being deleted",
+		MayBeTorn: tornWithItsTopic,
 	},
 	{
 		Kind: DeleteMarkerNotRemovable, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
@@ -280,4 +284,9 @@ func failedDir(t *model.Topic) int32 {
 		}
 	}
 	return model.NoBroker
+}
+
+// awaitsDeletion is a Rule.Task.
+func awaitsDeletion(_ *Checker, f *model.Finding) (state.TaskID, string) {
+	return topicTask(state.DeleteTopic, f), f.Topic + " is being deleted"
 }

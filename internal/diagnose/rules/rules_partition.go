@@ -60,6 +60,19 @@ var partitionRules = []Rule{
 		Behind:   anyHolding,
 		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, anotherController, gatherReplicas, electUncleanly, eachPartition((*Checker).forceElection)},
 		Goal:     whenOnline(nil),
+		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+			tp := partitionOf(f)
+			if leader := c.view.Partition(tp).Leader(); c.inSyncIsUp(tp) && leader >= 0 {
+				return state.TaskID{Kind: state.ReplaceBroker, Broker: leader}, ""
+			}
+			return state.TaskID{}, ""
+		},
+		MayBeTorn: func(c *Checker, f *model.Finding) bool {
+			tp := partitionOf(f)
+			p := c.view.Partition(tp)
+			certain := !slices.ContainsFunc(p.ISR(), c.view.IsLive) || p.Leader() == model.NoLeader && !c.znodes.Changing().Topic(tp.Topic)
+			return !certain && tornWithItsPartition(c, f)
+		},
 	},
 	{
 		Kind: PartitionNotInitialized, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -77,6 +90,14 @@ var partitionRules = []Rule{
 		Behind:   anyHolding,
 		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, eachPartition((*Checker).createState), eachPartition((*Checker).forceElection)},
 		Goal:     whenOnline(nil),
+		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+			if !c.znodes.IsBeingCreated(partitionOf(f)) {
+				return state.TaskID{}, ""
+			}
+			return topicTask(state.CreateTopic, f), f.Partition + " is being created"
+		},
+		ManyInProgress: "partitions are being created",
+		MayBeTorn:      tornUnlessExplained,
 	},
 	{
 		Kind: UncleanElectionImminent, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States | state.TopicSettings | state.Deletions,
@@ -110,9 +131,10 @@ var partitionRules = []Rule{
 				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller cannot change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
 			}
 		},
-		Explain:  ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),
-		Behind:   causeWords(state.NewerControllerEpoch),
-		Remedies: []Proposer{raiseToHighestEpoch},
+		Explain:   ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),
+		Behind:    causeWords(state.NewerControllerEpoch),
+		Remedies:  []Proposer{raiseToHighestEpoch},
+		MayBeTorn: tornWithItsPartition,
 	},
 	{
 		Kind: UnderMinISR, Severity: model.SeverityError, Needs: state.States,
@@ -140,6 +162,7 @@ var partitionRules = []Rule{
 		}),
 		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), raiseLowEpochs,
 			eachPartition((*Checker).restartLaggards), eachPartition((*Checker).meetMinISR)},
+		MayBeTorn: tornWithItsTopic,
 	},
 	{
 		Kind: UnderReplicated, Severity: model.SeverityWarning, Needs: state.States,
@@ -173,6 +196,17 @@ var partitionRules = []Rule{
 		}),
 		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), raiseLowEpochs,
 			eachPartition((*Checker).restartLaggards)},
+		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+			// The controller takes the old replicas out of the ISR before it ends a move.
+			tp := partitionOf(f)
+			p := c.view.Partition(tp)
+			if !p.Reassigning || c.moveOf(tp, p).stage != copied || c.firstOffline(tp, outOfSync(p)) != "" {
+				return state.TaskID{}, ""
+			}
+			return awaitsEndOfMove(c, f)
+		},
+		ManyInProgress: beingReassigned,
+		MayBeTorn:      tornUnlessExplained,
 	},
 	{
 		Kind: MinISRAboveReplicas, Severity: model.SeverityWarning, Needs: state.States | state.Deletions,
@@ -224,9 +258,10 @@ var partitionRules = []Rule{
 				r.add(ofPartition(tp), "no replica of %s is in sync", tp)
 			}
 		},
-		Since:    sinceItsState,
-		Goal:     whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
-		Remedies: []Proposer{startBrokers, anotherController, gatherReplicas, electUncleanly},
+		Since:     sinceItsState,
+		Goal:      whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
+		Remedies:  []Proposer{startBrokers, anotherController, gatherReplicas, electUncleanly},
+		MayBeTorn: tornWithItsTopic,
 	},
 	{
 		Kind: ISRMemberDown, Severity: model.SeverityWarning, Needs: state.LiveBrokers | state.States,
@@ -242,6 +277,7 @@ var partitionRules = []Rule{
 		Goal: whenOnline(func(after *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return !slices.ContainsFunc(p.ISR(), func(id int32) bool { return !after.view.IsLive(id) })
 		}),
+		MayBeTorn: tornWithItsPartition,
 	},
 	{
 		Kind: ISRMemberNotAssigned, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
@@ -251,7 +287,8 @@ var partitionRules = []Rule{
 				r.add(ofReplica(tp, id), "broker %d is in the ISR of %s, but has no replica of it", id, tp)
 			}
 		},
-		Since: sinceItsState,
+		Since:     sinceItsState,
+		MayBeTorn: tornWithItsPartition,
 	},
 	{
 		Kind: StateZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
@@ -326,6 +363,14 @@ var partitionRules = []Rule{
 		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
 			return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
 		}),
+		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+			if f.Because != "" || !c.electing()[partitionOf(f)] {
+				return state.TaskID{}, ""
+			}
+			return state.TaskID{Kind: state.HandleElection}, f.Partition + " is part of a running preferred election"
+		},
+		ManyInProgress: "partitions are part of a running preferred election",
+		MayBeTorn:      tornWithItsPartition,
 	},
 }
 

@@ -22,6 +22,12 @@ const (
 	ReassignmentDuplicateReplicas Kind = "reassignment-duplicate-replicas"
 )
 
+// Words for work in progress that several rules share.
+const (
+	beingReassigned    = "partitions are being reassigned"
+	moveRequestHandled = "a request for a reassignment is being handled"
+)
+
 var requestRules = []Rule{
 	{
 		Kind: ElectionPending, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -34,6 +40,10 @@ var requestRules = []Rule{
 		Since: sinceItsZnode, Explain: (*Checker).explainPendingElection,
 		Goal:     znodeGone,
 		Remedies: []Proposer{anotherController, each((*Checker).endElection)},
+		Task: func(c *Checker, _ *model.Finding) (state.TaskID, string) {
+			list, _, _ := c.requestedElection()
+			return state.TaskID{Kind: state.HandleElection}, "a preferred election of " + model.Plural(len(list), "partition") + " is running"
+		},
 	},
 	{
 		Kind: ElectionUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -61,8 +71,9 @@ var requestRules = []Rule{
 				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says).InProgress = r.copiesFreely(tp, p, m)
 			}
 		}),
-		Explain:  ofItsPartition((*Checker).explainMove),
-		Remedies: []Proposer{finishMoves},
+		Explain:        ofItsPartition((*Checker).explainMove),
+		Remedies:       []Proposer{finishMoves},
+		ManyInProgress: "reassignments are throttled",
 	},
 	{
 		Kind: ReassignmentInProgress, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode | state.States,
@@ -86,6 +97,7 @@ var requestRules = []Rule{
 		}),
 		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
 		Remedies: []Proposer{startBrokers, finishMoves}, Goal: moveEnded,
+		ManyInProgress: beingReassigned,
 	},
 	{
 		Kind: ReassignmentTargetMissing, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -108,6 +120,8 @@ var requestRules = []Rule{
 		}),
 		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainMove),
 		Remedies: []Proposer{anotherController}, Goal: moveEnded,
+		Task: awaitsEndOfMove, ManyInProgress: beingReassigned,
+		MayBeTorn: tornWithItsPartition,
 	},
 	{
 		Kind: ReassignmentZnodePresent, Severity: model.SeverityInfo, Needs: state.Znodes | state.Assignments,
@@ -132,6 +146,9 @@ var requestRules = []Rule{
 		},
 		Since:  sinceItsZnode,
 		Advice: "wait until the controller has finished and deleted the znode. Do not overwrite it: the controller reads it only when it is created",
+		Task: func(*Checker, *model.Finding) (state.TaskID, string) {
+			return state.TaskID{Kind: state.HandleMoves}, moveRequestHandled
+		},
 	},
 	{
 		Kind: ReassignmentUnparsable, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -168,6 +185,13 @@ var requestRules = []Rule{
 		},
 		Explain:  showRequestedMoves,
 		Remedies: []Proposer{dropStaleEntries},
+		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+			if c.isObsoleteEntry(partitionOf(f)) {
+				return topicTask(state.DropMoves, f), moveRequestHandled
+			}
+			return state.TaskID{Kind: state.HandleMoves}, moveRequestHandled
+		},
+		MayBeTorn: tornWithItsPartition,
 	},
 	{
 		Kind: ReassignmentDuplicateReplicas, Severity: model.SeverityError, Needs: state.Znodes,
@@ -194,6 +218,11 @@ func eachMove(check func(*finder, model.TopicPartition, *model.Partition, move))
 }
 
 var moveEnded = whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return !p.Reassigning })
+
+// awaitsEndOfMove is a Rule.Task.
+func awaitsEndOfMove(_ *Checker, f *model.Finding) (state.TaskID, string) {
+	return topicTask(state.FinishMove, f), "the reassignment of " + f.Partition + " is being finished"
+}
 
 func sinceAssigned(_ *Checker, f *model.Finding) []string {
 	return []string{model.TopicPath(partitionOf(f).Topic)}

@@ -104,6 +104,13 @@ var settingRules = []Rule{
 			}
 			return c.remove(f.Path).when("if the topic is not just being created")
 		}),
+		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+			if c.view.IsQueued(f.Topic) {
+				return awaitsDeletion(c, f)
+			}
+			return topicTask(state.CreateTopic, f), f.Topic + " is being created"
+		},
+		MayBeTorn: tornWithItsTopic,
 	},
 	{
 		Kind: OrphanBrokerConfig, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
@@ -136,6 +143,7 @@ var settingRules = []Rule{
 			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return c.topicSettings(f.Topic)[key] == "" })
 			return c.unconfigure(RemoveThrottle, f.Topic, keys...)
 		}),
+		ManyInProgress: "topics stay throttled until the others have moved",
 	},
 	{
 		Kind: ConfigChangesPending, Severity: model.SeverityInfo, Needs: state.Znodes,

@@ -159,8 +159,9 @@ var topicRules = []Rule{
 				r.add(ofZnode(model.TopicPartitionPath(tp)), "there is a znode for %s, which the topic does not have", tp)
 			}
 		},
-		Explain:  func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
-		Remedies: []Proposer{each((*Checker).settleOrphan)},
+		Explain:   func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
+		Remedies:  []Proposer{each((*Checker).settleOrphan)},
+		MayBeTorn: tornWithItsPartition,
 	},
 }
 
