@@ -71,10 +71,10 @@ const (
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 
 // CommandLine is the command for a shell. flags name the cluster to kstate, and may know a better way
-// to the brokers than their registrations do.
+// to the brokers than their registrations do. kstate replay reads files, and gets none of them.
 func (a Action) CommandLine(flags string) string {
 	switch {
-	case !strings.HasPrefix(a.Command, "kstate "):
+	case !strings.HasPrefix(a.Command, "kstate "), strings.HasPrefix(a.Command, "kstate replay "):
 		return a.Command
 	case bootstrapFlag.MatchString(flags):
 		return bootstrapFlag.ReplaceAllString(a.Command, "") + flags

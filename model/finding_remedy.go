@@ -15,7 +15,7 @@ type Remedy struct {
 	If     string      `json:"if,omitempty"`   // the condition with which Do begins
 	When   []Condition `json:"when,omitempty"` // must all hold
 	// Command is a command of kstate, without the cluster's address. If there is an Order, it is that
-	// of the first action.
+	// of the first action, not counting a look at a broker's log.
 	Command string   `json:"command,omitempty"`
 	Order   []Action `json:"order,omitempty"` // what to do, one after the other; nil if Do and Command say all
 	// Else is what to do instead, if the condition in Do does not hold.

@@ -397,7 +397,7 @@ func (x *realIncident) strayReplica() {
 	x.says(exitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
 	x.c.CreateTopic("old", [][]int32{{3, 2}}, nil)
 	x.expect("leader-not-serving partition=old-0 broker=3 severity=error")
-	x.says(exitFound, "why partition old-0", "it has the log of an earlier topic with this name")
+	x.says(exitFound, "why partition old-0", "its log is of an earlier topic with this name")
 	x.heal("old")
 }
 

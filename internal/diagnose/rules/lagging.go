@@ -43,7 +43,7 @@ func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, 
 		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why}, []Plan{seeBroker(id)}
 	}
 	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
-		return new(c.oldLogCause(id, log)), c.removeOldLog(id, tp, log)
+		return new(c.oldLogCause(id, tp, log)), c.removeOldLog(id, tp, log)
 	}
 	limits := c.limits(tp, p.Leader(), id)
 	if len(limits) == 0 {

@@ -24,6 +24,7 @@ type action struct {
 	// preparatory tells that it belongs to the next action, so that the plan's one sentence leaves it out.
 	preparatory  bool
 	startsByHand bool // see startByHand
+	readsLogs    bool // see readLogs
 }
 
 // startsBrokers also counts a restart.
@@ -228,7 +229,7 @@ func (p Plan) Remedy(to Target) model.Remedy {
 	if p.endsInCondition() {
 		r.If, r.Order[0].Do = "", r.Do
 	}
-	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory })
+	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory && !a.readsLogs })
 	if first >= 0 && p.actions[first].command.program == kstateProgram {
 		r.Command = r.Order[first].Command
 	}

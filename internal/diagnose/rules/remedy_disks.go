@@ -11,15 +11,18 @@ import (
 // repairLogDir is what to do about a failed log directory. A broker that comes back without it still counts as
 // in sync where it was the last one. It then leads with an empty log, and the other replicas cut theirs to nothing.
 func (c *Checker) repairLogDir(id int32) Plan {
+	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
+	repair := func(how string) Plan {
+		return then(find, repairDir(id, how), c.restart(id)).noting("if the broker has only run out of space or open files, the directory is intact: give it more")
+	}
+	kept := repair("repair").when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
 	if lack := c.known.Unread().Lacks(state.States); lack != nil {
-		return then(repairDir(id, "repair"), c.restart(id)).when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...).
-			noting("do not restart it without that data, which may be the last in-sync copy: " + lack.Error())
+		return kept.noting("do not restart it without that data, which may be the last in-sync copy: " + lack.Error())
 	}
 	last := c.lastInSyncOnFailedDir(id)
 	if last == nil {
-		return then(repairDir(id, "repair or replace"), c.restart(id))
+		return repair("repair or replace")
 	}
-	kept := then(repairDir(id, "repair"), c.restart(id)).when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
 	return firstCase(kept, c.giveUpLogDir(id, last).when("if its data is lost", factsAbout(model.FactDirLost, id)...))
 }
 

@@ -159,8 +159,10 @@ var brokerRules = []Rule{
 				r.add(model.Finding{Brokers: r.view.Live()}, "no broker is in sync with any other")
 			}
 		},
-		Root:   func(*model.Finding) string { return replicationRoot },
-		Advice: "look for one common cause: the connections between the brokers; or the topics are younger than the brokers' data (compare topic_id in ZooKeeper with partition.metadata in the log directories)",
+		Root: func(*model.Finding) string { return replicationRoot },
+		Remedies: []Proposer{fixed(then(
+			readLogs("look for one common cause in the server.log of a follower: "+connectionFaults+" between all brokers", serverLog),
+			byHand("if it names none, compare topic_id in ZooKeeper with partition.metadata in the log directories: the topics may be younger than the brokers' data")))},
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.at(model.TopicsPath, "in each partition, the leader alone is in sync", "")}
 		},

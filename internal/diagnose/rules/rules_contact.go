@@ -46,7 +46,7 @@ var contactRules = []Rule{
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
 		}),
 		Remedies: []Proposer{each((*Checker).awaitStart), each(func(c *Checker, f *model.Finding) []Plan {
-			return []Plan{then(look("check broker %d for a long garbage collection or a hanging disk", *f.Broker),
+			return []Plan{then(findCause(*f.Broker, "a long garbage collection, a hanging disk, or a lack of heap or file descriptors", serverLog),
 				c.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()}
 		})},
 	},
@@ -66,18 +66,7 @@ var contactRules = []Rule{
 		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
 		}),
-		Remedies: []Proposer{each((*Checker).awaitStart), each(func(c *Checker, f *model.Finding) []Plan {
-			if c.stopped(*f.Broker) {
-				return []Plan{byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", *f.Broker, f.Address)}
-			}
-			if c.answer(*f.Broker).Contact == state.Rejected {
-				return []Plan{byHand("check the certificate, the authentication and the connection limits of listener %s on broker %d: other brokers accept the same client configuration", f.Listener, *f.Broker)}
-			}
-			return []Plan{
-				repairNetwork(fmt.Sprintf("open the network path to broker %d, or correct %s in its advertised.listeners", *f.Broker, f.Listener), *f.Broker),
-				wait(fmt.Sprintf("if broker %d has just died, wait until its ZooKeeper session ends; the controller then elects other leaders", *f.Broker)),
-			}
-		})},
+		Remedies: []Proposer{each((*Checker).awaitStart), each((*Checker).reachListener)},
 	},
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
@@ -116,13 +105,32 @@ var contactRules = []Rule{
 			if c.outruns(controller, id) {
 				return c.matchProtocols(id)
 			}
-			repair := repairNetwork(fmt.Sprintf("repair the connection from the controller (broker %d) to broker %d, which then catches up by itself", controller, id), controller, id)
+			repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
 			return []Plan{
-				repair.noting("controller.log names the error; until then, run no election towards it"),
+				then(c.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
 				stop(id).adding(" if that takes long, so that other replicas lead").asRetreat(),
 			}
 		})},
 	},
+}
+
+// reachListener begins with the process: a broker that has crashed stays registered until its session ends.
+func (c *Checker) reachListener(f *model.Finding) []Plan {
+	id := *f.Broker
+	switch {
+	case c.stopped(id):
+		check := byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", id, f.Address)
+		return []Plan{then(check, readLogs("see in its server.log why it has stopped", serverLog))}
+	case c.answer(id).Contact == state.Rejected:
+		causes := "the certificate, the authentication or the connection limits of listener " + f.Listener
+		return []Plan{then(findCause(id, causes, serverLog), byHand("remove that cause: other brokers accept the same client configuration"))}
+	}
+	check := readLogs(fmt.Sprintf("check the process of broker %d: it may have died, and its server.log says why", id), serverLog)
+	repair := repairNetwork(fmt.Sprintf("if it runs, open the network path to broker %d, or correct %s in its advertised.listeners", id, f.Listener), id)
+	return []Plan{
+		then(check, repair),
+		wait(fmt.Sprintf("if broker %d has just died, wait until its ZooKeeper session ends; the controller then elects other leaders", id)),
+	}
 }
 
 // answers is what the brokers have said. A controller's memory has nothing of it.

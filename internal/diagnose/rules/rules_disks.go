@@ -40,7 +40,11 @@ var diskRules = []Rule{
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
 					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
-					x.Try = r.untried(r.repairLogDir(id))
+					repair := r.repairLogDir(id)
+					if f.Mode == model.LabMode {
+						repair = repair.withoutLogs()
+					}
+					x.Try = r.untried(repair)
 				}
 			}
 		},

@@ -40,8 +40,11 @@ var lifecycleRules = []Rule{
 				detailed(f, ": it has registered %d times within %.0f minutes", counts[id], state.FlapWindow.Minutes())
 			}
 		},
-		Root:   kindAndBrokerAsRoot,
-		Advice: "look for expired ZooKeeper sessions, long garbage collections and crashes in its logs; give it no leaders until it stays",
+		Root: kindAndBrokerAsRoot,
+		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+			return then(findCause(*f.Broker, "expired ZooKeeper sessions, long garbage collections or crashes", serverLog),
+				byHand("remove that cause; give it no leaders until it stays"))
+		}),
 	},
 	{
 		Kind: ReplicaFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
@@ -83,14 +86,17 @@ func (c *Checker) cannotHandOver(id int32) (list []model.TopicPartition) {
 
 func (c *Checker) finishShutdown(f *model.Finding) []Plan {
 	id := *f.Broker
-	waiting := wait(fmt.Sprintf("wait until broker %d has stopped, and start it again", id))
+	waiting := planOf(action{verb: model.ActionWait, words: fmt.Sprintf("wait until broker %d has stopped, and start it again", id), startsByHand: true})
 	if kept := c.cannotHandOver(id); kept != nil {
 		waiting = waiting.noting("it stops after controlled.shutdown.max.retries; unless a follower has caught up by then, that takes " +
 			NamePartitions(kept) + " offline")
 	}
-	plans := []Plan{waiting, c.restart(id).adding(" by force if its server.log shows no progress; it then has to recover its logs").withoutTrial()}
+	progress := readLogs(fmt.Sprintf("see in the server.log of broker %d how far it has come", id), serverLog)
+	force := c.restart(id).adding(" by force if that shows no progress; it then has to recover its logs")
+	plans := []Plan{waiting, then(progress, force).withoutTrial()}
 	if c.znodes.ShuttingDown(id) == state.Undecided {
-		plans = append(plans, byHand("look for a failed log directory in the server.log of broker %d", id).when("if nobody has stopped it"))
+		find := findCause(id, "a failed log directory, or another fatal error", serverLog)
+		plans = append(plans, then(find, byHand("remove that cause first")).when("if nobody has stopped it"))
 	}
 	return plans
 }

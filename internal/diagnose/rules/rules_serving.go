@@ -112,7 +112,7 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, p
 	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
 		x.Subject, plans = "the controller has an outdated ISR", []Plan{moveController().withoutTrial()}
 	case found && log.Unserved:
-		old := c.oldLogCause(id, log)
+		old := c.oldLogCause(id, tp, log)
 		x.Subject, x.Evidence = old.Subject, append(x.Evidence, old.Evidence...)
 		plans = c.removeOldLog(id, tp, log)
 	case refusal.Code == model.ErrKafkaStorageError:
@@ -122,22 +122,9 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, p
 		plans = []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
 	default:
 		x.Subject = "it has not applied the controller's request"
-		plans = []Plan{then(look("look for the reason in the state-change.log of broker %d", id), c.restart(id)).withoutTrial()}
+		plans = []Plan{c.applyRequest(id, tp)}
 	}
 	return x, plans
-}
-
-// oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
-func (c *Checker) oldLogCause(id int32, log state.Log) model.Cause {
-	return model.Cause{What: string(StrayReplica), Subject: "it has the log of an earlier topic with this name",
-		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))}}
-}
-
-func (c *Checker) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
-	return []Plan{
-		startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log)),
-		byHand("delete it, which removes the old log too, and create it again").when("if the new topic has no records yet"),
-	}
 }
 
 // difference names the first thing in which the znodes and the brokers differ.

@@ -18,7 +18,7 @@ const (
 )
 
 var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and gets no records from one leader. Usually the connection between the two is broken"),
+	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and gets no records from one leader. Its server.log says whether the network, TLS, authentication or an ACL is the cause"),
 	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. Usually its log or the leader's is damaged"),
 	standstillRule(ISRNotExpanding, "asked: a follower has caught up, and the leader does not add it to the ISR. Usually the leader can't reach the controller"),
 }
@@ -185,28 +185,61 @@ func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
 }
 
 // cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.
-func (c *Checker) cureBlockage(b *blockage) []Plan {
-	plans := c.raiseLeaderEpochs(b.partitions)
-	if b.kind == ISRNotExpanding && b.leader != c.status().ID {
-		plans = append(plans, repairNetwork(fmt.Sprintf("repair the connection from broker %d to %s", b.leader, c.isrWriter()), b.ends...))
+func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
+	follower := b.followers[0]
+	for _, raise := range c.raiseLeaderEpochs(b.partitions) {
+		plans = append(plans, then(findCause(follower, "a leader epoch below that of its log, or else "+connectionFaults, serverLog), raise))
 	}
-	if b.kind != LogNotReplicating { // without writes, a follower that is cut off also looks as if it had caught up
-		for _, id := range b.followers {
-			plans = append(plans, repairFetching(id, b.leader))
-		}
+	if b.kind == LogNotReplicating {
+		return append(plans, c.cureLog(b)...)
+	}
+	if b.kind == ISRNotExpanding && b.leader != c.status().ID {
+		plans = append(plans, c.repairISRWrites(b))
+	}
+	for _, id := range b.followers { // without writes, a follower that is cut off also looks as if it had caught up
+		plans = append(plans, repairFetching(id, b.leader))
 	}
 	plans = append(plans, c.electOthers(b)...)
 	if b.kind == ISRNotExpanding {
 		return append(plans, moveController().withoutTrial(), c.restart(b.leader).withoutTrial())
 	}
-	follower := b.followers[0]
-	return append(plans,
-		then(look("look for %s in the server.log of %s", b.partitions[0], brokers(b.ends)), c.restart(follower)).withoutTrial(),
-		startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).when("if the follower's own log is damaged"))
+	return append(plans, c.restart(follower).adding(" if its server.log names no cause").withoutTrial(), replaceLogs(b))
 }
 
+// cureLog is for a follower that fetches other partitions from the same leader, so that their connection works.
+func (c *Checker) cureLog(b *blockage) (plans []Plan) {
+	follower := b.followers[0]
+	causes := fmt.Sprintf("damage to its log of %s or to that on broker %d", b.partitions[0], b.leader)
+	if c.hasTopicID(b.partitions[0].Topic) {
+		causes += ", or a changed topic id"
+	}
+	find := findCause(follower, causes, serverLog)
+	for _, elect := range c.electOthers(b) {
+		plans = append(plans, then(find, elect))
+	}
+	return append(plans, then(find, c.restart(follower)).withoutTrial(), replaceLogs(b))
+}
+
+func replaceLogs(b *blockage) Plan {
+	follower := b.followers[0]
+	return startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).
+		when("if the follower's own log is damaged")
+}
+
+// repairFetching is for a follower that gets nothing from a leader.
 func repairFetching(follower, leader int32) Plan {
-	return repairNetwork(fmt.Sprintf("repair the connection from broker %d to the leader, broker %d", follower, leader), follower, leader)
+	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d can fetch from the leader, broker %d", follower, leader), follower, leader)
+	return then(findCause(follower, connectionFaults, serverLog), repair)
+}
+
+// repairISRWrites is for a leader whose changes of the ISR do not arrive.
+func (c *Checker) repairISRWrites(b *blockage) Plan {
+	causes := connectionFaults
+	if !c.protocol().AlterPartition() {
+		causes = "the network, its ZooKeeper session, or the version or the ACL of the state znode"
+	}
+	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d reaches %s", b.leader, c.isrWriter()), b.ends...)
+	return then(findCause(b.leader, causes, serverLog), repair)
 }
 
 // electOthers gives the first partitions of a blockage to replicas in sync that have no such trouble.

@@ -150,7 +150,8 @@ func (c *Checker) absence(ids ...int32) string {
 func (c *Checker) stopZombies(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
 		if c.isZombie(id) {
-			first = then(first, stop(id), repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)).
+			find := findCause(id, "the network to ZooKeeper, its login there, or long garbage collections", serverLog)
+			first = then(first, stop(id), find, repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)).
 				noting("where another broker leads by now, it drops what it has accepted with acks=1 since")
 		}
 	}
