@@ -46,6 +46,18 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 	return Writable{Verdict: Yes}
 }
 
+// TakesWritesWith is TakesWrites if only these replicas were in sync, of which there is at least one.
+func (m *MinISR) TakesWritesWith(v *model.View, tp model.TopicPartition, isr []int32) Writable {
+	p := *v.Partition(tp)
+	leader := p.Leader()
+	if !slices.Contains(isr, leader) {
+		leader = isr[0]
+	}
+	p.State = model.OnlinePartition
+	p.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: isr}}
+	return m.TakesWrites(v, tp, &p)
+}
+
 func (m *MinISR) obstacle(v *model.View, tp model.TopicPartition, p *model.Partition) Obstacle {
 	switch {
 	case !p.IsOnline():

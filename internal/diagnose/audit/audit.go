@@ -72,7 +72,10 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 		return 0
 	}
 	facts := rules.Facts{Snapshot: snap, Created: created, StartupBlockers: blockers, Chroots: snap.OtherChroots(), Written: written, Stopped: stopped}
-	return &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, maxPartitions: maxTried, checker: rules.OfCluster(cluster).With(facts)}
+	a := &Audit{Snapshot: snap, Cluster: cluster, blockers: blockers, maxPartitions: maxTried}
+	facts.ObjectionToStop = a.objectionToStop(facts)
+	a.checker = rules.OfCluster(cluster).With(facts)
+	return a
 }
 
 // Check runs all rules. The worst finding comes first.

@@ -193,14 +193,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 
 // tooFew tells whether a partition would refuse producers with acks=all if only these replicas were in sync.
 func (a *Result) tooFew(minISR *state.MinISR, tp model.TopicPartition, isr []int32) bool {
-	p := *a.Cluster.View().Partition(tp)
-	leader := p.Leader()
-	if !slices.Contains(isr, leader) {
-		leader = isr[0]
-	}
-	p.State = model.OnlinePartition
-	p.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: isr}}
-	return minISR.TakesWrites(a.Cluster.View(), tp, &p).Obstacle == state.TooFewInSync
+	return minISR.TakesWritesWith(a.Cluster.View(), tp, isr).Obstacle == state.TooFewInSync
 }
 
 // upOf lists those of the brokers that are up.

@@ -77,6 +77,8 @@ type Facts struct {
 	Chroots         []string                // where else the source has a cluster
 	Written         func(path string) int64 // when a znode was last written, in ms since 1970; 0 if that is not known
 	Created         func(path string) int64 // the same for its creation
+	// ObjectionToStop says why kstate check --if-down refuses a broker whatever its partitions are; empty if it does not.
+	ObjectionToStop func(id int32) string
 
 	// Only the dashboard knows these.
 	Stopped []int32 // brokers that are still registered, and were seen to stop

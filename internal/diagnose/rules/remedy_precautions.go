@@ -13,6 +13,7 @@ func (c *Checker) WithPrecautions(p Plan) Plan {
 	if !p.StartsBrokers() && c.stoppedBy(p) == nil && !c.replacesController(p) {
 		return p
 	}
+	p = c.WithCostOfStops(c.afterHarmlessStarts(p))
 	p = c.keepingInternalTopics(p)
 	p = c.withoutUncleanElections(p)
 	p = then(c.beforeNextController(p), p)
@@ -75,11 +76,7 @@ func (c *Checker) withoutUncleanElections(p Plan) Plan {
 	exposed := c.exposedByStarts(p)
 	stopped := c.stoppedBy(p)
 	if stopped != nil || c.replacesController(p) {
-		endangered, interrupted := c.dependingOn(stopped)
-		exposed = append(exposed, endangered...)
-		if interrupted != nil {
-			p = p.costing(model.HarmsWrites, "offline while the broker is down: "+NamePartitions(interrupted))
-		}
+		exposed = append(exposed, c.exposedByStops(stopped)...)
 	}
 	slices.SortFunc(exposed, model.TopicPartition.Compare)
 	protected := uncleanDisabledBy(c.WithPrerequisites(p))
@@ -119,9 +116,9 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 	return topics
 }
 
-// dependingOn looks at the partitions that have no replica in sync while one of these brokers is down, or already now.
-// exposed have one out of sync that could be elected, and interrupted are online now.
-func (c *Checker) dependingOn(stopped []int32) (exposed, interrupted []model.TopicPartition) {
+// exposedByStops lists the partitions that have no replica in sync while one of these brokers is down, or already
+// now, and one out of sync that could be elected.
+func (c *Checker) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
 	for tp, p := range neededPartitions(c.view) {
 		online := func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) }
 		first := slices.IndexFunc(p.ISR(), online)
@@ -131,11 +128,8 @@ func (c *Checker) dependingOn(stopped []int32) (exposed, interrupted []model.Top
 		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), online) {
 			exposed = append(exposed, tp)
 		}
-		if p.IsOnline() {
-			interrupted = append(interrupted, tp)
-		}
 	}
-	return exposed, interrupted
+	return exposed
 }
 
 // unlessEmpty limits the start of brokers that were last in sync, unless the plan has a case for their disks.

@@ -9,7 +9,7 @@ import (
 
 // WithPrecautions can't see a start that only words describe.
 func TestNoStartHidesInWords(t *testing.T) {
-	hidden := regexp.MustCompile(`(\bbyHand\(|\badvise\(|Advice: +)(fmt\.Sprintf\()?"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`)
+	hidden := regexp.MustCompile(`(\bbyHand\(|\bwait\(|\badvise\(|Advice: +)(fmt\.Sprintf\()?"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`)
 	files, _ := filepath.Glob("*.go")
 	for _, file := range files {
 		source, err := os.ReadFile(file)

@@ -1,0 +1,162 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// A remedy that stops a broker is held against what kstate check --if-down asks. Either a harmless start comes
+// first, or the remedy names what clients meet while the broker is down.
+
+// downtime is what clients meet while some brokers are stopped, one after the other.
+type downtime struct {
+	offline  []model.TopicPartition
+	refusing []model.TopicPartition // take writes with acks=all now, and not then
+	alone    []model.TopicPartition // keep one replica in sync, and nobody knows how many they need
+}
+
+func (d *downtime) partitions() []model.TopicPartition {
+	return slices.Concat(d.offline, d.refusing, d.alone)
+}
+
+// costs has the worst first.
+func (d *downtime) costs() (list []string) {
+	if d.offline != nil {
+		list = append(list, "offline while the broker is down: "+NamePartitions(d.offline))
+	}
+	if d.refusing != nil {
+		list = append(list, "producers with acks=all are refused until the broker is back: "+NamePartitions(d.refusing))
+	}
+	return list
+}
+
+// doubts are what may be a cost.
+func (d *downtime) doubts() []string {
+	if d.alone == nil {
+		return nil
+	}
+	return []string{"one replica is in sync until the broker is back, too few if min.insync.replicas is 2: " + NamePartitions(d.alone)}
+}
+
+func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
+
+// downtimeOf counts the brokers that a plan waits for as in sync.
+func (c *Checker) downtimeOf(p Plan) (d downtime) {
+	stopped, awaited := c.stoppedBy(p), p.Brokers(model.ActionWait)
+	for tp, partition := range neededPartitions(c.view) {
+		if !partition.IsOnline() || !overlap(partition.ISR(), stopped) {
+			continue
+		}
+		inSync := slices.DeleteFunc(slices.Clone(partition.ISR()), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
+		for _, id := range outOfSync(partition) {
+			if slices.Contains(awaited, id) {
+				inSync = append(inSync, id)
+			}
+		}
+		i := slices.IndexFunc(inSync, func(id int32) bool { return slices.Contains(stopped, id) })
+		if i < 0 {
+			continue
+		}
+		switch left := slices.Delete(inSync, i, i+1); {
+		case len(left) == 0:
+			d.offline = append(d.offline, tp)
+		case c.obstacle(tp, partition) != state.NoObstacle: // nothing gets worse
+		default:
+			d.note(tp, c.minISR.TakesWritesWith(c.view, tp, left), len(left))
+		}
+	}
+	return d
+}
+
+func (d *downtime) note(tp model.TopicPartition, w state.Writable, inSync int) {
+	switch {
+	case w.Obstacle == state.TooFewInSync:
+		d.refusing = append(d.refusing, tp)
+	case w.Lack != nil && inSync == 1:
+		d.alone = append(d.alone, tp)
+	}
+}
+
+// WithCostOfStops names what clients meet while the brokers that a plan stops are down. A trial on a copy shows only
+// what is left at its end.
+func (c *Checker) WithCostOfStops(p Plan) Plan {
+	if c.stoppedBy(p) == nil {
+		return p
+	}
+	d := c.downtimeOf(p)
+	for _, cost := range d.costs() {
+		p = p.costing(model.HarmsWrites, cost)
+	}
+	for _, doubt := range d.doubts() {
+		p = p.noting(doubt)
+	}
+	if id, objection := c.objectionToStop(p); objection != "" && p.harm == model.Harmless {
+		headline, _, _ := strings.Cut(objection, ": ")
+		headline, _, _ = strings.Cut(headline, ". ")
+		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d refuses: %s)", id, headline))
+	}
+	return p
+}
+
+// ClusterFindings are those that need no look into each topic. Don't change them.
+func (c *Checker) ClusterFindings() []model.Finding { return c.clusterFindings() }
+
+// objectionToStop is Facts.ObjectionToStop for a plan that begins with a stop. After any other change, the objection
+// may no longer hold.
+func (c *Checker) objectionToStop(p Plan) (id int32, objection string) {
+	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
+	if first < 0 || c.facts.ObjectionToStop == nil {
+		return 0, ""
+	}
+	for _, id := range c.stoppedBy(planOf(p.actions[first])) {
+		if objection := c.facts.ObjectionToStop(id); objection != "" {
+			return id, objection
+		}
+	}
+	return 0, ""
+}
+
+// afterHarmlessStarts first brings back the brokers that are down, if clients then suffer less from a plan's stops.
+func (c *Checker) afterHarmlessStarts(p Plan) Plan {
+	if !c.canWaitForStarts(p) {
+		return p
+	}
+	now := c.downtimeOf(p)
+	var absent []int32
+	for _, tp := range now.partitions() {
+		absent = append(absent, model.Without(c.downOf(c.view.Assignment(tp).Origin()), absent)...)
+	}
+	group := c.entangled(slices.DeleteFunc(absent, c.isOwnController))
+	if len(group) == 0 {
+		return p
+	}
+	if slices.ContainsFunc(group, c.holdsLastCopy) { // that start has a case for each disk
+		return p.noting(fmt.Sprintf("if you can, bring back %s first, as kstate why broker %d says", brokers(group), group[0]))
+	}
+	guarded := then(c.startInOrder(group, c.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
+	later := c.downtimeOf(guarded)
+	if slices.Equal(later.clauses(), now.clauses()) {
+		return p
+	}
+	for _, clause := range now.clauses() {
+		if !slices.Contains(later.clauses(), clause) {
+			guarded = guarded.noting(fmt.Sprintf("without %s, %s", brokers(group), clause))
+		}
+	}
+	return guarded
+}
+
+// canWaitForStarts is false if a stop is urgent, or if no broker would catch up before it.
+func (c *Checker) canWaitForStarts(p Plan) bool {
+	stopped := c.stoppedBy(p)
+	if stopped == nil || !c.view.ShowsWhoIsDown() || p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {
+		return false
+	}
+	return !slices.ContainsFunc(stopped, func(id int32) bool {
+		return c.unfit(id) || c.facts.ObjectionToStop != nil && c.facts.ObjectionToStop(id) != ""
+	})
+}
