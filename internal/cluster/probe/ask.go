@@ -38,7 +38,7 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 	topics, answers.Sampled = r.sample(snap)
 	s := r.firstLook(ctx, topics)
 	answers.Symptoms.Foreigners = s.foreigners
-	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s)
+	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
 	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
 	if s.needSecondLook {
 		r.secondLook(ctx, s)

@@ -3,6 +3,7 @@ package probe
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -13,14 +14,17 @@ const sameEvent = 1000
 
 // findEmptyStarts finds leaders that may have come back without their data, while a replica is out of sync that may
 // still have it, or a group has committed more than the log has.
-func (r *round) findEmptyStarts(ctx context.Context, s *suspects) []state.Observed {
+func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []state.Observed {
 	if r.StandIns {
 		return nil
 	}
 	restarted := map[int32][]model.TopicPartition{}
 	doubtful := map[model.TopicPartition]bool{}
+	leftLast := sync.OnceValue(func() bool { return r.oneBrokerLeftLast(s, read) })
 	for _, tp := range s.underReplicated {
-		doubtful[tp] = true
+		if !r.followedSinceRestart(tp, leftLast) {
+			doubtful[tp] = true
+		}
 	}
 	for _, b := range r.brokers {
 		addKeys(doubtful, b.look.commits)
@@ -50,6 +54,46 @@ func (r *round) findEmptyStarts(ctx context.Context, s *suspects) []state.Observ
 		}
 		return list
 	})
+}
+
+// followedSinceRestart recognises a step of a rolling restart: the one replica that is out of sync has left the ISR
+// after all others had restarted. It has followed them since, so it has no record that they lack. After a loss, the
+// last change of the ISR is the return of one of its members instead. leftLast is oneBrokerLeftLast.
+func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bool) bool {
+	p := r.view.Partition(tp)
+	out := model.Without(p.Assignment.Origin(), p.ISR())
+	if len(out) != 1 {
+		return false
+	}
+	changed := r.lastWritten(model.TopicPartitionStatePath(tp))
+	if slices.ContainsFunc(p.ISR(), func(id int32) bool { return changed <= r.lastWritten(model.BrokerIDPath(id))+sameEvent }) {
+		return false
+	}
+	if b := r.byID[out[0]]; b != nil {
+		return b.Contact == state.Unreachable // it is stopping or starting; one that answers shows its log
+	}
+	return leftLast()
+}
+
+// oneBrokerLeftLast tells that a single broker is missing, and that it was still registered when the last of the
+// others registered. Only the list of the brokers shows that, by the transaction of its last change.
+func (r *round) oneBrokerLeftLast(s *suspects, read Read) bool {
+	missing := map[int32]bool{}
+	for _, tp := range slices.Concat(s.underReplicated, s.offline) {
+		for _, id := range r.view.Assignment(tp).Replicas {
+			if r.byID[id] == nil {
+				missing[id] = true
+			}
+		}
+	}
+	if len(missing) != 1 {
+		return false
+	}
+	list, err := model.ReadZnodes(read, "see which broker came or went last", model.BrokerIDsPath)
+	if err != nil || int(list[0].Stat.NumChildren) != len(r.brokers) {
+		return false
+	}
+	return !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Epoch >= list[0].Stat.Pzxid })
 }
 
 // splitByAge tells the logs that were empty when the broker registered from those that were not.

@@ -1,0 +1,47 @@
+package probe
+
+import (
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Broker 0 leads t0-0 and has registered at 10 s, by transaction 50. Broker 1 is out of sync.
+func TestARollingRestartIsToldFromALoss(t *testing.T) {
+	tp := model.TP("t0", 0)
+	for name, c := range map[string]struct {
+		changed  int64 // when the state was written, in ms
+		brokers  model.Stat
+		contact  state.Contact // of broker 1; empty if it is down
+		replicas []int32
+		want     bool
+	}{
+		"it stopped after the leader's restart":   {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 1}, want: true},
+		"it was down at the leader's restart":     {changed: 30_000, brokers: model.Stat{Pzxid: 50, NumChildren: 1}},
+		"it had left the ISR before that restart": {changed: 10_200, brokers: model.Stat{Pzxid: 60, NumChildren: 1}},
+		"a broker has registered meanwhile":       {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}},
+		"another replica is down too":             {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 1}, replicas: []int32{2}},
+		"it is stopping":                          {changed: 30_000, contact: state.Unreachable, want: true},
+		"it hangs":                                {changed: 30_000, contact: state.Silent},
+	} {
+		r, snap := roundOf(&Prober{}, 1, 0)
+		a := model.PartitionAssignment{ReplicaAssignment: model.ReplicaAssignment{Replicas: append([]int32{0, 1}, c.replicas...)}}
+		snap.Apply(model.Znode{Path: model.TopicPath(tp.Topic), Data: model.EncodeTopic(model.TopicAssignment{Version: 3, Partitions: []model.PartitionAssignment{a}})})
+		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{ISR: []int32{0}}}
+		snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l), Stat: model.Stat{Mtime: c.changed}})
+		snap.Znodes.Edit(model.BrokerIDPath(0)).Mtime = 10_000
+		r.snap = snap
+		r.view = state.ClusterOf(snap).View()
+		r.brokers[0].Epoch = 50
+		r.byID = map[int32]*broker{0: r.brokers[0]}
+		if c.contact != "" {
+			r.byID[1] = &broker{BrokerAnswer: state.BrokerAnswer{Contact: c.contact}}
+		}
+		read := func(*model.Call) model.Result { return model.Result{Ops: []model.OpResult{{Stat: c.brokers}}} }
+		leftLast := func() bool { return r.oneBrokerLeftLast(&suspects{underReplicated: []model.TopicPartition{tp}}, read) }
+		if have := r.followedSinceRestart(tp, leftLast); have != c.want {
+			t.Errorf("%s: %t", name, have)
+		}
+	}
+}
