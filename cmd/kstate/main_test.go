@@ -271,7 +271,7 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 func TestTreeFilesThatCannotBeRead(t *testing.T) {
 	kstate(t, "state", "--tree", "testdata/nothing.json").check(t, exitError, "", "tree file testdata/nothing.json: no such file")
 	kstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
-	kstateWith(t, `{"format": 7, "znodes": []}`, "topics", "list", "--tree", "-").check(t, exitError, "", "format 7, but this kstate reads format 1")
+	kstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").check(t, exitError, "", "format 99, but this kstate reads format 1")
 }
 
 func TestATreeWithoutKafka(t *testing.T) {

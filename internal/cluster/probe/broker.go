@@ -260,6 +260,8 @@ type look struct {
 	measured   time.Time // when it gave the sizes of its logs
 	unanswered bool      // a request has got no answer at all
 
+	otherController *int32 // that it names in place of the one in ZooKeeper
+
 	leading   map[model.TopicPartition]int64 // the high watermarks of all that it leads
 	unstable  map[model.TopicPartition]int64 // last stable offsets that are below those
 	overdue   map[model.TopicPartition]state.Transaction

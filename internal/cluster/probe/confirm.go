@@ -27,6 +27,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 			b.Contact, b.Err = state.Left, "it stopped or restarted meanwhile"
 		}
 	}
+	r.confirmController(now)
 	unchanged := map[model.TopicPartition]bool{}
 	for _, tp := range sorted(s.partitions) {
 		p := r.view.Partition(tp)
@@ -74,6 +75,9 @@ func (r *round) readAgain(s *suspects, read Read) (*state.Cluster, error) {
 	}
 	for _, b := range r.brokers {
 		paths[model.BrokerIDPath(b.id)] = true
+		if b.look.otherController != nil {
+			paths[model.ControllerPath] = true
+		}
 		if tp, found := r.handoverWitness(b); found {
 			addTopic(tp.Topic)
 			paths[model.TopicPartitionStatePath(tp)] = true

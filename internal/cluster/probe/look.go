@@ -99,7 +99,7 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 	for _, b := range r.brokers {
 		b.refused = b.refused || someAnswer && b.Contact == state.Rejected
 		b.look.strays = b.strays(r.cluster)
-		needed = needed || b.refused || len(b.look.strays) > 0 || b.Contact == state.Silent || b.Contact == state.Unreachable
+		needed = needed || b.needsTime() || b.Contact == state.Silent || b.Contact == state.Unreachable
 		addKeys(s.partitions, b.look.beliefs)
 		addKeys(s.partitions, b.look.offline)
 		addKeys(s.partitions, b.look.refusals)
@@ -110,6 +110,11 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 	}
 	s.needSecondLook = needed || len(s.partitions) > 0
 	return s
+}
+
+// needsTime tells that something about the broker itself may be over after a pause.
+func (b *broker) needsTime() bool {
+	return b.refused || len(b.look.strays) > 0 || b.look.otherController != nil
 }
 
 func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicPartition]V) {
@@ -123,7 +128,7 @@ func addKeys[V any](set map[model.TopicPartition]bool, from map[model.TopicParti
 func (r *round) pause(s *suspects) time.Duration {
 	pause := cmp.Or(r.Pause, defaultPause)
 	switch {
-	case len(s.partitions) == 0 && s.zombies == nil && !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.refused || len(b.look.strays) > 0 }):
+	case len(s.partitions) == 0 && s.zombies == nil && !slices.ContainsFunc(r.brokers, (*broker).needsTime):
 		return 0
 	case slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Contact == state.Silent }):
 		return pause / 3
@@ -144,7 +149,7 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 			r.contact(ctx, b)
 			r.askMetadata(ctx, b, nil)
 		}
-		if len(topics[b.id]) > 0 {
+		if len(topics[b.id]) > 0 || b.first.otherController != nil {
 			r.askMetadata(ctx, b, topics[b.id])
 		}
 		there := b.measureAgain(ctx, r.logsToMeasure(b, s))

@@ -46,6 +46,7 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 		return
 	}
 	b.peers = a.Brokers
+	r.noteController(b.look, a.ControllerID)
 	for i := range a.Topics {
 		switch t, code := &a.Topics[i], model.KafkaError(a.Topics[i].ErrorCode); {
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:

@@ -53,6 +53,8 @@ type BrokerAnswer struct {
 	Stalls   []Stall            `json:"stalls,omitempty"`   // of partitions that it leads
 	Offline  map[string][]int32 `json:"offline,omitempty"`  // its offline replicas, by topic; see Cluster.ShuttingDown
 	Strays   map[string][]int32 `json:"strays,omitempty"`   // its logs that are not assigned to it, by topic
+	// OtherController is the controller that it names to clients, if ZooKeeper has had another one for a while.
+	OtherController *int32 `json:"other_controller,omitempty"`
 }
 
 // Contact tells how far kstate got with a broker.

@@ -128,10 +128,25 @@ func (s *Cluster) StaleOn(id int32) (list []Belief) {
 	return list
 }
 
-// IsStale tells whether StaleOn lists anything.
+// OtherController is the one that a broker names to its clients in place of the present one.
+func (s *Cluster) OtherController(id int32) (named int32, other bool) {
+	b := s.Answer(id)
+	if b == nil || b.OtherController == nil || s.controllerChanged() {
+		return 0, false
+	}
+	return *b.OtherController, true
+}
+
+// nameOtherController tells whether any broker has done that.
+func (a BrokerAnswers) nameOtherController() bool {
+	return slices.ContainsFunc(a.IDs(), func(id int32) bool { return a.Brokers[id].OtherController != nil })
+}
+
+// IsStale tells whether StaleOn lists anything, or the broker names another controller.
 func (s *Cluster) IsStale(id int32) bool {
 	b := s.Answer(id)
-	return b != nil && slices.ContainsFunc(b.Stale, func(x Belief) bool { return s.Holds(x.Observed) })
+	_, other := s.OtherController(id)
+	return other || b != nil && slices.ContainsFunc(b.Stale, func(x Belief) bool { return s.Holds(x.Observed) })
 }
 
 // IsStray tells whether a log on a broker would belong to no replica. It is false if the topic's znode

@@ -25,6 +25,8 @@ const (
 	pasteFormat    = 4 // has paste
 	symptomsFormat = 5 // has broker_answers.symptoms
 	movingFormat   = 6 // has changing, or the offline replicas of a broker that answers while it shuts down
+	ignoredFormat  = 7 // has a broker that names another controller
+	newestFormat   = ignoredFormat
 )
 
 // File is the content of a tree file. It is only the format: what judges a cluster takes a Snapshot.
@@ -151,8 +153,8 @@ func (l *loader) field(name string) error {
 		if err := l.dec.Decode(&format); err != nil {
 			return l.broken("field format: ", err)
 		}
-		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > movingFormat {
-			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, movingFormat)
+		if n, err := strconv.Atoi(strings.Trim(string(format), `"`)); err != nil || n < firstFormat || n > newestFormat {
+			return fmt.Errorf("the file has format %.40s, but this kstate reads format %d to %d", format, firstFormat, newestFormat)
 		}
 		l.hasFormat = true
 	case "chroot":
@@ -276,7 +278,7 @@ func (l *loader) broken(where string, err error) error {
 // finish checks what needs the whole file, because its fields may come in any order.
 func (l *loader) finish() (*Snapshot, error) {
 	if !l.hasFormat {
-		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, movingFormat)
+		return nil, fmt.Errorf("this is not a tree file: the field format is missing. kstate export writes tree files, with format %d to %d", firstFormat, newestFormat)
 	}
 	if !l.hasZnodes {
 		return nil, errors.New("the field znodes is missing")

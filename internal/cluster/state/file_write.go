@@ -33,6 +33,9 @@ func Write(w io.Writer, f *File) error {
 	if f.Changing != nil || f.Brokers.Symptoms.Foreigners != nil || f.Brokers.showShutdown() {
 		format = movingFormat
 	}
+	if f.Brokers.nameOtherController() {
+		format = ignoredFormat
+	}
 	out.line(`{"format": %d,`, format)
 	out.field("chroot", f.Chroot)
 	if c := f.Config.json(); c != (configJSON{}) {

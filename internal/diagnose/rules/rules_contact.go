@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -70,48 +71,84 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: a broker tells its clients something older than the controller does, so the controller's requests don't reach it",
-		Cluster: eachAnswer(func(r *finder, id int32, _ *state.BrokerAnswer) {
-			var names []string
-			for _, belief := range r.znodes.StaleOn(id) {
-				names = append(names, belief.TopicPartition().String())
+		Means:   "asked: a broker tells its clients something older than the controller does, or names another controller. The controller's requests don't reach it, or it ignores them",
+		Many:    "brokers do not hear from the controller",
+		Cluster: eachAnswer(checkStale),
+		Root: func(f *model.Finding) string {
+			if f.Because != "" {
+				return ""
 			}
-			if names == nil {
-				return
-			}
-			count := model.Plural(len(names), "partition")
-			if r.answers().Sampled {
-				count = "at least " + count
-			}
-			f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d does not hear from the controller", id)
-			if controller := r.status().ID; controller != id && r.view.IsLive(controller) {
-				f.Brokers = []int32{id, controller}
-			}
-			detailed(f, ": it gives clients old metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", "))
-			if r.outruns(r.status().ID, id) {
-				f.Text += ", because " + r.protocolText(id)
-			}
-		}),
-		Root: kindAndBrokerAsRoot,
+			return kindAndBrokerAsRoot(f)
+		},
 		Explain: ofItsAnswer(func(c *Checker, id int32, _ *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, nil
+			if named, other := c.znodes.OtherController(id); other {
+				x.Evidence = append(x.Evidence, says(id, "the controller is broker %d", named), c.controllerEvidence())
+			}
 			stale := c.znodes.StaleOn(id)
 			for i := range stale[:min(len(stale), FewLines)] {
 				x.Evidence = append(x.Evidence, says(id, "%s", describeBelief(&stale[i])), c.stateEvidence(stale[i].TopicPartition()))
 			}
 		}),
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			controller, id := c.status().ID, *f.Broker
-			if c.outruns(controller, id) {
-				return c.matchProtocols(id)
-			}
-			repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
-			return []Plan{
-				then(c.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
-				stop(id).adding(" if that takes long, so that other replicas lead").asRetreat(),
-			}
-		})},
+		Remedies: []Proposer{each((*Checker).updateStale)},
 	},
+}
+
+func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
+	if !r.isStale(id) {
+		return
+	}
+	names := partitionNames(partitionsOfBeliefs(r.znodes.StaleOn(id)))
+	controller := r.status().ID
+	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: names}}, "broker %d does not hear from the controller", id)
+	if controller != id && r.view.IsLive(controller) {
+		f.Brokers = []int32{id, controller}
+	}
+	var signs []string
+	if named, other := r.znodes.OtherController(id); other {
+		signs = append(signs, fmt.Sprintf("it names broker %d as the controller, and ZooKeeper has broker %d", named, controller))
+	}
+	if len(names) > 0 {
+		count := model.Plural(len(names), "partition")
+		if r.answers().Sampled {
+			count = "at least " + count
+		}
+		signs = append(signs, fmt.Sprintf("it gives clients old metadata for %s (%s)", count, model.FirstOf(names, FewLines, ", ")))
+	}
+	detailed(f, ": %s", strings.Join(signs, "; "))
+	if r.outruns(controller, id) {
+		f.Text += ", because " + r.protocolText(id)
+	}
+	if root := r.staleRoot(id); root != id {
+		f.Because = rootOf(BrokerMetadataStale, root)
+	}
+}
+
+// isStale leaves out a broker that only lacks the news of a controller which is known not to work, or is held.
+func (c *Checker) isStale(id int32) bool {
+	if _, other := c.znodes.OtherController(id); other && c.znodes.StaleOn(id) == nil {
+		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
+	}
+	return c.znodes.IsStale(id)
+}
+
+func (c *Checker) updateStale(f *model.Finding) (plans []Plan) {
+	controller, id := c.status().ID, *f.Broker
+	switch {
+	case c.outruns(controller, id):
+		return c.matchProtocols(id)
+	case c.ignoredByAll() != nil:
+		for _, p := range c.makeControllerHeard() {
+			plans = append(plans, p.withoutTrial()) // a copy's brokers remember no epoch
+		}
+		return plans
+	case c.epochIsTooLow() || c.epochWasReset(): // brokers that have restarted since accept any epoch
+		plans = append(plans, then(c.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), c.raiseEpoch()).withoutTrial())
+	}
+	repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
+	return append(plans,
+		then(c.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
+		stop(id).adding(" if that takes long, so that other replicas lead").asRetreat())
 }
 
 // reachListener begins with the process: a broker that has crashed stays registered until its session ends.
@@ -199,7 +236,9 @@ func (c *Checker) outOfAction(id int32) Kind {
 	case state.Stopping:
 		return BrokerStopping
 	case state.StaleMetadata:
-		return BrokerMetadataStale
+		if c.isStale(id) {
+			return BrokerMetadataStale
+		}
 	}
 	return ""
 }
@@ -217,7 +256,11 @@ func (c *Checker) objection(tp model.TopicPartition, id int32) string {
 // firstOutOfAction names the first of these brokers that is up and of no use, for the field Because.
 func (c *Checker) firstOutOfAction(ids ...int32) string {
 	for _, id := range ids {
-		if kind := c.outOfAction(id); kind != "" {
+		switch kind := c.outOfAction(id); kind {
+		case "":
+		case BrokerMetadataStale:
+			return rootOf(kind, c.staleRoot(id))
+		default:
 			return rootOf(kind, id)
 		}
 	}

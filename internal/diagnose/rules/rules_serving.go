@@ -163,13 +163,20 @@ func (c *Checker) explainDispute(tp model.TopicPartition, _ *model.Partition, x 
 // and if the leader in the znode has all records.
 func (c *Checker) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
 	told, l := c.disputeOf(tp), *p.Leadership
-	sameLeader := told.Missing || l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
+	if told.Missing {
+		return c.makeControllerHeard()
+	}
+	retell := moveController()
+	if c.epochIsTooLow() {
+		retell = c.raiseEpoch()
+	}
+	sameLeader := l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
 	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
-	if told.Missing || !c.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
-		return []Plan{moveController()}
+	if !c.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
+		return []Plan{retell}
 	}
-	return []Plan{then(c.writeBelief(told), moveController())}
+	return []Plan{then(c.writeBelief(told), retell)}
 }
 
 // writeBelief raises the leader epoch, so that the brokers accept the state from the next controller.

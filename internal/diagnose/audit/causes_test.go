@@ -1,0 +1,134 @@
+package audit
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+func firstAdvice(t *testing.T, c *cluster) *model.Remedy {
+	t.Helper()
+	a := auditOf(t, c.Snapshot)
+	list := a.Check()
+	a.AddRemedies(list)
+	return &rules.Advice(list)[0]
+}
+
+func withUnservedLog(c *cluster) {
+	damage[rules.LeaderNotServing](c)
+	c.ask(1).Logs["t"] = []state.Log{{Bytes: 1000, End: state.Unknown, Unserved: true}}
+}
+
+// namingController lets these brokers name broker 3 in place of broker 1.
+func namingController(ids ...int32) func(*cluster) {
+	return func(c *cluster) {
+		for _, id := range ids {
+			c.ask(id).OtherController = new(int32(3))
+		}
+	}
+}
+
+func lackingPartition(c *cluster) {
+	c.ask(1)
+	c.Brokers.Disputes = []state.Belief{{Observed: observedT0, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}}
+}
+
+func TestTheFirstStepForASymptomNamesItsCausesAndTheirLog(t *testing.T) {
+	const connection = "the network connection, TLS, authentication or a missing ClusterAction ACL"
+	for name, test := range map[string]struct {
+		change        func(*cluster)
+		causes, where string
+	}{
+		"a follower fetches nothing":        {damage[rules.FollowerNotFetching], connection, "server.log of broker 3"},
+		"one of its logs stands still":      {damage[rules.LogNotReplicating], "or a changed topic id", "server.log of broker 3"},
+		"it stays out of the ISR":           {damage[rules.ISRNotExpanding], connection, "server.log of broker 2"},
+		"it is in the ISR, and stands":      {damage[rules.HighWatermarkStuck], connection, "server.log of broker 2"},
+		"a broker has old metadata":         {damage[rules.BrokerMetadataStale], connection, "controller.log and state-change.log of broker 1"},
+		"it names another controller":       {namingController(2), connection, "controller.log and state-change.log of broker 1"},
+		"all name another controller":       {namingController(1, 2, 3), "a higher controller epoch", "state-change.log of broker 1"},
+		"all lack a partition":              {lackingPartition, "a higher controller epoch", "state-change.log of broker 1"},
+		"a broker is silent":                {damage[rules.BrokerSilent], "a hanging disk", "server.log of broker 2"},
+		"it takes no connection":            {damage[rules.ListenerUnreachable], "check the process of broker 2", "server.log"},
+		"it rejects kstate":                 {func(c *cluster) { c.ask(2).Contact = state.Rejected }, "the certificate", "server.log of broker 2"},
+		"a log directory has failed":        {damage[rules.LogDirOffline], "full disk, its permissions, or too many open files", "server.log of broker 3"},
+		"a leader refuses":                  {damage[rules.LeaderNotServing], "a changed topic id", "state-change.log of broker 1"},
+		"it has a log that it cannot serve": {withUnservedLog, "a changed topic id", "state-change.log of broker 1"},
+	} {
+		c := healthy()
+		c.needing("1")
+		test.change(c)
+		r := firstAdvice(t, c)
+		first := r.Order[0]
+		if !strings.Contains(first.Do, test.causes) || !strings.Contains(first.Do, test.where) || first.Kind != model.ActionLook {
+			t.Errorf("%s: the first step is to %s", name, first.Do)
+		}
+		line := first.CommandLine(" --zookeeper zk")
+		if !strings.HasPrefix(line, "kstate replay ") || !strings.HasSuffix(line, ".log") || r.Tested || r.Command == line {
+			t.Errorf("%s: %q in %+v", name, line, r)
+		}
+	}
+}
+
+func TestNoLogIsMovedBeforeTheTopicIDsAreCompared(t *testing.T) {
+	restore := []string{"If all replicas have the same other topic id", "write /brokers/topics/t again", "kstate controller move"}
+	compare := "compare the topic id in ZooKeeper, " + model.Uuid{1, 1}.String() + ", with t-0/partition.metadata on brokers 1, 2 and 3"
+	c := healthy()
+	withUnservedLog(c)
+	says(t, auditText(t, c.Snapshot), slices.Concat([]string{"or the topic id in ZooKeeper has changed", compare, "move /data/t-0"}, restore)...)
+	says(t, auditText(t, damaged(rules.LeaderNotServing)), slices.Concat([]string{compare, "restart broker 1 if the ids are the same"}, restore)...)
+
+	c = &cluster{damaged(rules.LeaderNotServing)}
+	c.put(model.TopicPath("t"), `{"version":1,"partitions":{"0":[1,2,3]}}`)
+	c.Znodes.Remove(model.TopicPath("u"))
+	if text := auditText(t, c.Snapshot); strings.Contains(text, "topic id") {
+		t.Errorf("these topics have no ids:\n%s", text)
+	}
+}
+
+func TestBrokersThatIgnoreTheController(t *testing.T) {
+	all := namingController(1, 2, 3)
+	const raise = "into /controller_epoch"
+	checkSpoken(t, []spokenCase{
+		{name: "all of them", change: all, never: []string{"Fix:", "reaches broker", "remedy above"},
+			says: []string{"broker 1 does not hear from the controller: it names broker 3 as the controller, and ZooKeeper has broker 1", "or a move does not help", raise}},
+		{name: "why controller", change: all, why: "controller", says: []string{"it names broker 3 as the controller"}},
+		{name: "why broker", change: all, why: "broker 2", says: []string{"it names broker 3 as the controller"}},
+		{name: "one of them", change: namingController(2), says: []string{"reaches broker 2"}, never: []string{raise}},
+		{name: "a new controller since", change: func(c *cluster) { all(c); c.put(model.ControllerEpochPath, "2") }, never: []string{"does not hear"}},
+		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); damage[rules.ControllerWatchLost](c) }, never: []string{"does not hear"}},
+		{name: "a partition that none knows", change: lackingPartition, says: []string{"or a move does not help", raise}, never: []string{"Fix:"}},
+	})
+	laterState := func(c *cluster) { c.lead("u", 2, 2, "2,3,1") }
+	recreated := func(c *cluster) {
+		c.put(model.TopicPartitionsPath("t"), "")
+		c.Znodes.Edit(model.ControllerEpochPath).Czxid = 9
+	}
+	for name, change := range map[string]func(*cluster){
+		"a later state, and a partition that none knows": inOrder(laterState, lackingPartition),
+		"a later state, and other znodes":                inOrder(laterState, damage[rules.StateDiffers]),
+		"a new epoch znode, and another controller":      inOrder(recreated, all),
+	} {
+		c := healthy()
+		change(c)
+		if r := firstAdvice(t, c); !strings.Contains(r.Do, raise) || r.If != "" {
+			t.Errorf("%s: the first advice is to %s", name, r.Do)
+		}
+	}
+}
+
+func TestATreeFileKeepsTheControllerThatABrokerNames(t *testing.T) {
+	c := healthy()
+	namingController(2)(c)
+	var file strings.Builder
+	if err := state.Write(&file, c.File()); err != nil || !strings.HasPrefix(file.String(), `{"format": 7,`) {
+		t.Fatalf("%v: %.20s", err, &file)
+	}
+	read, err := state.ReadSnapshot(strings.NewReader(file.String()))
+	if err != nil || rules.First(auditOf(t, read).Check(), rules.BrokerMetadataStale) == nil {
+		t.Errorf("it is not found again: %v", err)
+	}
+}

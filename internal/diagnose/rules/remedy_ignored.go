@@ -1,0 +1,70 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Brokers ignore a controller whose epoch is below the highest that they have heard. No znode need show that epoch,
+// and no request tells it. Kafka: ReplicaManager.maybeUpdateMetadataCache.
+
+// ignoredByAll lists the brokers that have answered, if each of them names another controller than ZooKeeper.
+func (c *Checker) ignoredByAll() (ids []int32) {
+	for _, id := range c.answers().IDs() {
+		if _, other := c.znodes.OtherController(id); other {
+			ids = append(ids, id)
+		} else if c.answer(id) != nil && c.answers().HasAnswered(id) {
+			return nil
+		}
+	}
+	if !slices.Contains(ids, c.status().ID) && len(ids) < 2 { // one broker alone may be cut off
+		return nil
+	}
+	return ids
+}
+
+// staleRoot is the broker of the finding that says that this one does not hear from the controller.
+func (c *Checker) staleRoot(id int32) int32 {
+	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
+	switch {
+	case !slices.Contains(all, id):
+		return id
+	case slices.Contains(all, c.status().ID):
+		return c.status().ID
+	}
+	return all[0]
+}
+
+// epochIsTooLow tells that there is a finding about the controller epoch.
+func (c *Checker) epochIsTooLow() bool {
+	return c.EpochMissing() || !c.noEpoch() && HighestEpoch(c.view) > c.view.Epoch
+}
+
+// epochWasReset tells that /controller_epoch is younger than a state that a controller has written.
+func (c *Checker) epochWasReset() bool {
+	if c.facts.Snapshot == nil {
+		return false
+	}
+	created := func(path string) int64 { return c.facts.Snapshot.Znodes.Znode(path).Stat.Czxid }
+	epoch := created(model.ControllerEpochPath)
+	for t := range c.view.Topics() {
+		if first := created(model.TopicPartitionsPath(t.Name)); first > 0 && first < epoch {
+			return true
+		}
+	}
+	return false
+}
+
+// makeControllerHeard is for a controller whose requests have no effect on any broker. A move gains only one epoch.
+func (c *Checker) makeControllerHeard() []Plan {
+	if c.epochIsTooLow() {
+		return []Plan{c.raiseEpoch()}
+	}
+	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or they refuse its login or its ACL"
+	move := then(c.findCauseAtController(c.anyAnswering(), causes), moveController())
+	if c.epochWasReset() {
+		return []Plan{c.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and created again, so the brokers may remember a higher epoch"), move}
+	}
+	return []Plan{move, c.raiseEpoch().when("if the brokers answer STALE_CONTROLLER_EPOCH, or a move does not help")}
+}
