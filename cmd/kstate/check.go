@@ -128,6 +128,13 @@ func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
 	if lack := a.Cluster.Coverage().Unread().Lacks(state.Registrations); lack != nil && inv.has("if-down-rack") {
 		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", lack)
 	}
+	if v := a.Cluster.View(); v.KRaft && inv.has("if-down-rack") {
+		for _, id := range v.Assigned() {
+			if !a.Cluster.Lookup(model.BrokerIDPath(id)).Exists {
+				return nil, source.Unknown(fmt.Errorf("cannot tell whether broker %d is in the rack: brokers in KRaft mode are not registered in ZooKeeper. Name the brokers with --if-down", id))
+			}
+		}
+	}
 	stopping, err := stoppingBrokers(inv, a.Cluster.View())
 	if len(stopping) == 0 {
 		return nil, err

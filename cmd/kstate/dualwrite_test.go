@@ -53,6 +53,14 @@ func TestAMigrationIsExplained(t *testing.T) {
 	}
 }
 
+func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
+	check := func(args ...string) output {
+		return kstate(t, append([]string{"check", "--tree", dualWrite}, args...)...)
+	}
+	check("--if-down", "3").check(t, exitFound, "4 partitions would go offline", "")
+	check("--if-down-rack", "a").check(t, exitUnknown, "", "Name the brokers with --if-down")
+}
+
 func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
 	const tool = "kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type preferred"
 	for want, scope := range map[string][]string{

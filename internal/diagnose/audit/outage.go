@@ -45,6 +45,9 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if a.Cluster.Pasted() {
 		return a.ifDownInPaste(o)
 	}
+	if a.Cluster.View().KRaft && a.Cluster.Config().DualWrite {
+		return a.ifDownInDualWrite(o)
+	}
 	up, err := a.upOf(brokers)
 	switch {
 	case err != nil:
@@ -78,16 +81,21 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 	if changing != nil {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: %s; ask again", state.NameBrokers(brokers), changing))
 	}
+	a.noteExceptions(o)
+	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(ctx, up), o.assume(d.Unsure, "--ask-brokers, ")); err != nil {
+		return nil, source.Unknown(err)
+	}
+	return o, nil
+}
+
+// noteExceptions says which partitions a safe verdict leaves out.
+func (a *Result) noteExceptions(o *Outage) {
 	if len(o.Ignored) > 0 {
 		o.Reason = "apart from " + model.FirstOf(o.Ignored, outageNames, ", ") + ", " + o.Reason
 	}
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
 		o.Reason += fmt.Sprintf(", except for %s with too few already", model.Plural(n, "partition"))
 	}
-	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(ctx, up), o.assume(d.Unsure)); err != nil {
-		return nil, source.Unknown(err)
-	}
-	return o, nil
 }
 
 // dropChanging keeps in a difference only what is certain, and returns what else the answer depends on.
@@ -168,18 +176,7 @@ func (a *Result) noteClients(o *Outage, d *whatif.Difference) {
 // ifDownInPaste goes by the in-sync replicas alone. A paste can show that brokers must not stop, but never
 // that they may.
 func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
-	d, minISR := &whatif.Difference{}, a.Cluster.MinISR()
-	for t := range a.Cluster.View().Topics() {
-		for n, p := range t.Partitions() {
-			switch left := model.Without(p.ISR(), o.Brokers); {
-			case !p.IsOnline() || len(left) == len(p.ISR()) || a.Cluster.View().IsQueued(t.Name):
-			case len(left) == 0:
-				d.Offline = append(d.Offline, model.TP(t.Name, n))
-			case a.tooFew(minISR, model.TP(t.Name, n), left):
-				d.Refusing = append(d.Refusing, model.TP(t.Name, n))
-			}
-		}
-	}
+	d := a.stopByISR(o.Brokers)
 	a.dropIgnored(o, d)
 	if o.judge(d); o.Safe {
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: nothing in the paste is against it, but that shows neither the controller nor whether there are other topics. Give --zookeeper", state.NameBrokers(o.Brokers)))
@@ -240,8 +237,8 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 }
 
 // assume says in the reason how many in-sync replicas it takes to be enough. If one would have to be,
-// there is no answer: most clusters ask for two.
-func (o *Outage) assume(unsure []whatif.Shrunk) error {
+// there is no answer: most clusters ask for two. ask is the flag that asks the brokers, if that is possible.
+func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	if len(unsure) == 0 {
 		return nil
 	}
@@ -257,7 +254,7 @@ func (o *Outage) assume(unsure []whatif.Shrunk) error {
 			alone = append(alone, p.TopicPartition)
 		}
 	}
-	why := fmt.Sprintf("ZooKeeper does not show %s. Give --ask-brokers, --properties,", config.MinISR)
+	why := fmt.Sprintf("ZooKeeper does not show %s. Give %s--properties,", config.MinISR, ask)
 	if path := fewest.Lack.Path; path != "" {
 		why = fmt.Sprintf("%s cannot be read, which may set %s. Give --ask-brokers,", path, config.MinISR)
 	}
@@ -302,12 +299,17 @@ func (a *Result) unseen(brokers []int32) error {
 	if err := a.unprovenFailover(brokers); err != nil {
 		return fmt.Errorf("cannot tell whether %s may be stopped: %w", state.NameBrokers(brokers), err)
 	}
+	return a.unread(brokers, state.AllFacts)
+}
+
+// unread names one of these facts that could not be read.
+func (a *Result) unread(brokers []int32, needs state.Facts) error {
 	// Every secured cluster hides all of /config/brokers. There, a value that was given is worth an assumption.
 	_, given := a.Cluster.Config().Settings.MinISR()
 	if lack := a.Cluster.Lacks(state.BrokerSettings); lack != nil && (!given || lack.Path != model.ConfigBrokersPath) {
 		return fmt.Errorf("cannot tell whether %s may be stopped, because %s is not known: %w", state.NameBrokers(brokers), config.MinISR, lack)
 	}
-	if lack := a.Cluster.Lacks(state.AllFacts); lack != nil {
+	if lack := a.Cluster.Lacks(needs); lack != nil {
 		return fmt.Errorf("cannot tell whether %s may be stopped: %w", state.NameBrokers(brokers), lack)
 	}
 	return nil

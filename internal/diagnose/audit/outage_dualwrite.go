@@ -1,0 +1,64 @@
+package audit
+
+import (
+	"cmp"
+	"fmt"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// ifDownInDualWrite goes by the in-sync replicas, which are true while a KRaft controller keeps ZooKeeper up to
+// date. That controller cannot be copied, but it elects any other replica that is in sync, and does not stop
+// with a broker. Kafka: PartitionChangeBuilder.electAnyLeader.
+func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
+	v := a.Cluster.View()
+	for _, id := range o.Brokers {
+		if v.Hosts(id) == 0 && v.Broker(id) == nil {
+			return nil, source.Unknown(fmt.Errorf("cannot tell whether there is a broker %d: it has no replica in ZooKeeper, and brokers in KRaft mode are not registered there", id))
+		}
+	}
+	d := a.stopByISR(o.Brokers)
+	a.dropIgnored(o, d)
+	changing := a.dropChanging(d, o.Brokers)
+	if o.judge(d); !o.Safe {
+		a.noteClients(o, d)
+		a.noteHopeless(o, d)
+		return o, nil
+	}
+	if changing != nil {
+		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: %s; ask again", state.NameBrokers(o.Brokers), changing))
+	}
+	a.noteExceptions(o)
+	if err := cmp.Or(a.unread(o.Brokers, healthNeeds), o.assume(d.Unsure, "")); err != nil {
+		return nil, source.Unknown(err)
+	}
+	return o, nil
+}
+
+// stopByISR is what happens if these brokers leave every ISR, and another replica in it takes over.
+func (a *Result) stopByISR(brokers []int32) *whatif.Difference {
+	v, minISR := a.Cluster.View(), a.Cluster.MinISR()
+	d := &whatif.Difference{}
+	for t := range v.Topics() {
+		for n, p := range t.Partitions() {
+			tp, left := model.TP(t.Name, n), model.Without(p.ISR(), brokers)
+			if !p.IsOnline() || len(left) == len(p.ISR()) || v.IsQueued(t.Name) {
+				continue
+			}
+			if len(left) == 0 {
+				d.Offline = append(d.Offline, tp)
+				continue
+			}
+			switch writes := minISR.TakesWritesWith(v, tp, left); {
+			case writes.Obstacle == state.TooFewInSync:
+				d.Refusing = append(d.Refusing, tp)
+			case writes.Lack != nil:
+				d.Unsure = append(d.Unsure, whatif.Shrunk{TopicPartition: tp, InSync: len(left), Lack: writes.Lack})
+			}
+		}
+	}
+	return d
+}
