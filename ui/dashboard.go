@@ -19,6 +19,7 @@ type dashboard struct {
 	frame   *model.Frame // noFrame until the first one arrives
 	pace    pace
 	trends  healthTrends
+	flags   clusterFlags
 	tabs    []tab
 	common  []binding // the keys of every view
 	keys    []binding // the keys of the current view
@@ -84,6 +85,7 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.episodes.follows, d.records.follows = true, true
 	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
 	d.inspector.pace = &d.pace
+	d.inspector.flags = &d.flags
 	d.graphs.stepper = &d.stepper
 	d.stepper.size = model.EffectGrain
 	d.tabs = tabTable(d)

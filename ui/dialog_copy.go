@@ -18,7 +18,7 @@ func newCopy(d *dashboard) dialog {
 	}
 	if e := d.inspector.explanation(f); e != nil && d.view == &d.inspector && d.inspector.why {
 		var lines []string
-		for _, l := range withFlags(e, f).Lines(0) {
+		for _, l := range d.inspector.withFlags(e, f).Lines(0) {
 			lines = append(lines, clean(l.Text))
 		}
 		add("explanation", strings.Join(lines, "\n"))
@@ -35,7 +35,7 @@ func newCopy(d *dashboard) dialog {
 	}
 	if c := d.fixable(); c != nil {
 		for i := range c.Fix {
-			add("command", clean(commandLine(f, &c.Fix[i].Remedy)))
+			add("command", clean(d.commandLine(&c.Fix[i].Remedy)))
 		}
 	}
 	if f.At != nil {

@@ -152,7 +152,7 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 // fix opens the list of remedies only if it has something to choose or to read first.
 func (d *dashboard) fix() {
 	c := d.fixable()
-	usable := func(x model.Fix) bool { return cannotAct(d, x.Act) == "" || commandLine(d.frame, &x.Remedy) != "" }
+	usable := func(x model.Fix) bool { return cannotAct(d, x.Act) == "" || d.commandLine(&x.Remedy) != "" }
 	switch x := &c.Fix[0]; {
 	case !slices.ContainsFunc(c.Fix, usable):
 		d.explainFix(c, x)
@@ -176,7 +176,7 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 
 // newFix lists the remedies. What this mode can't do is copied as a command, or explained.
 func newFix(d *dashboard, c *model.Concern) dialog {
-	flags := clusterFlags(d.frame)
+	flags := d.flags.of(d.frame)
 	m := &menu{name: "Fix", yes: "apply", about: wrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
@@ -199,7 +199,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		if why := cannotAct(d, x.Act); why != "" {
 			more(warn, why)
 			item.yes, item.do = "explain", outcome{close: 1, then: func(d *dashboard) { d.explainFix(c, x) }}
-			if command := commandLine(d.frame, &x.Remedy); command != "" {
+			if command := d.commandLine(&x.Remedy); command != "" {
 				item.yes, item.do.then = "copy the command", copyText(command)
 			}
 		} else {
@@ -258,25 +258,14 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	return outcome{command: c}
 }
 
-// clusterFlags name the cluster on the screen to a command. That of a fork is the copy.
-func clusterFlags(f *model.Frame) string {
-	if f.Mode.Replays() {
-		return " --zookeeper ..."
-	}
-	if f.Context != "" {
-		return " --context " + f.Context
-	}
-	return " --zookeeper " + cmp.Or(f.Address, f.Source)
-}
-
 // commandLine is the remedy for a shell; empty unless it begins with kstate, and each step has a command.
-func commandLine(f *model.Frame, r *model.Remedy) string {
+func (d *dashboard) commandLine(r *model.Remedy) string {
 	var lines []string
 	for _, a := range r.Actions() {
 		if r.Command == "" || a.Command == "" {
 			return ""
 		}
-		lines = append(lines, a.CommandLine(clusterFlags(f)))
+		lines = append(lines, a.CommandLine(d.flags.of(d.frame)))
 	}
 	return strings.Join(lines, " && ")
 }

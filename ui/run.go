@@ -31,6 +31,10 @@ type Options struct {
 	NoMouse    bool           // leave the mouse to the terminal
 	Zone       *time.Location // for the times on the screen; nil: local time
 
+	// ClusterFlags reach the live cluster, and are added to the commands that the dashboard suggests. Each begins
+	// with a space. If empty, a command gets only the frame's address.
+	ClusterFlags string
+
 	// In and Out are for tests. Without them kstate uses its own terminal. Width and
 	// Height are the size of Out.
 	In            io.Reader
@@ -135,6 +139,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 		}
 	})
 	p.mouse, p.canvas.ascii, p.canvas.theme = !o.NoMouse, o.ASCII, newTheme(o.Palette, o.Background == "light")
+	p.flags = clusterFlags(o.ClusterFlags)
 	return p
 }
 

@@ -15,6 +15,7 @@ type inspector struct {
 	decoded  decoded
 	seen     seenZnodes
 	pace     *pace
+	flags    *clusterFlags
 
 	lineWidth int // width of a column
 	stepWidth int // width of the next step

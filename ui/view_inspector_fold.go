@@ -64,7 +64,7 @@ func foldedCase(l model.ExplanationLine) model.ExplanationLine {
 // nothingFolds is empty if the explanation on the screen has a remedy to fold.
 func nothingFolds(d *dashboard) string {
 	if e := d.inspector.explanation(d.frame); e != nil && d.inspector.why {
-		if lines := withFlags(e, d.frame).Lines(causesShown); len(withRetreatsFolded(lines)) < len(lines) {
+		if lines := d.inspector.withFlags(e, d.frame).Lines(causesShown); len(withRetreatsFolded(lines)) < len(lines) {
 			return ""
 		}
 	}

@@ -36,7 +36,7 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 		return []line{{{faint, "looking for the cause …"}}}
 	}
 	var out []line
-	lines := withFlags(e, f).Lines(causesShown)
+	lines := in.withFlags(e, f).Lines(causesShown)
 	if !in.unfolded {
 		lines = withRetreatsFolded(lines)
 	}
@@ -134,8 +134,8 @@ func (d *dashboard) explainSubject(s model.Subject) {
 }
 
 // withFlags names the cluster in the commands of an explanation.
-func withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
+func (in *inspector) withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
 	named := *e
-	named.Flags = clusterFlags(f)
+	named.Flags = in.flags.of(f)
 	return &named
 }

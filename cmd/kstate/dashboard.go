@@ -89,7 +89,7 @@ func show(inv *invocation, s app.Screen) error {
 func draw(ctx context.Context, inv *invocation, s app.Screen) error {
 	inv.status.Close()
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
-		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse")})
+		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), ClusterFlags: clusterFlagsOf(inv)})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}
