@@ -83,12 +83,13 @@ func TestVerdictsSayWhatWasLookedAt(t *testing.T) {
 
 func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o, _ := openScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2;1,2\nstart:\n wait idle\n")
 	o.play("~Nothing is wrong")
 	for range 3 {
 		o.play("K|ctrl+u|'1|y|~1 broker down|S|ctrl+u|'1|y|~0 under-replicated")
 	}
-	const objection = `.*Not advised for orders-0:\s+broker\s+1\s+is\s+flapping`
+	const objection = `.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
 	o.play("9|'1|enter|~Make broker 1 the leader" + objection)
+	o.play("esc|W|~elects 2 of 2") // Kafka's balancer has no objection
 }

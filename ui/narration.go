@@ -72,9 +72,12 @@ func lastEvent(f *model.Frame) span {
 }
 
 // episodeOf is that of the last event before the moment of a frame, or one without effects.
-func episodeOf(f *model.Frame, ev model.Event) *model.Episode {
+func episodeOf(f *model.Frame, ev model.Event) *model.Episode { return episodeAt(f, f.Moment()-1, ev) }
+
+// episodeAt is that of the event that has a record, or one without effects.
+func episodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	all := f.History.Episodes
-	if i := all.Search(f.Moment()) - 1; i >= 0 && all.At(i).Event == ev {
+	if i := all.Search(record+1) - 1; i >= 0 && all.At(i).Event == ev {
 		return all.At(i)
 	}
 	return &model.Episode{Event: ev}

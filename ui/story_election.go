@@ -146,19 +146,31 @@ func electionLoss(f *model.Frame, e *story.Election) string {
 
 // changeText says what an election writes for one partition, or why it writes nothing.
 func changeText(c story.Choice) string {
-	v := &c.Verdict
-	switch {
-	case v.New == nil:
+	written := c.Verdict.New
+	if written == nil {
 		return "no candidate, so nothing is written"
+	}
+	isr := model.IDsOrNone(written.ISR)
+	if c.Was != nil {
+		isr = fromTo(model.IDsOrNone(c.Was.ISR), isr)
+	}
+	return leaderChange(c) + ", ISR " + isr + ", " + leaderEpochText(written)
+}
+
+// leaderChange is "leader 3 → 1", or empty if there is no candidate.
+func leaderChange(c story.Choice) string {
+	switch {
+	case c.Verdict.New == nil:
+		return ""
 	case c.Was == nil:
-		return "leader " + itoa(v.Leader) + ", ISR " + model.IDsOrNone(v.New.ISR) + ", " + leaderEpochText(v.New)
+		return "leader " + itoa(c.Verdict.Leader)
 	}
-	change := func(was, is string) string {
-		if was == is {
-			return is
-		}
-		return was + " → " + is
+	return "leader " + fromTo(model.LeaderName(c.Was.Leader), itoa(c.Verdict.Leader))
+}
+
+func fromTo(was, is string) string {
+	if was == is {
+		return is
 	}
-	return "leader " + change(model.LeaderName(c.Was.Leader), itoa(v.Leader)) +
-		", ISR " + change(model.IDsOrNone(c.Was.ISR), model.IDsOrNone(v.New.ISR)) + ", " + leaderEpochText(v.New)
+	return was + " → " + is
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -42,11 +43,8 @@ func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
 func (d *dashboard) electionCause(e *story.Election) string {
 	var parts []string
 	f := d.frame
-	switch all, i := f.History.Episodes, f.History.Episodes.Search(e.EventFirst); {
-	case f.Event != nil && f.Past == nil && !e.Ended():
-		parts = append(parts, eventTitle(episodeOf(f, f.Event.Event)))
-	case i < all.Len() && all.At(i).First <= e.EventFirst && all.At(i).Event != nil:
-		parts = append(parts, eventTitle(all.At(i)))
+	if e.Cause != nil {
+		parts = append(parts, eventTitle(episodeAt(f, e.EventFirst, e.Cause)))
 	}
 	if f.Past == nil && e.Ended() {
 		parts = append(parts, "at "+d.clock(e.At))
@@ -109,12 +107,15 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 	return fitNames(f.Cluster(), line{{plain, "   "}, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
 }
 
+// listedOutcomes has the outcomes that need the operator first.
+var listedOutcomes = []model.ElectionEffect{model.ChangesUncleanly, model.CannotChange, model.ChangesLeader, model.ElectsAgain}
+
 // drawChoiceList lists the first partitions of an election. A click selects one.
 func (d *dashboard) drawChoiceList(a area, e *story.Election) {
 	a = a.title("Partitions of this election", false, itoa(e.Count()))
 	shown := 0
-	for _, list := range e.Choices {
-		for _, c := range list {
+	for _, effect := range listedOutcomes {
+		for _, c := range e.Choices[effect] {
 			if shown == a.h-1 && e.Count() > a.h {
 				a.put(3, shown, faint, "and "+itoa(e.Count()-shown)+" more")
 				return
@@ -132,12 +133,15 @@ func (d *dashboard) drawChoiceList(a area, e *story.Election) {
 
 // newChoices lists the partitions of the election by outcome. The Step view then explains the one that is chosen.
 func newChoices(d *dashboard) dialog {
-	e := d.election()
+	const noteWidth = len("  leader 1001 → 1002")
+	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
 	m := &menu{name: "Partitions of this election", yes: "explain"}
 	if d.frame.At != nil {
 		m.items = append(m.items, menuItem{text: "the next step in full", yes: "open", do: outcome{close: 1, open: newStepDetail(d)}})
+		m.at = len(m.items)
 	}
-	for effect, list := range e.Choices {
+	for _, effect := range listedOutcomes {
+		list := slices.Clone(e.Choices[effect])
 		if len(list) == 0 {
 			continue
 		}
@@ -146,11 +150,9 @@ func newChoices(d *dashboard) dialog {
 			heading += "; these are the first " + itoa(len(list)) + ", and the records (v) have all"
 		}
 		m.head(heading)
+		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
 		for _, c := range list {
-			if c.Elect == e.Selected.Elect {
-				m.at = len(m.items)
-			}
-			m.items = append(m.items, menuItem{text: c.TopicPartition.String(), note: changeText(c),
+			m.items = append(m.items, menuItem{text: shortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
 				do: outcome{close: 1, then: func(*dashboard) { e.Selected = c }}})
 		}
 	}

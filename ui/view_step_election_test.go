@@ -128,7 +128,7 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "new leader: 96", "no candidate: 2", "enter lists them",
 		"Elect leaders for 96 partitions (offline); nobody for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
-	holds(t, "the list", screen.typed("enter", "end").text(), "No candidate: 2")
+	holds(t, "the list", screen.typed("enter").text(), "No candidate: 2", "New leader: 96", "leader 5 → 6")
 	holds(t, "another partition", screen.typed("enter").text(), "no candidate, so nothing is written", "broker 5  down, although it is in the ISR")
 }
 
@@ -160,7 +160,7 @@ func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
 		if got := epoch(); got != int32(i) {
 			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
 		}
-		o.play("right|~✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
+		o.play("right|~election, at \\d.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
 		if got := epoch(); got != int32(i+1) {
 			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
 		}

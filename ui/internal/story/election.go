@@ -19,9 +19,10 @@ type Election struct {
 	Conflicts  int     // those of them whose state had changed since it was read
 	Retry      bool
 	Inferred   bool
-	Partial    bool  // the history had dropped its first decisions
-	At         int64 // ms since 1970
-	EventFirst int   // the first record of its event
+	Partial    bool        // the history had dropped its first decisions
+	At         int64       // ms since 1970
+	Cause      model.Event // nil if the records do not show it
+	EventFirst int         // the first record of its event
 
 	// Its records. Those that have not come are model.Now.
 	first, effect, write int

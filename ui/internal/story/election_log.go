@@ -13,9 +13,10 @@ type electionLog struct {
 	all  []*Election
 
 	event      uint64
-	eventFirst int     // the first record of that event
-	reason     string  // of the last batch
-	firstLed   []int32 // brokers that the open batch tells of a partition's first leader
+	cause      model.Event // nil if its beginning was not seen
+	eventFirst int         // the first record of that event
+	reason     string      // of the last batch
+	firstLed   []int32     // brokers that the open batch tells of a partition's first leader
 }
 
 func (l *electionLog) update(h model.HistoryView) {
@@ -67,7 +68,10 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 		return
 	}
 	if r.EventSeq != l.event {
-		l.event, l.eventFirst = r.EventSeq, n
+		l.event, l.cause, l.eventFirst = r.EventSeq, nil, n
+	}
+	if begin, ok := r.Step.(*model.Begin); ok {
+		l.cause, l.eventFirst = begin.Event.Event, n
 	}
 	e := l.newest()
 	if e != nil {
@@ -102,7 +106,7 @@ func (e *Election) end() {
 
 // begin adds an election. If it follows one in the same batch, it is a retry, and its requests are those of both.
 func (l *electionLog) begin(r *model.Record, n int, strategy model.Strategy) *Election {
-	e := &Election{Strategy: strategy, At: r.At, EventFirst: l.eventFirst, Recipients: slices.Clone(l.firstLed), reason: l.reason,
+	e := &Election{Strategy: strategy, At: r.At, Cause: l.cause, EventFirst: l.eventFirst, Recipients: slices.Clone(l.firstLed), reason: l.reason,
 		event: r.EventSeq, first: n, effect: model.Now, write: model.Now, superseded: model.Now}
 	if r.EventSeq == 0 { // the source does not show events
 		e.EventFirst = n
