@@ -151,7 +151,7 @@ func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.Broker
 		row.Acts = float64(len(b.elsewhere))/float64(b.total) > float64(limit)/100
 	}
 	for _, tp := range b.elsewhere {
-		if why := c.notElectable(tp); why != "" {
+		if why := c.electionObstacle(tp); why != "" {
 			row.CannotBe = append(row.CannotBe, model.NotElectable{Partition: tp.String(), Why: why})
 		} else if row.Acts {
 			row.Elects = append(row.Elects, tp.String())
@@ -164,12 +164,16 @@ func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.Broker
 func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
 	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
-	if promise := auto.promise(); len(row.Elects) > 0 && promise != "" {
-		x.Resumes = c.hints(wait("wait: " + promise))
+	waiting, unopposed := map[string][]string{}, 0
+	for _, tp := range b.elsewhere {
+		if why := c.notElectable(tp); why != "" {
+			waiting[why] = append(waiting[why], tp.String())
+		} else {
+			unopposed++
+		}
 	}
-	waiting := map[string][]string{}
-	for _, n := range row.CannotBe {
-		waiting[n.Why] = append(waiting[n.Why], n.Partition)
+	if promise := auto.promise(); unopposed > 0 && promise != "" {
+		x.Resumes = c.hints(wait("wait: " + promise))
 	}
 	for _, why := range slices.Sorted(maps.Keys(waiting)) {
 		x.Resumes = append(x.Resumes, advise("for "+model.FirstOf(waiting[why], numbersShown, ", ")+", first solve this: "+why)...)

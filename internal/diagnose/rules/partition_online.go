@@ -143,17 +143,26 @@ func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partitio
 	}
 }
 
-// notElectable says why a preferred election would not elect the preferred replica;
-// empty if it would.
+// notElectable says why the preferred replica cannot be elected, or should not be; empty if nothing speaks against it.
 func (c *Checker) notElectable(tp model.TopicPartition) string {
-	if p := c.view.Partition(tp); c.view.KRaft && !c.view.IsLive(p.Assignment.Replicas[0]) {
-		return fmt.Sprintf("broker %d is not in sync", p.Assignment.Replicas[0])
+	id := c.view.Assignment(tp).Replicas[0]
+	if c.view.KRaft && !c.view.IsLive(id) {
+		return c.electionObstacle(tp)
 	}
-	if why := c.objection(tp, c.view.Assignment(tp).Replicas[0]); why != "" {
+	if why := c.objection(tp, id); why != "" {
 		return why
 	}
-	if id := c.view.Assignment(tp).Replicas[0]; c.flapRoot(tp, id) != "" {
+	if c.flapRoot(tp, id) != "" {
 		return fmt.Sprintf("broker %d is flapping", id)
+	}
+	return c.electionObstacle(tp)
+}
+
+// electionObstacle says why Kafka's preferred election would not elect the preferred replica; empty if it would.
+// Kafka knows nothing of kstate's objections.
+func (c *Checker) electionObstacle(tp model.TopicPartition) string {
+	if id := c.view.Assignment(tp).Replicas[0]; c.view.KRaft && !c.view.IsLive(id) {
+		return fmt.Sprintf("broker %d is not in sync", id)
 	}
 	return c.preview(tp, model.PreferredStrategy).Why
 }
