@@ -142,7 +142,7 @@ func (d *dashboard) demoHint() line {
 	case run.demo == deletionDemo && d.showsSteps():
 		return press("→", "for the controller's next step, until the topic is gone")
 	case run.electing && d.showsSteps():
-		return press("→", "to let the controller write its choice, and tell the brokers")
+		return press("→", "to write the choice and tell the brokers")
 	case run.demo != productionDemo || f.Scenario == nil || !f.Scenario.Ready:
 		return nil
 	case f.Scenario.Reached:

@@ -100,7 +100,11 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		}
 		c.add(group, func(i int) string { return p.Results[g.Shown[i]].Topic })
 	}
-	if text := offlineIn(f.Cluster(), p.Scope.Subject).warning(f.Cluster()); text != "" {
+	offline := offlineIn(f.Cluster(), p.Scope.Subject)
+	if text := offline.warning(f.Cluster()); text != "" {
+		c.warnings = append(c.warnings, text)
+	}
+	if text := offline.uncleanWarning(); text != "" && p.Strategy != model.OfflineUncleanStrategy && p.Tally[model.ChangesUncleanly] == 0 {
 		c.warnings = append(c.warnings, text)
 	}
 	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]

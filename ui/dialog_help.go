@@ -35,7 +35,7 @@ var (
 	}}
 	anywhereHelp = helpGroup{"Anywhere", []helpEntry{
 		{":", "search all commands"},
-		{"x", "start a scenario"},
+		{"x", "demos and scenarios"},
 		{"q", "quit"},
 	}}
 	stepHelp = helpGroup{"Step", []helpEntry{

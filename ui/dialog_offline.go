@@ -51,3 +51,15 @@ func (h hopeless) warning(v *model.View) string {
 	}
 	return itoa(h.stranded) + " partitions stay offline: none of their replicas is up, so no election helps. " + cure
 }
+
+// uncleanWarning points to the election that would give the others a leader. It is empty if there are none.
+func (h hopeless) uncleanWarning() string {
+	how := " offline: no in-sync replica is up. Only an unclean election (press " + itoa(methodOf(model.OfflineUncleanStrategy, 0)+1) + ") helps at once, and loses records"
+	switch len(h.lossy) {
+	case 0:
+		return ""
+	case 1:
+		return h.lossy[0].String() + " stays" + how
+	}
+	return itoa(len(h.lossy)) + " partitions stay" + how
+}

@@ -57,7 +57,7 @@ func standings(f *model.Frame, c story.Choice) (list []standing) {
 
 func winner(v *model.Verdict) standing {
 	if v.Unclean {
-		return standing{v.Leader, true, span{bad, "the first that is up, but NOT in sync: records it lacks are lost"}}
+		return standing{v.Leader, true, span{bad, "the first that is up, but NOT in sync: it can lack records"}}
 	}
 	return standing{v.Leader, true, span{good, winnerWords[v.Strategy]}}
 }

@@ -29,6 +29,9 @@ func (d *dashboard) drawStepView(a area) {
 			queue = 0
 		}
 	}
+	if queue == emptyQueueHeight && d.view == &d.graphs && f.At != nil && d.pace.stands(f) && d.following.Topic() == "" {
+		queue = 0 // something else is being stepped
+	}
 	if queue > 0 {
 		d.drawView(a.take(min(queue, a.h-narrationHeight-countsHeight)), &d.deletion)
 	}

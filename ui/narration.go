@@ -239,6 +239,8 @@ func (d *dashboard) drawNarration(a area) {
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
 		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
+	case then != "" && !d.stepper.takesPhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
+		row(2, strong, "Later", line{{plain, then + "."}})
 	case then != "":
 		row(2, strong, "Then", line{{plain, then + "."}})
 	case ending != nil && !d.goesOn():

@@ -44,7 +44,7 @@ func (d *dashboard) stepThrough() {
 	d.following.Follow(d.frame, "", true)
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}
-	d.stepper = stepper{size: model.EffectGrain, approaches: true}
+	d.stepper = stepper{size: d.stepper.size, approaches: true}
 	if d.inDemo(electionDemo) {
 		d.demo.electing = true
 	}
@@ -169,6 +169,9 @@ func (d *dashboard) catchUp() {
 	switch {
 	case s.approaches && f.At != nil:
 		s.sentAt = f.Position
+		if d.notice.level == model.Info { // that the election is queued
+			d.notice = notice{}
+		}
 		d.do(model.StepBy{Grain: model.EffectGrain, Position: f.Position})
 	case len(s.waiting) == 0:
 	case f.At != nil:

@@ -27,7 +27,7 @@ func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
 		lines = lines[1:]
 	}
 	lines = append(lines, standingLines(replicas, h-1-len(lines), e.Inferred)...)
-	if c.Setting != "" && len(lines) < h-1 {
+	if c.Setting != "" && e.Strategy == model.OfflineStrategy && len(lines) < h-1 {
 		lines = append(lines, line{{faint, "   " + c.Setting}})
 	}
 	pane := a.take(1 + len(lines))
@@ -46,7 +46,7 @@ func (d *dashboard) electionCause(e *story.Election) string {
 	if e.Cause != nil {
 		parts = append(parts, eventTitle(episodeAt(f, e.EventFirst, e.Cause)))
 	}
-	if f.Past == nil && e.Ended() {
+	if e.Ended(f) {
 		parts = append(parts, "at "+d.clock(e.At))
 	}
 	return strings.Join(parts, ", ")
@@ -86,9 +86,9 @@ var (
 // outcomeCounts counts the partitions by outcome. If there is room, it names the brokers that are elected.
 func outcomeCounts(e *story.Election, w int) line {
 	l := line{{plain, "   "}}
-	for effect, name := range outcomeNames {
+	for _, effect := range listedOutcomes {
 		if n := e.Tally[effect]; n > 0 {
-			l = append(l, span{outcomeStyles[effect], name + ": " + itoa(n)}, span{plain, "   "})
+			l = append(l, span{outcomeStyles[effect], outcomeText(e, effect, n)}, span{plain, "   "})
 		}
 	}
 	hint := line{{keyName, "enter"}, {plain, " lists them"}}
@@ -96,6 +96,27 @@ func outcomeCounts(e *story.Election, w int) line {
 		l = append(l, span{plain, winners})
 	}
 	return append(l, hint...)
+}
+
+// outcomeText begins with the count, so that nobody takes that for the id of a broker.
+func outcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
+	verb := func(one, several string) string {
+		if n == 1 {
+			return "1 " + one
+		}
+		return itoa(n) + " " + several
+	}
+	switch {
+	case effect == model.ChangesUncleanly:
+		return verb("is unclean", "are unclean")
+	case effect == model.ChangesLeader:
+		return verb("gets", "get") + " a new leader"
+	case effect == model.ElectsAgain:
+		return verb("keeps its leader", "keep their leader")
+	case e.Strategy == model.OfflineStrategy:
+		return verb("has", "have") + " no in-sync replica up"
+	}
+	return verb("has", "have") + " no candidate"
 }
 
 // choiceLine says what the election does to one partition.

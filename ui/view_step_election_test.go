@@ -125,11 +125,26 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
 	screen := newScreen(f, 80, 24).typed("4")
-	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "new leader: 96", "no candidate: 2", "enter lists them",
+	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "96 get a new leader", "2 have no in-sync replica up", "enter lists them",
 		"Elect leaders for 96 partitions (offline); nobody for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
 	holds(t, "the list", screen.typed("enter").text(), "No candidate: 2", "New leader: 96", "leader 5 → 6")
 	holds(t, "another partition", screen.typed("enter").text(), "no candidate, so nothing is written", "broker 5  down, although it is in the ISR")
+}
+
+// The winner of the last election may be the broker that has just died.
+func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
+	s := ordersStage([]int32{3, 1, 2})
+	defer s.engine.Close()
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Election of orders-0 (offline) ─ broker 3 went down, at ")
+	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
+	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election of") || strings.Contains(text, "Deletion queue") {
+		t.Errorf("in the next event:\n%s", text)
+	}
+}
+
+func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
+	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).typed("V", "1").previewed().text(), "orders-0 stays offline", "(press 3)")
 }
 
 func TestAFollowedDeletionKeepsTheView(t *testing.T) {

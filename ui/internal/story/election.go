@@ -27,7 +27,7 @@ type Election struct {
 	// Its records. Those that have not come are model.Now.
 	first, effect, write int
 	last                 int // the last effect so far
-	superseded           int // the first transition of a later event
+	superseded           int // from where the controller has turned to something else
 
 	over        bool // no more records belong to it
 	outcomeOnly bool // its choices are taken from its transitions
@@ -163,8 +163,8 @@ func (e *Election) Stage(f *model.Frame) ElectionStage {
 	return Written
 }
 
-// Ended tells that no more of its records will come.
-func (e *Election) Ended() bool { return e.over }
+// Ended tells that all its records are before the moment of a frame.
+func (e *Election) Ended(f *model.Frame) bool { return e.over && f.Moment() > max(e.first, e.last) }
 
 func (e *Election) inFlight(f *model.Frame) bool {
 	return f.Past == nil && f.At != nil && e.write >= f.History.First && e.write < f.History.End() && f.History.Record(e.write).Step == f.At

@@ -88,6 +88,9 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 		l.reason, l.firstLed = s.Reason, nil
 		e.end()
 	case *model.Begin, *model.End:
+		if e != nil && beginsNews(s) {
+			e.superseded = min(e.superseded, n)
+		}
 		l.reason, l.firstLed = "", nil
 		e.end()
 	default:
@@ -95,6 +98,19 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 			l.noteEffect(r, n)
 		}
 	}
+}
+
+// beginsNews tells that a step begins an event that outdates what an earlier election has found.
+func beginsNews(s model.Step) bool {
+	begin, ok := s.(*model.Begin)
+	if !ok {
+		return false
+	}
+	switch begin.Event.Event.(type) {
+	case *model.BrokerChange, *model.ControlledShutdownEvent, *model.OperatorElection:
+		return true
+	}
+	return false
 }
 
 // end says that no more records belong to an election, which may be nil.

@@ -122,14 +122,14 @@ func (w *Following) isOver(f *model.Frame) bool {
 	return acts && f.Run == model.Paused || w.Cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
 }
 
-// Election is the one that the Step view shows at the moment of a frame: the last one, until the controller moves
-// something in a later event. It is nil if there is none, or a deletion is followed.
+// Election is the one that the Step view shows at the moment of a frame: the last one, until a later event moves
+// something or brings news. It is nil if there is none, or a deletion is followed.
 func (w *Following) Election(f *model.Frame) *Election {
 	e := w.elections.at(f.Moment())
 	if e == nil || f.Moment() >= e.superseded || w.followsDeletion(f) {
 		return nil
 	}
-	if _, moves := graph.TransitionOf(f.At); moves && f.Past == nil && f.Event != nil && f.Event.Seq != e.event {
+	if _, moves := graph.TransitionOf(f.At); beginsNews(f.At) || moves && f.Past == nil && f.Event != nil && f.Event.Seq != e.event {
 		return nil
 	}
 	return e
