@@ -86,7 +86,7 @@ func TestCausesAndCuresComeBeforeALowerMinimum(t *testing.T) {
 	c := healthy()
 	c.lead("t", 1, 1, "1")
 	c.set("topics/t", config.MinISR, "2")
-	says(t, auditText(t, c.Snapshot), "wait for brokers 2 and 3", "restart broker 2", "restart broker 3", "set min.insync.replicas=1")
+	says(t, auditText(t, c.Snapshot), "examine the leader", "wait for brokers 2 and 3", "restart broker 2", "set min.insync.replicas=1")
 
 	c = &cluster{damaged(rules.FollowerNotFetching)}
 	c.set("topics/u", config.MinISR, "3")

@@ -54,6 +54,7 @@ type Checker struct {
 	skew                 func() leaders.Skew
 	leaderlessPartitions func() []leaderless
 	topicsWithoutISRs    func() map[string]bool
+	desertedLeaders      func() map[int32]bool
 	usualReplicas        func() map[string]int
 	stateless            func() []model.TopicPartition
 	blockages            func() blockages
@@ -114,6 +115,7 @@ func (c *Checker) prepared() *Checker {
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
+	c.desertedLeaders = sync.OnceValue(c.findDesertedLeaders)
 	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)
 	c.stateless, c.starts = sync.OnceValue(c.findStateless), sync.OnceValue(c.proposeStarts)
 	c.leaderlessPartitions, c.bootstrap = sync.OnceValue(c.findLeaderless), sync.OnceValue(c.findBootstrap)

@@ -187,7 +187,7 @@ func (c *Checker) adviseByState(f *model.Finding) []Plan {
 
 // regain is lookAt for one partition, whose followers may only need time.
 func (c *Checker) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
-	list := c.lookAt(ids)
+	list := append(c.suspectLeader(tp, p), c.lookAt(ids)...)
 	if c.mayBeMoving(tp, p) {
 		list = slices.Insert(list, 0, lookForMoves())
 	}

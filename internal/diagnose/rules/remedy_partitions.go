@@ -157,17 +157,7 @@ func (c *Checker) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan
 		return cures
 	}
 	slices.Sort(waiting)
-	return append([]Plan{waitFor(waiting...).noting(c.suspectLeader(tp, p))}, cures...)
-}
-
-// suspectLeader is empty unless all of several followers stay behind, and are in sync for other partitions. They
-// hardly fail at the same one by themselves.
-func (c *Checker) suspectLeader(tp model.TopicPartition, p *model.Partition) string {
-	behind := c.laggards(tp, p)
-	if len(p.ISR()) > 1 || len(behind) < 2 || slices.ContainsFunc(behind, func(id int32) bool { return !c.replication().synced[id] }) {
-		return ""
-	}
-	return fmt.Sprintf("they are in sync elsewhere, so before you restart one, look for %s in the server.log of its leader, broker %d", tp, p.Leader())
+	return slices.Concat(c.suspectLeader(tp, p), []Plan{waitFor(waiting...)}, cures)
 }
 
 // laggards are the followers that stay behind without a reason that shows.

@@ -50,7 +50,7 @@ var lifecycleRules = []Rule{
 		Kind: ReplicaFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means:   "only on the dashboard: replicas of a broker have dropped out of the ISR three times or more within ten minutes",
 		Cluster: checkISRExits, Root: kindAndBrokerAsRoot,
-		Advice: "check its disks, its network and the load of its leaders; do not elect these replicas until they stay in sync",
+		Remedies: only((*Checker).steadyReplicas),
 	},
 }
 
@@ -101,22 +101,64 @@ func (c *Checker) finishShutdown(f *model.Finding) []Plan {
 	return plans
 }
 
-func checkISRExits(r *finder) {
-	flaps := r.znodes.Flaps()
+// flappingReplicas has the partitions whose ISR each broker keeps leaving, unless the broker itself flaps.
+func (c *Checker) flappingReplicas() map[int32][]model.TopicPartition {
+	flaps := c.znodes.Flaps()
 	partitions := map[int32][]model.TopicPartition{}
-	most := map[int32]int{}
-	for replica, exits := range flaps.ISRExits {
+	for replica := range flaps.ISRExits {
 		id := replica.Broker
-		if flaps.Registrations[id] == 0 && slices.Contains(r.view.Assignment(replica.TopicPartition).Replicas, id) {
+		if flaps.Registrations[id] == 0 && slices.Contains(c.view.Assignment(replica.TopicPartition).Replicas, id) {
 			partitions[id] = append(partitions[id], replica.TopicPartition)
-			most[id] = max(most[id], exits)
 		}
 	}
-	for _, id := range sorted(partitions) {
-		list := slices.SortedFunc(slices.Values(partitions[id]), model.TopicPartition.Compare)
-		f := r.add(model.Finding{Broker: &id, Reported: naming(list)}, "broker %d keeps dropping out of the ISR", id)
-		detailed(f, " of %s: %d times within %.0f minutes", NamePartitions(list), most[id], state.FlapWindow.Minutes())
+	for _, list := range partitions {
+		slices.SortFunc(list, model.TopicPartition.Compare)
 	}
+	return partitions
+}
+
+// droppedBy is the one leader of all partitions with which a broker flaps, and the other brokers that flap only
+// there. It is model.NoLeader if there is no such leader.
+func (c *Checker) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
+	leader = c.sharedLeader(flapping[follower])
+	if leader == model.NoLeader || leader == follower { // it has been elected since
+		return model.NoLeader, nil
+	}
+	return leader, slices.DeleteFunc(sorted(flapping), func(id int32) bool {
+		return id == follower || id == leader || c.sharedLeader(flapping[id]) != leader
+	})
+}
+
+func checkISRExits(r *finder) {
+	flapping := r.flappingReplicas()
+	for _, id := range sorted(flapping) {
+		list, most := flapping[id], 0
+		for _, tp := range list {
+			most = max(most, r.znodes.Flaps().ISRExits[model.Replica{TopicPartition: tp, Broker: id}])
+		}
+		subject := model.Finding{Broker: &id, Reported: naming(list)}
+		how := fmt.Sprintf("%d times within %.0f minutes", most, state.FlapWindow.Minutes())
+		switch leader, others := r.droppedBy(id, flapping); {
+		case len(others) > 0:
+			f := r.add(subject, "the leader, broker %d, keeps losing broker %d", leader, id)
+			detailed(f, " from the ISR of %s: %s. It loses %s too", NamePartitions(list), how, brokers(others))
+		case leader != model.NoLeader:
+			detailed(r.add(subject, "broker %d keeps dropping out of the ISR", id), " of %s, led by broker %d: %s", NamePartitions(list), leader, how)
+		default:
+			detailed(r.add(subject, "broker %d keeps dropping out of the ISR", id), " of %s: %s", NamePartitions(list), how)
+		}
+	}
+}
+
+func (c *Checker) steadyReplicas(f *model.Finding) Plan {
+	const caution = "do not elect these replicas until they stay in sync"
+	switch leader, others := c.droppedBy(*f.Broker, c.flappingReplicas()); {
+	case len(others) > 0:
+		return then(examineLeader(leader), byHand("remove that cause; "+caution))
+	case leader != model.NoLeader:
+		return byHand("check the disks of broker %d, its network, and the load of the leader, broker %d; "+caution, *f.Broker, leader)
+	}
+	return byHand("check its disks, its network and the load of its leaders; " + caution)
 }
 
 // flapRoot names the finding that a replica or its broker flaps, for the field Because; empty if neither does.

@@ -197,7 +197,11 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 		plans = append(plans, c.repairISRWrites(b))
 	}
 	for _, id := range b.followers { // without writes, a follower that is cut off also looks as if it had caught up
-		plans = append(plans, repairFetching(id, b.leader))
+		repair := repairFetching(id, b.leader)
+		if b.kind == FollowerNotFetching && c.desertedLeaders()[b.leader] && c.firstBlockage(b.leader) == nil {
+			repair = then(examineLeader(b.leader), repair)
+		}
+		plans = append(plans, repair)
 	}
 	plans = append(plans, c.electOthers(b)...)
 	if b.kind == ISRNotExpanding {
