@@ -185,7 +185,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	if b != nil && e.view.OnOfflineDirs(id) == 0 {
 		fix, catchUp = e.hints(e.restart(id)), e.hints(waitFor(id))
 	}
-	further := advise("if it exits, or runs without registering, look in its server.log for another chroot or cluster id, or an id in use")
+	further := e.hints(checkStart(id).noting("that log also names other causes: another chroot or cluster id, or an id in use"))
 	if w.uncounted.refused { // some may be offline
 		further = advise("to see what helps, " + logIn)
 	}
@@ -246,6 +246,30 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 		say(x)
 	}
 	e.addCauses()
+}
+
+// checkStart is for a broker that is not registered. After a crash, it recovers its logs first, which can take hours.
+// Kafka: KafkaServer.startup.
+func checkStart(id int32) Plan {
+	plan := readLogs("see in its server.log whether it is still recovering its logs: it registers only afterwards", serverLog)
+	return plan.when(fmt.Sprintf("if broker %d has been started", id))
+}
+
+// addStartCheck gives checkStart to the first cause that waits for a broker which is down. brokerCauses has it for the
+// broker itself.
+func (e *explainer) addStartCheck() {
+	if e.Subject.Kind == model.BrokerSubject || !e.knows(state.Znodes|state.LiveBrokers) {
+		return
+	}
+	for i := range e.Causes {
+		x := &e.Causes[i]
+		for _, id := range e.downBrokers() {
+			if slices.Contains(x.BlockedBy, because(id)) && !e.runsUnregistered(id) && e.onlyTargetOf(id) == nil {
+				x.Resumes = append(slices.Clip(x.Resumes), e.hints(checkStart(id))...)
+				return
+			}
+		}
+	}
 }
 
 // addNewIDs names the brokers that may be one which the subject waits for, back with another id.

@@ -68,6 +68,7 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	if s.Kind != model.LeadershipSubject { // its table names them
 		e.addCauses()
 	}
+	e.addStartCheck()
 	e.addNewIDs()
 	e.addStuckController()
 	told := e.fromBrokers()

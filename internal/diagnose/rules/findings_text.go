@@ -179,6 +179,13 @@ func (p *paragraph) block(bundles []bundle, names int) *Block {
 	return out
 }
 
+// mayBeRecovering is checkStart in one line.
+const mayBeRecovering = "A broker that has been started may still be recovering its logs (see kstate replay server.log)"
+
+func startsBroker(a model.Advice) bool {
+	return slices.ContainsFunc(a.Order, func(step model.Action) bool { return step.Kind == model.ActionStart })
+}
+
 // notes word what to do. Without a remedy, they point to the explanation.
 func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) {
 	write := func(label string, r *model.Remedy) {
@@ -204,6 +211,9 @@ func (p *paragraph) notes(c *choice, w *model.RemedyWriter) (notes []BlockNote) 
 	}
 	for i := range c.alternatives {
 		write(model.OrLabel, &c.alternatives[i].Remedy)
+	}
+	if p.cause != nil && p.cause.Is(BrokerDown) && slices.ContainsFunc(c.needed, startsBroker) {
+		notes = append(notes, BlockNote{Text: term.Plain.Each(mayBeRecovering)})
 	}
 	if c.retirement != nil && (w.Whole || *p.cause.Broker == lastStaticID) { // there may be no such broker to start
 		write(c.retirement.Label(), c.retirement)

@@ -118,7 +118,7 @@ func retireBrokers(c *Checker, _ []*model.Finding) []Proposal {
 	if r.edited == nil && r.moved == nil {
 		return nil
 	}
-	plan := then(r.priceOfEmptied(), c.editOut(gone, topicsOf(r.edited)...))
+	plan := then(ruleOutStart(gone), r.priceOfEmptied(), c.editOut(gone, topicsOf(r.edited)...))
 	if r.unclean != nil {
 		plan = then(plan, c.electBest(r.unclean, len(r.unclean) == c.view.OfflinePartitionCount))
 	}
@@ -127,6 +127,12 @@ func retireBrokers(c *Checker, _ []*model.Finding) []Proposal {
 		plan = plan.noting("if one of them will come back, bring it back first, and ask again")
 	}
 	return []Proposal{{Plan: plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial(), Named: RetireBroker}}
+}
+
+// ruleOutStart comes first, because a broker that recovers its logs after a crash looks the same as one that is gone.
+func ruleOutStart(gone []int32) Plan {
+	words := fmt.Sprintf("make sure that %s %s not starting: a broker registers only when it has recovered its logs", brokers(gone), is(len(gone)))
+	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
 }
 
 // priceOfEmptied also words the other losses, because a plan's own price stands for all of them.
