@@ -185,7 +185,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 	if b != nil && e.view.OnOfflineDirs(id) == 0 {
 		fix, catchUp = e.hints(e.restart(id)), e.hints(waitFor(id))
 	}
-	further := e.hints(checkStart(id).noting("that log also names other causes: another chroot or cluster id, or an id in use"))
+	further := e.hints(checkStart(id).noting("that log also shows a wrong chroot or cluster id, or an id in use"))
 	if w.uncounted.refused { // some may be offline
 		further = advise("to see what helps, " + logIn)
 	}
@@ -251,7 +251,7 @@ func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {
 // checkStart is for a broker that is not registered. After a crash, it recovers its logs first, which can take hours.
 // Kafka: KafkaServer.startup.
 func checkStart(id int32) Plan {
-	plan := readLogs("see in its server.log whether it is still recovering its logs: it registers only afterwards", serverLog)
+	plan := readLogs("see whether it is still recovering its logs", serverLog)
 	return plan.when(fmt.Sprintf("if broker %d has been started", id))
 }
 
