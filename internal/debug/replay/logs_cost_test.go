@@ -141,3 +141,16 @@ func BenchmarkHistoryInALog(b *testing.B) {
 		}
 	}
 }
+
+// The same for the summary of a server.log that repeats one warning.
+func BenchmarkSummaryOfALog(b *testing.B) {
+	const fetch = "WARN " + fetcher + "Error in response for fetch request (type=FetchRequest, replicaId=3, maxWait=500, minBytes=1, " +
+		"maxBytes=10485760, fetchData={orders-1=PartitionData(fetchOffset=7, logStartOffset=0, maxBytes=1048576)})\n" +
+		"java.io.IOException: Connection to 2 was disconnected before the response was read"
+	log := during(1, 20_000, fetch)
+	b.SetBytes(int64(len(log)))
+	b.ReportAllocs()
+	for b.Loop() {
+		summaryOf(log)
+	}
+}

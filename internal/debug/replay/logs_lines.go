@@ -117,12 +117,18 @@ func (k *kafka) read(l *kafkalog.Line) {
 	}
 }
 
+var secretWords = []string{"password", "secret", "jaas", "token", "credential"}
+
 // secretValue is a setting that an exception may quote.
-var secretValue = regexp.MustCompile(`(?i)(password|secret|jaas|token|credential)[\w.]*["']? ?[=:].*`)
+var secretValue = regexp.MustCompile(`(?i)(` + strings.Join(secretWords, "|") + `)[\w.]*["']? ?[=:].*`)
 
 func shortened(text string) string {
 	if len(text) > longestText {
 		text = text[:longestText] + " ..."
+	}
+	lower := strings.ToLower(text)
+	if !slices.ContainsFunc(secretWords, func(word string) bool { return strings.Contains(lower, word) }) {
+		return text // the expression would take most of the time of a log that is full of warnings
 	}
 	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
 }
