@@ -97,6 +97,14 @@ func startedSince(k *kafka, t *tally) (bool, string) {
 	return false, ""
 }
 
+// recoveredSince never calls an unclean shutdown over, because its cause is still there.
+func recoveredSince(k *kafka, t *tally) (bool, string) {
+	if started, text := startedSince(k, t); started {
+		return false, "the recovery is done, and " + text
+	}
+	return false, ""
+}
+
 func reconnectedSince(k *kafka, t *tally) (bool, string) {
 	if k.lifeOf(t).connected >= t.last {
 		return true, "the broker is connected again"

@@ -203,7 +203,7 @@ var uncleanStop = &problemKind{
 	cause: "the run before was killed, crashed, or had too little time to stop",
 	next: "let the recovery finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
 		"out-of-memory killer; a service or a pod needs enough time to stop",
-	severity: model.SeverityWarning,
+	severity: model.SeverityWarning, outcome: recoveredSince,
 }
 
 // interruptedWork is what a thread logs when Kafka itself stops it. It comes before the failures that it looks like.

@@ -20,6 +20,7 @@ type problem struct {
 	example     string
 	evidence    string
 	effects     []string
+	fatal       bool // a broker has exited by it, or by one of its effects
 }
 
 type problemKey struct {
@@ -123,6 +124,7 @@ func (k *kafka) distinctProblems() []*problem {
 		}
 		p.add(t.subjects())
 		p.lines += t.lines
+		p.fatal = p.fatal || t.fatal || slices.ContainsFunc(effects[t], func(effect *tally) bool { return effect.fatal })
 		if t.last >= p.last {
 			p.last, p.evidence = t.last, evidence
 		}
@@ -133,9 +135,17 @@ func (k *kafka) distinctProblems() []*problem {
 		p.effects = titlesOf(following[p])
 	}
 	slices.SortStableFunc(list, func(a, b *problem) int {
-		return cmp.Or(cmp.Compare(a.status, b.status), cmp.Compare(rankOf(a.kind.severity), rankOf(b.kind.severity)))
+		return cmp.Or(cmp.Compare(a.status, b.status), cmp.Compare(a.rank(), b.rank()))
 	})
 	return list
+}
+
+// rank is lower for a worse problem.
+func (p *problem) rank() int {
+	if p.fatal {
+		return -1
+	}
+	return rankOf(p.kind.severity)
 }
 
 func rankOf(s model.Severity) int {
