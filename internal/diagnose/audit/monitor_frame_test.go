@@ -94,9 +94,10 @@ func TestOnlyANewcomerCanBeABrokerThatCameBack(t *testing.T) {
 // A lab that was reset has topics of the same names with other ids. They were not deleted and created again.
 func TestAResetForgetsTheClusterBefore(t *testing.T) {
 	tree, _ := grid(1)
+	addOffline(tree, "again", 1, 40) // without a state, its remedy would name its id
 	var m Monitor
 	look := func(resets int, id byte) string {
-		a := model.TopicAssignment{Version: 3, ID: model.Uuid{id}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}}}}
+		a := model.TopicAssignment{Version: 3, ID: model.Uuid{3, id}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}}}}
 		tree.Apply(&model.Znode{Path: model.TopicPath("again"), Data: model.EncodeTopic(a), Stat: model.Stat{Czxid: int64(id)}})
 		m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100, Resets: resets})
 		return concernsText(m.Try().Concerns)
