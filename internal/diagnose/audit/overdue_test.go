@@ -70,8 +70,8 @@ func TestADeletionThatHasBegunIsLaidToWhomTheEvidenceShows(t *testing.T) {
 		"the brokers are not asked": {func(*cluster) {}, rules.DeletionNotBlocked, "either for a broker", "ask the brokers"},
 		"one is in no ISR": {func(c *cluster) { c.lead("u", 2, 1, "2,1") },
 			rules.DeletionNotBlocked, "broker 3 is in sync with no other", "ask the brokers"},
-		"all have their logs": {func(c *cluster) { c.ask(1) }, rules.DeletionNotBlocked, "either for a broker", "see whether"},
-		"one has its log":     {func(c *cluster) { c.deletedOn(1, 2) }, rules.DeletionBlocked, "waits for broker 3", "see why broker 3"},
+		"all have their logs": {func(c *cluster) { c.ask(1) }, rules.DeletionNotBlocked, "either for a broker", "find the cause in the controller.log"},
+		"one has its log":     {func(c *cluster) { c.deletedOn(1, 2) }, rules.DeletionBlocked, "waits for broker 3", "find the cause in the controller.log"},
 		"none has a log":      {func(c *cluster) { c.deletedOn(1, 2, 3) }, rules.ControllerNotDraining, "has stopped working", "move the controller"},
 	} {
 		c := healthy()

@@ -100,20 +100,18 @@ func (c *Checker) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
 // reachDeleter is for a broker that answers kstate, and does not carry out the controller's request to delete a log.
 func (c *Checker) reachDeleter(id int32) []Plan {
 	controller := c.status().ID
-	plans := []Plan{look("see why broker %d does not delete its logs: look for failed connections to it in the controller.log of broker %d, "+
-		"and for a failed StopReplica request in its own state-change.log", id, controller)}
-	if id != controller {
-		words := fmt.Sprintf("repair the connection from the controller, broker %d, to broker %d", controller, id)
-		plans = append(plans, then(Plan{condition: "if connections fail"}, repairNetwork(words, controller, id)))
+	words := fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d", controller, id)
+	return []Plan{
+		then(c.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id)),
+		c.restart(id).adding(" if it hangs or has failed to delete, so that the controller repeats its request").withoutTrial(),
 	}
-	return append(plans, c.restart(id).adding(", so that the controller repeats its request").withoutTrial())
 }
 
 // findDeleter begins with the look that tells a broker's fault from the controller's.
 func (c *Checker) findDeleter() []Plan {
 	first := planOf(action{verb: model.ActionLook, words: "ask the brokers which of them still has logs to delete", command: kstate("audit --ask-brokers")})
 	if c.answers().Asked() {
-		first = look("see whether the controller.log of broker %d shows failed connections to a broker, or has stopped growing", c.status().ID)
+		first = c.findCauseAtController(c.anyAnswering(), "requests to a broker fail, or the controller has stopped")
 	}
 	move := then(Plan{condition: "if no broker holds up the deletion"}, moveController()).withoutTrial()
 	if c.isOwnController(c.status().ID) {
