@@ -20,8 +20,8 @@ var (
 	sampleBlock = regexp.MustCompile("(?s)<!-- sample: (\\S+) -->\n```console\n(.*?)```")
 	prompt      = regexp.MustCompile(`(?m)^\$ `)
 	labAddress  = regexp.MustCompile(`127\.0\.0\.1:\d+`)
-	// varying are the times, which differ by run and by time zone.
-	varying = regexp.MustCompile(`(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d`)
+	// varying are the times, which differ by run and by time zone, and the broker that answers first.
+	varying = regexp.MustCompile(`(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d|settings from broker \d+`)
 )
 
 // ellipsis ends a sample that shows only the first lines of the output.

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"kstate/engine"
 	"kstate/internal/ops/admin"
@@ -72,7 +73,11 @@ func (c *Control) showTakeover(p *model.Plan) error {
 	if more := len(p.Expect) - maxExpected; more > 0 {
 		short.Expect = append(p.Expect[:maxExpected:maxExpected], "and more: kstate failover lists them all")
 	}
-	for _, line := range short.Summary() {
+	lines := short.Summary()
+	if lists := slices.IndexFunc(lines, func(l model.PlanText) bool { return l.Kind == model.PlanHeading }); lists >= 0 {
+		lines = slices.Concat(lines[lists:], lines[:lists]) // the cluster and the warnings must not scroll away
+	}
+	for _, line := range lines {
 		c.opt.Say(line.Text)
 	}
 	if !c.headless { // the dashboard is about to cover these lines
