@@ -258,11 +258,12 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 	return outcome{command: c}
 }
 
-// commandLine is the remedy for a shell; empty unless it begins with kstate, and each step has a command.
+// commandLine is the remedy for a shell; empty unless it begins with kstate, and each step has a command. A look
+// that comes first decides whether the rest is done at all, so it is never chained with that.
 func (d *dashboard) commandLine(r *model.Remedy) string {
 	var lines []string
 	for _, a := range r.Actions() {
-		if r.Command == "" || a.Command == "" {
+		if r.Command == "" || a.Command == "" || a.Kind == model.ActionLook && a.Command != r.Command {
 			return ""
 		}
 		lines = append(lines, a.CommandLine(d.flags.of(d.frame)))
