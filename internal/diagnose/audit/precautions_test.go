@@ -189,8 +189,8 @@ func TestARemedyThatStopsABrokerAgreesWithCheck(t *testing.T) {
 			return a.Cluster.View().Partition(model.TP(strings.TrimSuffix(name, "-0"), 0)).IsOnline()
 		})
 		unnamed := keep(online, func(name string) bool { return !strings.Contains(warnings, name) })
-		// A partition without a leader that only this broker could lead loses nothing by its restart.
-		refuses := !o.Safe && (online != nil || len(o.Offline) == 0)
+		// A partition that has no leader now loses nothing by the restart, even if check names it.
+		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0)
 		if unnamed != nil || refuses != (warnings != "") {
 			t.Errorf("check says: %s\nthe remedy: %s", o.Reason, r.Text(""))
 		}
