@@ -157,7 +157,7 @@ func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
 
 func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
 	tree := treeFile(t, "20")
-	o := kstate(t, "why", "topic", "payments", "--tree", tree, "--override", "min.insync.replicas=2")
+	o := kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
 	o.check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
 
 	tree = treeFile(t, "67")
