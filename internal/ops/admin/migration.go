@@ -74,6 +74,7 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	}
 	if !clean {
 		d.note("afterwards, restart each broker without zookeeper.metadata.migration.enable and without the settings of the KRaft controllers")
+		d.note("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
 	}
 	return d.done()
 }
