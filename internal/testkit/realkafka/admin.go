@@ -28,7 +28,7 @@ const (
 func (c *Cluster) Client() *kgo.Client {
 	c.t.Helper()
 	if len(c.clients) == 0 {
-		cl, err := kgo.NewClient(kgo.SeedBrokers(c.addrs()...), kgo.ClientID("kstate-test"))
+		cl, err := kgo.NewClient(c.ClientOptions()...)
 		if err != nil {
 			c.t.Fatalf("make a Kafka client for %s: %v", c.Bootstrap(), err)
 		}

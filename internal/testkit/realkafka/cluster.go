@@ -36,6 +36,7 @@ type Options struct {
 	Hold       bool                        // don't start the brokers; the test calls StartBroker
 	Listener   string                      // a second listener as NAME://HOST:PORT, only for a single broker
 	Links      bool                        // clients use the listener CLIENT, and brokers INTERNAL, behind a Link
+	Login      bool                        // every listener asks for a User, and ACLs are enforced; not with Listener or Links
 	Debuggable bool                        // for HoldController
 	// AsInProduction starts the brokers with the options and log levels of Kafka's own
 	// start script, for measurements. Otherwise they start fast and log everything.
@@ -60,9 +61,8 @@ type Cluster struct {
 	links        map[int32]*Link
 	wrongAddress map[int32]string // see AdvertiseUnusedPort
 
-	modes   map[int32]Mode // of brokers that are not in ZooKeeper mode
-	quorum  *Quorum        // the newest; nil if there is none
-	quorums int
+	modes  map[int32]Mode // of brokers that are not in ZooKeeper mode
+	quorum *Quorum        // nil if there is none
 }
 
 // StartCluster starts ZooKeeper and the brokers, and waits until each broker knows all
@@ -151,7 +151,7 @@ func (c *Cluster) settings(id int32) map[string]string {
 	conf := map[string]string{
 		"broker.id":         strconv.Itoa(int(id)),
 		"zookeeper.connect": c.Connect(),
-		"listeners":         "PLAINTEXT://" + loopback(c.ports[id]),
+		"listeners":         c.protocol() + "://" + loopback(c.ports[id]),
 		"log.dirs":          c.DataDir(id),
 
 		"auto.create.topics.enable":      "false",
@@ -173,6 +173,7 @@ func (c *Cluster) settings(id int32) map[string]string {
 	maps.Copy(conf, c.opts.BrokerConf)
 	maps.Copy(conf, c.opts.OfBroker[id])
 	c.migrating(id, conf)
+	c.addLogin(conf)
 	return conf
 }
 

@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,7 +9,10 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
+	"sync"
 	"time"
 )
 
@@ -21,25 +25,23 @@ const (
 	KRaftMode     Mode = "kraft"
 )
 
-// ControllerID is the id of the KRaft controller.
-const ControllerID = 3000
+const controllerStartTimeout = 3 * time.Minute
 
-const controllerStartTimeout = time.Minute
-
-// Quorum is one KRaft controller beside a cluster that still has a ZooKeeper.
+// Quorum is three KRaft controllers beside a cluster that still has a ZooKeeper.
 type Quorum struct {
-	c    *Cluster
-	name string
-	port int
-	proc *process
+	c     *Cluster
+	ports map[int32]int
+	procs map[int32]*process // the latest process of each
 }
 
-// NewQuorum formats a KRaft controller for this cluster, starts it with the migration flag, and
-// waits until it has created /migration.
+// NewQuorum formats the controllers 3001 to 3003 for this cluster, starts them with the migration flag, and
+// waits until they have created /migration.
 func (c *Cluster) NewQuorum() *Quorum {
 	c.t.Helper()
-	c.quorums++
-	q := &Quorum{c: c, name: fmt.Sprintf("controller-%d", c.quorums), port: freePort(c.t)}
+	q := &Quorum{c: c, ports: map[int32]int{}, procs: map[int32]*process{}}
+	for id := int32(3001); id <= 3003; id++ {
+		q.ports[id] = freePort(c.t)
+	}
 	c.quorum = q
 	data, _, err := c.Conn.Get(c.Chroot + "/cluster/id")
 	var cluster struct{ ID string }
@@ -49,15 +51,18 @@ func (c *Cluster) NewQuorum() *Quorum {
 	if err != nil {
 		c.t.Fatalf("read the cluster's id: %v", err)
 	}
-	file := filepath.Join(c.work, q.name+"-format.properties")
-	if err := os.WriteFile(file, []byte(properties(q.settings(true))), 0o644); err != nil {
-		c.t.Fatalf("format %s: write its settings: %v", q.name, err)
+	var formatting sync.WaitGroup
+	failures := make([]error, len(q.ports))
+	for i, id := range q.IDs() {
+		args := []string{"format", "--cluster-id=" + cluster.ID, "--config", q.File(id)} // the id may begin with a minus
+		formatting.Go(func() { _, failures[i] = c.jars.Tool(c.t, "", "kafka.tools.StorageTool", args...) })
 	}
-	if _, err := c.jars.Tool(c.t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+cluster.ID, "--config", file); err != nil { // the id may begin with a minus
-		c.t.Fatalf("format %s: %v", q.name, err)
+	formatting.Wait()
+	if err := errors.Join(failures...); err != nil {
+		c.t.Fatalf("format the controllers: %v", err)
 	}
-	q.Start(true)
-	await(c.t, controllerStartTimeout, q.name+" to begin", []*process{q.proc}, func() error {
+	q.Start(true, q.IDs()...)
+	await(c.t, controllerStartTimeout, "the controllers to begin", slices.Collect(maps.Values(q.procs)), func() error {
 		there, _, err := c.Conn.Exists(c.Chroot + "/migration")
 		if err == nil && !there {
 			err = errors.New("there is no /migration yet")
@@ -67,30 +72,81 @@ func (c *Cluster) NewQuorum() *Quorum {
 	return q
 }
 
-func (q *Quorum) voters() string { return fmt.Sprintf("%d@%s", ControllerID, loopback(q.port)) }
+func controllerName(id int32) string { return fmt.Sprintf("controller-%d", id) }
 
-func (q *Quorum) settings(migrate bool) map[string]string {
-	conf := map[string]string{"process.roles": "controller", "node.id": strconv.Itoa(ControllerID), "controller.quorum.voters": q.voters(),
-		"controller.listener.names": "CONTROLLER", "listeners": "CONTROLLER://" + loopback(q.port),
-		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "log.dirs": filepath.Join(q.c.work, q.name)}
-	if migrate {
-		maps.Copy(conf, map[string]string{"zookeeper.metadata.migration.enable": "true", "zookeeper.connect": q.c.Connect(), "inter.broker.listener.name": "PLAINTEXT"})
+// IDs returns the ids of all controllers in ascending order.
+func (q *Quorum) IDs() []int32 { return slices.Sorted(maps.Keys(q.ports)) }
+
+// File writes the settings of a controller with the migration flag, and returns the name of the file.
+func (q *Quorum) File(id int32) string {
+	return WriteProperties(q.c.t, q.c.work, controllerName(id)+"-migrating.properties", q.settings(id, true))
+}
+
+// listenerSettings are those that the controllers and the brokers share.
+func (q *Quorum) listenerSettings() map[string]string {
+	var voters []string
+	for _, id := range q.IDs() {
+		voters = append(voters, fmt.Sprintf("%d@%s", id, loopback(q.ports[id])))
 	}
+	return map[string]string{"controller.quorum.voters": strings.Join(voters, ","), "controller.listener.names": "CONTROLLER",
+		"listener.security.protocol.map": fmt.Sprintf("%s:%[1]s,CONTROLLER:%[1]s", q.c.protocol())}
+}
+
+func (q *Quorum) settings(id int32, flag bool) map[string]string {
+	conf := q.listenerSettings()
+	maps.Copy(conf, map[string]string{
+		"process.roles": "controller",
+		"node.id":       strconv.Itoa(int(id)),
+		"listeners":     "CONTROLLER://" + loopback(q.ports[id]),
+		"log.dirs":      filepath.Join(q.c.work, controllerName(id)),
+
+		"auto.leader.rebalance.enable":          "false",
+		"controller.quorum.election.timeout.ms": "3000",
+		"controller.quorum.fetch.timeout.ms":    "5000",
+	})
+	if flag {
+		maps.Copy(conf, map[string]string{
+			"zookeeper.metadata.migration.enable": "true",
+			"zookeeper.connect":                   q.c.Connect(),
+			"inter.broker.listener.name":          q.c.protocol(),
+			"controller.quorum.fetch.timeout.ms":  "10000", // so that one without the flag misses a leader first, and wins
+		})
+	}
+	q.c.addLogin(conf)
 	return conf
 }
 
-// Start starts the controller, and waits until it listens. Without migrate, that finalizes the
-// migration.
-func (q *Quorum) Start(migrate bool) {
+// Start starts controllers with or without the migration flag, and waits until they listen. The first that
+// becomes active without it finalizes the migration.
+func (q *Quorum) Start(flag bool, ids ...int32) {
 	q.c.t.Helper()
-	q.proc = launchJava(q.c.t, q.c.jars, q.name, q.c.work, q.c.opts.Heap, "kafka.Kafka", q.settings(migrate), false)
-	await(q.c.t, controllerStartTimeout, q.name, []*process{q.proc}, func() error { return listens(loopback(q.port)) })
+	for _, id := range ids {
+		q.procs[id] = launchJava(q.c.t, q.c.jars, controllerName(id), q.c.work, "250m", "kafka.Kafka", q.settings(id, flag), false)
+	}
+	for _, id := range ids {
+		await(q.c.t, controllerStartTimeout, controllerName(id), []*process{q.procs[id]}, func() error { return listens(loopback(q.ports[id])) })
+	}
 }
 
-// Stop ends the controller.
-func (q *Quorum) Stop() { q.c.t.Helper(); q.proc.stop(q.c.t, sigTerm) }
+// Kill kills controllers (SIGKILL).
+func (q *Quorum) Kill(ids ...int32) {
+	q.c.t.Helper()
+	for _, id := range ids {
+		q.procs[id].stop(q.c.t, sigKill)
+	}
+}
 
-// Restart ends a broker, and starts it in this mode, with the newest quorum. It returns before the
+// Finalized tells whether a controller has logged that it has finalized the migration.
+func (q *Quorum) Finalized() bool {
+	for _, p := range q.procs {
+		if log, _ := os.ReadFile(p.log); bytes.Contains(log, []byte("Completing the ZK migration")) { // it may not have logged yet
+			return true
+		}
+	}
+	return false
+}
+
+// Restart ends a broker, and starts it in this mode. It returns before the
 // broker is ready.
 func (c *Cluster) Restart(id int32, mode Mode) {
 	c.t.Helper()
@@ -105,8 +161,7 @@ func (c *Cluster) migrating(id int32, conf map[string]string) {
 	if mode == ZooKeeperMode {
 		return
 	}
-	maps.Copy(conf, map[string]string{"controller.quorum.voters": c.quorum.voters(), "controller.listener.names": "CONTROLLER",
-		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"})
+	maps.Copy(conf, c.quorum.listenerSettings())
 	if mode == HybridMode {
 		conf["zookeeper.metadata.migration.enable"] = "true"
 		return
@@ -123,4 +178,22 @@ func listens(address string) error {
 		return err
 	}
 	return conn.Close()
+}
+
+// AwaitListening waits until a broker in any mode accepts connections.
+func (c *Cluster) AwaitListening(id int32) {
+	c.t.Helper()
+	await(c.t, controllerStartTimeout, brokerName(id), []*process{c.procs[id]}, func() error { return listens(loopback(c.ports[id])) })
+}
+
+// AwaitLog waits until a running broker has logged a text.
+func (c *Cluster) AwaitLog(id int32, text string) {
+	c.t.Helper()
+	await(c.t, controllerStartTimeout, brokerName(id)+" to log "+text, []*process{c.procs[id]}, func() error {
+		log, err := os.ReadFile(c.procs[id].log)
+		if err == nil && !bytes.Contains(log, []byte(text)) {
+			err = errors.New("it has not")
+		}
+		return err
+	})
 }
