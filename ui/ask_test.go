@@ -91,5 +91,8 @@ func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	const objection = `.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
 	o.play("9|'1|enter|~Make broker 1 the leader" + objection)
-	o.play("esc|W|~elects 2 of 2") // Kafka's balancer has no objection
+	o.play("esc|W|~should lead 2 more")
+	if broker := o.frame.Explanation.Balance[0]; len(broker.Elects) != 2 {
+		t.Errorf("Kafka's balancer has no objection to a flapping broker: %+v", broker)
+	}
 }

@@ -43,7 +43,7 @@ func (l *deletionLog) update(h model.HistoryView) {
 func (l *deletionLog) note(r *model.Record, n int) {
 	switch s := r.Step.(type) {
 	case *model.Begin:
-		l.event, l.eventAt = r.EventSeq, n
+		l.event, l.eventAt = s.Event.Seq, n
 	case *model.Mark:
 		l.noteMark(s, r, n)
 	case *model.MovePartition:

@@ -67,11 +67,10 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 	if r.Step == nil || r.Aside != 0 {
 		return
 	}
-	if r.EventSeq != l.event {
+	if begin, ok := r.Step.(*model.Begin); ok { // its record is made before the event runs, and lacks that number
+		l.event, l.cause, l.eventFirst = begin.Event.Seq, begin.Event.Event, n
+	} else if r.EventSeq != l.event {
 		l.event, l.cause, l.eventFirst = r.EventSeq, nil, n
-	}
-	if begin, ok := r.Step.(*model.Begin); ok {
-		l.cause, l.eventFirst = begin.Event.Event, n
 	}
 	e := l.newest()
 	if e != nil {
