@@ -39,17 +39,20 @@ func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
 	}
 }
 
-// electionCause names the event of an election, and the time of one that is over.
+// electionCause names the event of an election, after the time of one that is over.
 func (d *dashboard) electionCause(e *story.Election) string {
 	var parts []string
-	f := d.frame
-	if e.Cause != nil {
-		parts = append(parts, eventTitle(episodeAt(f, e.EventFirst, e.Cause)))
+	if e.Ended(d.frame) {
+		parts = append(parts, d.clock(e.At))
 	}
-	if e.Ended(f) {
-		parts = append(parts, "at "+d.clock(e.At))
+	switch e.Cause.(type) {
+	case nil:
+	case *model.OperatorElection: // its title would repeat the strategy
+		parts = append(parts, "on request")
+	default:
+		parts = append(parts, eventTitle(episodeAt(d.frame, e.EventFirst, e.Cause)))
 	}
-	return strings.Join(parts, ", ")
+	return strings.Join(parts, " ")
 }
 
 func electionStages(f *model.Frame, e *story.Election) line {

@@ -136,7 +136,7 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Election of orders-0 (offline) ─ broker 3 went down, at ")
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Election of orders-0 (offline) ─ 18:36:04 broker 3 went down")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
 	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election of") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
@@ -175,7 +175,7 @@ func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
 		if got := epoch(); got != int32(i) {
 			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
 		}
-		o.play("right|~election, at \\d.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
+		o.play("right|~\\d on request.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
 		if got := epoch(); got != int32(i+1) {
 			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
 		}
