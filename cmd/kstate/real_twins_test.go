@@ -21,8 +21,9 @@ var twinBrokers = []int32{101, 102, 103, 104}
 
 // transitionTail collects the transitions of one step from a state-change log.
 type transitionTail struct {
-	log  *realkafka.TransitionLog
-	seen []realkafka.Transition
+	log    *realkafka.TransitionLog
+	seen   []realkafka.Transition
+	states map[string]string // of each partition and replica, after its last transition
 }
 
 // read returns those that pass a filter, sorted and without duplicates.
@@ -32,6 +33,12 @@ func (tail *transitionTail) read(t *testing.T, keep func(realkafka.Transition) b
 		t.Fatal(err)
 	}
 	tail.seen = append(tail.seen, more...)
+	if tail.states == nil {
+		tail.states = map[string]string{}
+	}
+	for _, transition := range more {
+		tail.states[transition.Subject] = transition.To
+	}
 	for _, transition := range tail.seen {
 		if keep(transition) {
 			texts = append(texts, transition.String())
@@ -78,6 +85,19 @@ func (w *controllerTwin) facts() []string {
 	return facts
 }
 
+// onlineWhileDown are the replicas that were assigned to a broker while it was down. Kafka's controller has them as
+// OnlineReplica, which no znode shows: an observer that has started again from the tree takes them for offline.
+func (w *controllerTwin) onlineWhileDown() map[string]bool {
+	up, replicas := w.snapshot().Brokers, map[string]bool{}
+	for subject, state := range w.transitions.states {
+		_, broker, _ := strings.Cut(subject, "@")
+		if state == model.OnlineReplica.String() && !slices.Contains(up, broker) {
+			replicas[subject] = true
+		}
+	}
+	return replicas
+}
+
 func (w *controllerTwin) beginStep() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -103,11 +123,10 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 }
 
 // Random operations in lockstep under Kafka's controller and kstate's must lead to the same znodes, requests and
-// transitions. An observer of Kafka's controller infers, so it may differ in a few steps, but not in how a replica ends.
+// transitions. An observer of Kafka's controller infers, and may differ only about the replicas of onlineWhileDown.
 func TestRealControlInLockstepWithKafka(t *testing.T) {
 	const seeds, steps = 3, 40
 	jars := realkafka.Require(t, "3.9.2")
-	misobserved := 0
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 1, Hold: true,
@@ -119,51 +138,43 @@ func TestRealControlInLockstepWithKafka(t *testing.T) {
 			kafka := newControllerTwin(t, c, c.Chroot, c.LogPath(1))
 			ours := newControllerTwin(t, c, "/twin", log)
 			observer := observeTransitions(t, c.Connect())
-			compareTwins(t, kafka, ours, observer)
+			compareTwins(t, kafka, ours, observer, nil)
 			r := rand.New(rand.NewPCG(seed, 0))
 			for step := range steps {
 				op := drawTwinOperation(r, kafka.snapshot(), step)
 				t.Logf("step %d: %s", step, op.name)
 				observer.seen = nil
+				unknowable := kafka.onlineWhileDown()
 				for _, twin := range []*controllerTwin{kafka, ours} {
 					twin.beginStep()
 					op.do(twin.stagehand)
 				}
-				if !compareTwins(t, kafka, ours, observer) {
-					misobserved++
-				}
+				compareTwins(t, kafka, ours, observer, unknowable)
 			}
 		})
 	}
-	if misobserved*20 > seeds*steps {
-		t.Errorf("the observer differs in %d of %d steps", misobserved, seeds*steps)
-	}
 }
 
-// compareTwins waits until both agree and rest, and tells whether the observer agrees too.
-func compareTwins(t *testing.T, kafka, ours *controllerTwin, observer *transitionTail) (observed bool) {
-	const rest, observerTimeout = 400 * time.Millisecond, 12 * time.Second
-	var want, did, inferred []string
+// compareTwins waits until both agree and rest, and until the observer agrees on all but the unknowable replicas.
+func compareTwins(t *testing.T, kafka, ours *controllerTwin, observer *transitionTail, unknowable map[string]bool) {
+	const rest = 400 * time.Millisecond
+	knowable := func(x realkafka.Transition) bool { return changesState(x) && !unknowable[x.Subject] }
+	var want []string
 	for start := time.Now(); ; {
 		time.Sleep(rest)
 		before := want
 		want = kafka.facts()
 		got := ours.facts()
-		did = kafka.transitions.read(t, changesState)
-		inferred = observer.read(t, changesState)
-		observed = slices.Equal(did, inferred)
-		if slices.Equal(want, got) && slices.Equal(want, before) && (observed || time.Since(start) > observerTimeout) {
+		did, inferred := kafka.transitions.read(t, knowable), observer.read(t, knowable)
+		if slices.Equal(want, got) && slices.Equal(want, before) && slices.Equal(did, inferred) {
 			break
 		}
 		if time.Since(start) > testTimeout {
-			t.Fatalf("only Kafka: %q\nonly kstate: %q", only(want, got), only(got, want))
+			t.Fatalf("Kafka, not kstate: %q\nkstate, not Kafka: %q\nKafka, not the observer: %q\nthe observer, not Kafka: %q",
+				only(want, got), only(got, want), only(did, inferred), only(inferred, did))
 		}
 	}
-	if !observed {
-		t.Logf("only Kafka: %q\nonly the observer: %q", only(did, inferred), only(inferred, did))
-	}
-	if invented := only(observer.read(t, endsReplica), did); len(invented) > 0 {
+	if invented := only(observer.read(t, endsReplica), kafka.transitions.read(t, changesState)); len(invented) > 0 {
 		t.Errorf("the observer cuts a deletion short: %q", invented)
 	}
-	return observed
 }
