@@ -36,7 +36,9 @@ func (e *explainer) topic(name string) opening {
 		}
 		return noSuchSubject
 	}
-	e.Facts = append(e.Facts, e.markerEvidence(name))
+	request := e.markerEvidence(name)
+	request.Background = request.Missing && !queued
+	e.Facts = append(e.Facts, request)
 	switch {
 	case !marker.Exists && !queued && marker.Err != "":
 		e.State = notKnown
@@ -73,7 +75,7 @@ func (e *explainer) topicFact(name string) {
 	if t := e.view.Topic(name); t != nil {
 		n = t.PartitionCount()
 	}
-	e.Facts = append(e.Facts, e.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
+	e.addBackground(e.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
 }
 
 func (c *Checker) unreadableTopic(name string) string {
@@ -154,7 +156,7 @@ func (c *Checker) staleMarkerCause(name string) model.Cause {
 // deletion explains a topic that is to be deleted.
 func (e *explainer) deletion(name string) opening {
 	e.topicFact(name)
-	e.Facts = append(e.Facts, e.controllerEvidence())
+	e.addBackground(e.controllerEvidence())
 	if why := e.unreadableTopic(name); why != "" {
 		e.Causes = append(e.Causes, e.unparsable(name, why))
 	}

@@ -17,9 +17,6 @@ import (
 func (e *explainer) notDeleting(name string) opening {
 	e.State = NotDeleting
 	e.topicFact(name)
-	for i := range e.Facts { // that it exists, and that no deletion is pending
-		e.Facts[i].Background = true
-	}
 	afterword := e.noteCreation(name)
 	if e.flaggedOff() {
 		e.Facts = append(e.Facts, e.flagEvidence())
