@@ -111,9 +111,12 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess,
 	},
 	{
-		logged: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
-		title:  "the TLS handshake of {broker} with {peer} failed",
-		cause:  "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
+		logged: []string{
+			"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException",
+			"Failed to process post-handshake messages", // with TLS 1.3, the refusal of a client's certificate arrives only then
+		},
+		title: "the TLS handshake of {broker} with {peer} failed",
+		cause: "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
 		next: "check the dates and the issuers in both keystores (keytool -list -v), and read the other broker's server.log: " +
 			"the end that refuses a certificate knows why",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,

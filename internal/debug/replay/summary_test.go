@@ -258,3 +258,9 @@ func TestARefusedFollowerNamesTheCause(t *testing.T) {
 		says(t, name, summaryOf(realLogs(name)...), append([]string{"1 problem to act on", "To act on:"}, want...)...)
 	}
 }
+
+func TestACertificateThatIsRefusedAfterTheHandshakeIsNoWrongPassword(t *testing.T) {
+	const line = "ERROR [ReplicaFetcher replicaId=3, leaderId=2, fetcherId=0] Connection to node 2 (/127.0.0.1:25012) failed authentication " +
+		"due to: Failed to process post-handshake messages (org.apache.kafka.clients.NetworkClient)"
+	says(t, "the summary", summaryOf(during(0, 20, line)), "To act on", "TLS handshake", "a certificate has expired", "!password")
+}
