@@ -1,6 +1,9 @@
 package migrate
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Urgent tells whether the danger strikes now, or may at any moment.
 func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
@@ -43,7 +46,7 @@ func (st *Status) Next() string {
 		return st.nextInDualWrite()
 	case Finalized:
 		if flagged := st.Controllers.where(Controller.hasFlag); len(flagged) > 0 {
-			return "restart " + flagged.String() + " without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off"
+			return cmp.Or(st.completeQuorum(), "restart "+flagged.String()+" without the migration flag and zookeeper.connect, one at a time. Then switch ZooKeeper off")
 		}
 		return "switch ZooKeeper off"
 	}
@@ -52,12 +55,10 @@ func (st *Status) Next() string {
 
 func (st *Status) nextInDualWrite() string {
 	old := st.Brokers(ZooKeeperMode, HybridMode)
-	silent := st.Controllers.where(Controller.silent)
 	flagless := st.Controllers.where(Controller.lacksFlag)
-	reachesSome := st.Controllers.has(func(c Controller) bool { return c.Contact != NoAnswer }) // else this host has no route to them
 	switch {
-	case len(silent) > 0 && reachesSome:
-		return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
+	case st.completeQuorum() != "":
+		return st.completeQuorum()
 	case len(st.Brokers(Down)) > 0:
 		return "start " + naming(st.Brokers(Down))
 	case len(old) > 0:
@@ -69,6 +70,16 @@ func (st *Status) nextInDualWrite() string {
 			flagless.String() + " may be after the next failover"
 	}
 	return "finalize it: restart the KRaft controllers without the migration flag, one at a time. The way back can end with the first restart"
+}
+
+// completeQuorum is what to do before any restart while a controller seems to be down, or empty.
+func (st *Status) completeQuorum() string {
+	silent := st.Controllers.where(Controller.silent)
+	reachesSome := st.Controllers.has(func(c Controller) bool { return c.Contact != NoAnswer }) // else this host has no route to them
+	if len(silent) == 0 || !reachesSome {
+		return ""
+	}
+	return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
 }
 
 // restoreQuorum is what to do if no controller is active.

@@ -189,6 +189,9 @@ func TestEveryQuorumOfThree(t *testing.T) {
 		if id == unknownID && w.brokers == KRaftMode && w.count(down) < 3 {
 			must(!*st.Back.Safe, "a broker that is restarted without an active controller stays down")
 		}
+		if w.count(down) > 0 && len(st.Problems()) == 0 {
+			must(!strings.HasPrefix(st.Next(), "restart"), "with a controller down, the next restart may cost the quorum")
+		}
 		lost := id == unknownID && w.count(follower) > 0
 		must(slices.Contains(st.Problems(), QuorumLost) == lost, "a lost quorum is a problem, if a controller says so")
 		if lost {
