@@ -149,6 +149,18 @@ func (t valueType) normalize(text string) string {
 	return text
 }
 
+// expects says what Kafka wants in place of a value that it refuses, or is empty. Kafka: ConfigDef.parseType.
+func (t valueType) expects(value string) string {
+	_, err := strconv.ParseInt(value, 10, 64)
+	switch {
+	case t == boolValue && value != "true" && value != "false":
+		return "true or false"
+	case t == numberValue && err != nil:
+		return "a number"
+	}
+	return ""
+}
+
 // principals splits a list of users, and sorts it.
 func principals(text string) (out []string) {
 	for name := range strings.SplitSeq(text, ";") {

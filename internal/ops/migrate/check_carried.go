@@ -22,6 +22,7 @@ func (c *checker) carriedOver(list []Process) {
 	today := brokersOfToday(list)
 	for i := range list {
 		p := &list[i]
+		c.refusedValues(p)
 		c.authorizer(p, today)
 		c.ownSuperUsers(p, today)
 		for k := range carriedSettings {
@@ -35,6 +36,18 @@ func (c *checker) carriedOver(list []Process) {
 		c.notChecked("whether the KRaft nodes have the settings that the brokers enforce today. Give a broker's present file with --properties, or --bootstrap-server")
 	case !slices.ContainsFunc(list, func(p Process) bool { return p.isController() }):
 		c.controllersNeed(today)
+	}
+}
+
+// refusedValues finds values with which Kafka does not start, such as a number with a comment behind it.
+func (c *checker) refusedValues(p *Process) {
+	for i := range carriedSettings {
+		s := &carriedSettings[i]
+		value, known := s.valueIn(p)
+		expected := s.typ.expects(value)
+		if p.Secrets && known && expected != "" && s.name != allowEveryoneSetting { // the authorizer parses that one
+			c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("%s is %q, not %s", s.name, value, expected)).Setting = s.name
+		}
 	}
 }
 
@@ -75,6 +88,8 @@ func (c *checker) authorizer(p *Process, today []*Process) {
 		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting)
 	case class != "" && !enforced && len(today) > 0:
 		c.differs(carriedNamed(authorizerSetting), p, class, "")
+	case class != "" && class != standardAuthorizer && !slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() == class }):
+		c.add("custom-authorizer", p.Name).because(class) // or a misspelled one
 	}
 }
 
@@ -99,7 +114,7 @@ func (c *checker) ownSuperUsers(p *Process, today []*Process) {
 func valuesOf(s *carried, brokers []*Process) (values []string, unknown *Process) {
 	for _, b := range brokers {
 		switch value, known := s.valueIn(b); {
-		case !s.mattersTo(b):
+		case !s.mattersTo(b), known && s.typ.expects(value) != "":
 		case !known:
 			unknown = b
 		case !slices.Contains(values, value):
