@@ -201,7 +201,7 @@ var exitProblems = []*problemKind{
 var uncleanStop = &problemKind{
 	title: "{broker} had to recover logs after an unclean shutdown",
 	cause: "the run before was killed, crashed, or had too little time to stop",
-	next: "let the recovery finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
+	next: "if the recovery still runs, let it finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
 		"out-of-memory killer; a service or a pod needs enough time to stop",
 	severity: model.SeverityWarning, outcome: recoveredSince,
 }

@@ -208,7 +208,7 @@ func (k *kafka) verdict(problems []*problem, endings []model.SummaryEntry) model
 	switch {
 	case counts[needsAction] > 0:
 	case len(endings) > 0 && endings[0].Severity != model.SeverityInfo:
-		text += ", but a broker is not running"
+		text += ", but a broker is not serving when its log ends"
 	case counts[mayPass] > 0:
 		text += ", unless what is logged at the end goes on"
 	}
