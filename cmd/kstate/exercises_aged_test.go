@@ -95,6 +95,9 @@ func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 			}
 			x.ask(5*patience.StuckAfter, "observe --headless") // it can't ask the brokers
 			asking.Wait()
+			if name == "deletion-silent-broker" {
+				x.awaitWords("why broker 2 --ask-brokers", "the deletion of orders waits for it")
+			}
 		})
 	}
 }
@@ -122,6 +125,20 @@ func (x agedExercise) ask(limit time.Duration, line string) output {
 		x.t.Errorf("%s relies on a controller that is held:\n%s", line, said)
 	}
 	return output{code, out.String(), errs.String()}
+}
+
+// awaitWords asks until the answer has the words, and holds that it fails.
+func (x agedExercise) awaitWords(line, words string) {
+	for deadline := time.Now().Add(testTimeout); ; {
+		o := x.ask(testTimeout, line)
+		if o.code != exitOK && strings.Contains(o.out, words) {
+			return
+		}
+		if time.Now().After(deadline) {
+			x.t.Errorf("%s exits with %d, and must say %q:\n%s", line, o.code, words, o.out)
+			return
+		}
+	}
 }
 
 // audit asks until the answer is right: on a slow machine, a broker may seem silent for a moment.

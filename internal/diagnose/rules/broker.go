@@ -72,6 +72,9 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 
 // holdsDeletion tells whether the deletion of a queued topic waits for a broker.
 func (c *Checker) holdsDeletion(topic string, id int32) bool {
+	if c.deletionTask(topic).Status == state.Blocked && slices.Contains(c.znodes.DeletionWaitsFor(topic), id) {
+		return true
+	}
 	for n, p := range c.view.Topic(topic).Partitions() {
 		r, _ := p.Replica(id)
 		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {

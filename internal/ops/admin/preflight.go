@@ -273,7 +273,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		case wrote(p, model.OpCreate, marker):
 			p.Expect = append(p.Expect, "nothing blocks the deletion")
 		case wrote(p, model.OpDelete, marker):
-			p.warnOf(lossOfRecords, "nothing blocks the deletion of %s: it may finish before you cancel it", topic)
+			p.warnOf(lossOfRecords, "nothing in ZooKeeper blocks the deletion of %s: it may finish before you cancel it", topic)
 		default:
 			p.warnOf(lossOfRecords, "a blocked deletion resumes: %s is deleted", topic)
 		}
