@@ -127,9 +127,6 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	self := c.outside.Self()
 	status, _ := c.journal.Status()
 	c.opt.Say(fmt.Sprintf("id %d, listening on %s", c.id, endpoints(self)))
-	if open := c.outside.Unprotected(); len(open) > 0 {
-		c.opt.Say(fmt.Sprintf("anyone who can reach %s can create, change and delete topics: there is no authentication and no authorization (docs/control-security.md)", strings.Join(open, ", ")))
-	}
 	c.opt.Say("recording to " + status.Path)
 	var znodes *mirror // only a screen needs it
 	if !c.headless {

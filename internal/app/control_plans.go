@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"kstate/engine"
@@ -66,6 +67,10 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 	z, _ := (&znodeReader{e.admin.Conn}).get(model.BrokerConfigPath(e.id), model.BrokerDefaultConfigPath()) // prepare has read them
 	if value, path := model.FindSetting(model.UncleanSetting, "", e.id, func(path string) []byte { return z[path].Data }); path != "" {
 		notes = append(notes, "the dynamic setting in "+path+" wins: "+model.UncleanSetting+"="+value)
+	}
+	if open := e.outside.Unprotected(); len(open) > 0 {
+		notes = append(notes, "anyone who can reach "+strings.Join(open, ", ")+" can create, change and delete topics: "+
+			"there is no authentication and no authorization (docs/control-security.md)")
 	}
 	survey := e.freshSurvey(e.admin.Ctx)
 	warnings = slices.Concat(survey.warnings(e.outside.Self()), e.outside.ListenerWarnings(), known.warnings)
