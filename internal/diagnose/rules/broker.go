@@ -278,6 +278,9 @@ func (e *explainer) addStartCheck() {
 // addNewIDs names the brokers that may be one which the subject waits for, back with another id.
 func (e *explainer) addNewIDs() {
 	awaited := func(id int32) bool {
+		if e.Subject.Kind == model.TopicSubject && hasReplicaOn(e.view.Topic(e.Subject.Topic), id) {
+			return true
+		}
 		return slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return slices.Contains(x.BlockedBy, because(id)) })
 	}
 	for _, f := range e.clusterFindings() {
