@@ -142,7 +142,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter", "y")
 			check("add partitions", online(12, 27))
 			p.asked("V", "Elect leaders")
-			p.await(testTimeout, "the preview", holding("[preferred", "will change"))
+			p.await(testTimeout, "the preview", holding("preferred]", "will change"))
 			p.keys("y")
 			p.await(testTimeout, "the election", holding("1 leader changed: broker 3 now leads orders-2"))
 			p.leaveDialogs()

@@ -135,7 +135,7 @@ func TestWhatPeopleType(t *testing.T) {
 	}{
 		{"", "why partition -x:0", exitOK, "-x-0 is online", ""},
 		{"", "why replica --topic=-x --partition 0 --broker 2", exitOK, "of -x-0 on broker 2", ""},
-		{"", "why topic -x", exitOK, "kstate why partition --topic=-x --partition 0", ""},
+		{"", "why topic -x", exitOK, "-x-0 is led by broker 1", ""},
 		{"", "why partition --topic jobs", exitUsage, "", "Give one TOPIC-PARTITION, or --topic and --partition"},
 		{"", "why topic jobs -json", exitUsage, "", "did you mean --json?"},
 		{"", "topics --topic jobs,Rest --describe", exitOK, "Topic: jobs", "no topic matches --topic Rest; did you mean rest?"},

@@ -21,7 +21,7 @@ var unstagedRepairs = map[string]string{
 }
 
 // editingActions are the names in package rules by which a remedy edits a znode, a setting or an ACL.
-var editingActions = []string{"write", "rewrite", "remove", "removeItsZnode", "alterConfig", "configure", "configureAll", "unconfigure", "setACL"}
+var editingActions = []string{"write", "writeWithGaps", "rewrite", "remove", "removeItsZnode", "alterConfig", "configure", "configureAll", "unconfigure", "setACL"}
 
 // editFinder collects the functions, and the kinds of rules, that use one of the editingActions.
 type editFinder struct {

@@ -13,7 +13,7 @@ func TestAScenarioInATerminal(t *testing.T) {
 		p := openPane(t, size[0], size[1], "lab", "badversion-race")
 		p.home()
 		p.await(testTimeout, "the situation", func(text string) bool {
-			return holding("Goal: ", "next: Write /brokers/topics/orders")(text) && !strings.Contains(text, "Setting up")
+			return holding("Goal: ", "next: Elect broker 2 for orders-0")(text) && !strings.Contains(text, "Setting up")
 		})
 		p.asked("H", "Scenario badversion-race", "h")
 		p.await(testTimeout, "a hint", holding("Hint: Inject a fault"))
