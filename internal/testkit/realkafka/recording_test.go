@@ -43,7 +43,7 @@ func TestRecordingKeepsEveryField(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, got := plain(t, file), plain(t, ours)
+		want, got := untyped(t, file), untyped(t, ours)
 		for i := range want {
 			if !reflect.DeepEqual(want[i], got[i]) {
 				t.Errorf("Kafka %s, step %d: read and written again it is\n%v\nnot\n%v", v, i, got[i], want[i])
@@ -52,9 +52,9 @@ func TestRecordingKeepsEveryField(t *testing.T) {
 	}
 }
 
-// plain decodes a recording without our types. It leaves out empty lists of a
+// untyped decodes a recording without our types. It leaves out empty lists of a
 // reassignment, because a topic znode may or may not contain them.
-func plain(t *testing.T, data []byte) []map[string]any {
+func untyped(t *testing.T, data []byte) []map[string]any {
 	t.Helper()
 	var steps []map[string]any
 	if err := json.Unmarshal(data, &steps); err != nil {
