@@ -20,3 +20,15 @@ func TestReadZnodes(t *testing.T) {
 		t.Errorf("nothing to read: %+v, %v", z, err)
 	}
 }
+
+func TestATopicThatBeginsWithADashIsNoFlag(t *testing.T) {
+	for want, subject := range map[string]Subject{
+		"partition x-0":                      PartitionAsSubject(TP("x", 0)),
+		"partition --topic=-x --partition 0": PartitionAsSubject(TP("-x", 0)),
+		"topic --topic=-x":                   {Kind: TopicSubject, Topic: "-x"},
+	} {
+		if got := subject.Arguments(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
