@@ -86,7 +86,10 @@ func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	o, _ := openScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2;1,2\nstart:\n wait idle\n")
 	o.play("~Nothing is wrong")
 	for range 3 {
-		o.play("K|ctrl+u|'1|y|~1 broker down|S|ctrl+u|'1|y|~0 under-replicated")
+		o.play("K|ctrl+u|'1|y|~1 broker down")
+		o.until("that the lab has killed it", func() bool { return !isUp(brokerOf(o.frame, 1)) })
+		o.play("S|ctrl+u|'1|y|~0 under-replicated")
+		o.until("that the lab runs it", func() bool { return isUp(brokerOf(o.frame, 1)) })
 	}
 	const objection = `.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
