@@ -75,6 +75,8 @@ func (c Config) json() configJSON {
 func (c Config) ProtocolName() string {
 	v, known := c.Settings.Lookup(config.Protocol)
 	switch {
+	case !known && c.Inferred.Protocol == model.IBP_3_2_IV0.String():
+		return model.LatestIBP.String() // readers would take the other name for a fact, and can infer it from /feature
 	case !known:
 		return c.Inferred.Protocol
 	case isGuess(v.Text):

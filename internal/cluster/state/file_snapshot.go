@@ -47,9 +47,12 @@ func (b *treeBuilder) add(z *Znode) error {
 func (b *treeBuilder) snapshot(f *File) *Snapshot {
 	b.defaultACL.Entries = permissions(f.DefaultACL)
 	s := SnapshotAt(b.whole, f.Chroot)
-	release := s.Config.Inferred.Release
+	inferred := s.Config.Inferred
 	s.Config, s.defaultACL, s.readErrors = f.Config, b.defaultACL, b.readErrors
-	s.Config.Inferred.Release, s.Brokers = release, f.Brokers
+	s.Config.Inferred.Release, s.Brokers = inferred.Release, f.Brokers
+	if f.Config.Inferred.Protocol == model.LatestIBP.String() && inferred.Protocol == model.IBP_3_2_IV0.String() {
+		s.Config.Inferred.Protocol = inferred.Protocol // ProtocolName has no name for this guess
+	}
 	s.Changing = slices.Sorted(slices.Values(f.Changing))
 	if f.Config.Pasted() { // kstate has chosen the formats of its znodes
 		s.Config.Inferred.Release = model.Release{}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -75,4 +76,19 @@ func TestAGuessedProtocolStaysAGuess(t *testing.T) {
 			text = again.String()
 		}
 	}
+}
+
+func TestAGuessFromTheFeatureZnodeSurvivesAnExport(t *testing.T) {
+	tree := znodes.New()
+	tree.Make(model.FeaturePath).Data = []byte(`{"version":1,"features":{},"status":1}`)
+	var file bytes.Buffer
+	if err := Write(&file, SnapshotAt(tree, "").File()); err != nil {
+		t.Fatal(err)
+	}
+	read, err := ReadSnapshot(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	equal(t, "the guess", read.Config.Inferred.Protocol, model.IBP_3_2_IV0.String())
+	equal(t, "what is known", read.Config.Settings.Protocol(), model.NoIBP)
 }
