@@ -186,7 +186,7 @@ func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32
 	}
 	r, err := c.AskAt(ctx, address, fetchLog(0, logPosition{})) // the refusal of the old epoch names the leader
 	if err != nil {
-		return unknownID, fmt.Errorf("Fetch: %w", err)
+		return unknownID, fmt.Errorf("request Fetch: %w", err)
 	}
 	answer := r.(*kmsg.FetchResponse)
 	if answer.ErrorCode != 0 || len(answer.Topics) == 0 || len(answer.Topics[0].Partitions) == 0 {
