@@ -114,8 +114,22 @@ func (d *dashboard) destroysData() bool {
 		return false
 	}
 	last := f.Edges.LastReplica
-	unsent := f.Open != nil && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
+	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
 	return unsent || d.stepper.size == model.EventGrain && eventDeletes(f)
+}
+
+// mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is
+// then that of an earlier batch, whose requests have been sent.
+func mayEndDeletionBatch(s model.Step) bool {
+	switch s := s.(type) {
+	case *model.Call, *model.Elect, *model.MovePartition:
+		return false
+	case *model.MoveReplica:
+		return s.To == model.ReplicaDeletionStarted
+	case *model.Send:
+		return s.Request.Kind() == model.StopReplicaKind
+	}
+	return true
 }
 
 // eventDeletes tells whether the rest of an event carries out a deletion that was just requested.
