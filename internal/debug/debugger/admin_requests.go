@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// operatorAsk is set in the numbers of requests that the operator makes here. Those of a
+// operatorRequestBit is set in the numbers of requests that the operator makes here. Those of a
 // listener are never so high.
-const operatorAsk = 1 << 63
+const operatorRequestBit = 1 << 63
 
 // Ask sends the controller a request, as a client would, and waits for its answer. A paused controller answers
 // when it has been stepped that far. The error is that of ctx.
@@ -16,12 +16,12 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	answer := make(chan model.Response, 1)
 	s.inLoop(func() {
 		if election, ok := r.(*model.OperatorElects); ok {
-			s.accept(model.TimedInput{At: s.opt.Clock(), Of: election})
+			s.acceptNow(election)
 			s.awaitsElection = answer
 			return
 		}
-		s.ask(r)
-		s.awaited[operatorAsk|s.asked] = answer
+		s.sendRequest(r)
+		s.awaited[operatorRequestBit|s.asked] = answer
 	})
 	select {
 	case response := <-answer:
@@ -31,24 +31,24 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	}
 }
 
-func (s *Session) ask(a model.Request) {
+func (s *Session) sendRequest(a model.Request) {
 	s.asked++
-	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Asked{ID: operatorAsk | s.asked, From: "operator", Request: a}})
+	s.acceptNow(&model.Asked{ID: operatorRequestBit | s.asked, From: "operator", Request: a})
 }
 
 // reassign sends the controller the request for a reassignment.
 func (s *Session) reassign(c model.Reassign) {
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})
+	s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})
 }
 
-// isOperators tells whether a step answers a request of the operator.
-func isOperators(at model.Step) (*model.Reply, bool) {
-	r, ok := at.(*model.Reply)
-	return r, ok && r.RequestID&operatorAsk != 0
+// replyToOperator tells whether a step answers a request of the operator.
+func replyToOperator(step model.Step) (*model.Reply, bool) {
+	r, ok := step.(*model.Reply)
+	return r, ok && r.RequestID&operatorRequestBit != 0
 }
 
-// answered shows the operator the controller's answer.
-func (s *Session) answered(r *model.Reply) {
+// handleReply shows the operator the controller's answer.
+func (s *Session) handleReply(r *model.Reply) {
 	if answer, ok := s.awaited[r.RequestID]; ok {
 		delete(s.awaited, r.RequestID)
 		answer <- r.Response

@@ -11,38 +11,38 @@ import (
 	"kstate/model"
 )
 
-// command handles one command of the operator, in the loop.
-func (s *Session) command(ctx context.Context, o pendingCommand) {
+// handleCommand handles one command of the operator, in the loop.
+func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 	s.dirty = true
-	if s.extendsPause(o.command) {
+	if s.extendsPause(cmd.command) {
 		s.commandedAt = s.opt.Clock()
 	}
-	switch o.command.(type) {
+	switch cmd.command.(type) {
 	case model.KeepPaused: // it changes nothing
 	case model.Sequence: // its commands come here one by one
 	default:
-		s.opt.Journal.Command(s.opt.Clock(), o.command)
+		s.opt.Journal.Command(s.opt.Clock(), cmd.command)
 	}
 	if s.resigning {
-		o.answer("", errors.New("kstate is shutting down"))
+		cmd.answer("", errors.New("kstate is shutting down"))
 		return
 	}
-	told := s.notices.Seq()
-	if _, anew := o.command.(model.ResetLab); s.gone && !anew {
+	lastNotice := s.notices.Seq()
+	if _, isReset := cmd.command.(model.ResetLab); s.stopped && !isReset {
 		s.notice(model.Error, "the lab could not be restarted: reset it")
-	} else if s.carryOut(ctx, o) {
+	} else if s.applyCommand(ctx, cmd) {
 		return
 	}
-	o.answer("", s.refusalSince(told))
+	cmd.answer("", s.refusalSince(lastNotice))
 }
 
-// carryOut does what a command says; true if its result comes later.
-func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
-	if s.opt.Mode.Plans() && model.IsPlanned(o.command) {
+// applyCommand does what a command says; true if its result comes later.
+func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) bool {
+	if s.opt.Mode.Plans() && model.IsPlanned(cmd.command) {
 		s.notice(model.Warn, "nothing was done: a change of a real cluster needs a plan")
 		return false
 	}
-	switch c := o.command.(type) {
+	switch c := cmd.command.(type) {
 	case model.Pause:
 		if s.mode == seeking {
 			s.notice(model.Info, "no longer running until a step with: "+string(s.until))
@@ -51,7 +51,7 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 			s.pause(cmp.Or(c.Why, "paused on request"))
 		}
 	case model.Continue:
-		s.run()
+		s.resume()
 		s.deferred.due, s.continuedAt = false, 0
 	case model.KeepPaused:
 	case model.ChangePace:
@@ -64,7 +64,7 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 	case model.RunUntil:
 		s.runUntil(c)
 	case model.InjectFault:
-		s.inject(c)
+		s.armFault(c)
 	case model.ClearFault:
 		s.clearFault(c)
 	case model.ReleaseAnswers:
@@ -80,16 +80,16 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 	case model.Reassign:
 		s.reassign(c)
 	case model.Sequence:
-		go s.carryAll(ctx, o, c.Commands)
+		go s.executeSequence(ctx, cmd, c.Commands)
 		return true
 	case model.ResetLab:
-		return s.reset(ctx, o)
+		return s.resetLab(ctx, cmd)
 	case model.RestartController:
-		return s.restart(ctx, o)
+		return s.restartController(ctx, cmd)
 	case model.ChangeSetting:
-		return s.changeSetting(ctx, o, c)
+		return s.changeSetting(ctx, cmd, c)
 	default:
-		return s.operate(ctx, o)
+		return s.forwardToLab(ctx, cmd)
 	}
 	return false
 }
@@ -97,20 +97,20 @@ func (s *Session) carryOut(ctx context.Context, o pendingCommand) bool {
 // stepBy takes the step that the operator saw, and pauses at the next one of that grain.
 // It refuses if the engine has moved on.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
-	at := s.opt.Engine.At()
+	step := s.opt.Engine.At()
 	switch {
 	case s.inFlight != nil:
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
-	case at == nil:
+	case step == nil:
 		s.mode, s.grain, s.ranDry = stepping, c.Grain, false
 		s.atEffect = false
 		s.notice(model.Info, "nothing to step: the controller is idle")
-	case c.Position != s.taken+1:
-		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.taken+1, c.Position))
+	case c.Position != s.position():
+		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.position(), c.Position))
 	default:
 		s.mode, s.grain, s.stopReason, s.stepZnodes = stepping, c.Grain, "", nil
-		s.atEffect = (&model.Record{Step: at}).IsEffect()
-		s.perform(ctx, at)
+		s.atEffect = (&model.Record{Step: step}).IsEffect()
+		s.perform(ctx, step)
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *Session) forceMove(c model.ForceMove) {
 	case !c.Illegal(v):
 		s.notice(model.Warn, c.Transition.String()+" is legal, or its partition or replica does not exist; you can try only illegal transitions")
 	default:
-		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.OperatorMoves{Transition: c.Transition}})
+		s.acceptNow(&model.OperatorMoves{Transition: c.Transition})
 		s.notice(model.Info, c.Transition.String()+" is queued; the controller will refuse it, because it is illegal")
 	}
 }
@@ -138,13 +138,13 @@ func (s *Session) runElection(c model.RunElection) {
 		s.startLeaders(plan)
 		return
 	}
-	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.OperatorElects{Strategy: c.Strategy, Partitions: tps}})
+	s.acceptNow(&model.OperatorElects{Strategy: c.Strategy, Partitions: tps})
 	s.notice(model.Info, fmt.Sprintf("%s election of %s is queued", c.Strategy, model.Plural(len(tps), "partition")))
 }
 
 // changeSetting changes a setting at once, or restarts the controller if Kafka reads the
 // setting only at the start.
-func (s *Session) changeSetting(ctx context.Context, o pendingCommand, c model.ChangeSetting) bool {
+func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model.ChangeSetting) bool {
 	cfg := s.opt.Engine.Config()
 	atStart, err := config.Change(&cfg, c)
 	switch {
@@ -152,13 +152,13 @@ func (s *Session) changeSetting(ctx context.Context, o pendingCommand, c model.C
 		s.notice(model.Error, err.Error())
 		return false
 	case atStart:
-		return s.restart(ctx, o)
+		return s.restartController(ctx, cmd)
 	}
-	return s.operate(ctx, o)
+	return s.forwardToLab(ctx, cmd)
 }
 
-// operate lets the lab carry out a command, outside the loop; true if it does.
-func (s *Session) operate(ctx context.Context, o pendingCommand) bool {
+// forwardToLab lets the lab carry out a command, outside the loop; true if it does.
+func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "this is possible only in the lab")
@@ -166,47 +166,47 @@ func (s *Session) operate(ctx context.Context, o pendingCommand) bool {
 	}
 	generation := s.generation
 	go func() {
-		text, err := lab.Operate(ctx, o.command)
+		text, err := lab.Operate(ctx, cmd.command)
 		s.inLoop(func() {
 			switch {
 			case s.generation != generation: // it was for the controller before this one, but somebody still waits for the answer
 			case err != nil && text != "": // an error would mean that it was refused
 				s.notice(model.Warn, err.Error())
-				s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: err.Error()}})
+				s.acceptNow(&model.Remarked{Text: err.Error()})
 			case err != nil:
 				s.notice(model.Error, err.Error())
 			case text != "":
 				s.notice(model.Info, text)
-				s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: text}})
+				s.acceptNow(&model.Remarked{Text: text})
 			}
-			o.answer(text, err)
+			cmd.answer(text, err)
 		})
 	}()
 	return true
 }
 
-// reset replaces the engine and its environment by new ones.
-func (s *Session) reset(ctx context.Context, o pendingCommand) bool {
+// resetLab replaces the engine and its environment by new ones.
+func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "only the lab can be reset")
 		return false
 	}
-	s.replace(ctx, lab, o, func(err error) {
+	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
 			s.notice(model.Error, "the lab could not be reset: "+err.Error())
 			return
 		}
 		s.resets++
-		s.start()
+		s.resetState()
 		s.notice(model.Info, "the lab was reset")
 	})
 	return true
 }
 
-// restart replaces the engine by a new one on the same cluster. The history goes on, and a
+// restartController replaces the engine by a new one on the same cluster. The history goes on, and a
 // paused controller stays paused.
-func (s *Session) restart(ctx context.Context, o pendingCommand) bool {
+func (s *Session) restartController(ctx context.Context, cmd pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "only the lab's controller can be restarted")
@@ -216,39 +216,39 @@ func (s *Session) restart(ctx context.Context, o pendingCommand) bool {
 		s.mode = paused
 	}
 	s.heldAt = 0 // the new one has not paused yet
-	s.replace(ctx, lab, o, func(err error) {
+	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
 			s.notice(model.Error, "the controller could not be restarted: "+err.Error())
 			return
 		}
 		text := "the controller was restarted"
-		if c, ok := o.command.(model.ChangeSetting); ok {
+		if c, ok := cmd.command.(model.ChangeSetting); ok {
 			text = "the controller was restarted, because Kafka reads this config only at startup: " + model.CommandText(c)
 		}
-		s.begin()
-		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: text}})
+		s.attachEngine()
+		s.acceptNow(&model.Remarked{Text: text})
 		s.notice(model.Info, text)
 	})
 	return true
 }
 
-// replace closes the engine and continues with the one that the lab gives for a command.
-func (s *Session) replace(ctx context.Context, lab Lab, o pendingCommand, then func(error)) {
+// replaceEngine closes the engine and continues with the one that the lab gives for a command.
+func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, then func(error)) {
 	s.generation++
-	s.resetting, s.inFlight = true, nil
+	s.replacing, s.inFlight = true, nil
 	s.opt.Engine.Close()
 	var fresh *engine.Engine
 	var env Environment
 	var err error
-	s.aside(func() { fresh, env, err = lab.Restart(ctx, o.command) }, func() {
-		s.resetting = false
-		if s.gone = err != nil; !s.gone {
+	s.inBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
+		s.replacing = false
+		if s.stopped = err != nil; !s.stopped {
 			s.opt.Engine, s.opt.Env = fresh, env
 			s.mu.Lock()
 			s.inputs = nil // they are from the old environment
 			s.mu.Unlock()
 		}
 		then(err)
-		o.answer("", err)
+		cmd.answer("", err)
 	})
 }

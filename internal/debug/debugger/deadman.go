@@ -9,16 +9,16 @@ import (
 	"kstate/model"
 )
 
-// holding tells whether the controller is paused or slowed down. The cluster then has no
+// isHeld tells whether the controller is paused or slowed down. The cluster then has no
 // controller that acts.
-func (s *Session) holding() bool {
-	return (s.mode == paused && s.inFlight == nil || s.pace > 0) && !s.resetting && !s.gone && !s.onStandby() && s.opt.Engine.At() != nil
+func (s *Session) isHeld() bool {
+	return (s.mode == paused && s.inFlight == nil || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
 }
 
-// deadMan continues if the pause lasted too long without a command. It returns how long it
+// enforcePauseLimit continues if the pause lasted too long without a command. It returns how long it
 // may still last; 0 if there is no limit at the moment.
-func (s *Session) deadMan() time.Duration {
-	if s.opt.DeadMan <= 0 || !s.holding() {
+func (s *Session) enforcePauseLimit() time.Duration {
+	if s.opt.DeadMan <= 0 || !s.isHeld() {
 		s.heldSince = 0
 		return 0
 	}
@@ -30,10 +30,10 @@ func (s *Session) deadMan() time.Duration {
 		return left
 	}
 	text := fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan)
-	if urgent := s.urgent(); urgent != "" {
+	if urgent := s.urgentReason(); urgent != "" {
 		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, urgent)
 	}
-	s.endPause("")
+	s.autoResume("")
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
 		s.pace, text = 0, text+"; breakpoints and slow motion are off"
 	}
@@ -66,7 +66,7 @@ func (s *Session) resumeIfLeaderDied(in model.Input) {
 			s.pace = 0
 			text += "; slow motion is off"
 		}
-		s.endPause(cause)
+		s.autoResume(cause)
 		s.notice(model.Warn, text)
 	}
 }
@@ -77,9 +77,9 @@ func (s *Session) atBreakpoint() bool {
 	return s.mode == paused && strings.HasPrefix(s.stopReason, "breakpoint ")
 }
 
-// endPause continues without the operator. The cause is empty if the time is up.
-func (s *Session) endPause(cause string) {
-	s.run()
+// autoResume continues without the operator. The cause is empty if the time is up.
+func (s *Session) autoResume(cause string) {
+	s.resume()
 	s.heldSince = 0
 	s.continuedAt, s.continuedBecause = s.opt.Clock(), cause
 }
@@ -91,7 +91,7 @@ func (s *Session) extendsPause(c model.Command) bool {
 	case model.StepBy, model.RunUntil, model.Continue:
 		return true
 	case model.KeepPaused:
-		return s.urgent() == ""
+		return s.urgentReason() == ""
 	}
 	return false // the screen and breakpoints give other commands without an operator, too
 }
@@ -108,9 +108,9 @@ func (s *Session) continuesAt() int64 {
 // that of ctx.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
-		s.run()
+		s.resume()
 		s.resigning = true
-		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Stopping{}})
+		s.acceptNow(&model.Stopping{})
 	})
 	select {
 	case <-s.resigned:

@@ -10,15 +10,15 @@ import (
 // electionsNamed is how many partitions the result of an election names.
 const electionsNamed = 3
 
-// noteElection tells the operator what has come of their election, at the end of its event.
-func (s *Session) noteElection(at model.Step) {
-	switch at := at.(type) {
+// trackElection tells the operator what has come of their election, at the end of its event.
+func (s *Session) trackElection(step model.Step) {
+	switch step := step.(type) {
 	case *model.Begin:
-		if _, ok := at.Event.Event.(*model.OperatorElection); ok {
+		if _, ok := step.Event.Event.(*model.OperatorElection); ok {
 			s.beforeElection = s.opt.Engine.View()
 		}
 	case *model.End:
-		if e, ok := at.Event.Event.(*model.OperatorElection); ok {
+		if e, ok := step.Event.Event.(*model.OperatorElection); ok {
 			s.notice(model.Info, electionResult(e, s.beforeElection, s.opt.Engine.View()))
 			s.beforeElection = nil
 			if s.awaitsElection != nil {

@@ -10,17 +10,17 @@ import (
 // pendingCommand is a command, with a channel for who waits for the result.
 type pendingCommand struct {
 	command model.Command
-	done    chan<- carried // nil if nobody waits
+	done    chan<- commandResult // nil if nobody waits
 }
 
-type carried struct {
+type commandResult struct {
 	text string
 	err  error
 }
 
-func (o pendingCommand) answer(text string, err error) {
-	if o.done != nil {
-		o.done <- carried{text, err}
+func (cmd pendingCommand) answer(text string, err error) {
+	if cmd.done != nil {
+		cmd.done <- commandResult{text, err}
 	}
 }
 
@@ -28,7 +28,7 @@ func (o pendingCommand) answer(text string, err error) {
 // does not wait for what the controller then does. The text says what was done; the error
 // is the refusal, or that of ctx.
 func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
-	done := make(chan carried, 1)
+	done := make(chan commandResult, 1)
 	s.mu.Lock()
 	s.commands = append(s.commands, pendingCommand{c, done})
 	s.mu.Unlock()
@@ -41,20 +41,20 @@ func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) 
 	}
 }
 
-// carryAll carries out commands one after the other, until one is refused.
-func (s *Session) carryAll(ctx context.Context, o pendingCommand, list []model.Command) {
+// executeSequence carries out commands one after the other, until one is refused.
+func (s *Session) executeSequence(ctx context.Context, cmd pendingCommand, list []model.Command) {
 	var err error
 	for i := 0; err == nil && i < len(list); i++ {
 		_, err = s.Execute(ctx, list[i])
 	}
-	o.answer("", err)
+	cmd.answer("", err)
 }
 
 // Frame is the present picture. It includes all inputs that came before.
 func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 	seen := make(chan model.Frame, 1)
 	s.inLoop(func() {
-		if s.resetting || s.gone {
+		if !s.hasEngine() {
 			close(seen)
 			return
 		}
@@ -97,8 +97,8 @@ func (s *Session) runUntil(c model.RunUntil) {
 }
 
 // found tells whether this is the step to run until.
-func (s *Session) found(at model.Step) bool {
-	return s.mode == seeking && s.taken+1 != s.heldAt && s.until.InLine(at)
+func (s *Session) found(step model.Step) bool {
+	return s.mode == seeking && s.position() != s.heldAt && s.until.InLine(step)
 }
 
 // Notify tells the operator something, and records that in the journal. Any goroutine may call it.

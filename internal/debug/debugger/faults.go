@@ -206,7 +206,7 @@ func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.Contro
 			t.mu.Lock()
 			lab := t.lab
 			t.mu.Unlock()
-			s.doFault(context.Background(), lab, e.Do)
+			s.runFaultCommand(context.Background(), lab, e.Do)
 		}
 	}
 	return out
@@ -235,8 +235,8 @@ func withError(r model.ControlRequest, a *model.ControlResponse, e model.KafkaEr
 	return out
 }
 
-// doFault carries out a fault's command and records it. It runs outside the loop.
-func (s *Session) doFault(ctx context.Context, lab Lab, c model.Command) {
+// runFaultCommand carries out a fault's command and records it. It runs outside the loop.
+func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command) {
 	text, err := lab.Operate(ctx, c)
 	if err != nil {
 		text = "failed: " + err.Error()
@@ -244,25 +244,25 @@ func (s *Session) doFault(ctx context.Context, lab Lab, c model.Command) {
 	s.Remark("fault: " + model.CommandText(c) + ": " + text)
 }
 
-// before does what faults want to be done before a step; true if the step has to wait for
+// injectBeforeStep does what faults want to be done before a step; true if the step has to wait for
 // it.
-func (s *Session) before(ctx context.Context, at model.Step) bool {
-	hits := s.faults.onStep(at)
+func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
+	hits := s.faults.onStep(step)
 	if len(hits) == 0 {
 		return false
 	}
 	lab := labOf(s.opt.Env)
-	s.inFlight = at
-	s.aside(func() {
+	s.inFlight = step
+	s.inBackground(func() {
 		for i := range hits {
-			s.doFault(ctx, lab, hits[i].Effect.Do)
+			s.runFaultCommand(ctx, lab, hits[i].Effect.Do)
 		}
 	}, func() {
 		s.inFlight = nil
-		if !hasResult(at) { // a fork must know what has overtaken it
-			s.history.SetResult(at, model.Result{At: s.recordedAt})
+		if !hasResult(step) { // a fork must know what has overtaken it
+			s.history.SetResult(step, model.Result{At: s.recordedAt})
 		}
-		s.performHeld(at)
+		s.dispatch(step)
 	})
 	return true
 }
@@ -346,7 +346,7 @@ func (s *Session) injectInto(ctx context.Context, job callJob, h opHit) (r model
 	case model.ExpiresSession:
 		err = job.env.ExpireSession()
 	case model.DoFirst:
-		s.doFault(ctx, labOf(job.env), e.Do)
+		s.runFaultCommand(ctx, labOf(job.env), e.Do)
 	}
 	if err != nil {
 		s.Remark(fmt.Sprintf("fault: %s: failed: %v", &h.fault, err))
@@ -354,25 +354,25 @@ func (s *Session) injectInto(ctx context.Context, job callJob, h opHit) (r model
 	return r, false
 }
 
-// inject arms a fault, if that is allowed.
-func (s *Session) inject(c model.InjectFault) {
-	missing := ""
+// armFault arms a fault, if that is allowed.
+func (s *Session) armFault(c model.InjectFault) {
+	refusal := ""
 	inLab := labOf(s.opt.Env) != nil
 	switch k := c.Fault.Effect.Kind; {
 	case s.opt.NoFaults != "":
-		missing = s.opt.NoFaults
+		refusal = s.opt.NoFaults
 	case (k == model.LostBefore || k == model.LostAfter) && !inLab:
-		missing = "only the lab's ZooKeeper can lose a request"
+		refusal = "only the lab's ZooKeeper can lose a request"
 	case k == model.DoFirst && !inLab:
-		missing = "this is possible only in the lab"
-	case c.Position != 0 && c.Position != s.taken+1:
-		missing = fmt.Sprintf("the controller has moved on to step %d, you saw step %d", s.taken+1, c.Position)
+		refusal = "this is possible only in the lab"
+	case c.Position != 0 && c.Position != s.position():
+		refusal = fmt.Sprintf("the controller has moved on to step %d, you saw step %d", s.position(), c.Position)
 	}
-	if err := c.Fault.Check(); err != nil && missing == "" {
-		missing = err.Error()
+	if err := c.Fault.Check(); err != nil && refusal == "" {
+		refusal = err.Error()
 	}
-	if missing != "" {
-		s.notice(model.Warn, "no fault injected: "+missing)
+	if refusal != "" {
+		s.notice(model.Warn, "no fault injected: "+refusal)
 		return
 	}
 	id := s.faults.arm(c.Fault)

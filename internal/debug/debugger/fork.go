@@ -17,9 +17,9 @@ const checkpointRecords = 256
 
 // checkpoint is a controller between two events, in a model.Moment.
 type checkpoint struct {
-	mu     sync.Mutex // forking changes both
-	engine *engine.Engine
-	ties   *ExternalState
+	mu       sync.Mutex // forking changes both
+	engine   *engine.Engine
+	external *ExternalState
 }
 
 // Checkpoint gives a moment its checkpoint, if one is due and the engine can be forked.
@@ -28,7 +28,7 @@ func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 		return
 	}
 	if fork := e.Fork(); fork != nil {
-		m.Checkpoint = &checkpoint{engine: fork, ties: t.fork()}
+		m.Checkpoint = &checkpoint{engine: fork, external: t.fork()}
 		t.untilCheckpoint = checkpointRecords + m.QueueLen // the queue is copied
 	}
 }
@@ -72,7 +72,7 @@ func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 		}
 		c := r.Before.Checkpoint.(*checkpoint)
 		c.mu.Lock()
-		f := &Fork{Engine: c.engine.Fork(), ExternalState: c.ties.fork(), From: from, Record: n}
+		f := &Fork{Engine: c.engine.Fork(), ExternalState: c.external.fork(), From: from, Record: n}
 		c.mu.Unlock()
 		if err := f.run(h); err != nil {
 			f.Engine.Close()
@@ -139,12 +139,12 @@ func hasResult(s model.Step) bool {
 	return false
 }
 
-// resume goes on where a fork is.
-func (s *Session) resume(f *Fork) {
+// adoptFork goes on where a fork is.
+func (s *Session) adoptFork(f *Fork) {
 	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // for the engines after this one
-	s.ties, s.beforeElection, s.stopReason = nil, f.begun, "copied here"
+	s.external, s.beforeElection, s.stopReason = nil, f.begun, "copied here"
 	for id := range f.Engine.Unanswered() {
-		s.asked = max(s.asked, id&^operatorAsk)
+		s.asked = max(s.asked, id&^operatorRequestBit)
 	}
 	s.faults.inherit(f.Faults, f.Held)
 }

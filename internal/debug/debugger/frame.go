@@ -8,12 +8,12 @@ import (
 	"kstate/model"
 )
 
-// showFrame sends a frame if something has changed and the last one is old enough. It
+// publishFrame sends a frame if something has changed and the last one is old enough. It
 // returns how long to wait for the next.
-func (s *Session) showFrame() time.Duration {
+func (s *Session) publishFrame() time.Duration {
 	const period = time.Second / framesPerSec
 	since := time.Since(s.lastFrame)
-	if s.resetting {
+	if s.replacing {
 		return time.Second
 	}
 	if !s.dirty && since < time.Second { // connection and ages change by themselves
@@ -52,9 +52,9 @@ func (s *Session) shareConfig() {
 func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
 	v := e.View()
-	channels, alert := s.channels()
+	channels, alert := s.checkChannels()
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Context: s.opt.Context, ForkOf: s.opt.ForkOf, Address: s.opt.Address, Now: s.opt.Clock(),
-		Position: s.taken + 1, View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
+		Position: s.position(), View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		StepZnodes: s.stepZnodes, Notices: s.notices}
 	switch {
@@ -67,7 +67,7 @@ func (s *Session) frame() model.Frame {
 	default:
 		f.Run = model.Running
 	}
-	f.ContinuesAt, f.ContinuedAt, f.Urgent = s.continuesAt(), s.continuedAt, s.urgent()
+	f.ContinuesAt, f.ContinuedAt, f.Urgent = s.continuesAt(), s.continuedAt, s.urgentReason()
 	if f.ContinuedAt > 0 {
 		f.ContinuedBecause = s.continuedBecause
 	}
@@ -77,7 +77,7 @@ func (s *Session) frame() model.Frame {
 	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
 	f.Controller = controllerStatus(e)
 	f.Journal = s.journalStatus()
-	if s.ties != nil {
+	if s.external != nil {
 		f.Znodes = s.opt.Znodes()
 	}
 	f.Connection, f.Brokers = s.opt.Env.Connection(), s.opt.Env.Brokers(v)
@@ -117,13 +117,13 @@ func (s *Session) peekStep() {
 	if !ok || s.mode != paused || s.inFlight != nil || !call.Writes() {
 		return
 	}
-	position := s.taken + 1
+	position := s.position()
 	if s.stepZnodes != nil && s.stepZnodes.Position == position {
 		return
 	}
 	s.stepZnodes = &model.StepZnodes{Position: position}
 	env, out := s.opt.Env, &model.StepZnodes{Position: position}
-	s.aside(func() {
+	s.inBackground(func() {
 		out.Changes = Overwrites(call, env.Peek)
 	}, func() {
 		if s.stepZnodes != nil && s.stepZnodes.Position == position {

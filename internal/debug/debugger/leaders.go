@@ -73,7 +73,7 @@ func (s *Session) startLeaders(plan *model.LeaderPlan) {
 		s.saveOrder(run, v)
 	}
 	m.run, m.progress = run, run.rollout.Progress()
-	s.bracket(model.Begins, plan.What)
+	s.markHistory(model.Begins, plan.What)
 	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
@@ -100,9 +100,9 @@ func (s *Session) stopBatches() {
 	s.notice(model.Info, "stopping after the batch under way")
 }
 
-// nextBatchStep goes on with a change of leaders. It returns how long its pause still lasts, or 0.
-func (s *Session) nextBatchStep() time.Duration {
-	for s.leaders.run != nil && !s.resetting && !s.gone && s.inFlight == nil && s.opt.Engine.At() == nil {
+// advanceLeaderMove goes on with a change of leaders. It returns how long its pause still lasts, or 0.
+func (s *Session) advanceLeaderMove() time.Duration {
+	for s.leaders.run != nil && s.hasEngine() && s.inFlight == nil && s.opt.Engine.At() == nil {
 		run, v := s.leaders.run, s.opt.Engine.View()
 		switch left := run.resume.Sub(s.opt.LabClock.Now()); {
 		case !s.opt.Engine.IsActive() || s.resigning:
@@ -121,19 +121,19 @@ func (s *Session) nextBatchStep() time.Duration {
 }
 
 func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
-	if why := cmp.Or(leaders.Worse(run.before, v), s.lostTarget(run.rollout.Batch())); why != "" {
+	if why := cmp.Or(leaders.Worse(run.before, v), s.unreachableTarget(run.rollout.Batch())); why != "" {
 		s.stopLeaders(why)
 		return
 	}
 	run.step++
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
-		s.ask(leaders.ReorderRequest(list))
-		s.leaders.request = operatorAsk | s.asked
+		s.sendRequest(leaders.ReorderRequest(list))
+		s.leaders.request = operatorRequestBit | s.asked
 	}
 }
 
-// lostTarget names a new leader of the batch that does not take the controller's requests; empty if there is none.
-func (s *Session) lostTarget(batch []model.LeaderChange) string {
+// unreachableTarget names a new leader of the batch that does not take the controller's requests; empty if there is none.
+func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	targets := leaders.Targets(batch)
 	for _, c := range s.opt.Env.Channels() {
 		if slices.Contains(targets, c.Broker) && (c.Depth > 0 && !c.Connected || c.Silent(s.opt.Clock()) > 0) {
@@ -149,7 +149,7 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 		strategy := leaders.Elections[run.step-1]
 		run.step++
 		if list := run.rollout.ToElect(v, strategy); len(list) > 0 {
-			s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.OperatorElects{Strategy: strategy, Partitions: list}})
+			s.acceptNow(&model.OperatorElects{Strategy: strategy, Partitions: list})
 		}
 		return
 	}
@@ -182,11 +182,11 @@ func (s *Session) stopLeaders(why string) {
 func (s *Session) endLeaders(level model.Level, text string) {
 	p := s.leaders.run.rollout.Progress()
 	p.Over, p.Result, p.Level = true, model.Printable(text), level
-	s.bracket(model.Ends, s.leaders.run.plan.Result(p))
+	s.markHistory(model.Ends, s.leaders.run.plan.Result(p))
 	s.leaders.run, s.leaders.progress, s.dirty = nil, p, true
 	s.notice(level, model.Printable(p.What)+": "+p.Result)
 }
 
-func (s *Session) bracket(b model.Bracket, text string) {
-	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: model.Printable(text), Leaders: b}})
+func (s *Session) markHistory(b model.Bracket, text string) {
+	s.acceptNow(&model.Remarked{Text: model.Printable(text), Leaders: b})
 }

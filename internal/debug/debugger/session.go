@@ -83,16 +83,16 @@ type Session struct {
 	faults         faultTable
 	stopReason     string
 	inFlight       model.Step
-	endWork        func()         // see work; nil while the controller rests
+	workDone       func()         // see work; nil while the controller rests
 	callIsWork     bool           // no fault holds up the call in flight
 	inFlightAt     uint64         // number of that step in the journal
 	journalFails   bool           // the operator knows that
 	silent         map[int32]bool // brokers that do not answer, as reported
-	taken          uint64         // steps settled
+	stepsTaken     uint64         // steps settled
 	positions      uint64         // records made
 	recordedAt     int64          // when the last one was made
 	history        *model.History
-	ties           *ExternalState // nil if the history has no checkpoints
+	external       *ExternalState // nil if the history has no checkpoints
 	partitionMove  model.Step     // the last one
 	replicaMove    model.Step     // the last one
 	notices        model.Notices
@@ -103,9 +103,9 @@ type Session struct {
 	stepZnodes     *model.StepZnodes
 	beforeElection *model.View // while an election of the operator runs
 	leaders        leaderMoves
-	resetting      bool
+	replacing      bool
 	resets         int
-	gone           bool // the engine was closed, and there is no new one
+	stopped        bool // the engine was closed, and there is no new one
 	dirty          bool
 	lastFrame      time.Time
 	calls          chan callJob
@@ -115,7 +115,7 @@ type Session struct {
 	continuedAt    int64                 // see model.Frame
 	deferred       deferredPause
 	deposed        bool   // see noteDeposition
-	addsTopic      uint64 // the last event that was seen to add a topic
+	newTopicEvent  uint64 // the last event that was seen to add a topic
 	ranDry         bool   // the step under way has emptied the event queue
 	resigning      bool
 	resigned       chan struct{}
@@ -152,15 +152,15 @@ func NewSession(opt Options) *Session {
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
 	}
-	s.start()
+	s.resetState()
 	if opt.Fork != nil {
-		s.resume(opt.Fork)
+		s.adoptFork(opt.Fork)
 	}
 	return s
 }
 
-// start begins with a new engine and an empty history.
-func (s *Session) start() {
+// resetState begins with a new engine and an empty history.
+func (s *Session) resetState() {
 	s.history, s.positions = model.NewHistory(s.opt.HistoryBytes), 0
 	s.mode, s.stopReason, s.partitionMove, s.replicaMove, s.pace = running, "", nil, nil, 0
 	if s.opt.Paused {
@@ -168,11 +168,11 @@ func (s *Session) start() {
 	}
 	s.faults.clear(0)
 	s.leaders = leaderMoves{}
-	s.begin()
+	s.attachEngine()
 }
 
-// begin begins with a new engine.
-func (s *Session) begin() {
+// attachEngine begins with a new engine.
+func (s *Session) attachEngine() {
 	s.inFlight, s.stepZnodes = nil, nil
 	s.dirty = true // taken is not reset: a late command must not match a step of the new engine
 	s.faults.mu.Lock()
@@ -181,14 +181,14 @@ func (s *Session) begin() {
 	s.faults.mu.Unlock()
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
-		s.ties = NewExternalState()
+		s.external = NewExternalState()
 	}
 	s.asideAt = map[uint64]model.Step{}
 	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
 	if s.opt.Begun {
 		return
 	}
-	s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Started{Session: s.opt.Env.Connection().Session}})
+	s.acceptNow(&model.Started{Session: s.opt.Env.Connection().Session})
 }
 
 // Frames sends the newest frame; older ones that nobody took are dropped.
@@ -220,9 +220,9 @@ func (s *Session) inLoop(f func()) {
 	s.signal()
 }
 
-// aside runs work outside the loop, and then done in the loop. done is left out if the
+// inBackground runs work outside the loop, and then done in the loop. done is left out if the
 // engine was replaced meanwhile. Call it in the loop.
-func (s *Session) aside(work, done func()) {
+func (s *Session) inBackground(work, done func()) {
 	generation := s.generation
 	go func() {
 		work()
@@ -244,18 +244,18 @@ func (s *Session) signal() {
 // Run is the loop. When ctx ends, it closes the engine and returns.
 func (s *Session) Run(ctx context.Context) {
 	defer func() { s.opt.Engine.Close() }()
-	defer s.rest()
+	defer s.endWork()
 	go s.callWorker(ctx)
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for ctx.Err() == nil {
-		if s.endWork == nil {
-			s.work()
+		if s.workDone == nil {
+			s.beginWork()
 		}
-		s.drain(ctx)
+		s.drainInbox(ctx)
 		more := false
 		for range stepsAtOnce {
-			if more = s.takeAsides(ctx); !more {
+			if more = s.takeAdminSteps(ctx); !more {
 				break
 			}
 		}
@@ -266,8 +266,8 @@ func (s *Session) Run(ctx context.Context) {
 		}
 
 		s.deferPause()
-		left, pause := s.deadMan(), s.nextBatchStep()
-		wait := s.showFrame()
+		left, pause := s.enforcePauseLimit(), s.advanceLeaderMove()
+		wait := s.publishFrame()
 		if pause > 0 {
 			wait = min(wait, pause)
 		}
@@ -277,11 +277,11 @@ func (s *Session) Run(ctx context.Context) {
 		if left > 0 {
 			wait = min(wait, left)
 		}
-		if more || s.mayTake() != nil || s.pending() {
+		if more || s.runnableStep() != nil || s.pending() {
 			continue
 		}
 		if s.inFlight == nil || !s.callIsWork {
-			s.rest()
+			s.endWork()
 		}
 		timer.Reset(wait)
 		select {
@@ -292,35 +292,35 @@ func (s *Session) Run(ctx context.Context) {
 	}
 }
 
-// work tells a lab's clock that a piece of work begins, in place of the one before. Each event is one, and
+// beginWork tells a lab's clock that a piece of work begins, in place of the one before. Each event is one, and
 // each call begins another: a controller that goes round in circles must not stop the time.
-func (s *Session) work() {
+func (s *Session) beginWork() {
 	next := s.opt.LabClock.Work()
-	s.rest()
-	s.endWork = next
+	s.endWork()
+	s.workDone = next
 }
 
-func (s *Session) rest() {
-	if s.endWork != nil {
-		s.endWork()
-		s.endWork = nil
+func (s *Session) endWork() {
+	if s.workDone != nil {
+		s.workDone()
+		s.workDone = nil
 	}
 }
 
 func (s *Session) pending() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.inputs)+len(s.jobs) > 0 || len(s.commands) > 0 && !s.resetting
+	return len(s.inputs)+len(s.jobs) > 0 || len(s.commands) > 0 && !s.replacing
 }
 
-// drain takes what has come from outside, inputs before the results of calls. Commands wait
+// drainInbox takes what has come from outside, inputs before the results of calls. Commands wait
 // while the lab is being reset.
-func (s *Session) drain(ctx context.Context) {
+func (s *Session) drainInbox(ctx context.Context) {
 	s.mu.Lock()
 	inputs, jobs := s.inputs, s.jobs
 	s.inputs, s.jobs = nil, nil
 	var commands []pendingCommand
-	if !s.resetting {
+	if !s.replacing {
 		commands, s.commands = s.commands, nil
 	}
 	s.mu.Unlock()
@@ -332,20 +332,20 @@ func (s *Session) drain(ctx context.Context) {
 		f()
 	}
 	for i, c := range commands {
-		if s.resetting {
+		if s.replacing {
 			s.mu.Lock()
 			s.commands = append(commands[i:len(commands):len(commands)], s.commands...)
 			s.mu.Unlock()
 			break
 		}
-		s.command(ctx, c)
+		s.handleCommand(ctx, c)
 	}
 }
 
 // accept gives an input to the engine. If there is none, the input comes from an
 // environment that is being closed, and is dropped.
 func (s *Session) accept(in model.TimedInput) {
-	if s.resetting || s.gone {
+	if !s.hasEngine() {
 		return
 	}
 	s.opt.Journal.Input(in)
@@ -362,81 +362,81 @@ func (s *Session) accept(in model.TimedInput) {
 
 // takeStep takes the next step if it may be taken; true if more may follow.
 func (s *Session) takeStep(ctx context.Context) bool {
-	at := s.mayTake()
-	if at == nil {
+	step := s.runnableStep()
+	if step == nil {
 		return false
 	}
-	return s.perform(ctx, at)
+	return s.perform(ctx, step)
 }
 
 // perform performs the next step, after what faults want to be done before it; true if more
 // may follow.
-func (s *Session) perform(ctx context.Context, at model.Step) bool {
-	switch at.(type) {
+func (s *Session) perform(ctx context.Context, step model.Step) bool {
+	switch step.(type) {
 	case *model.Begin, *model.Call:
-		s.work()
+		s.beginWork()
 	}
-	s.note(at)
+	s.recordStep(step)
 	s.dirty, s.callIsWork = true, false
-	if s.before(ctx, at) {
+	if s.injectBeforeStep(ctx, step) {
 		return false
 	}
-	return s.performHeld(at)
+	return s.dispatch(step)
 }
 
-// performHeld performs the next step. A call is performed outside the loop, and its result
+// dispatch performs the next step. A call is performed outside the loop, and its result
 // comes back as a job.
-func (s *Session) performHeld(at model.Step) bool {
-	if call, ok := at.(*model.Call); ok {
-		s.inFlight = at
-		s.inFlightAt = s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, at)
+func (s *Session) dispatch(step model.Step) bool {
+	if call, ok := step.(*model.Call); ok {
+		s.inFlight = step
+		s.inFlightAt = s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, step)
 		hits := s.faults.onCall(call, s.opt.Engine.HasOpenRequests())
 		s.callIsWork = len(hits) == 0
 		s.calls <- callJob{call, s.opt.Env, s.generation, hits}
 		return false
 	}
-	if link, ok := at.(*model.Link); ok && !link.Up {
+	if link, ok := step.(*model.Link); ok && !link.Up {
 		s.faults.mu.Lock()
 		s.faults.release(link.Broker.ID) // nobody waits for its answers any more
 		s.faults.mu.Unlock()
 	}
-	s.settle(at, s.performNow(at, s.opt.Engine.EventSeq(), 0))
+	s.settle(step, s.performNow(step, s.opt.Engine.EventSeq(), 0))
 	return true
 }
 
 // performNow performs a step that needs no waiting, of the event or of the admin request
 // with that number, right after its record was made. The journal gets it first if something
 // outside is done for it.
-func (s *Session) performNow(at model.Step, event, aside uint64) model.Result {
+func (s *Session) performNow(step model.Step, event, aside uint64) model.Result {
 	j := s.opt.Journal
-	if !Performed(at) {
+	if !Performed(step) {
 		r := model.Result{At: s.recordedAt}
-		j.Taken(r.At, event, aside, at)
+		j.Taken(r.At, event, aside, step)
 		return r
 	}
-	n := j.Step(s.opt.Clock(), event, aside, at)
+	n := j.Step(s.opt.Clock(), event, aside, step)
 	r := model.Result{At: s.opt.Clock()}
-	if reply, ok := isOperators(at); ok {
-		s.answered(reply)
+	if reply, ok := replyToOperator(step); ok {
+		s.handleReply(reply)
 	} else {
-		r = s.opt.Env.Perform(at)
+		r = s.opt.Env.Perform(step)
 	}
-	s.noteResult(n, at, r)
+	s.recordResult(n, step, r)
 	return r
 }
 
 // Performed tells whether something outside is done for a step. The journal then has the
 // step and its result apart.
-func Performed(at model.Step) bool {
-	_, local := at.(*model.Watch)
-	return at.Grain() == model.IOGrain && !local
+func Performed(step model.Step) bool {
+	_, local := step.(*model.Watch)
+	return step.Grain() == model.IOGrain && !local
 }
 
-// takeAsides takes the steps of admin requests, which go on while the controller is paused.
+// takeAdminSteps takes the steps of admin requests, which go on while the controller is paused.
 // Each call is performed outside the loop, on its own. It takes one step of each request;
 // true if more may follow.
-func (s *Session) takeAsides(ctx context.Context) (more bool) {
-	if s.resetting {
+func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
+	if s.replacing {
 		return false
 	}
 	for _, a := range s.opt.Engine.Asides() {
@@ -452,12 +452,12 @@ func (s *Session) takeAsides(ctx context.Context) (more bool) {
 			continue
 		}
 		s.asideAt[a.ID] = a.Step
-		s.callAside(ctx, a.ID, call)
+		s.startAdminCall(ctx, a.ID, call)
 	}
 	return more
 }
 
-func (s *Session) callAside(ctx context.Context, id uint64, call *model.Call) {
+func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Call) {
 	job := callJob{call, s.opt.Env, s.generation, s.faults.onCall(call, false)} // an admin request has no batch
 	n := s.opt.Journal.Step(s.opt.Clock(), 0, id, call)
 	go func() {
@@ -465,7 +465,7 @@ func (s *Session) callAside(ctx context.Context, id uint64, call *model.Call) {
 		s.inLoop(func() {
 			if s.generation == job.generation {
 				delete(s.asideAt, id)
-				s.noteResult(n, call, r)
+				s.recordResult(n, call, r)
 				s.opt.Engine.SettleAside(id, r)
 			}
 		})
@@ -483,7 +483,7 @@ func (s *Session) callWorker(ctx context.Context) {
 			s.inLoop(func() {
 				if s.generation == job.generation {
 					s.inFlight = nil
-					s.noteResult(s.inFlightAt, job.call, r)
+					s.recordResult(s.inFlightAt, job.call, r)
 					s.settle(job.call, r)
 				}
 			})
@@ -491,28 +491,28 @@ func (s *Session) callWorker(ctx context.Context) {
 	}
 }
 
-func (s *Session) settle(at model.Step, r model.Result) {
-	s.noteElection(at)
+func (s *Session) settle(step model.Step, r model.Result) {
+	s.trackElection(step)
 	s.opt.Engine.Settle(r)
-	s.taken++
+	s.stepsTaken++
 	s.ranDry = false
-	end, ok := at.(*model.End)
+	end, ok := step.(*model.End)
 	if !ok {
 		return
 	}
-	if _, shut := end.Event.Event.(*model.ShutdownEventThread); shut && s.resigning && !s.gone {
-		s.gone = true // it will not become the controller again
+	if _, shut := end.Event.Event.(*model.ShutdownEventThread); shut && s.resigning && !s.stopped {
+		s.stopped = true // it will not become the controller again
 		close(s.resigned)
 	}
 	s.ranDry = s.mode == stepping && s.opt.Engine.At() == nil
 	s.settleDeposition(end.Event.Event)
-	s.noteTakeover()
+	s.reportTakeoverFailure()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }
 
-// noteTakeover reports why the controller cannot start, once for each reason: it may be
+// reportTakeoverFailure reports why the controller cannot start, once for each reason: it may be
 // elected and fail hundreds of times a second.
-func (s *Session) noteTakeover() {
+func (s *Session) reportTakeoverFailure() {
 	why := ""
 	err := s.opt.Engine.TakeoverError()
 	if err != nil {
@@ -528,28 +528,28 @@ func (s *Session) noteTakeover() {
 	s.takeoverFailed = why
 }
 
-// note records a step before it is performed, and shows its transition.
-func (s *Session) note(at model.Step) {
-	if r := s.record(model.Record{At: s.opt.Clock(), Step: at, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)}); r.IsTransition() {
+// recordStep records a step before it is performed, and shows its transition.
+func (s *Session) recordStep(step model.Step) {
+	if r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)}); r.IsTransition() {
 		s.phase, s.movedAt = r.Phase(), r.At
 	}
 	s.next = model.Record{}
-	switch at.(type) {
+	switch step.(type) {
 	case *model.MovePartition, *model.RefusePartition:
-		s.partitionMove = at
+		s.partitionMove = step
 	case *model.MoveReplica, *model.RefuseReplica:
-		s.replicaMove = at
+		s.replicaMove = step
 	}
 }
 
-// noteResult records the result of the step that has that number in the journal.
-func (s *Session) noteResult(n uint64, at model.Step, r model.Result) {
-	s.opt.Journal.Settled(n, at, r)
-	if hasResult(at) {
-		s.history.SetResult(at, r)
+// recordResult records the result of the step that has that number in the journal.
+func (s *Session) recordResult(n uint64, step model.Step, r model.Result) {
+	s.opt.Journal.Settled(n, step, r)
+	if hasResult(step) {
+		s.history.SetResult(step, r)
 	}
-	if s.ties != nil {
-		s.ties.Settled(at, &r)
+	if s.external != nil {
+		s.external.Settled(step, &r)
 	}
 }
 
@@ -565,11 +565,11 @@ func (s *Session) record(r model.Record) model.Record {
 			kept.Before = m
 		}
 	}
-	if s.ties != nil {
+	if s.external != nil {
 		if kept.Before != nil && s.inFlight == nil {
-			s.ties.Checkpoint(kept.Before, s.opt.Engine)
+			s.external.Checkpoint(kept.Before, s.opt.Engine)
 		}
-		s.ties.Take(&r, s.opt.Engine)
+		s.external.Take(&r, s.opt.Engine)
 	}
 	s.history.Append(kept)
 	if s.log != nil {
@@ -586,3 +586,13 @@ func (s *Session) notice(l model.Level, text string) {
 	s.notices.Add(s.opt.Clock(), l, text)
 	s.dirty = true
 }
+
+// position returns the number of the engine's next step, counted from 1. Frames show it, and a command
+// quotes it to say which step the operator saw.
+func (s *Session) position() uint64 { return s.stepsTaken + 1 }
+
+// hasEngine reports whether there is an engine that can take inputs and steps.
+func (s *Session) hasEngine() bool { return !s.replacing && !s.stopped }
+
+// acceptNow is accept for an input that arises in the loop itself, at the current time.
+func (s *Session) acceptNow(in model.Input) { s.accept(model.TimedInput{At: s.opt.Clock(), Of: in}) }

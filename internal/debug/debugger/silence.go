@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// channels are the connections to the brokers. It reports a broker that does not answer,
+// checkChannels are the connections to the brokers. It reports a broker that does not answer,
 // and when it answers again: the controller itself waits in silence as long as the broker
 // is registered.
-func (s *Session) channels() (all []model.Channel, alert string) {
+func (s *Session) checkChannels() (all []model.Channel, alert string) {
 	all = s.opt.Env.Channels()
 	now := s.opt.Clock()
 	silent := map[int32]bool{}
@@ -25,7 +25,7 @@ func (s *Session) channels() (all []model.Channel, alert string) {
 			alert = text
 		}
 		if !s.silent[c.Broker] {
-			s.notice(model.Warn, text+silenceMeans(c))
+			s.notice(model.Warn, text+describeSilence(c))
 			s.Remark(text) // otherwise a replay would end before the silence shows
 		}
 	}
@@ -38,8 +38,8 @@ func (s *Session) channels() (all []model.Channel, alert string) {
 	return all, alert
 }
 
-// silenceMeans describes the connection to a broker that does not answer.
-func silenceMeans(c *model.Channel) string {
+// describeSilence describes the connection to a broker that does not answer.
+func describeSilence(c *model.Channel) string {
 	text := ""
 	if !c.Connected {
 		text = "; it is not connected"

@@ -51,7 +51,7 @@ func (s *Session) deferPause() {
 		p.activeSince = 0
 		if s.mode == paused || s.mode == stepping {
 			p.due = true
-			s.run()
+			s.resume()
 		}
 		return
 	}

@@ -7,29 +7,29 @@ import (
 	"kstate/model"
 )
 
-// mayTake is the step that may be taken now; nil if the engine rests or waits.
-func (s *Session) mayTake() model.Step {
-	if s.inFlight != nil || s.resetting || s.gone {
+// runnableStep is the step that may be taken now; nil if the engine rests or waits.
+func (s *Session) runnableStep() model.Step {
+	if s.inFlight != nil || !s.hasEngine() {
 		return nil
 	}
-	at := s.opt.Engine.At()
-	if at == nil || s.resigning {
-		return at
+	step := s.opt.Engine.At()
+	if step == nil || s.resigning {
+		return step
 	}
-	if s.next.Step != at {
-		s.next = model.Record{Position: s.positions + 1, EventSeq: s.opt.Engine.EventSeq(), Step: at, BeginsPhase: s.history.BeginsPhase(at)}
+	if s.next.Step != step {
+		s.next = model.Record{Position: s.positions + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
 		s.checkBreakpoints(&s.next)
 	}
 	switch {
 	case s.mode == paused:
-	case s.mode == stepping && s.ranDry && !beginsAnswer(at):
+	case s.mode == stepping && s.ranDry && !beginsAnswer(step):
 		s.pause("a new event has arrived")
 	case s.mode == stepping && s.stepEndsAt(&s.next):
 		s.pause("") // the operator has just pressed the key
-	case s.found(at):
+	case s.found(step):
 		s.pause("ran until " + string(s.until))
 	case s.paceWait() == 0:
-		return at
+		return step
 	}
 	s.next.Stop = s.next.Stop || s.mode == paused
 	return nil
@@ -44,7 +44,7 @@ func (s *Session) stepEndsAt(r *model.Record) bool {
 func (s *Session) checkBreakpoints(r *model.Record) {
 	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r})
 	for _, text := range logged {
-		s.accept(model.TimedInput{At: s.opt.Clock(), Of: &model.Remarked{Text: text}})
+		s.acceptNow(&model.Remarked{Text: text})
 	}
 	if stop != "" && s.mode != paused {
 		s.pause(stop)
@@ -67,8 +67,8 @@ func (s *Session) resting() bool {
 }
 
 // beginsAnswer tells whether a step begins to handle a broker's answer.
-func beginsAnswer(at model.Step) bool {
-	begin, ok := at.(*model.Begin)
+func beginsAnswer(step model.Step) bool {
+	begin, ok := step.(*model.Begin)
 	if !ok {
 		return false
 	}
@@ -79,8 +79,8 @@ func beginsAnswer(at model.Step) bool {
 	return false
 }
 
-// run ends a pause.
-func (s *Session) run() {
+// resume ends a pause.
+func (s *Session) resume() {
 	s.mode, s.stopReason, s.stepZnodes, s.dirty = running, "", nil, true
 }
 
@@ -89,6 +89,6 @@ func (s *Session) pause(reason string) {
 	s.mode, s.stopReason, s.dirty = paused, reason, true
 	s.stepZnodes, s.heldAt = nil, 0
 	if s.inFlight == nil && s.opt.Engine.At() != nil {
-		s.heldAt = s.taken + 1
+		s.heldAt = s.position()
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// urgent says what a held controller of real brokers keeps waiting at the clients' expense; empty if nothing.
-func (s *Session) urgent() string {
+// urgentReason says what a held controller of real brokers keeps waiting at the clients' expense; empty if nothing.
+func (s *Session) urgentReason() string {
 	if s.opt.Mode != model.ControlMode || s.mode == running && s.pace == 0 || !s.opt.Engine.IsActive() {
 		return ""
 	}
@@ -20,7 +20,7 @@ func (s *Session) urgent() string {
 	first := ""
 	for _, q := range events {
 		if _, brokers := q.Event.(*model.BrokerChange); brokers { // usually the cause of all the others
-			return s.brokerChange()
+			return s.describeBrokerChange()
 		}
 		if first == "" {
 			first = urgency(q.Event)
@@ -44,9 +44,9 @@ func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	unread := countTopics(s.opt.Znodes()) > v.TopicCount
 	electing := q.Seq == s.opt.Engine.EventSeq() && v.PartitionCounts[model.NewPartition] > 0
 	if unread || electing {
-		s.addsTopic = q.Seq // between these two stages, no count shows the topic
+		s.newTopicEvent = q.Seq // between these two stages, no count shows the topic
 	}
-	return s.addsTopic == q.Seq
+	return s.newTopicEvent == q.Seq
 }
 
 // countTopics is 0 if the znodes are not known.
@@ -74,8 +74,8 @@ func urgency(e model.Event) string {
 	return ""
 }
 
-// brokerChange names a dead broker from the znodes, because the controller has not read them yet.
-func (s *Session) brokerChange() string {
+// describeBrokerChange names a dead broker from the znodes, because the controller has not read them yet.
+func (s *Session) describeBrokerChange() string {
 	const unnamed = "a broker has stopped or started"
 	if s.opt.Znodes == nil {
 		return unnamed
