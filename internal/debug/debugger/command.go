@@ -185,70 +185,23 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) bool {
 	return true
 }
 
-// resetLab replaces the engine and its environment by new ones.
-func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) bool {
-	lab := labOf(s.opt.Env)
-	if lab == nil {
-		s.notice(model.Warn, "only the lab can be reset")
-		return false
+// runUntil runs until a step whose line contains the pattern. The step at which the
+// controller is paused already does not count.
+func (s *Session) runUntil(c model.RunUntil) {
+	if c.Step == "" {
+		s.notice(model.Warn, "give the text of the step to run until")
+		return
 	}
-	s.replaceEngine(ctx, lab, cmd, func(err error) {
-		if err != nil {
-			s.notice(model.Error, "the lab could not be reset: "+err.Error())
-			return
-		}
-		s.resets++
-		s.resetState()
-		s.notice(model.Info, "the lab was reset")
-	})
-	return true
+	s.mode, s.until, s.stopReason, s.stepZnodes = seeking, c.Step, "", nil
+	s.notice(model.Info, "running until a step with: "+string(c.Step))
 }
 
-// restartController replaces the engine by a new one on the same cluster. The history goes on, and a
-// paused controller stays paused.
-func (s *Session) restartController(ctx context.Context, cmd pendingCommand) bool {
-	lab := labOf(s.opt.Env)
-	if lab == nil {
-		s.notice(model.Warn, "only the lab's controller can be restarted")
-		return false
+// refusalSince is the warning or error after a notice, if there is one.
+func (s *Session) refusalSince(seq uint64) error {
+	for i := range s.notices {
+		if n := &s.notices[i]; n.Seq > seq && n.Level >= model.Warn {
+			return errors.New(n.Text)
+		}
 	}
-	if s.mode == stepping {
-		s.mode = paused
-	}
-	s.heldAt = 0 // the new one has not paused yet
-	s.replaceEngine(ctx, lab, cmd, func(err error) {
-		if err != nil {
-			s.notice(model.Error, "the controller could not be restarted: "+err.Error())
-			return
-		}
-		text := "the controller was restarted"
-		if c, ok := cmd.command.(model.ChangeSetting); ok {
-			text = "the controller was restarted, because Kafka reads this config only at startup: " + model.CommandText(c)
-		}
-		s.attachEngine()
-		s.acceptNow(&model.Remarked{Text: text})
-		s.notice(model.Info, text)
-	})
-	return true
-}
-
-// replaceEngine closes the engine and continues with the one that the lab gives for a command.
-func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, then func(error)) {
-	s.generation++
-	s.replacing, s.inFlight = true, nil
-	s.opt.Engine.Close()
-	var fresh *engine.Engine
-	var env Environment
-	var err error
-	s.inBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
-		s.replacing = false
-		if s.stopped = err != nil; !s.stopped {
-			s.opt.Engine, s.opt.Env = fresh, env
-			s.mu.Lock()
-			s.inputs = nil // they are from the old environment
-			s.mu.Unlock()
-		}
-		then(err)
-		cmd.answer("", err)
-	})
+	return nil
 }

@@ -1,7 +1,6 @@
 package debugger
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -102,20 +101,4 @@ func (s *Session) continuesAt() int64 {
 		return 0
 	}
 	return max(s.heldSince, s.commandedAt) + s.opt.DeadMan.Milliseconds()
-}
-
-// Resign lets the controller resign, paused or not, and waits until it has. The error is
-// that of ctx.
-func (s *Session) Resign(ctx context.Context) error {
-	s.inLoop(func() {
-		s.resume()
-		s.resigning = true
-		s.acceptNow(&model.Stopping{})
-	})
-	select {
-	case <-s.resigned:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -75,27 +75,6 @@ func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 // called from any goroutine and never blocks.
 func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }
 
-// refusalSince is the warning or error after a notice, if there is one.
-func (s *Session) refusalSince(seq uint64) error {
-	for i := range s.notices {
-		if n := &s.notices[i]; n.Seq > seq && n.Level >= model.Warn {
-			return errors.New(n.Text)
-		}
-	}
-	return nil
-}
-
-// runUntil runs until a step whose line contains the pattern. The step at which the
-// controller is paused already does not count.
-func (s *Session) runUntil(c model.RunUntil) {
-	if c.Step == "" {
-		s.notice(model.Warn, "give the text of the step to run until")
-		return
-	}
-	s.mode, s.until, s.stopReason, s.stepZnodes = seeking, c.Step, "", nil
-	s.notice(model.Info, "running until a step with: "+string(c.Step))
-}
-
 // found tells whether this is the step to run until.
 func (s *Session) found(step model.Step) bool {
 	return s.mode == seeking && s.position() != s.heldAt && s.until.InLine(step)

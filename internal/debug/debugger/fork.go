@@ -138,13 +138,3 @@ func hasResult(s model.Step) bool {
 	}
 	return false
 }
-
-// adoptFork goes on where a fork is.
-func (s *Session) adoptFork(f *Fork) {
-	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // for the engines after this one
-	s.external, s.beforeElection, s.stopReason = nil, f.begun, "copied here"
-	for id := range f.Engine.Unanswered() {
-		s.asked = max(s.asked, id&^operatorRequestBit)
-	}
-	s.faults.inherit(f.Faults, f.Held)
-}
