@@ -29,10 +29,7 @@ func (cmd pendingCommand) answer(text string, err error) {
 // is the refusal, or that of ctx.
 func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
 	done := make(chan commandResult, 1)
-	s.mu.Lock()
-	s.commands = append(s.commands, pendingCommand{c, done})
-	s.mu.Unlock()
-	s.signal()
+	s.inbox.addCommand(pendingCommand{c, done})
 	select {
 	case r := <-done:
 		return r.text, r.err

@@ -37,14 +37,14 @@ func (s *Session) publishFrame() time.Duration {
 // Config is that of the controller at the newest frame. Any goroutine may call it. It is not in the
 // frame, because it can hold passwords.
 func (s *Session) Config() engine.Config {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.configMu.Lock()
+	defer s.configMu.Unlock()
 	return s.config
 }
 
 func (s *Session) shareConfig() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.configMu.Lock()
+	defer s.configMu.Unlock()
 	s.config = s.opt.Engine.Config()
 }
 

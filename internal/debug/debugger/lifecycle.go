@@ -23,10 +23,7 @@ func (s *Session) resetState() {
 func (s *Session) attachEngine() {
 	s.inFlight, s.stepZnodes = nil, nil
 	s.dirty = true // taken is not reset: a late command must not match a step of the new engine
-	s.faults.mu.Lock()
-	s.faults.lab = labOf(s.opt.Env)
-	s.faults.release(model.AnyBroker)
-	s.faults.mu.Unlock()
+	s.faults.attach(labOf(s.opt.Env))
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
 		s.external = NewExternalState()
@@ -108,9 +105,7 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 		s.replacing = false
 		if s.stopped = err != nil; !s.stopped {
 			s.opt.Engine, s.opt.Env = fresh, env
-			s.mu.Lock()
-			s.inputs = nil // they are from the old environment
-			s.mu.Unlock()
+			s.inbox.dropInputs() // they are from the old environment
 		}
 		then(err)
 		cmd.answer("", err)

@@ -43,7 +43,7 @@ func (s *Session) Run(ctx context.Context) {
 		if left > 0 {
 			wait = min(wait, left)
 		}
-		if more || s.runnableStep() != nil || s.pending() {
+		if more || s.runnableStep() != nil || s.hasQueuedWork() {
 			continue
 		}
 		if s.inFlight == nil || !s.callIsWork {
@@ -76,14 +76,7 @@ func (s *Session) endWork() {
 // drainInbox takes what has come from outside, inputs before the results of calls. Commands wait
 // while the lab is being reset.
 func (s *Session) drainInbox(ctx context.Context) {
-	s.mu.Lock()
-	inputs, jobs := s.inputs, s.jobs
-	s.inputs, s.jobs = nil, nil
-	var commands []pendingCommand
-	if !s.replacing {
-		commands, s.commands = s.commands, nil
-	}
-	s.mu.Unlock()
+	inputs, jobs, commands := s.inbox.take(!s.replacing)
 	s.dirty = s.dirty || len(inputs)+len(jobs)+len(commands) > 0
 	for _, in := range inputs {
 		s.accept(in)
@@ -93,9 +86,7 @@ func (s *Session) drainInbox(ctx context.Context) {
 	}
 	for i, c := range commands {
 		if s.replacing {
-			s.mu.Lock()
-			s.commands = append(commands[i:len(commands):len(commands)], s.commands...)
-			s.mu.Unlock()
+			s.inbox.requeue(commands[i:])
 			break
 		}
 		s.handleCommand(ctx, c)
@@ -123,13 +114,8 @@ func (s *Session) accept(in model.TimedInput) {
 // acceptNow is accept for an input that arises in the loop itself, at the current time.
 func (s *Session) acceptNow(in model.Input) { s.accept(model.TimedInput{At: s.opt.Clock(), Of: in}) }
 
-// inLoop runs f in the loop.
-func (s *Session) inLoop(f func()) {
-	s.mu.Lock()
-	s.jobs = append(s.jobs, f)
-	s.mu.Unlock()
-	s.signal()
-}
+// inLoop queues f to run on the loop's goroutine. Any goroutine may call it, and it does not wait for f.
+func (s *Session) inLoop(f func()) { s.inbox.addJob(f) }
 
 // inBackground runs work outside the loop, and then done in the loop. done is left out if the
 // engine was replaced meanwhile. Call it in the loop.
@@ -144,3 +130,6 @@ func (s *Session) inBackground(work, done func()) {
 		})
 	}()
 }
+
+// hasQueuedWork reports whether drainInbox has anything to do.
+func (s *Session) hasQueuedWork() bool { return s.inbox.hasWork(!s.replacing) }

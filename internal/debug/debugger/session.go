@@ -63,10 +63,8 @@ type Session struct {
 	frames chan model.Frame
 	wake   chan struct{}
 
-	mu       sync.Mutex
-	inputs   []model.TimedInput
-	commands []pendingCommand
-	jobs     []func()      // what the loop has to run, such as results of work outside it
+	configMu sync.Mutex
+	inbox    inbox
 	config   engine.Config // at the newest frame
 
 	// only for the loop
@@ -140,6 +138,7 @@ func NewSession(opt Options) *Session {
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1), calls: make(chan callJob, 1), resigned: make(chan struct{})}
 	s.awaited = map[uint64]chan<- model.Response{}
+	s.inbox = inbox{wake: s.wake}
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
 	}
@@ -153,36 +152,12 @@ func NewSession(opt Options) *Session {
 // Frames sends the newest frame; older ones that nobody took are dropped.
 func (s *Session) Frames() <-chan model.Frame { return s.frames }
 
-// Do gives a command. It never blocks.
-func (s *Session) Do(c model.Command) {
-	s.mu.Lock()
-	s.commands = append(s.commands, pendingCommand{command: c})
-	s.mu.Unlock()
-	s.signal()
-}
+// Do queues a command of the operator. Any goroutine may call it, and it never blocks.
+func (s *Session) Do(c model.Command) { s.inbox.addCommand(pendingCommand{command: c}) }
 
-// Input gives an input, from any goroutine. It never blocks. Inputs that come before the
-// result of a call also reach the engine before it.
-func (s *Session) Input(st model.Input) {
-	in := model.TimedInput{At: s.clock(), Of: st}
-	s.mu.Lock()
-	s.inputs = append(s.inputs, in)
-	s.mu.Unlock()
-	s.signal()
-}
-
-func (s *Session) signal() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
-}
-
-func (s *Session) pending() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.inputs)+len(s.jobs) > 0 || len(s.commands) > 0 && !s.replacing
-}
+// Input queues an input for the engine. Any goroutine may call it, and it never blocks. An input that is
+// queued before a ZooKeeper call returns reaches the engine before the result of that call.
+func (s *Session) Input(in model.Input) { s.inbox.addInput(model.TimedInput{At: s.clock(), Of: in}) }
 
 // reportTakeoverFailure reports why the controller cannot start, once for each reason: it may be
 // elected and fail hundreds of times a second.

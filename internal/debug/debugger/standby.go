@@ -62,7 +62,7 @@ func (s *Session) deferPause() {
 	if p.activeSince == 0 {
 		p.activeSince = now
 	}
-	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), func(c model.Channel) bool { return c.Depth > 0 }) || s.pending()
+	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), func(c model.Channel) bool { return c.Depth > 0 }) || s.hasQueuedWork()
 	if !awaitsAnswer || now-p.activeSince >= settleTimeout.Milliseconds() {
 		s.pause("paused after the takeover")
 	}

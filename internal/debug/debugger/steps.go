@@ -42,9 +42,7 @@ func (s *Session) dispatch(step model.Step) bool {
 		return false
 	}
 	if link, ok := step.(*model.Link); ok && !link.Up {
-		s.faults.mu.Lock()
 		s.faults.release(link.Broker.ID) // nobody waits for its answers any more
-		s.faults.mu.Unlock()
 	}
 	s.settle(step, s.performNow(step, s.opt.Engine.EventSeq(), 0))
 	return true

@@ -1,0 +1,198 @@
+package debugger
+
+import (
+	"slices"
+	"sync"
+
+	"kstate/model"
+)
+
+// faultTable holds the armed faults, for the loop and for the channels to the brokers.
+type faultTable struct {
+	mu     sync.Mutex
+	last   uint64
+	armed  []*model.ArmedFault
+	held   []*heldAnswer
+	points map[model.FaultPoint]int // how many faults can still strike, for a quick no
+	lab    Lab                      // nil if there is none
+}
+
+type heldAnswer struct {
+	model.HeldAnswer
+	free      chan struct{}
+	inherited bool // from the original of a fork: the answer is still to come
+}
+
+// opHit is a fault that strikes one operation of a call.
+type opHit struct {
+	op    int
+	fault model.Fault
+}
+
+func (t *faultTable) recount() {
+	t.points = map[model.FaultPoint]int{}
+	for _, a := range t.armed {
+		if !a.Spent {
+			t.points[a.Fault.Match.At]++
+		}
+	}
+}
+
+func (t *faultTable) arm(f model.Fault) uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.last++
+	t.armed = append(t.armed, &model.ArmedFault{ID: t.last, Fault: f})
+	t.recount()
+	return t.last
+}
+
+// inherit takes the faults of another session.
+func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, a := range armed {
+		t.armed, t.last = append(t.armed, &a), a.ID
+	}
+	for _, h := range held {
+		t.held = append(t.held, &heldAnswer{h, make(chan struct{}), true})
+	}
+	t.recount()
+}
+
+// clear removes a fault, or all with 0, and releases the answers that it held.
+func (t *faultTable) clear(id uint64) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	n := len(t.armed)
+	t.armed = slices.DeleteFunc(t.armed, func(a *model.ArmedFault) bool { return id == 0 || a.ID == id })
+	t.recount()
+	holds := slices.ContainsFunc(t.armed, func(a *model.ArmedFault) bool { return a.Fault.Effect.Kind == model.HoldAnswer })
+	if !holds {
+		t.releaseLocked(model.AnyBroker)
+	}
+	return id == 0 || len(t.armed) < n
+}
+
+// attach prepares the table for a new controller in the given lab, which may be nil. The faults stay armed,
+// but the answers that were held back from the previous controller are released.
+func (t *faultTable) attach(lab Lab) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lab = lab
+	t.releaseLocked(model.AnyBroker)
+}
+
+// currentLab returns the lab that was last attached.
+func (t *faultTable) currentLab() Lab {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.lab
+}
+
+// release lets the held answers of a broker, or of model.AnyBroker, through, and returns their number.
+func (t *faultTable) release(broker int32) int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.releaseLocked(broker)
+}
+
+// releaseLocked releases held answers and returns how many there were. The caller holds the lock.
+func (t *faultTable) releaseLocked(broker int32) (n int) {
+	t.held = slices.DeleteFunc(t.held, func(h *heldAnswer) bool {
+		if broker != model.AnyBroker && broker != h.Broker {
+			return false
+		}
+		close(h.free)
+		n++
+		return true
+	})
+	return n
+}
+
+// count notes a match of an armed fault, and tells whether the fault strikes now. The
+// caller holds the lock.
+func (t *faultTable) count(a *model.ArmedFault) bool {
+	a.Seen++
+	hit := a.Fault.Match.Hits(a.Seen)
+	if hit {
+		a.Hit++
+	}
+	if a.Fault.Match.Spent(a.Seen) && !a.Spent {
+		a.Spent = true
+		t.points[a.Fault.Match.At]--
+	}
+	return hit
+}
+
+// onCall are the faults that strike operations of a call, in the order of these. unsent: a
+// batch holds requests that have not been sent.
+func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.points[model.AtOp] == 0 {
+		return nil
+	}
+	for i := range c.Ops {
+		for _, a := range t.armed {
+			if !a.Spent && a.Fault.OpIs(c, &c.Ops[i], unsent) && t.count(a) {
+				hits = append(hits, opHit{i, a.Fault})
+			}
+		}
+	}
+	return hits
+}
+
+// onStep are the faults that strike a step as a whole.
+func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.points[model.AtSend]+t.points[model.AtStep] == 0 {
+		return nil
+	}
+	for _, a := range t.armed {
+		if !a.Spent && a.Fault.Match.StepIs(s) && t.count(a) {
+			hits = append(hits, a.Fault)
+		}
+	}
+	return hits
+}
+
+// onAnswer are the faults that strike a broker's answer.
+func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, h := range t.held {
+		if h.inherited && h.Broker == broker {
+			h.inherited = false
+			return nil, h.free
+		}
+	}
+	if t.points[model.AtAnswer] == 0 {
+		return nil, nil
+	}
+	for _, a := range t.armed {
+		if a.Spent || !a.Fault.Match.AnswerIs(broker, r.Kind()) || !t.count(a) {
+			continue
+		}
+		hits = append(hits, a.Fault)
+		if a.Fault.Effect.Kind == model.HoldAnswer && hold == nil {
+			hold = make(chan struct{})
+			t.held = append(t.held, &heldAnswer{model.HeldAnswer{Broker: broker, Request: r.String(), Since: now}, hold, false})
+		}
+	}
+	return hits, hold
+}
+
+func (t *faultTable) snapshot() (armed []model.ArmedFault, held []model.HeldAnswer) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, a := range t.armed {
+		armed = append(armed, *a)
+	}
+	for _, h := range t.held {
+		held = append(held, h.HeldAnswer)
+	}
+	slices.SortStableFunc(held, func(a, b model.HeldAnswer) int { return int(a.Broker) - int(b.Broker) })
+	return armed, held
+}
