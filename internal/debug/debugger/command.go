@@ -44,10 +44,10 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) bool {
 	}
 	switch c := cmd.command.(type) {
 	case model.Pause:
-		if s.mode == seeking {
-			s.notice(model.Info, "no longer running until a step with: "+string(s.until))
+		if s.stepper.is(seeking) {
+			s.notice(model.Info, "no longer running until a step with: "+s.stepper.soughtText())
 		}
-		if s.mode != paused {
+		if !s.stepper.is(paused) {
 			s.pause(cmp.Or(c.Why, "paused on request"))
 		}
 	case model.Continue:
@@ -102,14 +102,13 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	case s.inFlight != nil:
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
 	case step == nil:
-		s.mode, s.grain, s.ranDry = stepping, c.Grain, false
-		s.atEffect = false
+		s.stepper.stepBy(c.Grain, nil)
 		s.notice(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.position():
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.position(), c.Position))
 	default:
-		s.mode, s.grain, s.stopReason, s.stepZnodes = stepping, c.Grain, "", nil
-		s.atEffect = (&model.Record{Step: step}).IsEffect()
+		s.stepper.stepBy(c.Grain, step)
+		s.stepZnodes = nil
 		s.perform(ctx, step)
 	}
 }
@@ -192,7 +191,8 @@ func (s *Session) runUntil(c model.RunUntil) {
 		s.notice(model.Warn, "give the text of the step to run until")
 		return
 	}
-	s.mode, s.until, s.stopReason, s.stepZnodes = seeking, c.Step, "", nil
+	s.stepper.seek(c.Step)
+	s.stepZnodes = nil
 	s.notice(model.Info, "running until a step with: "+string(c.Step))
 }
 

@@ -2,7 +2,6 @@ package debugger
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"kstate/model"
@@ -11,7 +10,7 @@ import (
 // isHeld tells whether the controller is paused or slowed down. The cluster then has no
 // controller that acts.
 func (s *Session) isHeld() bool {
-	return (s.mode == paused && s.inFlight == nil || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
+	return (s.stepper.is(paused) && s.inFlight == nil || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
 }
 
 // enforcePauseLimit continues if the pause lasted too long without a command. It returns how long it
@@ -50,8 +49,8 @@ func (s *Session) resumeIfLeaderDied(in model.Input) {
 	if !ok || fired.Kind != model.NodeDeleted || !s.opt.ResumeOnLeaderDeath || s.onStandby() {
 		return
 	}
-	held := s.mode == paused || s.mode == stepping || s.pace > 0
-	if !held || s.atBreakpoint() {
+	held := s.stepper.isManual() || s.pace > 0
+	if !held || s.stepper.atBreakpoint() {
 		return
 	}
 	v := s.opt.Engine.View()
@@ -68,12 +67,6 @@ func (s *Session) resumeIfLeaderDied(in model.Input) {
 		s.autoResume(cause)
 		s.notice(model.Warn, text)
 	}
-}
-
-// atBreakpoint tells whether a breakpoint has stopped the controller, and no step was taken since. One on a
-// finding arrives as a Pause command, so only the reason shows it.
-func (s *Session) atBreakpoint() bool {
-	return s.mode == paused && strings.HasPrefix(s.stopReason, "breakpoint ")
 }
 
 // autoResume continues without the operator. The cause is empty if the time is up.

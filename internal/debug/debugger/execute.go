@@ -72,11 +72,6 @@ func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 // called from any goroutine and never blocks.
 func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }
 
-// found tells whether this is the step to run until.
-func (s *Session) found(step model.Step) bool {
-	return s.mode == seeking && s.position() != s.heldAt && s.until.InLine(step)
-}
-
 // Notify tells the operator something, and records that in the journal. Any goroutine may call it.
 func (s *Session) Notify(l model.Level, text string) { s.inLoop(func() { s.notice(l, text) }) }
 

@@ -60,10 +60,10 @@ func (s *Session) frame() model.Frame {
 	switch {
 	case s.inFlight != nil:
 		f.Run = model.Waiting
-	case s.resting():
+	case s.stepper.is(stepping) && e.At() == nil:
 		f.Run, f.StopReason = model.Paused, "the event queue is empty"
-	case s.mode == paused:
-		f.Run, f.StopReason = model.Paused, s.stopReason
+	case s.stepper.is(paused):
+		f.Run, f.StopReason = model.Paused, s.stepper.pauseReason()
 	default:
 		f.Run = model.Running
 	}
@@ -114,7 +114,7 @@ func controllerStatus(e *engine.Engine) model.ControllerStatus {
 // peekStep reads what the next step would overwrite, once for each pause.
 func (s *Session) peekStep() {
 	call, ok := s.opt.Engine.At().(*model.Call)
-	if !ok || s.mode != paused || s.inFlight != nil || !call.Writes() {
+	if !ok || !s.stepper.is(paused) || s.inFlight != nil || !call.Writes() {
 		return
 	}
 	position := s.position()

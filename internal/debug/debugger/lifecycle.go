@@ -10,9 +10,11 @@ import (
 // resetState begins with a new engine and an empty history.
 func (s *Session) resetState() {
 	s.history, s.positions = model.NewHistory(s.opt.HistoryBytes), 0
-	s.mode, s.stopReason, s.partitionMove, s.replicaMove, s.pace = running, "", nil, nil, 0
+	s.partitionMove, s.replicaMove = nil, nil
+	s.pace = 0
+	s.stepper.run()
 	if s.opt.Paused {
-		s.mode, s.stopReason = paused, "started paused"
+		s.stepper.startPaused()
 	}
 	s.faults.clear(0)
 	s.leaders = leaderMoves{}
@@ -39,7 +41,9 @@ func (s *Session) attachEngine() {
 // adoptFork goes on where a fork is.
 func (s *Session) adoptFork(f *Fork) {
 	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // for the engines after this one
-	s.external, s.beforeElection, s.stopReason = nil, f.begun, "copied here"
+	s.external = nil
+	s.beforeElection = f.begun
+	s.stepper.setPauseReason("copied here")
 	for id := range f.Engine.Unanswered() {
 		s.asked = max(s.asked, id&^operatorRequestBit)
 	}
@@ -73,10 +77,7 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) boo
 		s.notice(model.Warn, "only the lab's controller can be restarted")
 		return false
 	}
-	if s.mode == stepping {
-		s.mode = paused
-	}
-	s.heldAt = 0 // the new one has not paused yet
+	s.stepper.controllerRestarted()
 	s.replaceEngine(ctx, lab, cmd, func(err error) {
 		if err != nil {
 			s.notice(model.Error, "the controller could not be restarted: "+err.Error())

@@ -68,67 +68,52 @@ type Session struct {
 	config   engine.Config // at the newest frame
 
 	// only for the loop
-	mode           runMode
-	grain          model.Grain
-	atEffect       bool // the step by that grain was taken at an effect
-	pace           model.Pace
-	next           model.Record  // the next step, once the breakpoints have seen it
-	phase          model.Phase   // of the last transition
-	movedAt        int64         // its time
-	until          model.Pattern // of seeking
-	heldAt         uint64        // the step at which the controller last paused; 0 if none
-	faults         faultTable
-	stopReason     string
-	inFlight       model.Step
-	workDone       func()         // see work; nil while the controller rests
-	callIsWork     bool           // no fault holds up the call in flight
-	inFlightAt     uint64         // number of that step in the journal
-	journalFails   bool           // the operator knows that
-	silent         map[int32]bool // brokers that do not answer, as reported
-	stepsTaken     uint64         // steps settled
-	positions      uint64         // records made
-	recordedAt     int64          // when the last one was made
-	history        *model.History
-	external       *ExternalState // nil if the history has no checkpoints
-	partitionMove  model.Step     // the last one
-	replicaMove    model.Step     // the last one
-	notices        model.Notices
-	asked          uint64                           // requests of the operator
-	awaited        map[uint64]chan<- model.Response // see Ask
-	awaitsElection chan<- model.Response            // is closed at the end of an OperatorElection; may be nil
-	takeoverFailed string                           // why the last takeover failed, as reported
-	stepZnodes     *model.StepZnodes
-	beforeElection *model.View // while an election of the operator runs
-	leaders        leaderMoves
-	replacing      bool
-	resets         int
-	stopped        bool // the engine was closed, and there is no new one
-	dirty          bool
-	lastFrame      time.Time
-	calls          chan callJob
-	asideAt        map[uint64]model.Step // steps of admin requests that are being performed
-	heldSince      int64                 // of a pause that has a time limit; 0 if there is none
-	commandedAt    int64                 // when the operator last extended a pause
-	continuedAt    int64                 // see model.Frame
-	deferred       deferredPause
-	deposed        bool   // see noteDeposition
-	newTopicEvent  uint64 // the last event that was seen to add a topic
-	ranDry         bool   // the step under way has emptied the event queue
-	resigning      bool
-	resigned       chan struct{}
-	generation     int // one more with each reset, so that late results of an old engine are dropped
+	stepper          stepper
+	pace             model.Pace
+	next             model.Record // the next step, once the breakpoints have seen it
+	lastPhase        model.Phase
+	lastTransitionAt int64
+	faults           faultTable
+	inFlight         model.Step
+	workDone         func()         // see work; nil while the controller rests
+	callIsWork       bool           // no fault holds up the call in flight
+	inFlightAt       uint64         // number of that step in the journal
+	journalFails     bool           // the operator knows that
+	silent           map[int32]bool // brokers that do not answer, as reported
+	stepsTaken       uint64         // steps settled
+	positions        uint64         // records made
+	recordedAt       int64          // when the last one was made
+	history          *model.History
+	external         *ExternalState // nil if the history has no checkpoints
+	partitionMove    model.Step     // the last one
+	replicaMove      model.Step     // the last one
+	notices          model.Notices
+	asked            uint64                           // requests of the operator
+	awaited          map[uint64]chan<- model.Response // see Ask
+	awaitsElection   chan<- model.Response            // is closed at the end of an OperatorElection; may be nil
+	takeoverFailed   string                           // why the last takeover failed, as reported
+	stepZnodes       *model.StepZnodes
+	beforeElection   *model.View // while an election of the operator runs
+	leaders          leaderMoves
+	replacing        bool
+	resets           int
+	stopped          bool // the engine was closed, and there is no new one
+	dirty            bool
+	lastFrame        time.Time
+	calls            chan callJob
+	asideAt          map[uint64]model.Step // steps of admin requests that are being performed
+	heldSince        int64                 // of a pause that has a time limit; 0 if there is none
+	commandedAt      int64                 // when the operator last extended a pause
+	continuedAt      int64                 // see model.Frame
+	deferred         deferredPause
+	deposed          bool   // see noteDeposition
+	newTopicEvent    uint64 // the last event that was seen to add a topic
+	resigning        bool
+	resigned         chan struct{}
+	generation       int // one more with each reset, so that late results of an old engine are dropped
 
 	continuedBecause string // see model.Frame
 }
-
-type runMode uint8
-
-const (
-	running runMode = iota
-	paused
-	stepping // until the next step of the grain
-	seeking  // until a step that contains the pattern
-)
 
 // NewSession makes a session; Run starts it.
 func NewSession(opt Options) *Session {

@@ -49,7 +49,7 @@ func (s *Session) deferPause() {
 	p := &s.deferred
 	if s.onStandby() {
 		p.activeSince = 0
-		if s.mode == paused || s.mode == stepping {
+		if s.stepper.isManual() {
 			p.due = true
 			s.resume()
 		}

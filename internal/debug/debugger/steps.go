@@ -80,16 +80,15 @@ func (s *Session) settle(step model.Step, r model.Result) {
 	s.trackElection(step)
 	s.opt.Engine.Settle(r)
 	s.stepsTaken++
-	s.ranDry = false
-	end, ok := step.(*model.End)
-	if !ok {
+	end, endsEvent := step.(*model.End)
+	s.stepper.stepTaken(endsEvent && s.opt.Engine.At() == nil)
+	if !endsEvent {
 		return
 	}
 	if _, shut := end.Event.Event.(*model.ShutdownEventThread); shut && s.resigning && !s.stopped {
 		s.stopped = true // it will not become the controller again
 		close(s.resigned)
 	}
-	s.ranDry = s.mode == stepping && s.opt.Engine.At() == nil
 	s.settleDeposition(end.Event.Event)
 	s.reportTakeoverFailure()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
@@ -165,7 +164,7 @@ func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Cal
 // recordStep records a step before it is performed, and shows its transition.
 func (s *Session) recordStep(step model.Step) {
 	if r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)}); r.IsTransition() {
-		s.phase, s.movedAt = r.Phase(), r.At
+		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
 	}
 	s.next = model.Record{}
 	switch step.(type) {

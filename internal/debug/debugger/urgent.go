@@ -10,7 +10,7 @@ import (
 
 // urgentReason says what a held controller of real brokers keeps waiting at the clients' expense; empty if nothing.
 func (s *Session) urgentReason() string {
-	if s.opt.Mode != model.ControlMode || s.mode == running && s.pace == 0 || !s.opt.Engine.IsActive() {
+	if s.opt.Mode != model.ControlMode || s.stepper.is(running) && s.pace == 0 || !s.opt.Engine.IsActive() {
 		return ""
 	}
 	events, _ := s.opt.Engine.Queue(math.MaxInt)
