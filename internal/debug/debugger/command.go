@@ -15,7 +15,7 @@ import (
 func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 	s.dirty = true
 	if s.extendsPause(cmd.command) {
-		s.commandedAt = s.opt.Clock()
+		s.pauseTimer.extend(s.opt.Clock())
 	}
 	switch cmd.command.(type) {
 	case model.KeepPaused: // it changes nothing
@@ -52,7 +52,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) bool {
 		}
 	case model.Continue:
 		s.resume()
-		s.deferred.due, s.continuedAt = false, 0
+		s.role.cancelPause()
+		s.autoResumed = resumption{}
 	case model.KeepPaused:
 	case model.ChangePace:
 		s.pace = s.pace.Changed(c)

@@ -17,14 +17,12 @@ func (s *Session) isHeld() bool {
 // may still last; 0 if there is no limit at the moment.
 func (s *Session) enforcePauseLimit() time.Duration {
 	if s.opt.DeadMan <= 0 || !s.isHeld() {
-		s.heldSince = 0
+		s.pauseTimer.stop()
 		return 0
 	}
 	now := s.opt.Clock()
-	if s.heldSince == 0 {
-		s.heldSince = now
-	}
-	if left := time.Duration(s.continuesAt()-now) * time.Millisecond; left > 0 {
+	s.pauseTimer.start(now)
+	if left := time.Duration(s.pauseTimer.deadline(s.opt.DeadMan)-now) * time.Millisecond; left > 0 {
 		return left
 	}
 	text := fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan)
@@ -72,8 +70,8 @@ func (s *Session) resumeIfLeaderDied(in model.Input) {
 // autoResume continues without the operator. The cause is empty if the time is up.
 func (s *Session) autoResume(cause string) {
 	s.resume()
-	s.heldSince = 0
-	s.continuedAt, s.continuedBecause = s.opt.Clock(), cause
+	s.pauseTimer.stop()
+	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }
 
 // extendsPause tells whether a command gives the operator more time. While something urgent waits, only one that
@@ -88,10 +86,8 @@ func (s *Session) extendsPause(c model.Command) bool {
 	return false // the screen and breakpoints give other commands without an operator, too
 }
 
-// continuesAt is when the pause ends by itself, in ms since 1970; 0 if it does not.
-func (s *Session) continuesAt() int64 {
-	if s.opt.DeadMan <= 0 || s.heldSince == 0 {
-		return 0
-	}
-	return max(s.heldSince, s.commandedAt) + s.opt.DeadMan.Milliseconds()
+// resumption tells the screen that a pause has ended without the operator. The zero value says that none has.
+type resumption struct {
+	at    int64  // in Unix milliseconds
+	cause string // empty if the time limit was reached
 }

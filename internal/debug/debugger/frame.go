@@ -67,10 +67,9 @@ func (s *Session) frame() model.Frame {
 	default:
 		f.Run = model.Running
 	}
-	f.ContinuesAt, f.ContinuedAt, f.Urgent = s.continuesAt(), s.continuedAt, s.urgentReason()
-	if f.ContinuedAt > 0 {
-		f.ContinuedBecause = s.continuedBecause
-	}
+	f.ContinuesAt = s.pauseTimer.deadline(s.opt.DeadMan)
+	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
+	f.Urgent = s.urgentReason()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.partitionMove})
 	f.Edges.Take(&model.Record{Step: s.replicaMove})

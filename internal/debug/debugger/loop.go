@@ -105,7 +105,7 @@ func (s *Session) accept(in model.TimedInput) {
 		return
 	}
 	r := s.record(model.Record{At: in.At, Input: in.Of})
-	s.noteDeposition(in.Of)
+	s.role.observeInput(in.Of, s.opt.Engine.IsActive())
 	s.resumeIfLeaderDied(in.Of)
 	s.opt.Engine.Accept(in)
 	s.checkBreakpoints(&r)

@@ -102,17 +102,14 @@ type Session struct {
 	lastFrame        time.Time
 	calls            chan callJob
 	asideAt          map[uint64]model.Step // steps of admin requests that are being performed
-	heldSince        int64                 // of a pause that has a time limit; 0 if there is none
-	commandedAt      int64                 // when the operator last extended a pause
-	continuedAt      int64                 // see model.Frame
-	deferred         deferredPause
-	deposed          bool   // see noteDeposition
+	pauseTimer       pauseTimer
+	autoResumed      resumption
+	role             roleTracker
 	newTopicEvent    uint64 // the last event that was seen to add a topic
 	resigning        bool
 	resigned         chan struct{}
 	generation       int // one more with each reset, so that late results of an old engine are dropped
 
-	continuedBecause string // see model.Frame
 }
 
 // NewSession makes a session; Run starts it.

@@ -7,63 +7,37 @@ import (
 	"kstate/model"
 )
 
-// settleTimeout is how long a pause that is due after a takeover waits for brokers that do not answer.
-const settleTimeout = 3 * time.Second
+// In control mode, kstate competes with real brokers for the role of controller. It is on standby while it
+// does not have the role, and a takeover is the work of assuming it. A pause on standby would only keep kstate
+// from learning who the controller is, and a pause during a takeover would leave the cluster without one. So
+// the session postpones such a pause until the takeover is complete.
 
-// deferredPause is a pause that begins when kstate has taken over. On standby it would only keep kstate from
-// knowing who the controller is, and during the takeover it would leave the cluster without one.
-type deferredPause struct {
-	due         bool
-	activeSince int64 // ms since 1970; 0 on standby
-}
-
+// onStandby reports whether the session is in control mode, and kstate is not, or no longer, the controller.
 func (s *Session) onStandby() bool {
-	return s.opt.Mode == model.ControlMode && (s.deposed || !s.opt.Engine.IsActive())
+	return s.opt.Mode == model.ControlMode && (s.role.isDeposed() || !s.opt.Engine.IsActive())
 }
 
-// noteDeposition notes that the role is gone before the engine does. Held until then, kstate would stay
-// registered, and answer clients from a view that nobody updates.
-func (s *Session) noteDeposition(in model.Input) {
-	lost := false
-	switch in := in.(type) {
-	case *model.SessionExpired:
-		lost = true
-	case *model.WatchFired:
-		lost = in.Path == model.ControllerPath && in.Kind != model.NodeCreated
-	}
-	if lost && s.opt.Engine.IsActive() {
-		s.deposed = true
-	}
-}
-
-// settleDeposition leaves the answer to the engine again, after an event in which it has checked its role.
-func (s *Session) settleDeposition(ended model.Event) {
-	switch ended.(type) {
-	case *model.Reelect, *model.ControllerChange, *model.Expire:
-		s.deposed = false
-	}
-}
-
-// deferPause lets a controller on standby run, and pauses it again once the brokers have answered its takeover.
+// deferPause lifts a pause on standby, and restores it once kstate has taken over and the brokers have
+// answered its first requests. The loop calls it on every iteration.
 func (s *Session) deferPause() {
-	p := &s.deferred
 	if s.onStandby() {
-		p.activeSince = 0
+		s.role.standBy()
 		if s.stepper.isManual() {
-			p.due = true
+			s.role.postponePause()
 			s.resume()
 		}
 		return
 	}
-	if !p.due || s.inFlight != nil || s.opt.Engine.At() != nil {
-		return
+	if !s.role.hasPostponedPause() || s.inFlight != nil || s.opt.Engine.At() != nil {
+		return // no pause is due, or the controller still has steps to take
 	}
-	now := s.opt.Clock()
-	if p.activeSince == 0 {
-		p.activeSince = now
-	}
-	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), func(c model.Channel) bool { return c.Depth > 0 }) || s.hasQueuedWork()
-	if !awaitsAnswer || now-p.activeSince >= settleTimeout.Milliseconds() {
+	waited := s.role.sinceTakeover(s.opt.Clock())
+	hasRequests := func(c model.Channel) bool { return c.Depth > 0 }
+	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), hasRequests) || s.hasQueuedWork()
+	if !awaitsAnswer || waited >= takeoverAnswerTimeout {
 		s.pause("paused after the takeover")
 	}
 }
+
+// takeoverAnswerTimeout is how long a postponed pause waits for brokers that do not answer.
+const takeoverAnswerTimeout = 3 * time.Second

@@ -89,7 +89,7 @@ func (s *Session) settle(step model.Step, r model.Result) {
 		s.stopped = true // it will not become the controller again
 		close(s.resigned)
 	}
-	s.settleDeposition(end.Event.Event)
+	s.role.eventEnded(end.Event.Event)
 	s.reportTakeoverFailure()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }

@@ -59,7 +59,8 @@ func (s *Session) resume() {
 }
 
 func (s *Session) pause(reason string) {
-	s.deferred.due, s.continuedAt = false, 0
+	s.role.cancelPause()
+	s.autoResumed = resumption{}
 	s.stepZnodes, s.dirty = nil, true
 	var position uint64 // of the step that waits, if one does
 	if s.inFlight == nil && s.opt.Engine.At() != nil {

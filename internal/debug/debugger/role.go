@@ -1,0 +1,60 @@
+package debugger
+
+import (
+	"cmp"
+	"time"
+
+	"kstate/model"
+)
+
+// roleTracker follows kstate as it loses and gains the role of Kafka's controller, so that it stays paused only
+// while it has the role.
+//
+// The engine (the controller's state machine) learns that it has lost the role by handling an event, which it
+// cannot do while paused. It would stay registered, and answer clients from metadata that nobody updates. The
+// tracker sees the loss as soon as ZooKeeper reports it. It also remembers a pause that has been postponed
+// until kstate takes the role over again.
+//
+// The zero value has seen no loss and has no postponed pause.
+type roleTracker struct {
+	deposed        bool  // ZooKeeper has reported a loss of the role that the engine has not handled yet
+	pausePostponed bool  // the controller is to be paused after the next takeover
+	activeSince    int64 // when the takeover was first seen complete, in Unix milliseconds; 0 before that
+}
+
+func (r *roleTracker) isDeposed() bool         { return r.deposed }
+func (r *roleTracker) hasPostponedPause() bool { return r.pausePostponed }
+func (r *roleTracker) postponePause()          { r.pausePostponed = true }
+func (r *roleTracker) cancelPause()            { r.pausePostponed = false }
+
+// observeInput looks for a loss of the role in an input that the engine is about to get. active says whether
+// the engine believes that it is the controller.
+func (r *roleTracker) observeInput(in model.Input, active bool) {
+	lost := false
+	switch in := in.(type) {
+	case *model.SessionExpired:
+		lost = true
+	case *model.WatchFired:
+		lost = in.Path == model.ControllerPath && in.Kind != model.NodeCreated
+	}
+	if lost && active {
+		r.deposed = true
+	}
+}
+
+// eventEnded trusts the engine again after an event in which it has checked its role.
+func (r *roleTracker) eventEnded(event model.Event) {
+	switch event.(type) {
+	case *model.Reelect, *model.ControllerChange, *model.Expire:
+		r.deposed = false
+	}
+}
+
+// standBy notes that kstate does not have the role, so that the next takeover is timed afresh.
+func (r *roleTracker) standBy() { r.activeSince = 0 }
+
+// sinceTakeover returns how long ago the takeover was completed. The first call after standBy marks that time.
+func (r *roleTracker) sinceTakeover(now int64) time.Duration {
+	r.activeSince = cmp.Or(r.activeSince, now)
+	return time.Duration(now-r.activeSince) * time.Millisecond
+}
