@@ -100,7 +100,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) bool {
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
-	case s.inFlight != nil:
+	case s.inFlight.hasEventStep():
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
 	case step == nil:
 		s.stepper.stepBy(c.Grain, nil)

@@ -10,7 +10,7 @@ import (
 // isHeld tells whether the controller is paused or slowed down. The cluster then has no
 // controller that acts.
 func (s *Session) isHeld() bool {
-	return (s.stepper.is(paused) && s.inFlight == nil || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
+	return (s.stepper.is(paused) && !s.inFlight.hasEventStep() || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
 }
 
 // enforcePauseLimit continues if the pause lasted too long without a command. It returns how long it

@@ -79,13 +79,13 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 		return false
 	}
 	lab := labOf(s.opt.Env)
-	s.inFlight = step
+	s.inFlight.startEventStep(waitsForFault)
 	s.inBackground(func() {
 		for i := range hits {
 			s.runFaultCommand(ctx, lab, hits[i].Effect.Do)
 		}
 	}, func() {
-		s.inFlight = nil
+		s.inFlight.finishEventStep()
 		if !hasResult(step) { // a fork must know what has overtaken it
 			s.history.SetResult(step, model.Result{At: s.recordedAt})
 		}

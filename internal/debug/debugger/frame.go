@@ -58,7 +58,7 @@ func (s *Session) frame() model.Frame {
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		StepZnodes: s.stepZnodes, Notices: s.notices}
 	switch {
-	case s.inFlight != nil:
+	case s.inFlight.hasEventStep():
 		f.Run = model.Waiting
 	case s.stepper.is(stepping) && e.At() == nil:
 		f.Run, f.StopReason = model.Paused, "the event queue is empty"
@@ -113,7 +113,7 @@ func controllerStatus(e *engine.Engine) model.ControllerStatus {
 // peekStep reads what the next step would overwrite, once for each pause.
 func (s *Session) peekStep() {
 	call, ok := s.opt.Engine.At().(*model.Call)
-	if !ok || !s.stepper.is(paused) || s.inFlight != nil || !call.Writes() {
+	if !ok || !s.stepper.is(paused) || s.inFlight.hasEventStep() || !call.Writes() {
 		return
 	}
 	position := s.position()

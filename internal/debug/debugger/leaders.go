@@ -102,7 +102,7 @@ func (s *Session) stopBatches() {
 
 // advanceLeaderMove goes on with a change of leaders. It returns how long its pause still lasts, or 0.
 func (s *Session) advanceLeaderMove() time.Duration {
-	for s.leaders.run != nil && s.hasEngine() && s.inFlight == nil && s.opt.Engine.At() == nil {
+	for s.leaders.run != nil && s.hasEngine() && !s.inFlight.hasEventStep() && s.opt.Engine.At() == nil {
 		run, v := s.leaders.run, s.opt.Engine.View()
 		switch left := run.resume.Sub(s.opt.LabClock.Now()); {
 		case !s.opt.Engine.IsActive() || s.resigning:

@@ -23,14 +23,13 @@ func (s *Session) resetState() {
 
 // attachEngine begins with a new engine.
 func (s *Session) attachEngine() {
-	s.inFlight, s.stepZnodes = nil, nil
+	s.stepZnodes = nil
 	s.dirty = true // taken is not reset: a late command must not match a step of the new engine
 	s.faults.attach(labOf(s.opt.Env))
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
 		s.external = NewExternalState()
 	}
-	s.asideAt = map[uint64]model.Step{}
 	s.opt.Journal.Engine(s.opt.Clock(), Settings(s.opt.Engine.Config()))
 	if s.opt.Begun {
 		return
@@ -97,7 +96,8 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) boo
 // replaceEngine closes the engine and continues with the one that the lab gives for a command.
 func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, then func(error)) {
 	s.generation++
-	s.replacing, s.inFlight = true, nil
+	s.replacing = true
+	s.inFlight = inFlightSteps{}
 	s.opt.Engine.Close()
 	var fresh *engine.Engine
 	var env Environment

@@ -46,7 +46,7 @@ func (s *Session) Run(ctx context.Context) {
 		if more || s.runnableStep() != nil || s.hasQueuedWork() {
 			continue
 		}
-		if s.inFlight == nil || !s.callIsWork {
+		if !s.inFlight.hasOrdinaryCall() {
 			s.endWork()
 		}
 		timer.Reset(wait)

@@ -74,10 +74,8 @@ type Session struct {
 	lastPhase        model.Phase
 	lastTransitionAt int64
 	faults           faultTable
-	inFlight         model.Step
+	inFlight         inFlightSteps
 	workDone         func()         // see work; nil while the controller rests
-	callIsWork       bool           // no fault holds up the call in flight
-	inFlightAt       uint64         // number of that step in the journal
 	journalFails     bool           // the operator knows that
 	silent           map[int32]bool // brokers that do not answer, as reported
 	stepsTaken       uint64         // steps settled
@@ -101,7 +99,6 @@ type Session struct {
 	dirty            bool
 	lastFrame        time.Time
 	calls            chan callJob
-	asideAt          map[uint64]model.Step // steps of admin requests that are being performed
 	pauseTimer       pauseTimer
 	autoResumed      resumption
 	role             roleTracker

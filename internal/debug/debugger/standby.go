@@ -28,7 +28,7 @@ func (s *Session) deferPause() {
 		}
 		return
 	}
-	if !s.role.hasPostponedPause() || s.inFlight != nil || s.opt.Engine.At() != nil {
+	if !s.role.hasPostponedPause() || s.inFlight.hasEventStep() || s.opt.Engine.At() != nil {
 		return // no pause is due, or the controller still has steps to take
 	}
 	waited := s.role.sinceTakeover(s.opt.Clock())

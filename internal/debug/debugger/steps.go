@@ -23,7 +23,7 @@ func (s *Session) perform(ctx context.Context, step model.Step) bool {
 		s.beginWork()
 	}
 	s.recordStep(step)
-	s.dirty, s.callIsWork = true, false
+	s.dirty = true
 	if s.injectBeforeStep(ctx, step) {
 		return false
 	}
@@ -34,11 +34,14 @@ func (s *Session) perform(ctx context.Context, step model.Step) bool {
 // comes back as a job.
 func (s *Session) dispatch(step model.Step) bool {
 	if call, ok := step.(*model.Call); ok {
-		s.inFlight = step
-		s.inFlightAt = s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, step)
+		seq := s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, step)
 		hits := s.faults.onCall(call, s.opt.Engine.HasOpenRequests())
-		s.callIsWork = len(hits) == 0
-		s.calls <- callJob{call, s.opt.Env, s.generation, hits}
+		wait := waitsForZooKeeper
+		if len(hits) > 0 {
+			wait = waitsForFault
+		}
+		s.inFlight.startEventStep(wait)
+		s.calls <- callJob{call, s.opt.Env, s.generation, hits, seq}
 		return false
 	}
 	if link, ok := step.(*model.Link); ok && !link.Up {
@@ -94,12 +97,13 @@ func (s *Session) settle(step model.Step, r model.Result) {
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }
 
-// callJob is a call to perform outside the loop, for the engine of one generation.
+// callJob is a ZooKeeper call with all that is needed to perform it outside the loop.
 type callJob struct {
 	call       *model.Call
 	env        Environment
-	generation int
-	hits       []opHit
+	generation int     // Session.generation at the start; the result is dropped if that has changed
+	hits       []opHit // the injected faults that apply to the call
+	journalSeq uint64  // the number of the call's entry in the journal
 }
 
 // callWorker performs calls one at a time.
@@ -112,8 +116,8 @@ func (s *Session) callWorker(ctx context.Context) {
 			r := s.performCall(ctx, job)
 			s.inLoop(func() {
 				if s.generation == job.generation {
-					s.inFlight = nil
-					s.recordResult(s.inFlightAt, job.call, r)
+					s.inFlight.finishEventStep()
+					s.recordResult(job.journalSeq, job.call, r)
 					s.settle(job.call, r)
 				}
 			})
@@ -129,7 +133,7 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 		return false
 	}
 	for _, a := range s.opt.Engine.Asides() {
-		if s.asideAt[a.ID] == a.Step {
+		if s.inFlight.hasAdminStep(a.ID, a.Step) {
 			continue
 		}
 		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Aside: a.ID, Origin: s.opt.Engine.Origin(a.ID)})))
@@ -140,21 +144,22 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 			more = true
 			continue
 		}
-		s.asideAt[a.ID] = a.Step
+		s.inFlight.startAdminStep(a.ID, a.Step)
 		s.startAdminCall(ctx, a.ID, call)
 	}
 	return more
 }
 
 func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Call) {
-	job := callJob{call, s.opt.Env, s.generation, s.faults.onCall(call, false)} // an admin request has no batch
-	n := s.opt.Journal.Step(s.opt.Clock(), 0, id, call)
+	hits := s.faults.onCall(call, false) // an admin request has no unsent requests to brokers
+	seq := s.opt.Journal.Step(s.opt.Clock(), 0, id, call)
+	job := callJob{call, s.opt.Env, s.generation, hits, seq}
 	go func() {
 		r := s.performCall(ctx, job)
 		s.inLoop(func() {
 			if s.generation == job.generation {
-				delete(s.asideAt, id)
-				s.recordResult(n, call, r)
+				s.inFlight.finishAdminStep(id)
+				s.recordResult(seq, call, r)
 				s.opt.Engine.SettleAside(id, r)
 			}
 		})
@@ -199,7 +204,7 @@ func (s *Session) record(r model.Record) model.Record {
 		}
 	}
 	if s.external != nil {
-		if kept.Before != nil && s.inFlight == nil {
+		if kept.Before != nil && !s.inFlight.hasEventStep() {
 			s.external.Checkpoint(kept.Before, s.opt.Engine)
 		}
 		s.external.Take(&r, s.opt.Engine)

@@ -9,7 +9,7 @@ import (
 
 // runnableStep is the step that may be taken now; nil if the engine rests or waits.
 func (s *Session) runnableStep() model.Step {
-	if s.inFlight != nil || !s.hasEngine() {
+	if s.inFlight.hasEventStep() || !s.hasEngine() {
 		return nil
 	}
 	step := s.opt.Engine.At()
@@ -63,7 +63,7 @@ func (s *Session) pause(reason string) {
 	s.autoResumed = resumption{}
 	s.stepZnodes, s.dirty = nil, true
 	var position uint64 // of the step that waits, if one does
-	if s.inFlight == nil && s.opt.Engine.At() != nil {
+	if !s.inFlight.hasEventStep() && s.opt.Engine.At() != nil {
 		position = s.position()
 	}
 	s.stepper.pause(reason, position)
