@@ -44,11 +44,10 @@ func (s *Session) journalStatus() *model.JournalStatus {
 	if !ok {
 		return nil
 	}
-	if why := st.Err; why != "" && !s.journalFails {
-		s.journalFails = true
-		s.notice(model.Error, fmt.Sprintf("the journal %s cannot be written: %s. The controller continues, but records may be missing", st.Path, why))
-	} else if why == "" && s.journalFails {
-		s.journalFails = false
+	changed := s.reported.updateJournal(st.Err != "")
+	if changed && st.Err != "" {
+		s.notice(model.Error, fmt.Sprintf("the journal %s cannot be written: %s. The controller continues, but records may be missing", st.Path, st.Err))
+	} else if changed {
 		missing := "no records are missing"
 		if st.Lost > 0 {
 			missing = "missing: " + model.Plural(int(st.Lost), "record")

@@ -2,6 +2,7 @@ package debugger
 
 import (
 	"context"
+	"errors"
 
 	"kstate/engine"
 	"kstate/model"
@@ -126,5 +127,19 @@ func (s *Session) Resign(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+}
+
+// reportTakeoverFailure reports why the controller cannot start, once for each reason: it may be
+// elected and fail hundreds of times a second.
+func (s *Session) reportTakeoverFailure() {
+	err := s.opt.Engine.TakeoverError()
+	isNew := s.reported.updateTakeover(err)
+	switch {
+	case !isNew:
+	case errors.Is(err, engine.ErrControllerMoved): // normal when several brokers try at once
+		s.notice(model.Warn, "another broker became the controller first")
+	default:
+		s.notice(model.Error, "this process was elected as the controller, but could not start and resigned: "+err.Error())
 	}
 }

@@ -2,7 +2,6 @@ package debugger
 
 import (
 	"cmp"
-	"errors"
 	"io"
 	"sync"
 	"time"
@@ -75,12 +74,11 @@ type Session struct {
 	lastTransitionAt int64
 	faults           faultTable
 	inFlight         inFlightSteps
-	workDone         func()         // see work; nil while the controller rests
-	journalFails     bool           // the operator knows that
-	silent           map[int32]bool // brokers that do not answer, as reported
-	stepsTaken       uint64         // steps settled
-	positions        uint64         // records made
-	recordedAt       int64          // when the last one was made
+	workDone         func() // see work; nil while the controller rests
+	reported         reportedProblems
+	stepsTaken       uint64 // steps settled
+	positions        uint64 // records made
+	recordedAt       int64  // when the last one was made
 	history          *model.History
 	external         *ExternalState // nil if the history has no checkpoints
 	partitionMove    model.Step     // the last one
@@ -89,7 +87,6 @@ type Session struct {
 	asked            uint64                           // requests of the operator
 	awaited          map[uint64]chan<- model.Response // see Ask
 	awaitsElection   chan<- model.Response            // is closed at the end of an OperatorElection; may be nil
-	takeoverFailed   string                           // why the last takeover failed, as reported
 	stepZnodes       *model.StepZnodes
 	beforeElection   *model.View // while an election of the operator runs
 	leaders          leaderMoves
@@ -137,24 +134,6 @@ func (s *Session) Do(c model.Command) { s.inbox.addCommand(pendingCommand{comman
 // Input queues an input for the engine. Any goroutine may call it, and it never blocks. An input that is
 // queued before a ZooKeeper call returns reaches the engine before the result of that call.
 func (s *Session) Input(in model.Input) { s.inbox.addInput(model.TimedInput{At: s.clock(), Of: in}) }
-
-// reportTakeoverFailure reports why the controller cannot start, once for each reason: it may be
-// elected and fail hundreds of times a second.
-func (s *Session) reportTakeoverFailure() {
-	why := ""
-	err := s.opt.Engine.TakeoverError()
-	if err != nil {
-		why = err.Error()
-	}
-	switch {
-	case why == s.takeoverFailed || why == "":
-	case errors.Is(err, engine.ErrControllerMoved): // normal when several brokers try at once
-		s.notice(model.Warn, "another broker became the controller first")
-	default:
-		s.notice(model.Error, "this process was elected as the controller, but could not start and resigned: "+why)
-	}
-	s.takeoverFailed = why
-}
 
 func (s *Session) notice(l model.Level, text string) {
 	s.opt.Journal.Notice(s.opt.Clock(), l, text)

@@ -24,17 +24,17 @@ func (s *Session) checkChannels() (all []model.Channel, alert string) {
 		if alert == "" {
 			alert = text
 		}
-		if !s.silent[c.Broker] {
+		if !s.reported.wasSilent(c.Broker) {
 			s.notice(model.Warn, text+describeSilence(c))
 			s.Remark(text) // otherwise a replay would end before the silence shows
 		}
 	}
 	for i := range all {
-		if id := all[i].Broker; s.silent[id] && !silent[id] {
+		if id := all[i].Broker; s.reported.wasSilent(id) && !silent[id] {
 			s.notice(model.Info, fmt.Sprintf("broker %d answers again", id))
 		}
 	}
-	s.silent = silent
+	s.reported.updateSilent(silent)
 	return all, alert
 }
 
