@@ -17,11 +17,11 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	s.inLoop(func() {
 		if election, ok := r.(*model.OperatorElects); ok {
 			s.acceptNow(election)
-			s.awaitsElection = answer
+			s.electionWaiter = answer
 			return
 		}
 		s.sendRequest(r)
-		s.awaited[operatorRequestBit|s.asked] = answer
+		s.replyWaiters[operatorRequestBit|s.lastRequestID] = answer
 	})
 	select {
 	case response := <-answer:
@@ -32,8 +32,8 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 }
 
 func (s *Session) sendRequest(a model.Request) {
-	s.asked++
-	s.acceptNow(&model.Asked{ID: operatorRequestBit | s.asked, From: "operator", Request: a})
+	s.lastRequestID++
+	s.acceptNow(&model.Asked{ID: operatorRequestBit | s.lastRequestID, From: "operator", Request: a})
 }
 
 // reassign sends the controller the request for a reassignment.
@@ -49,8 +49,8 @@ func replyToOperator(step model.Step) (*model.Reply, bool) {
 
 // handleReply shows the operator the controller's answer.
 func (s *Session) handleReply(r *model.Reply) {
-	if answer, ok := s.awaited[r.RequestID]; ok {
-		delete(s.awaited, r.RequestID)
+	if answer, ok := s.replyWaiters[r.RequestID]; ok {
+		delete(s.replyWaiters, r.RequestID)
 		answer <- r.Response
 		return
 	}

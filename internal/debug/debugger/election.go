@@ -21,9 +21,9 @@ func (s *Session) trackElection(step model.Step) {
 		if e, ok := step.Event.Event.(*model.OperatorElection); ok {
 			s.notice(model.Info, electionResult(e, s.beforeElection, s.opt.Engine.View()))
 			s.beforeElection = nil
-			if s.awaitsElection != nil {
-				close(s.awaitsElection)
-				s.awaitsElection = nil
+			if s.electionWaiter != nil {
+				close(s.electionWaiter)
+				s.electionWaiter = nil
 			}
 		}
 	}

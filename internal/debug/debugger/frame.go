@@ -8,8 +8,20 @@ import (
 	"kstate/model"
 )
 
-// publishFrame sends a frame if something has changed and the last one is old enough. It
-// returns how long to wait for the next.
+// This file builds frames. A frame is an immutable snapshot of everything that the screen shows: the state of
+// the engine (the controller's state machine), of the cluster and of the debugger.
+
+// These limits keep the cost of frames independent of the size of the cluster.
+const (
+	momentShown  = 12  // queued events, and entries of unsent requests, in a model.Moment
+	queueShown   = 200 // queued events in a frame
+	batchShown   = 200 // entries of unsent requests to brokers in a frame
+	framesPerSec = 30
+	znodesPeeked = 32 // znodes that are read to preview a write
+)
+
+// publishFrame publishes a frame if something has changed, within the limit of framesPerSec, and otherwise
+// once a second. It returns when it should be called again.
 func (s *Session) publishFrame() time.Duration {
 	const period = time.Second / framesPerSec
 	since := time.Since(s.lastFrame)
@@ -34,21 +46,22 @@ func (s *Session) publishFrame() time.Duration {
 	return time.Second
 }
 
-// Config is that of the controller at the newest frame. Any goroutine may call it. It is not in the
-// frame, because it can hold passwords.
+// Config returns the controller's settings as of the newest frame. Any goroutine may call it. The settings
+// are not part of the frame, because they can hold passwords.
 func (s *Session) Config() engine.Config {
 	s.configMu.Lock()
 	defer s.configMu.Unlock()
 	return s.config
 }
 
+// shareConfig updates the copy of the settings that Config returns.
 func (s *Session) shareConfig() {
 	s.configMu.Lock()
 	defer s.configMu.Unlock()
 	s.config = s.opt.Engine.Config()
 }
 
-// frame is the whole picture for the screen.
+// frame builds a frame of the present state. It also reports new problems with the brokers and the journal.
 func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
 	v := e.View()
@@ -71,8 +84,8 @@ func (s *Session) frame() model.Frame {
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
-	f.Edges.Take(&model.Record{Step: s.partitionMove})
-	f.Edges.Take(&model.Record{Step: s.replicaMove})
+	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
+	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})
 	f.Edges = f.Edges.Before(&model.Record{Step: f.At})
 	f.Controller = controllerStatus(e)
 	f.Journal = s.journalStatus()
@@ -91,14 +104,15 @@ func (s *Session) frame() model.Frame {
 	return f
 }
 
-// MomentOf is the part of a moment that the engine knows.
+// MomentOf returns a moment, a snapshot for the history, with the fields that the engine knows. The caller
+// adds the znodes, the brokers and the connections to them.
 func MomentOf(e *engine.Engine) *model.Moment {
 	m := &model.Moment{View: e.View(), Controller: controllerStatus(e), Event: e.Current(), Open: e.OpenRequests(momentShown), Settings: config.Shown(e.Config())}
 	m.Queue, m.QueueLen = e.Queue(momentShown)
 	return m
 }
 
-// controllerStatus is who the controller is, as far as the engine knows.
+// controllerStatus returns who the controller is, as far as the engine knows.
 func controllerStatus(e *engine.Engine) model.ControllerStatus {
 	st := model.ControllerStatus{Status: model.ControllerAbsent, ID: e.ActiveController(), Epoch: -1}
 	if st.ID >= 0 {
@@ -110,7 +124,8 @@ func controllerStatus(e *engine.Engine) model.ControllerStatus {
 	return st
 }
 
-// peekStep reads what the next step would overwrite, once for each pause.
+// peekStep prepares a preview if the controller is paused before a write to ZooKeeper: it reads the znodes
+// that would be overwritten into s.stepZnodes, in the background and once for each pause.
 func (s *Session) peekStep() {
 	call, ok := s.opt.Engine.At().(*model.Call)
 	if !ok || !s.stepper.is(paused) || s.inFlight.hasEventStep() || !call.Writes() {
@@ -131,7 +146,7 @@ func (s *Session) peekStep() {
 	})
 }
 
-// Overwrites lists the first writes of a call, each with the znode as it is before.
+// Overwrites lists the first writes of a ZooKeeper call, each with the current znode, which peek reads.
 func Overwrites(call *model.Call, peek func(path string) model.Znode) (changes []model.ZnodeChange) {
 	for i := range call.Ops {
 		if call.Ops[i].Kind.Writes() && len(changes) < znodesPeeked {

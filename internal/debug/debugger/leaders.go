@@ -128,7 +128,7 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	run.step++
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
 		s.sendRequest(leaders.ReorderRequest(list))
-		s.leaders.request = operatorRequestBit | s.asked
+		s.leaders.request = operatorRequestBit | s.lastRequestID
 	}
 }
 

@@ -8,24 +8,30 @@ import (
 	"kstate/model"
 )
 
-// resetState begins with a new engine and an empty history.
+// This file starts, replaces and stops the session's engine, the controller's state machine. Only a lab, a
+// simulated cluster that kstate owns, can replace the engine: a restart keeps the cluster, and a reset builds
+// a new one.
+
+// resetState forgets the history, the injected faults and the operator's run settings, and attaches the
+// engine.
 func (s *Session) resetState() {
-	s.history, s.positions = model.NewHistory(s.opt.HistoryBytes), 0
-	s.partitionMove, s.replicaMove = nil, nil
+	s.history, s.recordCount = model.NewHistory(s.opt.HistoryBytes), 0
+	s.lastPartitionMove, s.lastReplicaMove = nil, nil
 	s.pace = 0
 	s.stepper.run()
 	if s.opt.Paused {
 		s.stepper.startPaused()
 	}
-	s.faults.clear(0)
+	s.faults.clear(0) // 0 means all
 	s.leaders = leaderMoves{}
 	s.attachEngine()
 }
 
-// attachEngine begins with a new engine.
+// attachEngine prepares the session for a new engine in s.opt.Engine, and starts that engine unless it is
+// already running.
 func (s *Session) attachEngine() {
 	s.stepZnodes = nil
-	s.dirty = true // taken is not reset: a late command must not match a step of the new engine
+	s.dirty = true
 	s.faults.attach(labOf(s.opt.Env))
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
@@ -38,19 +44,21 @@ func (s *Session) attachEngine() {
 	s.acceptNow(&model.Started{Session: s.opt.Env.Connection().Session})
 }
 
-// adoptFork goes on where a fork is.
+// adoptFork takes over the state of a fork: a copy of another session's controller, made from a point in its
+// history.
 func (s *Session) adoptFork(f *Fork) {
-	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // for the engines after this one
-	s.external = nil
-	s.beforeElection = f.begun
+	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // these do not apply to later engines
+	s.external = nil                                          // a fork cannot be forked again
+	s.beforeElection = f.begun                                // the fork may be in the middle of an election
 	s.stepper.setPauseReason("copied here")
-	for id := range f.Engine.Unanswered() {
-		s.asked = max(s.asked, id&^operatorRequestBit)
+	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs
+		s.lastRequestID = max(s.lastRequestID, id&^operatorRequestBit)
 	}
 	s.faults.inherit(f.Faults, f.Held)
 }
 
-// resetLab replaces the engine and its environment by new ones.
+// resetLab replaces the controller and the cluster with new ones. It reports whether it has begun to, in
+// which case cmd is answered later.
 func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
@@ -69,8 +77,8 @@ func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) bool {
 	return true
 }
 
-// restartController replaces the engine by a new one on the same cluster. The history goes on, and a
-// paused controller stays paused.
+// restartController replaces the controller and keeps the cluster. The history continues, and a paused
+// controller stays paused. It reports whether the restart has begun, in which case cmd is answered later.
 func (s *Session) restartController(ctx context.Context, cmd pendingCommand) bool {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
@@ -94,7 +102,8 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) boo
 	return true
 }
 
-// replaceEngine closes the engine and continues with the one that the lab gives for a command.
+// replaceEngine closes the engine and asks the lab for a new one, in the background. When the lab has
+// answered, the loop calls then with the lab's error, and answers cmd.
 func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, then func(error)) {
 	s.generation++
 	s.replacing = true
@@ -105,7 +114,8 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	var err error
 	s.inBackground(func() { fresh, env, err = lab.Restart(ctx, cmd.command) }, func() {
 		s.replacing = false
-		if s.stopped = err != nil; !s.stopped {
+		s.stopped = err != nil
+		if err == nil {
 			s.opt.Engine, s.opt.Env = fresh, env
 			s.inbox.dropInputs() // they are from the old environment
 		}
@@ -114,8 +124,8 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	})
 }
 
-// Resign lets the controller resign, paused or not, and waits until it has. The error is
-// that of ctx.
+// Resign shuts the controller down, even if it is paused, and waits until it has given up its role. It
+// returns ctx.Err() if ctx ends first.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
 		s.resume()
@@ -130,8 +140,8 @@ func (s *Session) Resign(ctx context.Context) error {
 	}
 }
 
-// reportTakeoverFailure reports why the controller cannot start, once for each reason: it may be
-// elected and fail hundreds of times a second.
+// reportTakeoverFailure tells the operator why kstate could not start after it was elected as the controller.
+// A repeated reason is reported once, because kstate may be elected and fail hundreds of times a second.
 func (s *Session) reportTakeoverFailure() {
 	err := s.opt.Engine.TakeoverError()
 	isNew := s.reported.updateTakeover(err)

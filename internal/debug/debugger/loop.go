@@ -7,7 +7,14 @@ import (
 	"kstate/model"
 )
 
-// Run is the loop. When ctx ends, it closes the engine and returns.
+// This file has the session's loop: the one goroutine that may touch the engine, which is the controller's
+// state machine. The loop gives the engine its inputs, such as ZooKeeper notifications, and takes the steps
+// that it offers, such as ZooKeeper calls and state transitions.
+
+// stepsAtOnce is how many steps the loop takes before it looks for new inputs and commands.
+const stepsAtOnce = 256
+
+// Run runs the session's loop. When ctx ends, it closes the engine and returns.
 func (s *Session) Run(ctx context.Context) {
 	defer func() { s.opt.Engine.Close() }()
 	defer s.endWork()
@@ -19,9 +26,9 @@ func (s *Session) Run(ctx context.Context) {
 			s.beginWork()
 		}
 		s.drainInbox(ctx)
-		more := false
+		moreAdminSteps := false
 		for range stepsAtOnce {
-			if more = s.takeAdminSteps(ctx); !more {
+			if moreAdminSteps = s.takeAdminSteps(ctx); !moreAdminSteps {
 				break
 			}
 		}
@@ -32,21 +39,19 @@ func (s *Session) Run(ctx context.Context) {
 		}
 
 		s.deferPause()
-		left, pause := s.enforcePauseLimit(), s.advanceLeaderMove()
+		// Each of these calls does what is due, and returns when it must be called again, or 0.
+		pauseLeft := s.enforcePauseLimit()
+		nextBatch := s.advanceLeaderMove()
 		wait := s.publishFrame()
-		if pause > 0 {
-			wait = min(wait, pause)
+		for _, due := range [...]time.Duration{pauseLeft, nextBatch, s.paceWait()} {
+			if due > 0 {
+				wait = min(wait, due)
+			}
 		}
-		if slow := s.paceWait(); slow > 0 {
-			wait = min(wait, slow)
-		}
-		if left > 0 {
-			wait = min(wait, left)
-		}
-		if more || s.runnableStep() != nil || s.hasQueuedWork() {
+		if moreAdminSteps || s.runnableStep() != nil || s.hasQueuedWork() {
 			continue
 		}
-		if !s.inFlight.hasOrdinaryCall() {
+		if !s.inFlight.hasOrdinaryCall() { // waiting for ZooKeeper counts as work
 			s.endWork()
 		}
 		timer.Reset(wait)
@@ -58,14 +63,16 @@ func (s *Session) Run(ctx context.Context) {
 	}
 }
 
-// beginWork tells a lab's clock that a piece of work begins, in place of the one before. Each event is one, and
-// each call begins another: a controller that goes round in circles must not stop the time.
+// beginWork tells the clock of a simulated cluster that the controller is busy. That clock waits for
+// unfinished work, so that a slow machine causes no timeouts. beginWork also ends the previous piece of work:
+// otherwise a controller in an endless loop would stop the clock for good.
 func (s *Session) beginWork() {
 	next := s.opt.LabClock.Work()
 	s.endWork()
 	s.workDone = next
 }
 
+// endWork ends the piece of work that beginWork announced, if there is one.
 func (s *Session) endWork() {
 	if s.workDone != nil {
 		s.workDone()
@@ -73,8 +80,9 @@ func (s *Session) endWork() {
 	}
 }
 
-// drainInbox takes what has come from outside, inputs before the results of calls. Commands wait
-// while the lab is being reset.
+// drainInbox handles what other goroutines have queued. Inputs come before jobs, which carry the results of
+// calls, because ZooKeeper delivers a notification before any reply that shows the change. Commands wait
+// while the engine is being replaced.
 func (s *Session) drainInbox(ctx context.Context) {
 	inputs, jobs, commands := s.inbox.take(!s.replacing)
 	s.dirty = s.dirty || len(inputs)+len(jobs)+len(commands) > 0
@@ -93,18 +101,17 @@ func (s *Session) drainInbox(ctx context.Context) {
 	}
 }
 
-// accept gives an input to the engine. If there is none, the input comes from an
-// environment that is being closed, and is dropped.
+// accept records an input and gives it to the engine. If there is no engine, the input was meant for the
+// previous one, and is dropped.
 func (s *Session) accept(in model.TimedInput) {
 	if !s.hasEngine() {
 		return
 	}
 	s.opt.Journal.Input(in)
-	if _, remark := in.Of.(*model.Remarked); remark {
-		s.record(model.Record{At: in.At, Input: in.Of})
-		return
-	}
 	r := s.record(model.Record{At: in.At, Input: in.Of})
+	if _, remark := in.Of.(*model.Remarked); remark {
+		return // a remark only annotates the history
+	}
 	s.role.observeInput(in.Of, s.opt.Engine.IsActive())
 	s.resumeIfLeaderDied(in.Of)
 	s.opt.Engine.Accept(in)
@@ -117,8 +124,8 @@ func (s *Session) acceptNow(in model.Input) { s.accept(model.TimedInput{At: s.op
 // inLoop queues f to run on the loop's goroutine. Any goroutine may call it, and it does not wait for f.
 func (s *Session) inLoop(f func()) { s.inbox.addJob(f) }
 
-// inBackground runs work outside the loop, and then done in the loop. done is left out if the
-// engine was replaced meanwhile. Call it in the loop.
+// inBackground runs work on a new goroutine, and then done in the loop. done is skipped if the engine has
+// been replaced in the meantime. Only the loop may call it.
 func (s *Session) inBackground(work, done func()) {
 	generation := s.generation
 	go func() {

@@ -12,108 +12,119 @@ import (
 	"kstate/model"
 )
 
-// Options of a Session. Engine, Env and Mode are required.
+// Options configures a Session. Engine, Env and Mode are required.
+//
+// A lab is a simulated cluster that kstate owns; in control mode, the brokers are real. A fork is a copy of a
+// controller, made from a point in its history.
 type Options struct {
-	Engine  *engine.Engine
-	Env     Environment // a Lab, if the operator can do something to the cluster
+	Engine  *engine.Engine // the controller's state machine
+	Env     Environment    // ZooKeeper and the brokers; a Lab, if the operator can manipulate them
 	Mode    model.Mode
 	Source  string            // the cluster's name on the screen
-	Context string            // see model.Frame
-	ForkOf  *model.ForkOrigin // see model.Frame
-	Address string            // see model.Frame
+	Context string            // only passed on to the screen, as model.Frame.Context
+	ForkOf  *model.ForkOrigin // only passed on, as model.Frame.ForkOf
+	Address string            // only passed on, as model.Frame.Address
 
-	Recorded       []func(model.Record) // get every record, in order, from the loop
-	StateChangeLog io.Writer            // gets the transitions; may be nil
-	Journal        *journal.Writer      // may be nil; who opened it closes it
+	Recorded       []func(model.Record) // are called with every input and step, in order, on Run's goroutine
+	StateChangeLog io.Writer            // gets the state transitions in Kafka's log format; may be nil
+	Journal        *journal.Writer      // records the session for replay; may be nil; the caller closes it
 
 	Breakpoints  *Breakpoints // may be nil
-	HistoryBytes int64        // the memory for looking back; with 0, the history has no moments
-	// Znodes forks the cluster's znodes, or returns nil. It must be quick. HistoryBytes needs it.
+	HistoryBytes int64        // the memory for the history; with 0, it keeps no earlier states of the cluster
+	// Znodes returns a snapshot of the cluster's znodes, or nil. It must be quick. HistoryBytes needs it.
 	Znodes func() model.Znodes
 
-	Scenarios []model.Scenario // that a lab can start
+	Scenarios []model.Scenario // the exercises that a lab offers
 
 	NoFaults string        // why no faults may be injected; empty if they may
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
-	Clock    func() int64  // ms since 1970; nil for the real time
-	LabClock *clock.Clock  // is told when the controller works; nil outside a lab
-	Paused   bool          // pause at the first step; in control mode, after the takeover
+	Clock    func() int64  // returns Unix milliseconds; nil for the real time
+	LabClock *clock.Clock  // the lab's time, which waits for a busy controller; nil outside a lab
+	Paused   bool          // pause at the first step; in control mode, after becoming the controller
 	Begun    bool          // the engine has already had its Started input
-	Fork     *Fork         // if the engine is that of a fork; it needs Begun
+	Fork     *Fork         // the fork that Engine comes from, if any; requires Begun
 
 	ResumeOnLeaderDeath bool // a pause ends when a broker that leads partitions dies
 }
 
-const (
-	momentShown  = 12  // events and entries in a moment of the past
-	queueShown   = 200 // events of the queue in a frame
-	batchShown   = 200 // entries of the open batch in a frame
-	framesPerSec = 30  // at most
-	znodesPeeked = 32  // znodes read for the next step
-	stepsAtOnce  = 256 // before inputs and commands are taken again
-)
-
-// Session runs the loop of one engine. It sends frames, of which only the newest is kept,
-// and takes commands and inputs.
+// Session runs a Kafka controller under the control of an operator, who can pause it and step through it.
+//
+// The controller is an engine.Engine, a state machine that does no I/O. It accepts inputs, such as a ZooKeeper
+// notification, and offers one step at a time, such as a ZooKeeper call or a state transition. The session
+// decides when to take each step, has an Environment perform it, and gives the result back to the engine. It
+// records inputs and steps in a history, and publishes frames: snapshots of everything that the screen shows.
+//
+// All of that happens on the goroutine that calls Run, "the loop". The other exported methods are safe for
+// concurrent use.
 type Session struct {
-	opt    Options // the loop's
-	clock  func() int64
-	log    *StateChangeLog // nil if nobody wants it
-	frames chan model.Frame
-	wake   chan struct{}
+	// These fields are shared between goroutines.
+	clock    func() int64     // opt.Clock
+	inbox    inbox            // work for the loop
+	wake     chan struct{}    // tells the loop that the inbox has work
+	calls    chan callJob     // ZooKeeper calls, from the loop to callWorker
+	frames   chan model.Frame // holds the newest frame
+	resigned chan struct{}    // is closed when the controller has shut down after Resign
+	faults   faultTable       // the failures that the operator has injected
+	configMu sync.Mutex       // guards config
+	config   engine.Config    // the engine's settings as of the newest frame
 
-	configMu sync.Mutex
-	inbox    inbox
-	config   engine.Config // at the newest frame
+	// All remaining fields belong to the loop.
 
-	// only for the loop
-	stepper          stepper
-	pace             model.Pace
-	next             model.Record // the next step, once the breakpoints have seen it
-	lastPhase        model.Phase
-	lastTransitionAt int64
-	faults           faultTable
-	inFlight         inFlightSteps
-	workDone         func() // see work; nil while the controller rests
-	reported         reportedProblems
-	stepsTaken       uint64 // steps settled
-	positions        uint64 // records made
-	recordedAt       int64  // when the last one was made
-	history          *model.History
-	external         *ExternalState // nil if the history has no checkpoints
-	partitionMove    model.Step     // the last one
-	replicaMove      model.Step     // the last one
-	notices          model.Notices
-	asked            uint64                           // requests of the operator
-	awaited          map[uint64]chan<- model.Response // see Ask
-	awaitsElection   chan<- model.Response            // is closed at the end of an OperatorElection; may be nil
-	stepZnodes       *model.StepZnodes
-	beforeElection   *model.View // while an election of the operator runs
-	leaders          leaderMoves
-	replacing        bool
-	resets           int
-	stopped          bool // the engine was closed, and there is no new one
-	dirty            bool
-	lastFrame        time.Time
-	calls            chan callJob
-	pauseTimer       pauseTimer
-	autoResumed      resumption
-	role             roleTracker
-	newTopicEvent    uint64 // the last event that was seen to add a topic
-	resigning        bool
-	resigned         chan struct{}
-	generation       int // one more with each reset, so that late results of an old engine are dropped
+	// The engine and its lifecycle.
+	opt        Options // Engine and Env change when a lab replaces the controller
+	generation int     // counts those replacements, so that late results for an old engine can be dropped
+	resets     int     // counts the replacements that also replaced the cluster
+	replacing  bool    // the old engine is closed, and the new one is not ready yet
+	resigning  bool    // Resign was called
+	stopped    bool    // the engine has resigned, or could not be replaced
 
+	// When the next step is taken.
+	stepper    stepper       // how far the operator lets the controller run
+	pauseTimer pauseTimer    // how long it may stay paused
+	role       roleTracker   // whether it has lost the role of controller, and so must not stay paused
+	inFlight   inFlightSteps // the steps whose results it waits for
+	pace       model.Pace    // slow motion, in transitions a second; 0 for full speed
+	next       model.Record  // the next step, once it has been checked against the breakpoints
+	stepsTaken uint64        // by all engines, so that a late command cannot match a step of a new one
+	workDone   func()        // ends the work announced to opt.LabClock; nil if there is none
+
+	// What has happened.
+	history           *model.History
+	external          *ExternalState  // watches, timers and requests, for forks; nil if none can be made
+	log               *StateChangeLog // nil without opt.StateChangeLog
+	recordCount       uint64          // of the history
+	recordedAt        int64           // when the newest record was made, in Unix milliseconds
+	lastTransitionAt  int64           // the same for the newest state transition
+	lastPhase         model.Phase     // the group of transitions to which that one belongs
+	lastPartitionMove model.Step      // the newest transition of a partition, which the screen highlights
+	lastReplicaMove   model.Step      // the same for a replica
+
+	// What the operator has asked the controller to do.
+	lastRequestID  uint64                           // without operatorRequestBit
+	replyWaiters   map[uint64]chan<- model.Response // the callers of Ask, by request ID
+	electionWaiter chan<- model.Response            // is closed when the operator's election ends; may be nil
+	beforeElection *model.View                      // the cluster when that election began
+	leaders        leaderMoves                      // a change of partition leaders in batches
+
+	// What the screen is told.
+	notices       model.Notices     // messages for the operator
+	reported      reportedProblems  // keeps those messages from being repeated
+	autoResumed   resumption        // when and why a pause ended without the operator
+	stepZnodes    *model.StepZnodes // the znodes that the paused step would overwrite; nil if not read
+	newTopicEvent uint64            // the number of the last event that was seen to add a topic
+	dirty         bool              // something has changed since the last frame
+	lastFrame     time.Time         // when that frame was published
 }
 
-// NewSession makes a session; Run starts it.
+// NewSession returns a session that does nothing until Run is called.
 func NewSession(opt Options) *Session {
 	if opt.Clock == nil {
 		opt.Clock = func() int64 { return time.Now().UnixMilli() }
 	}
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
-	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1), calls: make(chan callJob, 1), resigned: make(chan struct{})}
-	s.awaited = map[uint64]chan<- model.Response{}
+	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1),
+		calls: make(chan callJob, 1), resigned: make(chan struct{})}
+	s.replyWaiters = map[uint64]chan<- model.Response{}
 	s.inbox = inbox{wake: s.wake}
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}
@@ -125,7 +136,8 @@ func NewSession(opt Options) *Session {
 	return s
 }
 
-// Frames sends the newest frame; older ones that nobody took are dropped.
+// Frames returns the channel on which frames are published. A frame that nobody has received is replaced by
+// the next.
 func (s *Session) Frames() <-chan model.Frame { return s.frames }
 
 // Do queues a command of the operator. Any goroutine may call it, and it never blocks.
@@ -135,6 +147,7 @@ func (s *Session) Do(c model.Command) { s.inbox.addCommand(pendingCommand{comman
 // queued before a ZooKeeper call returns reaches the engine before the result of that call.
 func (s *Session) Input(in model.Input) { s.inbox.addInput(model.TimedInput{At: s.clock(), Of: in}) }
 
+// notice shows the operator a message, and writes it to the journal.
 func (s *Session) notice(l model.Level, text string) {
 	s.opt.Journal.Notice(s.opt.Clock(), l, text)
 	s.notices.Add(s.opt.Clock(), l, text)

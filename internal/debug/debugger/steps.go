@@ -6,7 +6,16 @@ import (
 	"kstate/model"
 )
 
-// takeStep takes the next step if it may be taken; true if more may follow.
+// This file takes the steps of the engine, the controller's state machine. A step is one action, such as a
+// ZooKeeper call, a request to a broker or a state transition. Each step is recorded, performed, and then
+// settled: the engine gets its result and offers the next one. Steps and results also go to the journal, a
+// file for replay.
+//
+// Most steps belong to the event that the controller is handling. Admin requests, such as CreateTopics, have
+// steps of their own, which run beside the events; the engine calls these requests "asides".
+
+// takeStep takes the next step of the current event, if that is allowed now. It reports whether the step is
+// already settled, so that another can follow.
 func (s *Session) takeStep(ctx context.Context) bool {
 	step := s.runnableStep()
 	if step == nil {
@@ -15,8 +24,8 @@ func (s *Session) takeStep(ctx context.Context) bool {
 	return s.perform(ctx, step)
 }
 
-// perform performs the next step, after what faults want to be done before it; true if more
-// may follow.
+// perform records a step and starts it, even if the controller is paused. It reports whether the step is
+// already settled. If the operator has injected a fault before the step, that runs first.
 func (s *Session) perform(ctx context.Context, step model.Step) bool {
 	switch step.(type) {
 	case *model.Begin, *model.Call:
@@ -30,8 +39,8 @@ func (s *Session) perform(ctx context.Context, step model.Step) bool {
 	return s.dispatch(step)
 }
 
-// dispatch performs the next step. A call is performed outside the loop, and its result
-// comes back as a job.
+// dispatch performs a step that has been recorded, and reports whether it is already settled. A ZooKeeper
+// call is not: it goes to callWorker, so that the loop does not block.
 func (s *Session) dispatch(step model.Step) bool {
 	if call, ok := step.(*model.Call); ok {
 		seq := s.opt.Journal.Step(s.opt.Clock(), s.opt.Engine.EventSeq(), 0, step)
@@ -51,9 +60,9 @@ func (s *Session) dispatch(step model.Step) bool {
 	return true
 }
 
-// performNow performs a step that needs no waiting, of the event or of the admin request
-// with that number, right after its record was made. The journal gets it first if something
-// outside is done for it.
+// performNow performs a step that does not block, and returns its result. event is the number of the step's
+// event, or aside the ID of its admin request; the other is 0. A step that acts on the outside world is
+// written to the journal before it is performed.
 func (s *Session) performNow(step model.Step, event, aside uint64) model.Result {
 	j := s.opt.Journal
 	if !Performed(step) {
@@ -61,24 +70,26 @@ func (s *Session) performNow(step model.Step, event, aside uint64) model.Result 
 		j.Taken(r.At, event, aside, step)
 		return r
 	}
-	n := j.Step(s.opt.Clock(), event, aside, step)
+	journalSeq := j.Step(s.opt.Clock(), event, aside, step)
 	r := model.Result{At: s.opt.Clock()}
 	if reply, ok := replyToOperator(step); ok {
 		s.handleReply(reply)
 	} else {
 		r = s.opt.Env.Perform(step)
 	}
-	s.recordResult(n, step, r)
+	s.recordResult(journalSeq, step, r)
 	return r
 }
 
-// Performed tells whether something outside is done for a step. The journal then has the
-// step and its result apart.
+// Performed reports whether a step acts on the world outside the engine. The journal has separate entries for
+// such a step and for its result.
 func Performed(step model.Step) bool {
 	_, local := step.(*model.Watch)
 	return step.Grain() == model.IOGrain && !local
 }
 
+// settle gives the engine the result of a step. If the step ends an event, settle also handles what the event
+// may have changed about kstate's role as the controller.
 func (s *Session) settle(step model.Step, r model.Result) {
 	s.trackElection(step)
 	s.opt.Engine.Settle(r)
@@ -106,7 +117,7 @@ type callJob struct {
 	journalSeq uint64  // the number of the call's entry in the journal
 }
 
-// callWorker performs calls one at a time.
+// callWorker performs the ZooKeeper calls of events, one at a time, and has the loop settle each.
 func (s *Session) callWorker(ctx context.Context) {
 	for {
 		select {
@@ -125,9 +136,8 @@ func (s *Session) callWorker(ctx context.Context) {
 	}
 }
 
-// takeAdminSteps takes the steps of admin requests, which go on while the controller is paused.
-// Each call is performed outside the loop, on its own. It takes one step of each request;
-// true if more may follow.
+// takeAdminSteps takes one step of each admin request, even while the controller is paused. It reports
+// whether more steps may be ready.
 func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 	if s.replacing {
 		return false
@@ -136,7 +146,8 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 		if s.inFlight.hasAdminStep(a.ID, a.Step) {
 			continue
 		}
-		s.checkBreakpoints(new(s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Aside: a.ID, Origin: s.opt.Engine.Origin(a.ID)})))
+		r := s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Aside: a.ID, Origin: s.opt.Engine.Origin(a.ID)})
+		s.checkBreakpoints(&r)
 		s.dirty = true
 		call, ok := a.Step.(*model.Call)
 		if !ok {
@@ -150,6 +161,8 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 	return more
 }
 
+// startAdminCall performs a ZooKeeper call of an admin request on a goroutine of its own, and has the loop
+// settle it.
 func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Call) {
 	hits := s.faults.onCall(call, false) // an admin request has no unsent requests to brokers
 	seq := s.opt.Journal.Step(s.opt.Clock(), 0, id, call)
@@ -164,57 +177,4 @@ func (s *Session) startAdminCall(ctx context.Context, id uint64, call *model.Cal
 			}
 		})
 	}()
-}
-
-// recordStep records a step before it is performed, and shows its transition.
-func (s *Session) recordStep(step model.Step) {
-	if r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)}); r.IsTransition() {
-		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
-	}
-	s.next = model.Record{}
-	switch step.(type) {
-	case *model.MovePartition, *model.RefusePartition:
-		s.partitionMove = step
-	case *model.MoveReplica, *model.RefuseReplica:
-		s.replicaMove = step
-	}
-}
-
-// recordResult records the result of the step that has that number in the journal.
-func (s *Session) recordResult(n uint64, step model.Step, r model.Result) {
-	s.opt.Journal.Settled(n, step, r)
-	if hasResult(step) {
-		s.history.SetResult(step, r)
-	}
-	if s.external != nil {
-		s.external.Settled(step, &r)
-	}
-}
-
-func (s *Session) record(r model.Record) model.Record {
-	s.positions++
-	r.Position, r.EventSeq = s.positions, s.opt.Engine.EventSeq()
-	s.recordedAt = r.At
-	kept := r
-	if s.opt.HistoryBytes > 0 {
-		if kept.Digest = s.opt.Engine.Digest(); s.history.NeedsMoment(&r) {
-			m := MomentOf(s.opt.Engine)
-			m.Znodes, m.Brokers, m.Channels = s.opt.Znodes(), s.opt.Env.Brokers(m.View), s.opt.Env.Channels()
-			kept.Before = m
-		}
-	}
-	if s.external != nil {
-		if kept.Before != nil && !s.inFlight.hasEventStep() {
-			s.external.Checkpoint(kept.Before, s.opt.Engine)
-		}
-		s.external.Take(&r, s.opt.Engine)
-	}
-	s.history.Append(kept)
-	if s.log != nil {
-		s.log.Record(s.opt.Engine.Config().ID, s.opt.Engine.Epoch(), r)
-	}
-	for _, tell := range s.opt.Recorded {
-		tell(r)
-	}
-	return r
 }

@@ -17,7 +17,7 @@ func (s *Session) runnableStep() model.Step {
 		return step
 	}
 	if s.next.Step != step {
-		s.next = model.Record{Position: s.positions + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
+		s.next = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
 		s.checkBreakpoints(&s.next)
 	}
 	if reason, stop := s.stepper.stopsBefore(&s.next, s.position(), s.lastPhase); stop {

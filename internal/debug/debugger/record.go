@@ -1,0 +1,68 @@
+package debugger
+
+import "kstate/model"
+
+// This file writes the history, in which the operator can look back. A record is one entry of it: an input to
+// the engine (the controller's state machine), or a step that the engine took. The journal is a file with the
+// same entries, from which the session can be replayed.
+
+// recordStep records a step that is about to be performed. It also remembers the newest state transition, for
+// stepping, slow motion and the screen.
+func (s *Session) recordStep(step model.Step) {
+	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)})
+	if r.IsTransition() {
+		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
+	}
+	s.next = model.Record{}
+	switch step.(type) {
+	case *model.MovePartition, *model.RefusePartition:
+		s.lastPartitionMove = step
+	case *model.MoveReplica, *model.RefuseReplica:
+		s.lastReplicaMove = step
+	}
+}
+
+// recordResult records the result of a step. journalSeq is the number of the step's entry in the journal.
+func (s *Session) recordResult(journalSeq uint64, step model.Step, r model.Result) {
+	s.opt.Journal.Settled(journalSeq, step, r)
+	if hasResult(step) {
+		s.history.SetResult(step, r)
+	}
+	if s.external != nil {
+		s.external.Settled(step, &r)
+	}
+}
+
+// record numbers a record, appends it to the history, passes it to all listeners, and returns it.
+//
+// If the history has memory for it, the stored copy gets a digest of the engine's state, and from time to
+// time a moment: a snapshot of the cluster just before the record. Some moments also get a checkpoint, a copy
+// of the engine from which a second controller can be run.
+func (s *Session) record(r model.Record) model.Record {
+	s.recordCount++
+	r.Position, r.EventSeq = s.recordCount, s.opt.Engine.EventSeq()
+	s.recordedAt = r.At
+	stored := r
+	if s.opt.HistoryBytes > 0 {
+		stored.Digest = s.opt.Engine.Digest()
+		if s.history.NeedsMoment(&r) {
+			m := MomentOf(s.opt.Engine)
+			m.Znodes, m.Brokers, m.Channels = s.opt.Znodes(), s.opt.Env.Brokers(m.View), s.opt.Env.Channels()
+			stored.Before = m
+		}
+	}
+	if s.external != nil {
+		if stored.Before != nil && !s.inFlight.hasEventStep() {
+			s.external.Checkpoint(stored.Before, s.opt.Engine)
+		}
+		s.external.Take(&r, s.opt.Engine)
+	}
+	s.history.Append(stored)
+	if s.log != nil {
+		s.log.Record(s.opt.Engine.Config().ID, s.opt.Engine.Epoch(), r)
+	}
+	for _, callback := range s.opt.Recorded {
+		callback(r)
+	}
+	return r
+}
