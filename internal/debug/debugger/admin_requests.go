@@ -6,12 +6,13 @@ import (
 	"kstate/model"
 )
 
-// operatorRequestBit is set in the numbers of requests that the operator makes here. Those of a
-// listener are never so high.
+// operatorRequestBit is set in the ID of every admin request that the operator makes through the session. The
+// IDs of requests from the network never get so high, so the bit says where a reply must go.
 const operatorRequestBit = 1 << 63
 
-// Ask sends the controller a request, as a client would, and waits for its answer. A paused controller answers
-// when it has been stepped that far. The error is that of ctx.
+// Ask sends the controller a request, as a client would, and waits for the response. A paused controller
+// responds when it has been stepped that far. An OperatorElects request has no response: Ask returns nil when
+// the election is over. The only error is ctx.Err().
 func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, error) {
 	answer := make(chan model.Response, 1)
 	s.inLoop(func() {
@@ -31,6 +32,7 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	}
 }
 
+// sendRequest gives the controller a request in the operator's name, with the next free ID.
 func (s *Session) sendRequest(a model.Request) {
 	s.lastRequestID++
 	s.acceptNow(&model.Asked{ID: operatorRequestBit | s.lastRequestID, From: "operator", Request: a})
@@ -41,13 +43,15 @@ func (s *Session) reassign(c model.Reassign) {
 	s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}})
 }
 
-// replyToOperator tells whether a step answers a request of the operator.
+// replyToOperator returns a step of the controller as a reply, and reports whether it answers a request of
+// the operator.
 func replyToOperator(step model.Step) (*model.Reply, bool) {
 	r, ok := step.(*model.Reply)
 	return r, ok && r.RequestID&operatorRequestBit != 0
 }
 
-// handleReply shows the operator the controller's answer.
+// handleReply passes a reply to the caller of Ask that waits for it. If nobody waits, the outcome of a
+// reassignment is shown on the screen.
 func (s *Session) handleReply(r *model.Reply) {
 	if answer, ok := s.replyWaiters[r.RequestID]; ok {
 		delete(s.replyWaiters, r.RequestID)
@@ -55,7 +59,7 @@ func (s *Session) handleReply(r *model.Reply) {
 		return
 	}
 	a, ok := r.Response.(*model.AlterPartitionReassignmentsResponse)
-	if !ok || r.RequestID == s.leaders.request { // the end of a change of leaders says what was not done
+	if !ok || r.RequestID == s.leaders.request { // a leader move reports its failures when it ends
 		return
 	}
 	if a.Error != model.ErrNone {

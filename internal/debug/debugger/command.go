@@ -11,15 +11,22 @@ import (
 	"kstate/model"
 )
 
-// handleCommand handles one command of the operator, in the loop.
+// This file carries out the operator's commands, in the session's loop. A command is refused by giving a
+// notice, a message on the screen, at the level Warn or above; a caller of Execute gets its text as an error.
+//
+// The engine is the controller's state machine, which advances in steps. A lab is a simulated cluster that
+// kstate owns.
+
+// handleCommand writes a command to the journal, the session's log file, and then carries it out or refuses
+// it.
 func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 	s.dirty = true
 	if s.extendsPause(cmd.command) {
 		s.pauseTimer.extend(s.opt.Clock())
 	}
 	switch cmd.command.(type) {
-	case model.KeepPaused: // it changes nothing
-	case model.Sequence: // its commands come here one by one
+	case model.KeepPaused: // not journaled: it changes nothing
+	case model.Sequence: // not journaled: its commands come here one by one
 	default:
 		s.opt.Journal.Command(s.opt.Clock(), cmd.command)
 	}
@@ -31,13 +38,16 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 	if _, isReset := cmd.command.(model.ResetLab); s.stopped && !isReset {
 		s.notice(model.Error, "the lab could not be restarted: reset it")
 	} else if s.applyCommand(ctx, cmd) {
-		return
+		return // the command is answered when it has finished
 	}
 	cmd.answer("", s.refusalSince(lastNotice))
 }
 
-// applyCommand does what a command says; true if its result comes later.
-func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) bool {
+// applyCommand carries out a command. It returns true if the work continues in the background, and will
+// answer cmd itself. Otherwise the caller must answer cmd.
+//
+// Changes to a real cluster are refused here: they must go through a plan, which the operator reviews first.
+func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async bool) {
 	if s.opt.Mode.Plans() && model.IsPlanned(cmd.command) {
 		s.notice(model.Warn, "nothing was done: a change of a real cluster needs a plan")
 		return false
@@ -95,8 +105,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) bool {
 	return false
 }
 
-// stepBy takes the step that the operator saw, and pauses at the next one of that grain.
-// It refuses if the engine has moved on.
+// stepBy takes the step that the operator saw, and lets the controller run for the distance c.Grain, such as
+// to the next event. It refuses if the engine has moved on to another step.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
@@ -114,7 +124,7 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	}
 }
 
-// forceMove has the controller refuse an illegal transition.
+// forceMove queues an illegal state transition, so that the operator can watch the controller refuse it.
 func (s *Session) forceMove(c model.ForceMove) {
 	switch v := s.opt.Engine.View(); {
 	case s.opt.Mode != model.LabMode:
@@ -127,7 +137,7 @@ func (s *Session) forceMove(c model.ForceMove) {
 	}
 }
 
-// runElection queues the election as an event of the engine, or a large one as several.
+// runElection queues an election of partition leaders. A large one is split into batches.
 func (s *Session) runElection(c model.RunElection) {
 	tps := engine.PartitionsOf(s.opt.Engine.View(), c.Scope.Subject)
 	if len(tps) == 0 {
@@ -144,7 +154,7 @@ func (s *Session) runElection(c model.RunElection) {
 
 // changeSetting changes a setting at once, or restarts the controller if Kafka reads the
 // setting only at the start.
-func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model.ChangeSetting) bool {
+func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model.ChangeSetting) (async bool) {
 	cfg := s.opt.Engine.Config()
 	atStart, err := config.Change(&cfg, c)
 	switch {
@@ -157,8 +167,9 @@ func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model
 	return s.forwardToLab(ctx, cmd)
 }
 
-// forwardToLab lets the lab carry out a command, outside the loop; true if it does.
-func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) bool {
+// forwardToLab has the lab carry out a command, such as killing a broker, in the background. It refuses the
+// command, and returns false, if the cluster is not a lab.
+func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "this is possible only in the lab")
@@ -169,8 +180,8 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) bool {
 		text, err := lab.Operate(ctx, cmd.command)
 		s.inLoop(func() {
 			switch {
-			case s.generation != generation: // it was for the controller before this one, but somebody still waits for the answer
-			case err != nil && text != "": // an error would mean that it was refused
+			case s.generation != generation: // the controller has been replaced: answer, but show nothing
+			case err != nil && text != "": // the command was carried out, but not as intended
 				s.notice(model.Warn, err.Error())
 				s.acceptNow(&model.Remarked{Text: err.Error()})
 			case err != nil:
@@ -185,8 +196,8 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) bool {
 	return true
 }
 
-// runUntil runs until a step whose line contains the pattern. The step at which the
-// controller is paused already does not count.
+// runUntil runs the controller up to the next step whose text contains the pattern. The step at which it is
+// already paused does not count.
 func (s *Session) runUntil(c model.RunUntil) {
 	if c.Step == "" {
 		s.notice(model.Warn, "give the text of the step to run until")
@@ -197,7 +208,7 @@ func (s *Session) runUntil(c model.RunUntil) {
 	s.notice(model.Info, "running until a step with: "+string(c.Step))
 }
 
-// refusalSince is the warning or error after a notice, if there is one.
+// refusalSince returns the first warning or error among the notices after number seq, or nil.
 func (s *Session) refusalSince(seq uint64) error {
 	for i := range s.notices {
 		if n := &s.notices[i]; n.Seq > seq && n.Level >= model.Warn {

@@ -7,14 +7,17 @@ import (
 	"kstate/model"
 )
 
-// isHeld tells whether the controller is paused or slowed down. The cluster then has no
-// controller that acts.
+// This file ends pauses without the operator, like a dead man's switch. A controller that is paused or in
+// slow motion does not handle broker failures in time. So it continues by itself after Options.DeadMan
+// without a command, or when a broker that leads partitions dies.
+
+// isHeld reports whether the active controller has a step to take, and is paused or in slow motion.
 func (s *Session) isHeld() bool {
 	return (s.stepper.is(paused) && !s.inFlight.hasEventStep() || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
 }
 
-// enforcePauseLimit continues if the pause lasted too long without a command. It returns how long it
-// may still last; 0 if there is no limit at the moment.
+// enforcePauseLimit resumes a controller that has been held for too long. It returns the time that remains,
+// or 0 if no limit applies at the moment.
 func (s *Session) enforcePauseLimit() time.Duration {
 	if s.opt.DeadMan <= 0 || !s.isHeld() {
 		s.pauseTimer.stop()
@@ -67,15 +70,16 @@ func (s *Session) resumeIfLeaderDied(in model.Input) {
 	}
 }
 
-// autoResume continues without the operator. The cause is empty if the time is up.
+// autoResume ends a pause without the operator, and tells the screen the cause, which is empty if the time is
+// up.
 func (s *Session) autoResume(cause string) {
 	s.resume()
 	s.pauseTimer.stop()
 	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }
 
-// extendsPause tells whether a command gives the operator more time. While something urgent waits, only one that
-// moves the controller on does.
+// extendsPause reports whether a command restarts the time limit. While clients wait for the controller (see
+// urgentReason), only a command that advances the controller does.
 func (s *Session) extendsPause(c model.Command) bool {
 	switch c.(type) {
 	case model.StepBy, model.RunUntil, model.Continue:
@@ -83,7 +87,7 @@ func (s *Session) extendsPause(c model.Command) bool {
 	case model.KeepPaused:
 		return s.urgentReason() == ""
 	}
-	return false // the screen and breakpoints give other commands without an operator, too
+	return false // other commands can be sent automatically, and do not show that anybody is there
 }
 
 // resumption tells the screen that a pause has ended without the operator. The zero value says that none has.

@@ -10,7 +10,9 @@ import (
 // electionsNamed is how many partitions the result of an election names.
 const electionsNamed = 3
 
-// trackElection tells the operator what has come of their election, at the end of its event.
+// trackElection looks at each step of the controller for the beginning and the end of a leader election that
+// the operator asked for. At the end, it shows which leaders have changed, and wakes the caller of Ask, if
+// any.
 func (s *Session) trackElection(step model.Step) {
 	switch step := step.(type) {
 	case *model.Begin:
@@ -29,6 +31,7 @@ func (s *Session) trackElection(step model.Step) {
 	}
 }
 
+// electionResult describes the outcome of an election by comparing the cluster before and after it.
 func electionResult(e *model.OperatorElection, before, after *model.View) string {
 	var moved []model.TopicPartition
 	for _, tp := range e.Partitions {

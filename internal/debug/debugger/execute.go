@@ -7,26 +7,30 @@ import (
 	"kstate/model"
 )
 
-// pendingCommand is a command, with a channel for who waits for the result.
+// This file has methods by which other goroutines use a Session. Each queues its work for the session's loop,
+// the goroutine that owns the controller.
+
+// pendingCommand is a command of the operator that has not been answered yet.
 type pendingCommand struct {
 	command model.Command
 	done    chan<- commandResult // nil if nobody waits
 }
 
+// commandResult is what Execute returns.
 type commandResult struct {
 	text string
 	err  error
 }
 
+// answer sends the result to the caller of Execute, if there is one. Call it once.
 func (cmd pendingCommand) answer(text string, err error) {
 	if cmd.done != nil {
 		cmd.done <- commandResult{text, err}
 	}
 }
 
-// Execute gives a command like Do, but waits until it has been carried out or refused. It
-// does not wait for what the controller then does. The text says what was done; the error
-// is the refusal, or that of ctx.
+// Execute queues a command, and waits until it has been carried out or refused. It does not wait for the
+// controller's reaction. The text says what was done; the error is the refusal, or ctx.Err().
 func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
 	done := make(chan commandResult, 1)
 	s.inbox.addCommand(pendingCommand{c, done})
@@ -47,7 +51,8 @@ func (s *Session) executeSequence(ctx context.Context, cmd pendingCommand, list 
 	cmd.answer("", err)
 }
 
-// Frame is the present picture. It includes all inputs that came before.
+// Frame returns a snapshot of everything that the screen shows. It reflects all inputs that were queued
+// before the call.
 func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 	seen := make(chan model.Frame, 1)
 	s.inLoop(func() {
@@ -80,5 +85,5 @@ func (s *Session) RecordCommand(c model.Command) {
 	s.inLoop(func() { s.opt.Journal.Command(s.opt.Clock(), c) })
 }
 
-// Redraw has a new frame sent. Any goroutine may call it.
+// Redraw makes the session publish a new frame, as it does after any queued work. Any goroutine may call it.
 func (s *Session) Redraw() { s.inLoop(func() {}) }

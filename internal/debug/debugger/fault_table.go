@@ -7,28 +7,34 @@ import (
 	"kstate/model"
 )
 
-// faultTable holds the armed faults, for the loop and for the channels to the brokers.
+// faultTable holds the faults: failures that the operator has injected. A fault is armed with a condition,
+// strikes when the condition matches for the nth time or every time, and is spent when it cannot strike
+// again. The table also keeps the brokers' answers that faults hold back from the controller.
+//
+// The zero value is an empty table. It is safe for concurrent use.
 type faultTable struct {
 	mu     sync.Mutex
-	last   uint64
+	lastID uint64
 	armed  []*model.ArmedFault
 	held   []*heldAnswer
-	points map[model.FaultPoint]int // how many faults can still strike, for a quick no
-	lab    Lab                      // nil if there is none
+	points map[model.FaultPoint]int // how many faults can still strike at each point, to skip the search
+	lab    Lab                      // the simulated cluster on which faults run commands; nil for a real one
 }
 
+// heldAnswer is a broker's answer that a fault keeps from the controller.
 type heldAnswer struct {
 	model.HeldAnswer
-	free      chan struct{}
-	inherited bool // from the original of a fork: the answer is still to come
+	free      chan struct{} // is closed to let the answer through
+	inherited bool          // copied from another session: the answer has yet to arrive in this one
 }
 
-// opHit is a fault that strikes one operation of a call.
+// opHit is a fault that strikes the operation with index op in a ZooKeeper call.
 type opHit struct {
 	op    int
 	fault model.Fault
 }
 
+// recount rebuilds t.points. The caller holds the lock.
 func (t *faultTable) recount() {
 	t.points = map[model.FaultPoint]int{}
 	for _, a := range t.armed {
@@ -38,21 +44,22 @@ func (t *faultTable) recount() {
 	}
 }
 
+// arm adds a fault and returns its ID.
 func (t *faultTable) arm(f model.Fault) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.last++
-	t.armed = append(t.armed, &model.ArmedFault{ID: t.last, Fault: f})
+	t.lastID++
+	t.armed = append(t.armed, &model.ArmedFault{ID: t.lastID, Fault: f})
 	t.recount()
-	return t.last
+	return t.lastID
 }
 
-// inherit takes the faults of another session.
+// inherit adds the faults and held answers of the session from which this one was copied.
 func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, a := range armed {
-		t.armed, t.last = append(t.armed, &a), a.ID
+		t.armed, t.lastID = append(t.armed, &a), a.ID
 	}
 	for _, h := range held {
 		t.held = append(t.held, &heldAnswer{h, make(chan struct{}), true})
@@ -60,7 +67,8 @@ func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) 
 	t.recount()
 }
 
-// clear removes a fault, or all with 0, and releases the answers that it held.
+// clear removes a fault, or all faults if id is 0, and returns false for an unknown id. If no fault that
+// holds answers remains, all held answers are released.
 func (t *faultTable) clear(id uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -97,7 +105,7 @@ func (t *faultTable) release(broker int32) int {
 	return t.releaseLocked(broker)
 }
 
-// releaseLocked releases held answers and returns how many there were. The caller holds the lock.
+// releaseLocked is release for a caller that holds the lock.
 func (t *faultTable) releaseLocked(broker int32) (n int) {
 	t.held = slices.DeleteFunc(t.held, func(h *heldAnswer) bool {
 		if broker != model.AnyBroker && broker != h.Broker {
@@ -125,8 +133,8 @@ func (t *faultTable) count(a *model.ArmedFault) bool {
 	return hit
 }
 
-// onCall are the faults that strike operations of a call, in the order of these. unsent: a
-// batch holds requests that have not been sent.
+// onCall returns the faults that strike a ZooKeeper call, in the order of its operations. unsent says that
+// the controller has collected requests to brokers and not sent them yet, which some faults wait for.
 func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -143,7 +151,7 @@ func (t *faultTable) onCall(c *model.Call, unsent bool) (hits []opHit) {
 	return hits
 }
 
-// onStep are the faults that strike a step as a whole.
+// onStep returns the faults that strike just before a step of the controller.
 func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -158,7 +166,8 @@ func (t *faultTable) onStep(s model.Step) (hits []model.Fault) {
 	return hits
 }
 
-// onAnswer are the faults that strike a broker's answer.
+// onAnswer returns the faults that strike a broker's answer to r. If hold is not nil, the answer must wait
+// until it is closed.
 func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (hits []model.Fault, hold chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -184,6 +193,7 @@ func (t *faultTable) onAnswer(broker int32, r model.ControlRequest, now int64) (
 	return hits, hold
 }
 
+// snapshot returns copies of the faults and the held answers, for the screen.
 func (t *faultTable) snapshot() (armed []model.ArmedFault, held []model.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -7,6 +7,10 @@ import (
 	"kstate/model"
 )
 
+// This file applies faults: failures that the operator injects to see how the controller reacts. A fault is
+// armed until its condition matches, and then strikes a ZooKeeper operation, a step of the controller or a
+// broker's answer. Some faults need a lab, a simulated cluster that kstate owns.
+
 // Interference is what armed faults do to a broker's answer: wait Millis, then wait for
 // Hold. With Drop the connection is then lost, and the request is sent again. Else Answer,
 // if there is one, replaces the broker's answer.
@@ -39,8 +43,8 @@ func (s *Session) Answered(broker int32, r model.ControlRequest, a *model.Contro
 	return out
 }
 
-// withError is the answer with this error in each partition, or as a whole if it names no
-// partitions.
+// withError returns an answer to r with the error e for each partition, or for the whole request if it names
+// no partitions.
 func withError(r model.ControlRequest, a *model.ControlResponse, e model.KafkaError) *model.ControlResponse {
 	out := &model.ControlResponse{Error: a.Error}
 	add := func(tp model.TopicPartition) {
@@ -71,8 +75,8 @@ func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command)
 	s.Remark("fault: " + model.CommandText(c) + ": " + text)
 }
 
-// injectBeforeStep does what faults want to be done before a step; true if the step has to wait for
-// it.
+// injectBeforeStep reports whether faults strike before a step. If so, it runs their commands in the
+// background, and performs the step afterwards.
 func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 	hits := s.faults.onStep(step)
 	if len(hits) == 0 {
@@ -86,7 +90,7 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 		}
 	}, func() {
 		s.inFlight.finishEventStep()
-		if !hasResult(step) { // a fork must know what has overtaken it
+		if !hasResult(step) { // a rerun of the history must know which inputs arrived during the wait
 			s.history.SetResult(step, model.Result{At: s.recordedAt})
 		}
 		s.dispatch(step)
@@ -94,8 +98,8 @@ func (s *Session) injectBeforeStep(ctx context.Context, step model.Step) bool {
 	return true
 }
 
-// performCall performs a call with its faults. An operation that a fault answers does not
-// reach the environment.
+// performCall performs a ZooKeeper call, outside the loop, and applies its faults. An operation whose result
+// a fault supplies does not reach ZooKeeper.
 func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 	if len(job.hits) == 0 {
 		return job.env.Perform(job.call)
@@ -106,7 +110,7 @@ func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 	c := job.call
 	out := model.Result{Ops: make([]model.OpResult, 0, len(c.Ops))}
 	done := 0 // operations that have a result
-	upTo := func(hi int) {
+	performUpTo := func(hi int) {
 		if hi <= done {
 			return
 		}
@@ -114,7 +118,7 @@ func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 		part.Ops = c.Ops[done:hi]
 		r := job.env.Perform(&part)
 		out.At = r.At
-		if len(r.Ops) == 0 { // no result at all counts for each operation
+		if len(r.Ops) == 0 { // the call failed as a whole: give each operation its code
 			for range part.Ops {
 				r.Ops = append(r.Ops, model.OpResult{Code: r.Code})
 			}
@@ -127,18 +131,18 @@ func (s *Session) performCall(ctx context.Context, job callJob) model.Result {
 			continue
 		}
 		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &c.Ops[h.op]))
-		upTo(h.op) // these are done before the fault; what follows is lost with it
+		performUpTo(h.op) // the earlier operations must not be affected by the fault
 		if r, answered := s.injectInto(ctx, job, h); answered {
 			out.Ops = append(out.Ops, r)
 			out.At = s.clock()
 			done = h.op + 1
 		}
 	}
-	upTo(len(c.Ops))
+	performUpTo(len(c.Ops))
 	return out
 }
 
-// performAtomic: in a transaction, a fault that strikes one operation strikes them all.
+// performAtomic is performCall for a transaction, in which one failed operation fails them all.
 func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 	for _, h := range job.hits {
 		s.Remark(fmt.Sprintf("fault: %s: %s", &h.fault, &job.call.Ops[h.op]))
@@ -158,8 +162,8 @@ func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 	return job.env.Perform(job.call)
 }
 
-// injectInto lets a fault strike an operation. Either the fault answers it, or it is still
-// to be performed.
+// injectInto applies a fault to one operation. If answered is true, r replaces ZooKeeper's result. Otherwise
+// the caller must still perform the operation.
 func (s *Session) injectInto(ctx context.Context, job callJob, h opHit) (r model.OpResult, answered bool) {
 	op := job.call.Ops[h.op]
 	var err error

@@ -9,13 +9,17 @@ import (
 	"kstate/model"
 )
 
-// recordedConfig has Fix under its former name too, which programs may read. The first release has only that.
+// This file connects the session to its journal: a file of the controller's settings, inputs and steps, from
+// which a run can be replayed.
+
+// recordedConfig is the stored form of the controller's settings. Mend repeats Config.Fix under its former
+// name, which other programs may read, and which is the only one in journals of the first release.
 type recordedConfig struct {
 	engine.Config
 	Mend *engine.Fixes
 }
 
-// Settings are those of an engine as a journal keeps them, without secrets.
+// Settings encodes the controller's settings for a journal, without secrets.
 func Settings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
 	text, err := json.Marshal(recordedConfig{cfg, &cfg.Fix})
@@ -37,8 +41,8 @@ func engineOf(settings []byte) (*engine.Engine, error) {
 	return engine.New(cfg.Config), nil
 }
 
-// journalStatus is the state of the journal, for the screen. A change is also reported as a
-// notice.
+// journalStatus returns the state of the journal for the screen, or nil if there is no journal. It tells the
+// operator when writes begin to fail, and when they work again.
 func (s *Session) journalStatus() *model.JournalStatus {
 	st, ok := s.opt.Journal.Status()
 	if !ok {

@@ -11,26 +11,33 @@ import (
 	"kstate/model"
 )
 
-// leaderMoves is the state of model.MoveLeaders: one at a time.
+// This file moves the leaders of many partitions, in batches. For each batch, it first reorders the replicas
+// so that the new leader is the preferred one, then runs the elections, and then waits briefly. The work is
+// done by the engine, the controller's state machine; a model.View is a snapshot of what it knows about the
+// cluster.
+
+// leaderMoves is the state of the operator's leader moves, of which one runs at a time.
 type leaderMoves struct {
-	run         *leaderRun           // nil if none is under way
-	progress    *model.BatchProgress // of the last one
-	saved       *model.SavedOrder
-	interrupted bool   // the run that has saved it has not reached its goal
-	request     uint64 // the id of the last reorder
+	run         *leaderRun           // nil if no move is under way
+	progress    *model.BatchProgress // of the current or last move, for the screen
+	saved       *model.SavedOrder    // the order of the replicas before a move, so that it can be restored
+	interrupted bool                 // the move that set saved has not reached its goal
+	request     uint64               // the ID of the last request to reorder replicas
 }
 
-// leaderRun gives the engine one step of a batch at a time, and only when it is idle. So each step is checked against
-// the very memory that it will meet, and a failover never waits behind more than one.
+// leaderRun is a leader move that is under way. It gives the engine one reorder or election at a time, and
+// only when the engine is idle. So each is checked against the state to which it will be applied, and a
+// failover never waits behind more than one.
 type leaderRun struct {
 	plan    *model.LeaderPlan
 	rollout *leaders.Rollout
-	before  *model.View
-	step    int       // of the batch: 0 before its reorder, then one for each of leaders.Elections
-	resume  time.Time // the end of the pause
-	stop    bool      // after the batch under way
+	before  *model.View // the cluster when the move began
+	step    int         // of the batch: 0 before its reorder, then one for each of leaders.Elections
+	resume  time.Time   // when the next batch may begin
+	stop    bool        // the operator wants no further batch
 }
 
+// moveLeaders plans a leader move and starts it.
 func (s *Session) moveLeaders(c model.MoveLeaders) {
 	c.Order = cmp.Or(c.Order, s.leaders.saved)
 	s.startLeaders(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c))
@@ -52,6 +59,7 @@ func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPart
 	return plan
 }
 
+// startLeaders starts to carry out a plan, or tells the operator why it does not.
 func (s *Session) startLeaders(plan *model.LeaderPlan) {
 	m, v := &s.leaders, s.opt.Engine.View()
 	switch {
@@ -77,7 +85,9 @@ func (s *Session) startLeaders(plan *model.LeaderPlan) {
 	s.notice(model.Info, model.Printable(plan.What+": "+plan.Outcome))
 }
 
-// saveOrder keeps the order in memory: it ends with the lab.
+// saveOrder remembers the order of the replicas before a move, in memory only. A move that repeats an
+// interrupted one builds on the order saved then. The order from before a drain (a move of all leaders off
+// some brokers) is kept while that drain is in effect.
 func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m := &s.leaders
 	var interrupted *model.SavedOrder
@@ -91,6 +101,7 @@ func (s *Session) saveOrder(run *leaderRun, v *model.View) {
 	m.saved, m.interrupted = order, true
 }
 
+// stopBatches ends the current move after the batch under way.
 func (s *Session) stopBatches() {
 	if s.leaders.run == nil {
 		s.notice(model.Warn, "no change of leaders is under way")
@@ -100,7 +111,8 @@ func (s *Session) stopBatches() {
 	s.notice(model.Info, "stopping after the batch under way")
 }
 
-// advanceLeaderMove goes on with a change of leaders. It returns how long its pause still lasts, or 0.
+// advanceLeaderMove continues the current move for as long as the engine is idle. It returns the time until
+// the next batch is due, or 0 if it is not waiting for that.
 func (s *Session) advanceLeaderMove() time.Duration {
 	for s.leaders.run != nil && s.hasEngine() && !s.inFlight.hasEventStep() && s.opt.Engine.At() == nil {
 		run, v := s.leaders.run, s.opt.Engine.View()
@@ -120,6 +132,8 @@ func (s *Session) advanceLeaderMove() time.Duration {
 	return 0
 }
 
+// reorderBatch begins a batch by reordering its replicas. It stops the move instead if the cluster has become
+// less healthy since the move began.
 func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	if why := cmp.Or(leaders.Worse(run.before, v), s.unreachableTarget(run.rollout.Batch())); why != "" {
 		s.stopLeaders(why)
@@ -132,7 +146,8 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	}
 }
 
-// unreachableTarget names a new leader of the batch that does not take the controller's requests; empty if there is none.
+// unreachableTarget returns a message if a broker that is to get leaders in this batch does not answer the
+// controller, and otherwise "".
 func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	targets := leaders.Targets(batch)
 	for _, c := range s.opt.Env.Channels() {
@@ -143,7 +158,7 @@ func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
 	return ""
 }
 
-// electBatch holds the next election of a batch, or ends it after the last.
+// electBatch queues the next election of a batch, or ends the batch after the last one.
 func (s *Session) electBatch(run *leaderRun, v *model.View) {
 	if run.step <= len(leaders.Elections) {
 		strategy := leaders.Elections[run.step-1]
@@ -155,11 +170,13 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 	}
 	run.rollout.EndBatch(v)
 	run.step, run.resume = 0, s.opt.LabClock.Now().Add(leaders.DefaultPause)
-	if s.leaders.progress, s.dirty = run.rollout.Progress(), true; run.rollout.Batch() == nil {
+	s.leaders.progress, s.dirty = run.rollout.Progress(), true
+	if run.rollout.Batch() == nil {
 		s.finishLeaders(run)
 	}
 }
 
+// finishLeaders ends a move after its last batch, with a warning if it has missed its goal.
 func (s *Session) finishLeaders(run *leaderRun) {
 	level, text := model.Info, run.rollout.Text()
 	if len(run.rollout.Misses()) > 0 {
@@ -175,10 +192,12 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	s.endLeaders(level, text)
 }
 
+// stopLeaders ends a move early, for the given reason.
 func (s *Session) stopLeaders(why string) {
 	s.endLeaders(model.Warn, s.leaders.run.rollout.Stopped(why))
 }
 
+// endLeaders reports the result of the current move, and makes room for the next.
 func (s *Session) endLeaders(level model.Level, text string) {
 	p := s.leaders.run.rollout.Progress()
 	p.Over, p.Result, p.Level = true, model.Printable(text), level
@@ -187,6 +206,7 @@ func (s *Session) endLeaders(level model.Level, text string) {
 	s.notice(level, model.Printable(p.What)+": "+p.Result)
 }
 
+// markHistory adds a remark to the session's history, where a move begins or ends.
 func (s *Session) markHistory(b model.Bracket, text string) {
 	s.acceptNow(&model.Remarked{Text: model.Printable(text), Leaders: b})
 }

@@ -59,7 +59,7 @@ func (s *Session) adoptFork(f *Fork) {
 
 // resetLab replaces the controller and the cluster with new ones. It reports whether it has begun to, in
 // which case cmd is answered later.
-func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) bool {
+func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "only the lab can be reset")
@@ -79,7 +79,7 @@ func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) bool {
 
 // restartController replaces the controller and keeps the cluster. The history continues, and a paused
 // controller stays paused. It reports whether the restart has begun, in which case cmd is answered later.
-func (s *Session) restartController(ctx context.Context, cmd pendingCommand) bool {
+func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (async bool) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
 		s.notice(model.Warn, "only the lab's controller can be restarted")

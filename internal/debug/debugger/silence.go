@@ -6,9 +6,9 @@ import (
 	"kstate/model"
 )
 
-// checkChannels are the connections to the brokers. It reports a broker that does not answer,
-// and when it answers again: the controller itself waits in silence as long as the broker
-// is registered.
+// checkChannels returns the controller's connections to the brokers, and an alert about the first broker that
+// does not answer. It tells the operator when a broker falls silent and when it answers again, because the
+// controller itself waits without a word for as long as the broker is registered.
 func (s *Session) checkChannels() (all []model.Channel, alert string) {
 	all = s.opt.Env.Channels()
 	now := s.opt.Clock()

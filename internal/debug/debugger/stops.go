@@ -7,16 +7,20 @@ import (
 	"kstate/model"
 )
 
-// runnableStep is the step that may be taken now; nil if the engine rests or waits.
+// This file decides whether the engine, the controller's state machine, may take its next step, such as a
+// ZooKeeper call or a state transition. A pause, a breakpoint or slow motion can hold the step back.
+
+// runnableStep returns the step that may be taken now, or nil if there is none. It pauses the controller if
+// the step hits a breakpoint, or is where the operator asked to stop.
 func (s *Session) runnableStep() model.Step {
 	if s.inFlight.hasEventStep() || !s.hasEngine() {
 		return nil
 	}
 	step := s.opt.Engine.At()
-	if step == nil || s.resigning {
+	if step == nil || s.resigning { // nothing may hold up a shutdown
 		return step
 	}
-	if s.next.Step != step {
+	if s.next.Step != step { // check each step only once, because breakpoints count their hits
 		s.next = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
 		s.checkBreakpoints(&s.next)
 	}
@@ -33,6 +37,8 @@ func (s *Session) runnableStep() model.Step {
 	return step
 }
 
+// checkBreakpoints tests an input or a step against the breakpoints. A match pauses the controller, or, if
+// the breakpoint only logs, adds a remark to the history.
 func (s *Session) checkBreakpoints(r *model.Record) {
 	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r})
 	for _, text := range logged {
@@ -44,7 +50,9 @@ func (s *Session) checkBreakpoints(r *model.Record) {
 	}
 }
 
-// paceWait is how long the next step has to wait because of slow motion.
+// paceWait returns how long the next step must wait in slow motion, which allows s.pace state transitions a
+// second. Slow motion does not apply while the operator steps by hand, or while another broker is the
+// controller.
 func (s *Session) paceWait() time.Duration {
 	if s.pace == 0 || s.stepper.isManual() || !s.next.IsTransition() || s.onStandby() {
 		return 0
@@ -52,12 +60,14 @@ func (s *Session) paceWait() time.Duration {
 	return time.Duration(max(0, s.lastTransitionAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
 }
 
-// resume ends a pause.
+// resume ends a pause, and drops the preview of the paused step's writes.
 func (s *Session) resume() {
 	s.stepper.run()
 	s.stepZnodes, s.dirty = nil, true
 }
 
+// pause stops the controller before its next step, and shows the reason on the screen. It supersedes a pause
+// that was postponed until kstate becomes the controller.
 func (s *Session) pause(reason string) {
 	s.role.cancelPause()
 	s.autoResumed = resumption{}

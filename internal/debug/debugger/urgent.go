@@ -8,7 +8,9 @@ import (
 	"kstate/model"
 )
 
-// urgentReason says what a held controller of real brokers keeps waiting at the clients' expense; empty if nothing.
+// urgentReason returns why the controller of a real cluster should not stay paused or in slow motion: usually
+// an unhandled event that makes clients wait. It is empty if there is no such reason. The screen shows it,
+// and while there is one, the operator can extend a pause only by stepping.
 func (s *Session) urgentReason() string {
 	if s.opt.Mode != model.ControlMode || s.stepper.is(running) && s.pace == 0 || !s.opt.Engine.IsActive() {
 		return ""
@@ -35,7 +37,9 @@ func (s *Session) urgentReason() string {
 	return first
 }
 
-// createsTopic tells the TopicChange of a new topic from the one that follows each deletion.
+// createsTopic reports whether an event is the TopicChange of a new topic, and not the one that follows each
+// deletion. A new topic first shows as a znode that the controller has not read, and later as partitions that
+// wait for a leader.
 func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	if _, ok := q.Event.(*model.TopicChange); !ok || s.opt.Znodes == nil {
 		return false
@@ -49,7 +53,7 @@ func (s *Session) createsTopic(q model.QueuedEvent) bool {
 	return s.newTopicEvent == q.Seq
 }
 
-// countTopics is 0 if the znodes are not known.
+// countTopics returns the number of topics in ZooKeeper, or 0 if the znodes are not known.
 func countTopics(z model.Znodes) int {
 	tree, ok := z.(*znodes.Tree)
 	if !ok || !tree.HasChildren(model.TopicsPath) {
@@ -58,6 +62,7 @@ func countTopics(z model.Znodes) int {
 	return tree.Find(model.TopicsPath).Len()
 }
 
+// urgency returns why an event must not wait, or "" if it can.
 func urgency(e model.Event) string {
 	switch e := e.(type) {
 	case *model.ControlledShutdownEvent:
@@ -74,7 +79,8 @@ func urgency(e model.Event) string {
 	return ""
 }
 
-// describeBrokerChange names a dead broker from the znodes, because the controller has not read them yet.
+// describeBrokerChange describes a waiting BrokerChange event. It looks for a dead broker in the znodes,
+// because the controller has not read them yet.
 func (s *Session) describeBrokerChange() string {
 	const unnamed = "a broker has stopped or started"
 	if s.opt.Znodes == nil {
