@@ -1,0 +1,220 @@
+package debugger_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// pauseLimit is the time limit of a pause in a rig.
+const pauseLimit = 20 * time.Second
+
+// rig is a session on a cluster in memory, with three brokers and the topic t0, which broker 0 leads. It runs in
+// a synctest bubble: time passes only in sleep, and each action is over before the next begins. So a test can
+// check that something has not happened.
+type rig struct {
+	*outside
+	t           *testing.T
+	front       *front
+	breakpoints debugger.Breakpoints
+	refusal     error       // of the last command
+	successor   *rig        // the environment after a restart or a reset
+	onRemark    chan func() // the loop runs a function from here when it records a remark
+
+	// These are guarded by outside.mu.
+	channels     []model.Channel
+	disconnected bool
+	gate         chan struct{} // ZooKeeper calls and restarts wait until it is closed; nil if they do not wait
+}
+
+// An action does something to a rig, or checks its state.
+type action func(*rig)
+
+// scripts are test cases by name. Each begins with an active, idle controller.
+type scripts map[string][]action
+
+func (all scripts) run(t *testing.T, mode model.Mode) {
+	for name, script := range all {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newRig(t, mode)
+				defer unblock(r)
+				inOrder(script...)(r)
+			})
+		})
+	}
+}
+
+func newRig(t *testing.T, mode model.Mode) *rig {
+	r := &rig{outside: newOutside(1), t: t, onRemark: make(chan func(), 1)}
+	options := r.options()
+	options.Mode, options.Env, options.Breakpoints = mode, r, &r.breakpoints
+	options.DeadMan, options.ResumeOnLeaderDeath = pauseLimit, true
+	options.Znodes = func() model.Znodes {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return new(r.store.Znodes())
+	}
+	options.Recorded = append(options.Recorded, func(record model.Record) {
+		if _, remark := record.Input.(*model.Remarked); remark && len(r.onRemark) > 0 {
+			(<-r.onRemark)()
+		}
+	})
+	if mode == model.LabMode {
+		options.Env = &aLab{Environment: r, restart: r.restart, operate: func(context.Context, model.Command) (string, error) {
+			r.passGate()
+			return "", nil
+		}}
+	}
+	r.front = open(t, r.outside, options)
+	synctest.Wait()
+	return r
+}
+
+// restart returns a new controller on a new cluster, which has two topics.
+func (r *rig) restart(model.Command) (*engine.Engine, debugger.Environment, error) {
+	r.passGate()
+	r.successor = &rig{outside: newOutside(2)}
+	r.successor.session = r.session
+	return newEngine(), r.successor, nil
+}
+
+func (r *rig) passGate() {
+	r.mu.Lock()
+	gate := r.gate
+	r.mu.Unlock()
+	if gate != nil {
+		<-gate
+	}
+}
+
+func (r *rig) Perform(s model.Step) model.Result {
+	if _, call := s.(*model.Call); call {
+		r.passGate()
+	}
+	return r.outside.Perform(s)
+}
+
+func (r *rig) Channels() []model.Channel {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.channels
+}
+
+func (r *rig) Connection() model.Connection {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return model.Connection{Connected: !r.disconnected}
+}
+
+func inOrder(actions ...action) action {
+	return func(r *rig) {
+		for _, act := range actions {
+			act(r)
+			synctest.Wait()
+		}
+	}
+}
+
+func command(c model.Command) action { return func(r *rig) { r.refusal = carry(r.t, r.front, c) } }
+func input(in model.Input) action    { return func(r *rig) { r.front.Input(in) } }
+func sleep(d time.Duration) action   { return func(*rig) { time.Sleep(d) } }
+
+// together has the session's loop find several commands in its queue at once.
+func together(commands ...model.Command) action {
+	return func(r *rig) {
+		r.onRemark <- func() {
+			for _, c := range commands {
+				r.front.Do(c)
+			}
+		}
+		r.front.Remark("the loop queues the commands itself")
+	}
+}
+
+func stepBy(grain model.Grain) action {
+	return func(r *rig) { command(model.StepBy{Grain: grain, Position: look(r.t, r.front).Position})(r) }
+}
+
+func breakAt(condition string) action {
+	return func(r *rig) {
+		if err := r.breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: condition}}); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+}
+
+func setChannels(list ...model.Channel) action {
+	return func(r *rig) { r.change(func() { r.channels = list }) }
+}
+
+func write(ops ...server.Op) action {
+	return func(r *rig) { r.change(func() { r.store.Multi(0, ops) }) }
+}
+
+func addTopic(r *rig)   { r.change(func() { r.createTopic("late") }) }
+func disconnect(r *rig) { r.change(func() { r.disconnected = true }) }
+func expire(r *rig)     { r.change(r.world.Expire) }
+func block(r *rig)      { r.change(func() { r.gate = make(chan struct{}) }) }
+
+func unblock(r *rig) {
+	r.change(func() {
+		if r.gate != nil {
+			close(r.gate)
+			r.gate = nil
+		}
+	})
+}
+
+// resign begins the shutdown of the controller, and does not wait for its end.
+func resign(r *rig) { go r.front.Resign(r.t.Context()) }
+
+var (
+	pause      = command(model.Pause{})
+	slowMotion = command(model.SetPace{Pace: 1})
+	vacateRole = write(server.Delete(model.ControllerPath, server.AnyVersion))
+	loseRole   = write(server.Delete(model.ControllerPath, server.AnyVersion),
+		server.Create(model.ControllerPath, model.EncodeController(1, 1, 1, -1), 0))
+	killLeader = write(server.Delete(model.BrokerIDPath(0), server.AnyVersion))
+
+	wantRunning = want("running and idle", func(x *model.Frame) bool { return x.Run == model.Running && idle(x) })
+	wantHeld    = want("paused before a step", held)
+	wantNoLimit = want("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })
+)
+
+func want(what string, holds func(*model.Frame) bool) action {
+	return func(r *rig) {
+		if x := look(r.t, r.front); !holds(&x) {
+			r.t.Fatalf("want %s; got %s (%q) at %v, urgent %q, notices %v", what, x.Run, x.StopReason, x.At, x.Urgent, x.Notices)
+		}
+	}
+}
+
+func wantPaused(reason string) action {
+	return want("the pause "+reason, func(x *model.Frame) bool { return paused(x) && x.StopReason == reason })
+}
+
+func wantAt(step model.Pattern) action {
+	return want("the step "+string(step), func(x *model.Frame) bool { return x.At != nil && step.In(x.At.String()) })
+}
+
+func wantNotice(text model.Pattern) action {
+	return want("the notice "+string(text), func(x *model.Frame) bool {
+		return slices.ContainsFunc(x.Notices, func(n model.Notice) bool { return text.In(n.Text) })
+	})
+}
+
+func wantRefusal(text model.Pattern) action {
+	return func(r *rig) {
+		if r.refusal == nil || !text.In(r.refusal.Error()) {
+			r.t.Fatalf("want the refusal %q; got %v", text, r.refusal)
+		}
+	}
+}
