@@ -1,0 +1,132 @@
+package debugger_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+func TestCommandsThatAreRefused(t *testing.T) {
+	force := func(to model.PartitionState) action {
+		t0 := model.TopicPartition{Topic: "t0"}
+		return command(model.ForceMove{Transition: model.Transition{TopicPartition: t0, Broker: model.NoBroker, ToPartition: to}})
+	}
+	scripts{
+		"a step during a call":                {block, addTopic, stepBy(model.IOGrain), wantRefusal("still waits for ZooKeeper")},
+		"a command during the shutdown":       {block, addTopic, resign, pause, wantRefusal("shutting down")},
+		"a forced transition on real brokers": {force(model.NewPartition), wantRefusal("only in the lab")},
+		"killing a real broker":               {command(model.KillBroker{}), wantRefusal("only in the lab")},
+		"resetting a real cluster":            {command(model.ResetLab{}), wantRefusal("only the lab")},
+		"restarting a real controller":        {command(model.RestartController{}), wantRefusal("only the lab")},
+	}.run(t, model.ControlMode)
+	scripts{
+		"forcing a legal transition": {force(model.OfflinePartition), wantRefusal("is legal")},
+		"an election without partitions": {
+			loseRole, command(model.RunElection{Strategy: model.PreferredStrategy}), wantRefusal("no such partitions")},
+		"an unknown setting": {command(model.ChangeSetting{Name: "colour", Value: "red"}), wantRefusal("colour")},
+	}.run(t, model.LabMode)
+}
+
+func TestTheEndOfAController(t *testing.T) {
+	wantStopped := func(stopped bool) action {
+		return func(r *rig) {
+			if _, err := r.front.Frame(r.t.Context()); (err != nil) != stopped {
+				r.t.Fatalf("want stopped = %t; Frame returns the error %v", stopped, err)
+			}
+		}
+	}
+	// Frame fails without a controller, so this checks the last frame that was published.
+	wantShutDown := inOrder(wantStopped(true), sleep(time.Second), func(r *rig) {
+		if x := r.front.frame(); !idle(&x) || len(x.View.Brokers()) > 0 {
+			r.t.Fatalf("the controller is at %v, and knows the brokers %v", x.At, x.View.Brokers())
+		}
+	})
+	scripts{
+		"no breakpoint delays a shutdown":      {breakAt("begin"), resign, wantShutDown},
+		"a shutdown follows the current event": {block, addTopic, resign, wantStopped(false), unblock, wantShutDown},
+		"no input is taken after a shutdown":   {resign, input(&model.SessionRenewed{Session: 9}), wantShutDown},
+		"only Resign stops the session":        {input(&model.Stopping{}), wantStopped(false)},
+		"no queued event runs after a shutdown": {
+			slowMotion, block, addTopic, resign, input(&model.SessionRenewed{Session: 9}), unblock, sleep(time.Second), func(r *rig) {
+				if x := r.front.frame(); x.At == nil || x.ContinuesAt != 0 {
+					r.t.Fatalf("want the event to wait for good; the controller is at %v, and continues at %d", x.At, x.ContinuesAt)
+				}
+			}},
+	}.run(t, model.ControlMode)
+}
+
+func TestSlowWorkAndRestarts(t *testing.T) {
+	// overtake runs actions while the work that is already blocked stays so, and then lets that work finish.
+	overtake := func(actions ...action) action {
+		return func(r *rig) {
+			var gate chan struct{}
+			r.change(func() { gate, r.gate = r.gate, nil })
+			defer close(gate)
+			inOrder(actions...)(r)
+		}
+	}
+	reset := command(model.ResetLab{})
+	blockSuccessor := func(r *rig) {
+		block(r.successor)
+		r.t.Cleanup(func() { unblock(r.successor) })
+	}
+	var records int
+	countRecords := func(r *rig) { records = look(r.t, r.front).History.N }
+	wantNoNewRecord := want("no new record", func(x *model.Frame) bool { return x.History.N == records })
+	askForTopic := input(&model.Asked{ID: 1,
+		Request: &model.CreateTopics{Topics: []model.NewTopic{{Topic: "new", Partitions: 1, ReplicationFactor: 1}}}})
+	wantNewCluster := want("the new cluster", func(x *model.Frame) bool { return active(x) && x.View.TopicCount == 2 })
+	killBeforeEvent := model.Fault{
+		Match:  model.FaultMatch{At: model.AtStep, Text: "begin TopicChange", Nth: 1},
+		Effect: model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}},
+	}
+	scripts{
+		"a restart turns a step into a pause": {
+			pause, stepBy(model.PhaseGrain), command(model.RestartController{}), wantAt("begin Startup")},
+		"a late call is dropped": {block, addTopic, pause, overtake(command(model.RestartController{})), wantAt("begin Startup")},
+		"a late call of an admin request is dropped": {
+			block, askForTopic, overtake(reset, blockSuccessor, askForTopic, countRecords), wantNoNewRecord},
+		"a slow call of an admin request is made once": {block, askForTopic, countRecords, sleep(time.Second), wantNoNewRecord},
+		"a step that a fault delayed is dropped": {
+			command(model.InjectFault{Fault: killBeforeEvent}), block, addTopic, overtake(reset), wantNewCluster},
+		"a command right behind a reset reaches the new controller": {
+			together(model.ResetLab{}, model.Pause{}), wantPaused("paused on request")},
+	}.run(t, model.LabMode)
+}
+
+func TestWhatStopsALeaderMove(t *testing.T) {
+	moveTo := func(broker int32) action { return command(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker}) }
+	wantMoved := func(n int) action {
+		return want(fmt.Sprint(n, " moved leaders"), func(x *model.Frame) bool { return x.View.Leads(1) == n })
+	}
+	fillABatch := func(r *rig) {
+		r.change(func() {
+			for i := range leaders.ReorderBatch {
+				r.createTopic(fmt.Sprint("more", i))
+			}
+		})
+	}
+	delayedMove := inOrder(pause, addTopic, moveTo(1)) // the move waits behind an event
+	proceed := command(model.Continue{})
+	scripts{
+		"another move":         {delayedMove, moveTo(2), wantRefusal("under way"), proceed, wantMoved(1)},
+		"standby":              {loseRole, moveTo(1), wantRefusal("not the controller")},
+		"a refused plan":       {moveTo(7), wantRefusal("cannot")},
+		"an empty plan":        {moveTo(0), wantNotice("nothing to do")},
+		"the operator":         {delayedMove, command(model.StopBatches{}), proceed, wantMoved(0)},
+		"the loss of the role": {delayedMove, loseRole, proceed, wantNotice("no longer the controller")},
+		"the death of a broker": {
+			delayedMove, write(server.Delete(model.BrokerIDPath(2), server.AnyVersion)), proceed, wantNotice("gone down"), wantMoved(0)},
+		"a disconnected target":           {setChannels(model.Channel{Broker: 1, Depth: 1}), moveTo(1), wantMoved(0)},
+		"a silent target":                 {setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1, HeadSince: 1}), moveTo(1), wantMoved(0)},
+		"not another disconnected broker": {setChannels(model.Channel{Broker: 2, Depth: 1}), moveTo(1), wantMoved(1)},
+		"the wait between batches": {
+			fillABatch, moveTo(1), wantMoved(leaders.ReorderBatch), sleep(leaders.DefaultPause), wantMoved(leaders.ReorderBatch + 1)},
+		"a reset": {delayedMove, command(model.ResetLab{}), wantMoved(0),
+			want("no result of the move", func(x *model.Frame) bool { return len(x.Notices) == 2 })},
+	}.run(t, model.LabMode)
+}
