@@ -9,9 +9,9 @@ import (
 // action is what a key, a click or an item of a menu does.
 type action func(*dashboard)
 
-// gives passes a command on.
-func gives(c model.Command) action {
-	return func(d *dashboard) { d.do(c) }
+// sends passes a command on.
+func sends(c model.Command) action {
+	return func(d *dashboard) { d.sendCommand(c) }
 }
 
 // tells asks something of Bubble Tea.
@@ -20,7 +20,7 @@ func tells(c tea.Cmd) action {
 }
 
 func open(of func(*dashboard) dialog) action {
-	return func(d *dashboard) { d.settle(outcome{open: of(d)}) }
+	return func(d *dashboard) { d.applyOutcome(outcome{open: of(d)}) }
 }
 
 func show(v view) action {
@@ -50,7 +50,7 @@ func sideways(m movement) action {
 		d.view.move(d.frame, m)
 		d.render()
 		if d.canvas.text() == before {
-			d.say(model.Info, "there is nothing more on that side")
+			d.notify(model.Info, "there is nothing more on that side")
 		}
 	}
 }

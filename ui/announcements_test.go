@@ -63,19 +63,19 @@ func (s *randomStepper) operate(round int) {
 	var c model.Command
 	switch kind := s.random.IntN(9); {
 	case kind < 4 && !v.IsLiveOrShuttingDown(broker):
-		s.give(model.StartBroker{Broker: broker})
+		s.onCommand(model.StartBroker{Broker: broker})
 	case kind < 3:
 		session := s.lab.Cluster().Cluster().Broker(broker).SessionID()
 		s.execute(model.KillBroker{Broker: broker})
 		s.lab.Cluster().Store().Expire(session)
 	case kind < 4:
-		s.give(model.ShutDownBroker{Broker: broker})
+		s.onCommand(model.ShutDownBroker{Broker: broker})
 	case kind < 5 || topics == nil:
 		c = model.CreateTopic{Topic: fmt.Sprint("new", round), Assignment: [][]int32{{broker, broker%4 + 1}}}
 	case kind < 6:
 		c = model.DeleteTopic{Topic: pick(s.random, topics)}
 	case kind < 7:
-		s.give(model.Reassign{TopicPartition: model.TP(pick(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
+		s.onCommand(model.Reassign{TopicPartition: model.TP(pick(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
 	default:
 		c = model.RunElection{Strategy: pick(s.random, model.Strategies), Scope: model.Scope{Subject: topicSubject(pick(s.random, topics))}}
 	}

@@ -26,8 +26,8 @@ start:
 // electUncleanly pauses the original before a step of the election, and copies it.
 func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, original func(model.Command)) {
 	o, l := openScenario(t, "unclean", twoOffline)
-	o.give(model.RunUntil{Step: step})
-	o.give(model.RunElection{Strategy: model.OfflineUncleanStrategy})
+	o.onCommand(model.RunUntil{Step: step})
+	o.onCommand(model.RunElection{Strategy: model.OfflineUncleanStrategy})
 	o.play("~PAUSED|L|~COPY.*paused before the same step")
 	return o, l.Session().Do
 }
@@ -42,7 +42,7 @@ func TestTheSameLossesAreNoDifference(t *testing.T) {
 		o.play("=|~are the same.*The original is in the middle of.*This copy is in the middle of")
 		original(model.Continue{})
 		o.play("~" + meanwhile)
-		o.give(model.Continue{})
+		o.onCommand(model.Continue{})
 		o.until("both at rest", func() bool { return o.frame.At == nil && o.frame.Original.At == nil })
 		o.play("~are the same")
 	}
@@ -52,7 +52,7 @@ func TestAnElectionThatIsNotWrittenLosesNothing(t *testing.T) {
 	t.Parallel()
 	o, original := electUncleanly(t, "elect u-1")
 	original(model.Continue{})
-	o.give(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
+	o.onCommand(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}}})
 	o.play("space|=|~lost records +in 2 partitions +in 1 partition.*offline +0 partitions +1 partition.*u-1 +leader 2, ISR 2 +offline, ISR 1.*u-1 +has LOST records +no loss seen")
 }
@@ -61,9 +61,9 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "rival", deadBroker)
 	o.play("L|~COPY|=")
-	o.give(model.MoveController{})
+	o.onCommand(model.MoveController{})
 	o.play("~controller +works, epoch 1 +works, epoch 2")
-	o.give(model.RivalTakesOver{})
+	o.onCommand(model.RivalTakesOver{})
 	o.play(`~controller +works, epoch 1 +broker \d+`)
 }
 
@@ -98,7 +98,7 @@ func TestACopyIsComparedWithTheEndOfAReplay(t *testing.T) {
 func TestAnElectionWhoseReplyIsLostLosesRecords(t *testing.T) {
 	t.Parallel()
 	o, _ := electUncleanly(t, "elect u-1")
-	o.give(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
+	o.onCommand(model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.LostAfter}}})
 	o.play("space|=|~lost records +none seen +in 2 partitions")
 }
@@ -112,7 +112,7 @@ func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
 	for !strings.Contains(fmt.Sprint(h.Record(n).Step), "UNCLEAN") {
 		n--
 	}
-	o.give(model.LookAt{Record: n})
+	o.onCommand(model.LookAt{Record: n})
 	o.play("before PAST elect unclean-0|L|~COPY|=|~where its recording ends")
 	if a, b := o.frame.Losses(); len(a.Records)+len(b.Records) > 0 {
 		t.Errorf("the original has lost %v, and the copy %v", a.Records, b.Records)

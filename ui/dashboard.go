@@ -13,21 +13,21 @@ import (
 // dashboard is the state of the screen. What the cluster looks like comes from
 // outside, in frames.
 type dashboard struct {
-	give    func(model.Command)
-	zone    *time.Location
-	w, h    int
-	frame   *model.Frame // noFrame until the first one arrives
-	pace    pace
-	trends  healthTrends
-	flags   clusterFlags
-	tabs    []tab
-	common  []binding // the keys of every view
-	keys    []binding // the keys of the current view
-	view    view
-	trail   []place // the way back
-	leading view    // the log whose cursor has chosen the moment; nil if the cursors follow it
-	zoomed  bool    // the view has the whole screen
-	mouse   bool    // kstate gets the clicks, not the terminal
+	onCommand  func(model.Command)
+	zone       *time.Location
+	w, h       int
+	frame      *model.Frame // noFrame until the first one arrives
+	pace       pace
+	trends     healthTrends
+	flags      clusterFlags
+	tabs       []tab
+	commonKeys []binding // the keys of every view
+	keys       []binding // the keys of the current view
+	view       view
+	trail      []place // the way back
+	drivingLog view    // the log whose cursor has chosen the moment; nil if the cursors follow it
+	zoomed     bool    // the view has the whole screen
+	mouse      bool    // kstate gets the clicks, not the terminal
 
 	following story.Following
 	stepper   stepper
@@ -45,16 +45,16 @@ type dashboard struct {
 	records    recordList
 	inspector  inspector
 
-	dialogs []dialog // the last one has the keyboard
-	entered bool     // enter is being handled in a dialog, where it submits or chooses, but never means yes
-	prompt  *input
-	sent    *sentForm // nil after the next key
-	notice  notice
-	told    []notice // the last notices, oldest first
-	seen    uint64   // number of the newest notice that came with a frame
-	backAt  int64    // the time of the first key after a pause has timed out, ms since 1970
+	dialogs       []dialog // the last one has the keyboard
+	handlingEnter bool     // enter is being handled in a dialog, where it submits or chooses, but never means yes
+	prompt        *input
+	sent          *sentForm // nil after the next key
+	notice        notice
+	told          []notice // the last notices, oldest first
+	seen          uint64   // number of the newest notice that came with a frame
+	backAt        int64    // the time of the first key after a pause has timed out, ms since 1970
 
-	unattended bool // no shell could continue this process if ctrl+z stopped it
+	noJobControl bool // no shell could continue this process if ctrl+z stopped it
 
 	toTell []tea.Cmd // for Bubble Tea, at the end of the key
 
@@ -68,11 +68,11 @@ var noFrame = &model.Frame{}
 func (d *dashboard) hasFrame() bool { return d.frame != noFrame }
 
 // newDashboard opens on Home. wake is that of a finder.
-func newDashboard(give func(model.Command), zone *time.Location, wake func()) *dashboard {
+func newDashboard(onCommand func(model.Command), zone *time.Location, wake func()) *dashboard {
 	if zone == nil {
 		zone = time.Local
 	}
-	d := &dashboard{give: give, frame: noFrame, zone: zone, records: recordList{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
+	d := &dashboard{onCommand: onCommand, frame: noFrame, zone: zone, records: recordList{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
 	d.home.init(concernRows, wake)
 	d.topics.init(topicRows, wake)
 	d.partitions.init(partitionRows, wake)
@@ -89,13 +89,13 @@ func newDashboard(give func(model.Command), zone *time.Location, wake func()) *d
 	d.graphs.stepper = &d.stepper
 	d.stepper.size = model.EffectGrain
 	d.tabs = tabTable(d)
-	d.common = keyTable(d)
+	d.commonKeys = keyTable(d)
 	d.focus(&d.home)
 	return d
 }
 
-// do passes a command on, if there is one.
-func (d *dashboard) do(c model.Command) {
+// sendCommand passes a command on, if there is one.
+func (d *dashboard) sendCommand(c model.Command) {
 	switch c := c.(type) {
 	case nil:
 		return
@@ -105,9 +105,9 @@ func (d *dashboard) do(c model.Command) {
 			d.show(&d.graphs)
 		}
 	case model.Travel, model.LookAt, model.Continue:
-		d.leading = nil
+		d.drivingLog = nil
 	}
-	d.give(c)
+	d.onCommand(c)
 }
 
 // tell asks something of Bubble Tea: to quit, or to act on the terminal.
@@ -127,7 +127,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	switched := d.hasFrame() && (d.frame.Original == nil) != (f.Original == nil)
 	begun := d.topDialog()
 	if switched || d.hasFrame() && d.frame.Resets != f.Resets {
-		d.changeCluster()
+		d.resetForNewCluster()
 	}
 	d.followMoment(f)
 	d.frame, d.dirty = f, true
@@ -137,22 +137,22 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	for i := range f.Notices {
 		if n := &f.Notices[i]; n.Seq > d.seen {
 			d.seen = n.Seq
-			d.say(n.Level, n.Text)
+			d.notify(n.Level, n.Text)
 		}
 	}
 	if switched && begun != nil {
-		d.say(model.Warn, `"`+begun.title()+`" was closed, because the dashboard has switched between copy and original`)
+		d.notify(model.Warn, `"`+begun.title()+`" was closed, because the dashboard has switched between copy and original`)
 	}
 	d.reopenRefused()
-	d.catchUp()
+	d.runQueuedStep()
 	d.followDemo()
-	d.follow()
+	d.updateTopDialog()
 	d.notice.expire(f.Present().Now)
 }
 
-// changeCluster keeps the view and the selection between a cluster and its copy, or over a reset.
+// resetForNewCluster keeps the view and the selection between a cluster and its copy, or over a reset.
 // It closes the dialogs: what was begun for one must not be done to the other.
-func (d *dashboard) changeCluster() {
+func (d *dashboard) resetForNewCluster() {
 	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
 	d.records.narrow(nil)
 	d.following.Restart()
@@ -180,7 +180,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
 		d.interrupt()
-	case d.tooSmall() && !d.quitting(): // nobody would see what a key does
+	case d.tooSmall() && !d.isAskingToQuit(): // nobody would see what a key does
 		if s == "q" {
 			d.quit()
 		}
@@ -196,7 +196,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 // keepPaused tells a controller whose pause is running out that the operator is still there.
 func (d *dashboard) keepPaused() {
 	if liveFrame(d.frame).ContinuesAt > 0 {
-		d.give(model.KeepPaused{})
+		d.onCommand(model.KeepPaused{})
 	}
 }
 
@@ -205,7 +205,7 @@ func liveFrame(f *model.Frame) *model.Frame { return cmp.Or(f.Original, f.Presen
 
 // interrupt quits at once, unless the cluster would lose its controller.
 func (d *dashboard) interrupt() {
-	if d.controls() {
+	if d.inControlMode() {
 		d.dialogs = nil
 		d.quit()
 	} else {
@@ -214,15 +214,15 @@ func (d *dashboard) interrupt() {
 }
 
 func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
-	d.entered = k.String() == "enter"
-	d.settle(d.topDialog().press(d, k))
-	d.entered = false
+	d.handlingEnter = k.String() == "enter"
+	d.applyOutcome(d.topDialog().press(d, k))
+	d.handlingEnter = false
 }
 
 func (d *dashboard) pressView(k tea.KeyPressMsg) {
 	b := d.bindingOf(k)
 	if b == nil {
-		d.say(model.Info, shownKey(k.String())+" does nothing here; ? lists all keys")
+		d.notify(model.Info, shownKey(k.String())+" does nothing here; ? lists all keys")
 		return
 	}
 	if !b.steps {
@@ -245,7 +245,7 @@ func (d *dashboard) paste(text string) {
 		d.prompt.insert(text)
 		d.setFilter(d.prompt.value())
 	default:
-		d.say(model.Info, "the pasted text was ignored; press / or : first")
+		d.notify(model.Info, "the pasted text was ignored; press / or : first")
 	}
 }
 
@@ -257,27 +257,27 @@ func (d *dashboard) topDialog() dialog {
 	return d.dialogs[len(d.dialogs)-1]
 }
 
-// follow lets the dialog that has the keyboard catch up with the frame.
-func (d *dashboard) follow() {
+// updateTopDialog lets the dialog that has the keyboard catch up with the frame.
+func (d *dashboard) updateTopDialog() {
 	if g, ok := d.topDialog().(follower); ok {
 		g.follow(d)
 	}
 }
 
-// controls tells that kstate runs in control mode, even if the screen shows a copy.
-func (d *dashboard) controls() bool {
+// inControlMode tells that kstate runs in control mode, even if the screen shows a copy.
+func (d *dashboard) inControlMode() bool {
 	return cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
 }
 
-// quitting tells that kstate asks whether to quit.
-func (d *dashboard) quitting() bool {
+// isAskingToQuit tells that kstate asks whether to quit.
+func (d *dashboard) isAskingToQuit() bool {
 	q, ok := d.topDialog().(*question)
 	return ok && q.do.quit
 }
 
-// settle does what a dialog asks for.
-func (d *dashboard) settle(o outcome) {
-	if d.entered && d.needsYes(o) {
+// applyOutcome does what a dialog asks for.
+func (d *dashboard) applyOutcome(o outcome) {
+	if d.handlingEnter && d.needsYes(o) {
 		o = outcome{open: newChangeQuestion(o)}
 	}
 	kept := max(0, len(d.dialogs)-o.close)
@@ -294,7 +294,7 @@ func (d *dashboard) settle(o outcome) {
 	} else if _, moves := o.command.(model.MoveLeaders); moves && o.open == nil {
 		o.open = newBatches(d, nil, nil)
 	}
-	d.do(o.command)
+	d.sendCommand(o.command)
 	if o.open != nil {
 		d.dialogs = append(d.dialogs, o.open)
 	}
@@ -304,12 +304,12 @@ func (d *dashboard) settle(o outcome) {
 	if o.quit {
 		d.tell(tea.Quit)
 	}
-	d.follow()
+	d.updateTopDialog()
 }
 
 // quit asks first if something would be lost: a controller, or the copy of a moment that does not come again.
 func (d *dashboard) quit() {
-	if d.controls() || d.frame.Original != nil || d.frame.ForkOf != nil {
+	if d.inControlMode() || d.frame.Original != nil || d.frame.ForkOf != nil {
 		d.dialogs = append(d.dialogs, newQuit(d))
 		return
 	}
@@ -318,9 +318,9 @@ func (d *dashboard) quit() {
 
 func (d *dashboard) togglePause() {
 	if d.frame.Run == model.Paused {
-		d.do(model.Continue{})
+		d.sendCommand(model.Continue{})
 	} else {
-		d.do(model.Pause{})
+		d.sendCommand(model.Pause{})
 	}
 }
 
@@ -342,7 +342,7 @@ func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text)
 
 func (d *dashboard) nextBad() {
 	if !d.view.(searchable).nextBad(d.frame) {
-		d.say(model.Info, "no row in this list has a problem")
+		d.notify(model.Info, "no row in this list has a problem")
 	} else {
 		d.lookAtCursor(d.view)
 	}

@@ -57,8 +57,8 @@ func (d *dashboard) startDemo(x demo) {
 		open(newExercisePicker)(d)
 		return
 	}
-	d.do(model.LookAt{Record: model.Now})
-	d.do(x.reset())
+	d.sendCommand(model.LookAt{Record: model.Now})
+	d.sendCommand(x.reset())
 	d.awaitDemo(x)
 }
 
@@ -87,7 +87,7 @@ func (d *dashboard) followDemo() {
 	case run.over:
 	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.electing && d.electionIsTold():
 		run.over = true
-		d.do(model.Continue{})
+		d.sendCommand(model.Continue{})
 	case run.demo == electionDemo && !run.electing && len(d.dialogs) == 0:
 		d.demo = nil
 	}
@@ -106,9 +106,9 @@ func (d *dashboard) beginDemo() {
 	case f.Resets == run.resets:
 		return
 	case run.demo == productionDemo:
-		d.do(model.Continue{})
+		d.sendCommand(model.Continue{})
 	case f.Run == model.Paused: // the lab was started with --paused
-		d.do(model.Continue{})
+		d.sendCommand(model.Continue{})
 		return
 	case !f.Controller.Self || f.At != nil || awaitsAnswer(f) || v.PartitionCounts[model.OnlinePartition] < max(1, v.PartitionCount()):
 		return
@@ -160,13 +160,13 @@ func (d *dashboard) showDeletion() {
 		}
 	}
 	if largest == nil {
-		d.say(model.Info, "there is no small topic to delete; C creates one")
+		d.notify(model.Info, "there is no small topic to delete; C creates one")
 		d.demo = nil
 		return
 	}
 	d.demo.deleting = largest.Name
-	d.do(model.Pause{})
-	d.do(model.DeleteTopic{Topic: largest.Name})
+	d.sendCommand(model.Pause{})
+	d.sendCommand(model.DeleteTopic{Topic: largest.Name})
 }
 
 // electionTopic gives each broker some partitions to lead.
@@ -180,10 +180,10 @@ func (d *dashboard) showElection() {
 		open(newElection)(d)
 		return
 	}
-	d.do(model.CreateTopic{Topic: electionTopic, Partitions: 6 * len(live), ReplicationFactor: min(usualFactor, len(live))})
+	d.sendCommand(model.CreateTopic{Topic: electionTopic, Partitions: 6 * len(live), ReplicationFactor: min(usualFactor, len(live))})
 	says := question{name: "Restarting broker " + itoa(live[0].ID),
 		lines: []string{"It hands its leaders to the other brokers.", "When it is back, an election can return them."}}
-	d.settle(outcome{open: &restarting{question: says, before: live[0]}})
+	d.applyOutcome(outcome{open: &restarting{question: says, before: live[0]}})
 }
 
 // restarting restarts a broker once electionTopic is online. When the broker is back and in sync, it gives way to
@@ -198,7 +198,7 @@ func (r *restarting) follow(d *dashboard) {
 	f, id := d.frame, r.before.ID
 	if t := f.Cluster().Topic(electionTopic); !r.begun && t != nil && t.PartitionCounts[model.OnlinePartition] > 0 {
 		r.begun = true
-		d.do(model.RestartBroker{Broker: id})
+		d.sendCommand(model.RestartBroker{Broker: id})
 	}
 	if b := brokerOf(f, id); b == nil || b.State != model.BrokerLive || b.Epoch == r.before.Epoch {
 		return
@@ -211,6 +211,6 @@ func (r *restarting) follow(d *dashboard) {
 	if f.Attention != nil && f.Attention.UnderReplicated == 0 { // the election begins on what the findings call for
 		e := electionOf(d, undecided, model.Scope{})
 		e.message = span{heading, "Demo 2 of 3: broker " + itoa(id) + " has restarted; press s to step through the election"}
-		d.settle(outcome{close: 1, open: e})
+		d.applyOutcome(outcome{close: 1, open: e})
 	}
 }

@@ -28,8 +28,8 @@ func KeysMarkdown() string {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(keys, " "), k.Help().Desc, k.does)
 	}
 	d := newDashboard(nil, nil, nil)
-	for i := range d.common {
-		put(&d.common[i])
+	for i := range d.commonKeys {
+		put(&d.commonKeys[i])
 	}
 	for _, t := range d.pages() {
 		own := t.view.keys()

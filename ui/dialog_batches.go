@@ -43,7 +43,7 @@ func (b *batches) follow(d *dashboard) {
 		b.progress = f.Batches
 	}
 	if goalReached(f) && !b.reached && !b.running() { // the dialog would hide that
-		d.settle(outcome{close: 1})
+		d.applyOutcome(outcome{close: 1})
 	}
 }
 

@@ -132,7 +132,7 @@ func newUntil(*dashboard) dialog {
 	f := breakpointForm(model.Breakpoint{})
 	f.yes, f.then = "set and run", func(d *dashboard) {
 		if d.frame.Run == model.Paused {
-			d.do(model.Continue{})
+			d.sendCommand(model.Continue{})
 		}
 	}
 	return f

@@ -89,10 +89,10 @@ func firstDown(d *dashboard) string {
 func restartBroker(d *dashboard) {
 	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
 	if s := d.row(); s.Kind == model.BrokerSubject {
-		announce := func(d *dashboard) { d.say(model.Info, "restarting broker "+itoa(s.Broker)+" …") }
-		d.settle(outcome{command: restart(s.Broker), then: announce})
+		announce := func(d *dashboard) { d.notify(model.Info, "restarting broker "+itoa(s.Broker)+" …") }
+		d.applyOutcome(outcome{command: restart(s.Broker), then: announce})
 		return
 	}
-	d.settle(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
+	d.applyOutcome(outcome{open: brokerForm(d, form{name: "Restart a broker", yes: "restart", about: []string{"The broker hands over its leaders, stops, and starts again."}},
 		"the lab has no broker", anyBroker, restart)})
 }

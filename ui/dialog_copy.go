@@ -49,7 +49,7 @@ func newCopy(d *dashboard) dialog {
 // copyText uses OSC 52, which also works over ssh. The terminal does not say whether it has worked.
 func copyText(text string) action {
 	return func(d *dashboard) {
-		d.say(model.Info, "sent to your terminal's clipboard; if it has none, press m and select the text")
+		d.notify(model.Info, "sent to your terminal's clipboard; if it has none, press m and select the text")
 		d.tell(tea.SetClipboard(text))
 	}
 }

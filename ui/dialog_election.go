@@ -215,9 +215,9 @@ func (e *election) ask(d *dashboard) {
 	f := d.frame
 	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.seen}, basis{f.History.End(), f.Now}
 	if c, _ := e.move(); c.Goal != 0 {
-		d.do(model.PreviewLeaders(c))
+		d.sendCommand(model.PreviewLeaders(c))
 	} else {
-		d.do(model.PreviewElection{Strategy: e.chosen().strategy, Scope: c.Scope})
+		d.sendCommand(model.PreviewElection{Strategy: e.chosen().strategy, Scope: c.Scope})
 	}
 }
 
@@ -400,7 +400,7 @@ func (e *election) run(d *dashboard, stepped bool) outcome {
 	case stepped:
 		return outcome{close: 1, then: func(d *dashboard) {
 			d.stepThrough()
-			d.do(c.run)
+			d.sendCommand(c.run)
 		}}
 	case d.frame.Run == model.Paused: // nothing happens until the operator steps
 		return outcome{close: 1, command: c.run}

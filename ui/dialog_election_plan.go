@@ -15,7 +15,7 @@ import (
 func (e *election) requestPlan(d *dashboard) {
 	if c := e.forecast; e.consent == nil && e.asked == nil && c != nil && planned(d, c.run) && cannotWrite(d) == "" {
 		e.consent = newConsent(d, c.run)
-		d.do(c.run)
+		d.sendCommand(c.run)
 	}
 }
 

@@ -199,7 +199,7 @@ func TestPreviewInReadOnlyMode(t *testing.T) {
 func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(onlyUncleanHelps(), 80, 24)
-	s.settle(outcome{command: on})
+	s.applyOutcome(outcome{command: on})
 	holds(t, "the question", s.text(), "the case for orders-0.", "y change the config")
 	if s.typed("enter"); len(s.commands) > 0 || s.typed("y").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)

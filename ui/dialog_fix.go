@@ -157,9 +157,9 @@ func (d *dashboard) fix() {
 	case !slices.ContainsFunc(c.Fix, usable):
 		d.explainFix(c, x)
 	case len(c.Fix) == 1 && x.If+x.Price == "" && x.Else == nil && len(x.Act) == 1 && cannotAct(d, x.Act) == "" && previewOf(d, x.Act[0]) != nil:
-		d.settle(d.applyFix(c.Key, x))
+		d.applyOutcome(d.applyFix(c.Key, x))
 	default:
-		d.settle(outcome{open: newFix(d, c)})
+		d.applyOutcome(outcome{open: newFix(d, c)})
 	}
 }
 
@@ -168,9 +168,9 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.explainSubject(c.About)
 	d.inspector.unfolded = mayFold(&x.Remedy)
 	if d.frame.Past != nil {
-		d.say(model.Info, inPast(d))
+		d.notify(model.Info, inPast(d))
 	} else {
-		d.say(model.Info, "do this outside kstate: "+fixTitle(&x.Remedy))
+		d.notify(model.Info, "do this outside kstate: "+fixTitle(&x.Remedy))
 	}
 }
 
@@ -203,7 +203,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 				item.yes, item.do.then = "copy the command", copyText(command)
 			}
 		} else {
-			item.do = outcome{close: 1, then: func(d *dashboard) { d.settle(d.applyFix(c.Key, x)) }}
+			item.do = outcome{close: 1, then: func(d *dashboard) { d.applyOutcome(d.applyFix(c.Key, x)) }}
 		}
 		m.items = append(m.items, item)
 	}
@@ -245,7 +245,7 @@ func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
 		now = d.fixable()
 	}
 	if now == nil || !slices.ContainsFunc(now.Fix, func(y model.Fix) bool { return reflect.DeepEqual(y.Remedy, x.Remedy) }) {
-		d.say(model.Warn, "nothing was done, because the cluster has changed; look again")
+		d.notify(model.Warn, "nothing was done, because the cluster has changed; look again")
 		return outcome{}
 	}
 	c := x.Act[0]

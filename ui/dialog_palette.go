@@ -60,8 +60,8 @@ func newPalette(d *dashboard) dialog {
 				scope = scopesOf(d.row())[0]
 			}
 			e := electionOf(d, i, scope)
-			d.settle(outcome{open: e})
-			d.settle(e.begin())
+			d.applyOutcome(outcome{open: e})
+			d.applyOutcome(e.begin())
 		}})
 	}
 	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {

@@ -49,7 +49,7 @@ func (c *consent) follow(d *dashboard) {
 	}
 	c.done = o.Done
 	if _, deletes := c.command.(model.DeleteTopic); deletes && o.Written() {
-		d.settle(outcome{close: 1, then: show(&d.graphs)})
+		d.applyOutcome(outcome{close: 1, then: show(&d.graphs)})
 	}
 }
 
@@ -344,7 +344,7 @@ func (c *consent) agree(d *dashboard, typed string) outcome {
 	switch {
 	case d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused: // nothing happens until the operator steps
 		o.close = 1
-		d.say(model.Info, "checking the plan again")
+		d.notify(model.Info, "checking the plan again")
 		if deletes {
 			o.then = show(&d.graphs)
 		}

@@ -195,7 +195,7 @@ func TestALongNameIsShownWhole(t *testing.T) {
 		plan.What = "delete topic " + name
 		plan.Confirm = name
 		s := newScreen(f, 80, 24)
-		s.settle(outcome{command: model.DeleteTopic{Topic: name}})
+		s.applyOutcome(outcome{command: model.DeleteTopic{Topic: name}})
 		s.setFrame(with(f, plan, nil))
 		title, letters := "delete the topic", length
 		if inTitle {

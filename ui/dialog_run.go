@@ -17,9 +17,9 @@ func newReset(d *dashboard) dialog {
 func newQuit(d *dashboard) dialog {
 	means := "kstate is waiting to become the controller. If you quit, nothing changes."
 	switch {
-	case !d.controls() && d.frame.Original != nil:
+	case !d.inControlMode() && d.frame.Original != nil:
 		means = "If you quit, kstate ends. To leave only the copy, press esc and L."
-	case !d.controls():
+	case !d.inControlMode():
 		means = "If you quit, this copy of the cluster is lost."
 	case liveFrame(d.frame).Controller.Self:
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
@@ -41,9 +41,9 @@ var moveControllerKey = binding{Binding: bind("move controller", "M"), footer: s
 	},
 	run: func(d *dashboard) {
 		if d.frame.OnStandby() {
-			d.settle(outcome{command: model.TakeOver{}})
+			d.applyOutcome(outcome{command: model.TakeOver{}})
 		} else {
-			d.settle(outcome{command: model.MoveController{}})
+			d.applyOutcome(outcome{command: model.MoveController{}})
 		}
 	}}
 
@@ -63,7 +63,7 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 		}
 		return ""
 	},
-	run: func(d *dashboard) { d.do(model.Rehearse{On: d.frame.Original == nil}) }}
+	run: func(d *dashboard) { d.sendCommand(model.Rehearse{On: d.frame.Original == nil}) }}
 
 // copying tells that a copy is being made.
 func (d *dashboard) copying() bool { return d.frame.Copying != "" }

@@ -214,11 +214,11 @@ func deleteTopic(d *dashboard) {
 	topic := d.row().Topic
 	switch {
 	case d.frame.Mode == model.AdminMode && d.frame.Cluster().IsQueued(topic):
-		d.settle(outcome{command: model.CancelDeletion{Topic: topic}})
+		d.applyOutcome(outcome{command: model.CancelDeletion{Topic: topic}})
 	case topic != "" && !d.frame.Mode.Plans():
-		d.settle(outcome{command: model.DeleteTopic{Topic: topic}})
+		d.applyOutcome(outcome{command: model.DeleteTopic{Topic: topic}})
 	default:
-		d.settle(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, toQuestion), about: []string{deletionMeans},
+		d.applyOutcome(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, toQuestion), about: []string{deletionMeans},
 			fields: []formField{newField("topic", topic, "a part of its name").picking(offerTopics)},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				if v[0] == clean(topic) {

@@ -45,15 +45,15 @@ var grainKeys = []struct {
 func runKeys() []binding {
 	keys := []binding{
 		{Binding: bind("pause", "space"), does: "pause or continue", footer: stepping, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
-		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: gives(model.Continue{})},
+		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: sends(model.Continue{})},
 	}
 	for _, g := range grainKeys {
 		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotGoOn,
-			run: func(d *dashboard) { d.stepOn(g.grain) }})
+			run: func(d *dashboard) { d.stepForward(g.grain) }})
 	}
 	return append(keys, sizeKey,
-		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: gives(model.ChangePace{Slower: true})},
-		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: gives(model.ChangePace{})},
+		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: sends(model.ChangePace{Slower: true})},
+		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: sends(model.ChangePace{})},
 		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
 			run: open(newBreakpoints)},
 		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
@@ -69,11 +69,11 @@ func pastKeys() (keys []binding) {
 	}
 	return append(keys,
 		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
-			run: gives(model.Travel{Grain: model.StopGrain, Back: true})},
-		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", run: gives(model.Travel{Grain: model.StopGrain})},
+			run: sends(model.Travel{Grain: model.StopGrain, Back: true})},
+		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", run: sends(model.Travel{Grain: model.StopGrain})},
 		binding{Binding: bind("go to a time", "@"), does: "go to a time", run: open(newGoToTime)},
 		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping,
-			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: gives(model.LookAt{Record: model.Now})})
+			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: sends(model.LookAt{Record: model.Now})})
 }
 
 func holdLabel(d *dashboard) string {
@@ -130,7 +130,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("controller", "8"), does: "inspect the controller: its configuration, watches and queue", run: (*dashboard).inspectController},
 		countKey, followTopicKey,
 		{Binding: bind("ask brokers", "a"), does: "ask the brokers, or stop that: whether they answer and lead, and what is on their disks; it only reads", near: &d.brokers,
-			disabled: cannotAsk, run: func(d *dashboard) { d.do(model.AskBrokers{On: !d.frame.Asking.On}) }},
+			disabled: cannotAsk, run: func(d *dashboard) { d.sendCommand(model.AskBrokers{On: !d.frame.Asking.On}) }},
 		{Binding: bind("leadership", "W"), does: "show how leaders are spread, and what the automatic balancer would do", near: &d.brokers,
 			run: (*dashboard).explainLeadership},
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,

@@ -127,10 +127,10 @@ func noRow(d *dashboard) string {
 }
 
 func cannotSuspend(d *dashboard) string {
-	if d.controls() {
+	if d.inControlMode() {
 		return "the cluster would be left without a working controller; quit instead"
 	}
-	if d.unattended {
+	if d.noJobControl {
 		return "no shell could resume kstate; quit instead"
 	}
 	return ""

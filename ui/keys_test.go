@@ -113,7 +113,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 			}
 		}
 	}
-	for _, b := range newDashboard(nil, nil, nil).common {
+	for _, b := range newDashboard(nil, nil, nil).commonKeys {
 		for _, k := range b.Keys() {
 			if b.disabled != nil && !tested[k] {
 				t.Errorf("%s is never disabled in this test", k)
@@ -231,7 +231,7 @@ func TestSuspendAndRedraw(t *testing.T) {
 		t.Error("ctrl+z or ctrl+l do nothing in the lab")
 	}
 	s := newScreen(labFrame(), 80, 24)
-	if s.unattended = true; s.press(keyPress("ctrl+z")) != nil {
+	if s.noJobControl = true; s.press(keyPress("ctrl+z")) != nil {
 		t.Error("ctrl+z stops kstate, although no shell would continue it")
 	}
 }
@@ -298,7 +298,7 @@ func TestPasteIntoAForm(t *testing.T) {
 
 // Keys do no harm before the first frame.
 func TestKeysWithoutAFrame(t *testing.T) {
-	for _, b := range newDashboard(nil, nil, nil).common {
+	for _, b := range newDashboard(nil, nil, nil).commonKeys {
 		for _, k := range b.Keys() {
 			s := newScreen(nil, 80, 24).typed(">Queue", k, "esc")
 			if len(s.commands) != 0 {

@@ -24,7 +24,7 @@ type operator struct {
 
 func newOperator(t *testing.T, of app.Screen) *operator {
 	o := &operator{newScreen(nil, 80, 24), t, of}
-	o.give = of.Do
+	o.onCommand = of.Do
 	return o
 }
 

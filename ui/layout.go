@@ -41,7 +41,7 @@ func (d *dashboard) render() {
 
 func (d *dashboard) drawTooSmall(a area) {
 	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("this is %dx%d.", a.w, a.h), "Only q works."}
-	if d.quitting() {
+	if d.isAskingToQuit() {
 		lines = []string{"Quit? y or n"}
 	}
 	for y, s := range lines {

@@ -106,8 +106,8 @@ func (d *dashboard) wheel(x, y int, up bool) {
 func (d *dashboard) toggleMouse() {
 	d.mouse = !d.mouse
 	if d.mouse {
-		d.say(model.Info, "the mouse clicks and scrolls")
+		d.notify(model.Info, "the mouse clicks and scrolls")
 	} else {
-		d.say(model.Info, "the mouse selects text now; press m to click again")
+		d.notify(model.Info, "the mouse selects text now; press m to click again")
 	}
 }

@@ -51,7 +51,7 @@ func (d *dashboard) goTo(v view, undo func()) {
 }
 
 func (d *dashboard) focus(v view) {
-	d.view, d.keys, d.zoomed = v, keysIn(v, d.common), false
+	d.view, d.keys, d.zoomed = v, keysIn(v, d.commonKeys), false
 	d.graphs.onHome = v == &d.home
 }
 
@@ -60,7 +60,7 @@ func (d *dashboard) focus(v view) {
 func (d *dashboard) back() {
 	switch {
 	case d.copying():
-		d.do(model.Rehearse{})
+		d.sendCommand(model.Rehearse{})
 	case isFiltered(d):
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
@@ -70,7 +70,7 @@ func (d *dashboard) back() {
 	case d.leavesTopic():
 		d.following.Follow(d.frame, "", true)
 	case d.returnsToNow():
-		d.do(model.LookAt{Record: model.Now})
+		d.sendCommand(model.LookAt{Record: model.Now})
 	default:
 		d.leave()
 	}

@@ -62,8 +62,8 @@ func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 	a.below(2).putText(warn, d.toldSince(seq, model.Warn))
 }
 
-// say shows a notice until the next key, or until its time is over.
-func (d *dashboard) say(l model.Level, text string) {
+// notify shows a notice until the next key, or until its time is over.
+func (d *dashboard) notify(l model.Level, text string) {
 	d.notice, d.dirty = notice{level: l, text: text, since: d.frame.Present().Now}, true
 	if len(d.told) == noticesKept {
 		d.told = append(d.told[:0], d.told[1:]...)

@@ -89,13 +89,13 @@ func TestAnObservedDeletion(t *testing.T) {
 		o := newOperator(t, s)
 		o.resize(160, 50)
 		o.until("the shadow", func() bool { return o.frame.Following != nil && o.frame.Following.On })
-		lab.give(model.DeleteTopic{Topic: "orders"})
+		lab.onCommand(model.DeleteTopic{Topic: "orders"})
 		o.play("4|~6 of 9|~~ 6 replicas → DeletionStarted")
 		home, step := o.following.Census(o.frame, ""), o.following.Census(o.frame, "orders")
 		if home.Deleting = true; home != step {
 			t.Errorf("Home has %+v, and Step %+v", home, step)
 		}
-		lab.give(model.StartBroker{Broker: 3})
+		lab.onCommand(model.StartBroker{Broker: 3})
 		o.play("~Last ━  Removed the znodes of orders")
 		return nil
 	})

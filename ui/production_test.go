@@ -133,6 +133,6 @@ func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
 
 func TestALongNameLeavesRoomForTheOutcome(t *testing.T) {
 	s := newScreen(productionStage(t).kill(5).deleteTopic(cartTopic).run(nil), 80, 24).typed("4")
-	s.say(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
+	s.notify(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
 	holds(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
 }

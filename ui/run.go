@@ -76,7 +76,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}()
 
 	program := newProgram(ctx, o, captured)
-	program.unattended = term.Unattended()
+	program.noJobControl = term.Unattended()
 	p := tea.NewProgram(program, o.teaOptions(ctx, out)...)
 	_, err = p.Run()
 	cause := context.Cause(ctx)
@@ -211,7 +211,7 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	case framesEndMsg:
 		return p, tea.Quit
 	case strayLineMsg:
-		p.say(model.Warn, "output: "+string(m))
+		p.notify(model.Warn, "output: "+string(m))
 		return p, p.nextStray
 	case tea.WindowSizeMsg:
 		p.resize(m.Width, m.Height)

@@ -40,7 +40,7 @@ func (s *stepper) takesPhases() bool {
 
 // stepThrough pauses the controller, and opens Step on the decision of the election that is given next.
 func (d *dashboard) stepThrough() {
-	d.do(model.Pause{})
+	d.sendCommand(model.Pause{})
 	d.following.Follow(d.frame, "", true)
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}
@@ -57,7 +57,7 @@ const keyWaitMillis = 1000
 func stepKeys() []binding {
 	return []binding{
 		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
-			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepOn(d.stepper.size) }},
+			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepper.size) }},
 		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepper.size) }},
@@ -70,7 +70,7 @@ func (d *dashboard) nextSize() {
 	s := &d.stepper
 	s.size = stepSizes[(slices.Index(stepSizes, s.size)+1)%len(stepSizes)]
 	if !d.showsSteps() {
-		d.say(model.Info, "step size: "+sizeName(s.size))
+		d.notify(model.Info, "step size: "+sizeName(s.size))
 	}
 }
 
@@ -98,7 +98,7 @@ func (d *dashboard) travel(g model.Grain, back bool) {
 	if d.showsSteps() {
 		c.Topic, c.Earliest = d.following.Topic(), d.following.Requested()
 	}
-	d.do(c)
+	d.sendCommand(c)
 }
 
 func (d *dashboard) stepBack(g model.Grain) {
@@ -112,7 +112,7 @@ func (d *dashboard) stepBack(g model.Grain) {
 	d.travel(g, true)
 }
 
-func (d *dashboard) stepOn(g model.Grain) {
+func (d *dashboard) stepForward(g model.Grain) {
 	f, s := d.frame, &d.stepper
 	s.use(g)
 	switch {
@@ -124,18 +124,18 @@ func (d *dashboard) stepOn(g model.Grain) {
 		s.backs = max(0, s.backs-1)
 		d.travel(g, false)
 	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting && (f.Run == model.Paused || !d.demoDeletes()):
-		d.sayIdle()
+		d.notifyIdle()
 		s.wait(f, g)
 	case f.Mode != model.LabMode:
-		d.do(model.StepBy{Grain: g, Position: f.Position})
+		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
 	case s.sentAt != 0 || f.Run == model.Waiting && d.pace.held:
 		s.wait(f, g)
 	case f.Run != model.Paused: // slow motion may have moved on by the time the key arrives
-		d.do(model.Pause{})
+		d.sendCommand(model.Pause{})
 		s.wait(f, g)
 	default:
 		s.sentAt = f.Position
-		d.do(model.StepBy{Grain: g, Position: f.Position})
+		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
 	}
 }
 
@@ -155,8 +155,8 @@ func (s *stepper) wait(f *model.Frame, g model.Grain) {
 // forget drops the keys that wait, because the operator has done something else.
 func (s *stepper) forget() { *s = stepper{size: s.size} }
 
-// catchUp takes the step of a key that has waited.
-func (d *dashboard) catchUp() {
+// runQueuedStep takes the step of a key that has waited.
+func (d *dashboard) runQueuedStep() {
 	f, s := d.frame, &d.stepper
 	if f.Past != nil {
 		s.backs = 0
@@ -172,20 +172,20 @@ func (d *dashboard) catchUp() {
 		if d.notice.level == model.Info { // that the election is queued
 			d.notice = notice{}
 		}
-		d.do(model.StepBy{Grain: model.EffectGrain, Position: f.Position})
+		d.sendCommand(model.StepBy{Grain: model.EffectGrain, Position: f.Position})
 	case len(s.waiting) == 0:
 	case f.At != nil:
 		g := s.waiting[0]
 		s.waiting, d.notice = s.waiting[1:], notice{}
 		s.idleSince = 0
-		d.stepOn(g)
+		d.stepForward(g)
 	case awaitsAnswer(f):
 		s.idleSince = 0
 	case s.idleSince == 0:
 		s.idleSince = f.Now
 	case f.Now-s.idleSince >= keyWaitMillis:
 		s.forget()
-		d.sayIdle()
+		d.notifyIdle()
 	}
 }
 
@@ -194,9 +194,9 @@ func awaitsAnswer(f *model.Frame) bool {
 	return slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 })
 }
 
-func (d *dashboard) sayIdle() {
+func (d *dashboard) notifyIdle() {
 	if text := cmp.Or(d.ending().text(), "nothing to step: the controller is idle"); text != d.notice.text {
-		d.say(model.Info, text)
+		d.notify(model.Info, text)
 	}
 }
 

@@ -36,10 +36,10 @@ func (d *dashboard) lookAtCursor(v view) {
 		return
 	}
 	if n < d.frame.History.First {
-		d.say(model.Warn, "that moment is no longer in memory; this is the oldest one that is")
+		d.notify(model.Warn, "that moment is no longer in memory; this is the oldest one that is")
 	}
-	d.do(model.LookAt{Record: n})
-	d.leading = v
+	d.sendCommand(model.LookAt{Record: n})
+	d.drivingLog = v
 }
 
 // followMoment moves the cursors of the logs to the moment of a new frame.
@@ -55,11 +55,11 @@ func (d *dashboard) followMoment(f *model.Frame) {
 		return
 	}
 	episode, _ := episodeSource{f.History.Episodes}.before(n)
-	if d.leading != &d.records {
+	if d.drivingLog != &d.records {
 		d.records.choose(min(n, f.History.End()))
 		d.records.moved = f.Past != nil
 	}
-	if d.leading != &d.episodes {
+	if d.drivingLog != &d.episodes {
 		d.episodes.choose(episode)
 		d.episodes.moved = f.Past != nil
 	}
@@ -101,7 +101,7 @@ func (d *dashboard) drawTimeline(a area) {
 	a.put(x+at, 0, strong, "►")
 	a.put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
 	for i := range w {
-		a.sub(x+i, 0, 1, 1).onClick(gives(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
+		a.sub(x+i, 0, 1, 1).onClick(sends(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
 	}
 }
 

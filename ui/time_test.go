@@ -48,7 +48,7 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
 	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~\"leader\": ?3")
-	o.give(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
+	o.onCommand(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done, because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
 	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
@@ -140,8 +140,8 @@ func TestACopyPausesBeforeTheSameStep(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o, _ := openScenario(t, "copy", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n"+c.before+"wait idle\n")
-			o.give(model.RunUntil{Step: c.step})
-			o.give(c.cause)
+			o.onCommand(model.RunUntil{Step: c.step})
+			o.onCommand(c.cause)
 			o.play("~PAUSED|L|~COPY.*paused before the same step|=|~are the same")
 			if !c.step.In(o.frame.At.String()) {
 				t.Errorf("it is before %v", o.frame.At)
@@ -158,7 +158,7 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 		model.FailLogDir{Broker: 3}:                          "log directory of broker 3 has failed",
 	} {
 		o, _ := openScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")
-		o.give(failure)
+		o.onCommand(failure)
 		hangs := func() bool {
 			return o.frame.At == nil && o.frame.View.ReplicaCounts[model.ReplicaDeletionSuccessful] >= 6
 		}
@@ -166,8 +166,8 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 		o.until("the deletion", hangs)
 		o.play("L|~COPY.*" + shown)
 		o.until("the deletion in the copy", hangs)
-		o.give(model.HealBroker{Broker: 3})
-		o.give(model.Sequence{Commands: []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}}})
+		o.onCommand(model.HealBroker{Broker: 3})
+		o.onCommand(model.Sequence{Commands: []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}}})
 		o.play("~0 topics|=|~is being deleted +does not exist")
 	}
 }
@@ -222,7 +222,7 @@ func TestACopyHasTheFaultsOnTheScreen(t *testing.T) {
 	if len(o.frame.Held) != 1 || !o.frame.View.IsQueued("orders") {
 		t.Errorf("held: %v", o.frame.Held)
 	}
-	o.give(model.ClearFault{ID: 1})
+	o.onCommand(model.ClearFault{ID: 1})
 	o.until("the second fault", func() bool { return o.frame.View.Epoch == 2 || o.frame.Faults[len(o.frame.Faults)-1].Hit == 1 })
 }
 
@@ -233,7 +233,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 	for !(query.Record{Record: o.frame.History.Record(n)}).Writes() {
 		n--
 	}
-	o.give(model.LookAt{Record: n})
+	o.onCommand(model.LookAt{Record: n})
 	o.play("~ PAST |L|~COPY.*paused before the same step|F|~BADVERSION")
 	o.play("y|space|~RUNNING|=|~orders-0")
 	o.until("the refusal", func() bool { return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
@@ -259,18 +259,18 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "settings", twoOffline)
 	before := o.frame.History.End() - 1
-	o.give(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
+	o.onCommand(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
 	o.play("~have lost records")
-	o.give(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
+	o.onCommand(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	o.play("~delete off")
-	o.give(model.LookAt{Record: before})
+	o.onCommand(model.LookAt{Record: before})
 	o.play("~ PAST |~2 offline|>Partitions|w|~Fix: start broker 1")
 	if text := o.text(); strings.Contains(text, "delete off") || strings.Contains(text, "next election") {
 		t.Errorf("the past has the settings of the present:\n%s", text)
 	}
 	o.play("L|~COPY")
-	o.give(model.Continue{})
-	o.give(model.RestartController{})
+	o.onCommand(model.Continue{})
+	o.onCommand(model.RestartController{})
 	o.until("the next term", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
 	if n := o.frame.View.PartitionCounts[model.OfflinePartition]; n != 2 {
 		t.Errorf("%d partitions are still offline", n)
@@ -283,7 +283,7 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	text, _ := script.Text("deletion-silent-broker")
 	o, _ := openScenario(t, "silent", text)
 	o.play("L|~COPY.*f get broker 2|f|y|~0 topics")
-	o.give(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
+	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
 	o.play(`~\*1|X|~of the same moment|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L|~discarded`)
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")

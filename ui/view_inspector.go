@@ -72,14 +72,14 @@ func (d *dashboard) inspectController() {
 // look gives the inspector a subject, and asks for its explanation or its znodes.
 func (d *dashboard) look(s model.Subject, why bool) {
 	if d.inspector.why && !why {
-		d.do(model.Explain{})
+		d.sendCommand(model.Explain{})
 	}
 	d.inspector.choose(s)
 	d.inspector.why = why
 	if why {
-		d.do(model.Explain{Subject: s})
+		d.sendCommand(model.Explain{Subject: s})
 	} else {
-		d.do(model.Inspect{Subject: s})
+		d.sendCommand(model.Inspect{Subject: s})
 	}
 }
 

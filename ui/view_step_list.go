@@ -38,7 +38,7 @@ func (d *dashboard) drawSteps(a area) {
 		p, row := &upcoming, a.sub(0, i-top, a.w, 1)
 		if i < len(s.Phases) {
 			p = &s.Phases[i]
-			row.onClick(gives(model.LookAt{Record: p.First}))
+			row.onClick(sends(model.LookAt{Record: p.First}))
 		}
 		st, when := phaseStyle(p), didIt
 		if i >= done {
