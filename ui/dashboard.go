@@ -49,10 +49,8 @@ type dashboard struct {
 	handlingEnter bool     // enter is being handled in a dialog, where it submits or chooses, but never means yes
 	prompt        *input
 	sent          *sentForm // nil after the next key
-	notice        notice
-	told          []notice // the last notices, oldest first
-	seen          uint64   // number of the newest notice that came with a frame
-	backAt        int64    // the time of the first key after a pause has timed out, ms since 1970
+	notices       noticeBoard
+	backAt        int64 // the time of the first key after a pause has timed out, ms since 1970
 
 	noJobControl bool // no shell could continue this process if ctrl+z stopped it
 
@@ -134,12 +132,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.pace.note(f)
 	d.trends.note(f.Present())
 	d.following.Update(f)
-	for i := range f.Notices {
-		if n := &f.Notices[i]; n.Seq > d.seen {
-			d.seen = n.Seq
-			d.notify(n.Level, n.Text)
-		}
-	}
+	d.notices.receive(f)
 	if switched && begun != nil {
 		d.notify(model.Warn, `"`+begun.title()+`" was closed, because the dashboard has switched between copy and original`)
 	}
@@ -147,7 +140,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.runQueuedStep()
 	d.followDemo()
 	d.updateTopDialog()
-	d.notice.expire(f.Present().Now)
+	d.notices.expire(f.Present().Now)
 }
 
 // resetForNewCluster keeps the view and the selection between a cluster and its copy, or over a reset.
@@ -172,7 +165,8 @@ func (d *dashboard) resetForNewCluster() {
 // press handles a key: a dialog gets it first, then the filter prompt, then the view.
 func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dirty = true
-	d.notice, d.sent = notice{}, nil
+	d.notices.dismiss()
+	d.sent = nil
 	d.keepPaused()
 	if f := liveFrame(d.frame); d.backAt < f.ContinuedAt {
 		d.backAt = f.Now
@@ -283,7 +277,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 	kept := max(0, len(d.dialogs)-o.close)
 	for _, g := range d.dialogs[kept:] {
 		if f, ok := g.(*form); ok && o.command != nil {
-			d.sent = &sentForm{f, d.frame.Present().Now, d.seen}
+			d.sent = &sentForm{f, d.frame.Present().Now, d.notices.lastSeq()}
 		}
 	}
 	d.dialogs = d.dialogs[:kept]

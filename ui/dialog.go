@@ -54,7 +54,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		if g == d.topDialog() {
 			drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys(d))
 		}
-		if n := &d.notice; n.text != "" {
+		if n := d.notices.current(); n.text != "" {
 			a.put(1, a.h-1, n.style(), n.text)
 			a.h--
 		}

@@ -28,7 +28,7 @@ func newBatches(d *dashboard, plan *model.Plan, start []model.LeaderCount) *batc
 	if start == nil {
 		start = leadersNow(d.frame)
 	}
-	b := &batches{plan: plan, start: start, led: map[int32]int{}, before: d.frame.Batches, seen: d.seen, reached: goalReached(d.frame)}
+	b := &batches{plan: plan, start: start, led: map[int32]int{}, before: d.frame.Batches, seen: d.notices.lastSeq(), reached: goalReached(d.frame)}
 	for _, broker := range d.frame.Brokers {
 		b.led[broker.ID] = broker.Leads
 	}
@@ -77,7 +77,7 @@ func (b *batches) status(d *dashboard) span {
 	case p != nil:
 		return span{}
 	}
-	return span{strong, cmp.Or(sentence(d.toldSince(b.seen, model.Info)), "Starting …")}
+	return span{strong, cmp.Or(sentence(d.lastNoticeAfter(b.seen, model.Info)), "Starting …")}
 }
 
 // leaders are the bars of the preview, from where each broker began to where it is now.

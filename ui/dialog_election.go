@@ -213,7 +213,7 @@ func (e *election) follow(d *dashboard) {
 
 func (e *election) ask(d *dashboard) {
 	f := d.frame
-	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.seen}, basis{f.History.End(), f.Now}
+	e.stale, e.asked, e.basis = false, &request{f.Preview, f.LeaderPreview, d.notices.lastSeq()}, basis{f.History.End(), f.Now}
 	if c, _ := e.move(); c.Goal != 0 {
 		d.sendCommand(model.PreviewLeaders(c))
 	} else {

@@ -93,7 +93,7 @@ func (e *election) refusal(d *dashboard) string {
 	if e.consent == nil || e.consent.plan != nil {
 		return ""
 	}
-	return d.toldSince(e.consent.seen, model.Warn)
+	return d.lastNoticeAfter(e.consent.seen, model.Warn)
 }
 
 // confirm agrees to the plan if y is enough, and all its warnings were on the screen. Otherwise it opens the plan.

@@ -34,7 +34,7 @@ func planned(d *dashboard, c model.Command) bool {
 }
 
 func newConsent(d *dashboard, c model.Command) *consent {
-	return &consent{command: c, before: d.frame.Plan, seen: d.seen, typed: newInput("")}
+	return &consent{command: c, before: d.frame.Plan, seen: d.notices.lastSeq(), typed: newInput("")}
 }
 
 // payloadLimit is the most bytes of a payload on the screen.
@@ -276,7 +276,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 	p := outcomeOf(d.frame, c.plan)
 	if p == nil {
-		text := d.toldSince(c.seen, model.Warn)
+		text := d.lastNoticeAfter(c.seen, model.Warn)
 		if text == "" {
 			return []line{{{faint, "writing …"}}}
 		}

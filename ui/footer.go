@@ -15,7 +15,7 @@ func (d *dashboard) drawFooter(a area) {
 		d.drawPrompt(a)
 	case len(d.dialogs) == 0:
 		d.drawKeys(a.sub(1, 0, a.w-1, 1))
-	case liveFrame(d.frame).Urgent != "" || d.notice.text == "":
+	case liveFrame(d.frame).Urgent != "" || d.notices.current().text == "":
 		a.putLine(0, d.pauseWarnings())
 	default:
 		d.drawNotice(a)

@@ -187,8 +187,8 @@ func TestAFork(t *testing.T) {
 func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
-	if o, _ := openScenario(t, "deletion-dead-broker", text); len(o.told) > 0 {
-		t.Errorf("messages: %+v", o.told)
+	if o, _ := openScenario(t, "deletion-dead-broker", text); len(o.notices.recent()) > 0 {
+		t.Errorf("messages: %+v", o.notices.recent())
 	}
 }
 

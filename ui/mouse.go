@@ -65,7 +65,8 @@ func (d *dashboard) click(x, y int) {
 		return
 	}
 	d.draw() // a key may have come just before
-	d.dirty, d.notice = true, notice{}
+	d.dirty = true
+	d.notices.dismiss()
 	s := d.spotAt(x, y)
 	switch s.view {
 	case &d.home, &d.episodes, &d.records, &d.inspector: // in other lists, a name stands for its row

@@ -21,10 +21,10 @@ func (d *dashboard) drawRunStatus(a area) {
 	if f.Copying != "" {
 		put(span{keyName, "esc"}, span{plain, "cancels"}, span{warn, " copying into the lab, " + f.Copying + "  "})
 	}
-	told := d.notice.text != "" && len(d.dialogs) == 0
+	told := d.notices.current().text != "" && len(d.dialogs) == 0
 	if told {
 		d.drawNotice(a.sub(x, 0, a.w-x, 1))
-		x += width(d.notice.text) + reasonGap
+		x += width(d.notices.current().text) + reasonGap
 	}
 	if f.Copying != "" || told && a.w-x < besideNotice {
 		return
@@ -93,7 +93,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 		out = append(out, span{st, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)})
 	}
 	read := d.backAt >= f.ContinuedAt && f.Now-d.backAt >= errorMillis
-	if f.ContinuedAt > 0 && !read && d.notice.text == "" {
+	if f.ContinuedAt > 0 && !read && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
 		if f.ContinuedBecause != "" {
 			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause

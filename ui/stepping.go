@@ -169,14 +169,15 @@ func (d *dashboard) runQueuedStep() {
 	switch {
 	case s.approaches && f.At != nil:
 		s.sentAt = f.Position
-		if d.notice.level == model.Info { // that the election is queued
-			d.notice = notice{}
+		if d.notices.current().level == model.Info { // that the election is queued
+			d.notices.dismiss()
 		}
 		d.sendCommand(model.StepBy{Grain: model.EffectGrain, Position: f.Position})
 	case len(s.waiting) == 0:
 	case f.At != nil:
 		g := s.waiting[0]
-		s.waiting, d.notice = s.waiting[1:], notice{}
+		s.waiting = s.waiting[1:]
+		d.notices.dismiss()
 		s.idleSince = 0
 		d.stepForward(g)
 	case awaitsAnswer(f):
@@ -195,7 +196,7 @@ func awaitsAnswer(f *model.Frame) bool {
 }
 
 func (d *dashboard) notifyIdle() {
-	if text := cmp.Or(d.ending().text(), "nothing to step: the controller is idle"); text != d.notice.text {
+	if text := cmp.Or(d.ending().text(), "nothing to step: the controller is idle"); text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
 }

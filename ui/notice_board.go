@@ -1,0 +1,88 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// notice is a one-line message to the operator, shown near the bottom of the screen.
+type notice struct {
+	level    model.Level
+	text     string
+	postedAt int64 // ms since 1970; 0 if the time was not known yet
+}
+
+func (n notice) style() style {
+	switch {
+	case n.level >= model.Error:
+		return bad
+	case n.level == model.Warn:
+		return warn
+	}
+	return strong
+}
+
+const (
+	noticeMillis     = 8_000  // how long a notice stays on the screen
+	errorMillis      = 30_000 // how long it stays if it is an error
+	maxRecentNotices = 200
+)
+
+// noticeBoard holds the one notice that is on the screen, and the recent ones for the Messages dialog.
+//
+// Notices have two sources. The dashboard posts its own, such as why a key is disabled. Those about the cluster
+// arrive in frames, the snapshots that the dashboard draws. All times come from frames too, not from the wall clock.
+//
+// The zero value is an empty board.
+type noticeBoard struct {
+	shown       notice
+	history     []notice // oldest first
+	receivedSeq uint64   // the highest sequence number among the notices received in frames
+}
+
+// post shows a notice in place of the current one.
+func (b *noticeBoard) post(level model.Level, text string, now int64) {
+	b.shown = notice{level: level, text: text, postedAt: now}
+	if len(b.history) == maxRecentNotices {
+		b.history = slices.Delete(b.history, 0, 1)
+	}
+	b.history = append(b.history, b.shown)
+}
+
+// receive posts the notices of f that are new. Each frame repeats the latest notices, because frames may be dropped.
+func (b *noticeBoard) receive(f *model.Frame) {
+	for _, n := range f.Notices {
+		if n.Seq > b.receivedSeq {
+			b.receivedSeq = n.Seq
+			b.post(n.Level, n.Text, f.Present().Now)
+		}
+	}
+}
+
+// dismiss takes the current notice off the screen. It stays among the recent ones.
+func (b *noticeBoard) dismiss() { b.shown = notice{} }
+
+// expire dismisses the current notice if it has been shown long enough.
+func (b *noticeBoard) expire(now int64) {
+	limit := int64(noticeMillis)
+	if b.shown.level >= model.Error {
+		limit = errorMillis
+	}
+	if b.shown.postedAt == 0 { // posted before the first frame, so its time starts now
+		b.shown.postedAt = now
+	}
+	if b.shown.text != "" && now-b.shown.postedAt > limit {
+		b.dismiss()
+	}
+}
+
+// current returns the notice on the screen. Its text is empty if there is none.
+func (b *noticeBoard) current() notice { return b.shown }
+
+// recent returns the latest notices, oldest first. The caller must not modify them.
+func (b *noticeBoard) recent() []notice { return b.history }
+
+// lastSeq returns the sequence number of the newest notice received. A dialog saves it when it sends a command:
+// only a notice with a higher number can be the reply.
+func (b *noticeBoard) lastSeq() uint64 { return b.receivedSeq }
