@@ -45,10 +45,9 @@ type dashboard struct {
 	records    recordList
 	inspector  inspector
 
-	dialogs       []dialog // the last one has the keyboard
-	handlingEnter bool     // enter is being handled in a dialog, where it submits or chooses, but never means yes
+	dialogs       dialogStack
+	handlingEnter bool // enter is being handled in a dialog, where it submits or chooses, but never means yes
 	prompt        *input
-	sent          *sentForm // nil after the next key
 	notices       noticeBoard
 	backAt        int64 // the time of the first key after a pause has timed out, ms since 1970
 
@@ -123,7 +122,7 @@ func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
 // setFrame shows a newer frame.
 func (d *dashboard) setFrame(f *model.Frame) {
 	switched := d.hasFrame() && (d.frame.Original == nil) != (f.Original == nil)
-	begun := d.topDialog()
+	begun := d.dialogs.top()
 	if switched || d.hasFrame() && d.frame.Resets != f.Resets {
 		d.resetForNewCluster()
 	}
@@ -136,7 +135,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	if switched && begun != nil {
 		d.notify(model.Warn, `"`+begun.title()+`" was closed, because the dashboard has switched between copy and original`)
 	}
-	d.reopenRefused()
+	d.dialogs.reopenRefused(f.Notices)
 	d.runQueuedStep()
 	d.followDemo()
 	d.updateTopDialog()
@@ -146,7 +145,9 @@ func (d *dashboard) setFrame(f *model.Frame) {
 // resetForNewCluster keeps the view and the selection between a cluster and its copy, or over a reset.
 // It closes the dialogs: what was begun for one must not be done to the other.
 func (d *dashboard) resetForNewCluster() {
-	d.dialogs, d.sent, d.trail, d.episodes.moved = nil, nil, nil, false
+	d.dialogs = dialogStack{}
+	d.trail = nil
+	d.episodes.moved = false
 	d.records.narrow(nil)
 	d.following.Restart()
 	if !d.demoPrepares() { // a demo begins with a reset
@@ -166,7 +167,7 @@ func (d *dashboard) resetForNewCluster() {
 func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dirty = true
 	d.notices.dismiss()
-	d.sent = nil
+	d.dialogs.forgetSubmitted()
 	d.keepPaused()
 	if f := liveFrame(d.frame); d.backAt < f.ContinuedAt {
 		d.backAt = f.Now
@@ -178,7 +179,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 		if s == "q" {
 			d.quit()
 		}
-	case len(d.dialogs) > 0:
+	case d.dialogs.len() > 0:
 		d.pressDialog(k)
 	case d.prompt != nil:
 		d.pressPrompt(k)
@@ -200,7 +201,7 @@ func liveFrame(f *model.Frame) *model.Frame { return cmp.Or(f.Original, f.Presen
 // interrupt quits at once, unless the cluster would lose its controller.
 func (d *dashboard) interrupt() {
 	if d.inControlMode() {
-		d.dialogs = nil
+		d.dialogs = dialogStack{}
 		d.quit()
 	} else {
 		d.tell(tea.Quit)
@@ -209,7 +210,7 @@ func (d *dashboard) interrupt() {
 
 func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
 	d.handlingEnter = k.String() == "enter"
-	d.applyOutcome(d.topDialog().press(d, k))
+	d.applyOutcome(d.dialogs.top().press(d, k))
 	d.handlingEnter = false
 }
 
@@ -231,7 +232,7 @@ func (d *dashboard) pressView(k tea.KeyPressMsg) {
 // paste puts text into the field that has the keyboard. It never counts as keys.
 func (d *dashboard) paste(text string) {
 	d.dirty = true
-	switch g, takes := d.topDialog().(pasted); {
+	switch g, takes := d.dialogs.top().(pasted); {
 	case d.tooSmall():
 	case takes:
 		g.paste(text)
@@ -243,17 +244,9 @@ func (d *dashboard) paste(text string) {
 	}
 }
 
-// topDialog is the one that has the keyboard, or nil.
-func (d *dashboard) topDialog() dialog {
-	if len(d.dialogs) == 0 {
-		return nil
-	}
-	return d.dialogs[len(d.dialogs)-1]
-}
-
 // updateTopDialog lets the dialog that has the keyboard catch up with the frame.
 func (d *dashboard) updateTopDialog() {
-	if g, ok := d.topDialog().(follower); ok {
+	if g, ok := d.dialogs.top().(follower); ok {
 		g.follow(d)
 	}
 }
@@ -265,7 +258,7 @@ func (d *dashboard) inControlMode() bool {
 
 // isAskingToQuit tells that kstate asks whether to quit.
 func (d *dashboard) isAskingToQuit() bool {
-	q, ok := d.topDialog().(*question)
+	q, ok := d.dialogs.top().(*question)
 	return ok && q.do.quit
 }
 
@@ -274,13 +267,11 @@ func (d *dashboard) applyOutcome(o outcome) {
 	if d.handlingEnter && d.needsYes(o) {
 		o = outcome{open: newChangeQuestion(o)}
 	}
-	kept := max(0, len(d.dialogs)-o.close)
-	for _, g := range d.dialogs[kept:] {
-		if f, ok := g.(*form); ok && o.command != nil {
-			d.sent = &sentForm{f, d.frame.Present().Now, d.notices.lastSeq()}
-		}
+	if o.command != nil {
+		d.dialogs.popSubmitted(o.close, d.frame.Present().Now, d.notices.lastSeq())
+	} else {
+		d.dialogs.pop(o.close)
 	}
-	d.dialogs = d.dialogs[:kept]
 	if planned(d, o.command) {
 		o.open = newConsent(d, o.command)
 	} else if g := guard(d.frame, o.command); g != nil && !o.confirmed {
@@ -290,7 +281,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 	}
 	d.sendCommand(o.command)
 	if o.open != nil {
-		d.dialogs = append(d.dialogs, o.open)
+		d.dialogs.push(o.open)
 	}
 	if o.then != nil {
 		o.then(d)
@@ -304,7 +295,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 // quit asks first if something would be lost: a controller, or the copy of a moment that does not come again.
 func (d *dashboard) quit() {
 	if d.inControlMode() || d.frame.Original != nil || d.frame.ForkOf != nil {
-		d.dialogs = append(d.dialogs, newQuit(d))
+		d.dialogs.push(newQuit(d))
 		return
 	}
 	d.tell(tea.Quit)

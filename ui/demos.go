@@ -88,7 +88,7 @@ func (d *dashboard) followDemo() {
 	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.electing && d.electionIsTold():
 		run.over = true
 		d.sendCommand(model.Continue{})
-	case run.demo == electionDemo && !run.electing && len(d.dialogs) == 0:
+	case run.demo == electionDemo && !run.electing && d.dialogs.len() == 0:
 		d.demo = nil
 	}
 }

@@ -51,7 +51,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 			part.clear()
 		}
 		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
-		if g == d.topDialog() {
+		if g == d.dialogs.top() {
 			drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys(d))
 		}
 		if n := d.notices.current(); n.text != "" {

@@ -30,7 +30,7 @@ func TestOnlyYMeansYes(t *testing.T) {
 			continue
 		}
 		holds(t, keys, s.text(), "─ y ")
-		if got := s.typed("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || len(s.dialogs) > 0 {
+		if got := s.typed("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
 			t.Errorf("%s: y gives %#v, want a %T and no dialog:\n%s", keys, got, want, s.text())
 		}
 	}

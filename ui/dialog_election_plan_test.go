@@ -98,7 +98,7 @@ func TestSConfirmsAndPauses(t *testing.T) {
 	control := func(risk model.Risk) *screen {
 		return plannedElection(func(f *model.Frame) { f.Mode, f.Plan.Risk = model.ControlMode, risk })
 	}
-	if s := control(model.NoDataLoss).typed("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.topDialog() != nil {
+	if s := control(model.NoDataLoss).typed("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.dialogs.top() != nil {
 		t.Errorf("without a loss: %#v\n%s", s.commands, s.text())
 	}
 	s := control(model.MayLoseData).typed("s")

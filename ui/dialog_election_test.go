@@ -125,7 +125,7 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.OfflineStrategy}) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
 	}
-	e := s.topDialog().(*election)
+	e := s.dialogs.top().(*election)
 	e.sight.early = time.Time{}
 	if s.previewed().press(keyPress("y")); ran() {
 		t.Fatal("an election ran before its preview was drawn")

@@ -44,38 +44,6 @@ const (
 	belowRows  = 6
 )
 
-// sentForm is a form that was closed by its command, the time, and the newest notice then.
-type sentForm struct {
-	form *form
-	at   int64
-	seen uint64
-}
-
-// refusalMillis is how long the answer to a form may take. A later error is about something
-// else.
-const refusalMillis = 5000
-
-// reopenRefused opens a form again if its command was refused, so that nothing has to be typed
-// twice. The first notice after the command is its answer. Refusals are errors; warnings can be
-// about brokers.
-func (d *dashboard) reopenRefused() {
-	if d.sent == nil {
-		return
-	}
-	for i := range d.frame.Notices {
-		n := &d.frame.Notices[i]
-		if n.Seq <= d.sent.seen {
-			continue
-		}
-		if n.Level >= model.Error && n.At-d.sent.at < refusalMillis && len(d.dialogs) == 0 {
-			d.sent.form.err = n.Text
-			d.dialogs = append(d.dialogs, d.sent.form)
-		}
-		d.sent = nil
-		return
-	}
-}
-
 func newField(label, value, hint string) formField {
 	return formField{label: label, hint: hint, input: newProposal(value)}
 }

@@ -30,7 +30,7 @@ func TestTheHelpHasTwentyKeysAndFits(t *testing.T) {
 func TestThePaletteFindsCommands(t *testing.T) {
 	for text, want := range map[string]string{"": "elect", "preferred": "preferred leader election", "leader election": "preferred leader election",
 		"unclean le": "unclean leader election", "strateg": "preferred leader election", "kill -9": "kill", "automatic balancer": "leadership", "balance": "balance leaders", "orders": "topic orders"} {
-		p := newScreen(troubleFrame(), 80, 24).typed(":", "'"+text).topDialog().(*palette)
+		p := newScreen(troubleFrame(), 80, 24).typed(":", "'"+text).dialogs.top().(*palette)
 		if len(p.items) == 0 || p.items[0].text != want {
 			t.Errorf("%q finds %+v first, want %q", text, p.items[:min(1, len(p.items))], want)
 		}
@@ -39,7 +39,7 @@ func TestThePaletteFindsCommands(t *testing.T) {
 		t.Errorf("a strategy gives %#v", got)
 	}
 	s := newScreen(besideFrame(), 80, 24).typed(":", "'delete")
-	if holds(t, "a command of another mode", s.text(), "not now: observe"); s.typed("enter").given() != nil || len(s.dialogs) > 0 {
+	if holds(t, "a command of another mode", s.text(), "not now: observe"); s.typed("enter").given() != nil || s.dialogs.len() > 0 {
 		t.Errorf("it runs:\n%s", s.text())
 	}
 }

@@ -80,8 +80,8 @@ func TestTheOutcomeIsShown(t *testing.T) {
 	}
 	n := len(s.commands)
 	s.typed("esc")
-	if len(s.dialogs) != 0 || len(s.commands) != n {
-		t.Errorf("esc at the end gives %#v, %d dialogs", s.commands[n:], len(s.dialogs))
+	if s.dialogs.len() != 0 || len(s.commands) != n {
+		t.Errorf("esc at the end gives %#v, %d dialogs", s.commands[n:], s.dialogs.len())
 	}
 }
 
@@ -97,8 +97,8 @@ func TestWhatCannotBeConsentedTo(t *testing.T) {
 		if !strings.Contains(text, "Not possible: topic orders is being deleted") && !strings.Contains(text, "nothing to do: it is so already") {
 			t.Errorf("it is not said why:\n%s", text)
 		}
-		if s.typed("'orders", "enter"); len(s.commands) != 1 || len(s.dialogs) != 0 {
-			t.Errorf("commands %#v, %d dialogs", s.commands, len(s.dialogs))
+		if s.typed("'orders", "enter"); len(s.commands) != 1 || s.dialogs.len() != 0 {
+			t.Errorf("commands %#v, %d dialogs", s.commands, s.dialogs.len())
 		}
 	}
 }
@@ -108,7 +108,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	f, plan := adminFrame(), samplePlan(2)
 	plan.Risk = model.NoDataLoss
 	s := newScreen(f, 80, 24).typed("M", "y")
-	c := s.topDialog().(*consent)
+	c := s.dialogs.top().(*consent)
 	c.sight.early = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))
@@ -131,10 +131,10 @@ func TestQClosesTheOutcome(t *testing.T) {
 	plan.Confirm = "q"
 	s.setFrame(with(f, plan, nil))
 	s.typed("q", "enter")
-	if len(s.dialogs) != 1 || s.commands[len(s.commands)-1] != (model.Consent{Number: 2, Typed: "q"}) {
-		t.Fatalf("%d dialogs, commands %#v", len(s.dialogs), s.commands)
+	if s.dialogs.len() != 1 || s.commands[len(s.commands)-1] != (model.Consent{Number: 2, Typed: "q"}) {
+		t.Fatalf("%d dialogs, commands %#v", s.dialogs.len(), s.commands)
 	}
-	if s.typed("q"); len(s.dialogs) != 0 {
+	if s.typed("q"); s.dialogs.len() != 0 {
 		t.Errorf("q does nothing:\n%s", s.text())
 	}
 }
@@ -152,13 +152,13 @@ func TestAdminKeys(t *testing.T) {
 	} {
 		f := adminFrame()
 		s := newScreen(f, 80, 24).typed(c.keys...)
-		if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) || len(s.dialogs) != 1 {
+		if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) || s.dialogs.len() != 1 {
 			t.Errorf("%v gives %#v, want %#v and a dialog:\n%s", c.keys, s.commands, c.want, s.text())
 			continue
 		}
 		s.setFrame(with(f, samplePlan(5), nil))
 		s.typed("esc")
-		if len(s.commands) != 2 || s.commands[1] != (model.Withdraw{Number: 5}) || len(s.dialogs) != 0 {
+		if len(s.commands) != 2 || s.commands[1] != (model.Withdraw{Number: 5}) || s.dialogs.len() != 0 {
 			t.Errorf("%v and esc gives %#v", c.keys, s.commands)
 		}
 	}
@@ -168,7 +168,7 @@ func TestAdminKeys(t *testing.T) {
 		}
 	}
 	s := newScreen(adminFrame(), 80, 24).typed("space", "e", "K", "X")
-	if len(s.commands) != 0 || len(s.dialogs) != 0 || !strings.Contains(s.text(), "works only in the lab") {
+	if len(s.commands) != 0 || s.dialogs.len() != 0 || !strings.Contains(s.text(), "works only in the lab") {
 		t.Errorf("admin mode takes keys of the lab: %#v\n%s", s.commands, s.text())
 	}
 }
@@ -183,7 +183,7 @@ func TestNoPlanComes(t *testing.T) {
 	if text := dialogText(s); !strings.Contains(text, "the connection is lost") {
 		t.Errorf("the pane does not say why:\n%s", s.text())
 	}
-	if s.typed("esc"); len(s.dialogs) != 0 || len(s.commands) != 1 {
+	if s.typed("esc"); s.dialogs.len() != 0 || len(s.commands) != 1 {
 		t.Errorf("commands %#v", s.commands)
 	}
 }

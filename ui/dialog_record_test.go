@@ -58,7 +58,7 @@ func TestRecordDetail(t *testing.T) {
 			s.typed("down")
 		}
 		s.typed("enter")
-		if len(s.dialogs) != 1 || s.dialogs[0].title() != "Record "+strconv.Itoa(i+1) {
+		if s.dialogs.len() != 1 || s.dialogs.top().title() != "Record "+strconv.Itoa(i+1) {
 			t.Fatalf("enter on record %d does not show it:\n%s", i+1, s.text())
 		}
 		b.WriteString(dialogText(s))
@@ -137,11 +137,11 @@ func TestStepDetail(t *testing.T) {
 	if s.typed("t"); len(s.commands) != 1 || !strings.Contains(s.text(), "None: the controller") || !strings.Contains(s.text(), "the controller is running") {
 		t.Errorf("without a step, commands %v:\n%s", s.commands, s.text())
 	}
-	if s.typed("esc"); len(s.dialogs) != 0 {
+	if s.typed("esc"); s.dialogs.len() != 0 {
 		t.Error("esc does not close it")
 	}
 	s = newScreen(labFrame(), 80, 24).typed("4", "enter")
-	if len(s.dialogs) != 0 || !strings.Contains(s.text(), "there is no next step") {
+	if s.dialogs.len() != 0 || !strings.Contains(s.text(), "there is no next step") {
 		t.Errorf("without a step:\n%s", s.text())
 	}
 }

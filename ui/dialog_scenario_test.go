@@ -103,7 +103,7 @@ func TestAFaultByKey(t *testing.T) {
 		t.Errorf("of a controller that runs: %#v", got)
 	}
 	f.Mode, f.NoFaults = model.ControlMode, "not without --allow-faults"
-	if s := newScreen(f, 80, 24).typed("F"); !strings.Contains(s.text(), "not without --allow-faults") || len(s.dialogs) != 0 {
+	if s := newScreen(f, 80, 24).typed("F"); !strings.Contains(s.text(), "not without --allow-faults") || s.dialogs.len() != 0 {
 		t.Errorf("faults where none may be:\n%s", s.text())
 	}
 	f.NoFaults, f.Run = "", model.Paused
@@ -121,7 +121,7 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 		t.Errorf("%#v", got)
 	}
 	s := newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
-	if len(s.dialogs) != 1 || s.given() != nil || !strings.Contains(s.text(), "it ends in a slash") {
+	if s.dialogs.len() != 1 || s.given() != nil || !strings.Contains(s.text(), "it ends in a slash") {
 		t.Fatalf("a path that ends in /:\n%s", s.text())
 	}
 	s.typed("shift+tab", "backspace", "enter", "y")
@@ -136,7 +136,7 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 		t.Errorf("%#v", got)
 	}
 	s = newScreen(scenarioFrame(), 80, 24).typed("2", "down", "O", "down", "down", "down", "enter")
-	if len(s.dialogs) != 1 || !strings.Contains(s.text(), "orders") {
+	if s.dialogs.len() != 1 || !strings.Contains(s.text(), "orders") {
 		t.Fatalf("no form for another setting:\n%s", s.text())
 	}
 	s.typed("'ret", "tab", "'5", "enter", "y")

@@ -13,7 +13,7 @@ func (d *dashboard) drawFooter(a area) {
 	switch {
 	case d.prompt != nil:
 		d.drawPrompt(a)
-	case len(d.dialogs) == 0:
+	case d.dialogs.len() == 0:
 		d.drawKeys(a.sub(1, 0, a.w-1, 1))
 	case liveFrame(d.frame).Urgent != "" || d.notices.current().text == "":
 		a.putLine(0, d.pauseWarnings())

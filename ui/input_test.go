@@ -60,7 +60,7 @@ func TestProposedText(t *testing.T) {
 		{[]string{"left", "'3"}, "132"}, {[]string{"end", "'3"}, "123"}, {[]string{"end", "backspace"}, "1"},
 	} {
 		s := newScreen(labFrame(), 80, 24).typed("C", "tab")
-		in := &s.dialogs[0].(*form).fields[1].input
+		in := &s.dialogs.top().(*form).fields[1].input
 		*in = newProposal("12")
 		if s.typed(c.keys...); in.value() != c.want {
 			t.Errorf("after %v the field holds %q, want %q", c.keys, in.value(), c.want)
@@ -141,7 +141,7 @@ func TestALongTextCostsNoMore(t *testing.T) {
 
 func TestTheLimitOfATextIsShown(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("C")
-	in := &s.dialogs[0].(*form).fields[0].input
+	in := &s.dialogs.top().(*form).fields[0].input
 	said := func() bool { return strings.Contains(s.text(), "at most 1000 characters") }
 	s.paste(strings.Repeat("x", inputLimit))
 	if said() {

@@ -77,7 +77,7 @@ func TestKeysGiveCommands(t *testing.T) {
 			if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) {
 				t.Errorf("%v gives %#v, want %#v\n%s", c.keys, s.commands, c.want, s.text())
 			}
-			if len(s.dialogs) != 0 {
+			if s.dialogs.len() != 0 {
 				t.Errorf("the dialog stays open:\n%s", s.text())
 			}
 		})
@@ -107,7 +107,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 				tested[key] = true
 				s.typed(key)
 				row := strings.Split(s.text(), "\n")[22]
-				if !strings.Contains(row, firstWords(why)) || len(s.commands) != 0 || len(s.dialogs) != 0 {
+				if !strings.Contains(row, firstWords(why)) || len(s.commands) != 0 || s.dialogs.len() != 0 {
 					t.Errorf("%s in view %s: commands %v, last row %q, want %q", key, c.view, s.commands, row, why)
 				}
 			}
@@ -209,7 +209,7 @@ func TestQuitKeys(t *testing.T) {
 		if s.press(keyPress(key)) != nil || !strings.Contains(s.text(), "resign") {
 			t.Errorf("%s quits control mode without saying that it resigns", key)
 		}
-		if s.press(keyPress("esc")) != nil || len(s.dialogs) != 0 {
+		if s.press(keyPress("esc")) != nil || s.dialogs.len() != 0 {
 			t.Errorf("esc does not stay")
 		}
 		s.press(keyPress(key))
@@ -276,7 +276,7 @@ func TestFormsRefuse(t *testing.T) {
 		if len(s.commands) != 0 || !strings.Contains(s.text(), c.says) {
 			t.Errorf("%v: commands %#v, want the form to say %q:\n%s", c.keys, s.commands, c.says, s.text())
 		}
-		if s.typed("esc"); len(s.dialogs) != 0 {
+		if s.typed("esc"); s.dialogs.len() != 0 {
 			t.Errorf("%v: esc does not close the form", c.keys)
 		}
 	}
@@ -326,7 +326,7 @@ func TestARefusedFormComesBack(t *testing.T) {
 	}
 	for name, s := range map[string]*screen{"it worked": answered(model.Info, testNow+3), "another key came": answered(model.Error, testNow+3, "2"),
 		"much later": answered(model.Error, testNow+30_000), "a warning": answered(model.Warn, testNow+3)} {
-		if len(s.dialogs) != 0 {
+		if s.dialogs.len() != 0 {
 			t.Errorf("%s:\n%s", name, s.text())
 		}
 	}

@@ -34,7 +34,7 @@ func (d *dashboard) render() {
 		d.drawFrame(a.sub(0, 0, a.w, a.h-1))
 	}
 	d.drawFooter(a.sub(0, a.h-1, a.w, 1))
-	for _, g := range d.dialogs {
+	for _, g := range d.dialogs.all() {
 		drawDialog(a, d, g)
 	}
 }

@@ -163,7 +163,7 @@ func TestLogCursor(t *testing.T) {
 		}
 	}
 	empty := newScreen(labFrame(), 80, 24).typed("v", "up", "enter")
-	if len(empty.dialogs) != 0 || !strings.Contains(empty.text(), "nothing has happened yet") {
+	if empty.dialogs.len() != 0 || !strings.Contains(empty.text(), "nothing has happened yet") {
 		t.Errorf("an empty log:\n%s", empty.text())
 	}
 }

@@ -93,7 +93,7 @@ func (d *dashboard) wheel(x, y int, up bool) {
 	}
 	switch v := d.spotAt(x, y).view; {
 	case d.tooSmall() || !d.hasFrame():
-	case len(d.dialogs) > 0:
+	case d.dialogs.len() > 0:
 		d.press(tea.KeyPressMsg{Code: k})
 	case v != nil && v != &d.graphs:
 		for range wheelRows {

@@ -217,7 +217,7 @@ func newNames(d *dashboard) dialog {
 	seen := map[model.Subject]bool{}
 	for _, x := range append(first, rest...) {
 		if item := subjectItem(x.subject); !seen[x.subject] {
-			item.do.close = len(d.dialogs) + 1
+			item.do.close = d.dialogs.len() + 1
 			seen[x.subject], m.items = true, append(m.items, item)
 		}
 	}

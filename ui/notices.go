@@ -39,7 +39,7 @@ func (d *dashboard) drawNotice(a area) {
 	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
 		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.w).text()
 	}
-	if width(text) > a.w && len(d.dialogs) == 0 {
+	if width(text) > a.w && d.dialogs.len() == 0 {
 		w := a.w - helpWidthOf(more) - 1
 		a.putIn(0, 0, w, d.notices.current().style(), text)
 		drawKey(a, w+1, more)

@@ -21,7 +21,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	if f.Copying != "" {
 		put(span{keyName, "esc"}, span{plain, "cancels"}, span{warn, " copying into the lab, " + f.Copying + "  "})
 	}
-	told := d.notices.current().text != "" && len(d.dialogs) == 0
+	told := d.notices.current().text != "" && d.dialogs.len() == 0
 	if told {
 		d.drawNotice(a.sub(x, 0, a.w-x, 1))
 		x += width(d.notices.current().text) + reasonGap

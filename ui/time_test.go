@@ -306,7 +306,7 @@ func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "last", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1\n")
 	o.play("d|'1|y|~broker 1 shut down, but")
-	if g := o.topDialog(); g != nil {
+	if g := o.dialogs.top(); g != nil {
 		t.Errorf("%s is open again", g.title())
 	}
 }

@@ -1,0 +1,81 @@
+package ui
+
+import "kstate/model"
+
+// dialogStack holds the open dialogs. Each is drawn over the one before it, and the top one gets the keys.
+//
+// It also remembers the form (a dialog of text fields) that was just submitted. A form closes as soon as it sends
+// its command. If the cluster then refuses the command, the form opens again, so that nothing has to be typed twice.
+//
+// The zero value has no dialogs.
+type dialogStack struct {
+	open      []dialog       // bottom first
+	submitted *submittedForm // nil unless a form is waiting for its reply
+}
+
+// submittedForm is a closed form whose command may still be refused.
+type submittedForm struct {
+	form      *form
+	sentAt    int64  // ms since 1970
+	noticeSeq uint64 // the sequence number of the newest notice (message from the cluster) at that time
+}
+
+// refusalMillis is how long the reply to a form may take. A later error is taken to be about something else.
+const refusalMillis = 5000
+
+func (s *dialogStack) len() int { return len(s.open) }
+
+// all returns the open dialogs, bottom first. The caller must not modify the slice.
+func (s *dialogStack) all() []dialog { return s.open }
+
+// top returns the dialog that gets the keys, or nil if none is open.
+func (s *dialogStack) top() dialog {
+	if len(s.open) == 0 {
+		return nil
+	}
+	return s.open[len(s.open)-1]
+}
+
+func (s *dialogStack) push(g dialog) { s.open = append(s.open, g) }
+
+// pop closes the top n dialogs, or all if there are fewer. The result is valid until the next push.
+func (s *dialogStack) pop(n int) (closed []dialog) {
+	kept := max(0, len(s.open)-n)
+	closed = s.open[kept:]
+	s.open = s.open[:kept]
+	return closed
+}
+
+// popSubmitted closes the top n dialogs, which have produced a command. If one of them is a form, it is
+// remembered for reopenRefused.
+func (s *dialogStack) popSubmitted(n int, now int64, noticeSeq uint64) {
+	for _, closed := range s.pop(n) {
+		if f, ok := closed.(*form); ok {
+			s.submitted = &submittedForm{form: f, sentAt: now, noticeSeq: noticeSeq}
+		}
+	}
+}
+
+// forgetSubmitted keeps the submitted form from opening again. Once the operator has moved on, the form would
+// catch keys that are meant for something else.
+func (s *dialogStack) forgetSubmitted() { s.submitted = nil }
+
+// reopenRefused opens the submitted form again, with the error, if its command was refused. Commands have no
+// direct reply, so the first notice after the command counts as one. Only an error is a refusal: a warning may be
+// unrelated, for example about a broker.
+func (s *dialogStack) reopenRefused(notices model.Notices) {
+	if s.submitted == nil {
+		return
+	}
+	for _, n := range notices {
+		if n.Seq <= s.submitted.noticeSeq {
+			continue
+		}
+		if n.Level >= model.Error && n.At-s.submitted.sentAt < refusalMillis && len(s.open) == 0 {
+			s.submitted.form.err = n.Text
+			s.push(s.submitted.form)
+		}
+		s.forgetSubmitted()
+		return
+	}
+}
