@@ -24,10 +24,10 @@ type dashboard struct {
 	commonKeys []binding // the keys of every view
 	keys       []binding // the keys of the current view
 	view       view
-	trail      []place // the way back
-	drivingLog view    // the log whose cursor has chosen the moment; nil if the cursors follow it
-	zoomed     bool    // the view has the whole screen
-	mouse      bool    // kstate gets the clicks, not the terminal
+	backStack  backStack
+	drivingLog view // the log whose cursor has chosen the moment; nil if the cursors follow it
+	zoomed     bool // the view has the whole screen
+	mouse      bool // kstate gets the clicks, not the terminal
 
 	following story.Following
 	stepper   stepper
@@ -146,7 +146,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 // It closes the dialogs: what was begun for one must not be done to the other.
 func (d *dashboard) resetForNewCluster() {
 	d.dialogs = dialogStack{}
-	d.trail = nil
+	d.backStack = backStack{}
 	d.episodes.moved = false
 	d.records.narrow(nil)
 	d.following.Restart()

@@ -136,7 +136,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("filter", "/"), does: "filter the list: by text, or as in offline, isr<3, broker:3", footer: viewing,
 			disabled: noFilter, idle: func(d *dashboard) bool { return isFiltered(d) || d.welcoming() }, run: (*dashboard).openPrompt},
 		{Binding: bind("back", "esc"), does: "go back one step: cancel a copy that is being made, clear the filter, end the zoom, or return to the last view", footer: viewing,
-			early: true, label: backLabel, disabled: nowhereBack, run: (*dashboard).back},
+			early: true, label: backLabel, disabled: cannotGoBack, run: (*dashboard).back},
 		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, run: open(newPalette)},
 		{Binding: bind("next bad", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).nextBad},
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},

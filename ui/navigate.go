@@ -1,25 +1,12 @@
 package ui
 
-import (
-	"regexp"
-	"slices"
-	"strings"
+import "kstate/model"
 
-	"kstate/model"
-)
+// This file moves the focus between views. A view is one page of the screen, such as the list of topics. The
+// inspector is the view that shows the details of one topic, partition or broker, or an explanation of its state.
 
-// place is where esc goes back to.
-type place struct {
-	view    view
-	zoomed  bool
-	subject model.Subject // of the inspector
-	why     bool
-	undo    func() // restores the list that was narrowed on leaving; may be nil
-}
-
-const placesKept = 50
-
-// show goes to a view, as its tab does.
+// show opens v as the key of its tab does. If v is a list that was narrowed to some rows, it shows all rows again,
+// freshly sorted.
 func (d *dashboard) show(v view) {
 	var undo func()
 	if s, ok := v.(searchable); ok {
@@ -30,36 +17,34 @@ func (d *dashboard) show(v view) {
 		d.goTo(v, undo)
 	}
 	if v == &d.deletion {
-		d.followCursor()
+		d.followCursor() // the graphs beside the deletion queue show the topic under its cursor
 	}
 }
 
-// activate gives the keyboard to a view that is on the screen.
+// activate gives the focus to v, which is already visible beside the focused view. Unlike show, it leaves the rows
+// of v as they are.
 func (d *dashboard) activate(v view) {
 	if v != d.view {
 		d.goTo(v, nil)
 	}
 }
 
-// goTo goes to a view, and remembers the way back.
+// goTo gives the focus to v, and saves the current place for esc. If undo is not nil, it is called on the way back.
 func (d *dashboard) goTo(v view, undo func()) {
-	if len(d.trail) == placesKept {
-		d.trail = slices.Delete(d.trail, 0, 1)
-	}
-	d.trail = append(d.trail, place{d.view, d.zoomed, d.inspector.subject, d.inspector.why, undo})
+	d.backStack.push(place{view: d.view, zoomed: d.zoomed, subject: d.inspector.subject, explaining: d.inspector.why, undo: undo})
 	d.focus(v)
 }
 
+// focus makes v the view that gets the keys, without saving the way back.
 func (d *dashboard) focus(v view) {
 	d.view, d.keys, d.zoomed = v, keysIn(v, d.commonKeys), false
 	d.graphs.onHome = v == &d.home
 }
 
-// back takes one step back: it clears the filter or the selection, ends the zoom, or returns to the
-// last place.
+// back handles esc. It undoes one thing: the first in the switch that applies.
 func (d *dashboard) back() {
 	switch {
-	case d.copying():
+	case d.copying(): // cancel the copying of the cluster into a simulation
 		d.sendCommand(model.Rehearse{})
 	case isFiltered(d):
 		d.setFilter("")
@@ -67,40 +52,42 @@ func (d *dashboard) back() {
 		d.graphs.selected = graphItem{}
 	case d.zoomed:
 		d.zoomed = false
-	case d.leavesTopic():
+	case d.leavesTopic(): // the Step view shows one topic: show all again
 		d.following.Follow(d.frame, "", true)
-	case d.returnsToNow():
+	case d.returnsToNow(): // the screen shows the past
 		d.sendCommand(model.LookAt{Record: model.Now})
 	default:
-		d.leave()
+		d.leaveView()
 	}
 }
 
-func (d *dashboard) leave() {
-	p := place{view: &d.home}
-	if n := len(d.trail) - 1; n >= 0 {
-		p, d.trail = d.trail[n], d.trail[:n]
+// leaveView returns to the place that goTo saved last, or to Home if there is none.
+func (d *dashboard) leaveView() {
+	p, ok := d.backStack.pop()
+	if !ok {
+		p = place{view: &d.home}
 	}
 	if p.undo != nil {
 		p.undo()
 	}
 	if p.view == &d.inspector {
-		d.look(p.subject, p.why)
-	} else if d.inspector.why { // an explanation is work for as long as it is wanted
+		d.look(p.subject, p.explaining)
+	} else if d.inspector.why { // cancel the explanation, which would otherwise keep being computed
 		d.look(model.Subject{}, false)
 	}
 	d.focus(p.view)
 	d.zoomed = p.zoomed
 }
 
-func nowhereBack(d *dashboard) string {
-	if len(d.trail) == 0 && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() && !d.copying() {
+// cannotGoBack returns why esc is disabled, or "" if it has something to undo.
+func cannotGoBack(d *dashboard) string {
+	if d.backStack.isEmpty() && d.view == &d.home && !d.zoomed && !isFiltered(d) && !d.returnsToNow() && !d.copying() {
 		return "there is no view to go back to; q quits"
 	}
 	return ""
 }
 
-// reveal shows a subject in its list.
+// reveal opens the list that contains s (a topic, broker, partition or replica), and puts the cursor on it.
 func (d *dashboard) reveal(s model.Subject) {
 	switch s.Kind {
 	case model.TopicSubject:
@@ -118,108 +105,4 @@ func (d *dashboard) reveal(s model.Subject) {
 			d.partitions.replica = &model.Replica{TopicPartition: tp, Broker: s.Broker}
 		}
 	}
-}
-
-// subjectNamed is the topic, partition or replica of that name, or no subject.
-func subjectNamed(v *model.View, name string) model.Subject {
-	if strings.Contains(name, cutMark) {
-		return subjectCut(v, name)
-	}
-	if v.KnowsTopic(name) {
-		return topicSubject(name)
-	}
-	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
-		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v: v}).has(model.TP(s.Topic, s.Partition)) {
-			return s
-		}
-	}
-	return model.Subject{}
-}
-
-// cutMark stands for an ellipsis in a name.
-const cutMark = "\x01"
-
-var partitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
-
-// subjectCut finds a name that shortName has cut, unless several fit.
-func subjectCut(v *model.View, name string) (only model.Subject) {
-	for _, suffix := range slices.Compact([]string{"", partitionSuffix.FindString(name)}) {
-		short := strings.TrimSuffix(name, suffix)
-		head, tail := short[:strings.Index(short, cutMark)], short[strings.LastIndex(short, cutMark)+1:]
-		shown := strings.ReplaceAll(short, cutMark, ellipsis)
-		for t := range v.Topics() {
-			if head == "" || !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, tail) || shortName(v, t.Name, len(short)) != shown {
-				continue
-			}
-			if only.Kind != model.NoSubject {
-				return model.Subject{}
-			}
-			only = subjectNamed(v, t.Name+suffix)
-		}
-	}
-	return only
-}
-
-// mention is a name on the screen.
-type mention struct {
-	area
-	subject model.Subject
-}
-
-var nameOrBrokers = regexp.MustCompile(`(?i:brokers? |leader |/ids/)(\d+(?:, ?\d+)*(?: and \d+\b)?)|[\w.@\x01-]*[\w\x01]`)
-
-var aNumber = regexp.MustCompile(`\d+`)
-
-// mentions finds the names in what was drawn, so that no view has to mark them.
-func mentions(a area, f *model.Frame) (out []mention) {
-	for y := range a.h {
-		row := make([]byte, a.w) // a byte for each cell
-		for x := range row {
-			switch text := a.c.cells[(a.y+y)*a.c.w+a.x+x].text; {
-			case len(text) == 1:
-				row[x] = text[0]
-			case text == ellipsis:
-				row[x] = cutMark[0]
-			}
-		}
-		for _, m := range nameOrBrokers.FindAllSubmatchIndex(row, -1) {
-			if m[2] < 0 {
-				if s := subjectNamed(f.Cluster(), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
-					out = append(out, mention{a.sub(m[0], y, m[1]-m[0], 1), s})
-				}
-				continue
-			}
-			from, list := m[0], row[m[2]:m[3]]
-			for _, n := range aNumber.FindAllIndex(list, -1) {
-				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
-					out = append(out, mention{a.sub(from, y, m[2]+n[1]-from, 1), brokerSubject(id)})
-				}
-				from = m[2] + n[1] + 1
-			}
-		}
-	}
-	return out
-}
-
-// newNames lists the names in the view, or in the text that lies over it. Those of the selected row
-// come first.
-func newNames(d *dashboard) dialog {
-	d.render()
-	var first, rest []mention
-	for _, x := range mentions(d.canvas.front, d.frame) {
-		if x.c.cells[x.y*x.c.w+x.x].style&selected != 0 {
-			first = append(first, x)
-		} else {
-			rest = append(rest, x)
-		}
-	}
-	m := &menu{name: "Go to a name", yes: "go", empty: "no topic, partition or broker is named here"}
-	seen := map[model.Subject]bool{}
-	for _, x := range append(first, rest...) {
-		if item := subjectItem(x.subject); !seen[x.subject] {
-			item.do.close = d.dialogs.len() + 1
-			seen[x.subject], m.items = true, append(m.items, item)
-		}
-	}
-	return m
 }

@@ -11,7 +11,7 @@ import (
 
 // returnsToNow tells that the past is the last thing that esc can leave.
 func (d *dashboard) returnsToNow() bool {
-	return d.frame.Past != nil && !d.frame.Mode.Replays() && len(d.trail) == 0 && d.view == &d.home && !d.zoomed
+	return d.frame.Past != nil && !d.frame.Mode.Replays() && d.backStack.isEmpty() && d.view == &d.home && !d.zoomed
 }
 
 // ahead tells that a record has not happened yet at the moment on the screen.

@@ -102,7 +102,7 @@ func (d *dashboard) turnOver() {
 	case !d.inspector.why:
 		d.explainSubject(d.inspector.subject)
 	case onlyExplained(d.inspector.subject):
-		d.leave()
+		d.leaveView()
 	default:
 		d.inspect()
 	}

@@ -75,8 +75,8 @@ func (t *tab) open(d *dashboard) {
 // currentTab is the index of the open tab, or of the one under the inspector.
 func (d *dashboard) currentTab() int {
 	v := d.view
-	for i := len(d.trail) - 1; i >= 0 && v == &d.inspector; i-- {
-		v = d.trail[i].view
+	if v == &d.inspector {
+		v = d.backStack.lastViewExcept(v)
 	}
 	return max(0, slices.IndexFunc(d.tabs, func(t tab) bool { return t.index(v) >= 0 }))
 }

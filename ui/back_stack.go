@@ -1,0 +1,58 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// place records what the screen showed when the operator left a view (a page, such as the list of topics), so that
+// esc can restore it.
+type place struct {
+	view   view
+	zoomed bool // the view filled the whole screen
+
+	// All details are shown by a single view, the inspector, so its content has to be saved as well.
+	subject    model.Subject // the topic, partition, replica or broker in the inspector
+	explaining bool          // the inspector explained the subject's state, instead of showing its data
+
+	// undo, if not nil, reverts what the move did to its destination, such as narrowing a list to one topic.
+	undo func()
+}
+
+const maxPlaces = 50
+
+// backStack holds the places that esc returns to, like the history of a browser. The zero value is empty.
+type backStack struct {
+	places []place // oldest first
+}
+
+func (s *backStack) isEmpty() bool { return len(s.places) == 0 }
+
+// push adds a place, and drops the oldest one if the stack is full.
+func (s *backStack) push(p place) {
+	if len(s.places) == maxPlaces {
+		s.places = slices.Delete(s.places, 0, 1)
+	}
+	s.places = append(s.places, p)
+}
+
+// pop removes and returns the newest place. It returns false if the stack is empty.
+func (s *backStack) pop() (place, bool) {
+	if s.isEmpty() {
+		return place{}, false
+	}
+	p := s.places[len(s.places)-1]
+	s.places = s.places[:len(s.places)-1]
+	return p, true
+}
+
+// lastViewExcept returns the most recently left view other than v, or nil if there is none.
+func (s *backStack) lastViewExcept(v view) view {
+	for _, p := range slices.Backward(s.places) {
+		if p.view != v {
+			return p.view
+		}
+	}
+	return nil
+}
