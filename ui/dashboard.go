@@ -30,7 +30,8 @@ type dashboard struct {
 	mouse      bool // kstate gets the clicks, not the terminal
 
 	following story.Following
-	stepper   stepper
+	steps     stepQueue
+	stepSize  model.Grain
 	demo      *demoRun // nil if none runs
 
 	home       home
@@ -83,8 +84,8 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, wake func(
 	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
 	d.inspector.pace = &d.pace
 	d.inspector.flags = &d.flags
-	d.graphs.stepper = &d.stepper
-	d.stepper.size = model.EffectGrain
+	d.graphs.stepSize = &d.stepSize
+	d.stepSize = model.EffectGrain
 	d.tabs = tabTable(d)
 	d.commonKeys = keyTable(d)
 	d.focus(&d.home)
@@ -151,7 +152,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.records.narrow(nil)
 	d.following.Restart()
 	if !d.demoPrepares() { // a demo begins with a reset
-		d.stepper.forget()
+		d.steps = stepQueue{}
 		d.demo = nil
 	}
 	d.trends = healthTrends{}
@@ -221,7 +222,7 @@ func (d *dashboard) pressView(k tea.KeyPressMsg) {
 		return
 	}
 	if !b.steps {
-		d.stepper.forget()
+		d.steps = stepQueue{}
 	}
 	if v, ok := d.view.(searchable); ok && d.hasFrame() && b.group != viewGroup && k.String() != "esc" {
 		v.await(d.frame)

@@ -66,7 +66,8 @@ func (d *dashboard) startDemo(x demo) {
 func (d *dashboard) awaitDemo(x demo) {
 	d.demo = &demoRun{demo: x, resets: d.frame.Resets}
 	d.home.demo = x + 1
-	d.stepper = stepper{size: model.EffectGrain}
+	d.steps = stepQueue{}
+	d.stepSize = model.EffectGrain
 	d.following.Follow(d.frame, "", false)
 	d.graphs.selected = graphItem{}
 	if x == deletionDemo {

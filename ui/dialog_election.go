@@ -399,7 +399,7 @@ func (e *election) run(d *dashboard, stepped bool) outcome {
 		e.message = span{plain, "There is nothing to do."}
 	case stepped:
 		return outcome{close: 1, then: func(d *dashboard) {
-			d.stepThrough()
+			d.stepThroughElection()
 			d.sendCommand(c.run)
 		}}
 	case d.frame.Run == model.Paused: // nothing happens until the operator steps

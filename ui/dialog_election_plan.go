@@ -123,7 +123,7 @@ func (c steppedConsent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 // pauseFirst pauses the controller before it gets a confirmed plan, and not earlier: the operator may still cancel.
 func pauseFirst(d *dashboard, o outcome) outcome {
 	if _, agreed := o.command.(model.Consent); agreed {
-		d.stepThrough()
+		d.stepThroughElection()
 		return outcome{close: 1, command: o.command}
 	}
 	if c, asks := o.open.(*consent); asks {

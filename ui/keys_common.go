@@ -48,7 +48,7 @@ func runKeys() []binding {
 		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: sends(model.Continue{})},
 	}
 	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotGoOn,
+		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotStepForward,
 			run: func(d *dashboard) { d.stepForward(g.grain) }})
 	}
 	return append(keys, sizeKey,

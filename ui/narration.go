@@ -12,7 +12,7 @@ func told(p *story.Phase, when tense) span { return span{phaseStyle(p), phaseSen
 
 // lastSentence says what the last step has done, or is empty.
 func (d *dashboard) lastSentence() span {
-	f, s, size := d.frame, d.following.Story(), d.stepper.size
+	f, s, size := d.frame, d.following.Story(), d.stepSize
 	last, _ := s.Around(f)
 	if n := f.Moment() - 1; size == model.IOGrain {
 		for ; n >= f.History.First && f.History.Record(n).Step == nil && !f.Mode.Beside(); n-- { // inputs are no steps
@@ -99,7 +99,7 @@ func (d *dashboard) nextPhase() story.Phase {
 	}
 	next := func(s *story.Story) story.Phase {
 		_, p := s.Around(d.frame)
-		if d.stepper.takesPhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
+		if d.stepsWholePhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
 			return p
 		}
 		return s.Single(r)
@@ -239,7 +239,7 @@ func (d *dashboard) drawNarration(a area) {
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
 		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
-	case then != "" && !d.stepper.takesPhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
+	case then != "" && !d.stepsWholePhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
 		row(2, strong, "Later", line{{plain, then + "."}})
 	case then != "":
 		row(2, strong, "Then", line{{plain, then + "."}})

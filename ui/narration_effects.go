@@ -14,7 +14,7 @@ const noReturn = " NO WAY BACK "
 func (d *dashboard) consequence() string {
 	f, p := d.frame, d.nextPhase()
 	switch {
-	case p.Election != nil && !d.stepper.takesPhases() && p.Election.Elected() > 0:
+	case p.Election != nil && !d.stepsWholePhases() && p.Election.Elected() > 0:
 		return "That is written to ZooKeeper; the brokers are told in later steps"
 	case p.Election != nil && (!p.Rest || p.Count > 0):
 		return electionOutcome(f, p.Election, !p.Rest)
@@ -73,7 +73,7 @@ func (d *dashboard) loss() string {
 	if p := d.nextPhase(); p.Election != nil && !p.Rest {
 		return electionLoss(d.frame, p.Election)
 	}
-	if d.stepper.size == model.EventGrain && beginsUncleanElection(d.frame.At) {
+	if d.stepSize == model.EventGrain && beginsUncleanElection(d.frame.At) {
 		return "Records that the new leaders lack are lost"
 	}
 	return ""
@@ -107,15 +107,15 @@ func (d *dashboard) destroysData() bool {
 		}
 	case *model.MoveReplica:
 		if at.To == model.ReplicaDeletionStarted && v.IsQueued(at.Topic) {
-			return d.stepper.size != model.IOGrain
+			return d.stepSize != model.IOGrain
 		}
 	}
-	if d.stepper.size == model.IOGrain {
+	if d.stepSize == model.IOGrain {
 		return false
 	}
 	last := f.Edges.LastReplica
 	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
-	return unsent || d.stepper.size == model.EventGrain && eventDeletes(f)
+	return unsent || d.stepSize == model.EventGrain && eventDeletes(f)
 }
 
 // mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is

@@ -7,9 +7,19 @@ import (
 	"kstate/model"
 )
 
-// stepSizes are the steps that ← and → can take, largest first.
+// This file has the keys that step kstate's own Kafka controller, as a debugger steps a program. A step forward in
+// the present lets the paused controller do more work. A step back, or any step in the past, only moves the screen
+// through the recorded history.
+//
+// The controller's state comes from the current frame (snapshot): At is its next step, or nil if it is idle, and
+// Past is set while the screen shows the history. The lab is kstate's simulated cluster.
+
+// stepSizes are the sizes of the steps that ← and → can take, largest first: a whole controller event; a phase
+// (partitions or replicas that change state together, with their writes and requests); one state transition; one
+// call to ZooKeeper or a broker.
 var stepSizes = []model.Grain{model.EventGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain}
 
+// sizeName returns the name of a step size on the screen.
 func sizeName(g model.Grain) string {
 	if g == model.IOGrain {
 		return "call"
@@ -17,82 +27,66 @@ func sizeName(g model.Grain) string {
 	return g.String()
 }
 
-// stepper is the state of the keys that step.
-type stepper struct {
-	size model.Grain
-
-	// In the lab, keys that come quicker than the frames wait their turn. Elsewhere a key must never take a
-	// step that the operator has not seen.
-	sentAt    uint64 // the position of a step whose end has not been seen yet, or 0
-	waiting   []model.Grain
-	idleSince int64 // since when they have had nothing to wait for, ms since 1970; otherwise 0
-
-	backs int // steps back that no frame has shown yet
-
-	// approaches tells that the controller is taken to its next effect without a key. Until then it only reads and decides.
-	approaches bool
+// stepsWholePhases reports whether the step size is a phase or larger.
+func (d *dashboard) stepsWholePhases() bool {
+	return d.stepSize == model.EffectGrain || d.stepSize == model.EventGrain
 }
 
-// takesPhases tells that a step is at least as large as a phase.
-func (s *stepper) takesPhases() bool {
-	return s.size == model.EffectGrain || s.size == model.EventGrain
-}
-
-// stepThrough pauses the controller, and opens Step on the decision of the election that is given next.
-func (d *dashboard) stepThrough() {
+// stepThroughElection prepares for an election whose command the caller sends next. It pauses the controller and
+// opens the Step view, which will stop where the election has chosen the leaders but has not written them.
+func (d *dashboard) stepThroughElection() {
 	d.sendCommand(model.Pause{})
 	d.following.Follow(d.frame, "", true)
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}
-	d.stepper = stepper{size: d.stepper.size, approaches: true}
+	d.steps = newSkippingStepQueue()
 	if d.inDemo(electionDemo) {
 		d.demo.electing = true
 	}
 }
 
-// keyWaitMillis is for how long a key waits for a controller that is idle: a watch may be about to fire.
-const keyWaitMillis = 1000
-
-// stepKeys are for the views that have no other use for ← and →.
+// stepKeys returns the bindings of ← and →, for the views that have no other use for these keys.
 func stepKeys() []binding {
 	return []binding{
-		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotGoOn,
-			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepper.size) }},
+		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
+			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
 		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
-			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotGoOn(d) == "" },
-			run:  func(d *dashboard) { d.stepBack(d.stepper.size) }},
+			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
+			run:  func(d *dashboard) { d.stepBack(d.stepSize) }},
 	}
 }
 
-var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", run: (*dashboard).nextSize}
+var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", run: (*dashboard).cycleStepSize}
 
-func (d *dashboard) nextSize() {
-	s := &d.stepper
-	s.size = stepSizes[(slices.Index(stepSizes, s.size)+1)%len(stepSizes)]
+func (d *dashboard) cycleStepSize() {
+	d.stepSize = stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)]
 	if !d.showsSteps() {
-		d.notify(model.Info, "step size: "+sizeName(s.size))
+		d.notify(model.Info, "step size: "+sizeName(d.stepSize))
 	}
 }
 
-// showsSteps tells that the Step view is open.
+// showsSteps reports whether the Step view is open. It has two parts: the graphs of the state machines, and the
+// deletion queue.
 func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == &d.deletion }
 
-// cannotGoOn says why there is no step forwards. At the end of a deletion, that is the reason.
-func cannotGoOn(d *dashboard) string {
+// cannotStepForward returns why → is disabled, or "" if it works. If the deletion on the screen has come to an end,
+// that is given as the reason.
+func cannotStepForward(d *dashboard) string {
 	why := cannotStep(d)
 	if why == "" {
 		return why
 	}
-	if d.stepper.backs > 0 || d.demoDeletes() { // the frame is behind the keys
+	if d.steps.hasBackSteps() || d.demoDeletes() { // a step will be possible, although this frame does not show it yet
 		return ""
 	}
-	if d.frame.Mode.Beside() {
+	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
 		why = "this is the present; ← goes back through what the controller did"
 	}
 	return cmp.Or(d.ending().text(), why)
 }
 
-// travel moves through the past. In the Step view it keeps to the topic that is followed.
+// travel moves the screen one step through the recorded history. If the Step view shows a single topic, the steps of
+// other topics are passed over.
 func (d *dashboard) travel(g model.Grain, back bool) {
 	c := model.Travel{Grain: g, Back: back}
 	if d.showsSteps() {
@@ -101,117 +95,94 @@ func (d *dashboard) travel(g model.Grain, back bool) {
 	d.sendCommand(c)
 }
 
+// stepBack handles a key that steps back by g.
 func (d *dashboard) stepBack(g model.Grain) {
-	s := &d.stepper
-	s.use(g)
-	s.sentAt, s.waiting, s.approaches = 0, nil, false
+	d.adoptStepSize(g)
+	d.steps.cancelForward()
+	// The Step view goes back no further than the request that began what it shows, such as a topic's deletion.
 	followed := d.following.Story()
-	if atRequest := d.showsSteps() && followed.From > 0 && followed.Done(d.frame) == 0; d.frame.Past == nil && !atRequest {
-		s.backs++
+	atRequest := d.showsSteps() && followed.From > 0 && followed.Done(d.frame) == 0
+	if d.frame.Past == nil && !atRequest {
+		d.steps.addBackStep()
 	}
 	d.travel(g, true)
 }
 
+// stepForward handles a key that steps forward by g. If the step cannot be taken yet, the key is queued in the lab,
+// and dropped elsewhere.
 func (d *dashboard) stepForward(g model.Grain) {
-	f, s := d.frame, &d.stepper
-	s.use(g)
+	f, q := d.frame, &d.steps
+	d.adoptStepSize(g)
 	switch {
-	case d.demoPrepares():
-		s.wait(f, g)
-	case s.approaches && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
-		s.wait(f, g)
-	case f.Past != nil || s.backs > 0:
-		s.backs = max(0, s.backs-1)
+	case d.demoPrepares(): // a guided demo is still starting its lab
+		q.enqueue(f, g)
+	case q.isSkipping() && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
+		q.enqueue(f, g)
+	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
+		q.removeBackStep()
 		d.travel(g, false)
-	case f.At == nil && s.sentAt == 0 && f.Run != model.Waiting && (f.Run == model.Paused || !d.demoDeletes()):
+	case f.At == nil && !q.hasInFlight() && f.Run != model.Waiting && (f.Run == model.Paused || !d.demoDeletes()):
+		// The controller has no next step, and none is expected. The key is queued in case one comes after all.
 		d.notifyIdle()
-		s.wait(f, g)
-	case f.Mode != model.LabMode:
+		q.enqueue(f, g)
+	case f.Mode != model.LabMode: // the position makes sure that only the step on the screen is taken
 		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
-	case s.sentAt != 0 || f.Run == model.Waiting && d.pace.held:
-		s.wait(f, g)
-	case f.Run != model.Paused: // slow motion may have moved on by the time the key arrives
+	case q.hasInFlight() || f.Run == model.Waiting && d.pace.held: // the previous step has not finished
+		q.enqueue(f, g)
+	case f.Run != model.Paused: // in slow motion, the position would be out of date when the command arrives
 		d.sendCommand(model.Pause{})
-		s.wait(f, g)
+		q.enqueue(f, g)
 	default:
-		s.sentAt = f.Position
-		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
+		d.sendCommand(q.begin(f, g))
 	}
 }
 
-// use makes the sentences speak of the kind of step that was taken last.
-func (s *stepper) use(g model.Grain) {
+// adoptStepSize makes g the step size if it is one of stepSizes. Some keys step by a fixed size, and the screen
+// should describe steps of the size that was used last.
+func (d *dashboard) adoptStepSize(g model.Grain) {
 	if slices.Contains(stepSizes, g) {
-		s.size = g
+		d.stepSize = g
 	}
 }
 
-func (s *stepper) wait(f *model.Frame, g model.Grain) {
-	if f.Mode == model.LabMode {
-		s.waiting, s.idleSince = append(s.waiting, g), 0
-	}
-}
-
-// forget drops the keys that wait, because the operator has done something else.
-func (s *stepper) forget() { *s = stepper{size: s.size} }
-
-// runQueuedStep takes the step of a key that has waited.
+// runQueuedStep is called for each new frame. It takes the next queued step if the controller is ready for it.
 func (d *dashboard) runQueuedStep() {
-	f, s := d.frame, &d.stepper
-	if f.Past != nil {
-		s.backs = 0
-	}
-	if f.Run != model.Paused || f.Past != nil || f.Position == s.sentAt || d.demoPrepares() {
+	d.steps.confirmBackSteps(d.frame)
+	if d.demoPrepares() {
 		return
 	}
-	s.sentAt = 0
-	s.approaches = s.approaches && !nextRecord(f).IsEffect()
-	switch {
-	case s.approaches && f.At != nil:
-		s.sentAt = f.Position
-		if d.notices.current().level == model.Info { // that the election is queued
+	switch decision, g := d.steps.next(d.frame); decision {
+	case skipStep:
+		if d.notices.current().level == model.Info { // the message that the election is queued is out of date
 			d.notices.dismiss()
 		}
-		d.sendCommand(model.StepBy{Grain: model.EffectGrain, Position: f.Position})
-	case len(s.waiting) == 0:
-	case f.At != nil:
-		g := s.waiting[0]
-		s.waiting = s.waiting[1:]
+		d.sendCommand(d.steps.begin(d.frame, g))
+	case takeQueuedStep:
 		d.notices.dismiss()
-		s.idleSince = 0
 		d.stepForward(g)
-	case awaitsAnswer(f):
-		s.idleSince = 0
-	case s.idleSince == 0:
-		s.idleSince = f.Now
-	case f.Now-s.idleSince >= keyWaitMillis:
-		s.forget()
+	case reportIdle:
 		d.notifyIdle()
 	}
 }
 
-// awaitsAnswer tells that a broker that still answers has a request.
-func awaitsAnswer(f *model.Frame) bool {
-	return slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 })
-}
-
+// notifyIdle tells the operator that there is no step to take, unless the screen says so already.
 func (d *dashboard) notifyIdle() {
 	if text := cmp.Or(d.ending().text(), "nothing to step: the controller is idle"); text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
 }
 
-// drawSizes shows the size of a step among the others, and returns the column after that.
+// drawSizes draws the step sizes from column x on, with the current one marked, and returns the column after them.
 func (d *dashboard) drawSizes(a area, x int) int {
 	x = a.put(a.put(x, 0, keyName, "u"), 0, faint, " step size:")
 	for _, g := range stepSizes {
 		from := x + 1
-		if g == d.stepper.size {
+		if g == d.stepSize {
 			x = a.put(from, 0, strong, "["+sizeName(g)+"]")
 		} else {
 			x = a.put(from, 0, faint, sizeName(g))
 		}
-		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) { d.stepper.size = g })
+		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) { d.stepSize = g })
 	}
 	return x
 }

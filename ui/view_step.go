@@ -12,7 +12,7 @@ import (
 type graphs struct {
 	*story.Following
 	pace     *pace
-	stepper  *stepper
+	stepSize *model.Grain
 	selected graphItem
 	onHome   bool // there they are always those of the whole cluster
 }
@@ -83,7 +83,7 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 	if g.onHome {
 		s = &g.Cluster
 	}
-	sceneOf(g.Following, f, s, g.pace.stands(f), g.stepper.size).draw(a, func(item graphItem, parts []area) {
+	sceneOf(g.Following, f, s, g.pace.stands(f), *g.stepSize).draw(a, func(item graphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
 			g.selected = item

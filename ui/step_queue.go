@@ -1,0 +1,108 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// stepQueue tracks the step keys whose results are not on the screen yet.
+//
+// The operator steps a paused Kafka controller as in a debugger. A step command must name the controller's current
+// position, which the dashboard learns only from the next frame (a snapshot of the controller and its cluster). So a
+// key that is pressed before that frame arrives has to wait here.
+//
+// The zero value has nothing pending.
+type stepQueue struct {
+	inFlight  uint64        // the position named by a step that was sent and has not been seen to finish; 0 if none
+	queued    []model.Grain // the step size of each waiting key, oldest first
+	idleSince int64         // when the waiting keys first found the controller idle, in ms since 1970; 0 if they have not
+
+	// backSteps counts the steps back into the history that no frame has shown yet. While there are any, a step
+	// forward must move through the history too, and not advance the controller.
+	backSteps int
+
+	// skipping is set while the controller is stepped without keys up to its next effect: a state change, a write or
+	// a request to a broker. The steps before that only read and decide.
+	skipping bool
+}
+
+// newSkippingStepQueue returns a queue that first steps the controller up to its next effect.
+func newSkippingStepQueue() stepQueue { return stepQueue{skipping: true} }
+
+func (q *stepQueue) isSkipping() bool   { return q.skipping }
+func (q *stepQueue) hasInFlight() bool  { return q.inFlight != 0 }
+func (q *stepQueue) hasBackSteps() bool { return q.backSteps > 0 }
+func (q *stepQueue) addBackStep()       { q.backSteps++ }
+func (q *stepQueue) removeBackStep()    { q.backSteps = max(0, q.backSteps-1) }
+
+// confirmBackSteps stops counting the steps back once f shows the past.
+func (q *stepQueue) confirmBackSteps(f *model.Frame) {
+	if f.Past != nil {
+		q.backSteps = 0
+	}
+}
+
+// cancelForward forgets everything but the steps back.
+func (q *stepQueue) cancelForward() { *q = stepQueue{backSteps: q.backSteps} }
+
+// enqueue lets a key wait for its turn, but only in the lab, kstate's simulated cluster. On a real cluster, a key
+// must never take a step that the operator has not seen.
+func (q *stepQueue) enqueue(f *model.Frame, size model.Grain) {
+	if f.Mode == model.LabMode {
+		q.queued = append(q.queued, size)
+		q.idleSince = 0
+	}
+}
+
+// begin marks a step from the position of f as in flight, and returns the command that the caller must send.
+func (q *stepQueue) begin(f *model.Frame, size model.Grain) model.StepBy {
+	q.inFlight = f.Position
+	return model.StepBy{Grain: size, Position: f.Position}
+}
+
+// stepDecision is what a stepQueue asks its caller to do after a new frame.
+type stepDecision int
+
+const (
+	keepWaiting    stepDecision = iota
+	skipStep                    // step towards the next effect, without a key
+	takeQueuedStep              // handle the oldest waiting key, which has left the queue
+	reportIdle                  // tell the operator that the waiting keys found nothing to step, and were dropped
+)
+
+// keyWaitMillis is how long keys wait for an idle controller: a ZooKeeper watch may be about to give it work.
+const keyWaitMillis = 1000
+
+// next updates the queue from a new frame, and returns what to do. The size is set if that is to take a step.
+func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grain) {
+	if f.Run != model.Paused || f.Past != nil || f.Position == q.inFlight {
+		return keepWaiting, 0
+	}
+	q.inFlight = 0
+	q.skipping = q.skipping && !nextRecord(f).IsEffect()
+	hasWork := f.At != nil
+	switch {
+	case q.skipping && hasWork:
+		return skipStep, model.EffectGrain
+	case len(q.queued) == 0:
+	case hasWork:
+		size = q.queued[0]
+		q.queued = q.queued[1:]
+		q.idleSince = 0
+		return takeQueuedStep, size
+	case awaitsAnswer(f): // the answer may bring more work
+		q.idleSince = 0
+	case q.idleSince == 0:
+		q.idleSince = f.Now
+	case f.Now-q.idleSince >= keyWaitMillis:
+		*q = stepQueue{}
+		return reportIdle, 0
+	}
+	return keepWaiting, 0
+}
+
+// awaitsAnswer reports whether the controller has an unanswered request to a broker that is still responsive.
+func awaitsAnswer(f *model.Frame) bool {
+	return slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 })
+}
