@@ -14,9 +14,9 @@ func sends(c model.Command) action {
 	return func(d *dashboard) { d.sendCommand(c) }
 }
 
-// tells asks something of Bubble Tea.
-func tells(c tea.Cmd) action {
-	return func(d *dashboard) { d.tell(c) }
+// asksTerminal asks something of Bubble Tea.
+func asksTerminal(c tea.Cmd) action {
+	return func(d *dashboard) { d.terminal.request(c) }
 }
 
 func open(of func(*dashboard) dialog) action {

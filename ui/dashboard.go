@@ -27,7 +27,6 @@ type dashboard struct {
 	backStack  backStack
 	drivingLog view // the log whose cursor has chosen the moment; nil if the cursors follow it
 	zoomed     bool // the view has the whole screen
-	mouse      bool // kstate gets the clicks, not the terminal
 
 	following story.Following
 	steps     stepQueue
@@ -50,11 +49,9 @@ type dashboard struct {
 	handlingEnter bool // enter is being handled in a dialog, where it submits or chooses, but never means yes
 	prompt        *input
 	notices       noticeBoard
-	backAt        int64 // the time of the first key after a pause has timed out, ms since 1970
+	pauseReminder pauseReminder
 
-	noJobControl bool // no shell could continue this process if ctrl+z stopped it
-
-	toTell []tea.Cmd // for Bubble Tea, at the end of the key
+	terminal terminalControl
 
 	canvas  canvas
 	content string
@@ -106,16 +103,6 @@ func (d *dashboard) sendCommand(c model.Command) {
 		d.drivingLog = nil
 	}
 	d.onCommand(c)
-}
-
-// tell asks something of Bubble Tea: to quit, or to act on the terminal.
-func (d *dashboard) tell(c tea.Cmd) { d.toTell = append(d.toTell, c) }
-
-// takeTold returns what was asked since the last call; nil if nothing was.
-func (d *dashboard) takeTold() tea.Cmd {
-	c := tea.Batch(d.toTell...)
-	d.toTell = nil
-	return c
 }
 
 func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
@@ -170,9 +157,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.notices.dismiss()
 	d.dialogs.forgetSubmitted()
 	d.keepPaused()
-	if f := liveFrame(d.frame); d.backAt < f.ContinuedAt {
-		d.backAt = f.Now
-	}
+	d.pauseReminder.keyPressed(liveFrame(d.frame))
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
 		d.interrupt()
@@ -205,7 +190,7 @@ func (d *dashboard) interrupt() {
 		d.dialogs = dialogStack{}
 		d.quit()
 	} else {
-		d.tell(tea.Quit)
+		d.terminal.request(tea.Quit)
 	}
 }
 
@@ -288,7 +273,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 		o.then(d)
 	}
 	if o.quit {
-		d.tell(tea.Quit)
+		d.terminal.request(tea.Quit)
 	}
 	d.updateTopDialog()
 }
@@ -299,7 +284,7 @@ func (d *dashboard) quit() {
 		d.dialogs.push(newQuit(d))
 		return
 	}
-	d.tell(tea.Quit)
+	d.terminal.request(tea.Quit)
 }
 
 func (d *dashboard) togglePause() {

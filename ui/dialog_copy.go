@@ -50,6 +50,6 @@ func newCopy(d *dashboard) dialog {
 func copyText(text string) action {
 	return func(d *dashboard) {
 		d.notify(model.Info, "sent to your terminal's clipboard; if it has none, press m and select the text")
-		d.tell(tea.SetClipboard(text))
+		d.terminal.request(tea.SetClipboard(text))
 	}
 }

@@ -248,7 +248,7 @@ func newScreen(f *model.Frame, w, h int) *screen {
 // press returns what the key asks of Bubble Tea.
 func (s *screen) press(k tea.KeyPressMsg) tea.Cmd {
 	s.dashboard.press(k)
-	return s.takeTold()
+	return s.terminal.takeRequests()
 }
 
 // viewNames are the names of all views.

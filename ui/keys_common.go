@@ -188,9 +188,9 @@ func screenKeys() []binding {
 		{Binding: bind("help", "?"), does: "show the keys that matter, the filters and the symbols", footer: always, run: open(newHelp)},
 		{Binding: bind("messages", "N"), does: "list the last messages: those of the status row", run: open(newNotices)},
 		{Binding: bind("mouse", "m"), does: "free the mouse to select text, or take it back", run: (*dashboard).toggleMouse},
-		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: tells(tea.ClearScreen)},
+		{Binding: bind("redraw", "ctrl+l"), does: "redraw the screen", run: asksTerminal(tea.ClearScreen)},
 		{Binding: bind("suspend", "ctrl+z"), does: "suspend kstate; not in control mode",
-			disabled: cannotSuspend, run: tells(tea.Suspend)},
+			disabled: cannotSuspend, run: asksTerminal(tea.Suspend)},
 		{Binding: bind("quit", "q", "ctrl+c"), does: "quit; kstate asks first in control mode, and after q in a copy of a cluster", footer: always, run: (*dashboard).quit},
 	}
 }

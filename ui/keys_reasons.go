@@ -130,7 +130,7 @@ func cannotSuspend(d *dashboard) string {
 	if d.inControlMode() {
 		return "the cluster would be left without a working controller; quit instead"
 	}
-	if d.noJobControl {
+	if !d.terminal.canSuspend() {
 		return "no shell could resume kstate; quit instead"
 	}
 	return ""

@@ -231,7 +231,7 @@ func TestSuspendAndRedraw(t *testing.T) {
 		t.Error("ctrl+z or ctrl+l do nothing in the lab")
 	}
 	s := newScreen(labFrame(), 80, 24)
-	if s.noJobControl = true; s.press(keyPress("ctrl+z")) != nil {
+	if s.terminal.forbidSuspend(); s.press(keyPress("ctrl+z")) != nil {
 		t.Error("ctrl+z stops kstate, although no shell would continue it")
 	}
 }

@@ -105,8 +105,8 @@ func (d *dashboard) wheel(x, y int, up bool) {
 }
 
 func (d *dashboard) toggleMouse() {
-	d.mouse = !d.mouse
-	if d.mouse {
+	d.terminal.toggleMouse()
+	if d.terminal.capturesMouse() {
 		d.notify(model.Info, "the mouse clicks and scrolls")
 	} else {
 		d.notify(model.Info, "the mouse selects text now; press m to click again")

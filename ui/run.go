@@ -76,7 +76,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	}()
 
 	program := newProgram(ctx, o, captured)
-	program.noJobControl = term.Unattended()
+	if term.Unattended() {
+		program.terminal.forbidSuspend()
+	}
 	p := tea.NewProgram(program, o.teaOptions(ctx, out)...)
 	_, err = p.Run()
 	cause := context.Cause(ctx)
@@ -138,7 +140,9 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 		default:
 		}
 	})
-	p.mouse, p.canvas.ascii, p.canvas.theme = !o.NoMouse, o.ASCII, newTheme(o.Palette, o.Background == "light")
+	p.terminal = terminalControl{mouse: !o.NoMouse}
+	p.canvas.ascii = o.ASCII
+	p.canvas.theme = newTheme(o.Palette, o.Background == "light")
 	p.flags = clusterFlags(o.ClusterFlags)
 	return p
 }
@@ -223,7 +227,7 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.PasteMsg:
 		p.paste(m.Content)
 	}
-	return p, p.takeTold()
+	return p, p.terminal.takeRequests()
 }
 
 // postpone lets the next drawing wait if the last one was just before.
@@ -232,7 +236,7 @@ func (p *program) postpone() {
 		return
 	}
 	p.waiting = true
-	p.tell(tea.Tick(keyPause, func(time.Time) tea.Msg { return redrawMsg{} }))
+	p.terminal.request(tea.Tick(keyPause, func(time.Time) tea.Msg { return redrawMsg{} }))
 }
 
 // View draws the screen if anything has changed.
@@ -243,7 +247,7 @@ func (p *program) View() tea.View {
 	}
 	v := tea.NewView(p.content)
 	v.AltScreen = true
-	if p.mouse {
+	if p.terminal.capturesMouse() {
 		v.MouseMode = tea.MouseModeCellMotion
 	}
 	v.WindowTitle = p.windowTitle()

@@ -92,8 +92,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.ContinuesAt > 0 {
 		out = append(out, span{st, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)})
 	}
-	read := d.backAt >= f.ContinuedAt && f.Now-d.backAt >= errorMillis
-	if f.ContinuedAt > 0 && !read && d.notices.current().text == "" {
+	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
 		if f.ContinuedBecause != "" {
 			text = "the pause ended at " + d.clock(f.ContinuedAt) + ": " + f.ContinuedBecause

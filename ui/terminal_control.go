@@ -1,0 +1,35 @@
+package ui
+
+import tea "charm.land/bubbletea/v2"
+
+// terminalControl holds what the dashboard wants from the terminal, apart from drawing.
+//
+// The terminal belongs to Bubble Tea, the UI framework, which accepts requests only as the result of its Update
+// callback. Key handlers leave their requests here, and Update collects them when it returns.
+//
+// The zero value has no requests, leaves the mouse to the terminal, and allows ctrl+z.
+type terminalControl struct {
+	requests  []tea.Cmd
+	mouse     bool // see capturesMouse
+	noSuspend bool // see forbidSuspend
+}
+
+// request queues a command for Bubble Tea, such as to quit or to set the clipboard.
+func (t *terminalControl) request(c tea.Cmd) { t.requests = append(t.requests, c) }
+
+// takeRequests empties the queue, and returns its commands as one. It returns nil if there were none.
+func (t *terminalControl) takeRequests() tea.Cmd {
+	batch := tea.Batch(t.requests...)
+	t.requests = nil
+	return batch
+}
+
+// capturesMouse reports whether clicks go to the dashboard. Otherwise the terminal uses them to select text.
+func (t *terminalControl) capturesMouse() bool { return t.mouse }
+
+func (t *terminalControl) toggleMouse() { t.mouse = !t.mouse }
+
+// forbidSuspend records that no shell could resume this process if ctrl+z stopped it.
+func (t *terminalControl) forbidSuspend() { t.noSuspend = true }
+
+func (t *terminalControl) canSuspend() bool { return !t.noSuspend }
