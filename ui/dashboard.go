@@ -4,339 +4,165 @@ import (
 	"cmp"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 	"kstate/ui/internal/story"
 )
 
-// dashboard is the state of the screen. What the cluster looks like comes from
-// outside, in frames.
+// dashboard is the state of the terminal UI. It draws frames, and turns the operator's keys into commands.
+//
+// A frame is an immutable snapshot of all that can be shown about a Kafka cluster and its controller. It describes
+// the present, a moment in the recorded past (Frame.Past is set), or a copy: a simulated cluster that was started from
+// the state of the original, to try things on (Frame.Original is set). A view is one page of the screen.
+//
+// A dashboard is used by one goroutine only. Its handlers for input and commands are in dashboard_*.go.
 type dashboard struct {
-	onCommand  func(model.Command)
-	zone       *time.Location
-	w, h       int
-	frame      *model.Frame // noFrame until the first one arrives
-	pace       pace
-	trends     healthTrends
-	flags      clusterFlags
+	// Set at the start.
+	onCommand  func(model.Command) // receives each command; must not block
+	zone       *time.Location      // for the times on the screen
+	flags      clusterFlags        // connection flags for the shell commands that the screen suggests
 	tabs       []tab
-	commonKeys []binding // the keys of every view
-	keys       []binding // the keys of the current view
-	view       view
-	backStack  backStack
-	drivingLog view // the log whose cursor has chosen the moment; nil if the cursors follow it
-	zoomed     bool // the view has the whole screen
+	commonKeys []binding // the keys that work in every view
 
-	following story.Following
-	steps     stepQueue
-	stepSize  model.Grain
-	demo      *demoRun // nil if none runs
+	// The newest frame, and what has been derived from the frames so far.
+	frame     *model.Frame    // noFrame until the first one arrives
+	pace      pace            // whether the controller is paused or slow enough to show single steps
+	trends    healthTrends    // how the counts of unhealthy partitions have changed
+	following story.Following // the topic or election whose progress the Step tab shows
 
+	// The views. Each keeps its own cursor, filter and scroll position.
 	home       home
-	episodes   episodeList
+	episodes   episodeList // the log with one row for each controller event
+	records    recordList  // the log with one row for each input or step of the controller
 	replicas   replicaMap
-	graphs     graphs
+	graphs     graphs // the state machines of partitions and replicas, in the Step tab
 	topics     topicList
 	partitions partitionList
 	brokers    brokerList
-	deletion   deletionList
-	requests   requests
-	records    recordList
-	inspector  inspector
+	deletion   deletionList // the topics that are queued for deletion
+	requests   requests     // from the controller to the brokers
+	inspector  inspector    // the details of one topic, partition, replica or broker
 
+	// Where the operator is.
+	view      view      // the focused view: a pointer to one of the fields above
+	keys      []binding // commonKeys, merged with the keys of that view
+	zoomed    bool      // that view fills the screen
+	backStack backStack // where esc returns to
+	// Moving the cursor of a log shows the cluster as it was at that row. drivingLog is the log that has chosen the
+	// time in this way, or nil. The cursor of any other log follows the time on the screen.
+	drivingLog view
+
+	// What the operator is doing.
 	dialogs       dialogStack
-	handlingEnter bool // enter is being handled in a dialog, where it submits or chooses, but never means yes
-	prompt        *input
-	notices       noticeBoard
+	handlingEnter bool        // set while a dialog handles enter, which must never confirm a change
+	prompt        *input      // the filter being edited, or nil
+	steps         stepQueue   // keys that single-step the controller, and have had no result yet
+	stepSize      model.Grain // how far ← and → step
+	demo          *demoRun    // the guided demo in progress, or nil
+
+	// Output.
+	notices       noticeBoard // one-line messages to the operator
 	pauseReminder pauseReminder
-
-	terminal terminalControl
-
-	canvas  canvas
-	content string
-	dirty   bool
+	terminal      terminalControl
+	w, h          int // the size of the terminal, in cells
+	canvas        canvas
+	content       string // the canvas as last encoded for the terminal
+	dirty         bool   // content is out of date
 }
 
+// noFrame stands in until the first frame arrives, so that dashboard.frame is never nil.
 var noFrame = &model.Frame{}
 
 func (d *dashboard) hasFrame() bool { return d.frame != noFrame }
 
-// newDashboard opens on Home. wake is that of a finder.
-func newDashboard(onCommand func(model.Command), zone *time.Location, wake func()) *dashboard {
+// newDashboard returns a dashboard that shows the Home view. A nil zone means local time.
+//
+// Long lists are filtered and sorted in the background. onSearchDone is called from another goroutine when such a
+// search ends, and should cause a redraw. If it is nil, searches run synchronously.
+func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDone func()) *dashboard {
 	if zone == nil {
 		zone = time.Local
 	}
-	d := &dashboard{onCommand: onCommand, frame: noFrame, zone: zone, records: recordList{zone: zone}, episodes: episodeList{zone: zone}, canvas: canvas{theme: newTheme("", false)}, dirty: true}
-	d.home.init(concernRows, wake)
-	d.topics.init(topicRows, wake)
-	d.partitions.init(partitionRows, wake)
-	d.replicas.init(partitionRows, wake)
-	d.brokers.init(brokerRows, wake)
-	d.deletion.init(deletionRows, wake)
-	d.requests.init(requestRows, wake)
-	d.episodes.init(episodeRows, wake)
-	d.records.init(recordRows, wake)
-	d.episodes.follows, d.records.follows = true, true
-	d.graphs.Following, d.graphs.pace, d.deletion.following = &d.following, &d.pace, &d.following
+	d := &dashboard{
+		onCommand: onCommand,
+		frame:     noFrame,
+		zone:      zone,
+		records:   recordList{zone: zone},
+		episodes:  episodeList{zone: zone},
+		stepSize:  model.EffectGrain,
+		canvas:    canvas{theme: newTheme("", false)},
+		dirty:     true,
+	}
+	d.home.init(concernRows, onSearchDone)
+	d.topics.init(topicRows, onSearchDone)
+	d.partitions.init(partitionRows, onSearchDone)
+	d.replicas.init(partitionRows, onSearchDone)
+	d.brokers.init(brokerRows, onSearchDone)
+	d.deletion.init(deletionRows, onSearchDone)
+	d.requests.init(requestRows, onSearchDone)
+	d.episodes.init(episodeRows, onSearchDone)
+	d.records.init(recordRows, onSearchDone)
+	d.episodes.follows, d.records.follows = true, true // the logs scroll to new rows, like tail -f
+
+	// A view is drawn without access to the dashboard, so it gets pointers to the state that it shares.
+	d.graphs.Following = &d.following
+	d.graphs.pace = &d.pace
+	d.deletion.following = &d.following
 	d.inspector.pace = &d.pace
 	d.inspector.flags = &d.flags
 	d.graphs.stepSize = &d.stepSize
-	d.stepSize = model.EffectGrain
+
 	d.tabs = tabTable(d)
 	d.commonKeys = keyTable(d)
 	d.focus(&d.home)
 	return d
 }
 
-// sendCommand passes a command on, if there is one.
-func (d *dashboard) sendCommand(c model.Command) {
-	switch c := c.(type) {
-	case nil:
-		return
-	case model.DeleteTopic:
-		if !planned(d, c) {
-			d.following.AwaitDeletion(d.frame, c.Topic)
-			d.show(&d.graphs)
-		}
-	case model.Travel, model.LookAt, model.Continue:
-		d.drivingLog = nil
-	}
-	d.onCommand(c)
-}
-
 func (d *dashboard) resize(w, h int) { d.w, d.h, d.dirty = w, h, true }
 
-// setFrame shows a newer frame.
+// setFrame makes f the current frame, and updates everything that depends on frames.
 func (d *dashboard) setFrame(f *model.Frame) {
-	switched := d.hasFrame() && (d.frame.Original == nil) != (f.Original == nil)
-	begun := d.dialogs.top()
+	switched := d.hasFrame() && (d.frame.Original == nil) != (f.Original == nil) // between a copy and its original
+	openDialog := d.dialogs.top()
 	if switched || d.hasFrame() && d.frame.Resets != f.Resets {
 		d.resetForNewCluster()
 	}
-	d.followMoment(f)
+	d.syncLogCursors(f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
 	d.trends.note(f.Present())
 	d.following.Update(f)
 	d.notices.receive(f)
-	if switched && begun != nil {
-		d.notify(model.Warn, `"`+begun.title()+`" was closed, because the dashboard has switched between copy and original`)
+	if switched && openDialog != nil {
+		d.notify(model.Warn, `"`+openDialog.title()+`" was closed, because the dashboard has switched between copy and original`)
 	}
 	d.dialogs.reopenRefused(f.Notices)
 	d.runQueuedStep()
-	d.followDemo()
+	d.advanceDemo()
 	d.updateTopDialog()
 	d.notices.expire(f.Present().Now)
 }
 
-// resetForNewCluster keeps the view and the selection between a cluster and its copy, or over a reset.
-// It closes the dialogs: what was begun for one must not be done to the other.
+// resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a copy and its
+// original, or a reset of a simulated cluster. That includes the dialogs: a change that was begun for one cluster
+// must not be applied to another. The focused view and its selection stay.
 func (d *dashboard) resetForNewCluster() {
 	d.dialogs = dialogStack{}
 	d.backStack = backStack{}
-	d.episodes.moved = false
-	d.records.narrow(nil)
+	d.episodes.moved = false // its cursor returns to the newest row
+	d.records.narrow(nil)    // show all records
 	d.following.Restart()
-	if !d.demoPrepares() { // a demo begins with a reset
+	if !d.demoPrepares() { // a demo that is starting has asked for this reset, and must survive it
 		d.steps = stepQueue{}
 		d.demo = nil
 	}
 	d.trends = healthTrends{}
 	for _, p := range d.pages() {
 		if v, ok := p.view.(searchable); ok {
-			v.forget()
+			v.forget() // drop cached search results
 		}
 	}
-	d.look(d.inspector.subject, d.inspector.why)
+	d.look(d.inspector.subject, d.inspector.why) // request the inspector's content from the new cluster
 }
 
-// press handles a key: a dialog gets it first, then the filter prompt, then the view.
-func (d *dashboard) press(k tea.KeyPressMsg) {
-	d.dirty = true
-	d.notices.dismiss()
-	d.dialogs.forgetSubmitted()
-	d.keepPaused()
-	d.pauseReminder.keyPressed(liveFrame(d.frame))
-	switch s := k.String(); {
-	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()):
-		d.interrupt()
-	case d.tooSmall() && !d.isAskingToQuit(): // nobody would see what a key does
-		if s == "q" {
-			d.quit()
-		}
-	case d.dialogs.len() > 0:
-		d.pressDialog(k)
-	case d.prompt != nil:
-		d.pressPrompt(k)
-	default:
-		d.pressView(k)
-	}
-}
-
-// keepPaused tells a controller whose pause is running out that the operator is still there.
-func (d *dashboard) keepPaused() {
-	if liveFrame(d.frame).ContinuesAt > 0 {
-		d.onCommand(model.KeepPaused{})
-	}
-}
-
-// liveFrame is the present of the cluster itself, whether the screen shows that, the past or a copy.
+// liveFrame returns the present state of the original cluster, even if f shows the past or a copy.
 func liveFrame(f *model.Frame) *model.Frame { return cmp.Or(f.Original, f.Present()) }
-
-// interrupt quits at once, unless the cluster would lose its controller.
-func (d *dashboard) interrupt() {
-	if d.inControlMode() {
-		d.dialogs = dialogStack{}
-		d.quit()
-	} else {
-		d.terminal.request(tea.Quit)
-	}
-}
-
-func (d *dashboard) pressDialog(k tea.KeyPressMsg) {
-	d.handlingEnter = k.String() == "enter"
-	d.applyOutcome(d.dialogs.top().press(d, k))
-	d.handlingEnter = false
-}
-
-func (d *dashboard) pressView(k tea.KeyPressMsg) {
-	b := d.bindingOf(k)
-	if b == nil {
-		d.notify(model.Info, shownKey(k.String())+" does nothing here; ? lists all keys")
-		return
-	}
-	if !b.steps {
-		d.steps = stepQueue{}
-	}
-	if v, ok := d.view.(searchable); ok && d.hasFrame() && b.group != viewGroup && k.String() != "esc" {
-		v.await(d.frame)
-	}
-	b.try(d)
-}
-
-// paste puts text into the field that has the keyboard. It never counts as keys.
-func (d *dashboard) paste(text string) {
-	d.dirty = true
-	switch g, takes := d.dialogs.top().(pasted); {
-	case d.tooSmall():
-	case takes:
-		g.paste(text)
-	case d.prompt != nil:
-		d.prompt.insert(text)
-		d.setFilter(d.prompt.value())
-	default:
-		d.notify(model.Info, "the pasted text was ignored; press / or : first")
-	}
-}
-
-// updateTopDialog lets the dialog that has the keyboard catch up with the frame.
-func (d *dashboard) updateTopDialog() {
-	if g, ok := d.dialogs.top().(follower); ok {
-		g.follow(d)
-	}
-}
-
-// inControlMode tells that kstate runs in control mode, even if the screen shows a copy.
-func (d *dashboard) inControlMode() bool {
-	return cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
-}
-
-// isAskingToQuit tells that kstate asks whether to quit.
-func (d *dashboard) isAskingToQuit() bool {
-	q, ok := d.dialogs.top().(*question)
-	return ok && q.do.quit
-}
-
-// applyOutcome does what a dialog asks for.
-func (d *dashboard) applyOutcome(o outcome) {
-	if d.handlingEnter && d.needsYes(o) {
-		o = outcome{open: newChangeQuestion(o)}
-	}
-	if o.command != nil {
-		d.dialogs.popSubmitted(o.close, d.frame.Present().Now, d.notices.lastSeq())
-	} else {
-		d.dialogs.pop(o.close)
-	}
-	if planned(d, o.command) {
-		o.open = newConsent(d, o.command)
-	} else if g := guard(d.frame, o.command); g != nil && !o.confirmed {
-		o.open, o.command = g, nil
-	} else if _, moves := o.command.(model.MoveLeaders); moves && o.open == nil {
-		o.open = newBatches(d, nil, nil)
-	}
-	d.sendCommand(o.command)
-	if o.open != nil {
-		d.dialogs.push(o.open)
-	}
-	if o.then != nil {
-		o.then(d)
-	}
-	if o.quit {
-		d.terminal.request(tea.Quit)
-	}
-	d.updateTopDialog()
-}
-
-// quit asks first if something would be lost: a controller, or the copy of a moment that does not come again.
-func (d *dashboard) quit() {
-	if d.inControlMode() || d.frame.Original != nil || d.frame.ForkOf != nil {
-		d.dialogs.push(newQuit(d))
-		return
-	}
-	d.terminal.request(tea.Quit)
-}
-
-func (d *dashboard) togglePause() {
-	if d.frame.Run == model.Paused {
-		d.sendCommand(model.Continue{})
-	} else {
-		d.sendCommand(model.Pause{})
-	}
-}
-
-// isFiltered tells whether a filter hides rows of the current view.
-func isFiltered(d *dashboard) bool {
-	text, _ := d.filter()
-	return text != ""
-}
-
-// filter is that of the current view.
-func (d *dashboard) filter() (text string, invalid error) {
-	if v, ok := d.view.(searchable); ok {
-		return v.filter()
-	}
-	return "", nil
-}
-
-func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text) }
-
-func (d *dashboard) nextBad() {
-	if !d.view.(searchable).nextBad(d.frame) {
-		d.notify(model.Info, "no row in this list has a problem")
-	} else {
-		d.lookAtCursor(d.view)
-	}
-}
-
-func (d *dashboard) openPrompt() {
-	text, _ := d.filter()
-	in := newInput(text)
-	d.prompt = &in
-}
-
-// pressPrompt handles a key while a filter is typed. The rows follow each key.
-func (d *dashboard) pressPrompt(k tea.KeyPressMsg) {
-	switch k.String() {
-	case "enter", "up", "down", "tab":
-		if _, invalid := d.filter(); invalid == nil {
-			d.prompt = nil
-		}
-	case "esc", "ctrl+c":
-		d.setFilter("")
-		d.prompt = nil
-	default:
-		d.prompt.press(k)
-		d.setFilter(d.prompt.value())
-	}
-}

@@ -77,8 +77,8 @@ func (d *dashboard) awaitDemo(x demo) {
 	}
 }
 
-// followDemo takes a demo on. It ends when the operator turns away.
-func (d *dashboard) followDemo() {
+// advanceDemo takes a demo on. It ends when the operator turns away.
+func (d *dashboard) advanceDemo() {
 	switch f, run := d.frame, d.demo; {
 	case run == nil || f.Past != nil:
 	case !run.begun:

@@ -7,8 +7,11 @@
 // docs/keys.md are made from the table of keys (keys_common.go) and from the keys of each view. Whatever
 // a key, a click or a menu does is an action (action.go).
 //
+// State with rules of its own belongs to a small type, and is used only through that type's methods: dialogStack,
+// backStack, stepQueue, noticeBoard, pauseReminder and terminalControl. To reset one, assign its zero value.
+//
 // Each list is a finder (finder.go), which filters and sorts it. layout*.go put the views on the
-// screen, and navigate.go remembers the way back.
+// screen, and navigate.go moves between them.
 //
 // What has to be worked out from frames before it can be drawn is in ui/internal, which knows nothing
 // of the dashboard: story reads the history for the graphs, the deletion queue and the Step view, graph

@@ -138,7 +138,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("back", "esc"), does: "go back one step: cancel a copy that is being made, clear the filter, end the zoom, or return to the last view", footer: viewing,
 			early: true, label: backLabel, disabled: cannotGoBack, run: (*dashboard).back},
 		{Binding: bind("commands", ":"), does: "search all commands, topics and brokers", footer: always, run: open(newPalette)},
-		{Binding: bind("next bad", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).nextBad},
+		{Binding: bind("next bad", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).goToNextProblem},
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
 		{Binding: bind("go to name", "o"), does: "go to a name in this view", run: open(newNames)},
 		{Binding: bind("records", "v"), does: "show every record, and the event queue", early: true, near: &d.episodes, run: show(&d.records)},

@@ -60,7 +60,7 @@ func (d *dashboard) spotAt(x, y int) spot {
 }
 
 func (d *dashboard) click(x, y int) {
-	d.keepPaused()
+	d.extendPause()
 	if d.tooSmall() || !d.hasFrame() || d.prompt != nil {
 		return
 	}
@@ -86,7 +86,7 @@ const wheelRows = 3
 
 // wheel scrolls the dialog, or else the view under the pointer.
 func (d *dashboard) wheel(x, y int, up bool) {
-	d.keepPaused()
+	d.extendPause()
 	m, k := moveDown, tea.KeyDown
 	if up {
 		m, k = moveUp, tea.KeyUp

@@ -42,8 +42,8 @@ func (d *dashboard) lookAtCursor(v view) {
 	d.drivingLog = v
 }
 
-// followMoment moves the cursors of the logs to the moment of a new frame.
-func (d *dashboard) followMoment(f *model.Frame) {
+// syncLogCursors moves the cursors of the logs to the moment of a new frame.
+func (d *dashboard) syncLogCursors(f *model.Frame) {
 	record := func(f *model.Frame) int {
 		if f.Past == nil {
 			return model.Now

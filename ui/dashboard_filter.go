@@ -1,0 +1,61 @@
+package ui
+
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/model"
+)
+
+// This file handles searching in the current view (the page on the screen). A view that is a list implements
+// searchable, and keeps its own filter. The prompt is the text field in the last row where that filter is edited.
+
+// isFiltered reports whether the current view has a filter.
+func isFiltered(d *dashboard) bool {
+	text, _ := d.filter()
+	return text != ""
+}
+
+// filter returns the text of the current view's filter, and the error if it does not parse. The text is empty if the
+// view is not a list.
+func (d *dashboard) filter() (text string, invalid error) {
+	if v, ok := d.view.(searchable); ok {
+		return v.filter()
+	}
+	return "", nil
+}
+
+// setFilter replaces the filter of the current view, which must be a list.
+func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text) }
+
+// goToNextProblem moves the cursor to the next row that has a problem. The current view must be a list.
+func (d *dashboard) goToNextProblem() {
+	if !d.view.(searchable).nextBad(d.frame) {
+		d.notify(model.Info, "no row in this list has a problem")
+	} else {
+		d.lookAtCursor(d.view) // in a log, show the cluster as it was at that row
+	}
+}
+
+// openPrompt starts editing the current filter.
+func (d *dashboard) openPrompt() {
+	text, _ := d.filter()
+	in := newInput(text)
+	d.prompt = &in
+}
+
+// pressPrompt handles a key while the prompt is open. Each edit filters the rows at once. An invalid filter cannot
+// be kept: it must be corrected or cleared.
+func (d *dashboard) pressPrompt(k tea.KeyPressMsg) {
+	switch k.String() {
+	case "enter", "up", "down", "tab":
+		if _, invalid := d.filter(); invalid == nil {
+			d.prompt = nil
+		}
+	case "esc", "ctrl+c":
+		d.setFilter("")
+		d.prompt = nil
+	default:
+		d.prompt.press(k)
+		d.setFilter(d.prompt.value())
+	}
+}
