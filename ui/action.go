@@ -6,35 +6,40 @@ import (
 	"kstate/model"
 )
 
-// action is what a key, a click or an item of a menu does.
+// action is what a key, a click or a menu item does. The functions in this file build the common ones.
 type action func(*dashboard)
 
-// sends passes a command on.
+// sends returns an action that sends a command, without asking for confirmation.
 func sends(c model.Command) action {
 	return func(d *dashboard) { d.sendCommand(c) }
 }
 
-// asksTerminal asks something of Bubble Tea.
+// asksTerminal returns an action that passes a request, such as to clear the screen, to the UI framework.
 func asksTerminal(c tea.Cmd) action {
 	return func(d *dashboard) { d.terminal.request(c) }
 }
 
-func open(of func(*dashboard) dialog) action {
-	return func(d *dashboard) { d.applyOutcome(outcome{open: of(d)}) }
+// open returns an action that opens the dialog made by newDialog.
+func open(newDialog func(*dashboard) dialog) action {
+	return func(d *dashboard) { d.applyOutcome(outcome{open: newDialog(d)}) }
 }
 
+// show returns an action that opens a view, which is a page of the screen.
 func show(v view) action {
 	return func(d *dashboard) { d.show(v) }
 }
 
+// reveal returns an action that selects a topic, partition, replica or broker in its list.
 func reveal(s model.Subject) action {
 	return func(d *dashboard) { d.reveal(s) }
 }
 
+// showNext returns an action that goes that many tabs to the right, or to the left if by is negative.
 func showNext(by int) action {
 	return func(d *dashboard) { d.showNext(by) }
 }
 
+// move returns an action that moves the cursor. In a log, the screen then shows the cluster as it was at that row.
 func move(m movement) action {
 	return func(d *dashboard) {
 		d.view.move(d.frame, m)
@@ -42,7 +47,8 @@ func move(m movement) action {
 	}
 }
 
-// sideways scrolls, or says why nothing has moved. How far a view goes is known only once it is drawn.
+// sideways returns an action that scrolls left or right, or says that there is nothing more. The width of a view is
+// known only once it is drawn, so the action compares the screen before and after.
 func sideways(m movement) action {
 	return func(d *dashboard) {
 		d.render()

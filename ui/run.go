@@ -21,13 +21,13 @@ var ErrHangup = errors.New("the terminal hung up")
 
 // Options are what Run needs. Frames and Do are required, see doc.go.
 type Options struct {
-	Frames <-chan model.Frame
-	Do     func(model.Command)
+	Frames <-chan model.Frame  // immutable snapshots of the cluster; the newest is drawn
+	Do     func(model.Command) // receives the operator's commands; must not block
 
 	NoColor    bool           // also set by NO_COLOR in the environment
 	Palette    string         // one of Palettes; empty for the first
 	Background string         // dark or light; if empty, the terminal is asked
-	ASCII      bool           // draw with nothing else
+	ASCII      bool           // draw with ASCII characters only
 	NoMouse    bool           // leave the mouse to the terminal
 	Zone       *time.Location // for the times on the screen; nil: local time
 
@@ -52,14 +52,14 @@ func Run(ctx context.Context, o Options) (err error) {
 
 	out := o.Out
 	captured := make(chan string, term.CapturedLines)
-	var alone <-chan struct{}
+	var parentGone <-chan struct{}
 	if out == nil {
 		guard, err := term.GuardOutput(captured)
 		if err != nil {
 			return fmt.Errorf("keep other output off the screen: %w", err)
 		}
 		defer guard.Release()
-		out, alone = guard.Terminal(), guard.Done()
+		out, parentGone = guard.Terminal(), guard.Done()
 	}
 	hangup := make(chan os.Signal, 1)
 	term.NotifyHangup(hangup)
@@ -68,7 +68,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		select {
 		case <-hangup:
 			cancel(ErrHangup)
-		case <-alone:
+		case <-parentGone:
 			term.IgnoreBackground()
 			cancel(errors.New("the parent process was killed"))
 		case <-ctx.Done():
@@ -101,12 +101,12 @@ func Run(ctx context.Context, o Options) (err error) {
 // the caller must do the work itself.
 func RunInChild() (code int, ended bool, err error) { return term.RunInChild() }
 
-// framesASecond is how often Bubble Tea looks for something to draw. It wakes for that also while nothing moves,
+// redrawsPerSecond is how often Bubble Tea looks for something to draw. It wakes for that also while nothing moves,
 // which is most of what an idle screen costs.
-const framesASecond = 15
+const redrawsPerSecond = 15
 
 func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOption {
-	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(framesASecond)}
+	options := []tea.ProgramOption{tea.WithContext(ctx), tea.WithOutput(out), tea.WithFPS(redrawsPerSecond)}
 	if o.In != nil {
 		options = append(options, tea.WithInput(o.In))
 	}
@@ -119,24 +119,24 @@ func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOp
 	return options
 }
 
-// program is the dashboard as a model of Bubble Tea.
+// program adapts the dashboard to Bubble Tea, the UI framework: it implements tea.Model.
 type program struct {
 	*dashboard
-	done     <-chan struct{} // closed at the end
-	frames   <-chan model.Frame
-	captured <-chan string
-	found    chan struct{} // a search has ended
-	options  Options
+	done       <-chan struct{} // closed when Run ends
+	frames     <-chan model.Frame
+	captured   <-chan string // lines that other code has written to standard output or error
+	searchDone chan struct{} // signals that a list has been filtered or sorted in the background
+	options    Options
 
-	drawn   time.Time // when the screen was last drawn
-	waiting bool      // it is drawn at the next redrawMsg
+	lastDrawn       time.Time
+	redrawScheduled bool // drawing is put off until the next redrawMsg
 }
 
 func newProgram(ctx context.Context, o Options, captured <-chan string) *program {
-	p := &program{done: ctx.Done(), frames: o.Frames, captured: captured, found: make(chan struct{}, 1), options: o}
+	p := &program{done: ctx.Done(), frames: o.Frames, captured: captured, searchDone: make(chan struct{}, 1), options: o}
 	p.dashboard = newDashboard(o.Do, o.Zone, func() {
 		select {
-		case p.found <- struct{}{}:
+		case p.searchDone <- struct{}{}:
 		default:
 		}
 	})
@@ -149,25 +149,26 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 
 // Our own messages to Bubble Tea.
 type (
-	frameMsg     model.Frame
-	framesEndMsg struct{}
-	strayLineMsg string
-	foundMsg     struct{}
-	redrawMsg    struct{}
+	frameMsg        model.Frame
+	framesEndMsg    struct{}
+	capturedLineMsg string
+	searchDoneMsg   struct{}
+	redrawMsg       struct{}
 )
 
-// keyPause is the shortest time between two drawings because of keys. A terminal may send
+// minRedrawInterval is the shortest time between two drawings because of keys. A terminal may send
 // thousands of keys at once, for example a pasted text, and Ctrl-C comes behind them.
-const keyPause = time.Second / framesASecond
+const minRedrawInterval = time.Second / redrawsPerSecond
 
 // Init waits for the first frame and for other output.
 func (p *program) Init() tea.Cmd {
 	if p.options.Background != "" || p.options.NoColor || p.options.ASCII {
-		return tea.Batch(p.nextFrame, p.nextStray)
+		return tea.Batch(p.nextFrame, p.nextCapturedLine)
 	}
-	return tea.Batch(p.nextFrame, p.nextStray, tea.RequestBackgroundColor)
+	return tea.Batch(p.nextFrame, p.nextCapturedLine, tea.RequestBackgroundColor)
 }
 
+// nextFrame is a tea.Cmd that waits for the next frame, or for a background search to end.
 func (p *program) nextFrame() tea.Msg {
 	select {
 	case f, ok := <-p.frames:
@@ -175,17 +176,18 @@ func (p *program) nextFrame() tea.Msg {
 			return frameMsg(f)
 		}
 		return framesEndMsg{}
-	case <-p.found:
-		return foundMsg{}
+	case <-p.searchDone:
+		return searchDoneMsg{}
 	case <-p.done:
 		return nil
 	}
 }
 
-func (p *program) nextStray() tea.Msg {
+// nextCapturedLine is a tea.Cmd that waits for the next line of captured output.
+func (p *program) nextCapturedLine() tea.Msg {
 	select {
 	case s := <-p.captured:
-		return strayLineMsg(s)
+		return capturedLineMsg(s)
 	case <-p.done:
 		return nil
 	}
@@ -198,8 +200,8 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 		f := model.Frame(m)
 		p.setFrame(&f)
 		return p, p.nextFrame
-	case foundMsg:
-		p.setFrame(new(*p.frame)) // lists take their results with a new frame
+	case searchDoneMsg:
+		p.setFrame(new(*p.frame)) // a list picks up its search result only when the frame pointer changes
 		return p, p.nextFrame
 	case tea.BackgroundColorMsg:
 		p.canvas.theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
@@ -210,40 +212,40 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.MouseWheelMsg:
 		if m.Button == tea.MouseWheelUp || m.Button == tea.MouseWheelDown {
 			p.wheel(m.X, m.Y, m.Button == tea.MouseWheelUp)
-			p.postpone()
+			p.throttleRedraw()
 		}
 	case framesEndMsg:
 		return p, tea.Quit
-	case strayLineMsg:
+	case capturedLineMsg:
 		p.notify(model.Warn, "output: "+string(m))
-		return p, p.nextStray
+		return p, p.nextCapturedLine
 	case tea.WindowSizeMsg:
 		p.resize(m.Width, m.Height)
 	case tea.KeyPressMsg:
 		p.press(m)
-		p.postpone()
+		p.throttleRedraw()
 	case redrawMsg:
-		p.waiting = false
+		p.redrawScheduled = false
 	case tea.PasteMsg:
 		p.paste(m.Content)
 	}
 	return p, p.terminal.takeRequests()
 }
 
-// postpone lets the next drawing wait if the last one was just before.
-func (p *program) postpone() {
-	if p.waiting || time.Since(p.drawn) >= keyPause {
+// throttleRedraw schedules the next redraw for later if the last one was less than minRedrawInterval ago.
+func (p *program) throttleRedraw() {
+	if p.redrawScheduled || time.Since(p.lastDrawn) >= minRedrawInterval {
 		return
 	}
-	p.waiting = true
-	p.terminal.request(tea.Tick(keyPause, func(time.Time) tea.Msg { return redrawMsg{} }))
+	p.redrawScheduled = true
+	p.terminal.request(tea.Tick(minRedrawInterval, func(time.Time) tea.Msg { return redrawMsg{} }))
 }
 
 // View draws the screen if anything has changed.
 func (p *program) View() tea.View {
-	if p.dirty && !p.waiting {
+	if p.dirty && !p.redrawScheduled {
 		p.draw()
-		p.drawn = time.Now()
+		p.lastDrawn = time.Now()
 	}
 	v := tea.NewView(p.content)
 	v.AltScreen = true

@@ -173,7 +173,7 @@ func TestKeysDoNotWaitForTheScreen(t *testing.T) {
 	p.resize(80, 24)
 	p.setFrame(labFrame())
 	before := p.View().Content
-	p.drawn = time.Now().Add(time.Hour) // just now, however slow this test is
+	p.lastDrawn = time.Now().Add(time.Hour) // just now, however slow this test is
 	for _, r := range "2/orders" {
 		p.Update(tea.KeyPressMsg{Code: r, Text: string(r)})
 		if p.View().Content != before {
