@@ -1,0 +1,83 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// frameIn returns the sample cluster in a mode, after some changes.
+func frameIn(mode model.Mode, changes ...func(*model.Frame)) *model.Frame {
+	f := labFrame()
+	f.Mode = mode
+	f.ReadOnly = mode == model.ObserveMode
+	for _, change := range changes {
+		change(f)
+	}
+	return f
+}
+
+func onStandby(f *model.Frame) { f.Controller.Self = false }
+
+func inHistory(f *model.Frame) {
+	f.History = deletionFrame().History
+	f.Past = &model.Past{Record: 1, Present: new(*f)}
+	f.Run = model.Paused
+}
+
+func asCopy(f *model.Frame) {
+	f.Original = new(*f)
+	f.Mode = model.LabMode
+	f.ReadOnly = false
+}
+
+func TestKeysThatChangeAClusterAreRefused(t *testing.T) {
+	for _, c := range []struct {
+		frame        *model.Frame
+		keys, reason string
+	}{
+		{frameIn(model.ObserveMode), "C A D R", "read-only"},
+		{frameIn(model.ObserveMode), "M", "only in admin and control mode"},
+		{frameIn(model.AdminMode), "F", "only in lab and control mode"},
+		{frameIn(model.AdminMode), "space", "only lab and control mode"},
+		{frameIn(model.AdminMode, inHistory), "C A D R V M", "viewing the history"},
+		{frameIn(model.LabMode, inHistory), "K S r X F", "viewing the history"},
+		{frameIn(model.ControlMode), "M", "kstate is the controller"},
+		{frameIn(model.ControlMode, onStandby), "C A D R V space", standbyText(frameIn(model.ControlMode, onStandby))},
+		{frameIn(model.ControlMode, asCopy), "ctrl+z", "without a working controller"},
+	} {
+		for key := range strings.FieldsSeq(c.keys) {
+			s := newScreen(c.frame, 80, 24)
+			if s.press(keyPress(key)) != nil || len(s.commands) > 0 || s.dialogs.len() > 0 {
+				t.Errorf("%s works, want %q", key, c.reason)
+			}
+			holds(t, key, s.notices.current().text, c.reason)
+		}
+	}
+}
+
+func TestRemediesThatAModeCannotApply(t *testing.T) {
+	move, start := model.MoveController{}, model.StartBroker{Broker: 1}
+	for name, c := range map[string]struct {
+		frame    *model.Frame
+		commands []model.Command
+	}{
+		"in the past":         {frameIn(model.LabMode, inHistory), []model.Command{start}},
+		"without a plan":      {frameIn(model.AdminMode), []model.Command{start}},
+		"with several plans":  {frameIn(model.AdminMode), []model.Command{electPreferred, move}},
+		"that deposes kstate": {frameIn(model.ControlMode), []model.Command{move}},
+	} {
+		if cannotAct(newScreen(c.frame, 80, 24).dashboard, c.commands) == "" {
+			t.Errorf("a remedy %s can be applied", name)
+		}
+	}
+}
+
+func TestControlModeOffersOnlyFaults(t *testing.T) {
+	menu := newScreen(frameIn(model.ControlMode), 80, 24).typed("F").dialogs.top().(*tabbed)
+	if !slices.Equal(menu.names, []string{"Faults"}) {
+		t.Errorf("pages %v", menu.names)
+	}
+}
