@@ -55,3 +55,11 @@ func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 		t.Errorf("commands %v", s.commands)
 	}
 }
+
+// A y that comes too early starts the time in which its repeats do not count either.
+func TestAnEarlyYIsRemembered(t *testing.T) {
+	var s sight
+	if s.agrees() || s.early.IsZero() {
+		t.Errorf("after a y before anything was drawn: %+v", s)
+	}
+}

@@ -207,3 +207,49 @@ func TestALongNameIsShownWhole(t *testing.T) {
 		}
 	}
 }
+
+// A consent is for one plan, which the operator has seen, and is sent once.
+func TestWhatDoesNotConfirmAPlan(t *testing.T) {
+	replan := func(s *screen) *screen {
+		plan := *s.frame.Plan
+		plan.Number++
+		s.setFrame(with(s.frame, &plan, nil))
+		return s
+	}
+	for _, c := range []struct {
+		name     string
+		risk     model.Risk
+		input    func(*screen)
+		consents int
+	}{
+		{"a second y", model.NoDataLoss, func(s *screen) { s.typed("y", "y") }, 1},
+		{"y before a newer plan is drawn", model.NoDataLoss, func(s *screen) { replan(s).press(keyPress("y")) }, 0},
+		{"a name in place of y", model.NoDataLoss, func(s *screen) { s.typed("'orders", "enter") }, 0},
+		{"a name typed for an older plan", model.MayLoseData, func(s *screen) { replan(s.typed("'orders")).typed("enter") }, 0},
+		{"a name pasted into a tiny terminal", model.MayLoseData, func(s *screen) {
+			s.resize(minWidth-1, 24)
+			s.paste("orders")
+			s.resize(80, 24)
+			s.typed("enter")
+		}, 0},
+	} {
+		plan := samplePlan(2)
+		plan.Risk = c.risk
+		s := newScreen(adminFrame(), 80, 24).typed("M")
+		s.setFrame(with(s.frame, plan, nil))
+		s.draw()
+		c.input(s)
+		if got := s.commands[1:]; len(got) != c.consents {
+			t.Errorf("%s sends %#v", c.name, got)
+		}
+	}
+}
+
+func TestALaterPlanIsNotShownAsConfirmed(t *testing.T) {
+	s := newScreen(adminFrame(), 80, 24).typed("M")
+	s.setFrame(with(s.frame, samplePlan(2), nil))
+	later := samplePlan(3)
+	later.What = "delete topic clicks"
+	s.typed("'orders", "enter").setFrame(with(s.frame, later, nil))
+	holds(t, "the confirmed plan", s.text(), "Confirmed", "delete topic orders")
+}
