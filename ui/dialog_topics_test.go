@@ -22,3 +22,21 @@ func TestANewTopicGetsTheControllersDefaults(t *testing.T) {
 		t.Errorf("%s partitions with %s replicas", partitions, factor)
 	}
 }
+
+func TestCreateTopicSaysWhyANameIsTaken(t *testing.T) {
+	for _, mode := range []model.Mode{model.LabMode, model.AdminMode, model.ControlMode} {
+		for topic, reason := range map[string]string{
+			"orders":  "topic orders is being deleted: wait until it is gone",
+			"unclean": "topic unclean is being deleted", // its deletion is blocked, and has not begun
+			"clicks":  "topic clicks already exists",
+		} {
+			f := deletionFrame()
+			f.Mode = mode
+			s := newScreen(f, 80, 24).typed("C", "'"+topic, "enter")
+			holds(t, string(mode), s.text(), "Create a topic", reason)
+			if len(s.commands) > 0 {
+				t.Errorf("%s mode, topic %s: commands %#v", mode, topic, s.commands)
+			}
+		}
+	}
+}
