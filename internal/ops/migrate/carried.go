@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -161,10 +162,14 @@ func (t valueType) expects(value string) string {
 	return ""
 }
 
-// principals splits a list of users, and sorts it.
+// commaBetweenUsers does not match the commas within a certificate's name, as in User:CN=a,OU=b.
+var commaBetweenUsers = regexp.MustCompile(`,\s*User:`)
+
+// principals splits a list of users, and sorts it. It leaves out users that are joined by commas: Kafka takes them
+// for one name, which nobody has. Kafka: StandardAuthorizer.getConfiguredSuperUsers.
 func principals(text string) (out []string) {
 	for name := range strings.SplitSeq(text, ";") {
-		if name = strings.TrimSpace(name); name != "" {
+		if name = strings.TrimSpace(name); name != "" && !commaBetweenUsers.MatchString(name) {
 			out = append(out, name)
 		}
 	}

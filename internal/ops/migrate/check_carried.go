@@ -30,6 +30,9 @@ func (c *checker) carriedOver(list []Process) {
 				c.compare(s, p, today)
 			}
 		}
+		if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
+			c.add("super-users-commas", p.Name).Setting = superUsersSetting
+		}
 	}
 	switch {
 	case len(today) == 0 && len(list) > 0:
@@ -195,9 +198,6 @@ func (c *checker) differs(s *carried, p *Process, value, today string) {
 
 // superUsers compares two sets. The line to add keeps those of the file: the controllers may need their own.
 func (c *checker) superUsers(p *Process, has, today []string) {
-	without := func(all, some []string) []string {
-		return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(some, name) })
-	}
 	missing, more := without(today, has), without(has, today)
 	both := strings.Join(slices.Concat(has, missing), ";")
 	switch {
@@ -213,6 +213,10 @@ func (c *checker) superUsers(p *Process, has, today []string) {
 	if len(more) > 0 {
 		c.add("more-super-users", p.Name).because(strings.Join(more, ", ")).Setting = superUsersSetting
 	}
+}
+
+func without(all, some []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(some, name) })
 }
 
 // controllersNeed lists the lines that a controller's file needs, if no such file was given.

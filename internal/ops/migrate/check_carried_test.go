@@ -13,6 +13,7 @@ import (
 // The files of a cluster with ACLs, which agree.
 var (
 	common = with(map[string]string{}, "controller.quorum.voters=3000@a:1,3001@b:1,3002@c:1", "controller.listener.names=CONTROLLER",
+		protocolMapSetting+"=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"super.users=User:kafka;User:ops", "authorizer.class.name="+standardAuthorizer)
 	hybridFile     = with(common, "broker.id=1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true", "authorizer.class.name="+zooKeeperAuthorizers[0])
 	controllerFile = with(common, "process.roles=controller", "node.id=3000", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true")
@@ -46,6 +47,7 @@ func reportText(t *testing.T, r *Report) string {
 }
 
 func TestFilesAreCompared(t *testing.T) {
+	commas := []string{"super.users=User:kafka, User:ops"}
 	for name, c := range map[string]struct {
 		broker, controller, kraft []string
 		outcome                   Outcome
@@ -66,6 +68,9 @@ func TestFilesAreCompared(t *testing.T) {
 		"nobody has super users":        {[]string{"super.users="}, []string{"super.users="}, []string{"super.users="}, Waits, "C lacks the super.users|not:|K lacks"},
 		"a broker without super users":  {nil, nil, []string{"super.users="}, Breaks, "error    K lacks the super.users"},
 		"other super users":             {nil, []string{"super.users=User:kafka;User:c"}, nil, GoesThrough, "lacks User:ops|Set super.users=User:c;User:kafka;User:ops|note|User:c"},
+		"commas in every file":          {commas, commas, commas, Waits, "error    C lacks the super.users|commas between|semicolons|not:|Set super.users="},
+		"commas between other users":    {nil, []string{"super.users=User:kafka;User:ops;User:a,User:b"}, nil, GoesThrough, "warning  C has commas|not:|error"},
+		"commas in a certificate":       {nil, []string{"super.users=User:kafka;User:ops;User:CN=a,OU=b"}, nil, GoesThrough, "User:CN=a,OU=b|not:|commas"},
 		"open by default":               {nil, []string{"allow.everyone.if.no.acl.found=True"}, nil, LosesACLs, "error    C has allow.everyone"},
 		"closed by default":             {[]string{"allow.everyone.if.no.acl.found=true"}, nil, nil, GoesThrough, "C differs|K differs|Set allow.everyone.if.no.acl.found=true"},
 		"an interval that nobody needs": {[]string{rebalanceSetting + "=false", "leader.imbalance.check.interval.seconds=5"}, []string{rebalanceSetting + "=false"}, nil, GoesThrough, "goes through|not:|warning"},

@@ -142,6 +142,7 @@ func (c *checker) processes(list []Process) {
 	for i := range list {
 		p := &list[i]
 		c.chroot(p)
+		c.protocolMap(p)
 		c.earlyBrokerRole(p)
 		if p.isController() {
 			c.kraftController(p)

@@ -24,6 +24,7 @@ func with(settings map[string]string, changes ...string) map[string]string {
 
 func TestSettings(t *testing.T) {
 	broker := map[string]string{"broker.id": "1", "zookeeper.connect": "zk:2181", "log.dirs": "/a", "inter.broker.protocol.version": "3.9",
+		protocolMapSetting:                    "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"zookeeper.metadata.migration.enable": "true", "controller.quorum.voters": "3000@c:9093", "controller.listener.names": "CONTROLLER", "password.encoder.secret": "s"}
 	controller := map[string]string{"process.roles": "controller", "node.id": "3000", "zookeeper.connect": "zk:2181", "zookeeper.metadata.migration.enable": "true",
 		"controller.quorum.voters": "3000@c:9093", "controller.listener.names": "CONTROLLER", "password.encoder.secret": "s"}

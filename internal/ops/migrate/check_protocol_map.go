@@ -1,0 +1,65 @@
+package migrate
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/internal/config"
+)
+
+const protocolMapSetting = "listener.security.protocol.map"
+
+// securityProtocols are also the listeners in Kafka's default map.
+var (
+	securedProtocols  = []string{"SSL", "SASL_PLAINTEXT", "SASL_SSL"}
+	securityProtocols = append([]string{"PLAINTEXT"}, securedProtocols...)
+)
+
+// protocolMap finds listeners without a security protocol, with which a node does not start.
+// Kafka: KafkaConfig.validateValues, KafkaRaftManager.buildNetworkClient.
+func (c *checker) protocolMap(p *Process) {
+	if !p.Secrets { // a running broker has started, and reports the default map as if it were set
+		return
+	}
+	controllers := p.listenerNames("controller.listener.names")
+	if p.isZooKeeperBroker() && len(controllers) > 0 { // it uses only the first, and falls back on its name
+		controllers = without(controllers[:1], securityProtocols)
+	}
+	needed := slices.Concat(controllers, p.listenerNames(config.ListenerName), p.listenerNames("listeners"))
+	slices.Sort(needed)
+	mapped := p.mappedListeners()
+	missing := without(slices.Compact(needed), mapped)
+	switch {
+	case len(missing) == 0:
+	case slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString):
+		c.notChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
+	default:
+		f := c.add("migration-settings-wrong", p.Name).because(protocolMapSetting + " has no entry for " + strings.Join(missing, ", "))
+		f.Setting = protocolMapSetting
+		f.Then = "It doesn't start."
+		f.First = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
+	}
+}
+
+// mappedListeners lists the listeners that have a security protocol. Without a map, only a KRaft node with no
+// secured listener takes the controllers' listeners for plaintext. Kafka: KafkaConfig.effectiveListenerSecurityProtocolMap.
+func (p *Process) mappedListeners() []string {
+	if _, set := p.Settings[protocolMapSetting]; set {
+		return p.listenerNames(protocolMapSetting)
+	}
+	controllers := p.listenerNames("controller.listener.names")
+	isSecured := func(name string) bool { return slices.Contains(securedProtocols, name) }
+	if p.isZooKeeperBroker() || slices.ContainsFunc(slices.Concat(controllers, p.listenerNames("listeners")), isSecured) {
+		return securityProtocols
+	}
+	return slices.Concat(securityProtocols, controllers)
+}
+
+// listenerNames reads a list whose entries are NAME, NAME:PROTOCOL or NAME://ADDRESS.
+func (p *Process) listenerNames(setting string) (names []string) {
+	for _, entry := range listed(p.Settings[setting]) {
+		name, _, _ := strings.Cut(entry, ":")
+		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
+	}
+	return names
+}
