@@ -29,6 +29,9 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 
 	file := filepath.Join(t.TempDir(), "plan.json")
 	r := c.json(exitOK, "reassign --replace-broker 3 --topic new --out "+file)
+	if len(r.Plan.Writes) == 0 || r.Plan.Writes[0].Path != model.ReassignPartitionsPath {
+		t.Errorf("scripts read the moves from plan.writes: %+v", r.Plan)
+	}
 	notes := strings.Join(r.Plan.Notes, "\n")
 	if r.Written || !strings.Contains(notes, file+"' --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]'") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "copies") {
 		t.Errorf("%+v", r.Plan)

@@ -42,6 +42,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	if unknown := d.unparsableTopics(); unknown != nil && goal.Topic == "" {
 		left = append(left, model.FirstOf(unknown, listed, ", ")+": the topic's znode cannot be read. See: kstate audit")
 	}
+	unknown := slices.DeleteFunc(slices.Clone(goal.Replace), func(id int32) bool { return v.IsLive(id) || v.Hosts(id) > 0 })
 	requested := d.requestedMoves()
 	for i, move := range repair.Running {
 		if target := requested[move.TopicPartition]; target != nil { // before Kafka 2.4, the topic's znode has another order
@@ -51,7 +52,11 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	switch {
 	case d.err != nil:
 	case len(repair.Moves) > 0:
-		return d.planRepair(repair, left, via)
+		plan, err := d.planRepair(repair, left, via)
+		if err == nil && len(unknown) > 0 {
+			plan.warn("%s", noSuchBrokers(unknown, v))
+		}
+		return plan, err
 	case len(repair.Running) > 0:
 		d.awaitMoves(repair.Running)
 		d.plan.leaveUndone(left)
@@ -59,10 +64,18 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 		d.check("the partitions can be reassigned", false, "%s", strings.Join(left, "; "))
 	case goal.Replace == nil:
 		d.plan.Nothing = "every partition already has at least " + model.Plural(goal.Factor, "replica")
+	case len(unknown) > 0:
+		d.plan.Nothing = noSuchBrokers(unknown, v)
 	default:
 		d.plan.Nothing = "no partition is assigned to stay on " + state.NameBrokers(goal.Replace)
 	}
 	return d.done()
+}
+
+// noSuchBrokers describes ids that are mistyped, or whose brokers have been replaced and stopped already.
+func noSuchBrokers(ids []int32, v *model.View) string {
+	return fmt.Sprintf("%s: no such broker is registered or assigned a replica (registered: %s)",
+		state.NameBrokers(ids), model.IDsOrNone(v.Live()))
 }
 
 func repairTitle(goal placement.Goal) string {
@@ -101,7 +114,7 @@ func (d *draft) planRepair(repair *Repair, left []string, via string) (plan *Pla
 		plan.followMoves(plan.Follow, slices.Concat(repair.Moves, repair.Running))
 		return plan, nil
 	}
-	plan.repair, plan.byTool = repair, via == viaTool
+	plan.repair = repair
 	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
 	if len(repair.Running) > 0 && plan.follower != nil {
 		plan.Outcome += fmt.Sprintf(" It also waits for %s.", model.Plural(len(repair.Running), "running reassignment"))

@@ -12,9 +12,23 @@ import (
 // viaTool names Kafka's tool in plans.
 const viaTool = "kafka-reassign-partitions.sh"
 
-// RepairByTool is Repair for a plan that Kafka's tool will carry out. It is judged by what that tool sends or writes.
+// RepairByTool is Repair for a plan that Kafka's tool will carry out.
 func (a *Administrator) RepairByTool(goal placement.Goal) (*Operation, error) {
-	return a.requested(func(p *Planner) (*Plan, error) { return p.Repair(goal, viaTool) })
+	return a.requested(func(p *Planner) (*Plan, error) { return p.repairByTool(goal, a.via()) })
+}
+
+// repairByTool returns the plan of a dry run, whose writes or request scripts read. If that plan is refused, as for
+// the size of its znode, the moves are judged by what the tool sends or writes instead.
+func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
+	plan, err := p.Repair(goal, via)
+	if err == nil && plan.Refused() != "" {
+		plan, err = p.Repair(goal, viaTool)
+	}
+	if err != nil {
+		return nil, err
+	}
+	plan.byTool = true
+	return plan, nil
 }
 
 // ToolAsksBrokers tells whether Kafka's tool is to be run with --bootstrap-server. It works without ZooKeeper from

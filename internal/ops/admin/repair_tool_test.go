@@ -50,7 +50,7 @@ func TestALargeRepairIsJudgedByWhatCarriesItOut(t *testing.T) {
 	if plan, err := p.Repair(goal, ""); err != nil || !strings.Contains(plan.Refused(), "--bootstrap-server") || !strings.Contains(plan.Refused(), "--topic") {
 		t.Errorf("by a znode: %q, %v", plan.Refused(), err)
 	}
-	if plan, err := p.Repair(goal, viaTool); err != nil || plan.Refused() != "" {
+	if plan, err := p.repairByTool(goal, ""); err != nil || plan.Refused() != "" {
 		t.Errorf("by the tool: %q, %v", plan.Refused(), err)
 	}
 }

@@ -1,0 +1,25 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/diagnose/placement"
+)
+
+func TestARepairNamesAnUnknownBroker(t *testing.T) {
+	const want = "broker 99: no such broker"
+	repair := func(ids ...int32) *Plan {
+		plan, err := planner(world(), Settings{}).Repair(placement.Goal{Topic: "t", Replace: ids}, "")
+		if err != nil || plan.Refused() != "" {
+			t.Fatal(plan, err)
+		}
+		return plan
+	}
+	if plan := repair(99); !strings.Contains(plan.Nothing, want) {
+		t.Errorf("alone: %q", plan.Nothing)
+	}
+	if plan := repair(1, 99); len(plan.Writes) == 0 || !strings.Contains(strings.Join(plan.Warnings, "\n"), want) {
+		t.Errorf("beside a known broker: %+v", plan.Plan)
+	}
+}
