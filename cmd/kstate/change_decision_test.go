@@ -127,8 +127,6 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 		{"reassign --topic " + topic + " --partition 0 --replicas 4,3,2", "1 reordered partition"},
 		{"reassign --topic __consumer_offsets --replication-factor 4", "and removes no replica"},
 		{"reassign --replace-broker 5" + byRequest, "replicas from broker 5."},
-		{"elect run --all", "cannot"},
-		{"elect run --strategy unclean --all" + byRequest, "2 cannot"},
 		{"elect run --leader 3 --topic " + topic, "new leaders"},
 		{"elect balance", "new leaders"},
 		{"elect drain --broker 1", "new leaders"},
@@ -145,6 +143,13 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	c.json(exitOK, "topics delete --timeout 0 "+doomed)
 	d.Await("the deletion waits", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
 	c.asks("topics delete --cancel "+doomed, "This keeps 6 partitions")
+
+	// An election asks only if it can elect a leader.
+	c.json(exitOK, "topics create skewed --replica-assignment 2:3")
+	c.json(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
+	c.asks("elect run --all", "cannot")
+	busy := startBusyLab(t, 0)
+	busy.changer.asks(busy.expand("elect run --strategy unclean --all VIA"), "unclean")
 
 	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f)

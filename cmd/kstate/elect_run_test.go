@@ -14,7 +14,11 @@ func TestAnElectionThatChangesNothingNamesTheTrueReason(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	d.Cut(3)
-	r := newChanger(t, d.Cluster().Addr()).json(exitFound, "elect run --strategy preferred --topic orders")
+	c := newChanger(t, d.Cluster().Addr())
+	if o := c.with("", "elect run --topic orders"); o.code != exitFound || !strings.Contains(o.err, "no leader can be elected now") {
+		t.Errorf("there is nothing to confirm: %+v", o)
+	}
+	r := c.json(exitFound, "elect run --strategy preferred --topic orders")
 	if text := r.Outcome.Text; !strings.Contains(text, "broker 3") || strings.Contains(text, "epoch") {
 		t.Errorf("the outcome is %q", text)
 	}

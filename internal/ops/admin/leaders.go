@@ -167,6 +167,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	d.plan.Outcome = tally.String()
 	if len(failing) > 0 {
 		d.warn("the leader of %s cannot be elected now: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
+		d.plan.electsNobody = len(failing) == len(needed)
 	}
 	if len(stateless) > 0 {
 		d.leaveOut(stateless, scope.named() || len(stateless) == len(all))

@@ -72,6 +72,9 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 			return partlyDone(left)
 		}
 		return end, err
+	case opt.Ask != nil && c.plan.electsNobody: // a script that has confirmed already gets the controller's answers
+		const why = "no leader can be elected now: nothing was written"
+		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
 	if c.a.Audit == nil {
 		if c.a.Audit, err = OpenAudit(opt.AuditLog); err != nil {

@@ -68,9 +68,11 @@ type Plan struct {
 	takeover bool                          // by kstate's own controller
 	copies   []model.PartitionReassignment // the replicas that its moves add
 
-	repair    *Repair // nil unless kstate has chosen those
-	byTool    bool    // Kafka's tool carries out the repair
-	shortfall string  // what the plan leaves undone of its goal
+	repair *Repair // nil unless kstate has chosen those
+	byTool bool    // Kafka's tool carries out the repair
+
+	electsNobody bool   // every election of the plan is expected to fail
+	shortfall    string // what the plan leaves undone of its goal
 
 	batches *batches          // nil unless it elects or reorders
 	file    *order.File       // nil if no order is saved
