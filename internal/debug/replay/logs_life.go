@@ -27,11 +27,12 @@ const (
 
 // life is what is known of a broker's last run. Times are ms since 1970, or 0.
 type life struct {
-	phase   phase
-	since   int64 // when the phase began
-	started int64 // when the broker last became ready
-	left    int64 // when it last began to stop, or failed
-	ends    int64 // the end of its log
+	phase    phase
+	since    int64 // when the phase began
+	launched int64 // when its process last began
+	started  int64 // when the broker last became ready
+	left     int64 // when it last began to stop, or failed
+	ends     int64 // the end of its log
 
 	expired, connected, registered int64 // when that last happened to its session with ZooKeeper
 
@@ -104,6 +105,7 @@ func (k *kafka) readServerLine(text string) bool {
 	l := k.life()
 	switch event {
 	case "starting":
+		l.launched = k.entry.At
 		l.forced = false
 		k.enter(l, starting, "is starting")
 	case "started":

@@ -54,6 +54,12 @@ func (k *kafka) judge(t *tally) (status, string) {
 	return mayPass, evidence
 }
 
+// isOfEarlierRun tells whether the broker has been restarted since a problem was last logged. An unclean shutdown is
+// logged only by the run after it.
+func (k *kafka) isOfEarlierRun(t *tally) bool {
+	return t.kind == uncleanStop || k.lifeOf(t).launched > t.last
+}
+
 // clock leaves out the day if the logs have only one.
 func (k *kafka) clock(at int64) string {
 	day := func(ms int64) string { return time.UnixMilli(ms).Format(time.DateOnly) }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/term"
 	"kstate/model"
 )
 
@@ -21,6 +22,7 @@ type problem struct {
 	evidence    string
 	effects     []string
 	fatal       bool // a broker has exited by it, or by one of its effects
+	current     bool // a broker has logged it in its last run
 }
 
 type problemKey struct {
@@ -97,7 +99,7 @@ func (s *subjects) sort() {
 	s.partitions = slices.Compact(slices.SortedFunc(slices.Values(s.partitions), model.TopicPartition.Compare))
 }
 
-// distinctProblems has each problem once, worst first.
+// distinctProblems has each problem once, worst first. Within a status, those from before a restart come last.
 func (k *kafka) distinctProblems() []*problem {
 	var list []*problem
 	byKey, effects := map[problemKey]*problem{}, map[*tally][]*tally{}
@@ -124,6 +126,7 @@ func (k *kafka) distinctProblems() []*problem {
 		}
 		p.add(t.subjects())
 		p.lines += t.lines
+		p.current = p.current || !k.isOfEarlierRun(t)
 		p.fatal = p.fatal || t.fatal || slices.ContainsFunc(effects[t], func(effect *tally) bool { return effect.fatal })
 		if t.last >= p.last {
 			p.last, p.evidence = t.last, evidence
@@ -135,7 +138,7 @@ func (k *kafka) distinctProblems() []*problem {
 		p.effects = titlesOf(following[p])
 	}
 	slices.SortStableFunc(list, func(a, b *problem) int {
-		return cmp.Or(cmp.Compare(a.status, b.status), cmp.Compare(a.rank(), b.rank()))
+		return cmp.Or(cmp.Compare(a.status, b.status), term.TrueLast(!a.current, !b.current), cmp.Compare(a.rank(), b.rank()))
 	})
 	return list
 }

@@ -264,3 +264,14 @@ func TestACertificateThatIsRefusedAfterTheHandshakeIsNoWrongPassword(t *testing.
 		"due to: Failed to process post-handshake messages (org.apache.kafka.clients.NetworkClient)"
 	says(t, "the summary", summaryOf(during(0, 20, line)), "To act on", "TLS handshake", "a certificate has expired", "!password")
 }
+
+func TestWhatGoesOnComesBeforeTheProblemsOfAnEarlierRun(t *testing.T) {
+	const wrongPassword = "ERROR " + fetcher + "Connection to node 2 failed authentication due to: Invalid username or password"
+	restarted := during(0, 5, noACL) + once(6, hasShutDown) + once(7, "INFO starting")
+	says(t, "a login", summaryOf(restarted+once(9, hasStarted)+during(10, 20, wrongPassword)),
+		"refused the login", "ClusterAction", "has not logged it since")
+	says(t, "both go on", summaryOf(restarted+once(9, hasStarted)+during(10, 20, wrongPassword)+once(21, noACL)),
+		"ClusterAction", "refused the login")
+	says(t, "a recovery", summaryOf(restarted+once(8, "INFO Recovering unflushed segment 0")+once(9, hasStarted)),
+		"ClusterAction", "unclean shutdown")
+}
