@@ -56,8 +56,8 @@ func (k *kafka) explain(f *failure, kind *problemKind, essence string, fatal boo
 	s := kind.subjectsIn(essence, writer.Broker)
 	t := k.countAbout(kind, s, k.line.Exception)
 	t.fatal = t.fatal || fatal
-	if t.example == "" {
-		t.example = quotation(k.line)
+	if t.example.yieldsTo(k.line.Exception != "") {
+		t.example = quote(k.line)
 	}
 	if kind == stoppedFollower && s.partitions != nil {
 		k.stoppedFetchers[fetcherKey{writer, f.partition}] = true
@@ -72,8 +72,18 @@ func (k *kafka) explain(f *failure, kind *problemKind, essence string, fatal boo
 }
 
 // quotation is the part of a line that says most: its exception, if it has one.
-func quotation(l *kafkalog.Line) string {
-	return strings.Clone(shortened(cmp.Or(l.Exception, l.Text)))
+type quotation struct {
+	text        string
+	isException bool
+}
+
+func quote(l *kafkalog.Line) quotation {
+	return quotation{strings.Clone(shortened(cmp.Or(l.Exception, l.Text))), l.Exception != ""}
+}
+
+// yieldsTo tells whether a later quotation is the better example of a problem.
+func (q quotation) yieldsTo(isException bool) bool {
+	return q.text == "" || isException && !q.isException
 }
 
 func means(format string) func(*kafka, model.TopicPartition, string) string {

@@ -15,7 +15,7 @@ type tallyKey struct {
 	peer      int32  // or unknown
 	dir       string // may be empty
 	topic     string // only for a problem of a whole topic
-	exception string // its class, if the kind is quoted
+	exception string // its class, where that tells problems of one kind apart
 }
 
 // tally counts the lines of one problem. It grows with the partitions that they name, and not with their number.
@@ -29,7 +29,7 @@ type tally struct {
 
 	partitions map[model.TopicPartition]int32 // with the leader epoch at the last line, or unknown
 	details    map[string]string
-	example    string
+	example    quotation
 	fatal      bool  // the broker has exited by it
 	behind     int64 // the largest lag of a follower, in offsets
 }
@@ -71,7 +71,7 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 	if len(s.dirs) > 0 {
 		key.dir = s.dirs[0]
 	}
-	if kind.quoted {
+	if kind.quoted && kind.causes&failedConnection == 0 { // a failed connection is logged with and without its exception
 		class, _, _ := strings.Cut(exception, ":")
 		key.exception = strings.Clone(class)
 	}

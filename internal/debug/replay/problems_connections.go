@@ -89,11 +89,17 @@ var zooKeeperProblems = []*problemKind{
 // KafkaApis.handleFetchRequest, which answers a follower without ClusterAction as if it lacked a topic's ACL.
 var securityProblems = []*problemKind{
 	{
-		logged: []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
-		title:  "{broker} met an expired certificate",
-		cause:  "the certificate of {peer}, its own, or that of their authority is past its end, or a clock is wrong",
-		next: "find it with keytool -list -v on the keystores of both ends, renew it, and load the new keystore with kafka-configs.sh " +
-			"or a restart, which kstate check --if-down judges",
+		logged:   []string{"SslAuthenticationException*CertificateExpiredException"}, // only the end that connects logs it
+		title:    "{peer} presented an expired certificate",
+		cause:    "that certificate, or one in its chain, is past its end by the clock of {broker}",
+		next:     "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
+		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+	},
+	{
+		logged:   []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
+		title:    "{broker} met an expired certificate",
+		cause:    "the certificate of {peer}, its own, or that of their authority is past its end, or a clock is wrong",
+		next:     "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
@@ -112,13 +118,21 @@ var securityProblems = []*problemKind{
 	},
 	{
 		logged: []string{
-			"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException",
+			"Received fatal alert: certificate_", "Received fatal alert: bad_certificate",
 			"Failed to process post-handshake messages", // with TLS 1.3, the refusal of a client's certificate arrives only then
 		},
-		title: "the TLS handshake of {broker} with {peer} failed",
-		cause: "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
-		next: "check the dates and the issuers in both keystores (keytool -list -v), and read the other broker's server.log: " +
-			"the end that refuses a certificate knows why",
+		title: "{peer} refused the TLS certificate of {broker}",
+		cause: "that certificate has expired, is not trusted or is missing. Neither end of this connection logs which",
+		next: "read its end date and its issuer in the keystore of {broker} (keytool -list -v). " +
+			"A broker that fails to fetch from {broker} has the reason in its server.log",
+		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
+	},
+	{
+		logged: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
+		title:  "the TLS handshake of {broker} with {peer} failed",
+		cause:  "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
+		next: "check the dates and the issuers in both keystores (keytool -list -v). " +
+			"For the controller's connections, the reason is in its controller.log",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
 	},
 	{
@@ -175,7 +189,8 @@ var securityProblems = []*problemKind{
 }
 
 const (
-	grantClusterAction = "grant it to the principal that kafka-authorizer.log shows as denied " +
+	renewCertificate   = "renew it, and load the new keystore with kafka-configs.sh or a restart, which kstate check --if-down judges"
+	grantClusterAction = "grant it to the principal that the refusing broker's kafka-authorizer.log shows as denied " +
 		"(kafka-acls.sh --add --allow-principal User:NAME --operation ClusterAction --cluster)"
 	checkPeer = "kstate audit --ask-brokers tells whether that broker is down. If it runs, check its advertised.listeners, " +
 		"and the network from here to that address"

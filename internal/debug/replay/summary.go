@@ -18,7 +18,7 @@ type problem struct {
 	subjects
 	lines       int
 	first, last int64
-	example     string
+	example     quotation
 	evidence    string
 	effects     []string
 	fatal       bool // a broker has exited by it, or by one of its effects
@@ -39,7 +39,7 @@ func (t *tally) explains(other *tally) bool {
 	switch {
 	case t.kind.causes&other.kind.effectOf == 0 || t.kind == other.kind || t.writer != other.writer:
 		return false
-	case t.peer != unknown && other.peer != unknown && t.peer != other.peer:
+	case t.peer != unknown && other.peer != unknown && t.peer != other.peer && !t.sharesOwnCertificate(other):
 		return false
 	case t.dir != "" && other.dir != "" && t.dir != other.dir && !other.fatal:
 		return false
@@ -49,6 +49,13 @@ func (t *tally) explains(other *tally) bool {
 		return other.began >= t.first-sameTime && other.last <= t.last+sameTime
 	}
 	return other.first >= t.first-sameTime && other.first <= t.last+sameTime
+}
+
+// sharesOwnCertificate tells whether one of two failed handshakes is a controller's with its own broker. The
+// certificate that fails there is also the one that it shows to all others.
+func (t *tally) sharesOwnCertificate(other *tally) bool {
+	self := t.writer.Broker
+	return other.kind.effectOf&failedHandshake != 0 && (t.peer == self || other.peer == self)
 }
 
 // causeOf is the tally from which another one follows, or else that one itself.
@@ -120,11 +127,14 @@ func (k *kafka) distinctProblems() []*problem {
 		key := problemKey{t.kind, stands, t.exception}
 		p := byKey[key]
 		if p == nil {
-			p = &problem{problemKey: key, first: t.first, example: t.example}
+			p = &problem{problemKey: key, first: t.first}
 			byKey[key] = p
 			list = append(list, p)
 		}
 		p.add(t.subjects())
+		if p.example.yieldsTo(t.example.isException) {
+			p.example = t.example
+		}
 		p.lines += t.lines
 		p.current = p.current || !k.isOfEarlierRun(t)
 		p.fatal = p.fatal || t.fatal || slices.ContainsFunc(effects[t], func(effect *tally) bool { return effect.fatal })
@@ -233,7 +243,7 @@ func (k *kafka) entryOf(p *problem) model.SummaryEntry {
 	}
 	detail("Cause", p.fill(kind.cause))
 	if kind.quoted {
-		detail("Kafka logged", p.example)
+		detail("Kafka logged", p.example.text)
 	}
 	detail("Effects", model.FirstOf(p.effects, namesShown, "; "))
 	next := p.fill(kind.next)

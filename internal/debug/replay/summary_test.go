@@ -252,7 +252,7 @@ func TestARefusedFollowerNamesTheCause(t *testing.T) {
 	for name, want := range map[string][]string{
 		"missing-acl":         {"ClusterAction ACL", "Next: grant it", "kafka-acls.sh"},
 		"changed-password":    {"changed password", "Next: correct sasl.jaas.config"},
-		"expired-certificate": {"expired certificate", "Next: find it with keytool"},
+		"expired-certificate": {"broker 2 presented an expired certificate", "NotAfter", "Next: find it with keytool", "keystore of broker 2"},
 		"changed-topic-id":    {"another topic id", "Next: compare topic_id in /brokers/topics/orders"},
 	} {
 		says(t, name, summaryOf(realLogs(name)...), append([]string{"1 problem to act on", "To act on:"}, want...)...)
@@ -262,7 +262,7 @@ func TestARefusedFollowerNamesTheCause(t *testing.T) {
 func TestACertificateThatIsRefusedAfterTheHandshakeIsNoWrongPassword(t *testing.T) {
 	const line = "ERROR [ReplicaFetcher replicaId=3, leaderId=2, fetcherId=0] Connection to node 2 (/127.0.0.1:25012) failed authentication " +
 		"due to: Failed to process post-handshake messages (org.apache.kafka.clients.NetworkClient)"
-	says(t, "the summary", summaryOf(during(0, 20, line)), "To act on", "TLS handshake", "a certificate has expired", "!password")
+	says(t, "the summary", summaryOf(during(0, 20, line)), "To act on", "broker 2 refused the TLS certificate of broker 3", "has expired", "!password")
 }
 
 func TestWhatGoesOnComesBeforeTheProblemsOfAnEarlierRun(t *testing.T) {
@@ -274,4 +274,27 @@ func TestWhatGoesOnComesBeforeTheProblemsOfAnEarlierRun(t *testing.T) {
 		"ClusterAction", "refused the login")
 	says(t, "a recovery", summaryOf(restarted+once(8, "INFO Recovering unflushed segment 0")+once(9, hasStarted)),
 		"ClusterAction", "unclean shutdown")
+}
+
+func TestAFailedHandshakeIsOneProblem(t *testing.T) {
+	const (
+		failed   = "Connection to node 2 failed authentication due to: "
+		thrown   = "\norg.apache.kafka.common.errors.SslAuthenticationException: SSL handshake failed\nCaused by: "
+		alert    = "WARN " + fetcher + "Error in response for fetch request" + thrown + "javax.net.ssl.SSLHandshakeException: Received fatal alert: "
+		early    = "ERROR " + fetcher + failed + "SSL handshake failed"
+		late     = "ERROR " + fetcher + failed + "Failed to process post-handshake messages"
+		toItself = "ERROR [Controller id=3, targetBrokerId=3] Connection to node 3 failed authentication due to: SSL handshake failed"
+		expired  = thrown + "java.security.cert.CertificateExpiredException: NotAfter: Tue Mar 04"
+		refused  = "- broker 2 refused the TLS certificate of broker 3"
+	)
+	for name, c := range map[string]struct{ log, want []string }{
+		"TLS 1.2":                      {[]string{early, alert + "certificate_unknown"}, []string{refused, "keystore of broker 3"}},
+		"TLS 1.3":                      {[]string{late, alert + "certificate_unknown"}, []string{refused, "keystore of broker 3"}},
+		"another reason":               {[]string{early, alert + "protocol_version"}, []string{"TLS handshake", "protocol_version"}},
+		"no reason":                    {[]string{toItself}, []string{"TLS handshake", "controller.log"}},
+		"a controller":                 {[]string{late, toItself}, []string{refused}},
+		"a controller with the reason": {[]string{late, toItself + expired}, []string{"- broker 3 presented an expired certificate", "NotAfter"}},
+	} {
+		says(t, name, summaryOf(logOf(c.log...)), append([]string{"1 problem to act on"}, c.want...)...)
+	}
 }
