@@ -29,6 +29,7 @@ var brokerRules = newTextRules([]textRule{
 	{"Logs loading complete", expression(`^`), (*kafka).loadingDone},
 	{"Loaded ", expression(`^\d+ logs in \d`), (*kafka).loadingDone},
 	{"Removed fetcher for partitions ", expression(`^(.*)`), (*kafka).fetchersReset},
+	{"[SocketServer ", expression(`^[^\]]*\] Failed authentication with `), (*kafka).countFailedLogin},
 })
 
 // readBrokerLine is false for any other line. who has written it.

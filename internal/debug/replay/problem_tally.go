@@ -39,6 +39,9 @@ type problemLog struct {
 	tallies map[tallyKey]*tally
 	inOrder []*tally // of their first lines
 
+	failedLogins    int // at the brokers' listeners
+	lastFailedLogin int64
+
 	harmless    int
 	unexplained struct {
 		warnings, errors int
@@ -122,5 +125,14 @@ func (k *kafka) countOther(kind *problemKind, level model.Level, text string) {
 		if u.warnings++; u.example == "" {
 			u.example, u.at = strings.Clone(text), k.entry.At
 		}
+	}
+}
+
+// countFailedLogin takes a listener's line at INFO. It is not listed as a problem, because it does not tell a broker
+// from a client or a port scanner.
+func (k *kafka) countFailedLogin(string, []string) {
+	if k.entry.At >= k.p.from {
+		k.problems.failedLogins++
+		k.problems.lastFailedLogin = k.entry.At
 	}
 }

@@ -215,7 +215,7 @@ func (k *kafka) verdict(problems []*problem, endings []model.SummaryEntry) model
 		text = model.Plural(counts[needsAction], "problem") + " to act on"
 	case k.p.doubts > 0:
 		text += " in what could be read"
-	case u.errors+u.warnings > 0:
+	case u.errors+u.warnings+k.problems.failedLogins > 0:
 		text += " in what kstate can explain"
 	}
 	switch {
@@ -270,6 +270,11 @@ func (k *kafka) entryOf(p *problem) model.SummaryEntry {
 func (k *kafka) leftovers(hasEndings bool) (entries []model.SummaryEntry) {
 	if n := k.problems.harmless; n > 0 {
 		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(n, "line") + " that healthy brokers log too."})
+	}
+	if n := k.problems.failedLogins; n > 0 {
+		text := fmt.Sprintf("Failed at TLS or the login: %s of clients or brokers, the last at %s. The log of the end that connects says more.",
+			model.Plural(n, "incoming connection"), k.clock(k.problems.lastFailedLogin))
+		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 	var lacking []string
 	if !hasEndings {

@@ -298,3 +298,9 @@ func TestAFailedHandshakeIsOneProblem(t *testing.T) {
 		says(t, name, summaryOf(logOf(c.log...)), append([]string{"1 problem to act on"}, c.want...)...)
 	}
 }
+
+func TestAListenerThatRefusesConnectionsPointsToTheOtherEnd(t *testing.T) {
+	const failed = "Failed authentication with /10.0.0.2 (SSL handshake failed)"
+	log := once(0, hasStarted) + during(1, 5, "INFO [SocketServer listenerType=ZK_BROKER, nodeId=3] "+failed) + once(6, "INFO "+fetcher+failed)
+	says(t, "the summary", summaryOf(log), "in what kstate can explain", "5 incoming connections", "the end that connects")
+}
