@@ -49,6 +49,17 @@ func (p Plan) SeeksCause() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.readsLogs })
 }
 
+// splitAfterLogs separates the looks at logs with which a plan begins from the rest of it.
+func (p Plan) splitAfterLogs() (looks, rest Plan) {
+	n := 0
+	for n < len(p.actions) && p.actions[n].readsLogs {
+		n++
+	}
+	looks.actions = p.actions[:n]
+	p.actions = p.actions[n:]
+	return looks, p
+}
+
 // withoutLogs is the plan for the lab, whose brokers write none.
 func (p Plan) withoutLogs() Plan {
 	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return a.readsLogs })

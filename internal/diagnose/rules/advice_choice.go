@@ -36,7 +36,7 @@ func includes(r, other *model.Remedy) bool {
 		return true
 	}
 	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
-		return r.Actions()[0].Do == other.Do // also behind a condition
+		return slices.ContainsFunc(r.Actions(), func(a model.Action) bool { return a.Do == other.Do }) // also behind a condition
 	}
 	if awaited(r) != nil && awaited(other) != nil {
 		return len(model.Without(awaited(other), awaited(r))) == 0
