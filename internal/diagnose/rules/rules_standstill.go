@@ -196,9 +196,10 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 	if b.kind == ISRNotExpanding && b.leader != c.status().ID {
 		plans = append(plans, c.repairISRWrites(b))
 	}
+	leaderFirst := b.kind == FollowerNotFetching && c.desertedLeaders()[b.leader] && c.firstBlockage(b.leader) == nil
 	for _, id := range b.followers { // without writes, a follower that is cut off also looks as if it had caught up
 		repair := repairFetching(id, b.leader)
-		if b.kind == FollowerNotFetching && c.desertedLeaders()[b.leader] && c.firstBlockage(b.leader) == nil {
+		if leaderFirst {
 			repair = then(examineLeader(b.leader), repair)
 		}
 		plans = append(plans, repair)
@@ -207,12 +208,23 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 	if b.kind == ISRNotExpanding {
 		return append(plans, moveController().withoutTrial(), c.restart(b.leader).withoutTrial())
 	}
-	return append(plans, c.restart(follower).adding(" if its server.log names no cause").withoutTrial(), replaceLogs(b))
+	plans = append(plans, c.restartUnexplained(follower))
+	if leaderFirst { // the followers' logs may be the only whole ones
+		return plans
+	}
+	return append(plans, replaceLogs(b))
+}
+
+func (c *Checker) restartUnexplained(follower int32) Plan {
+	return c.restart(follower).adding(" if its server.log names no cause").withoutTrial()
 }
 
 // cureLog is for a follower that fetches other partitions from the same leader, so that their connection works.
 func (c *Checker) cureLog(b *blockage) (plans []Plan) {
 	follower := b.followers[0]
+	if examine := c.suspectLeadersLog(b); examine != nil {
+		return append(examine, c.restartUnexplained(follower))
+	}
 	causes := fmt.Sprintf("damage to its log of %s or to that on broker %d", b.partitions[0], b.leader)
 	if c.hasTopicID(b.partitions[0].Topic) {
 		causes += ", or a changed topic id"

@@ -60,6 +60,22 @@ func (c *Checker) suspectLeaderOf(follower int32) []Plan {
 	return nil
 }
 
+// suspectLeadersLog has a plan if all followers of a partition have stopped copying it. A leader sends its records
+// unchecked, so only the followers log the damage.
+func (c *Checker) suspectLeadersLog(b *blockage) []Plan {
+	for _, tp := range b.partitions {
+		followers := model.Without(c.view.Assignment(tp).Replicas, []int32{b.leader})
+		copies := func(id int32) bool { return c.blockageOf(tp, id) == nil }
+		if len(followers) < 2 || slices.ContainsFunc(followers, copies) {
+			continue
+		}
+		words := fmt.Sprintf("examine the leader, broker %d: no follower can copy its log of %s, which may be damaged, "+
+			"or have another topic id. The error is in the server.log of broker %d", b.leader, tp, followers[0])
+		return []Plan{then(readLogs(words, serverLog), byHand("remove that cause, and keep the followers' logs until then"))}
+	}
+	return nil
+}
+
 func examineLeader(id int32) Plan {
 	return readLogs(fmt.Sprintf("examine the leader, broker %d, which all these followers have lost: its server.log may show %s", id, leaderFaults), serverLog)
 }
