@@ -33,6 +33,7 @@ type life struct {
 	started  int64 // when the broker last became ready
 	left     int64 // when it last began to stop, or failed
 	ends     int64 // the end of its log
+	warned   int64 // when it last logged a problem
 
 	expired, connected, registered int64 // when that last happened to its session with ZooKeeper
 
@@ -105,6 +106,7 @@ func (k *kafka) readServerLine(text string) bool {
 	l := k.life()
 	switch event {
 	case "starting":
+		k.closeRun(l)
 		l.launched = k.entry.At
 		l.forced = false
 		k.enter(l, starting, "is starting")
@@ -125,6 +127,19 @@ func (k *kafka) readServerLine(text string) bool {
 		delete(k.lives, unnamed) // in a log of several brokers, the lines of a start do not say whose they are
 	}
 	return true
+}
+
+// closeRun notes, at a broker's start, for how long the run before had gone on without each problem.
+func (k *kafka) closeRun(l *life) {
+	if l.phase < stopping { // it was killed, which no line records
+		l.left = l.warned
+	}
+	writer := k.line.Writer()
+	for _, t := range k.problems.inOrder {
+		if t.writer == writer {
+			t.quietBefore = max(t.quietBefore, l.left-max(t.last, l.started))
+		}
+	}
 }
 
 // noteExit takes any warning or error, and tells whether the broker exits by it.

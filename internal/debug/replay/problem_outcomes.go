@@ -48,7 +48,7 @@ func (k *kafka) judge(t *tally) (status, string) {
 		return needsAction, evidence + ", " + roughly(quiet) + " later"
 	case kind.every > 0 && lasted >= patience:
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
-	case kind.every > 0 && (l.started > t.last || l.phase == stopped && l.left >= t.began):
+	case kind.every > 0 && (max(l.launched, l.started) > t.last || l.phase == stopped && l.left >= t.began):
 		return over, "it has ended with that run of the broker"
 	}
 	return mayPass, evidence
@@ -90,7 +90,7 @@ func (k *kafka) quietAfter(t *tally) time.Duration {
 	if l.phase != running && l.left >= t.began {
 		end = l.left
 	}
-	return millis(end - max(t.last, l.started))
+	return millis(max(t.quietBefore, end-max(t.last, l.started)))
 }
 
 // endOf is where a broker's log ends, or the span that is asked for.

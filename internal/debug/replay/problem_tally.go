@@ -26,6 +26,7 @@ type tally struct {
 	first, last int64
 	began       int64 // the first line since the last pause
 	longestGap  int64 // between two lines since then, in ms
+	quietBefore int64 // the longest that an earlier run of the broker went on after the last line, in ms
 
 	partitions map[model.TopicPartition]int32 // with the leader epoch at the last line, or unknown
 	details    map[string]string
@@ -63,7 +64,7 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 	if at < k.p.from {
 		return &tally{}
 	}
-	k.life() // notes where this broker's log ends
+	k.life().warned = at
 	key := tallyKey{kind: kind, writer: k.line.Writer(), peer: unknown}
 	if len(s.peers) > 0 {
 		key.peer = s.peers[0]
@@ -89,6 +90,7 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 	}
 	t.lines++
 	t.last = at
+	t.quietBefore = 0
 	for _, tp := range s.partitions {
 		t.partitions[tp] = unknown
 		if l := k.leadership(tp); l != nil {

@@ -304,3 +304,17 @@ func TestAListenerThatRefusesConnectionsPointsToTheOtherEnd(t *testing.T) {
 	log := once(0, hasStarted) + during(1, 5, "INFO [SocketServer listenerType=ZK_BROKER, nodeId=3] "+failed) + once(6, "INFO "+fetcher+failed)
 	says(t, "the summary", summaryOf(log), "in what kstate can explain", "5 incoming connections", "the end that connects")
 }
+
+func TestOnlyTheSilenceOfARunningBrokerEndsAProblem(t *testing.T) {
+	const act, over = "1 problem to act on", "Over:"
+	recovers := once(300, "INFO starting") + during(301, 500, "INFO Recovering unflushed segment 0")
+	restarts := once(300, shuttingDown) + once(301, hasShutDown) + once(302, "INFO starting") + once(303, hasStarted)
+	for name, c := range map[string]struct{ log, want string }{
+		"killed":                         {during(1, 5, noACL) + recovers, act},
+		"killed while a leader restarts": {during(1, 5, noConnection) + recovers, over},
+		"over long before a restart":     {during(1, 5, noACL) + restarts, over},
+		"back after the restart":         {during(1, 5, noACL) + restarts + once(304, noACL), act},
+	} {
+		says(t, name, summaryOf(once(0, hasStarted)+c.log), c.want)
+	}
+}
