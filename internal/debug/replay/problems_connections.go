@@ -244,7 +244,7 @@ var connectionProblems = []*problemKind{
 		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection,
 	},
 	{
-		logged:   []string{"Connection to node *could not be established", "Error connecting to node"},
+		logged:   []string{"Connection to node *could not be established", "Error connecting to node", "(channelId=*handshake is not completed"},
 		title:    "{broker} could not connect to {peer}",
 		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:     checkPeer,

@@ -283,13 +283,14 @@ func TestAFailedHandshakeIsOneProblem(t *testing.T) {
 		alert    = "WARN " + fetcher + "Error in response for fetch request" + thrown + "javax.net.ssl.SSLHandshakeException: Received fatal alert: "
 		early    = "ERROR " + fetcher + failed + "SSL handshake failed"
 		late     = "ERROR " + fetcher + failed + "Failed to process post-handshake messages"
+		closed   = "WARN " + fetcher + "Unexpected error from k2 (channelId=2); closing connection\njava.lang.IllegalStateException: handshake is not completed"
 		toItself = "ERROR [Controller id=3, targetBrokerId=3] Connection to node 3 failed authentication due to: SSL handshake failed"
 		expired  = thrown + "java.security.cert.CertificateExpiredException: NotAfter: Tue Mar 04"
 		refused  = "- broker 2 refused the TLS certificate of broker 3"
 	)
 	for name, c := range map[string]struct{ log, want []string }{
 		"TLS 1.2":                      {[]string{early, alert + "certificate_unknown"}, []string{refused, "keystore of broker 3"}},
-		"TLS 1.3":                      {[]string{late, alert + "certificate_unknown"}, []string{refused, "keystore of broker 3"}},
+		"TLS 1.3":                      {[]string{closed, late, alert + "certificate_unknown"}, []string{refused, "keystore of broker 3", "!Not explained"}},
 		"another reason":               {[]string{early, alert + "protocol_version"}, []string{"TLS handshake", "protocol_version"}},
 		"no reason":                    {[]string{toItself}, []string{"TLS handshake", "controller.log"}},
 		"a controller":                 {[]string{late, toItself}, []string{refused}},
