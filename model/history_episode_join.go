@@ -90,8 +90,20 @@ const (
 	inferredRemoval  // the same if it only removes replicas, as a cancellation does
 )
 
+// controllerState returns what kind of work the episode's event is, or StateIdle if it has none that can be folded.
+// Episodes are folded by this state and not by the event's type, because a journal keeps only the name of an event
+// that carries a request, and its replay must be folded like the live log.
+func (e *Episode) controllerState() ControllerState {
+	switch e.Event.(type) {
+	case nil, *OperatorTransition, *PartitionReassignmentIsrChange:
+		return StateIdle
+	}
+	return e.Event.State()
+}
+
 func (e *Episode) routine() routineKind {
-	_, requested := e.Event.(*ApiPartitionReassignment)
+	_, byZnode := e.Event.(*ZkPartitionReassignment)
+	requested := e.controllerState() == StateAlterPartitionReassignment && !byZnode
 	switch {
 	case e.Trouble:
 		return notRoutine
@@ -104,15 +116,15 @@ func (e *Episode) routine() routineKind {
 	case requested && e.Inferred:
 		return inferredMove
 	}
-	switch e.Event.(type) {
-	case *AlterPartitionReceived, *IsrChangeNotification:
+	switch e.controllerState() {
+	case StateIsrChange:
 		if slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'w' && x.kind.step != 's' }) {
 			return endOfMove
 		}
 		if !e.otherZnodes {
 			return isrChange
 		}
-	case *ReplicaLeaderElection:
+	case StateManualLeaderBalance:
 		if e.Inferred && !e.otherZnodes {
 			return inferredElection
 		}

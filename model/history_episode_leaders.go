@@ -40,10 +40,11 @@ func (e *Episode) movesLeaders() bool {
 	if e.Trouble || e.Resigned || e.beyondLeaders || slices.ContainsFunc(e.Effects, Effect.changesData) {
 		return false
 	}
-	switch e.Event.(type) {
-	case nil:
+	if e.Event == nil {
 		return e.Seen > 0
-	case *ApiPartitionReassignment, *ZkPartitionReassignment, *ReplicaLeaderElection, *OperatorElection, *AlterPartitionReceived, *IsrChangeNotification:
+	}
+	switch e.controllerState() {
+	case StateAlterPartitionReassignment, StateManualLeaderBalance, StateIsrChange:
 		return true
 	}
 	return false

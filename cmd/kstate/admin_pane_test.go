@@ -84,6 +84,8 @@ func TestAdminNeedsATerminal(t *testing.T) {
 	kstate(t, "admin", "--zookeeper", "h:1", "--bootstrap-server", "nowhere").check(t, exitUsage, "", "must be HOST:PORT")
 }
 
+// Which writes are folded into one event depends on the pauses between them, so the events are not counted here.
+// TestAReorderIsOneEvent and TestRecordedEventsAreFoldedLikeLiveOnes count them, with fixed times.
 func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	t.Parallel()
 	needTmux(t)
@@ -96,13 +98,13 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	p.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))
 	p.follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y move"}, {"y", "changed as planned", "broker 1  2 → 0"},
 		{"1", "broker 1 is drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
-	beside.await(testTimeout, "one event", holding("reordered: 2 leaders moved", "1 event"))
-	p.follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "2 events"}})
+	beside.await(testTimeout, "the drain", holding("reordered: "))
+	p.follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})
 	p.keys("q")
 	p.ended()
 	replayed := openPane(t, 80, 24, "replay", journal)
 	replayed.home()
-	replayed.follow([][]string{{"5", "broker 1 restored: 2 leaders moved", "2 events"}})
+	replayed.follow([][]string{{"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})
 }
 
 func TestQEndsTheWaitForZooKeeper(t *testing.T) {
