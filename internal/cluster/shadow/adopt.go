@@ -28,18 +28,18 @@ type Adopted struct {
 func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, error) {
 	f := newFollower()
 	f.tree, f.synced, f.adopting = t, true, true
-	_, epoch, ok := f.role()
+	_, epoch, ok := f.controller()
 	if !ok {
 		return nil, errors.New("there is no controller")
 	}
-	f.begin(cfg, epoch, true)
-	for f.eng != nil && f.quiet && f.step() {
+	f.startEngineWith(cfg, epoch, true)
+	for f.engine != nil && f.quiet && f.step() {
 		steps.Add(1)
 	}
-	if f.eng == nil {
+	if f.engine == nil {
 		return nil, errors.New(f.broken)
 	}
-	a := &Adopted{Engine: f.eng, Watches: f.watches, Gen: f.tree.Gen()}
+	a := &Adopted{Engine: f.engine, Watches: f.watches, Gen: f.tree.Gen()}
 	for _, h := range f.held {
 		a.Unanswered = append(a.Unanswered, model.Send{Broker: h.broker, Request: h.request})
 	}

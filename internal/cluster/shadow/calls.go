@@ -17,11 +17,11 @@ const phantomPath = model.IsrChangeNotificationPath + "/isr_change_9999999999"
 // refusal answers a write that the real controller has not made.
 const refusal = model.CodeNoAuth
 
-// missingTold is how many missing writes of one call are reported: they have one cause.
-const missingTold = 20
+// maxMissingReported is how many missing writes of one call are reported: they have one cause.
+const maxMissingReported = 20
 
-// await is a call of the engine whose writes wait for those of the real controller.
-type await struct {
+// awaitedCall is a call of the engine whose writes wait for those of the real controller.
+type awaitedCall struct {
 	call    *model.Call
 	results []model.OpResult
 	left    map[string][]int // operations without a result, by path
@@ -30,12 +30,12 @@ type await struct {
 	seen    bool             // the controller made one of the writes
 }
 
-// call answers reads at once, and writes when the real controller has made them.
-func (f *follower) call(c *model.Call) {
-	f.note(c)
+// performCall answers reads at once, and writes when the real controller has made them.
+func (f *follower) performCall(c *model.Call) {
+	f.recordStep(c)
 	results := make([]model.OpResult, len(c.Ops))
 	if c.Atomic {
-		f.settle(model.Result{Ops: f.elected(c, results)})
+		f.settle(model.Result{Ops: f.answerElection(c, results)})
 		return
 	}
 	if !c.Writes() {
@@ -47,12 +47,12 @@ func (f *follower) call(c *model.Call) {
 	}
 	if f.quiet {
 		for i := range c.Ops {
-			results[i] = f.assume(&c.Ops[i])
+			results[i] = f.answerQuietWrite(&c.Ops[i])
 		}
 		f.settle(model.Result{Ops: results})
 		return
 	}
-	w := &await{call: c, results: results, since: f.now, left: map[string][]int{}}
+	w := &awaitedCall{call: c, results: results, since: f.now, left: map[string][]int{}}
 	for i := range c.Ops {
 		path := c.Ops[i].Path
 		w.left[path] = append(w.left[path], i)
@@ -63,8 +63,8 @@ func (f *follower) call(c *model.Call) {
 	f.await = w
 }
 
-// elected makes the engine the controller, as the real one is.
-func (f *follower) elected(c *model.Call, results []model.OpResult) []model.OpResult {
+// answerElection makes the engine the controller, as the real one is.
+func (f *follower) answerElection(c *model.Call, results []model.OpResult) []model.OpResult {
 	f.electing = false
 	for i := range c.Ops {
 		if z := f.tree.Find(c.Ops[i].Path); z != nil {
@@ -116,9 +116,9 @@ func (f *follower) read(op *model.Op, z *znodes.Node) model.OpResult {
 
 func (f *follower) watch(op *model.Op) { f.watches.Add(f.tree.Gen(), op.Path, op.Kind) }
 
-// assume answers a write of a start from the tree: the real controller made it long ago,
+// answerQuietWrite answers a write of a start from the tree: the real controller made it long ago,
 // or decided otherwise. Only a new leader is refused.
-func (f *follower) assume(op *model.Op) model.OpResult {
+func (f *follower) answerQuietWrite(op *model.Op) model.OpResult {
 	z := f.tree.Find(op.Path)
 	ref := model.ParsePath(op.Path)
 	if ref.Kind == model.PartitionStateZnode && op.Kind != model.OpDelete {
@@ -146,8 +146,8 @@ func (f *follower) assume(op *model.Op) model.OpResult {
 
 // answerAwaited looks whether the awaited writes have been made.
 func (f *follower) answerAwaited() bool {
-	if f.roleAhead() {
-		f.stop()
+	if f.controllerChangeIsNext() {
+		f.stopEngine()
 		return true
 	}
 	w := f.await
@@ -171,21 +171,21 @@ func (f *follower) answerAwaited() bool {
 			return false
 		}
 		if f.roles > 0 { // the controller went before it came to these writes
-			f.stop()
+			f.stopEngine()
 			return true
 		}
 		f.abandon(w)
 	}
 	f.await = nil
 	if w.seen && !f.event.abandoned {
-		f.publish()
+		f.reportEventSoFar()
 	}
 	f.settle(model.Result{Ops: w.results})
 	return true
 }
 
 // deadline is when writes that are still missing are given up. That is soon, if none can be made any more.
-func (f *follower) deadline(w *await) int64 {
+func (f *follower) deadline(w *awaitedCall) int64 {
 	switch {
 	case f.roles > 0:
 		return max(w.since, f.roleAt) + unclaimedMillis
@@ -199,7 +199,7 @@ func (f *follower) deadline(w *await) int64 {
 
 // inDeletedTopics tells that the missing writes are all in topics that are gone by now, or in which the controller
 // has already left out a write because it deletes them.
-func (f *follower) inDeletedTopics(w *await) bool {
+func (f *follower) inDeletedTopics(w *awaitedCall) bool {
 	for path := range w.left {
 		topic := model.ParsePath(path).Topic
 		if skipped := f.early[topic] && f.deletionAhead(topic); !skipped && !f.changes.deletes(topic) {
@@ -212,11 +212,11 @@ func (f *follower) inDeletedTopics(w *await) bool {
 // deletionAhead tells that somebody has asked to delete the topic, and the engine has not come to that yet.
 func (f *follower) deletionAhead(topic string) bool {
 	request := model.DeleteTopicPath(topic)
-	return topic != "" && !f.eng.View().IsQueued(topic) && (f.tree.Find(request) != nil || f.changes.of(request) != nil)
+	return topic != "" && !f.engine.View().IsQueued(topic) && (f.tree.Find(request) != nil || f.changes.oldestOf(request) != nil)
 }
 
 // abandon refuses the writes that the real controller has not made in time.
-func (f *follower) abandon(w *await) {
+func (f *follower) abandon(w *awaitedCall) {
 	n := 0
 	for i := range w.call.Ops {
 		op := &w.call.Ops[i]
@@ -227,28 +227,28 @@ func (f *follower) abandon(w *await) {
 		ref := model.ParsePath(op.Path)
 		if f.changes.deletes(ref.Topic) || f.deletionAhead(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
 			f.early[ref.Topic] = true
-		} else if n++; n <= missingTold && !f.early[ref.Topic] {
+		} else if n++; n <= maxMissingReported && !f.early[ref.Topic] {
 			subject := op.Path
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()
 			}
-			f.loseTrack(subject, "expected "+describe(op)+", which it did not write")
+			f.loseTrack(subject, "expected "+describeWrite(op)+", which it did not write")
 		}
 	}
 	f.event.abandoned = true
 	f.event.records = nil
 }
 
-// describe says in words what is written.
-func describe(op *model.Op) string {
+// describeWrite says in words what is written.
+func describeWrite(op *model.Op) string {
 	if model.ParsePath(op.Path).Kind == model.PartitionStateZnode && op.Data != nil {
-		return content(op.Path, op.Data)
+		return describeState(op.Path, op.Data)
 	}
 	return op.Kind.String() + " " + op.Path
 }
 
-// content says in words what a state znode holds.
-func content(path string, data []byte) string {
+// describeState says in words what a state znode holds.
+func describeState(path string, data []byte) string {
 	l, present, err := model.DecodePartitionState(path, data)
 	if err != nil || !present {
 		return "no leader"
@@ -262,7 +262,7 @@ func (f *follower) match(op *model.Op) (model.OpResult, bool) {
 		f.phantom = nil
 		return model.OpResult{}, true
 	}
-	z, p := f.tree.Find(op.Path), f.changes.of(op.Path)
+	z, p := f.tree.Find(op.Path), f.changes.oldestOf(op.Path)
 	switch op.Kind {
 	case model.OpCreate:
 		if z != nil {
@@ -288,90 +288,90 @@ func (f *follower) match(op *model.Op) (model.OpResult, bool) {
 
 // matchCreate: if the znode has changed since it was created, the engine's first content
 // is taken for it, because nobody read the real one.
-func (f *follower) matchCreate(op *model.Op, p *pending) (model.OpResult, bool) {
+func (f *follower) matchCreate(op *model.Op, p *pendingChange) (model.OpResult, bool) {
 	if p == nil {
 		return model.OpResult{}, false
 	}
 	st := model.Stat{Czxid: p.Znode.Stat.Czxid, Mzxid: p.Znode.Stat.Czxid}
 	switch {
 	case p.Znode.Missing: // created and deleted again
-		f.put(op.Path, op.Data, st)
+		f.applyUnreadWrite(op.Path, op.Data, st)
 		return model.OpResult{Stat: st}, true
-	case same(op.Path, op.Data, p.Znode.Data):
+	case sameMeaning(op.Path, op.Data, p.Znode.Data):
 		f.confirm(p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	case p.Znode.Stat.Version > 0:
-		f.put(op.Path, op.Data, st)
+		f.applyUnreadWrite(op.Path, op.Data, st)
 		return model.OpResult{Stat: st}, true
 	}
-	f.adoptFor(op, p)
+	f.applyDifferentWrite(op, p)
 	return model.OpResult{Stat: p.Znode.Stat}, true
 }
 
-func (f *follower) matchSet(op *model.Op, z *znodes.Node, p *pending) (model.OpResult, bool) {
+func (f *follower) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (model.OpResult, bool) {
 	if p == nil {
 		return model.OpResult{}, false
 	}
 	switch {
 	case p.Znode.Missing: // written, then deleted before it was read
-	case same(op.Path, op.Data, p.Znode.Data):
+	case sameMeaning(op.Path, op.Data, p.Znode.Data):
 		f.confirm(p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	case p.Znode.Stat.Version > z.Version+1: // written again before it was read
 	case byLeader(op.Path, z.Data, p.Znode.Data): // a leader wrote first: the engine has to read again
-		f.enter(p)
+		f.applyPending(p)
 		return model.OpResult{Code: model.CodeBadVersion}, true
 	default:
-		f.adoptFor(op, p)
+		f.applyDifferentWrite(op, p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	}
 	st := statOf(z)
 	st.Version++
-	f.put(op.Path, op.Data, st)
+	f.applyUnreadWrite(op.Path, op.Data, st)
 	return model.OpResult{Stat: st}, true
 }
 
 // matchDelete applies the deletion, and what came before it.
 func (f *follower) matchDelete(op *model.Op) (model.OpResult, bool) {
 	list := f.changes.byPath[op.Path]
-	gone := slices.IndexFunc(list, func(p *pending) bool { return p.Znode.Missing })
+	gone := slices.IndexFunc(list, func(p *pendingChange) bool { return p.Znode.Missing })
 	if gone < 0 {
 		return model.OpResult{}, false
 	}
 	for _, p := range slices.Clone(list[:gone+1]) {
-		f.enter(p)
+		f.applyPending(p)
 	}
 	return model.OpResult{}, true
 }
 
-// put is a write that was never read, because another one followed.
-func (f *follower) put(path string, data []byte, st model.Stat) {
+// applyUnreadWrite is a write that was never read, because another one followed.
+func (f *follower) applyUnreadWrite(path string, data []byte, st model.Stat) {
 	f.apply(Update{Znode: model.Znode{Path: path, Data: data, Stat: st}})
 	f.guessed[path] = true
 }
 
 // confirm applies a change that was made as proposed.
-func (f *follower) confirm(p *pending) {
-	f.enter(p)
+func (f *follower) confirm(p *pendingChange) {
+	f.applyPending(p)
 	f.event.confirmed[p.Znode.Path] = true
 	if p.ref.Kind == model.PartitionStateZnode {
 		delete(f.diverged, p.ref.TopicPartition().String())
 	}
 }
 
-// adoptFor applies a change that was made instead of the proposed one.
-func (f *follower) adoptFor(op *model.Op, p *pending) {
+// applyDifferentWrite applies a change that was made instead of the proposed one.
+func (f *follower) applyDifferentWrite(op *model.Op, p *pendingChange) {
 	if p.ref.Kind == model.PartitionStateZnode {
-		f.unforeseen(p, "expected "+content(op.Path, op.Data)+", but it wrote "+content(op.Path, p.Znode.Data))
+		f.reportUnexpectedState(p, "expected "+describeState(op.Path, op.Data)+", but it wrote "+describeState(op.Path, p.Znode.Data))
 	} else {
 		f.loseTrack(p.Znode.Path, "it wrote something unexpected")
 	}
-	f.enter(p)
+	f.applyPending(p)
 }
 
-// same tells whether two contents of a znode mean the same. The order of an ISR, fields of
+// sameMeaning tells whether two contents of a znode mean the same. The order of an ISR, fields of
 // other releases and random topic ids do not matter.
-func same(path string, want, have []byte) bool {
+func sameMeaning(path string, want, have []byte) bool {
 	if bytes.Equal(want, have) {
 		return true
 	}
@@ -416,8 +416,8 @@ func (f *follower) apply(c Update) {
 	delete(f.guessed, path)
 	if c.Znode.Missing {
 		if f.tree.Remove(path) != nil {
-			f.fire(path, model.NodeDeleted)
-			f.fire(model.ParentPath(path), model.NodeChildrenChanged)
+			f.fireWatch(path, model.NodeDeleted)
+			f.fireWatch(model.ParentPath(path), model.NodeChildrenChanged)
 		}
 		return
 	}
@@ -427,15 +427,15 @@ func (f *follower) apply(c Update) {
 	}
 	if was != 0 && was != stat.Czxid { // it was deleted and created again
 		f.tree.Remove(path)
-		f.fire(path, model.NodeDeleted)
+		f.fireWatch(path, model.NodeDeleted)
 	}
 	f.tree.Apply(&c.Znode)
 	if was == stat.Czxid && was != 0 {
-		f.fire(path, model.NodeDataChanged)
+		f.fireWatch(path, model.NodeDataChanged)
 		return
 	}
-	f.fire(path, model.NodeCreated)
-	f.fire(model.ParentPath(path), model.NodeChildrenChanged)
+	f.fireWatch(path, model.NodeCreated)
+	f.fireWatch(model.ParentPath(path), model.NodeChildrenChanged)
 }
 
 // statOf has what a controller looks at. The other fields are not known.
@@ -443,8 +443,8 @@ func statOf(z *znodes.Node) model.Stat {
 	return model.Stat{Czxid: z.Czxid, Mzxid: z.Mzxid, Version: z.Version, EphemeralOwner: z.Owner, NumChildren: int32(z.Len())}
 }
 
-func (f *follower) fire(path string, kind model.WatchKind) {
-	if f.eng != nil && f.watches.Fire(f.tree.Gen(), path, kind) {
-		f.eng.Accept(model.TimedInput{At: f.now, Of: &model.WatchFired{Path: path, Kind: kind}})
+func (f *follower) fireWatch(path string, kind model.WatchKind) {
+	if f.engine != nil && f.watches.Fire(f.tree.Gen(), path, kind) {
+		f.engine.Accept(model.TimedInput{At: f.now, Of: &model.WatchFired{Path: path, Kind: kind}})
 	}
 }

@@ -28,8 +28,8 @@ type Update struct {
 	View  *model.View  // what the tree means with this update, so that no engine decodes it again; may be nil
 }
 
-// pending is a change that has not entered the shadow's tree.
-type pending struct {
+// pendingChange is a change that has not entered the shadow's tree.
+type pendingChange struct {
 	Update
 	ref   model.ZnodeRef
 	key   int64 // a zxid that gives its place in the order, as far as known
@@ -39,7 +39,7 @@ type pending struct {
 }
 
 // removesPartOf tells whether it deletes the znode of a topic, or one below that.
-func (p *pending) removesPartOf(topic string) bool {
+func (p *pendingChange) removesPartOf(topic string) bool {
 	switch p.ref.Kind {
 	case model.TopicZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
 		return p.Znode.Missing && p.ref.Topic == topic
@@ -49,18 +49,18 @@ func (p *pending) removesPartOf(topic string) bool {
 
 // changes are the pending ones in the order of their zxids. They do not come in order:
 // the mirror reports a deletion at once, but any other change only when it has read it.
-type changes struct {
-	list   []*pending
-	byPath map[string][]*pending
+type changeQueue struct {
+	list   []*pendingChange
+	byPath map[string][]*pendingChange
 	last   int64 // the highest key so far
 }
 
-func newChanges() *changes { return &changes{byPath: map[string][]*pending{}} }
+func newChangeQueue() *changeQueue { return &changeQueue{byPath: map[string][]*pendingChange{}} }
 
 // add queues a change. known is the czxid of the znode in the shadow's tree, 0 if it is
 // not there.
-func (q *changes) add(c Update, known, at int64) *pending {
-	p := &pending{Update: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
+func (q *changeQueue) add(c Update, known, at int64) *pendingChange {
+	p := &pendingChange{Update: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
 	before := q.byPath[c.Znode.Path]
 	if n := len(before); n > 0 {
 		known = before[n-1].Znode.Stat.Czxid
@@ -84,13 +84,13 @@ func (q *changes) add(c Update, known, at int64) *pending {
 }
 
 // insert takes a change that is the newest of its path.
-func (q *changes) insert(i int, p *pending) {
+func (q *changeQueue) insert(i int, p *pendingChange) {
 	q.list = slices.Insert(q.list, i, p)
 	q.byPath[p.Znode.Path] = append(q.byPath[p.Znode.Path], p)
 }
 
 // head is the oldest pending change; nil if there is none.
-func (q *changes) head() *pending {
+func (q *changeQueue) head() *pendingChange {
 	for len(q.list) > 0 && q.list[0].taken {
 		q.list = q.list[1:]
 	}
@@ -101,8 +101,8 @@ func (q *changes) head() *pending {
 	return q.list[0]
 }
 
-// of is the oldest pending change of a path; nil if there is none.
-func (q *changes) of(path string) *pending {
+// oldestOf is the oldest pending change of a path; nil if there is none.
+func (q *changeQueue) oldestOf(path string) *pendingChange {
 	if l := q.byPath[path]; len(l) > 0 {
 		return l[0]
 	}
@@ -110,7 +110,7 @@ func (q *changes) of(path string) *pending {
 }
 
 // take removes a change, which must be the oldest of its path.
-func (q *changes) take(p *pending) {
+func (q *changeQueue) take(p *pendingChange) {
 	p.taken = true
 	path := p.Znode.Path
 	if l := q.byPath[path]; len(l) == 1 {
@@ -121,17 +121,17 @@ func (q *changes) take(p *pending) {
 }
 
 // any tells whether a condition holds for a pending change.
-func (q *changes) any(holds func(*pending) bool) bool {
-	return slices.ContainsFunc(q.list, func(p *pending) bool { return !p.taken && holds(p) })
+func (q *changeQueue) any(holds func(*pendingChange) bool) bool {
+	return slices.ContainsFunc(q.list, func(p *pendingChange) bool { return !p.taken && holds(p) })
 }
 
 // deletes tells whether a pending change removes a topic's own znode.
-func (q *changes) deletes(topic string) bool {
-	return topic != "" && slices.ContainsFunc(q.byPath[model.TopicPath(topic)], func(p *pending) bool { return p.Znode.Missing })
+func (q *changeQueue) deletes(topic string) bool {
+	return topic != "" && slices.ContainsFunc(q.byPath[model.TopicPath(topic)], func(p *pendingChange) bool { return p.Znode.Missing })
 }
 
 // topics are those that have a pending change.
-func (q *changes) topics() map[string]bool {
+func (q *changeQueue) topics() map[string]bool {
 	out := map[string]bool{}
 	for _, list := range q.byPath {
 		out[list[0].ref.Topic] = true
@@ -141,12 +141,12 @@ func (q *changes) topics() map[string]bool {
 
 // byController tells whether the controller makes such a change, and not a broker, an
 // admin or a tool. before is the znode as it was.
-func byController(p *pending, before *znodes.Node) bool {
+func byController(p *pendingChange, before *znodes.Node) bool {
 	switch p.ref.Kind {
 	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:
 		return true
 	case model.TopicZnode:
-		return p.Znode.Missing || before != nil && !grows(p.Znode.Path, before.Data, p.Znode.Data)
+		return p.Znode.Missing || before != nil && !addsPartitions(p.Znode.Path, before.Data, p.Znode.Data)
 	case model.DeleteTopicZnode, model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode:
 		return p.Znode.Missing
 	case model.ReassignPartitionsZnode:
@@ -159,8 +159,8 @@ func byController(p *pending, before *znodes.Node) bool {
 	return false
 }
 
-// grows: the change adds partitions to the topic. Tools write that, not the controller.
-func grows(path string, before, after []byte) bool {
+// addsPartitions: the change adds partitions to the topic. Tools write that, not the controller.
+func addsPartitions(path string, before, after []byte) bool {
 	if bytes.Equal(before, after) {
 		return false
 	}

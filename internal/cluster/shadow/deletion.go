@@ -44,10 +44,10 @@ func (f *follower) trackDeletion(topic string) *deletion {
 		partitions: map[model.TopicPartition]model.PartitionState{}, replicas: map[model.Replica]model.ReplicaState{}}
 	f.deletions[topic] = d
 	f.noteBrokers(d)
-	if f.eng == nil {
+	if f.engine == nil {
 		return d
 	}
-	v := f.eng.View()
+	v := f.engine.View()
 	for _, r := range d.assigned(topic) {
 		if state := v.ReplicaState(r); slices.Contains(v.Assignment(r.TopicPartition).Replicas, r.Broker) && state != model.NoReplicaState {
 			d.replicas[r] = state
@@ -80,7 +80,7 @@ func (f *follower) noteBrokers(d *deletion) {
 }
 
 // noteDeletion sees a change before it enters the tree.
-func (f *follower) noteDeletion(p *pending) {
+func (f *follower) noteDeletion(p *pendingChange) {
 	topic := p.ref.Topic
 	d := f.deletions[topic]
 	switch {
@@ -147,7 +147,7 @@ func (f *follower) finishDeletion(topic string) {
 	reported := len(f.news.Records)
 	f.fillIn(reached)
 	delete(f.deletions, topic)
-	if len(f.news.Records) > reported && f.eng != nil {
+	if len(f.news.Records) > reported && f.engine != nil {
 		f.planRestart() // it still has the states of the topic
 	}
 }

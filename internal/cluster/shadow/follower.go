@@ -27,7 +27,7 @@ const (
 	// frequent.
 	restartMillis    = 5_000
 	maxRestartMillis = 300_000
-	divergencesKept  = 1_000
+	maxDivergences   = 1_000
 )
 
 // Divergence is a write that Kafka's controller would not make, whatever it knows.
@@ -60,43 +60,43 @@ type follower struct {
 	now     int64
 	tree    znodes.Tree
 	decoded *model.View // of the tree with all pending changes; may be nil
-	changes *changes
+	changes *changeQueue
 	synced  bool
 	roles   int   // pending changes of /controller and its epoch
 	roleAt  int64 // when the last of them was seen
 
-	eng        *engine.Engine  // nil while there is no controller to follow
-	term       int32           // controller epoch of the last engine
-	began      bool            // there was an engine since the connection came
-	quiet      bool            // the engine starts from the tree, and reports nothing of that
-	adopting   bool            // brokers answer later
-	origins    bool            // see engine.Engine.TraceOrigins
-	removed    map[string]bool // znodes that it has deleted meanwhile, as it believes
-	electing   bool            // and it does not know yet that it is the controller
-	broken     string          // why the controller cannot be followed
-	brokenAt   string          // the znode at which the engine has failed to start; may be empty
-	restartAt  int64           // when the engine starts again; 0 if that is not planned
-	pause      int64           // between restarts
-	started    int64
-	mostListed int // see the constant
+	engine            *engine.Engine  // nil while there is no controller to follow
+	term              int32           // controller epoch of the last engine
+	began             bool            // there was an engine since the connection came
+	quiet             bool            // the engine starts from the tree, and reports nothing of that
+	adopting          bool            // brokers answer later
+	origins           bool            // see engine.Engine.TraceOrigins
+	removed           map[string]bool // znodes that it has deleted meanwhile, as it believes
+	electing          bool            // and it does not know yet that it is the controller
+	broken            string          // why the controller cannot be followed
+	brokenAt          string          // the znode at which the engine has failed to start; may be empty
+	restartAt         int64           // when the engine starts again; 0 if that is not planned
+	pause             int64           // between restarts
+	started           int64
+	maxListedReplicas int // see the constant
 
-	watches        znodes.Watches // of the engine
-	await          *await
-	event          currentEvent
-	held           []held
-	doubted        map[string]bool // topics whose replicas are no longer assumed to be deleted
-	early          map[string]bool // topics whose deletion began before the engine knew of it
-	deletions      map[string]*deletion
-	deletionsDue   map[string]bool // those that may have finished
-	deleteOff      bool            // the controller drops requests to delete a topic
-	guessed        map[string]bool // znodes in the tree that have what the engine has proposed, and nobody has read
-	dirEvent       dirEvent
-	reread, verify []model.TopicPartition
-	draws          uint64 // random ids so far
-	phantom        []byte // see phantomPath
-	asks           uint64
-	suspect        bool // the controller seems not to answer
-	wakeAt         int64
+	watches          znodes.Watches // of the engine
+	await            *awaitedCall
+	event            currentEvent
+	held             []held
+	doubted          map[string]bool // topics whose replicas are no longer assumed to be deleted
+	early            map[string]bool // topics whose deletion began before the engine knew of it
+	deletions        map[string]*deletion
+	deletionsDue     map[string]bool // those that may have finished
+	deletionDisabled bool            // the controller drops requests to delete a topic
+	guessed          map[string]bool // znodes in the tree that have what the engine has proposed, and nobody has read
+	dirEvent         dirEvent
+	reread, verify   []model.TopicPartition
+	draws            uint64 // random ids so far
+	phantom          []byte // see phantomPath
+	asks             uint64
+	suspect          bool // the controller seems not to answer
+	wakeAt           int64
 
 	diverged map[string]Divergence
 	news     News
@@ -104,16 +104,16 @@ type follower struct {
 
 // currentEvent is what is known of the engine's event.
 type currentEvent struct {
-	assumed   bool            // its input was assumed, not seen
-	standIn   bool            // the real controller had another event, which is not known; see withoutOperator
-	abandoned bool            // the controller did not make one of its writes
-	stirred   bool            // it did something worth reporting
-	confirmed map[string]bool // state znodes that the controller wrote as proposed
-	records   []model.Record  // not reported yet
+	assumed    bool            // its input was assumed, not seen
+	standIn    bool            // the real controller had another event, which is not known; see withoutOperator
+	abandoned  bool            // the controller did not make one of its writes
+	noteworthy bool            // it did something worth reporting
+	confirmed  map[string]bool // state znodes that the controller wrote as proposed
+	records    []model.Record  // not reported yet
 }
 
 func newFollower() *follower {
-	return &follower{tree: znodes.New(), changes: newChanges(), pause: restartMillis, mostListed: mostListed,
+	return &follower{tree: znodes.New(), changes: newChangeQueue(), pause: restartMillis, maxListedReplicas: maxListedReplicas,
 		deletions: map[string]*deletion{}, deletionsDue: map[string]bool{},
 		guessed: map[string]bool{}, doubted: map[string]bool{}, early: map[string]bool{}, diverged: map[string]Divergence{}}
 }
@@ -125,7 +125,7 @@ func (f *follower) feed(list []Update, now int64) {
 		f.decoded, c.View = c.View, nil // a pending change must not keep it
 		switch {
 		case c.Mark == Synced:
-			f.letIn()
+			f.applyAllPending()
 			if f.synced = true; c.Tree != nil {
 				f.tree = *c.Tree
 			}
@@ -134,22 +134,22 @@ func (f *follower) feed(list []Update, now int64) {
 				f.deletionsDue[topic] = true
 			}
 		case c.Mark == Lost:
-			f.stop()
+			f.stopEngine()
 			f.synced, f.began, f.broken = false, false, ""
 			f.restartAt = min(f.restartAt, f.now+1_000) // what has kept the engine from starting may be gone
-			f.letIn()
+			f.applyAllPending()
 		case !f.synced:
 			f.apply(*c)
 		default:
-			f.sitOutReorders(c)
+			f.pauseDuringReorder(c)
 			if !f.queueLateRequest(*c) {
-				f.queue(*c)
+				f.enqueue(*c)
 			}
 		}
 	}
 }
 
-func (f *follower) queue(c Update) {
+func (f *follower) enqueue(c Update) {
 	known := int64(0)
 	if z := f.tree.Find(c.Znode.Path); z != nil {
 		known = z.Czxid
@@ -159,27 +159,27 @@ func (f *follower) queue(c Update) {
 	}
 	p := f.changes.add(c, known, f.now)
 	f.noteDirEvent(p)
-	if isRole(p.ref.Kind) {
+	if isControllerZnode(p.ref.Kind) {
 		f.roles, f.roleAt = f.roles+1, f.now
 	}
 }
 
-func isRole(k model.ZnodeKind) bool {
+func isControllerZnode(k model.ZnodeKind) bool {
 	return k == model.ControllerZnode || k == model.ControllerEpochZnode
 }
 
-// letIn applies all pending changes. It is for when no engine runs.
-func (f *follower) letIn() {
+// applyAllPending applies all pending changes. It is for when no engine runs.
+func (f *follower) applyAllPending() {
 	for p := f.changes.head(); p != nil; p = f.changes.head() {
-		f.enter(p)
+		f.applyPending(p)
 	}
 }
 
-// enter applies a pending change to the tree.
-func (f *follower) enter(p *pending) {
+// applyPending applies a pending change to the tree.
+func (f *follower) applyPending(p *pendingChange) {
 	f.noteDeletion(p)
 	f.changes.take(p)
-	if isRole(p.ref.Kind) {
+	if isControllerZnode(p.ref.Kind) {
 		f.roles--
 	}
 	if p.ref.Kind == model.DeleteTopicZnode && p.Znode.Missing { // the next topic of that name is another one
@@ -210,57 +210,57 @@ func (f *follower) step() bool {
 	switch {
 	case !f.synced:
 		return false
-	case f.eng == nil:
-		return f.withoutEngine()
-	case f.await != nil && f.eng.TakeoverError() != nil: // it resigns, which the real controller need not do
+	case f.engine == nil:
+		return f.stepWithoutEngine()
+	case f.await != nil && f.engine.TakeoverError() != nil: // it resigns, which the real controller need not do
 		f.breakOff()
 		return true
 	case f.await != nil:
 		return f.answerAwaited()
 	}
-	if at := f.eng.At(); at != nil {
+	if at := f.engine.At(); at != nil {
 		f.perform(at)
 		return true
 	}
-	return f.idle()
+	return f.stepBetweenEvents()
 }
 
-// idle is what happens between two events.
-func (f *follower) idle() bool {
+// stepBetweenEvents is what happens between two events.
+func (f *follower) stepBetweenEvents() bool {
 	f.finishDeletions()
 	switch {
-	case !f.eng.IsActive():
+	case !f.engine.IsActive():
 		f.breakOff()
 		return true
-	case !f.adopting && f.deliverHeld(), f.rereadStates():
+	case !f.adopting && f.answerStopReplica(), f.rereadStates():
 		return true
 	case f.quiet:
-		for topic := range f.eng.View().TopicsToBeDeleted.All() {
+		for topic := range f.engine.View().TopicsToBeDeleted.All() {
 			f.trackDeletion(topic)
 		}
 		if f.quiet = false; f.origins {
-			f.eng.TraceOrigins()
+			f.engine.TraceOrigins()
 		}
 		return true
 	case f.mismatched():
 		f.planRestart()
 		return true
 	case f.restartAt != 0 && f.now >= f.restartAt:
-		f.restart()
+		f.restartEngine()
 		return true
 	}
 	if f.restartAt != 0 {
 		f.wake(f.restartAt)
 	}
-	return f.takeChange()
+	return f.applyNextChanges()
 }
 
-// withoutEngine applies changes until there is a controller to follow.
-func (f *follower) withoutEngine() bool {
+// stepWithoutEngine applies changes until there is a controller to follow.
+func (f *follower) stepWithoutEngine() bool {
 	f.finishDeletions()
-	if f.ready() {
-		_, epoch, _ := f.role()
-		return f.start(!f.began || epoch == f.term)
+	if f.canStartEngine() {
+		_, epoch, _ := f.controller()
+		return f.startEngine(!f.began || epoch == f.term)
 	}
 	p := f.changes.head()
 	if p == nil {
@@ -272,29 +272,29 @@ func (f *follower) withoutEngine() bool {
 	}
 	if f.mustFollow(p) {
 		p.tried = true
-		return f.start(true)
+		return f.startEngine(true)
 	}
 	if f.broken != "" && p.Znode.Path == f.brokenAt {
 		f.restartAt = 0 // it may be repaired
 	}
-	f.enter(p)
+	f.applyPending(p)
 	return true
 }
 
 // mustFollow tells whether a change is worth starting the engine early: a deletion that is blocked would otherwise
 // show no step until it ends.
-func (f *follower) mustFollow(p *pending) bool {
-	_, _, elected := f.role()
+func (f *follower) mustFollow(p *pendingChange) bool {
+	_, _, elected := f.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
-	return requestsDeletion && !p.tried && elected && (f.broken == "" || f.broken == reordering) && !f.roleAhead()
+	return requestsDeletion && !p.tried && elected && (f.broken == "" || f.broken == reordering) && !f.controllerChangeIsNext()
 }
 
-// ready: there is a controller to follow. A new one is followed from its first change on,
+// canStartEngine: there is a controller to follow. A new one is followed from its first change on,
 // one that is known from before only when nothing is pending.
-func (f *follower) ready() bool {
-	_, epoch, ok := f.role()
+func (f *follower) canStartEngine() bool {
+	_, epoch, ok := f.controller()
 	switch {
-	case !ok || f.roleAhead():
+	case !ok || f.controllerChangeIsNext():
 		return false
 	case f.began && epoch > f.term:
 		return true
@@ -307,8 +307,8 @@ func (f *follower) ready() bool {
 	return true
 }
 
-// role reads who the controller is, and its epoch.
-func (f *follower) role() (id, epoch int32, ok bool) {
+// controller reads who the controller is, and its epoch.
+func (f *follower) controller() (id, epoch int32, ok bool) {
 	c, e := f.tree.Find(model.ControllerPath), f.tree.Find(model.ControllerEpochPath)
 	if c == nil || e == nil || c.Owner == 0 { // a persistent one is a leftover, or KRaft's
 		return 0, 0, false
@@ -321,15 +321,15 @@ func (f *follower) role() (id, epoch int32, ok bool) {
 	return id, epoch, err == nil
 }
 
-// roleAhead: the next thing that the controller did is to resign or to be replaced.
-func (f *follower) roleAhead() bool {
+// controllerChangeIsNext: the next thing that the controller did is to resign or to be replaced.
+func (f *follower) controllerChangeIsNext() bool {
 	if f.roles == 0 {
 		return false
 	}
 	for _, p := range f.changes.list {
 		switch {
 		case p.taken:
-		case isRole(p.ref.Kind):
+		case isControllerZnode(p.ref.Kind):
 			return true
 		case byController(p, f.tree.Find(p.Znode.Path)):
 			return false
@@ -338,9 +338,9 @@ func (f *follower) roleAhead() bool {
 	return false
 }
 
-// takeChange applies the next changes: either all that others made, up to the next one of
+// applyNextChanges applies the next changes: either all that others made, up to the next one of
 // the controller, or that one, which the engine has not proposed.
-func (f *follower) takeChange() bool {
+func (f *follower) applyNextChanges() bool {
 	p := f.changes.head()
 	if p == nil {
 		return false
@@ -353,45 +353,45 @@ func (f *follower) takeChange() bool {
 		f.wake(ready)
 		return false
 	}
-	if f.roleAhead() {
-		f.stop()
+	if f.controllerChangeIsNext() {
+		f.stopEngine()
 		return true
 	}
 	if unclaimed {
-		f.follow(p)
+		f.explainWrite(p)
 		return true
 	}
 	for ; p != nil && !byController(p, f.tree.Find(p.Znode.Path)); p = f.changes.head() {
-		f.foresee(p)
-		f.enter(p)
-		f.settings(p)
+		f.inferDeletionSetting(p)
+		f.applyPending(p)
+		f.forwardConfigChange(p)
 	}
 	return true
 }
 
-// foresee looks at the pending changes: if a request to delete a topic is gone again and
+// inferDeletionSetting looks at the pending changes: if a request to delete a topic is gone again and
 // the topic is untouched, the controller probably does not delete topics. If it works on
 // one, it does, and somebody else had removed the earlier request.
-func (f *follower) foresee(p *pending) {
+func (f *follower) inferDeletionSetting(p *pendingChange) {
 	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || f.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
 		return
 	}
-	touched := f.changes.any(func(o *pending) bool {
+	touched := f.changes.any(func(o *pendingChange) bool {
 		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && byController(o, f.tree.Find(o.Znode.Path))
 	})
-	gone := f.changes.any(func(o *pending) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
+	gone := f.changes.any(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
 	switch {
-	case f.deleteOff && touched:
-		f.deleteOff = false // the engine starts again once it sees that it was wrong
-	case !f.deleteOff && gone && !touched:
-		f.learnDeleteOff()
+	case f.deletionDisabled && touched:
+		f.deletionDisabled = false // the engine starts again once it sees that it was wrong
+	case !f.deletionDisabled && gone && !touched:
+		f.assumeDeletionDisabled()
 	}
 }
 
-func (f *follower) learnDeleteOff() {
-	f.deleteOff = true
+func (f *follower) assumeDeletionDisabled() {
+	f.deletionDisabled = true
 	f.tell(model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
-	f.restart()
+	f.restartEngine()
 }
 
 func (f *follower) tell(l model.Level, text string) {
@@ -400,7 +400,7 @@ func (f *follower) tell(l model.Level, text string) {
 
 func (f *follower) diverge(topic, subject, text string) {
 	d := Divergence{f.now, topic, subject, text}
-	if len(f.diverged) < divergencesKept || f.diverged[subject] != (Divergence{}) {
+	if len(f.diverged) < maxDivergences || f.diverged[subject] != (Divergence{}) {
 		f.diverged[subject] = d
 	}
 	f.news.Divergences = append(f.news.Divergences, d)

@@ -123,11 +123,11 @@ func reorderAndFollow(t *testing.T, partitions int32) {
 	}
 	s.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 	s.pass(calmMillis / 2)
-	if st := s.f.state(); st.Following || st.Why != "it is reordering replicas" {
+	if st := s.f.status(); st.Following || st.Why != "it is reordering replicas" {
 		t.Errorf("%+v", st)
 	}
 	s.pass(2 * calmMillis)
-	if st := s.f.state(); !st.Following || len(st.Diverged) > 0 {
+	if st := s.f.status(); !st.Following || len(st.Diverged) > 0 {
 		t.Errorf("%+v", st)
 	}
 	s.step("broker 1 dies", func() { s.kill(1) })
@@ -167,7 +167,7 @@ func TestAnAssumedAnswerIsTakenBack(t *testing.T) {
 		t.Errorf("not taken back: %v, %v", s.news.Notices, s.news.Divergences)
 	}
 	s.pass(10_000)
-	if counts := s.f.state().Deleting["t"]; counts[model.ReplicaDeletionStarted] != 2 {
+	if counts := s.f.status().Deleting["t"]; counts[model.ReplicaDeletionStarted] != 2 {
 		t.Errorf("replicas by state: %v", counts)
 	}
 	s.did, s.told = nil, nil
@@ -195,7 +195,7 @@ func TestADivergenceIsAdopted(t *testing.T) {
 	s.pass(300)
 	s.start(2)
 	s.pass(20_000)
-	if p := s.f.eng.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
+	if p := s.f.engine.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
 		t.Errorf("the follower has %v, %v; divergences %v", p.State, p.Leadership, s.news.Divergences)
 	}
 }
@@ -211,10 +211,10 @@ func TestAPlantedDivergence(t *testing.T) {
 	if len(s.news.Divergences) == 0 || s.news.Divergences[0].Subject != "t-0" {
 		t.Errorf("divergences %v", s.news.Divergences)
 	}
-	if l := s.f.eng.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
+	if l := s.f.engine.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
 		t.Errorf("the follower has %v", l)
 	}
-	if st := s.f.state(); !st.Following || len(st.Diverged) != 1 {
+	if st := s.f.status(); !st.Following || len(st.Diverged) != 1 {
 		t.Errorf("status %+v", st)
 	}
 }
@@ -237,7 +237,7 @@ func TestASilentControllerIsWaitedFor(t *testing.T) {
 			}
 			s.stopped, s.f.suspect = false, false
 			s.pass(8_000)
-			if l := s.f.eng.View(); l.PartitionState(model.TP("t", 0)) != model.OnlinePartition || l.Leadership(model.TP("t", 0)).Leader != 2 {
+			if l := s.f.engine.View(); l.PartitionState(model.TP("t", 0)) != model.OnlinePartition || l.Leadership(model.TP("t", 0)).Leader != 2 {
 				t.Errorf("after it woke: %v", l.Leadership(model.TP("t", 0)))
 			}
 			if suspect {
@@ -275,7 +275,7 @@ func TestADroppedMarker(t *testing.T) {
 		s.create(model.DeleteTopicPath("t"), nil)
 		s.pass(15_000)
 	}
-	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.f.eng.View().IsQueued("t") {
+	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.f.engine.View().IsQueued("t") {
 		t.Errorf("told %v, diverged %v", s.told, s.news.Divergences)
 	}
 }
@@ -287,14 +287,14 @@ func TestALostConnectionBeginsAnew(t *testing.T) {
 	s.attach()
 	s.f.feed([]Update{{Mark: Lost}}, s.now)
 	s.advance()
-	if st := s.f.state(); st.Following {
+	if st := s.f.status(); st.Following {
 		t.Error("follows although changes are missed")
 	}
 	s.kill(2)
 	s.run()
 	s.f.feed([]Update{{Mark: Synced}}, s.now)
 	s.pass(1_000)
-	if st := s.f.state(); !st.Following || s.f.eng.View().IsLive(2) {
+	if st := s.f.status(); !st.Following || s.f.engine.View().IsLive(2) {
 		t.Errorf("status %+v", st)
 	}
 	if len(s.told) > 0 {
@@ -323,7 +323,7 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 	s.topic("a", []int32{1, 2})
 	s.topic("t", []int32{2, 3}, []int32{3, 1})
 	s.attach()
-	s.f.mostListed = 1
+	s.f.maxListedReplicas = 1
 	s.world.Expire()
 	s.kill(3)
 	s.run()
@@ -342,7 +342,7 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "leave out the replicas that stay online") }) {
 		t.Errorf("notices: %v", s.news.Notices)
 	}
-	if a := model.TP("a", 0); s.f.eng.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
-		t.Errorf("it remembers %s", s.f.eng.View().Leadership(a))
+	if a := model.TP("a", 0); s.f.engine.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
+		t.Errorf("it remembers %s", s.f.engine.View().Leadership(a))
 	}
 }

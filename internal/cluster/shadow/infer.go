@@ -40,18 +40,18 @@ func (f *follower) unhold(broker int32) {
 	f.held = slices.DeleteFunc(f.held, func(h held) bool { return h.broker == broker })
 }
 
-// deliverHeld answers requests to delete replicas. The last answer, which completes the
+// answerStopReplica answers requests to delete replicas. The last answer, which completes the
 // deletion, comes only when the topic's znodes begin to go: then it is certain.
-func (f *follower) deliverHeld() bool {
+func (f *follower) answerStopReplica() bool {
 	if len(f.held) == 0 {
 		return false
 	}
-	view := f.eng.View()
+	view := f.engine.View()
 	for i := range f.held {
 		h := &f.held[i]
 		for n, topic := range h.topics {
-			if view.TopicsWithDeletionStarted.Has(topic) && !f.leaving(topic) && (f.doubted[topic] || completes(view, topic, h.broker)) {
-				f.doubt(topic, h)
+			if view.TopicsWithDeletionStarted.Has(topic) && !f.leaving(topic) && (f.doubted[topic] || completesDeletion(view, topic, h.broker)) {
+				f.doubtDeletion(topic, h)
 				continue
 			}
 			h.topics = slices.Delete(h.topics, n, n+1)
@@ -71,12 +71,12 @@ func (f *follower) respond(h *held, topic string) {
 			r.Partitions = append(r.Partitions, model.PartitionError{TopicPartition: e.TopicPartition})
 		}
 	}
-	f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Responded{Broker: h.broker, Request: h.request, Response: r}})
+	f.engine.Accept(model.TimedInput{At: f.now, Of: &model.Responded{Broker: h.broker, Request: h.request, Response: r}})
 }
 
-// doubt ends the assumption that a topic's replicas are deleted, if nothing else blocks
+// doubtDeletion ends the assumption that a topic's replicas are deleted, if nothing else blocks
 // the deletion and the topic is still there.
-func (f *follower) doubt(topic string, h *held) {
+func (f *follower) doubtDeletion(topic string, h *held) {
 	if f.doubted[topic] {
 		return
 	}
@@ -91,11 +91,11 @@ func (f *follower) doubt(topic string, h *held) {
 
 // leaving: the topic's znodes begin to go.
 func (f *follower) leaving(topic string) bool {
-	return f.changes.any(func(p *pending) bool { return p.removesPartOf(topic) })
+	return f.changes.any(func(p *pendingChange) bool { return p.removesPartOf(topic) })
 }
 
-// completes: with the answer of this broker, all replicas of the topic are deleted.
-func completes(v *model.View, topic string, broker int32) bool {
+// completesDeletion: with the answer of this broker, all replicas of the topic are deleted.
+func completesDeletion(v *model.View, topic string, broker int32) bool {
 	for n, p := range v.Topic(topic).Partitions() {
 		for _, b := range p.Assignment.Replicas {
 			if b != broker && v.ReplicaState(model.Replica{TopicPartition: model.TP(topic, n), Broker: b}) != model.ReplicaDeletionSuccessful {
@@ -106,10 +106,10 @@ func completes(v *model.View, topic string, broker int32) bool {
 	return true
 }
 
-// follow handles a change by the controller that the engine has not proposed. First the
+// explainWrite handles a change by the controller that the engine has not proposed. First the
 // engine gets the request that may have led to it; if that does not help, the change is
 // applied as it is.
-func (f *follower) follow(p *pending) {
+func (f *follower) explainWrite(p *pendingChange) {
 	z := f.tree.Find(p.Znode.Path)
 	if z != nil && !p.Znode.Missing && z.Czxid == p.Znode.Stat.Czxid && z.Mzxid >= p.Znode.Stat.Mzxid {
 		f.changes.take(p) // older than what the tree has
@@ -118,44 +118,44 @@ func (f *follower) follow(p *pending) {
 	if !p.tried {
 		p.tried = true
 		if answer := f.failedDirectory(p); answer != nil {
-			f.eng.Accept(model.TimedInput{At: f.now, Of: answer})
+			f.engine.Accept(model.TimedInput{At: f.now, Of: answer})
 			return
 		}
-		if ask := f.cause(p); ask != nil {
+		if ask := f.requestBehind(p); ask != nil {
 			f.asks++
-			f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Asked{ID: f.asks, From: "somebody", Request: ask}})
+			f.engine.Accept(model.TimedInput{At: f.now, Of: &model.Asked{ID: f.asks, From: "somebody", Request: ask}})
 			return
 		}
-		if s := f.elects(p); s != 0 {
-			f.eng.Accept(model.TimedInput{At: f.now, Of: &model.OperatorElects{Strategy: s, Partitions: []model.TopicPartition{p.ref.TopicPartition()}}})
+		if s := f.electionBehind(p); s != 0 {
+			f.engine.Accept(model.TimedInput{At: f.now, Of: &model.OperatorElects{Strategy: s, Partitions: []model.TopicPartition{p.ref.TopicPartition()}}})
 			return
 		}
 	}
-	f.adopt(p)
+	f.applyUnexplained(p)
 }
 
-// cause is the request that makes a controller change a znode like that; nil if there is
+// requestBehind is the request that makes a controller change a znode like that; nil if there is
 // none.
-func (f *follower) cause(p *pending) model.Request {
+func (f *follower) requestBehind(p *pendingChange) model.Request {
 	z := f.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing {
 		return nil
 	}
 	switch p.ref.Kind {
 	case model.TopicZnode:
-		return reassigned(p, z)
+		return reassignmentBehind(p, z)
 	case model.PartitionStateZnode:
-		if was, now, ok := f.states(p); ok {
-			return f.stateCause(p.ref.TopicPartition(), &was, &now, z.Version)
+		if was, now, ok := f.stateChange(p); ok {
+			return f.requestBehindState(p.ref.TopicPartition(), &was, &now, z.Version)
 		}
 	}
 	return nil
 }
 
-// stateCause is the same for a state znode: a leader's AlterPartition, a controlled
+// requestBehindState is the same for a state znode: a leader's AlterPartition, a controlled
 // shutdown, a reassignment to the same replicas, or an election that somebody asked for.
-func (f *follower) stateCause(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
-	v := f.eng.View()
+func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
+	v := f.engine.View()
 	live := func(id int32) *model.Broker {
 		if v.IsLive(id) {
 			return v.Broker(id)
@@ -189,9 +189,9 @@ func (f *follower) stateCause(tp model.TopicPartition, was, now *model.LeaderIsr
 	return nil
 }
 
-// elects is the strategy with which the controller elected a leader, if the engine saw no
+// electionBehind is the strategy with which the controller elected a leader, if the engine saw no
 // reason to elect one; 0 if it is none.
-func (f *follower) elects(p *pending) model.Strategy {
+func (f *follower) electionBehind(p *pendingChange) model.Strategy {
 	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
 		return 0
 	}
@@ -199,16 +199,16 @@ func (f *follower) elects(p *pending) model.Strategy {
 	if err != nil || !ok || now.Leader < 0 {
 		return 0
 	}
-	switch f.eng.View().PartitionState(p.ref.TopicPartition()) {
+	switch f.engine.View().PartitionState(p.ref.TopicPartition()) {
 	case model.NewPartition, model.OfflinePartition:
 		return model.OfflineStrategy
 	}
 	return 0
 }
 
-// reassigned is the request that began or cancelled the reassignments in a topic znode;
+// reassignmentBehind is the request that began or cancelled the reassignments in a topic znode;
 // nil if there is none.
-func reassigned(p *pending, z *znodes.Node) model.Request {
+func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 	was, _, errWas := model.DecodeTopic(p.Znode.Path, z.Data)
 	now, _, errNow := model.DecodeTopic(p.Znode.Path, p.Znode.Data)
 	if errWas != nil || errNow != nil {
@@ -235,28 +235,28 @@ func reassigned(p *pending, z *znodes.Node) model.Request {
 	return ask
 }
 
-// adopt applies a change by the controller that cannot be explained.
-func (f *follower) adopt(p *pending) {
-	v := f.eng.View()
+// applyUnexplained applies a change by the controller that cannot be explained.
+func (f *follower) applyUnexplained(p *pendingChange) {
+	v := f.engine.View()
 	switch {
 	case p.Znode.Missing && p.ref.Kind == model.DeleteTopicZnode:
-		f.markerGone(v, p.ref.Topic)
+		f.noteDeletionRequestGone(v, p.ref.Topic)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
 	default:
 		before := "nothing"
 		if z := f.tree.Find(p.Znode.Path); z != nil {
-			before = content(p.Znode.Path, z.Data)
+			before = describeState(p.Znode.Path, z.Data)
 		}
-		f.unforeseen(p, fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, content(p.Znode.Path, p.Znode.Data)))
+		f.reportUnexpectedState(p, fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, describeState(p.Znode.Path, p.Znode.Data)))
 	}
-	f.enter(p)
+	f.applyPending(p)
 }
 
-// markerGone: the request to delete a topic is gone, and the topic is still there. Either
+// noteDeletionRequestGone: the request to delete a topic is gone, and the topic is still there. Either
 // the controller does not delete topics, or somebody removed the request; then the
 // controller goes on with what it has in memory.
-func (f *follower) markerGone(v *model.View, topic string) {
-	if !v.IsQueued(topic) || f.tree.Find(model.TopicPath(topic)) == nil || f.deleteOff {
+func (f *follower) noteDeletionRequestGone(v *model.View, topic string) {
+	if !v.IsQueued(topic) || f.tree.Find(model.TopicPath(topic)) == nil || f.deletionDisabled {
 		return
 	}
 	for n, p := range v.Topic(topic).Partitions() {
@@ -269,7 +269,7 @@ func (f *follower) markerGone(v *model.View, topic string) {
 			}
 		}
 	}
-	f.learnDeleteOff()
+	f.assumeDeletionDisabled()
 }
 
 // rereadStates makes the engine read state znodes again, see phantomPath.
@@ -282,7 +282,7 @@ func (f *follower) rereadStates() bool {
 		f.verify = append(f.verify, f.reread...)
 	}
 	f.reread = nil
-	f.fire(model.IsrChangeNotificationPath, model.NodeChildrenChanged)
+	f.fireWatch(model.IsrChangeNotificationPath, model.NodeChildrenChanged)
 	return true
 }
 
@@ -292,7 +292,7 @@ func (f *follower) mismatched() bool {
 	if len(f.verify) == 0 || f.restartAt != 0 {
 		return false
 	}
-	v, list := f.eng.View(), f.verify
+	v, list := f.engine.View(), f.verify
 	f.verify = nil
 	return slices.ContainsFunc(list, func(tp model.TopicPartition) bool {
 		p := v.Partition(tp)

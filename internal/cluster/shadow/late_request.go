@@ -12,10 +12,10 @@ import (
 func (f *follower) queueLateRequest(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)
-	if ref.Kind != model.DeleteTopicZnode || f.tree.Find(path) != nil || f.changes.of(path) != nil {
+	if ref.Kind != model.DeleteTopicZnode || f.tree.Find(path) != nil || f.changes.oldestOf(path) != nil {
 		return false
 	}
-	first := slices.IndexFunc(f.changes.list, func(p *pending) bool { return !p.taken && p.removesPartOf(ref.Topic) })
+	first := slices.IndexFunc(f.changes.list, func(p *pendingChange) bool { return !p.taken && p.removesPartOf(ref.Topic) })
 	if first < 0 {
 		return false
 	}
@@ -23,7 +23,7 @@ func (f *follower) queueLateRequest(c Update) bool {
 	if !c.Znode.Missing && c.Znode.Stat.Czxid < key { // its zxid puts it in its place
 		return false
 	}
-	request := &pending{Update: c, ref: ref, key: key, at: f.now}
+	request := &pendingChange{Update: c, ref: ref, key: key, at: f.now}
 	if c.Znode.Missing {
 		zxid := max(key, 1)
 		request.Znode = model.Znode{Path: path, Stat: model.Stat{Czxid: zxid, Mzxid: zxid}}

@@ -9,8 +9,8 @@ import (
 // The engine lacks much that the real controller knows: requests, answers of brokers, settings, and the order of
 // its queue. So a write that it has not foreseen proves nothing, unless no such knowledge could explain it.
 
-// states decodes a state znode before and after a pending change. ok is false for any other change.
-func (f *follower) states(p *pending) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
+// stateChange decodes a state znode before and after a pending change. ok is false for any other change.
+func (f *follower) stateChange(p *pendingChange) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
 	z := f.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing || p.ref.Kind != model.PartitionStateZnode {
 		return was, now, false
@@ -21,12 +21,12 @@ func (f *follower) states(p *pending) (was, now model.LeaderIsrAndControllerEpoc
 	return was, now, hadState && hasState && errWas == nil && errNow == nil
 }
 
-// lawful tells whether Kafka could have made a change of a state znode. Kafka: LeaderAndIsr, Election.
-func (f *follower) lawful(p *pending) bool {
+// kafkaCouldWrite tells whether Kafka could have made a change of a state znode. Kafka: LeaderAndIsr, Election.
+func (f *follower) kafkaCouldWrite(p *pendingChange) bool {
 	if _, present, err := model.DecodePartitionState(p.Znode.Path, p.Znode.Data); err != nil || !present {
 		return false
 	}
-	was, now, ok := f.states(p)
+	was, now, ok := f.stateChange(p)
 	if !ok || f.guessed[p.Znode.Path] || f.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
 		return true // what it had before is not known
 	}
@@ -48,9 +48,9 @@ func (f *follower) lawful(p *pending) bool {
 // but that of a reassignment.
 func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
 	path := model.TopicPath(tp.Topic)
-	v := f.eng.View()
+	v := f.engine.View()
 	a := v.Assignment(tp)
-	if a.IsBeingReassigned() || f.changes.of(path) != nil || f.restartAt != 0 { // the engine's assignment may be outdated
+	if a.IsBeingReassigned() || f.changes.oldestOf(path) != nil || f.restartAt != 0 { // the engine's assignment may be outdated
 		return true
 	}
 	for _, id := range a.Replicas {
@@ -61,13 +61,13 @@ func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAn
 	return false
 }
 
-// unforeseen reports a change of a state znode that the engine has not proposed, before it enters the tree.
-func (f *follower) unforeseen(p *pending, text string) {
+// reportUnexpectedState reports a change of a state znode that the engine has not proposed, before it enters the tree.
+func (f *follower) reportUnexpectedState(p *pendingChange, text string) {
 	tp := p.ref.TopicPartition()
 	f.reread = append(f.reread, tp)
 	switch {
 	case f.early[tp.Topic]: // the engine does not know how far the deletion was when it started
-	case f.lawful(p):
+	case f.kafkaCouldWrite(p):
 		f.loseTrack(tp.String(), text)
 	default:
 		f.diverge(tp.Topic, tp.String(), text)

@@ -12,28 +12,28 @@ type dirEvent struct {
 	broker int32 // -1 if the controller has deleted it before it was read
 }
 
-func (f *follower) noteDirEvent(p *pending) {
+func (f *follower) noteDirEvent(p *pendingChange) {
 	if p.ref.Kind != model.LogDirEventZnode {
 		return
 	}
 	if id, present, err := model.DecodeLogDirEvent(p.Znode.Path, p.Znode.Data); present && err == nil {
 		f.dirEvent = dirEvent{p.at, id}
-	} else if f.changes.of(p.Znode.Path) == p && f.tree.Find(p.Znode.Path) == nil {
+	} else if f.changes.oldestOf(p.Znode.Path) == p && f.tree.Find(p.Znode.Path) == nil {
 		f.dirEvent = dirEvent{p.at, -1}
 	}
 }
 
 // takesOffline tells whether a change takes a broker's replica offline.
-func (f *follower) takesOffline(p *pending, broker int32) bool {
-	was, now, ok := f.states(p)
+func (f *follower) takesOffline(p *pendingChange, broker int32) bool {
+	was, now, ok := f.stateChange(p)
 	return ok && now.LeaderEpoch > was.LeaderEpoch && slices.Contains(was.ISR, broker) &&
 		(!slices.Contains(now.ISR, broker) || was.Leader == broker && now.Leader == model.NoLeader)
 }
 
 // failedDirectory is the answer in which a broker names its offline replicas, if that explains a change; or nil.
-func (f *follower) failedDirectory(p *pending) *model.Responded {
-	was, now, ok := f.states(p)
-	v := f.eng.View()
+func (f *follower) failedDirectory(p *pendingChange) *model.Responded {
+	was, now, ok := f.stateChange(p)
+	v := f.engine.View()
 	if !ok || v.IsQueued(p.ref.Topic) || f.deletionAhead(p.ref.Topic) || f.changes.deletes(p.ref.Topic) {
 		return nil
 	}

@@ -13,9 +13,9 @@ const calmMillis = 2_000
 // reordering is why the controller is not followed meanwhile.
 const reordering = "it is reordering replicas"
 
-// sitOutReorders stops following while partitions are reordered. The controller finishes each at once, in
+// pauseDuringReorder stops following while partitions are reordered. The controller finishes each at once, in
 // an order of its own, and takes it out of the request before that can be read. So the engine could only guess.
-func (f *follower) sitOutReorders(c *Update) {
+func (f *follower) pauseDuringReorder(c *Update) {
 	path := c.Znode.Path
 	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {
 		return
@@ -27,7 +27,7 @@ func (f *follower) sitOutReorders(c *Update) {
 		before = z.Data
 	}
 	if reorders(path, before, c.Znode.Data) {
-		f.stop()
+		f.stopEngine()
 		f.broken, f.restartAt = reordering, f.now+calmMillis
 	}
 }

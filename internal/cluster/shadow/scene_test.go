@@ -62,7 +62,7 @@ func newScene(t *testing.T, change func(*engine.Config), brokers ...int32) *scen
 	}
 	s.world.Push(&model.Started{Session: s.world.Session})
 	s.f = newFollower()
-	t.Cleanup(func() { s.f.stop() })
+	t.Cleanup(func() { s.f.stopEngine() })
 	return s
 }
 
@@ -82,7 +82,7 @@ func (s *scene) attach() {
 	})
 	s.f.feed(append(list, Update{Mark: Synced, View: s.decoded()}), s.now)
 	s.pass(1_000)
-	if s.f.eng == nil || s.f.quiet {
+	if s.f.engine == nil || s.f.quiet {
 		s.t.Fatalf("no engine follows: %s; %v", s.f.broken, s.f)
 	}
 	s.did = nil

@@ -102,7 +102,7 @@ func (s *Shadow) Take() (News, Status) {
 func (s *Shadow) Run(ctx context.Context) {
 	f := newFollower()
 	f.origins = true
-	defer func() { f.stop() }()
+	defer func() { f.stopEngine() }()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for started := false; ; {
@@ -165,7 +165,7 @@ const catchingUp = "kstate is still catching up"
 
 // publish hands over what the follower has found out.
 func (s *Shadow) publish(f *follower) {
-	st := f.state()
+	st := f.status()
 	s.mu.Lock()
 	n := f.news
 	ring := len(n.Records)+len(n.Notices)+len(n.Divergences) > 0 || st.Following != s.status.Following || st.Why != s.status.Why
@@ -181,18 +181,18 @@ func (s *Shadow) publish(f *follower) {
 	}
 }
 
-// state is the status of a follower.
-func (f *follower) state() Status {
-	st := Status{Following: f.eng != nil && !f.quiet, Epoch: f.term}
-	_, _, elected := f.role()
+// status is the status of a follower.
+func (f *follower) status() Status {
+	st := Status{Following: f.engine != nil && !f.quiet, Epoch: f.term}
+	_, _, elected := f.controller()
 	switch {
 	case !f.synced:
 		st.Why = "the cluster is being read"
 	case f.broken != "":
 		st.Why = f.broken
-	case f.eng == nil && !elected:
+	case f.engine == nil && !elected:
 		st.Why = "no broker is the controller"
-	case f.eng == nil, f.quiet:
+	case f.engine == nil, f.quiet:
 		st.Why = catchingUp
 	}
 	st.Diverged = slices.SortedFunc(maps.Values(f.diverged), func(a, b Divergence) int {
@@ -201,7 +201,7 @@ func (f *follower) state() Status {
 	if !st.Following {
 		return st
 	}
-	v := f.eng.View()
+	v := f.engine.View()
 	for topic := range v.TopicsToBeDeleted.All() {
 		if t := v.Topic(topic); t != nil {
 			if st.Deleting == nil {
@@ -239,4 +239,4 @@ func (t Trail) Advance(at int64, changes []Update) []model.Record {
 }
 
 // Close ends its engine.
-func (t Trail) Close() { t.f.stop() }
+func (t Trail) Close() { t.f.stopEngine() }

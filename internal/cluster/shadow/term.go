@@ -15,61 +15,63 @@ import (
 // This file is the life of an engine: it takes over, with the tree as it is, and ends when
 // the cluster has another controller.
 
-// start lets an engine take over. It is quiet if the real controller took over long ago;
+// startEngine lets an engine take over. It is quiet if the real controller took over long ago;
 // if that one has just taken over, what the engine does is reported.
-func (f *follower) start(quiet bool) bool {
-	id, epoch, _ := f.role()
+func (f *follower) startEngine(quiet bool) bool {
+	id, epoch, _ := f.controller()
 	cfg := engine.DefaultConfig(id)
-	cfg.AutoRebalance, cfg.DeleteTopicEnable, cfg.IBP, cfg.InterBrokerListener = false, !f.deleteOff, f.protocol(), f.listener()
-	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, f.data)
-	f.begin(cfg, epoch, quiet)
+	cfg.AutoRebalance, cfg.DeleteTopicEnable, cfg.IBP, cfg.InterBrokerListener = false, !f.deletionDisabled, f.protocol(), f.listener()
+	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, f.znodeData)
+	f.startEngineWith(cfg, epoch, quiet)
 	return true
 }
 
-func (f *follower) begin(cfg engine.Config, epoch int32, quiet bool) {
-	if f.eng = engine.New(cfg); !f.adopting {
-		f.eng.OmitStateRequests()
+func (f *follower) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
+	if f.engine = engine.New(cfg); !f.adopting {
+		f.engine.OmitStateRequests()
 	}
-	f.giveHeadStart(quiet)
+	f.shortenTakeover(quiet)
 	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
 	// A request that is still pending stays early: the new engine has yet to come to it.
-	maps.DeleteFunc(f.early, func(topic string, _ bool) bool { return !quiet || f.changes.of(model.DeleteTopicPath(topic)) == nil })
+	maps.DeleteFunc(f.early, func(topic string, _ bool) bool {
+		return !quiet || f.changes.oldestOf(model.DeleteTopicPath(topic)) == nil
+	})
 	f.removed = map[string]bool{}
 	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
 		for topic := range markers.Children() {
 			f.early[topic] = true
 		}
 	}
-	f.eng.Accept(model.TimedInput{At: f.now, Of: &model.Started{}})
+	f.engine.Accept(model.TimedInput{At: f.now, Of: &model.Started{}})
 }
 
-// mostListed is the number of replicas up to which a takeover is told in full. Its records take about as much
+// maxListedReplicas is the number of replicas up to which a takeover is told in full. Its records take about as much
 // memory as the cluster.
-const mostListed = 750_000
+const maxListedReplicas = 750_000
 
-// giveHeadStart spares a new engine what is decoded already, and the steps that nobody will see.
-func (f *follower) giveHeadStart(quiet bool) {
-	large := f.decoded != nil && f.decoded.ReplicaCounts[model.OnlineReplica] > f.mostListed
+// shortenTakeover spares a new engine what is decoded already, and the steps that nobody will see.
+func (f *follower) shortenTakeover(quiet bool) {
+	large := f.decoded != nil && f.decoded.ReplicaCounts[model.OnlineReplica] > f.maxListedReplicas
 	if f.decoded != nil {
-		f.eng.ShareWith(f.decoded)
+		f.engine.ShareWith(f.decoded)
 	}
 	if f.adopting || !quiet && !large {
 		return
 	}
 	ahead := f.changes.topics()
-	f.eng.Resume(func(topic string) bool { return ahead[topic] })
+	f.engine.Resume(func(topic string) bool { return ahead[topic] })
 	if !quiet {
 		f.tell(model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
 	}
 }
 
-// stop ends the engine, and all that it waits for.
-func (f *follower) stop() {
-	if f.eng == nil {
+// stopEngine ends the engine, and all that it waits for.
+func (f *follower) stopEngine() {
+	if f.engine == nil {
 		return
 	}
-	f.eng.Close()
-	f.eng, f.await, f.quiet, f.held, f.reread, f.verify, f.phantom, f.restartAt = nil, nil, false, nil, nil, nil, nil, 0
+	f.engine.Close()
+	f.engine, f.await, f.quiet, f.held, f.reread, f.verify, f.phantom, f.restartAt = nil, nil, false, nil, nil, nil, nil, 0
 	f.event = currentEvent{}
 	f.watches = znodes.Watches{}
 	f.restartAt = f.now + 1_000 // unless there is a new controller before
@@ -90,23 +92,23 @@ func (f *follower) planRestart() {
 	}
 }
 
-func (f *follower) restart() {
-	f.stop()
-	f.start(true)
+func (f *follower) restartEngine() {
+	f.stopEngine()
+	f.startEngine(true)
 }
 
 // breakOff ends an engine that could not take over or that resigned. Another one is tried
 // later.
 func (f *follower) breakOff() {
 	why := "the engine resigned"
-	if err := f.eng.TakeoverError(); err != nil {
+	if err := f.engine.TakeoverError(); err != nil {
 		why = err.Error()
 	}
 	f.brokenAt = ""
-	if bad, ok := errors.AsType[*model.DecodeError](f.eng.TakeoverError()); ok {
+	if bad, ok := errors.AsType[*model.DecodeError](f.engine.TakeoverError()); ok {
 		f.brokenAt = bad.Path
 	}
-	f.stop()
+	f.stopEngine()
 	f.broken, f.news.BrokeOff = why, true
 	f.restartAt = f.now + max(f.pause, 1_000)
 	f.pause = min(2*f.pause, maxRestartMillis)
@@ -132,20 +134,20 @@ func (f *follower) listener() string {
 	return model.CommonListener(brokers)
 }
 
-// settings tells the engine what the real controller learns from a changed config. Nobody
+// forwardConfigChange tells the engine what the real controller learns from a changed config. Nobody
 // sees the server.properties of that one.
-func (f *follower) settings(p *pending) {
+func (f *follower) forwardConfigChange(p *pendingChange) {
 	if p.ref.Kind != model.ConfigEntityZnode {
 		return
 	}
-	cfg := f.eng.Config()
-	if news := model.UncleanChange(p.ref, cfg.ID, model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), false, f.data); news != nil {
-		f.eng.Accept(model.TimedInput{At: f.now, Of: news})
+	cfg := f.engine.Config()
+	if news := model.UncleanChange(p.ref, cfg.ID, model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), false, f.znodeData); news != nil {
+		f.engine.Accept(model.TimedInput{At: f.now, Of: news})
 	}
 }
 
-// data is that of a znode as last seen, or nil.
-func (f *follower) data(path string) []byte {
+// znodeData is that of a znode as last seen, or nil.
+func (f *follower) znodeData(path string) []byte {
 	if z := f.tree.Find(path); z != nil {
 		return z.Data
 	}
@@ -156,10 +158,10 @@ func (f *follower) data(path string) []byte {
 func (f *follower) perform(at model.Step) {
 	switch s := at.(type) {
 	case *model.Begin:
-		f.event = currentEvent{assumed: assumed(s.Event.Event), confirmed: map[string]bool{}}
+		f.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
 		_, f.event.standIn = s.Event.Event.(*model.OperatorElection)
 	case *model.Call:
-		f.call(s)
+		f.performCall(s)
 		return
 	case *model.Send:
 		f.hold(s)
@@ -168,7 +170,7 @@ func (f *follower) perform(at model.Step) {
 			f.unhold(s.Broker.ID)
 		}
 	}
-	f.note(at)
+	f.recordStep(at)
 	r := model.Result{}
 	if _, ok := at.(*model.Draw); ok {
 		f.draws++
@@ -182,11 +184,11 @@ func (f *follower) perform(at model.Step) {
 
 func (f *follower) settle(r model.Result) {
 	r.At = f.now
-	f.eng.Settle(r)
+	f.engine.Settle(r)
 }
 
-// assumed tells whether an event comes from an input that cannot be seen.
-func assumed(e model.Event) bool {
+// hasUnseenInput tells whether an event comes from an input that cannot be seen.
+func hasUnseenInput(e model.Event) bool {
 	switch e := e.(type) {
 	case *model.AlterPartitionReceived, *model.ControlledShutdownEvent, *model.ApiPartitionReassignment, *model.OperatorElection, *model.OperatorTransition,
 		*model.TopicDeletionStopReplicaResponseReceived, *model.LeaderAndIsrResponseReceived:
@@ -197,20 +199,20 @@ func assumed(e model.Event) bool {
 	return false
 }
 
-// note keeps a step until it is certain that the real controller did the same.
-func (f *follower) note(at model.Step) {
+// recordStep keeps a step until it is certain that the real controller did the same.
+func (f *follower) recordStep(at model.Step) {
 	if f.quiet {
 		return
 	}
 	if f.event.standIn {
 		at = withoutOperator(at)
 	}
-	r := model.Record{At: f.now, EventSeq: f.eng.EventSeq(), Step: at, Origin: f.eng.Origin(0), Inferred: f.event.assumed}
+	r := model.Record{At: f.now, EventSeq: f.engine.EventSeq(), Step: at, Origin: f.engine.Origin(0), Inferred: f.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
-		r.Inferred = f.inferred(s.TopicPartition) || f.deleting(s.Topic)
+		r.Inferred = f.isInferred(s.TopicPartition) || f.deleting(s.Topic)
 	case *model.MoveReplica:
-		r.Inferred = f.inferred(s.TopicPartition) || removesReplica(s.To)
+		r.Inferred = f.isInferred(s.TopicPartition) || removesReplica(s.To)
 		if f.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
 			r.Inferred = s.To != model.OfflineReplica || !f.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
 		}
@@ -234,7 +236,7 @@ func (f *follower) note(at model.Step) {
 	switch at.(type) {
 	case *model.Begin, *model.End:
 	default:
-		f.event.stirred = true
+		f.event.noteworthy = true
 	}
 }
 
@@ -268,9 +270,9 @@ func (f *follower) deleting(topic string) bool {
 	return f.tree.Find(model.DeleteTopicPath(topic)) != nil
 }
 
-// inferred: nothing in the tree confirms what the engine does with the partition. If its
-// state znode was written as proposed, that is confirmation enough.
-func (f *follower) inferred(tp model.TopicPartition) bool {
+// isInferred: nothing in the tree confirms what the engine does with the partition. If its
+// status znode was written as proposed, that is confirmation enough.
+func (f *follower) isInferred(tp model.TopicPartition) bool {
 	if f.event.confirmed[model.TopicPartitionStatePath(tp)] {
 		return false
 	}
@@ -278,8 +280,8 @@ func (f *follower) inferred(tp model.TopicPartition) bool {
 	return f.event.assumed || f.early[tp.Topic] || diverged
 }
 
-// publish reports the steps that were kept.
-func (f *follower) publish() {
+// reportEventSoFar reports the steps that were kept.
+func (f *follower) reportEventSoFar() {
 	f.report(f.event.records)
 	f.event.records = nil
 }
@@ -291,8 +293,8 @@ func (f *follower) endEvent() {
 		f.planRestart()
 		return
 	}
-	if f.event.stirred {
-		f.publish()
+	if f.event.noteworthy {
+		f.reportEventSoFar()
 	}
 	f.event = currentEvent{}
 }
