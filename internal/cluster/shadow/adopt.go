@@ -33,14 +33,14 @@ func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, er
 		return nil, errors.New("there is no controller")
 	}
 	f.startEngineWith(cfg, epoch, true)
-	for f.engine != nil && f.quiet && f.step() {
+	for f.run.engine != nil && f.run.quiet && f.step() {
 		steps.Add(1)
 	}
-	if f.engine == nil {
-		return nil, errors.New(f.broken)
+	if f.run.engine == nil {
+		return nil, errors.New(f.obstacle.reason)
 	}
-	a := &Adopted{Engine: f.engine, Watches: f.watches, Gen: f.tree.Gen()}
-	for _, h := range f.held {
+	a := &Adopted{Engine: f.run.engine, Watches: f.run.watches, Gen: f.tree.Gen()}
+	for _, h := range f.run.stopReplicas {
 		a.Unanswered = append(a.Unanswered, model.Send{Broker: h.broker, Request: h.request})
 	}
 	return a, nil

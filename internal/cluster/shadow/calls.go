@@ -4,15 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
-
-// phantomPath is a notification that exists only for the engine: it makes the engine read
-// the state znodes of some partitions again.
-const phantomPath = model.IsrChangeNotificationPath + "/isr_change_9999999999"
 
 // refusal answers a write that the real controller has not made.
 const refusal = model.CodeNoAuth
@@ -24,7 +19,7 @@ const maxMissingReported = 20
 type awaitedCall struct {
 	call    *model.Call
 	results []model.OpResult
-	left    map[string][]int // operations without a result, by path
+	left    map[string][]int // indexes of the operations that have no result yet, by path
 	fresh   []string         // paths that have changed since the last look
 	since   int64            // when the last result came
 	seen    bool             // the controller made one of the writes
@@ -34,7 +29,7 @@ type awaitedCall struct {
 func (f *follower) performCall(c *model.Call) {
 	f.recordStep(c)
 	results := make([]model.OpResult, len(c.Ops))
-	if c.Atomic {
+	if c.Atomic { // only the election of the controller is a transaction
 		f.settle(model.Result{Ops: f.answerElection(c, results)})
 		return
 	}
@@ -45,14 +40,14 @@ func (f *follower) performCall(c *model.Call) {
 		f.settle(model.Result{Ops: results})
 		return
 	}
-	if f.quiet {
+	if f.run.quiet {
 		for i := range c.Ops {
 			results[i] = f.answerQuietWrite(&c.Ops[i])
 		}
 		f.settle(model.Result{Ops: results})
 		return
 	}
-	w := &awaitedCall{call: c, results: results, since: f.now, left: map[string][]int{}}
+	w := &awaitedCall{call: c, results: results, since: f.clock.now, left: map[string][]int{}}
 	for i := range c.Ops {
 		path := c.Ops[i].Path
 		w.left[path] = append(w.left[path], i)
@@ -60,12 +55,12 @@ func (f *follower) performCall(c *model.Call) {
 			w.fresh = append(w.fresh, path)
 		}
 	}
-	f.await = w
+	f.run.await = w
 }
 
 // answerElection makes the engine the controller, as the real one is.
 func (f *follower) answerElection(c *model.Call, results []model.OpResult) []model.OpResult {
-	f.electing = false
+	f.run.electing = false
 	for i := range c.Ops {
 		if z := f.tree.Find(c.Ops[i].Path); z != nil {
 			results[i].Stat = statOf(z)
@@ -76,14 +71,11 @@ func (f *follower) answerElection(c *model.Call, results []model.OpResult) []mod
 
 // read answers with a znode of the shadow's tree, or nil, and sets the watch.
 func (f *follower) read(op *model.Op, z *znodes.Node) model.OpResult {
-	if f.electing && op.Path == model.ControllerPath || f.removed[op.Path] {
+	if f.run.electing && op.Path == model.ControllerPath || f.run.removed[op.Path] {
 		z = nil
 	}
 	if op.Path == phantomPath {
-		if f.phantom == nil {
-			return model.OpResult{Code: model.CodeNoNode}
-		}
-		return model.OpResult{Data: f.phantom}
+		return f.run.rereader.readPhantom()
 	}
 	if z == nil {
 		if op.Watch && op.Kind == model.OpExists {
@@ -98,13 +90,13 @@ func (f *follower) read(op *model.Op, z *znodes.Node) model.OpResult {
 	switch op.Kind {
 	case model.OpChildren:
 		r.Children = z.Names()
-		if op.Path == model.IsrChangeNotificationPath && f.phantom != nil {
-			r.Children = append(r.Children, phantomPath[len(model.IsrChangeNotificationPath)+1:])
+		if op.Path == model.IsrChangeNotificationPath && f.run.rereader.hasPhantom() {
+			r.Children = append(r.Children, phantomName)
 		}
 	case model.OpGet:
 		r.Data = z.Data
-		if f.electing && op.Path == model.ControllerEpochPath {
-			r.Data = model.EncodeControllerEpoch(f.term - 1)
+		if f.run.electing && op.Path == model.ControllerEpochPath {
+			r.Data = model.EncodeControllerEpoch(f.epoch - 1)
 			r.Stat.Version--
 		}
 	}
@@ -114,7 +106,7 @@ func (f *follower) read(op *model.Op, z *znodes.Node) model.OpResult {
 	return r
 }
 
-func (f *follower) watch(op *model.Op) { f.watches.Add(f.tree.Gen(), op.Path, op.Kind) }
+func (f *follower) watch(op *model.Op) { f.run.watches.Add(f.tree.Gen(), op.Path, op.Kind) }
 
 // answerQuietWrite answers a write of a start from the tree: the real controller made it long ago,
 // or decided otherwise. Only a new leader is refused.
@@ -126,31 +118,31 @@ func (f *follower) answerQuietWrite(op *model.Op) model.OpResult {
 			return model.OpResult{Code: refusal}
 		}
 		want, _, err := model.DecodePartitionState(op.Path, op.Data)
-		have, _, badly := model.DecodePartitionState(op.Path, z.Data)
-		if err != nil || badly != nil || want.Leader >= 0 && want.Leader != have.Leader {
+		have, _, errHave := model.DecodePartitionState(op.Path, z.Data)
+		if err != nil || errHave != nil || want.Leader >= 0 && want.Leader != have.Leader {
 			return model.OpResult{Code: refusal}
 		}
-		f.reread = append(f.reread, ref.TopicPartition())
+		f.run.rereader.markStale(ref.TopicPartition())
 	}
 	if op.Path == phantomPath {
-		f.phantom = nil
+		f.run.rereader.deletePhantom()
 	}
 	if z == nil {
 		return model.OpResult{}
 	}
 	if op.Kind == model.OpDelete { // otherwise a request that is still there would be done again and again
-		f.removed[op.Path] = true
+		f.run.removed[op.Path] = true
 	}
 	return model.OpResult{Stat: statOf(z)}
 }
 
 // answerAwaited looks whether the awaited writes have been made.
 func (f *follower) answerAwaited() bool {
-	if f.controllerChangeIsNext() {
+	if f.changes.controllerChangeIsNext(&f.tree) {
 		f.stopEngine()
 		return true
 	}
-	w := f.await
+	w := f.run.await
 	fresh := w.fresh
 	w.fresh = nil
 	for _, path := range fresh {
@@ -159,25 +151,27 @@ func (f *follower) answerAwaited() bool {
 			if !ok {
 				break
 			}
-			w.results[list[0]], w.since, w.seen = r, f.now, true
-			if w.left[path] = list[1:]; len(list) == 1 {
+			w.results[list[0]] = r
+			w.since = f.clock.now
+			w.seen = true
+			w.left[path] = list[1:]
+			if len(list) == 1 {
 				delete(w.left, path)
 			}
 		}
 	}
 	if len(w.left) > 0 {
-		if limit := f.deadline(w); f.now < limit {
-			f.wake(limit)
+		if !f.clock.reached(f.deadline(w)) {
 			return false
 		}
-		if f.roles > 0 { // the controller went before it came to these writes
+		if f.changes.controllerChanges > 0 { // the controller went before it came to these writes
 			f.stopEngine()
 			return true
 		}
 		f.abandon(w)
 	}
-	f.await = nil
-	if w.seen && !f.event.abandoned {
+	f.run.await = nil
+	if w.seen && !f.run.event.abandoned {
 		f.reportEventSoFar()
 	}
 	f.settle(model.Result{Ops: w.results})
@@ -187,11 +181,11 @@ func (f *follower) answerAwaited() bool {
 // deadline is when writes that are still missing are given up. That is soon, if none can be made any more.
 func (f *follower) deadline(w *awaitedCall) int64 {
 	switch {
-	case f.roles > 0:
-		return max(w.since, f.roleAt) + unclaimedMillis
+	case f.changes.controllerChanges > 0:
+		return max(w.since, f.changes.controllerChangedAt) + unclaimedMillis
 	case f.inDeletedTopics(w):
 		return w.since + settleMillis
-	case f.suspect:
+	case f.unresponsive:
 		return w.since + silentMillis
 	}
 	return w.since + awaitMillis
@@ -202,7 +196,7 @@ func (f *follower) deadline(w *awaitedCall) int64 {
 func (f *follower) inDeletedTopics(w *awaitedCall) bool {
 	for path := range w.left {
 		topic := model.ParsePath(path).Topic
-		if skipped := f.early[topic] && f.deletionAhead(topic); !skipped && !f.changes.deletes(topic) {
+		if skipped := f.assumptions.isEarly(topic) && f.deletionAhead(topic); !skipped && !f.changes.deletes(topic) {
 			return false
 		}
 	}
@@ -212,12 +206,12 @@ func (f *follower) inDeletedTopics(w *awaitedCall) bool {
 // deletionAhead tells that somebody has asked to delete the topic, and the engine has not come to that yet.
 func (f *follower) deletionAhead(topic string) bool {
 	request := model.DeleteTopicPath(topic)
-	return topic != "" && !f.engine.View().IsQueued(topic) && (f.tree.Find(request) != nil || f.changes.oldestOf(request) != nil)
+	return topic != "" && !f.run.engine.View().IsQueued(topic) && (f.tree.Find(request) != nil || f.changes.oldestOf(request) != nil)
 }
 
 // abandon refuses the writes that the real controller has not made in time.
 func (f *follower) abandon(w *awaitedCall) {
-	n := 0
+	missing := 0
 	for i := range w.call.Ops {
 		op := &w.call.Ops[i]
 		if !slices.Contains(w.left[op.Path], i) {
@@ -226,8 +220,11 @@ func (f *follower) abandon(w *awaitedCall) {
 		w.results[i] = model.OpResult{Code: refusal}
 		ref := model.ParsePath(op.Path)
 		if f.changes.deletes(ref.Topic) || f.deletionAhead(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
-			f.early[ref.Topic] = true
-		} else if n++; n <= maxMissingReported && !f.early[ref.Topic] {
+			f.assumptions.markEarly(ref.Topic)
+			continue
+		}
+		missing++
+		if missing <= maxMissingReported && !f.assumptions.isEarly(ref.Topic) {
 			subject := op.Path
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()
@@ -235,8 +232,8 @@ func (f *follower) abandon(w *awaitedCall) {
 			f.loseTrack(subject, "expected "+describeWrite(op)+", which it did not write")
 		}
 	}
-	f.event.abandoned = true
-	f.event.records = nil
+	f.run.event.abandoned = true
+	f.run.event.records = nil
 }
 
 // describeWrite says in words what is written.
@@ -259,7 +256,7 @@ func describeState(path string, data []byte) string {
 // match finds the real controller's write for a proposed one.
 func (f *follower) match(op *model.Op) (model.OpResult, bool) {
 	if op.Path == phantomPath {
-		f.phantom = nil
+		f.run.rereader.deletePhantom()
 		return model.OpResult{}, true
 	}
 	z, p := f.tree.Find(op.Path), f.changes.oldestOf(op.Path)
@@ -353,9 +350,9 @@ func (f *follower) applyUnreadWrite(path string, data []byte, st model.Stat) {
 // confirm applies a change that was made as proposed.
 func (f *follower) confirm(p *pendingChange) {
 	f.applyPending(p)
-	f.event.confirmed[p.Znode.Path] = true
+	f.run.event.confirmed[p.Znode.Path] = true
 	if p.ref.Kind == model.PartitionStateZnode {
-		delete(f.diverged, p.ref.TopicPartition().String())
+		f.out.clearDivergence(p.ref.TopicPartition())
 	}
 }
 
@@ -399,20 +396,10 @@ func sameIDs(a, b []int32) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(id int32) bool { return !slices.Contains(b, id) })
 }
 
-// byLeader: the change looks like one that a leader asks for, by AlterPartition.
-func byLeader(path string, before, after []byte) bool {
-	if !strings.HasSuffix(path, "/state") {
-		return false
-	}
-	a, okA, errA := model.DecodePartitionState(path, before)
-	b, okB, errB := model.DecodePartitionState(path, after)
-	return errA == nil && errB == nil && okA && okB && a.Leader == b.Leader && a.LeaderEpoch == b.LeaderEpoch
-}
-
 // apply changes the shadow's tree and fires the engine's watches.
 func (f *follower) apply(c Update) {
 	path := c.Znode.Path
-	delete(f.removed, path)
+	delete(f.run.removed, path)
 	delete(f.guessed, path)
 	if c.Znode.Missing {
 		if f.tree.Remove(path) != nil {
@@ -421,7 +408,8 @@ func (f *follower) apply(c Update) {
 		}
 		return
 	}
-	stat, was := &c.Znode.Stat, int64(0) // 0 as well if only its children are known so far
+	stat := &c.Znode.Stat
+	was := int64(0) // the czxid in the tree; 0 if the znode is new, or only its children are known so far
 	if z := f.tree.Find(path); z != nil {
 		was = z.Czxid
 	}
@@ -444,7 +432,13 @@ func statOf(z *znodes.Node) model.Stat {
 }
 
 func (f *follower) fireWatch(path string, kind model.WatchKind) {
-	if f.engine != nil && f.watches.Fire(f.tree.Gen(), path, kind) {
-		f.engine.Accept(model.TimedInput{At: f.now, Of: &model.WatchFired{Path: path, Kind: kind}})
+	if f.run.engine != nil && f.run.watches.Fire(f.tree.Gen(), path, kind) {
+		f.sendInput(&model.WatchFired{Path: path, Kind: kind})
 	}
 }
+
+// awaitMillis is how long a proposed write waits for the real controller's.
+const awaitMillis = 5_000
+
+// silentMillis replaces awaitMillis while the controller seems to hang: it may go on later where it stopped.
+const silentMillis = 60_000

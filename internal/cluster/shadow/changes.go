@@ -1,7 +1,6 @@
 package shadow
 
 import (
-	"bytes"
 	"slices"
 
 	"kstate/internal/zk/znodes"
@@ -34,8 +33,8 @@ type pendingChange struct {
 	ref   model.ZnodeRef
 	key   int64 // a zxid that gives its place in the order, as far as known
 	at    int64 // when it was seen
-	taken bool  // it has entered the tree
-	tried bool  // the engine got a request for it, and did not propose it
+	taken bool  // it has been applied to the tree, and stays in the list only until it is the first
+	tried bool  // the follower has already tried once to make the engine propose it
 }
 
 // removesPartOf tells whether it deletes the znode of a topic, or one below that.
@@ -53,9 +52,10 @@ type changeQueue struct {
 	list   []*pendingChange
 	byPath map[string][]*pendingChange
 	last   int64 // the highest key so far
-}
 
-func newChangeQueue() *changeQueue { return &changeQueue{byPath: map[string][]*pendingChange{}} }
+	controllerChanges   int   // how many of the changes are of /controller or /controller_epoch
+	controllerChangedAt int64 // when the last of those was seen
+}
 
 // add queues a change. known is the czxid of the znode in the shadow's tree, 0 if it is
 // not there.
@@ -80,11 +80,18 @@ func (q *changeQueue) add(c Update, known, at int64) *pendingChange {
 		i--
 	}
 	q.insert(i, p)
+	if isControllerZnode(p.ref.Kind) {
+		q.controllerChanges++
+		q.controllerChangedAt = at
+	}
 	return p
 }
 
 // insert takes a change that is the newest of its path.
 func (q *changeQueue) insert(i int, p *pendingChange) {
+	if q.byPath == nil {
+		q.byPath = map[string][]*pendingChange{}
+	}
 	q.list = slices.Insert(q.list, i, p)
 	q.byPath[p.Znode.Path] = append(q.byPath[p.Znode.Path], p)
 }
@@ -112,6 +119,9 @@ func (q *changeQueue) oldestOf(path string) *pendingChange {
 // take removes a change, which must be the oldest of its path.
 func (q *changeQueue) take(p *pendingChange) {
 	p.taken = true
+	if isControllerZnode(p.ref.Kind) {
+		q.controllerChanges--
+	}
 	path := p.Znode.Path
 	if l := q.byPath[path]; len(l) == 1 {
 		delete(q.byPath, path)
@@ -139,32 +149,28 @@ func (q *changeQueue) topics() map[string]bool {
 	return out
 }
 
-// byController tells whether the controller makes such a change, and not a broker, an
-// admin or a tool. before is the znode as it was.
-func byController(p *pendingChange, before *znodes.Node) bool {
-	switch p.ref.Kind {
-	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode:
-		return true
-	case model.TopicZnode:
-		return p.Znode.Missing || before != nil && !addsPartitions(p.Znode.Path, before.Data, p.Znode.Data)
-	case model.DeleteTopicZnode, model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode:
-		return p.Znode.Missing
-	case model.ReassignPartitionsZnode:
-		return p.Znode.Missing || before != nil
-	case model.FeatureZnode:
-		return true
-	case model.ConfigEntityZnode: // a topic's config goes with the topic
-		return p.Znode.Missing && p.ref.Topic != ""
+func isControllerZnode(k model.ZnodeKind) bool {
+	return k == model.ControllerZnode || k == model.ControllerEpochZnode
+}
+
+// controllerChangeIsNext: the next thing that the controller did is to resign or to be replaced.
+func (q *changeQueue) controllerChangeIsNext(tree *znodes.Tree) bool {
+	if q.controllerChanges == 0 {
+		return false
+	}
+	for _, p := range q.list {
+		switch {
+		case p.taken:
+		case isControllerZnode(p.ref.Kind):
+			return true
+		case byController(p, tree.Find(p.Znode.Path)):
+			return false
+		}
 	}
 	return false
 }
 
-// addsPartitions: the change adds partitions to the topic. Tools write that, not the controller.
-func addsPartitions(path string, before, after []byte) bool {
-	if bytes.Equal(before, after) {
-		return false
-	}
-	old, _, errOld := model.DecodeTopic(path, before)
-	now, _, errNow := model.DecodeTopic(path, after)
-	return errOld != nil || errNow != nil || len(now.Partitions) > len(old.Partitions)
+// leaving: the topic's znodes begin to go.
+func (q *changeQueue) removesPartOf(topic string) bool {
+	return q.any(func(p *pendingChange) bool { return p.removesPartOf(topic) })
 }

@@ -5,12 +5,16 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/engine"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// The engine can miss any part of a deletion: it may start again in the middle, or learn of the request when the
-// topic is gone. But every deletion takes the same way, so the steps that it has left out are filled in.
+// The engine (the follower's copy of the controller) can miss any part of a topic's deletion: it may restart in the
+// middle, or learn of the request only when the topic is gone. But every deletion passes through the same states, so
+// the steps that the engine has left out can be filled in.
 
+// The states through which a deletion takes every replica and every partition, in order.
 var (
 	replicaDeletionPath   = []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica}
 	partitionDeletionPath = []model.PartitionState{model.OfflinePartition, model.NonExistentPartition}
@@ -25,29 +29,59 @@ const lateRequestMillis = 300_000
 type deletion struct {
 	czxid      int64          // of the topic's znode
 	assignment []byte         // its last content
-	requested  bool           // otherwise somebody may have removed the znodes, and no replica is deleted
+	requested  bool           // false if no request was seen: then somebody may have removed the znodes by hand
 	goneAt     int64          // 0 while the topic exists
-	brokers    map[int32]bool // that have been registered meanwhile
+	brokers    map[int32]bool // those that were registered at some time during the deletion
+
+	// The last reported states.
 	partitions map[model.TopicPartition]model.PartitionState
 	replicas   map[model.Replica]model.ReplicaState
 }
 
+// deletionTracker remembers which steps of each deletion have been reported, and supplies the missing ones. The zero
+// value tracks no topic.
+type deletionTracker struct {
+	topics map[string]*deletion
+	due    map[string]bool // topics whose deletion may have finished since the last call of finishDue
+}
+
+// deletionEvidence is what a deletionTracker needs of its follower.
+type deletionEvidence struct {
+	now     int64          // ms since 1970
+	tree    *znodes.Tree   // the znodes as the engine sees them
+	changes *changeQueue   // later changes, which are not in the tree yet
+	engine  *engine.Engine // nil if none runs
+	// reportMissed gets the last steps of a finished deletion, if the engine has not taken them.
+	reportMissed func([]model.Record)
+}
+
+// resync is called when the tree has been read anew, and anything may have happened in between.
+func (t *deletionTracker) resync(tree *znodes.Tree) {
+	for topic, d := range t.topics {
+		d.noteBrokers(tree)
+		t.due = withTopic(t.due, topic)
+	}
+}
+
 // trackDeletion is nil if the topic neither exists nor is tracked.
-func (f *follower) trackDeletion(topic string) *deletion {
-	z := f.tree.Find(model.TopicPath(topic))
-	d := f.deletions[topic]
+func (t *deletionTracker) track(e deletionEvidence, topic string) *deletion {
+	z := e.tree.Find(model.TopicPath(topic))
+	d := t.topics[topic]
 	if z == nil || d != nil && d.czxid == z.Czxid {
 		return d
 	}
-	f.finishDeletion(topic) // of an earlier topic with this name
-	d = &deletion{czxid: z.Czxid, assignment: z.Data, requested: f.deleting(topic), brokers: map[int32]bool{},
+	t.finish(e, topic) // of an earlier topic with this name
+	d = &deletion{czxid: z.Czxid, assignment: z.Data, requested: e.tree.Find(model.DeleteTopicPath(topic)) != nil, brokers: map[int32]bool{},
 		partitions: map[model.TopicPartition]model.PartitionState{}, replicas: map[model.Replica]model.ReplicaState{}}
-	f.deletions[topic] = d
-	f.noteBrokers(d)
-	if f.engine == nil {
+	if t.topics == nil {
+		t.topics = map[string]*deletion{}
+	}
+	t.topics[topic] = d
+	d.noteBrokers(e.tree)
+	if e.engine == nil {
 		return d
 	}
-	v := f.engine.View()
+	v := e.engine.View()
 	for _, r := range d.assigned(topic) {
 		if state := v.ReplicaState(r); slices.Contains(v.Assignment(r.TopicPartition).Replicas, r.Broker) && state != model.NoReplicaState {
 			d.replicas[r] = state
@@ -67,8 +101,8 @@ func (d *deletion) assigned(topic string) (replicas []model.Replica) {
 	return replicas
 }
 
-func (f *follower) noteBrokers(d *deletion) {
-	ids := f.tree.Find(model.BrokerIDsPath)
+func (d *deletion) noteBrokers(tree *znodes.Tree) {
+	ids := tree.Find(model.BrokerIDsPath)
 	if ids == nil {
 		return
 	}
@@ -80,58 +114,58 @@ func (f *follower) noteBrokers(d *deletion) {
 }
 
 // noteDeletion sees a change before it enters the tree.
-func (f *follower) noteDeletion(p *pendingChange) {
+func (t *deletionTracker) noteChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
-	d := f.deletions[topic]
+	d := t.topics[topic]
 	switch {
 	case p.ref.Kind == model.BrokerZnode:
-		for name, d := range f.deletions {
+		for name, d := range t.topics {
 			d.brokers[p.ref.Broker] = true
-			f.deletionsDue[name] = true
+			t.due = withTopic(t.due, name)
 		}
 		return
 	case p.ref.Kind == model.DeleteTopicZnode:
 		if d == nil || !p.Znode.Missing {
-			d = f.trackDeletion(topic)
+			d = t.track(e, topic)
 		}
 		if d != nil {
-			withdrawn := p.Znode.Missing && !f.isGone(topic, d) && !f.leaving(topic)
+			withdrawn := p.Znode.Missing && !d.isGone(e.tree, topic) && !e.changes.removesPartOf(topic)
 			d.requested = !withdrawn
 		}
 	case p.removesPartOf(topic):
-		d = f.trackDeletion(topic)
+		d = t.track(e, topic)
 	case d != nil && p.ref.Kind == model.TopicZnode && p.Znode.Stat.Czxid == d.czxid:
 		d.assignment = p.Znode.Data
 	}
 	if d != nil {
-		f.deletionsDue[topic] = true
+		t.due = withTopic(t.due, topic)
 	}
 }
 
-func (f *follower) isGone(topic string, d *deletion) bool {
-	z := f.tree.Find(model.TopicPath(topic))
+func (d *deletion) isGone(tree *znodes.Tree, topic string) bool {
+	z := tree.Find(model.TopicPath(topic))
 	return z == nil || z.Czxid != d.czxid
 }
 
 // finishDeletions must not run during an event, whose steps may not have been reported yet.
-func (f *follower) finishDeletions() {
-	if len(f.deletionsDue) == 0 {
+func (t *deletionTracker) finishDue(e deletionEvidence) {
+	if len(t.due) == 0 {
 		return
 	}
-	for _, topic := range slices.Sorted(maps.Keys(f.deletionsDue)) {
-		f.finishDeletion(topic)
+	for _, topic := range slices.Sorted(maps.Keys(t.due)) {
+		t.finish(e, topic)
 	}
-	clear(f.deletionsDue)
+	clear(t.due)
 }
 
 // finishDeletion reports the remaining steps if the controller has deleted the topic.
-func (f *follower) finishDeletion(topic string) {
-	d := f.deletions[topic]
-	if d == nil || !f.isGone(topic, d) {
+func (t *deletionTracker) finish(e deletionEvidence, topic string) {
+	d := t.topics[topic]
+	if d == nil || !d.isGone(e.tree, topic) {
 		return
 	}
 	if d.goneAt == 0 {
-		d.goneAt = f.now
+		d.goneAt = e.now
 	}
 	reached := map[model.Replica]model.ReplicaState{}
 	explained := d.requested
@@ -141,61 +175,64 @@ func (f *follower) finishDeletion(topic string) {
 		explained = explained && (started || d.brokers[r.Broker]) // the controller waits for a broker that is down
 	}
 	if !explained {
-		maps.DeleteFunc(f.deletions, func(_ string, d *deletion) bool { return d.goneAt != 0 && f.now-d.goneAt > lateRequestMillis })
+		maps.DeleteFunc(t.topics, func(_ string, d *deletion) bool { return d.goneAt != 0 && e.now-d.goneAt > lateRequestMillis })
 		return
 	}
-	reported := len(f.news.Records)
-	f.fillIn(reached)
-	delete(f.deletions, topic)
-	if len(f.news.Records) > reported && f.engine != nil {
-		f.planRestart() // it still has the states of the topic
+	missed := t.fillIn(reached, e.now)
+	delete(t.topics, topic)
+	if len(missed) > 0 {
+		e.reportMissed(missed)
 	}
 }
 
 // report adds steps of the engine to the news, after those of a deletion that must have come before them.
-func (f *follower) report(records []model.Record) {
+func (t *deletionTracker) withMissedSteps(records []model.Record, now int64) []model.Record {
 	reached := map[model.Replica]model.ReplicaState{}
 	for _, r := range slices.Backward(records) { // so that the first move of each replica counts
-		if move, ok := r.Step.(*model.MoveReplica); ok && f.deletions[move.Topic] != nil {
+		if move, ok := r.Step.(*model.MoveReplica); ok && t.topics[move.Topic] != nil {
 			reached[move.Replica] = move.From
 		}
 	}
 	maps.DeleteFunc(reached, func(r model.Replica, from model.ReplicaState) bool {
-		return from == model.NonExistentReplica || !f.deletions[r.Topic].requested
+		return from == model.NonExistentReplica || !t.topics[r.Topic].requested
 	})
-	f.fillIn(reached)
+	all := slices.Grow(t.fillIn(reached, now), len(records))
 	for _, r := range records {
-		f.addRecord(r)
+		repeated := t.noteStep(r.Step)
+		if !repeated {
+			all = append(all, r)
+		}
 	}
+	return all
 }
 
-func (f *follower) addRecord(r model.Record) {
-	switch move := r.Step.(type) {
+func (t *deletionTracker) noteStep(step model.Step) (repeated bool) {
+	switch move := step.(type) {
 	case *model.MovePartition:
-		if d := f.deletions[move.Topic]; d != nil && d.goneAt == 0 {
+		if d := t.topics[move.Topic]; d != nil && d.goneAt == 0 {
 			d.partitions[move.TopicPartition] = move.To
 		}
 	case *model.MoveReplica:
-		if d := f.deletions[move.Topic]; d != nil && d.goneAt == 0 {
+		if d := t.topics[move.Topic]; d != nil && d.goneAt == 0 {
 			if d.replicas[move.Replica] == model.NonExistentReplica && move.From != model.NonExistentReplica {
-				return // an engine that has started again repeats the end
+				return true // an engine that has started again repeats the end
 			}
 			d.replicas[move.Replica] = move.To
 		}
 	}
-	f.news.Records = append(f.news.Records, r)
+	return false
 }
 
 // fillIn reports the way of replicas from their last reported state to one that they have reached, phase by phase.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
-func (f *follower) fillIn(reached map[model.Replica]model.ReplicaState) {
+func (t *deletionTracker) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
 	infer := func(s model.Step) {
-		f.news.Records = append(f.news.Records, model.Record{At: f.now, Inferred: true, Step: s})
+		missed = append(missed, model.Record{At: now, Inferred: true, Step: s})
 	}
 	for stage, to := range partitionDeletionPath {
 		for _, r := range replicas {
-			states := f.deletions[r.Topic].partitions
+			states := t.topics[r.Topic].partitions
 			from := cmp.Or(states[r.TopicPartition], model.OnlinePartition)
 			started := slices.Index(replicaDeletionPath, reached[r]) > 0
 			if started && slices.Index(partitionDeletionPath, from) < stage {
@@ -206,7 +243,7 @@ func (f *follower) fillIn(reached map[model.Replica]model.ReplicaState) {
 	}
 	for stage, to := range replicaDeletionPath {
 		for _, r := range replicas {
-			states := f.deletions[r.Topic].replicas
+			states := t.topics[r.Topic].replicas
 			from := cmp.Or(states[r], model.OnlineReplica)
 			if slices.Index(replicaDeletionPath, from) < stage && stage <= slices.Index(replicaDeletionPath, reached[r]) {
 				infer(&model.MoveReplica{Replica: r, From: from, To: to, Reason: missedStep})
@@ -214,4 +251,5 @@ func (f *follower) fillIn(reached map[model.Replica]model.ReplicaState) {
 			}
 		}
 	}
+	return missed
 }

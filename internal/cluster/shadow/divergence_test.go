@@ -14,7 +14,7 @@ import (
 func (s *scene) plant(topic string, leader, epoch int32, isr ...int32) {
 	s.t.Helper()
 	s.set(model.TopicPartitionStatePath(model.TP(topic, 0)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-		LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr}, ControllerEpoch: s.f.term}))
+		LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr}, ControllerEpoch: s.f.epoch}))
 }
 
 // Another leader than the expected one is taken over, and the subject marked.
@@ -29,7 +29,7 @@ func TestAnotherLeaderIsAdopted(t *testing.T) {
 	if d := s.news.Divergences; len(d) != 1 || d[0].Subject != "t-0" || d[0].Text != "expected leader 3, ISR 3,1, leader epoch 1, but it wrote leader 1, ISR 1,3, leader epoch 1" {
 		t.Fatalf("divergences %v", d)
 	}
-	if l := s.f.engine.View().Leadership(model.TP("t", 0)); l.Leader != 1 {
+	if l := s.f.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 1 {
 		t.Errorf("the follower has %v", l)
 	}
 	if !s.marks("t-0 OfflinePartition>OnlinePartition") {
@@ -57,7 +57,7 @@ func TestATopicThatGoes(t *testing.T) {
 	if len(s.told) > 0 {
 		t.Errorf("broker 2 still has its replica, and the controller has done nothing, but told: %v", s.told)
 	}
-	if s.f.engine.View().KnowsTopic("t") {
+	if s.f.run.engine.View().KnowsTopic("t") {
 		t.Error("the topic is remembered")
 	}
 }
@@ -80,17 +80,17 @@ func TestUncleanElectionSwitchedOn(t *testing.T) {
 func TestTheControllersOwnSettingWins(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.attach()
-	unclean := func() string { return s.f.engine.Config().BrokerConfig[model.UncleanSetting] }
+	unclean := func() string { return s.f.run.engine.Config().BrokerConfig[model.UncleanSetting] }
 	put := func(path, value string) {
 		s.create(path, model.EncodeConfig(map[string]string{model.UncleanSetting: value}))
 		s.pass(5_000)
 	}
-	put(model.BrokerConfigPath(s.f.engine.Config().ID), "false")
+	put(model.BrokerConfigPath(s.f.run.engine.Config().ID), "false")
 	put(model.BrokerDefaultConfigPath(), "true")
 	if unclean() == "true" {
 		t.Error("the value for all brokers wins")
 	}
-	s.remove(model.BrokerConfigPath(s.f.engine.Config().ID))
+	s.remove(model.BrokerConfigPath(s.f.run.engine.Config().ID))
 	s.pass(5_000)
 	if unclean() != "true" {
 		t.Error("the value for all brokers is ignored")
@@ -144,8 +144,8 @@ func TestALateRefusal(t *testing.T) {
 	s.pass(1_000)
 	s.stopped = false
 	s.pass(20_000)
-	if len(s.told) > 0 || s.f.engine.View().IsQueued("t") {
-		t.Errorf("told %v, queued %v", s.told, s.f.engine.View().IsQueued("t"))
+	if len(s.told) > 0 || s.f.run.engine.View().IsQueued("t") {
+		t.Errorf("told %v, queued %v", s.told, s.f.run.engine.View().IsQueued("t"))
 	}
 	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "delete.topic.enable") }) {
 		t.Errorf("notices %v, divergences %v", s.news.Notices, s.news.Divergences)
@@ -188,7 +188,7 @@ func TestARequestThatSomebodyRemoved(t *testing.T) {
 	s.see()
 	s.stopped = false
 	s.pass(15_000)
-	if !s.f.deletionDisabled {
+	if !s.f.assumptions.disabled {
 		t.Fatal("the request was not missed")
 	}
 	s.create(model.DeleteTopicPath("u"), nil)
@@ -280,7 +280,7 @@ func TestATopicGrowsAndItsDeletionWaits(t *testing.T) {
 	s.step("broker 3 dies", func() { s.kill(3) })
 	s.growAndDeleteDuringATakeover("t")
 	s.pass(20_000)
-	if st := s.f.status(); len(s.news.Divergences) > 0 || !st.Following || !s.f.engine.View().IsQueued("t") {
+	if st := s.f.status(); len(s.news.Divergences) > 0 || !st.Following || !s.f.run.engine.View().IsQueued("t") {
 		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
 	}
 	s.step("broker 2 dies", func() { s.kill(2) })
@@ -298,7 +298,7 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 	s.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
 	s.pass(1_000)
 	s.f.stopEngine()
-	s.news, s.f.pause = News{}, maxRestartMillis
+	s.news, s.f.restarts.backoff = News{}, maxRestartMillis
 	s.f.startEngine(false)
 	s.pass(1_000)
 	if st := s.f.status(); st.Following || !strings.Contains(st.Why, "topic_id") {
@@ -316,7 +316,7 @@ func TestANewPictureEndsTheWait(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.topic("t", []int32{1, 2})
 	s.attach()
-	s.f.pause = maxRestartMillis
+	s.f.restarts.backoff = maxRestartMillis
 	s.f.breakOff()
 	s.f.feed([]Update{{Mark: Lost}, {Mark: Synced}}, s.now)
 	if st := s.f.status(); st.Why != catchingUp {

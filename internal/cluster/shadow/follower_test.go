@@ -195,7 +195,7 @@ func TestADivergenceIsAdopted(t *testing.T) {
 	s.pass(300)
 	s.start(2)
 	s.pass(20_000)
-	if p := s.f.engine.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
+	if p := s.f.run.engine.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
 		t.Errorf("the follower has %v, %v; divergences %v", p.State, p.Leadership, s.news.Divergences)
 	}
 }
@@ -211,7 +211,7 @@ func TestAPlantedDivergence(t *testing.T) {
 	if len(s.news.Divergences) == 0 || s.news.Divergences[0].Subject != "t-0" {
 		t.Errorf("divergences %v", s.news.Divergences)
 	}
-	if l := s.f.engine.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
+	if l := s.f.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
 		t.Errorf("the follower has %v", l)
 	}
 	if st := s.f.status(); !st.Following || len(st.Diverged) != 1 {
@@ -230,14 +230,14 @@ func TestASilentControllerIsWaitedFor(t *testing.T) {
 			s.stopped = true
 			s.kill(1)
 			s.pass(4_000)
-			s.f.suspect = suspect
+			s.f.unresponsive = suspect
 			s.pass(21_000)
 			if len(s.told) > 0 {
 				t.Errorf("told although nothing happened: %v", s.told)
 			}
-			s.stopped, s.f.suspect = false, false
+			s.stopped, s.f.unresponsive = false, false
 			s.pass(8_000)
-			if l := s.f.engine.View(); l.PartitionState(model.TP("t", 0)) != model.OnlinePartition || l.Leadership(model.TP("t", 0)).Leader != 2 {
+			if l := s.f.run.engine.View(); l.PartitionState(model.TP("t", 0)) != model.OnlinePartition || l.Leadership(model.TP("t", 0)).Leader != 2 {
 				t.Errorf("after it woke: %v", l.Leadership(model.TP("t", 0)))
 			}
 			if suspect {
@@ -253,7 +253,7 @@ func TestANewTermIsFollowed(t *testing.T) {
 	s := newScene(t, nil, 1, 2, 3)
 	s.topic("t", []int32{2, 3}, []int32{3, 1})
 	s.attach()
-	old := s.f.term
+	old := s.f.epoch
 	s.step("another term", func() {
 		s.world.Expire()
 		s.kill(3)
@@ -261,8 +261,8 @@ func TestANewTermIsFollowed(t *testing.T) {
 		s.pass(500)
 		s.world.Renew()
 	})
-	if s.f.term != old+1 {
-		t.Errorf("follows term %d after %d", s.f.term, old)
+	if s.f.epoch != old+1 {
+		t.Errorf("follows term %d after %d", s.f.epoch, old)
 	}
 }
 
@@ -275,7 +275,7 @@ func TestADroppedMarker(t *testing.T) {
 		s.create(model.DeleteTopicPath("t"), nil)
 		s.pass(15_000)
 	}
-	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.f.engine.View().IsQueued("t") {
+	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.f.run.engine.View().IsQueued("t") {
 		t.Errorf("told %v, diverged %v", s.told, s.news.Divergences)
 	}
 }
@@ -294,7 +294,7 @@ func TestALostConnectionBeginsAnew(t *testing.T) {
 	s.run()
 	s.f.feed([]Update{{Mark: Synced}}, s.now)
 	s.pass(1_000)
-	if st := s.f.status(); !st.Following || s.f.engine.View().IsLive(2) {
+	if st := s.f.status(); !st.Following || s.f.run.engine.View().IsLive(2) {
 		t.Errorf("status %+v", st)
 	}
 	if len(s.told) > 0 {
@@ -342,7 +342,7 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "leave out the replicas that stay online") }) {
 		t.Errorf("notices: %v", s.news.Notices)
 	}
-	if a := model.TP("a", 0); s.f.engine.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
-		t.Errorf("it remembers %s", s.f.engine.View().Leadership(a))
+	if a := model.TP("a", 0); s.f.run.engine.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
+		t.Errorf("it remembers %s", s.f.run.engine.View().Leadership(a))
 	}
 }

@@ -23,7 +23,7 @@ func (f *follower) queueLateRequest(c Update) bool {
 	if !c.Znode.Missing && c.Znode.Stat.Czxid < key { // its zxid puts it in its place
 		return false
 	}
-	request := &pendingChange{Update: c, ref: ref, key: key, at: f.now}
+	request := &pendingChange{Update: c, ref: ref, key: key, at: f.clock.now}
 	if c.Znode.Missing {
 		zxid := max(key, 1)
 		request.Znode = model.Znode{Path: path, Stat: model.Stat{Czxid: zxid, Mzxid: zxid}}

@@ -48,9 +48,9 @@ func (f *follower) kafkaCouldWrite(p *pendingChange) bool {
 // but that of a reassignment.
 func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
 	path := model.TopicPath(tp.Topic)
-	v := f.engine.View()
+	v := f.run.engine.View()
 	a := v.Assignment(tp)
-	if a.IsBeingReassigned() || f.changes.oldestOf(path) != nil || f.restartAt != 0 { // the engine's assignment may be outdated
+	if a.IsBeingReassigned() || f.changes.oldestOf(path) != nil || f.restarts.planned() { // the engine's assignment may be outdated
 		return true
 	}
 	for _, id := range a.Replicas {
@@ -64,19 +64,19 @@ func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAn
 // reportUnexpectedState reports a change of a state znode that the engine has not proposed, before it enters the tree.
 func (f *follower) reportUnexpectedState(p *pendingChange, text string) {
 	tp := p.ref.TopicPartition()
-	f.reread = append(f.reread, tp)
+	f.run.rereader.markStale(tp)
 	switch {
-	case f.early[tp.Topic]: // the engine does not know how far the deletion was when it started
+	case f.assumptions.isEarly(tp.Topic): // the engine does not know how far the deletion was when it started
 	case f.kafkaCouldWrite(p):
 		f.loseTrack(tp.String(), text)
 	default:
-		f.diverge(tp.Topic, tp.String(), text)
+		f.out.addDivergence(f.clock.now, tp, text)
 	}
 }
 
 // loseTrack notes that the engine has guessed wrong, and lets it start again from the tree.
 func (f *follower) loseTrack(subject, text string) {
-	f.event.assumed = true
-	f.log(model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
-	f.planRestart()
+	f.run.event.assumed = true
+	f.out.log(f.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
+	f.restarts.plan(f.clock.now)
 }

@@ -17,9 +17,9 @@ func (f *follower) noteDirEvent(p *pendingChange) {
 		return
 	}
 	if id, present, err := model.DecodeLogDirEvent(p.Znode.Path, p.Znode.Data); present && err == nil {
-		f.dirEvent = dirEvent{p.at, id}
+		f.lastDirEvent = dirEvent{p.at, id}
 	} else if f.changes.oldestOf(p.Znode.Path) == p && f.tree.Find(p.Znode.Path) == nil {
-		f.dirEvent = dirEvent{p.at, -1}
+		f.lastDirEvent = dirEvent{p.at, -1}
 	}
 }
 
@@ -33,12 +33,12 @@ func (f *follower) takesOffline(p *pendingChange, broker int32) bool {
 // failedDirectory is the answer in which a broker names its offline replicas, if that explains a change; or nil.
 func (f *follower) failedDirectory(p *pendingChange) *model.Responded {
 	was, now, ok := f.stateChange(p)
-	v := f.engine.View()
+	v := f.run.engine.View()
 	if !ok || v.IsQueued(p.ref.Topic) || f.deletionAhead(p.ref.Topic) || f.changes.deletes(p.ref.Topic) {
 		return nil
 	}
 	for _, id := range was.ISR {
-		notified := p.at < f.dirEvent.at+awaitMillis && (f.dirEvent.broker == id || f.dirEvent.broker < 0)
+		notified := p.at < f.lastDirEvent.at+awaitMillis && (f.lastDirEvent.broker == id || f.lastDirEvent.broker < 0)
 		leaderless := now.Leader == model.NoLeader && was.Leader == id // a controlled shutdown would have left it the leader
 		if !v.IsLive(id) || !f.takesOffline(p, id) || !notified && !leaderless {
 			continue

@@ -28,7 +28,8 @@ func (f *follower) pauseDuringReorder(c *Update) {
 	}
 	if reorders(path, before, c.Znode.Data) {
 		f.stopEngine()
-		f.broken, f.restartAt = reordering, f.now+calmMillis
+		f.obstacle = obstacle{reason: reordering}
+		f.restarts.planAt(f.clock.now + calmMillis)
 	}
 }
 

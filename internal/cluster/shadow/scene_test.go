@@ -82,8 +82,8 @@ func (s *scene) attach() {
 	})
 	s.f.feed(append(list, Update{Mark: Synced, View: s.decoded()}), s.now)
 	s.pass(1_000)
-	if s.f.engine == nil || s.f.quiet {
-		s.t.Fatalf("no engine follows: %s; %v", s.f.broken, s.f)
+	if s.f.run.engine == nil || s.f.run.quiet {
+		s.t.Fatalf("no engine follows: %s", s.f.status().Why)
 	}
 	s.did = nil
 	if len(s.told) > 0 {
@@ -158,8 +158,7 @@ func (s *scene) see() {
 
 func (s *scene) advance() {
 	s.f.advance(s.now)
-	n := s.f.news
-	s.f.news = News{}
+	n := s.f.out.take()
 	s.news.Notices = append(s.news.Notices, n.Notices...)
 	s.news.Divergences = append(s.news.Divergences, n.Divergences...)
 	s.news.Records = append(s.news.Records, n.Records...)

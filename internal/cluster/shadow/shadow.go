@@ -1,10 +1,7 @@
 package shadow
 
 import (
-	"cmp"
 	"context"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -114,7 +111,7 @@ func (s *Shadow) Run(ctx context.Context) {
 		}
 		s.mu.Lock()
 		list := s.inbox
-		s.inbox, f.suspect = nil, s.suspect
+		s.inbox, f.unresponsive = nil, s.suspect
 		s.mu.Unlock()
 		f.feed(list, s.opt.Clock())
 		first := f.synced && !started
@@ -122,7 +119,8 @@ func (s *Shadow) Run(ctx context.Context) {
 			return
 		}
 		next := f.advance(s.opt.Clock())
-		if s.publish(f); first {
+		s.publish(f)
+		if first {
 			started = true
 			s.opt.Started()
 		}
@@ -140,7 +138,8 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 	s.mu.Lock()
 	s.status.Why = catchingUp
 	s.mu.Unlock()
-	if s.opt.Bell(); s.opt.After == nil {
+	s.opt.Bell()
+	if s.opt.After == nil {
 		return true
 	}
 	for {
@@ -167,7 +166,7 @@ const catchingUp = "kstate is still catching up"
 func (s *Shadow) publish(f *follower) {
 	st := f.status()
 	s.mu.Lock()
-	n := f.news
+	n := f.out.take()
 	ring := len(n.Records)+len(n.Notices)+len(n.Divergences) > 0 || st.Following != s.status.Following || st.Why != s.status.Why
 	s.news.Records = append(s.news.Records, n.Records...)
 	s.news.Notices = append(s.news.Notices, n.Notices...)
@@ -175,7 +174,6 @@ func (s *Shadow) publish(f *follower) {
 	s.news.BrokeOff = s.news.BrokeOff || n.BrokeOff
 	s.status = st
 	s.mu.Unlock()
-	f.news = News{}
 	if ring {
 		s.opt.Bell()
 	}
@@ -183,25 +181,23 @@ func (s *Shadow) publish(f *follower) {
 
 // status is the status of a follower.
 func (f *follower) status() Status {
-	st := Status{Following: f.engine != nil && !f.quiet, Epoch: f.term}
+	st := Status{Following: f.run.engine != nil && !f.run.quiet, Epoch: f.epoch}
 	_, _, elected := f.controller()
 	switch {
 	case !f.synced:
 		st.Why = "the cluster is being read"
-	case f.broken != "":
-		st.Why = f.broken
-	case f.engine == nil && !elected:
+	case f.obstacle.reason != "":
+		st.Why = f.obstacle.reason
+	case f.run.engine == nil && !elected:
 		st.Why = "no broker is the controller"
-	case f.engine == nil, f.quiet:
+	case f.run.engine == nil, f.run.quiet:
 		st.Why = catchingUp
 	}
-	st.Diverged = slices.SortedFunc(maps.Values(f.diverged), func(a, b Divergence) int {
-		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Subject, b.Subject))
-	})
+	st.Diverged = f.out.divergences()
 	if !st.Following {
 		return st
 	}
-	v := f.engine.View()
+	v := f.run.engine.View()
 	for topic := range v.TopicsToBeDeleted.All() {
 		if t := v.Topic(topic); t != nil {
 			if st.Deleting == nil {
@@ -228,13 +224,12 @@ func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 
 // Advance lets the time pass, then adds changes. It returns what the controller has done before them.
 func (t Trail) Advance(at int64, changes []Update) []model.Record {
-	for t.f.wakeAt != 0 && t.f.wakeAt < at && t.f.now < at {
-		t.f.advance(max(t.f.wakeAt, t.f.now+1))
+	for t.f.clock.wakeAt != 0 && t.f.clock.wakeAt < at && t.f.clock.now < at {
+		t.f.advance(max(t.f.clock.wakeAt, t.f.clock.now+1))
 	}
-	records := t.f.news.Records
-	t.f.news = News{}
+	records := t.f.out.take().Records
 	t.f.feed(changes, at)
-	t.f.wake(t.f.now)
+	t.f.clock.wakeBy(t.f.clock.now)
 	return records
 }
 

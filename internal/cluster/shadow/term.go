@@ -3,8 +3,6 @@ package shadow
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
-	"maps"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
@@ -12,37 +10,52 @@ import (
 	"kstate/model"
 )
 
-// This file is the life of an engine: it takes over, with the tree as it is, and ends when
-// the cluster has another controller.
+// engineRun is one engine (the follower's copy of the controller) with all that ends when it does. An engine takes
+// over from the follower's tree of znodes, and runs until the cluster elects another controller or the engine loses
+// track of the real one. The zero value means that no engine runs.
+type engineRun struct {
+	engine  *engine.Engine
+	watches znodes.Watches // that the engine has set on the tree
+
+	// electing is true until the engine has won its election. Until then it is shown the znodes as they were before
+	// the real controller won: no /controller, and the previous epoch.
+	electing bool
+	// quiet is true while the engine catches up with a controller that took over long ago. Its steps are not
+	// reported then, and its writes are not compared with the real controller's.
+	quiet   bool
+	removed map[string]bool // paths that the engine has deleted while quiet; they stay in the tree, hidden from it
+
+	await        *awaitedCall // writes that wait for the real controller's; nil if there are none
+	event        currentEvent
+	stopReplicas stopReplicaRequests
+	rereader     stateRereader
+}
 
 // startEngine lets an engine take over. It is quiet if the real controller took over long ago;
 // if that one has just taken over, what the engine does is reported.
-func (f *follower) startEngine(quiet bool) bool {
+func (f *follower) startEngine(quiet bool) {
 	id, epoch, _ := f.controller()
 	cfg := engine.DefaultConfig(id)
-	cfg.AutoRebalance, cfg.DeleteTopicEnable, cfg.IBP, cfg.InterBrokerListener = false, !f.deletionDisabled, f.protocol(), f.listener()
+	cfg.AutoRebalance = false // the real timer cannot be seen, so its elections are inferred from their writes
+	cfg.DeleteTopicEnable = !f.assumptions.disabled
+	cfg.IBP = f.protocol()
+	cfg.InterBrokerListener = f.listener()
 	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, f.znodeData)
 	f.startEngineWith(cfg, epoch, quiet)
-	return true
 }
 
 func (f *follower) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
-	if f.engine = engine.New(cfg); !f.adopting {
-		f.engine.OmitStateRequests()
+	f.run = engineRun{engine: engine.New(cfg), electing: true, quiet: quiet, removed: map[string]bool{}}
+	if !f.adopting {
+		f.run.engine.OmitStateRequests() // no broker receives them
 	}
 	f.shortenTakeover(quiet)
-	f.term, f.began, f.quiet, f.electing, f.broken, f.restartAt, f.started = epoch, true, quiet, true, "", 0, f.now
-	// A request that is still pending stays early: the new engine has yet to come to it.
-	maps.DeleteFunc(f.early, func(topic string, _ bool) bool {
-		return !quiet || f.changes.oldestOf(model.DeleteTopicPath(topic)) == nil
-	})
-	f.removed = map[string]bool{}
-	if markers := f.tree.Find(model.DeleteTopicsPath); quiet && markers != nil {
-		for topic := range markers.Children() {
-			f.early[topic] = true
-		}
-	}
-	f.engine.Accept(model.TimedInput{At: f.now, Of: &model.Started{}})
+	f.epoch = epoch
+	f.hadEngine = true
+	f.obstacle = obstacle{}
+	f.restarts.noteStart(f.clock.now)
+	f.assumptions.noteEngineStart(&f.tree, &f.changes, quiet)
+	f.sendInput(&model.Started{})
 }
 
 // maxListedReplicas is the number of replicas up to which a takeover is told in full. Its records take about as much
@@ -53,43 +66,25 @@ const maxListedReplicas = 750_000
 func (f *follower) shortenTakeover(quiet bool) {
 	large := f.decoded != nil && f.decoded.ReplicaCounts[model.OnlineReplica] > f.maxListedReplicas
 	if f.decoded != nil {
-		f.engine.ShareWith(f.decoded)
+		f.run.engine.ShareWith(f.decoded)
 	}
 	if f.adopting || !quiet && !large {
 		return
 	}
 	ahead := f.changes.topics()
-	f.engine.Resume(func(topic string) bool { return ahead[topic] })
+	f.run.engine.Resume(func(topic string) bool { return ahead[topic] })
 	if !quiet {
-		f.tell(model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
+		f.out.notify(f.clock.now, model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
 	}
 }
 
-// stopEngine ends the engine, and all that it waits for.
 func (f *follower) stopEngine() {
-	if f.engine == nil {
+	if f.run.engine == nil {
 		return
 	}
-	f.engine.Close()
-	f.engine, f.await, f.quiet, f.held, f.reread, f.verify, f.phantom, f.restartAt = nil, nil, false, nil, nil, nil, nil, 0
-	f.event = currentEvent{}
-	f.watches = znodes.Watches{}
-	f.restartAt = f.now + 1_000 // unless there is a new controller before
-}
-
-// planRestart lets the engine start again when its event has ended.
-func (f *follower) planRestart() {
-	if f.restartAt != 0 {
-		return
-	}
-	if f.now-f.started > 10*f.pause {
-		f.pause = restartMillis
-	}
-	f.restartAt = f.now
-	if soon := f.started + f.pause; f.now < soon {
-		f.restartAt = soon
-		f.pause = min(2*f.pause, maxRestartMillis)
-	}
+	f.run.engine.Close()
+	f.run = engineRun{}
+	f.restarts.planAt(f.clock.now + restMillis)
 }
 
 func (f *follower) restartEngine() {
@@ -97,27 +92,23 @@ func (f *follower) restartEngine() {
 	f.startEngine(true)
 }
 
-// breakOff ends an engine that could not take over or that resigned. Another one is tried
-// later.
 func (f *follower) breakOff() {
-	why := "the engine resigned"
-	if err := f.engine.TakeoverError(); err != nil {
-		why = err.Error()
+	f.obstacle = obstacle{reason: "the engine resigned"}
+	err := f.run.engine.TakeoverError()
+	if err != nil {
+		f.obstacle.reason = err.Error()
 	}
-	f.brokenAt = ""
-	if bad, ok := errors.AsType[*model.DecodeError](f.engine.TakeoverError()); ok {
-		f.brokenAt = bad.Path
+	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
+		f.obstacle.path = bad.Path
 	}
 	f.stopEngine()
-	f.broken, f.news.BrokeOff = why, true
-	f.restartAt = f.now + max(f.pause, 1_000)
-	f.pause = min(2*f.pause, maxRestartMillis)
-	f.tell(model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
+	f.restarts.planAfterFailure(f.clock.now)
+	f.out.notifyBreakOff(f.clock.now, f.obstacle.reason)
 }
 
 // protocol is what the controller probably has.
 func (f *follower) protocol() model.InterBrokerProtocol {
-	protocol, _ := state.InferTree(&f.tree).Protocol() // an inferred one is valid
+	protocol, _ := state.InferTree(&f.tree).Protocol() // only a configured protocol can be invalid
 	return protocol
 }
 
@@ -140,9 +131,9 @@ func (f *follower) forwardConfigChange(p *pendingChange) {
 	if p.ref.Kind != model.ConfigEntityZnode {
 		return
 	}
-	cfg := f.engine.Config()
+	cfg := f.run.engine.Config()
 	if news := model.UncleanChange(p.ref, cfg.ID, model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), false, f.znodeData); news != nil {
-		f.engine.Accept(model.TimedInput{At: f.now, Of: news})
+		f.sendInput(news)
 	}
 }
 
@@ -158,23 +149,23 @@ func (f *follower) znodeData(path string) []byte {
 func (f *follower) perform(at model.Step) {
 	switch s := at.(type) {
 	case *model.Begin:
-		f.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
-		_, f.event.standIn = s.Event.Event.(*model.OperatorElection)
+		f.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
+		_, f.run.event.standIn = s.Event.Event.(*model.OperatorElection)
 	case *model.Call:
 		f.performCall(s)
 		return
 	case *model.Send:
-		f.hold(s)
+		f.run.stopReplicas.add(s, f.clock.now)
 	case *model.Link:
 		if !s.Up {
-			f.unhold(s.Broker.ID)
+			f.run.stopReplicas.dropBroker(s.Broker.ID)
 		}
 	}
 	f.recordStep(at)
 	r := model.Result{}
 	if _, ok := at.(*model.Draw); ok {
-		f.draws++
-		binary.BigEndian.PutUint64(r.ID[8:], f.draws) // topics without an id must get different ones
+		f.lastTopicID++
+		binary.BigEndian.PutUint64(r.ID[8:], f.lastTopicID) // topics without an id must get different ones
 	}
 	f.settle(r)
 	if _, ok := at.(*model.End); ok {
@@ -183,8 +174,8 @@ func (f *follower) perform(at model.Step) {
 }
 
 func (f *follower) settle(r model.Result) {
-	r.At = f.now
-	f.engine.Settle(r)
+	r.At = f.clock.now
+	f.run.engine.Settle(r)
 }
 
 // hasUnseenInput tells whether an event comes from an input that cannot be seen.
@@ -201,23 +192,23 @@ func hasUnseenInput(e model.Event) bool {
 
 // recordStep keeps a step until it is certain that the real controller did the same.
 func (f *follower) recordStep(at model.Step) {
-	if f.quiet {
+	if f.run.quiet {
 		return
 	}
-	if f.event.standIn {
+	if f.run.event.standIn {
 		at = withoutOperator(at)
 	}
-	r := model.Record{At: f.now, EventSeq: f.engine.EventSeq(), Step: at, Origin: f.engine.Origin(0), Inferred: f.event.assumed}
+	r := model.Record{At: f.clock.now, EventSeq: f.run.engine.EventSeq(), Step: at, Origin: f.run.engine.Origin(0), Inferred: f.run.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
 		r.Inferred = f.isInferred(s.TopicPartition) || f.deleting(s.Topic)
 	case *model.MoveReplica:
 		r.Inferred = f.isInferred(s.TopicPartition) || removesReplica(s.To)
 		if f.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
-			r.Inferred = s.To != model.OfflineReplica || !f.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
+			r.Inferred = s.To != model.OfflineReplica || !f.run.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
 		}
 	case *model.Mark:
-		r.Inferred = s.Set != model.ToBeDeleted || s.On && f.early[s.Topic] // the request comes and goes with that set
+		r.Inferred = s.Set != model.ToBeDeleted || s.On && f.assumptions.isEarly(s.Topic) // only this set is visible, as /admin/delete_topics
 	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
 	case *model.Call:
 		if !s.Writes() {
@@ -225,18 +216,18 @@ func (f *follower) recordStep(at model.Step) {
 		}
 		r.Inferred = false // it is reported only if the controller has made it
 	case *model.Send:
-		if s.Request.Kind() != model.StopReplicaKind { // the others come all the time
+		if s.Request.Kind() != model.StopReplicaKind { // other requests would flood the history
 			return
 		}
 		r.Inferred = true
 	default:
 		return
 	}
-	f.event.records = append(f.event.records, r)
+	f.run.event.records = append(f.run.event.records, r)
 	switch at.(type) {
 	case *model.Begin, *model.End:
 	default:
-		f.event.noteworthy = true
+		f.run.event.noteworthy = true
 	}
 }
 
@@ -273,33 +264,43 @@ func (f *follower) deleting(topic string) bool {
 // isInferred: nothing in the tree confirms what the engine does with the partition. If its
 // status znode was written as proposed, that is confirmation enough.
 func (f *follower) isInferred(tp model.TopicPartition) bool {
-	if f.event.confirmed[model.TopicPartitionStatePath(tp)] {
+	if f.run.event.confirmed[model.TopicPartitionStatePath(tp)] {
 		return false
 	}
-	_, diverged := f.diverged[tp.String()]
-	return f.event.assumed || f.early[tp.Topic] || diverged
+	return f.run.event.assumed || f.assumptions.isEarly(tp.Topic) || f.out.hasDiverged(tp)
 }
 
 // reportEventSoFar reports the steps that were kept.
 func (f *follower) reportEventSoFar() {
-	f.report(f.event.records)
-	f.event.records = nil
+	f.out.addRecords(f.deletions.withMissedSteps(f.run.event.records, f.clock.now)...)
+	f.run.event.records = nil
 }
 
 // endEvent reports an event, unless the real controller did something else.
 func (f *follower) endEvent() {
-	if f.event.abandoned {
-		f.event = currentEvent{}
-		f.planRestart()
+	if f.run.event.abandoned {
+		f.run.event = currentEvent{}
+		f.restarts.plan(f.clock.now)
 		return
 	}
-	if f.event.noteworthy {
+	if f.run.event.noteworthy {
 		f.reportEventSoFar()
 	}
-	f.event = currentEvent{}
+	f.run.event = currentEvent{}
 }
 
-// String is for messages.
-func (f *follower) String() string {
-	return fmt.Sprintf("term %d, quiet %v, awaits %v", f.term, f.quiet, f.await != nil)
+// sendInput tells the engine that something has happened now.
+func (f *follower) sendInput(in model.Input) {
+	f.run.engine.Accept(model.TimedInput{At: f.clock.now, Of: in})
+}
+
+// currentEvent is the controller event that the engine is handling. Its steps are held back until a write of the real
+// controller confirms them, or the event ends without being contradicted.
+type currentEvent struct {
+	assumed    bool            // its cause was assumed, not seen in ZooKeeper
+	standIn    bool            // it replaces an unknown event of the real controller; see withoutOperator
+	abandoned  bool            // the real controller did not make one of its writes, so nothing more of it is reported
+	noteworthy bool            // it has a step to report besides its beginning and end
+	confirmed  map[string]bool // paths that the real controller wrote as the engine proposed
+	records    []model.Record  // steps that are not reported yet
 }

@@ -1,0 +1,104 @@
+package shadow
+
+import (
+	"maps"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// deletionAssumptions is what the follower has concluded about the real controller's topic deletions. It is kept apart
+// from the engine (the follower's copy of the controller), because it must survive the engine's restarts. The zero
+// value assumes that deletion is enabled, and that every deletion takes its usual course.
+type deletionAssumptions struct {
+	disabled bool // the controller has delete.topic.enable=false
+	// early has the topics whose deletion began before the engine learned of it. The engine does not know how far
+	// they are, so the real controller's writes to them may differ from its own.
+	early map[string]bool
+	// doubted has the topics whose deletion takes so long that the brokers are no longer assumed to have answered.
+	doubted map[string]bool
+}
+
+func (a *deletionAssumptions) isEarly(topic string) bool { return a.early[topic] }
+
+func (a *deletionAssumptions) isDoubted(topic string) bool { return a.doubted[topic] }
+
+func (a *deletionAssumptions) markEarly(topic string) { a.early = withTopic(a.early, topic) }
+
+func (a *deletionAssumptions) markDoubted(topic string) { a.doubted = withTopic(a.doubted, topic) }
+
+// withTopic adds a topic to a set, which may be nil.
+func withTopic(set map[string]bool, topic string) map[string]bool {
+	if set == nil {
+		set = map[string]bool{}
+	}
+	set[topic] = true
+	return set
+}
+
+// forget drops what was assumed of a topic whose deletion has ended.
+func (a *deletionAssumptions) forget(topic string) {
+	delete(a.early, topic)
+	delete(a.doubted, topic)
+}
+
+// noteEngineStart works out which deletions are early for a new engine. If it starts together with a new controller,
+// none is, because both begin each deletion anew. If it joins a running controller, all requested ones are.
+func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *changeQueue, joinsRunning bool) {
+	if !joinsRunning {
+		a.early = nil
+		return
+	}
+	// A request that is queued, and not yet in the tree, stays early: the new engine has yet to come to it.
+	maps.DeleteFunc(a.early, func(topic string, _ bool) bool { return changes.oldestOf(model.DeleteTopicPath(topic)) == nil })
+	if requests := tree.Find(model.DeleteTopicsPath); requests != nil {
+		for topic := range requests.Children() {
+			a.markEarly(topic)
+		}
+	}
+}
+
+// inferDeletionSetting looks at the pending changes: if a request to delete a topic is gone again and
+// the topic is untouched, the controller probably does not delete topics. If it works on
+// one, it does, and somebody else had removed the earlier request.
+func (f *follower) inferDeletionSetting(p *pendingChange) {
+	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || f.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
+		return
+	}
+	touched := f.changes.any(func(o *pendingChange) bool {
+		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && byController(o, f.tree.Find(o.Znode.Path))
+	})
+	gone := f.changes.any(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
+	switch {
+	case f.assumptions.disabled && touched:
+		f.assumptions.disabled = false // the engine starts again once it sees that it was wrong
+	case !f.assumptions.disabled && gone && !touched:
+		f.assumeDeletionDisabled()
+	}
+}
+
+// noteDeletionRequestGone: the request to delete a topic is gone, and the topic is still there. Either
+// the controller does not delete topics, or somebody removed the request; then the
+// controller goes on with what it has in memory.
+func (f *follower) noteDeletionRequestGone(v *model.View, topic string) {
+	if !v.IsQueued(topic) || f.tree.Find(model.TopicPath(topic)) == nil || f.assumptions.disabled {
+		return
+	}
+	for n, p := range v.Topic(topic).Partitions() {
+		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && f.restarts.uptime(f.clock.now) > trustMillis {
+			return // the deletion has begun
+		}
+		if l := f.tree.Find(model.TopicPartitionStatePath(model.TP(topic, n))); l != nil {
+			if st, ok, err := model.DecodePartitionState("", l.Data); err == nil && ok && st.Leader == model.NoLeader {
+				return
+			}
+		}
+	}
+	f.assumeDeletionDisabled()
+}
+
+func (f *follower) assumeDeletionDisabled() {
+	f.assumptions.disabled = true
+	f.out.notify(f.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
+	f.restartEngine()
+}

@@ -1,0 +1,99 @@
+package shadow
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// maxDivergences limits how many partitions an outbox remembers as diverged.
+const maxDivergences = 1_000
+
+// Divergence is a write that Kafka's controller would not make, whatever it knows.
+type Divergence struct {
+	At      int64
+	Topic   string
+	Subject string // a partition
+	Text    string // what was expected, and what the controller did
+}
+
+// Notice is a message for the operator.
+type Notice struct {
+	At    int64
+	Level model.Level
+	Text  string
+}
+
+// News is what a follower has found out since the last time. Its records have no position
+// yet.
+type News struct {
+	Records     []model.Record
+	Notices     []Notice
+	Divergences []Divergence
+	BrokeOff    bool // one of the notices says that the controller cannot be followed
+}
+
+// outbox collects what the follower has found out until its caller takes it. It also remembers which partitions have
+// diverged, because their later transitions are less certain. The zero value is empty and ready to use.
+type outbox struct {
+	news     News
+	diverged map[string]Divergence // the latest of each partition, by Divergence.Subject
+}
+
+// take returns the news since the last call.
+func (o *outbox) take() News {
+	news := o.news
+	o.news = News{}
+	return news
+}
+
+func (o *outbox) addRecords(records ...model.Record) {
+	o.news.Records = append(o.news.Records, records...)
+}
+
+// notify adds a message for the dashboard's status line.
+func (o *outbox) notify(now int64, level model.Level, text string) {
+	o.news.Notices = append(o.news.Notices, Notice{At: now, Level: level, Text: text})
+}
+
+// notifyBreakOff tells the operator why the controller cannot be followed.
+func (o *outbox) notifyBreakOff(now int64, why string) {
+	o.news.BrokeOff = true
+	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
+}
+
+// log adds a line to the history, without drawing the operator's attention to it.
+func (o *outbox) log(now int64, level model.Level, text string) {
+	o.addRecords(model.Record{At: now, Inferred: true, Step: &model.Log{Logger: "shadow", Level: level, Text: text}})
+}
+
+// addDivergence reports that the controller has written a state for the partition which Kafka would not write.
+func (o *outbox) addDivergence(now int64, tp model.TopicPartition, text string) {
+	d := Divergence{At: now, Topic: tp.Topic, Subject: tp.String(), Text: text}
+	if o.diverged == nil {
+		o.diverged = map[string]Divergence{}
+	}
+	if len(o.diverged) < maxDivergences || o.hasDiverged(tp) {
+		o.diverged[d.Subject] = d
+	}
+	o.news.Divergences = append(o.news.Divergences, d)
+	o.log(now, model.Warn, fmt.Sprintf("diverged: %s: %s", d.Subject, text))
+}
+
+func (o *outbox) hasDiverged(tp model.TopicPartition) bool {
+	_, found := o.diverged[tp.String()]
+	return found
+}
+
+// clearDivergence is called when the controller again writes the partition's state as expected.
+func (o *outbox) clearDivergence(tp model.TopicPartition) { delete(o.diverged, tp.String()) }
+
+// divergences lists the partitions that are diverged now, oldest first.
+func (o *outbox) divergences() []Divergence {
+	return slices.SortedFunc(maps.Values(o.diverged), func(a, b Divergence) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Subject, b.Subject))
+	})
+}

@@ -1,0 +1,63 @@
+package shadow
+
+// The limits of a restartSchedule, in ms.
+const (
+	minRestartMillis = 5_000   // the first backoff
+	maxRestartMillis = 300_000 // the longest backoff
+	// restMillis is how long the follower stays without an engine after it has stopped one, unless a new controller
+	// is elected sooner.
+	restMillis = 1_000
+)
+
+// restartSchedule decides when the follower replaces its engine (its copy of the controller) with a new one, which it
+// does whenever the engine has lost track of the real controller. A new engine reads the whole cluster, so frequent
+// restarts back off exponentially. Times are in ms since 1970. In the zero value, no restart is planned.
+type restartSchedule struct {
+	at        int64 // when the next engine may start; 0 if no restart is planned
+	startedAt int64 // when the last engine started
+	backoff   int64 // the least time between two starts; read it through interval
+}
+
+func (s *restartSchedule) interval() int64 { return max(s.backoff, minRestartMillis) }
+
+func (s *restartSchedule) doubleBackoff() { s.backoff = min(2*s.interval(), maxRestartMillis) }
+
+func (s *restartSchedule) planned() bool { return s.at != 0 }
+
+// mayStart reports whether nothing delays the next engine any more.
+func (s *restartSchedule) mayStart(c *clock) bool { return c.reached(s.at) }
+
+// uptime returns how long ago the last engine started.
+func (s *restartSchedule) uptime(now int64) int64 { return now - s.startedAt }
+
+// noteStart records that an engine has started, which fulfils the planned restart.
+func (s *restartSchedule) noteStart(now int64) {
+	s.at = 0
+	s.startedAt = now
+}
+
+// plan schedules a restart as soon as the backoff allows, unless one is planned already.
+func (s *restartSchedule) plan(now int64) {
+	if s.planned() {
+		return
+	}
+	if s.uptime(now) > 10*s.interval() { // restarts are no longer frequent
+		s.backoff = minRestartMillis
+	}
+	s.at = max(now, s.startedAt+s.interval())
+	if s.at > now {
+		s.doubleBackoff()
+	}
+}
+
+// planAfterFailure schedules the next attempt after an engine has failed to take over.
+func (s *restartSchedule) planAfterFailure(now int64) {
+	s.at = now + s.interval()
+	s.doubleBackoff()
+}
+
+// planAt schedules the next start for a fixed time, whatever the backoff.
+func (s *restartSchedule) planAt(at int64) { s.at = at }
+
+// hurry brings a planned restart forward to the given time.
+func (s *restartSchedule) hurry(at int64) { s.at = min(s.at, at) }

@@ -1,0 +1,127 @@
+package shadow
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// A controller deletes replicas with StopReplica requests, and waits for the brokers' answers. Neither shows in
+// ZooKeeper. So the follower answers its engine (its copy of the controller) in the brokers' place, and assumes
+// that they succeed.
+
+// trustMillis is how long brokers are assumed to have deleted their replicas although the topic is still there.
+const trustMillis = 15_000
+
+// stopReplicaRequest is a request of the engine that tells a broker to delete replicas.
+type stopReplicaRequest struct {
+	broker  int32
+	request *model.StopReplicaRequest
+	topics  []string // those for which the engine has no answer yet
+	sentAt  int64    // ms since 1970
+}
+
+// success returns the broker's answer if it has deleted all its replicas of one topic.
+func (r *stopReplicaRequest) success(topic string) *model.Responded {
+	answer := &model.Responded{Broker: r.broker, Request: r.request}
+	for _, e := range r.request.Entries {
+		if e.Topic == topic && e.Delete {
+			answer.Response.Partitions = append(answer.Response.Partitions, model.PartitionError{TopicPartition: e.TopicPartition})
+		}
+	}
+	return answer
+}
+
+// stopReplicaRequests are the requests that the follower has not answered in full, oldest first.
+type stopReplicaRequests []stopReplicaRequest
+
+// add keeps a request if it deletes replicas. The engine needs no answer to any other request.
+func (list *stopReplicaRequests) add(s *model.Send, now int64) {
+	request, ok := s.Request.(*model.StopReplicaRequest)
+	if !ok || !request.Callback {
+		return
+	}
+	var topics []string
+	for _, e := range request.Entries { // the entries of a topic are adjacent
+		if e.Delete && (len(topics) == 0 || topics[len(topics)-1] != e.Topic) {
+			topics = append(topics, e.Topic)
+		}
+	}
+	if len(topics) > 0 {
+		*list = append(*list, stopReplicaRequest{broker: s.Broker, request: request, topics: topics, sentAt: now})
+	}
+}
+
+// dropBroker forgets the requests to a broker that is gone.
+func (list *stopReplicaRequests) dropBroker(id int32) {
+	*list = slices.DeleteFunc(*list, func(r stopReplicaRequest) bool { return r.broker == id })
+}
+
+// takeAnswer returns the answer for the first topic of a request that mayAnswer accepts, or nil if it accepts none.
+func (list *stopReplicaRequests) takeAnswer(mayAnswer func(r *stopReplicaRequest, topic string) bool) *model.Responded {
+	for i := range *list {
+		r := &(*list)[i]
+		n := slices.IndexFunc(r.topics, func(topic string) bool { return mayAnswer(r, topic) })
+		if n < 0 {
+			continue
+		}
+		answer := r.success(r.topics[n])
+		r.topics = slices.Delete(r.topics, n, n+1)
+		if len(r.topics) == 0 {
+			*list = slices.Delete(*list, i, i+1)
+		}
+		return answer
+	}
+	return nil
+}
+
+// answerStopReplica gives the engine one assumed answer, and reports whether there was one to give. The last answer
+// for a topic would complete its deletion, so it is withheld until the real controller removes the topic's znodes.
+func (f *follower) answerStopReplica() bool {
+	if len(f.run.stopReplicas) == 0 {
+		return false
+	}
+	view := f.run.engine.View()
+	answer := f.run.stopReplicas.takeAnswer(func(r *stopReplicaRequest, topic string) bool {
+		switch {
+		case !view.TopicsWithDeletionStarted.Has(topic): // the replica goes because of a reassignment
+			return true
+		case f.changes.removesPartOf(topic):
+			return true
+		case f.assumptions.isDoubted(topic):
+			return false
+		case completesDeletion(view, topic, r.broker):
+			f.doubtIfOverdue(topic, r.sentAt)
+			return false
+		}
+		return true
+	})
+	if answer != nil {
+		f.sendInput(answer)
+	}
+	return answer != nil
+}
+
+// doubtIfOverdue takes back the answers that were assumed for a topic if it is still there after trustMillis. Some
+// broker has not answered, and ZooKeeper does not show which, so a new engine starts that gets none of the answers.
+func (f *follower) doubtIfOverdue(topic string, sentAt int64) {
+	if !f.clock.reached(sentAt + trustMillis) {
+		return
+	}
+	f.assumptions.markDoubted(topic)
+	f.out.notify(f.clock.now, model.Warn, fmt.Sprintf("nothing blocks the deletion of %s, but it is not done after %d s; perhaps a broker has not deleted its replica", topic, trustMillis/1000))
+	f.restarts.plan(f.clock.now)
+}
+
+// completesDeletion: with the answer of this broker, all replicas of the topic are deleted.
+func completesDeletion(v *model.View, topic string, broker int32) bool {
+	for n, p := range v.Topic(topic).Partitions() {
+		for _, b := range p.Assignment.Replicas {
+			if b != broker && v.ReplicaState(model.Replica{TopicPartition: model.TP(topic, n), Broker: b}) != model.ReplicaDeletionSuccessful {
+				return false
+			}
+		}
+	}
+	return true
+}
