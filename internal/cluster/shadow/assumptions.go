@@ -58,9 +58,9 @@ func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *change
 	}
 }
 
-// inferDeletionSetting looks at the pending changes: if a request to delete a topic is gone again and
-// the topic is untouched, the controller probably does not delete topics. If it works on
-// one, it does, and somebody else had removed the earlier request.
+// inferDeletionSetting guesses the controller's delete.topic.enable when p is a request to delete a topic, by
+// looking ahead at the queued changes. If the request disappears and the topic is untouched, deletion is probably
+// disabled. If the controller works on the topic, it is enabled, whatever was assumed before.
 func (f *follower) inferDeletionSetting(p *pendingChange) {
 	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || f.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
 		return
@@ -77,9 +77,9 @@ func (f *follower) inferDeletionSetting(p *pendingChange) {
 	}
 }
 
-// noteDeletionRequestGone: the request to delete a topic is gone, and the topic is still there. Either
-// the controller does not delete topics, or somebody removed the request; then the
-// controller goes on with what it has in memory.
+// noteDeletionRequestGone handles a request to delete a topic that has disappeared while the topic is still there.
+// If a partition has lost its leader, the deletion has begun, and somebody else has removed the request. Otherwise
+// the controller is taken to have dropped it. v is the engine's view of the cluster.
 func (f *follower) noteDeletionRequestGone(v *model.View, topic string) {
 	if !v.IsQueued(topic) || f.tree.Find(model.TopicPath(topic)) == nil || f.assumptions.disabled {
 		return
@@ -97,6 +97,7 @@ func (f *follower) noteDeletionRequestGone(v *model.View, topic string) {
 	f.assumeDeletionDisabled()
 }
 
+// assumeDeletionDisabled tells the operator, and restarts the engine with delete.topic.enable=false.
 func (f *follower) assumeDeletionDisabled() {
 	f.assumptions.disabled = true
 	f.out.notify(f.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")

@@ -30,7 +30,8 @@ func byController(p *pendingChange, before *znodes.Node) bool {
 	return false
 }
 
-// addsPartitions: the change adds partitions to the topic. Tools write that, not the controller.
+// addsPartitions reports whether a change of a topic's znode adds partitions, or cannot be decoded. Tools write
+// such changes; the controller does not.
 func addsPartitions(path string, before, after []byte) bool {
 	if bytes.Equal(before, after) {
 		return false
@@ -40,7 +41,8 @@ func addsPartitions(path string, before, after []byte) bool {
 	return errOld != nil || errNow != nil || len(now.Partitions) > len(old.Partitions)
 }
 
-// byLeader: the change looks like one that a leader asks for, by AlterPartition.
+// byLeader reports whether a change of a partition's state was made or requested by its leader. Such a change of
+// the ISR keeps the leader and the leader epoch.
 func byLeader(path string, before, after []byte) bool {
 	if !strings.HasSuffix(path, "/state") {
 		return false

@@ -27,7 +27,7 @@ type Update struct {
 	View  *model.View  // what the tree means with this update, so that no engine decodes it again; may be nil
 }
 
-// pendingChange is a change that has not entered the shadow's tree.
+// pendingChange is an entry of a changeQueue.
 type pendingChange struct {
 	Update
 	ref   model.ZnodeRef
@@ -46,8 +46,9 @@ func (p *pendingChange) removesPartOf(topic string) bool {
 	return false
 }
 
-// changes are the pending ones in the order of their zxids. They do not come in order:
-// the mirror reports a deletion at once, but any other change only when it has read it.
+// changeQueue holds the changes that kstate has seen in ZooKeeper, but that the follower has not yet applied to its
+// own tree of znodes. It sorts them by zxid, because they arrive out of order: a deletion is known as soon as its
+// watch fires, but any other change only once the znode has been read. The zero value is an empty queue.
 type changeQueue struct {
 	list   []*pendingChange
 	byPath map[string][]*pendingChange
@@ -87,7 +88,7 @@ func (q *changeQueue) add(c Update, known, at int64) *pendingChange {
 	return p
 }
 
-// insert takes a change that is the newest of its path.
+// insert puts a change at index i of the list. It must be the newest change of its path.
 func (q *changeQueue) insert(i int, p *pendingChange) {
 	if q.byPath == nil {
 		q.byPath = map[string][]*pendingChange{}
@@ -140,7 +141,7 @@ func (q *changeQueue) deletes(topic string) bool {
 	return topic != "" && slices.ContainsFunc(q.byPath[model.TopicPath(topic)], func(p *pendingChange) bool { return p.Znode.Missing })
 }
 
-// topics are those that have a pending change.
+// topics returns the set of topics that have a pending change.
 func (q *changeQueue) topics() map[string]bool {
 	out := map[string]bool{}
 	for _, list := range q.byPath {
@@ -153,7 +154,8 @@ func isControllerZnode(k model.ZnodeKind) bool {
 	return k == model.ControllerZnode || k == model.ControllerEpochZnode
 }
 
-// controllerChangeIsNext: the next thing that the controller did is to resign or to be replaced.
+// controllerChangeIsNext reports whether the controller resigns or is replaced before it makes another write. tree
+// has the znodes before all pending changes.
 func (q *changeQueue) controllerChangeIsNext(tree *znodes.Tree) bool {
 	if q.controllerChanges == 0 {
 		return false
@@ -170,7 +172,7 @@ func (q *changeQueue) controllerChangeIsNext(tree *znodes.Tree) bool {
 	return false
 }
 
-// leaving: the topic's znodes begin to go.
+// removesPartOf reports whether a pending change deletes the topic's znode, or one below it.
 func (q *changeQueue) removesPartOf(topic string) bool {
 	return q.any(func(p *pendingChange) bool { return p.removesPartOf(topic) })
 }

@@ -22,7 +22,7 @@ var (
 
 const missedStep = "kstate has seen only a later stage of the deletion"
 
-// lateRequestMillis is how long a topic that is gone waits for the request that explains that.
+// lateRequestMillis is how long a topic that has vanished stays tracked, in case its deletion request is seen late.
 const lateRequestMillis = 300_000
 
 // deletion is what has been reported of a topic that is being deleted, or whose znodes disappear.
@@ -63,7 +63,8 @@ func (t *deletionTracker) resync(tree *znodes.Tree) {
 	}
 }
 
-// trackDeletion is nil if the topic neither exists nor is tracked.
+// track returns the deletion of a topic, and begins to track it if necessary. It returns nil if the topic neither
+// exists nor is tracked.
 func (t *deletionTracker) track(e deletionEvidence, topic string) *deletion {
 	z := e.tree.Find(model.TopicPath(topic))
 	d := t.topics[topic]
@@ -91,6 +92,7 @@ func (t *deletionTracker) track(e deletionEvidence, topic string) *deletion {
 	return d
 }
 
+// assigned lists the topic's replicas.
 func (d *deletion) assigned(topic string) (replicas []model.Replica) {
 	a, _, _ := model.DecodeTopic(model.TopicPath(topic), d.assignment) // an invalid one has no replicas
 	for _, p := range a.Partitions {
@@ -113,7 +115,7 @@ func (d *deletion) noteBrokers(tree *znodes.Tree) {
 	}
 }
 
-// noteDeletion sees a change before it enters the tree.
+// noteChange must be called with every change before it is applied to the tree.
 func (t *deletionTracker) noteChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
 	d := t.topics[topic]
@@ -142,12 +144,14 @@ func (t *deletionTracker) noteChange(e deletionEvidence, p *pendingChange) {
 	}
 }
 
+// isGone reports whether the topic's znode has been deleted. A new topic may have taken its name.
 func (d *deletion) isGone(tree *znodes.Tree, topic string) bool {
 	z := tree.Find(model.TopicPath(topic))
 	return z == nil || z.Czxid != d.czxid
 }
 
-// finishDeletions must not run during an event, whose steps may not have been reported yet.
+// finishDue finishes the deletions whose topics are gone. It must not be called while the engine handles an event,
+// whose steps may not have been reported yet.
 func (t *deletionTracker) finishDue(e deletionEvidence) {
 	if len(t.due) == 0 {
 		return
@@ -158,7 +162,8 @@ func (t *deletionTracker) finishDue(e deletionEvidence) {
 	clear(t.due)
 }
 
-// finishDeletion reports the remaining steps if the controller has deleted the topic.
+// finish reports the remaining steps of a deletion if the topic is gone, and the controller can have deleted it. A
+// topic that vanished in another way stays tracked for a while, because its request may still be seen.
 func (t *deletionTracker) finish(e deletionEvidence, topic string) {
 	d := t.topics[topic]
 	if d == nil || !d.isGone(e.tree, topic) {
@@ -185,7 +190,8 @@ func (t *deletionTracker) finish(e deletionEvidence, topic string) {
 	}
 }
 
-// report adds steps of the engine to the news, after those of a deletion that must have come before them.
+// withMissedSteps returns the engine's records as they are to be reported: after the steps of a deletion that must
+// have come before them, and without steps that were reported already.
 func (t *deletionTracker) withMissedSteps(records []model.Record, now int64) []model.Record {
 	reached := map[model.Replica]model.ReplicaState{}
 	for _, r := range slices.Backward(records) { // so that the first move of each replica counts
@@ -206,6 +212,7 @@ func (t *deletionTracker) withMissedSteps(records []model.Record, now int64) []m
 	return all
 }
 
+// noteStep remembers the state into which a step moves a partition or replica of a tracked topic.
 func (t *deletionTracker) noteStep(step model.Step) (repeated bool) {
 	switch move := step.(type) {
 	case *model.MovePartition:
@@ -223,7 +230,7 @@ func (t *deletionTracker) noteStep(step model.Step) (repeated bool) {
 	return false
 }
 
-// fillIn reports the way of replicas from their last reported state to one that they have reached, phase by phase.
+// fillIn returns the steps that take replicas from their last reported states to those that they have reached.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
 func (t *deletionTracker) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)

@@ -72,6 +72,7 @@ func newFollower() *follower {
 	}
 }
 
+// feed takes updates from ZooKeeper, oldest first. It only stores them; advance acts on them.
 func (f *follower) feed(list []Update, now int64) {
 	f.clock.set(now)
 	for i := range list {
@@ -104,6 +105,7 @@ func (f *follower) feed(list []Update, now int64) {
 	}
 }
 
+// enqueue adds a change to the queue, and lets the writes that are being awaited look at its path again.
 func (f *follower) enqueue(c Update) {
 	known := int64(0)
 	if z := f.tree.Find(c.Znode.Path); z != nil {
@@ -116,14 +118,14 @@ func (f *follower) enqueue(c Update) {
 	f.noteDirEvent(p)
 }
 
-// applyAllPending applies all pending changes. It is for when no engine runs.
+// applyAllPending empties the queue into the tree. No engine may be running.
 func (f *follower) applyAllPending() {
 	for p := f.changes.head(); p != nil; p = f.changes.head() {
 		f.applyPending(p)
 	}
 }
 
-// applyPending applies a pending change to the tree.
+// applyPending moves one change from the queue into the tree.
 func (f *follower) applyPending(p *pendingChange) {
 	f.deletions.noteChange(f.deletionEvidence(), p)
 	f.changes.take(p)
@@ -133,8 +135,8 @@ func (f *follower) applyPending(p *pendingChange) {
 	f.apply(p.Update)
 }
 
-// advance does all that can be done now. It returns when to call it again if nothing
-// happens before, 0 for never.
+// advance does all the work that is due at the given time. It returns when it must be called again if no update
+// comes before, or 0 if it need not be.
 func (f *follower) advance(now int64) int64 {
 	f.clock = clock{now: max(f.clock.now, now)}
 	for f.step() {
@@ -142,7 +144,7 @@ func (f *follower) advance(now int64) int64 {
 	return f.clock.wakeAt
 }
 
-// step does one thing; false if there is nothing to do now.
+// step does one piece of work. Like the functions that it calls, it returns false if nothing can be done now.
 func (f *follower) step() bool {
 	switch {
 	case !f.synced:
@@ -162,7 +164,8 @@ func (f *follower) step() bool {
 	return f.stepBetweenEvents()
 }
 
-// stepBetweenEvents is what happens between two events.
+// stepBetweenEvents does the most urgent piece of work while the engine is idle. New changes come last, so that the
+// engine has dealt with all earlier ones.
 func (f *follower) stepBetweenEvents() bool {
 	f.deletions.finishDue(f.deletionEvidence())
 	switch {
@@ -192,7 +195,7 @@ func (f *follower) stepBetweenEvents() bool {
 	return f.applyNextChanges()
 }
 
-// stepWithoutEngine applies changes until there is a controller to follow.
+// stepWithoutEngine starts an engine if there is a controller to follow, and otherwise applies the next change.
 func (f *follower) stepWithoutEngine() bool {
 	f.deletions.finishDue(f.deletionEvidence())
 	if f.canStartEngine() {
@@ -220,16 +223,16 @@ func (f *follower) stepWithoutEngine() bool {
 	return true
 }
 
-// mustFollow tells whether a change is worth starting the engine early: a deletion that is blocked would otherwise
-// show no step until it ends.
+// mustFollow reports whether a change is worth starting an engine ahead of the schedule. A request to delete a
+// topic is: if the deletion is blocked, it would otherwise show no step until it ends.
 func (f *follower) mustFollow(p *pendingChange) bool {
 	_, _, elected := f.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
 	return requestsDeletion && !p.tried && elected && (f.obstacle.reason == "" || f.obstacle.reason == reordering) && !f.changes.controllerChangeIsNext(&f.tree)
 }
 
-// canStartEngine: there is a controller to follow. A new one is followed from its first change on,
-// one that is known from before only when nothing is pending.
+// canStartEngine reports whether an engine should start now. A newly elected controller is followed at once, so
+// that its takeover is seen. Any other is joined when the queue is empty and the schedule allows it.
 func (f *follower) canStartEngine() bool {
 	_, epoch, ok := f.controller()
 	switch {
@@ -243,7 +246,7 @@ func (f *follower) canStartEngine() bool {
 	return f.restarts.mayStart(&f.clock)
 }
 
-// controller reads who the controller is, and its epoch.
+// controller returns the controller's broker id and epoch according to the tree. ok is false if there is none.
 func (f *follower) controller() (id, epoch int32, ok bool) {
 	c, e := f.tree.Find(model.ControllerPath), f.tree.Find(model.ControllerEpochPath)
 	if c == nil || e == nil || c.Owner == 0 { // a /controller that is not ephemeral is a leftover, or KRaft's
@@ -257,8 +260,9 @@ func (f *follower) controller() (id, epoch int32, ok bool) {
 	return id, epoch, err == nil
 }
 
-// applyNextChanges applies the next changes: either all that others made, up to the next one of
-// the controller, or that one, which the engine has not proposed.
+// applyNextChanges handles the head of the queue once it has waited long enough. A write of the real controller is
+// one that the engine has not proposed, so its cause is sought. Changes by others are applied together, up to the
+// controller's next write.
 func (f *follower) applyNextChanges() bool {
 	p := f.changes.head()
 	if p == nil {

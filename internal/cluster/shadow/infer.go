@@ -8,11 +8,13 @@ import (
 	"kstate/model"
 )
 
-// This file is about what cannot be seen: requests that go over the network.
+// The real controller also acts on requests from brokers and admin clients, which do not show in ZooKeeper. Only
+// the resulting writes do. This file works back from such a write to its request, and gives that request to the
+// engine (the follower's copy of the controller), which should then propose the same write.
 
-// explainWrite handles a change by the controller that the engine has not proposed. First the
-// engine gets the request that may have led to it; if that does not help, the change is
-// applied as it is.
+// explainWrite handles a write of the real controller that the engine has not proposed. At the first call, the
+// engine gets the input that may have caused it. If the write is still unmatched at the second call, it is applied
+// as it is.
 func (f *follower) explainWrite(p *pendingChange) {
 	z := f.tree.Find(p.Znode.Path)
 	if z != nil && !p.Znode.Missing && z.Czxid == p.Znode.Stat.Czxid && z.Mzxid >= p.Znode.Stat.Mzxid {
@@ -38,8 +40,7 @@ func (f *follower) explainWrite(p *pendingChange) {
 	f.applyUnexplained(p)
 }
 
-// requestBehind is the request that makes a controller change a znode like that; nil if there is
-// none.
+// requestBehind returns the request that makes a controller change a znode as p does, or nil if there is none.
 func (f *follower) requestBehind(p *pendingChange) model.Request {
 	z := f.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing {
@@ -56,8 +57,9 @@ func (f *follower) requestBehind(p *pendingChange) model.Request {
 	return nil
 }
 
-// requestBehindState is the same for a state znode: a leader's AlterPartition, a controlled
-// shutdown, a reassignment to the same replicas, or an election that somebody asked for.
+// requestBehindState returns the request that changes a partition's state from was to now: a leader's
+// AlterPartition, a controlled shutdown, a reassignment to the same replicas, or an election. It returns nil if
+// none does. version is that of the state znode before the change.
 func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
 	v := f.run.engine.View()
 	live := func(id int32) *model.Broker {
@@ -67,7 +69,7 @@ func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.L
 		return nil
 	}
 	isr, replicas := now.ISR, v.Assignment(tp)
-	joined := len(replicas.Adding) > 0 && now.PartitionEpoch > version+1 // the controller wrote again before the ISR was read
+	joined := len(replicas.Adding) > 0 && now.PartitionEpoch > version+1 // new replicas joined the ISR, and that was overwritten unread
 	if joined {
 		isr = append(slices.Clone(was.ISR), model.Without(replicas.Adding, was.ISR)...)
 	}
@@ -93,8 +95,8 @@ func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.L
 	return nil
 }
 
-// electionBehind is the strategy with which the controller elected a leader, if the engine saw no
-// reason to elect one; 0 if it is none.
+// electionBehind returns the strategy by which p gives a leader to a partition that the engine has without one, or
+// 0 if p is no such change.
 func (f *follower) electionBehind(p *pendingChange) model.Strategy {
 	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
 		return 0
@@ -110,8 +112,8 @@ func (f *follower) electionBehind(p *pendingChange) model.Strategy {
 	return 0
 }
 
-// reassignmentBehind is the request that began or cancelled the reassignments in a topic znode;
-// nil if there is none.
+// reassignmentBehind returns the request that begins or cancels the reassignments by which p differs from the
+// topic's znode z, or nil if there is none.
 func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 	was, _, errWas := model.DecodeTopic(p.Znode.Path, z.Data)
 	now, _, errNow := model.DecodeTopic(p.Znode.Path, p.Znode.Data)
@@ -139,7 +141,7 @@ func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 	return ask
 }
 
-// applyUnexplained applies a change by the controller that cannot be explained.
+// applyUnexplained applies a write of the real controller for which no cause was found.
 func (f *follower) applyUnexplained(p *pendingChange) {
 	v := f.run.engine.View()
 	switch {

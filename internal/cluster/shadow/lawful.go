@@ -6,8 +6,9 @@ import (
 	"kstate/model"
 )
 
-// The engine lacks much that the real controller knows: requests, answers of brokers, settings, and the order of
-// its queue. So a write that it has not foreseen proves nothing, unless no such knowledge could explain it.
+// The engine (the follower's copy of the controller) lacks much that the real controller knows: requests, answers
+// of brokers, settings, and the order of its event queue. So a write that the engine has not proposed usually means
+// only that it has lost track. The write is reported as a divergence only if Kafka would never make it.
 
 // stateChange decodes a state znode before and after a pending change. ok is false for any other change.
 func (f *follower) stateChange(p *pendingChange) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
@@ -36,7 +37,7 @@ func (f *follower) kafkaCouldWrite(p *pendingChange) bool {
 		return false
 	case epochs == 0:
 		return now.Leader == was.Leader
-	case writes > 1:
+	case writes > 1: // the states in between were not seen
 		return true
 	case len(model.Without(now.ISR, was.ISR)) > 0: // only an unclean election adds to the ISR
 		return slices.Equal(now.ISR, []int32{now.Leader})
@@ -61,7 +62,8 @@ func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAn
 	return false
 }
 
-// reportUnexpectedState reports a change of a state znode that the engine has not proposed, before it enters the tree.
+// reportUnexpectedState reports a change of a state znode that the engine has not proposed. Call it before the
+// change is applied to the tree.
 func (f *follower) reportUnexpectedState(p *pendingChange, text string) {
 	tp := p.ref.TopicPartition()
 	f.run.rereader.markStale(tp)
@@ -74,7 +76,7 @@ func (f *follower) reportUnexpectedState(p *pendingChange, text string) {
 	}
 }
 
-// loseTrack notes that the engine has guessed wrong, and lets it start again from the tree.
+// loseTrack logs that the engine has guessed wrong, and plans a new engine, which starts from the znodes.
 func (f *follower) loseTrack(subject, text string) {
 	f.run.event.assumed = true
 	f.out.log(f.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)

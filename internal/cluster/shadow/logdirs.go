@@ -12,6 +12,8 @@ type dirEvent struct {
 	broker int32 // -1 if the controller has deleted it before it was read
 }
 
+// noteDirEvent remembers a change below /log_dir_event_notification, by which a broker reports a failed log
+// directory.
 func (f *follower) noteDirEvent(p *pendingChange) {
 	if p.ref.Kind != model.LogDirEventZnode {
 		return
@@ -30,7 +32,8 @@ func (f *follower) takesOffline(p *pendingChange, broker int32) bool {
 		(!slices.Contains(now.ISR, broker) || was.Leader == broker && now.Leader == model.NoLeader)
 }
 
-// failedDirectory is the answer in which a broker names its offline replicas, if that explains a change; or nil.
+// failedDirectory explains a change of a partition's state by a failed log directory. It returns the LeaderAndIsr
+// response in which the broker would name its offline replicas, or nil if no failed directory explains the change.
 func (f *follower) failedDirectory(p *pendingChange) *model.Responded {
 	was, now, ok := f.stateChange(p)
 	v := f.run.engine.View()

@@ -27,8 +27,7 @@ type Notice struct {
 	Text  string
 }
 
-// News is what a follower has found out since the last time. Its records have no position
-// yet.
+// News is what a follower has found out since its caller last asked. The caller numbers the records.
 type News struct {
 	Records     []model.Record
 	Notices     []Notice

@@ -179,7 +179,7 @@ func (s *Shadow) publish(f *follower) {
 	}
 }
 
-// status is the status of a follower.
+// status sums up whether the controller is followed, and how far its deletions are.
 func (f *follower) status() Status {
 	st := Status{Following: f.run.engine != nil && !f.run.quiet, Epoch: f.epoch}
 	_, _, elected := f.controller()

@@ -114,7 +114,7 @@ func (f *follower) doubtIfOverdue(topic string, sentAt int64) {
 	f.restarts.plan(f.clock.now)
 }
 
-// completesDeletion: with the answer of this broker, all replicas of the topic are deleted.
+// completesDeletion reports whether this broker is the last one that has yet to delete its replicas of the topic.
 func completesDeletion(v *model.View, topic string, broker int32) bool {
 	for n, p := range v.Topic(topic).Partitions() {
 		for _, b := range p.Assignment.Replicas {

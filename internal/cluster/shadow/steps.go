@@ -1,0 +1,171 @@
+package shadow
+
+import (
+	"encoding/binary"
+
+	"kstate/model"
+)
+
+// The engine (the follower's copy of the controller) does nothing by itself. It proposes one step at a time, such
+// as a call to ZooKeeper, a request to a broker or a state transition, and waits for the result. This file gives it
+// those results, and decides which steps are reported as the real controller's. A reported step is marked as
+// inferred if no znode proves it.
+
+// currentEvent is the controller event that the engine is handling. Its steps are held back until a write of the real
+// controller confirms them, or the event ends without being contradicted.
+type currentEvent struct {
+	assumed    bool            // its cause was assumed, not seen in ZooKeeper
+	standIn    bool            // it replaces an unknown event of the real controller; see withoutOperator
+	abandoned  bool            // the real controller did not make one of its writes, so nothing more of it is reported
+	noteworthy bool            // it has a step to report besides its beginning and end
+	confirmed  map[string]bool // paths that the real controller wrote as the engine proposed
+	records    []model.Record  // steps that are not reported yet
+}
+
+// perform carries out the step that the engine proposes.
+func (f *follower) perform(at model.Step) {
+	switch s := at.(type) {
+	case *model.Begin:
+		f.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
+		_, f.run.event.standIn = s.Event.Event.(*model.OperatorElection)
+	case *model.Call:
+		f.performCall(s)
+		return
+	case *model.Send:
+		f.run.stopReplicas.add(s, f.clock.now)
+	case *model.Link:
+		if !s.Up {
+			f.run.stopReplicas.dropBroker(s.Broker.ID)
+		}
+	}
+	f.recordStep(at)
+	r := model.Result{}
+	if _, ok := at.(*model.Draw); ok {
+		f.lastTopicID++
+		binary.BigEndian.PutUint64(r.ID[8:], f.lastTopicID) // topics without an id must get different ones
+	}
+	f.settle(r)
+	if _, ok := at.(*model.End); ok {
+		f.endEvent()
+	}
+}
+
+// settle gives the engine the result of its step, which lets it go on to the next.
+func (f *follower) settle(r model.Result) {
+	r.At = f.clock.now
+	f.run.engine.Settle(r)
+}
+
+// hasUnseenInput reports whether an event is caused by a request or an answer, which ZooKeeper does not show.
+func hasUnseenInput(e model.Event) bool {
+	switch e := e.(type) {
+	case *model.AlterPartitionReceived, *model.ControlledShutdownEvent, *model.ApiPartitionReassignment, *model.OperatorElection, *model.OperatorTransition,
+		*model.TopicDeletionStopReplicaResponseReceived, *model.LeaderAndIsrResponseReceived:
+		return true
+	case *model.ReplicaLeaderElection:
+		return e.Request != nil
+	}
+	return false
+}
+
+// recordStep adds a step to the records of the current event, unless it is of no interest, as reads are.
+func (f *follower) recordStep(at model.Step) {
+	if f.run.quiet {
+		return
+	}
+	if f.run.event.standIn {
+		at = withoutOperator(at)
+	}
+	r := model.Record{At: f.clock.now, EventSeq: f.run.engine.EventSeq(), Step: at, Origin: f.run.engine.Origin(0), Inferred: f.run.event.assumed}
+	switch s := at.(type) {
+	case *model.MovePartition:
+		r.Inferred = f.isInferred(s.TopicPartition) || f.deleting(s.Topic)
+	case *model.MoveReplica:
+		r.Inferred = f.isInferred(s.TopicPartition) || removesReplica(s.To)
+		if f.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
+			r.Inferred = s.To != model.OfflineReplica || !f.run.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
+		}
+	case *model.Mark:
+		r.Inferred = s.Set != model.ToBeDeleted || s.On && f.assumptions.isEarly(s.Topic) // only this set is visible, as /admin/delete_topics
+	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
+	case *model.Call:
+		if !s.Writes() {
+			return
+		}
+		r.Inferred = false // it is reported only if the controller has made it
+	case *model.Send:
+		if s.Request.Kind() != model.StopReplicaKind { // other requests would flood the history
+			return
+		}
+		r.Inferred = true
+	default:
+		return
+	}
+	f.run.event.records = append(f.run.event.records, r)
+	switch at.(type) {
+	case *model.Begin, *model.End:
+	default:
+		f.run.event.noteworthy = true
+	}
+}
+
+// withoutOperator returns what may be reported of a step in a stand-in event, or nil. To repeat an election whose
+// cause it has missed, the follower uses the engine's event for an election by the operator. No operator has asked
+// for it, so the event and its reason must not be shown.
+func withoutOperator(at model.Step) model.Step {
+	switch s := at.(type) {
+	case *model.Begin, *model.End:
+		return nil
+	case *model.MovePartition:
+		move := *s
+		move.Reason = "kstate has not seen the cause"
+		if s.From == model.NewPartition {
+			move.Reason = "the partition is new"
+		}
+		return &move
+	}
+	return at
+}
+
+// removesReplica is true for the states in which a log is deleted, also after a reassignment. No znode shows them.
+func removesReplica(s model.ReplicaState) bool {
+	switch s {
+	case model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.ReplicaDeletionIneligible, model.NonExistentReplica:
+		return true
+	}
+	return false
+}
+
+// deleting reports whether the tree has a request to delete the topic.
+func (f *follower) deleting(topic string) bool {
+	return f.tree.Find(model.DeleteTopicPath(topic)) != nil
+}
+
+// isInferred reports whether a transition of the partition rests on an assumption. It never does if the real
+// controller has written the partition's state as the engine proposed.
+func (f *follower) isInferred(tp model.TopicPartition) bool {
+	if f.run.event.confirmed[model.TopicPartitionStatePath(tp)] {
+		return false
+	}
+	return f.run.event.assumed || f.assumptions.isEarly(tp.Topic) || f.out.hasDiverged(tp)
+}
+
+// reportEventSoFar reports the steps of the current event that were held back.
+func (f *follower) reportEventSoFar() {
+	f.out.addRecords(f.deletions.withMissedSteps(f.run.event.records, f.clock.now)...)
+	f.run.event.records = nil
+}
+
+// endEvent reports the rest of the current event. If the real controller did something else, it plans a new engine
+// instead.
+func (f *follower) endEvent() {
+	if f.run.event.abandoned {
+		f.run.event = currentEvent{}
+		f.restarts.plan(f.clock.now)
+		return
+	}
+	if f.run.event.noteworthy {
+		f.reportEventSoFar()
+	}
+	f.run.event = currentEvent{}
+}
