@@ -2,6 +2,7 @@ package observe
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -278,4 +279,11 @@ func (a *Administration) followChange(f *followed, now time.Time) (over bool) {
 	f.progress = a.progress(f.progress.Number, f.progress, state, l, done)
 	a.show(f)
 	return done
+}
+
+// forgetDeletions forgets the topics whose deletion has ended, so that a later one by somebody else is reported.
+func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
+	if a.busy == "" && len(a.followed) == 0 {
+		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return !isRunning(topic) })
+	}
 }

@@ -61,7 +61,7 @@ type desk struct {
 func newDesk(t *testing.T) *desk {
 	c := &clerk{plan: model.Plan{What: "a change", Confirm: "t", Writes: make([]model.PlannedWrite, 1)}}
 	d := &desk{New(Options{Admin: c}), t, c}
-	d.synced = true
+	d.conn.loaded = true
 	return d
 }
 
@@ -77,10 +77,10 @@ func (d *desk) settle() {
 }
 
 func (d *desk) last() string {
-	if len(d.notices) == 0 {
+	if len(d.out.notices) == 0 {
 		return ""
 	}
-	return d.notices[len(d.notices)-1].Text
+	return d.out.notices[len(d.out.notices)-1].Text
 }
 
 func TestOnlyTheNewestCommandGetsItsPlan(t *testing.T) {
@@ -153,30 +153,30 @@ func TestADeletionIsToldOfOnce(t *testing.T) {
 	d := newDesk(t)
 	d.clerk.plan.Writes[0].Op = model.Op{Kind: model.OpCreate, Path: model.DeleteTopicPath("t")}
 	var told []string
-	d.opt.Reported = func(e Event) { told = append(told, e.What) }
+	d.out.onEvent = func(e Event) { told = append(told, e.What) }
 	d.command(model.DeleteTopic{Topic: "t"})
 	d.settle()
 	d.command(model.Consent{Number: 1, Typed: "t"})
 	marker := func(topic string, there bool) {
-		d.survey.Apply(model.Znode{Path: model.DeleteTopicPath(topic), Missing: !there})
-		d.deletions.seen(d.Observer, model.ParsePath(model.DeleteTopicPath(topic)), !there, 1)
-		d.following.looked = time.Time{}
-		d.checkRegularly()
+		d.cluster.Apply(model.Znode{Path: model.DeleteTopicPath(topic), Missing: !there})
+		d.deletions.noteChange(model.ParsePath(model.DeleteTopicPath(topic)), !there, 1)
+		d.checks.lastRun = time.Time{}
+		d.runPeriodicChecks()
 	}
-	before := len(d.notices)
+	before := len(d.out.notices)
 	marker("t", true) // seen before the write has come back
 	marker("u", true)
-	if len(told) != 2 || len(d.notices) != before+1 || !strings.HasPrefix(d.last(), "deletion of u is queued") {
-		t.Fatalf("told %q, notices %+v", told, d.notices)
+	if len(told) != 2 || len(d.out.notices) != before+1 || !strings.HasPrefix(d.last(), "deletion of u is queued") {
+		t.Fatalf("told %q, notices %+v", told, d.out.notices)
 	}
 	d.settle()
 	d.clerk.file.state, d.clerk.file.done = "done", true
 	d.admin.Follow()
-	if before = len(d.notices); d.last() != "a change: done: seen" {
+	if before = len(d.out.notices); d.last() != "a change: done: seen" {
 		t.Fatalf("%q", d.last())
 	}
-	if marker("t", false); len(d.notices) != before || len(told) != 3 {
-		t.Errorf("told %q, notices %+v", told, d.notices[before:])
+	if marker("t", false); len(d.out.notices) != before || len(told) != 3 {
+		t.Errorf("told %q, notices %+v", told, d.out.notices[before:])
 	}
 	if marker("t", true); !strings.HasPrefix(d.last(), "deletion of t is queued") {
 		t.Errorf("the next deletion of t is not told of: %q", d.last())
@@ -234,7 +234,7 @@ func TestChangesThatAreNotMade(t *testing.T) {
 	if d.last() != "a change: create /x: NODEEXISTS" || !d.admin.outcome.Done || len(d.admin.followed) != 0 {
 		t.Errorf("a failed write: %q, %+v", d.last(), d.admin.outcome)
 	}
-	d.lost = &lost{}
+	d.conn.outage = &outage{}
 	if d.command(model.DeleteTopic{Topic: "t"}); d.admin.busy != "" || !strings.Contains(d.last(), "kstate has lost the connection") {
 		t.Errorf("a plan of what is not known: %q", d.last())
 	}
@@ -246,10 +246,10 @@ func TestChangesThatAreNotMade(t *testing.T) {
 // Without an Administrator nothing is ever planned.
 func TestObserveTakesNoChange(t *testing.T) {
 	o := New(Options{})
-	o.synced = true
+	o.conn.loaded = true
 	for _, c := range []model.Command{model.DeleteTopic{Topic: "t"}, model.MoveController{}, model.Consent{Number: 0}, model.Withdraw{}} {
 		o.command(c)
-		if n := o.notices[len(o.notices)-1].Text; !strings.Contains(n, "observe mode only reads") {
+		if n := o.out.notices[len(o.out.notices)-1].Text; !strings.Contains(n, "observe mode only reads") {
 			t.Errorf("%T: %q", c, n)
 		}
 	}
@@ -257,13 +257,13 @@ func TestObserveTakesNoChange(t *testing.T) {
 
 func TestAPlanWaitsUntilTheClusterIsRead(t *testing.T) {
 	d := newDesk(t)
-	d.synced = false
+	d.conn.loaded = false
 	d.command(model.MoveController{})
 	d.admin.Follow()
 	if d.admin.busy != "" {
 		t.Fatal("it plans on half a cluster")
 	}
-	d.synced = true
+	d.conn.loaded = true
 	d.admin.Follow()
 	d.settle()
 	if d.admin.planned != (model.MoveController{}) {

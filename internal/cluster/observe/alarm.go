@@ -21,35 +21,35 @@ type alarm struct {
 	at   time.Time
 }
 
-func (a *alarm) raise(o *Observer) {
-	text := ""
-	if o.synced {
-		text = o.notTheCluster()
-	}
+// update shows the text as an error if it is new, or is due to be repeated. An empty text ends the alarm.
+func (a *alarm) update(out *reporter, text string) {
 	if text == "" {
 		*a = alarm{}
 		return
 	}
 	if text != a.text || time.Since(a.at) > alarmPeriod {
 		*a = alarm{text, time.Now()}
-		o.notice(model.Error, text)
+		out.notify(model.Error, text)
 	}
 }
 
-func (o *Observer) notTheCluster() string {
+func (o *Observer) whyClusterIsNotShown() string {
 	if st := o.opt.Conn.State(); st.Phase != zkwatch.Connected {
 		if wrong, ok := errors.AsType[*zkwatch.WrongClusterError](st.Err); ok {
 			return "another cluster is at this address, and kstate refuses it: " + model.Printable(wrong.Error())
 		}
 	}
-	if o.survey.Refused() {
+	if o.cluster.Refused() {
 		return "no permission to read anything, so the dashboard cannot show the cluster"
 	}
-	if blind := o.survey.Coverage().Paths(state.Listings); len(blind) > 0 {
+	if blind := o.cluster.Coverage().Paths(state.Listings); len(blind) > 0 {
 		return "no permission to read " + strings.Join(blind, ", ") + ", so the dashboard cannot show the whole cluster"
 	}
-	if _, there := o.survey.Znode(model.BrokerIDsPath); !there {
+	if _, there := o.cluster.Znode(model.BrokerIDsPath); !there {
 		return model.BrokerIDsPath + " does not exist: there is no Kafka cluster here, or the chroot is wrong"
 	}
-	return o.outdated()
+	if o.migration.offsetIsStill(time.Now()) {
+		return o.cluster.Outdated()
+	}
+	return ""
 }

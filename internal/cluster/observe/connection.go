@@ -1,60 +1,92 @@
 package observe
 
 import (
+	"fmt"
 	"time"
 
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// lost says since when changes are missed.
-type lost struct {
-	since       int64 // ms since 1970
-	loginFailed bool  // the operator was told that kstate cannot log in again
+// connectionWatch knows whether an Observer's copy of the znodes is complete and current, and tells the operator when
+// that changes. The zero value is the state before the first read. Times are in ms since 1970.
+type connectionWatch struct {
+	loaded    bool    // all znodes have been read once
+	outage    *outage // nil unless changes are being missed
+	anonymous bool    // the operator was told that the connection is not authenticated
 }
 
-// tellLost says why changes are missed. why may be nil.
-func (o *Observer) tellLost(now int64, why error) {
+// outage lasts from the loss of the connection until the missed changes have been read.
+type outage struct {
+	since       int64
+	loginFailed bool // the operator was told that kstate cannot log in again
+}
+
+func (w *connectionWatch) isLoaded() bool { return w.loaded }
+
+func (w *connectionWatch) isLost() bool { return w.outage != nil }
+
+func (w *connectionWatch) isCurrent() bool { return w.loaded && w.outage == nil }
+
+// noteLost begins an outage. why may be nil.
+func (w *connectionWatch) noteLost(out *reporter, now int64, why error) {
+	w.outage = &outage{since: now}
+	reportLost(out, now, why)
+}
+
+func reportLost(out *reporter, now int64, why error) {
 	reason := ""
 	if why != nil {
 		reason = why.Error()
 	}
-	o.notice(model.Error, "kstate is missing changes: "+reason)
-	o.tell(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: reason})
+	out.notify(model.Error, "kstate is missing changes: "+reason)
+	out.emit(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: reason})
 }
 
-// checkLogin tells when the connection goes on without its login, and when it has that again. It also
-// tells when the login keeps a lost connection from coming back, because waiting will not cure that.
-func (o *Observer) checkLogin() {
-	state := o.opt.Conn.State()
-	if o.lost != nil && !o.lost.loginFailed && state.Phase == zkwatch.AuthFailed {
-		o.lost.loginFailed = true
-		o.tellLost(time.Now().UnixMilli(), state.Err)
+// noteSynced is called when all znodes have been read, at the start or after an outage.
+func (w *connectionWatch) noteSynced(out *reporter, now int64) {
+	if w.outage != nil {
+		lasted := time.Duration(now-w.outage.since) * time.Millisecond
+		out.notify(model.Info, fmt.Sprintf("the dashboard is up to date again after %v", lasted.Round(100*time.Millisecond)))
+	}
+	w.loaded = true
+	w.outage = nil
+	out.emit(Event{Type: ConnectionEvent, At: now, What: "synced"})
+}
+
+// checkLogin reports when the connection continues unauthenticated, and when it is authenticated again. It also
+// reports when a failed login keeps a lost connection from coming back, because waiting will not cure that.
+func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
+	state := conn.State()
+	if w.outage != nil && !w.outage.loginFailed && state.Phase == zkwatch.AuthFailed {
+		w.outage.loginFailed = true
+		reportLost(out, time.Now().UnixMilli(), state.Err)
 	}
 	why := state.Anonymous
 	switch {
-	case why != nil && !o.anonymous:
-		o.notice(model.Warn, model.Printable(why.Error()))
-	case why == nil && o.anonymous:
-		o.notice(model.Info, "authenticated to ZooKeeper")
+	case why != nil && !w.anonymous:
+		out.notify(model.Warn, model.Printable(why.Error()))
+	case why == nil && w.anonymous:
+		out.notify(model.Info, "authenticated to ZooKeeper")
 	}
-	o.anonymous = why != nil
+	w.anonymous = why != nil
 }
 
-// connection counts as lost until the missed changes have been read: until then, the
-// screen is old.
-func (o *Observer) connection() model.Connection {
-	state := o.opt.Conn.State()
-	c := model.Connection{Connected: state.Phase == zkwatch.Connected && o.lost == nil, Since: state.Since.UnixMilli(), Heard: o.opt.Conn.Heard(), Text: state.Phase.String()}
-	c.Ensemble = o.opt.Conn.Ensemble()
-	if state.Err != nil && state.Phase != zkwatch.Connected {
+// status describes the connection for the dashboard. It counts as lost for the whole outage, even if ZooKeeper
+// answers again, because the screen is outdated until then.
+func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
+	state := conn.State()
+	connected := state.Phase == zkwatch.Connected
+	c := model.Connection{Connected: connected && w.outage == nil, Since: state.Since.UnixMilli(), Heard: conn.Heard(), Text: state.Phase.String()}
+	c.Ensemble = conn.Ensemble()
+	if state.Err != nil && !connected {
 		c.Text += ": " + state.Err.Error()
 	}
-	if o.lost == nil {
+	if w.outage == nil {
 		return c
 	}
-	c.Since = o.lost.since
-	if state.Phase == zkwatch.Connected {
+	c.Since = w.outage.since
+	if connected {
 		c.Text = "connected again, reading what was missed"
 	}
 	return c

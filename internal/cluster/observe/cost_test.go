@@ -33,9 +33,9 @@ func TestWhatTheFirstPictureCosts(t *testing.T) {
 	const topics, partitions = 50, 5000
 	changes, o := firstPicture(topics), New(Options{Config: state.DefaultConfig()})
 	loading, _ := cost.Allocations(func() { o.apply(changes) })
-	sharing, _ := cost.Allocations(func() { o.survey.Fork().MoveTo(&o.tree, state.SnapshotOf(o.tree, nil)) })
+	sharing, _ := cost.Allocations(func() { o.cluster.Fork().MoveTo(&o.tree, state.SnapshotOf(o.tree, nil)) })
 	t.Logf("%d allocations to load %d partitions, %d to share them", loading, partitions, sharing)
-	if loading > 9*partitions || sharing > 10*topics || o.survey.View().PartitionCount() != partitions {
+	if loading > 9*partitions || sharing > 10*topics || o.cluster.View().PartitionCount() != partitions {
 		t.Error("that is too many")
 	}
 }

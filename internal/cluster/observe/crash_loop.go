@@ -1,10 +1,7 @@
 package observe
 
 import (
-	"fmt"
 	"slices"
-
-	"kstate/model"
 )
 
 const (
@@ -43,38 +40,4 @@ func (e *crashLoopDetector) count(epoch int32) int {
 		return 0
 	}
 	return int(epoch - e.terms[0].epoch)
-}
-
-// role is who the controller is.
-func (o *Observer) role() model.ControllerStatus {
-	c := o.survey.Controller()
-	if o.elections.unstable {
-		c.Status, c.ID = model.ControllerUnstable, model.NoLeader
-	}
-	return c
-}
-
-// checkElections reports that no controller stays, and when one does.
-func (o *Observer) checkElections(now int64) {
-	e := &o.elections
-	was, epoch := e.unstable, o.survey.Controller().Epoch
-	e.note(epoch, now)
-	if e.unstable == was {
-		return
-	}
-	o.dirty = true
-	if e.unstable {
-		o.notice(model.Error, fmt.Sprintf("no controller works: %d were elected one after the other; kstate failover shows why", e.count(epoch)))
-	} else {
-		o.notice(model.Info, "the controller elections have stopped")
-	}
-	o.tellController(now)
-}
-
-// alert is what is wrong with the controller now.
-func (o *Observer) alert() string {
-	if o.elections.unstable {
-		return fmt.Sprintf("NO CONTROLLER WORKS: %d elected within %d s", o.elections.count(o.survey.Controller().Epoch), electionPeriod/1000)
-	}
-	return o.stall.alert
 }

@@ -2,7 +2,6 @@ package observe
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -68,19 +67,19 @@ func (s DeletionStatus) equal(o DeletionStatus) bool {
 // and about every second, because some states depend on the time. Look reads only what
 // the survey has of this topic.
 type Deletion struct {
-	status  DeletionStatus
-	since   int64 // since when the request and the present controller are there, as far as it was seen
-	epochs  map[int32]int32
-	czxid   int64 // of the topic's znode
-	existed bool  // the topic and the request were there together
-	gone    bool  // the topic has gone since
-	waited  bool
-	request int64 // when the request was created, by ZooKeeper's clock; 0 if it was never seen
-	term    int32 // epoch of the present controller
-	able    int32 // epoch of the last controller that was seen to delete topics
-	begun   bool  // the controller was seen to work on it
-	stirred int64 // when anything last changed
-	trace   int   // see traces
+	status       DeletionStatus
+	since        int64 // since when the request and the present controller are there, as far as it was seen
+	epochs       map[int32]int32
+	czxid        int64 // of the topic's znode
+	existed      bool  // the topic and the request were there together
+	gone         bool  // the topic has gone since
+	waited       bool
+	request      int64 // when the request was created, by ZooKeeper's clock; 0 if it was never seen
+	term         int32 // epoch of the present controller
+	enabledEpoch int32 // epoch of the last controller that was seen to delete topics
+	begun        bool  // the controller was seen to work on it
+	stirred      int64 // when anything last changed
+	trace        int   // see traces
 }
 
 // FollowDeletion begins with a topic whose deletion is requested in the tree. czxid is
@@ -180,7 +179,7 @@ func (d *Deletion) traces(v *model.View, t *model.Topic) int {
 		was, known := d.epochs[number]
 		if known && l.LeaderEpoch > was || slices.ContainsFunc(l.ISR, v.IsLive) {
 			n += 1 + int(l.LeaderEpoch)
-			d.able = max(d.able, l.ControllerEpoch)
+			d.enabledEpoch = max(d.enabledEpoch, l.ControllerEpoch)
 		}
 	}
 	return n
@@ -189,7 +188,7 @@ func (d *Deletion) traces(v *model.View, t *model.Topic) int {
 // deletes: the controller can't have removed the request, because it deletes topics, or
 // because there is none.
 func (d *Deletion) deletes(s *state.Cluster) bool {
-	if s.Controller().Status == model.ControllerAbsent || d.able != 0 && d.able == d.term {
+	if s.Controller().Status == model.ControllerAbsent || d.enabledEpoch != 0 && d.enabledEpoch == d.term {
 		return true
 	}
 	role, _ := s.Znode(model.ControllerPath)
@@ -255,11 +254,4 @@ func inWords(blockers []state.Blocker) string {
 		words = slices.Insert(words, 0, state.NameBrokers(down)+" are down")
 	}
 	return strings.Join(words, ", ")
-}
-
-// forgetDeletions forgets deletions that have ended: a later one is reported again.
-func (o *Observer) forgetDeletions() {
-	if a := o.admin; a.busy == "" && len(a.followed) == 0 {
-		maps.DeleteFunc(a.deleting, func(topic string, _ bool) bool { return o.deletions.followed[topic] == nil })
-	}
 }

@@ -122,9 +122,9 @@ func TestAWaitingDeletionNamesWhatBlocksIt(t *testing.T) {
 func TestWhoRemovedARequest(t *testing.T) {
 	const other = "/admin/delete_topics/other"
 	for name, c := range map[string]struct {
-		before func(s *state.Cluster)
-		able   int32
-		want   DeletionState
+		before       func(s *state.Cluster)
+		enabledEpoch int32
+		want         DeletionState
 	}{
 		"nothing tells":                       {func(*state.Cluster) {}, 0, DeletionDropped},
 		"an older request is there":           {func(s *state.Cluster) { s.Apply(model.Znode{Path: other, Stat: model.Stat{Ctime: 40_000}}) }, 0, DeletionWithdrawn},
@@ -137,7 +137,7 @@ func TestWhoRemovedARequest(t *testing.T) {
 			c.before(s)
 			s.Apply(model.Znode{Path: marker, Stat: model.Stat{Ctime: 50_000}})
 			d := FollowDeletion("t", 0, s, 0)
-			d.able = max(d.able, c.able)
+			d.enabledEpoch = max(d.enabledEpoch, c.enabledEpoch)
 			drop(s, marker)
 			if st, _ := d.Look(s, 100); st.State != c.want {
 				t.Errorf("%s, want %s", st.Text(), c.want)

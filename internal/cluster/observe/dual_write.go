@@ -1,80 +1,106 @@
 package observe
 
 import (
-	"cmp"
 	"reflect"
 	"time"
 
 	"kstate/model"
 )
 
-// upkeepTimeout is how long the offset may stand still: the longest pause between two writes of
-// a working controller was 0.8 s.
-const upkeepTimeout = 2 * time.Second
+// dualWriteTimeout is how long the offset in /migration may stand still. The longest pause that was measured between
+// two writes of a working controller is 0.8 s.
+const dualWriteTimeout = 2 * time.Second
 
-// dualWriteDetector watches whether a KRaft controller that owns the cluster keeps ZooKeeper up to date. Then
-// it writes a new offset to /migration twice a second.
-type dualWriteDetector struct {
-	written *model.MigrationState // nil if there is none, or it can't be read
-	rose    time.Time             // when the offset last rose, or when watching began; zero if nothing is watched
+// migrationWatch follows a migration to KRaft. Once a KRaft controller owns the cluster, the znodes are true only
+// while it copies its changes to ZooKeeper, which Kafka calls dual-write. The sign of that is the metadata offset in
+// /migration, which then rises twice a second. The zero value has seen no migration.
+type migrationWatch struct {
+	znode    *model.MigrationState // the content of /migration; nil if it is missing or invalid
+	lastRise time.Time             // when the offset last rose, or when timing began; zero without a KRaft controller
+	reported *model.Migration      // the phase that the dashboard shows
 }
 
-// watchUpkeep notes if the offset has stood still for too long.
-func (o *Observer) watchUpkeep(now time.Time) {
-	u := &o.upkeep
+// offsetIsStill reports whether the offset has stood still for so long that dual-write has ended.
+func (w *migrationWatch) offsetIsStill(now time.Time) bool {
+	return !w.lastRise.IsZero() && now.Sub(w.lastRise) > dualWriteTimeout
+}
+
+// tick starts and stops the timing of the offset. Time without a connection does not count.
+func (w *migrationWatch) tick(now time.Time, kraft, connectionLost bool) {
 	switch {
-	case !o.synced || !o.survey.View().KRaft:
-		u.rose = time.Time{}
-		o.setDualWrite(false)
-	case u.rose.IsZero() || o.lost != nil:
-		u.rose = now // nothing can be seen, or not yet
-	case now.Sub(u.rose) > upkeepTimeout:
-		o.setDualWrite(false)
+	case !kraft:
+		w.lastRise = time.Time{}
+	case w.lastRise.IsZero() || connectionLost:
+		w.lastRise = now
 	}
 }
 
-// takeOffset takes a change of /migration. It is true if that is only a sign of life, which would drown the log.
-func (o *Observer) takeOffset(z *model.Znode, now time.Time) (routine bool) {
-	u, was := &o.upkeep, o.upkeep.written
+// noteZnode takes a new content of /migration. rose tells that the offset was seen to rise just now. heartbeat tells
+// that the same controller has merely gone on writing. A change that was missed during a lost connection is neither.
+func (w *migrationWatch) noteZnode(z *model.Znode, now time.Time, connectionLost bool) (rose, heartbeat bool) {
+	was := w.znode
 	m, err := model.DecodeMigration(z.Path, z.Data)
-	if u.written = &m; err != nil {
-		u.written = nil
+	if err != nil {
+		w.znode = nil
+		return false, false
 	}
-	if err != nil || was == nil || was.KRaftMetadataOffset < 0 || o.lost != nil {
-		return false
+	w.znode = &m
+	if was == nil || was.KRaftMetadataOffset < 0 || connectionLost {
+		return false, false
 	}
-	if m.KRaftMetadataOffset > was.KRaftMetadataOffset {
-		u.rose = now
-		o.setDualWrite(o.survey.View().KRaft)
+	rose = m.KRaftMetadataOffset > was.KRaftMetadataOffset
+	if rose {
+		w.lastRise = now
 	}
-	return o.survey.View().KRaft && m.KRaftControllerEpoch == was.KRaftControllerEpoch && was.KRaftMetadataOffset > 0 && m.KRaftMetadataOffset >= was.KRaftMetadataOffset
+	sameController := m.KRaftControllerEpoch == was.KRaftControllerEpoch
+	return rose, sameController && was.KRaftMetadataOffset > 0 && m.KRaftMetadataOffset >= was.KRaftMetadataOffset
 }
 
-// checkMigration reports a change of a migration, once it is clear whether the offset moves.
+// reportChange reports the state of the migration if it is new. m is nil if there is no migration.
+func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int64) {
+	if reflect.DeepEqual(m, w.reported) {
+		return
+	}
+	w.reported = m
+	out.markDirty()
+	text := "no migration is under way"
+	if m != nil {
+		text = m.Text
+	}
+	out.emit(Event{Type: MigrationEvent, At: now, What: text, Migration: m})
+}
+
+// checkDualWrite notices the end of dual-write.
+func (o *Observer) checkDualWrite(now time.Time) {
+	kraft := o.conn.isLoaded() && o.cluster.View().KRaft
+	o.migration.tick(now, kraft, o.conn.isLost())
+	if !kraft || o.migration.offsetIsStill(now) {
+		o.setDualWrite(false)
+	}
+}
+
+// applyMigrationZnode notices the beginning of dual-write. It returns true for a heartbeat, which is not worth a record.
+func (o *Observer) applyMigrationZnode(z *model.Znode, now time.Time) bool {
+	rose, heartbeat := o.migration.noteZnode(z, now, o.conn.isLost())
+	if rose {
+		o.setDualWrite(o.cluster.View().KRaft)
+	}
+	return heartbeat && o.cluster.View().KRaft
+}
+
+// checkMigration reports the state of the migration, once it is clear whether the offset moves.
 func (o *Observer) checkMigration(now int64) {
-	if o.opt.Migration == nil || o.survey.View().KRaft && !o.survey.Config().DualWrite && time.Since(o.upkeep.rose) <= upkeepTimeout {
-		return
+	undecided := o.cluster.View().KRaft && !o.cluster.Config().DualWrite && !o.migration.offsetIsStill(time.Now())
+	if o.opt.Migration != nil && !undecided {
+		o.migration.reportChange(&o.out, o.opt.Migration(o.cluster), now)
 	}
-	m := o.opt.Migration(o.survey)
-	if reflect.DeepEqual(m, o.migration) {
-		return
-	}
-	o.migration, o.dirty = m, true
-	o.tell(Event{Type: MigrationEvent, At: now, What: cmp.Or(m, &model.Migration{Text: "no migration is under way"}).Text, Migration: m})
 }
 
 func (o *Observer) setDualWrite(on bool) {
-	if o.survey.Config().DualWrite != on {
-		o.survey.SetDualWrite(on)
+	if o.cluster.Config().DualWrite != on {
+		o.cluster.SetDualWrite(on)
 		o.dualWrite.Store(on)
-		o.dirty, o.brokers = true, nil
+		o.out.markDirty()
+		o.brokers = nil
 	}
-}
-
-// outdated says why the tree may be old. It is empty as long as that is not clear.
-func (o *Observer) outdated() string {
-	if u := &o.upkeep; u.rose.IsZero() || time.Since(u.rose) <= upkeepTimeout {
-		return ""
-	}
-	return o.survey.Outdated()
 }

@@ -2,9 +2,7 @@ package observe
 
 import (
 	"fmt"
-	"slices"
 
-	"kstate/internal/cluster/shadow"
 	"kstate/model"
 )
 
@@ -62,28 +60,9 @@ func evidence(inferred bool) string {
 	return "observed"
 }
 
-// evidenceOf is how sure a transition is. It is "diverged" if the controller has done
-// something unexpected with the partition before.
-func (o *Observer) evidenceOf(r *model.Record, tp model.TopicPartition) string {
-	if r.Inferred && len(o.following.status.Diverged) > 0 {
-		subject := tp.String()
-		if slices.ContainsFunc(o.following.status.Diverged, func(d shadow.Divergence) bool { return d.Subject == subject }) {
-			return "diverged"
-		}
-	}
-	return evidence(r.Inferred)
-}
-
-func (o *Observer) tell(e Event) {
-	if o.opt.Reported != nil {
-		e.Zxid = o.zxid
-		o.opt.Reported(e)
-	}
-}
-
-// tellZnode reports a changed znode.
-func (o *Observer) tellZnode(z *model.Znode, ref model.ZnodeRef, at int64, existed bool) {
-	if o.opt.Reported == nil {
+// emitZnode reports a changed znode.
+func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64, existed bool) {
+	if !o.out.wantsEvents() {
 		return
 	}
 	e := Event{Type: ZnodeEvent, At: at, What: "changed", Path: z.Path, Topic: ref.Topic}
@@ -105,16 +84,16 @@ func (o *Observer) tellZnode(z *model.Znode, ref model.ZnodeRef, at int64, exist
 		e.Partition = &ref.Partition
 	case model.PartitionStateZnode:
 		e.Partition = &ref.Partition
-		if l := o.survey.View().Leadership(ref.TopicPartition()); l != nil && !z.Missing {
+		if l := o.cluster.View().Leadership(ref.TopicPartition()); l != nil && !z.Missing {
 			e.Leader, e.ISR, e.Epoch = &l.Leader, l.ISR, &l.LeaderEpoch
 		}
 	}
-	o.tell(e)
+	o.out.emit(e)
 }
 
-// tellComeback reports a topic that has just been created, if it is one that came back.
-func (o *Observer) tellComeback(topic string, at int64) {
-	c, found := o.survey.Comeback(topic)
+// emitRecreatedTopic reports a topic that has just been created, if it is one that came back.
+func (o *Observer) emitRecreatedTopic(topic string, at int64) {
+	c, found := o.cluster.Comeback(topic)
 	if !found {
 		return
 	}
@@ -125,57 +104,40 @@ func (o *Observer) tellComeback(topic string, at int64) {
 	if !c.New.ID.IsZero() {
 		e.To = c.New.ID.String()
 	}
-	o.notice(model.Warn, model.Printable(e.What))
-	o.tell(e)
+	o.out.notify(model.Warn, model.Printable(e.What))
+	o.out.emit(e)
 }
 
-// tellUncleanElection takes a znode before it is applied.
-func (o *Observer) tellUncleanElection(z *model.Znode, at int64) {
-	if l, proven := o.survey.UncleanElection(z); proven {
+// emitUncleanElection takes a znode before it is applied.
+func (o *Observer) emitUncleanElection(z *model.Znode, at int64) {
+	if l, proven := o.cluster.UncleanElection(z); proven {
 		what := fmt.Sprintf("%s has had an unclean election: the records that broker %d lacked are lost", l.TopicPartition, l.Leader)
-		o.tell(Event{Type: UncleanEvent, At: at, What: what, Topic: l.Topic, Partition: &l.Partition, Leader: &l.Leader, ISR: l.Holders})
+		o.out.emit(Event{Type: UncleanEvent, At: at, What: what, Topic: l.Topic, Partition: &l.Partition, Leader: &l.Leader, ISR: l.Holders})
 	}
 }
 
-// tellRecord reports a transition.
-func (o *Observer) tellRecord(r *model.Record) {
-	if o.opt.Reported == nil {
+// emitTransition reports a transition.
+func (o *Observer) emitTransition(r *model.Record) {
+	if !o.out.wantsEvents() {
 		return
 	}
 	e := Event{Type: TransitionEvent, At: r.At}
 	switch m := r.Step.(type) {
 	case *model.MovePartition:
-		e.Evidence = o.evidenceOf(r, m.TopicPartition)
+		e.Evidence = o.following.evidenceOf(r, m.TopicPartition)
 		e.What, e.Topic, e.Partition, e.From, e.To, e.Reason = "partition", m.Topic, &m.Partition, m.From.String(), m.To.String(), m.Reason
 		if m.Leadership != nil {
 			e.Leader, e.ISR, e.Epoch = &m.Leadership.Leader, m.Leadership.ISR, &m.Leadership.LeaderEpoch
 		}
 	case *model.MoveReplica:
-		e.Evidence = o.evidenceOf(r, m.TopicPartition)
+		e.Evidence = o.following.evidenceOf(r, m.TopicPartition)
 		e.What, e.Topic, e.Partition, e.Broker, e.From, e.To, e.Reason = "replica", m.Topic, &m.Partition, &m.Broker, m.From.String(), m.To.String(), m.Reason
 	default:
 		return
 	}
-	o.tell(e)
-}
-
-// tellController reports another controller, or none.
-func (o *Observer) tellController(at int64) {
-	c := o.role()
-	if c == o.controller {
-		return
-	}
-	news := c.Status != model.ControllerUnstable || c.Status != o.controller.Status
-	gone := c.Status == model.ControllerAbsent && o.controller.Status != model.ControllerAbsent
-	o.controller = c
-	if o.synced && news {
-		o.tell(Event{Type: ControllerEvent, At: at, What: string(c.Status), Status: string(c.Status), Controller: &c.ID, Term: &c.Epoch})
-		if gone {
-			o.notice(model.Warn, "there is no controller")
-		}
-	}
+	o.out.emit(e)
 }
 
 // Holder is who was the controller at the last record or event. Call it only from
 // Options.Recorded and Options.Reported.
-func (o *Observer) Holder() model.ControllerStatus { return o.controller }
+func (o *Observer) Holder() model.ControllerStatus { return o.controller.reported }

@@ -11,22 +11,22 @@ import (
 
 // checkFlaps tells of each broker and replica that begins to flap. The dashboard has findings for them.
 func (o *Observer) checkFlaps(now int64) {
-	was := o.survey.Flaps()
-	if !o.flaps.Update(o.survey, now) {
+	was := o.cluster.Flaps()
+	if !o.flaps.Update(o.cluster, now) {
 		return
 	}
-	flaps := o.survey.Flaps()
+	flaps := o.cluster.Flaps()
 	reason := func(what string, times int) string {
 		return fmt.Sprintf("it has %s %d times within %.0f minutes", what, times, state.FlapWindow.Minutes())
 	}
 	for _, id := range slices.Sorted(maps.Keys(flaps.Registrations)) {
 		if was.Registrations[id] == 0 {
-			o.tell(Event{Type: FlappingEvent, At: now, What: "broker", Broker: &id, Reason: reason("registered", flaps.Registrations[id])})
+			o.out.emit(Event{Type: FlappingEvent, At: now, What: "broker", Broker: &id, Reason: reason("registered", flaps.Registrations[id])})
 		}
 	}
 	for _, r := range slices.SortedFunc(maps.Keys(flaps.ISRExits), model.Replica.Compare) {
 		if was.ISRExits[r] == 0 {
-			o.tell(Event{Type: FlappingEvent, At: now, What: "replica", Topic: r.Topic, Partition: &r.Partition, Broker: &r.Broker,
+			o.out.emit(Event{Type: FlappingEvent, At: now, What: "replica", Topic: r.Topic, Partition: &r.Partition, Broker: &r.Broker,
 				Reason: reason("dropped out of the ISR", flaps.ISRExits[r])})
 		}
 	}

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -12,64 +11,108 @@ import (
 	"kstate/model"
 )
 
-// lookPeriod is how often checks run that depend on the time.
-const lookPeriod = time.Second
-
-// following is the shadow of the controller, and what it has reported.
-type following struct {
-	shadow *shadow.Shadow
-	bell   chan struct{}
-	status shadow.Status
-	edges  model.Edges   // its last transitions
-	term   int32         // the last one that was reported
-	period time.Duration // see lookPeriod
-	looked time.Time
+// shadowLink connects an Observer to its shadow: a second controller, which runs in its own goroutine, writes nothing,
+// and infers the real controller's steps from the znodes. The link keeps what the shadow has last said. On the
+// screen, "~" marks what is inferred.
+type shadowLink struct {
+	shadow         *shadow.Shadow
+	bell           chan struct{} // gets a value when the shadow has news
+	status         shadow.Status
+	edges          model.Edges // its latest state transitions, which the graphs highlight
+	announcedEpoch int32       // the controller epoch that the operator was last told is followed
 }
 
-func newFollowing(opt *Options) following {
+func newShadowLink(opt *Options) shadowLink {
 	bell := make(chan struct{}, 1)
-	return following{bell: bell, period: lookPeriod, status: shadow.Status{Why: "the cluster is being read"}, shadow: shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: func() {
+	ring := func() {
 		select {
 		case bell <- struct{}{}:
 		default:
 		}
-	}})}
+	}
+	return shadowLink{
+		shadow: shadow.New(shadow.Options{After: opt.Judged, Started: opt.Settled, Bell: ring}),
+		bell:   bell,
+		status: shadow.Status{Why: "the cluster is being read"},
+	}
 }
 
 // start runs the shadow beside the loop until stop is called.
-func (f *following) start(ctx context.Context) (stop func()) {
+func (l *shadowLink) start(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		f.shadow.Run(ctx)
+		l.shadow.Run(ctx)
 	}()
 	return func() { cancel(); <-ended }
 }
 
-// takeShadowNews takes over what the shadow has found out.
-func (o *Observer) takeShadowNews() {
-	news, status := o.following.shadow.Take()
-	was := o.following.status
-	if status.Following != was.Following {
+// takeNews returns what the shadow has found out, and reports if it has begun or ceased to follow the controller.
+func (l *shadowLink) takeNews(out *reporter) shadow.News {
+	news, status := l.shadow.Take()
+	if status.Following != l.status.Following {
 		e := Event{Type: FollowingEvent, At: time.Now().UnixMilli(), What: "on", Term: &status.Epoch}
 		if !status.Following {
-			e.What, e.Reason = "off", status.Why
+			e.What = "off"
+			e.Reason = status.Why
 		}
-		o.tell(e)
+		out.emit(e)
 	}
-	o.following.status, o.dirty = status, true
+	l.status = status
 	for i := range news.Records {
-		r := &news.Records[i]
-		o.following.edges.Take(r)
-		o.record(*r)
-		o.tellRecord(r)
+		l.edges.Take(&news.Records[i])
 	}
-	for _, d := range news.Divergences {
-		o.tell(Event{Type: DivergedEvent, At: d.At, What: d.Text, Topic: d.Topic, Subject: d.Subject, Evidence: "diverged"})
+	out.markDirty()
+	return news
+}
+
+// reportNotices passes the shadow's notices on. That a controller is followed is said last, so that it supersedes an
+// earlier notice of failure.
+func (l *shadowLink) reportNotices(out *reporter, news *shadow.News) {
+	if news.BrokeOff {
+		l.announcedEpoch = 0
 	}
-	if n := len(news.Divergences); n > 0 {
-		d := news.Divergences[n-1]
+	for _, n := range news.Notices {
+		out.notify(n.Level, "~ "+n.Text)
+		out.emit(Event{Type: NoticeEvent, At: n.At, What: n.Text, Evidence: "inferred"})
+	}
+	if l.status.Following && l.status.Epoch != l.announcedEpoch {
+		l.announcedEpoch = l.status.Epoch
+		out.notify(model.Info, fmt.Sprintf("kstate follows the controller of epoch %d; what it infers is marked with ~", l.status.Epoch))
+	}
+}
+
+// evidenceOf is how sure a transition is. It is "diverged" if the controller has done
+// something unexpected with the partition before.
+func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string {
+	if r.Inferred && len(l.status.Diverged) > 0 {
+		subject := tp.String()
+		if slices.ContainsFunc(l.status.Diverged, func(d shadow.Divergence) bool { return d.Subject == subject }) {
+			return "diverged"
+		}
+	}
+	return evidence(r.Inferred)
+}
+
+// takeShadowNews records and reports all that the shadow has found out.
+func (o *Observer) takeShadowNews() {
+	news := o.following.takeNews(&o.out)
+	for i := range news.Records {
+		o.record(news.Records[i])
+		o.emitTransition(&news.Records[i])
+	}
+	o.reportDivergences(news.Divergences)
+	o.following.reportNotices(&o.out, &news)
+}
+
+// reportDivergences reports writes that Kafka's controller would not make: each as an event, and the last as a notice.
+func (o *Observer) reportDivergences(list []shadow.Divergence) {
+	for _, d := range list {
+		o.out.emit(Event{Type: DivergedEvent, At: d.At, What: d.Text, Topic: d.Topic, Subject: d.Subject, Evidence: "diverged"})
+	}
+	if n := len(list); n > 0 {
+		d := list[n-1]
 		level, text := model.Warn, "~ the controller did something unexpected with "+d.Subject+": "+d.Text
 		if o.mayPredate24() {
 			level, text = model.Info, "~ this controller may be older than Kafka 2.4, and handles "+d.Subject+" in its own way: "+d.Text
@@ -77,18 +120,7 @@ func (o *Observer) takeShadowNews() {
 		if n > 1 {
 			text += fmt.Sprintf(" (and %d more)", n-1)
 		}
-		o.notice(level, text)
-	}
-	if news.BrokeOff {
-		o.following.term = 0
-	}
-	for _, n := range news.Notices {
-		o.notice(n.Level, "~ "+n.Text)
-		o.tell(Event{Type: NoticeEvent, At: n.At, What: n.Text, Evidence: "inferred"})
-	}
-	if status.Following && status.Epoch != o.following.term { // last, because the notices may say that it could not
-		o.following.term = status.Epoch
-		o.notice(model.Info, fmt.Sprintf("kstate follows the controller of epoch %d; what it infers is marked with ~", status.Epoch))
+		o.out.notify(level, text)
 	}
 }
 
@@ -98,35 +130,19 @@ func (o *Observer) mayPredate24() bool {
 	return !state.InferTree(&o.tree).Release().Has(model.IBP_2_4_IV0)
 }
 
-// checkRegularly runs the checks that depend on the time, at most once a second.
-func (o *Observer) checkRegularly() {
-	if !o.synced || o.lost != nil || time.Since(o.following.looked) < o.following.period*9/10 { // tickers are not exact
-		return
-	}
-	o.following.looked = time.Now()
-	now := o.following.looked.UnixMilli()
-	o.deletions.look(o, now)
-	o.forgetDeletions()
-	o.remark(o.reorders.End(now))
-	o.checkElections(now)
-	o.checkStall(now)
-	o.checkFlaps(now)
-	o.checkMigration(now)
-}
-
-// surpriseShown is for how long the screen counts a divergence. The log keeps it.
-const surpriseShown = 30 * time.Second
+// divergenceShown is for how long the screen counts a divergence. The log keeps it.
+const divergenceShown = 30 * time.Second
 
 // followed is the part of a frame that says how well the controller can be followed.
-func (o *Observer) followed() *model.Following {
-	st := &o.following.status
+func (l *shadowLink) summary(deletions map[string]*Deletion) *model.Following {
+	st := &l.status
 	f := &model.Following{On: st.Following, Why: st.Why, Deletions: map[string]model.DeletionProgress{}}
 	for _, d := range st.Diverged {
-		if time.Since(time.UnixMilli(d.At)) < surpriseShown {
+		if time.Since(time.UnixMilli(d.At)) < divergenceShown {
 			f.Diverged++
 		}
 	}
-	for topic, d := range o.deletions.followed {
+	for topic, d := range deletions {
 		p := model.DeletionProgress{State: string(d.status.State), Why: d.status.Why}
 		if counts, ok := st.Deleting[topic]; ok && st.Following {
 			p.Replicas = &counts
@@ -134,118 +150,4 @@ func (o *Observer) followed() *model.Following {
 		f.Deletions[topic] = p
 	}
 	return f
-}
-
-// deletions are the topics that are being deleted.
-type deletions struct {
-	followed map[string]*Deletion
-	touched  map[string]bool // topics that have changed since the last look
-	gone     map[string]goneTopic
-	able     int32 // see Deletion
-}
-
-// goneTopic is a topic that vanished without a request to delete it. A quick deletion is
-// over before the request has been read, so the request may be seen after it, or only its removal.
-type goneTopic struct{ czxid, at int64 }
-
-// markerDelay is how many ms later that can be.
-const markerDelay = 5_000
-
-func newDeletions() deletions {
-	return deletions{followed: map[string]*Deletion{}, touched: map[string]bool{}, gone: map[string]goneTopic{}}
-}
-
-// begin starts with the deletions that the first picture of the tree shows.
-func (d *deletions) begin(o *Observer, now int64) {
-	for topic := range o.survey.View().TopicsToBeDeleted.All() {
-		d.add(o, topic, now)
-	}
-}
-
-func (d *deletions) add(o *Observer, topic string, now int64) {
-	if d.followed[topic] != nil {
-		return
-	}
-	czxid := o.survey.TopicCzxid(topic)
-	if czxid == 0 {
-		czxid = d.gone[topic].czxid
-	}
-	delete(d.gone, topic)
-	f := FollowDeletion(topic, czxid, o.survey, now)
-	if !f.Status().State.Over() {
-		d.followed[topic] = f
-	}
-	o.tellDeletion(f.Status(), now)
-}
-
-// goes notes a topic before it leaves the survey.
-func (d *deletions) goes(o *Observer, topic string, now int64) {
-	if czxid := o.survey.TopicCzxid(topic); czxid != 0 && d.followed[topic] == nil {
-		d.gone[topic] = goneTopic{czxid, now}
-	}
-}
-
-// seen notes a change of a znode that may belong to a deletion.
-func (d *deletions) seen(o *Observer, ref model.ZnodeRef, missing bool, now int64) {
-	switch ref.Kind {
-	case model.DeleteTopicZnode:
-		if _, unexplained := d.gone[ref.Topic]; !missing || unexplained {
-			d.add(o, ref.Topic, now)
-			return
-		}
-		if f := d.followed[ref.Topic]; f != nil {
-			d.lookAt(o, ref.Topic, f, now)
-		}
-	case model.TopicZnode:
-		if f := d.followed[ref.Topic]; f != nil {
-			d.lookAt(o, ref.Topic, f, now)
-		}
-	case model.PartitionStateZnode:
-		if d.followed[ref.Topic] != nil {
-			d.touched[ref.Topic] = true
-		}
-	case model.BrokerZnode, model.ControllerEpochZnode:
-		for topic := range d.followed {
-			d.touched[topic] = true
-		}
-	}
-}
-
-// look checks the deletions that have changed, or whose state may change with time.
-func (d *deletions) look(o *Observer, now int64) {
-	for _, topic := range slices.Sorted(maps.Keys(d.followed)) {
-		f := d.followed[topic]
-		if d.touched[topic] || f.Status().State == DeletionRunning || f.Status().State == DeletionRetrying {
-			d.lookAt(o, topic, f, now)
-		}
-	}
-	clear(d.touched)
-	maps.DeleteFunc(d.gone, func(_ string, g goneTopic) bool { return now-g.at > markerDelay })
-}
-
-func (d *deletions) lookAt(o *Observer, topic string, f *Deletion, now int64) {
-	f.able = max(f.able, d.able)
-	st, changed := f.Look(o.survey, now)
-	d.able = f.able
-	if !changed {
-		return
-	}
-	if st.State.Over() {
-		delete(d.followed, topic)
-	}
-	o.tellDeletion(st, now)
-}
-
-func (o *Observer) tellDeletion(st DeletionStatus, now int64) {
-	level, mark := model.Info, ""
-	if st.State == DeletionWaiting || st.State == DeletionRetrying || st.State.Over() && st.State != DeletionDone {
-		level = model.Warn
-	}
-	if st.Inferred {
-		mark = "~ "
-	}
-	if !o.admin.deleting[st.Topic] {
-		o.notice(level, mark+st.Text())
-	}
-	o.tell(Event{Type: DeletionEvent, At: now, What: st.Text(), Topic: st.Topic, State: string(st.State), Reason: st.Why, BlockedBy: st.BlockedBy, Evidence: evidence(st.Inferred)})
 }

@@ -49,9 +49,9 @@ func withController(t *testing.T) (*stage, *listener) {
 	t.Helper()
 	l := &listener{}
 	s := newStageWith(t, func(o *Observer) {
-		o.opt.Reported = l.told
-		o.patience = state.Patience{StuckAfter: time.Second}
-		o.following.period = 20 * time.Millisecond
+		o.out.onEvent = l.told
+		o.checks.patience = state.Patience{StuckAfter: time.Second}
+		o.checks.period = 20 * time.Millisecond
 	})
 	s.write(server.Create("/isr_change_notification", nil, 0)) // before the controller, or it would have no watch there
 	session, _ := s.store.CreateSession(time.Hour)
@@ -256,8 +256,8 @@ func TestAChangeStartsAShadowThatWaits(t *testing.T) {
 	t.Parallel()
 	l, settled := &listener{}, make(chan struct{})
 	s := newStageWith(t, func(o *Observer) {
-		o.opt.Reported, o.opt.Judged, o.opt.Settled = l.told, make(chan struct{}), func() { close(settled) }
-		o.following = newFollowing(&o.opt)
+		o.out.onEvent, o.opt.Judged, o.opt.Settled = l.told, make(chan struct{}), func() { close(settled) }
+		o.following = newShadowLink(&o.opt)
 	}, server.Create("/controller", []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral))
 	s.await("the shadow waits", func(f *model.Frame) bool { return strings.Contains(f.Following.Why, "catching up") })
 	s.write(server.Delete("/brokers/ids/2", -1))

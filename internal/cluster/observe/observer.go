@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,26 +19,26 @@ const (
 	framePeriod = time.Second / 30 // the shortest time between two frames
 	// loadingPeriod is the same while the tree is read, when only a count changes.
 	loadingPeriod = 250 * time.Millisecond
-	// sliceChanges is how many changes are applied before the next frame: a first picture
+	// changesPerFrame is how many changes are applied before the next frame: the first read
 	// of 300,000 znodes must not stop the screen.
-	sliceChanges = 4096
-	// beatPeriod is the longest time between two frames: the ages on the screen grow even
+	changesPerFrame = 4096
+	// maxFramePeriod is the longest time between two frames: the ages on the screen grow even
 	// if nothing changes.
-	beatPeriod = time.Second
-	// restPeriod is the time between two ticks once nothing has happened for that long.
-	restPeriod = beatPeriod / 2
+	maxFramePeriod = time.Second
+	// idlePeriod is the time between two ticks once nothing has happened for that long.
+	idlePeriod = maxFramePeriod / 2
 )
 
 // Options of an Observer. Conn, Source and Config are required.
 type Options struct {
 	Conn    *zkwatch.Conn
 	Source  string // the cluster, as the operator named it
-	Context string // see model.Frame
+	Context string // the name of the saved connection settings in use; may be empty
 	Config  state.Config
-	// HistoryBytes is the memory for looking back. With 0, the history has no moments.
+	// HistoryBytes is the memory for looking back. With 0, earlier states of the cluster are not kept.
 	HistoryBytes int64
-	// Recorded get every record, in order, from the loop: changes of the tree, and what
-	// the controller's shadow did.
+	// Recorded are called from Run with every record of the history, in order: the changes of znodes, and the
+	// controller's steps that package shadow infers from them.
 	Recorded []func(model.Record)
 	// Journal is the state of the recording, for the screen; nil if there is none.
 	Journal func() *model.JournalStatus
@@ -49,63 +48,65 @@ type Options struct {
 	// must not wait. It may be nil.
 	Migration func(*state.Cluster) *model.Migration
 	Admin     Administrator // plans changes; nil in observe mode
-	// Judged is closed when the operator has the first findings; see shadow.Options.After. It may be nil.
+	// Judged is closed when the dashboard has its first diagnosis. Inferring the controller's state is expensive,
+	// and waits for that. It may be nil.
 	Judged <-chan struct{}
-	// Settled is called once, when the work of the start is done. It may be nil.
+	// Settled is called once, when the controller's state has first been inferred. It may be nil.
 	Settled func()
 }
 
-// Observer follows one cluster. It sends frames, of which only the newest is kept, and
-// takes commands.
+// Observer follows one live cluster through ZooKeeper. It sends frames, each of which is all that the dashboard needs
+// to draw one screen, and takes the dashboard's commands. All work is done by one goroutine, the loop in Run.
 type Observer struct {
-	opt    Options
-	frames chan model.Frame
-	cmds   chan model.Command
-	copies chan chan surveyCopy // requests for one
-	done   chan struct{}        // closed when Run has ended
+	opt Options
 
-	progressMu sync.Mutex
-	progress   *model.Progress
+	// These fields are shared with other goroutines.
+	frames    chan model.Frame
+	cmds      chan model.Command
+	copies    chan chan clusterCopy          // requests from Decode
+	done      chan struct{}                  // closed when Run has ended
+	progress  atomic.Pointer[model.Progress] // of reading the znodes; nil when all are read
+	shownTree atomic.Pointer[znodes.Tree]    // the znodes of the last frame; nil until all are read
+	dualWrite atomic.Bool                    // a copy of cluster.Config().DualWrite
 
-	shownTree atomic.Pointer[znodes.Tree] // of the last frame; nil until all is read
-	dualWrite atomic.Bool                 // as in the survey
+	// All others belong to the loop. These are the cluster as it is now.
+	tree    znodes.Tree          // the raw znodes
+	cluster *state.Cluster       // the same, decoded
+	brokers []model.BrokerStatus // caches cluster.Brokers(); nil after a change
 
-	// only for the loop
-	survey    *state.Cluster
-	tree      znodes.Tree
-	moment    *model.Moment // of the present tree; nil until a record needs it
-	history   *model.History
-	positions uint64
-	synced    bool // the whole tree has been read
-	lost      *lost
-	anonymous bool // the connection is without its login
-	alarm     alarm
-	brokers   []model.BrokerStatus // nil if they must be listed again
-	notices   model.Notices
-	dirty     bool
-	shown     time.Time // the last frame
-
-	following  following
-	deletions  deletions
-	reorders   shadow.ReorderLog // of other processes
-	stall      stall
+	// Each of these watches one aspect of the cluster.
+	conn       connectionWatch
+	controller controllerWatch
+	migration  migrationWatch
+	following  shadowLink
+	deletions  deletionWatch
+	reorders   shadow.ReorderLog // drains and the like, if another process makes them
 	flaps      state.FlapTracker
-	patience   state.Patience
-	upkeep     dualWriteDetector
-	migration  *model.Migration
-	elections  crashLoopDetector
-	controller model.ControllerStatus // as last reported
-	zxid       int64                  // the newest transaction seen
-	admin      *Administration
+	alarm      alarm
+	checks     periodicChecks
+
+	out      reporter
+	recorder recorder
+	admin    *Administration
 }
 
 // New makes an observer; Run starts it.
 func New(opt Options) *Observer {
-	o := &Observer{opt: opt, frames: make(chan model.Frame, 1), cmds: make(chan model.Command, 64), copies: make(chan chan surveyCopy), done: make(chan struct{}),
-		survey: state.NewCluster(opt.Config), history: model.NewHistory(opt.HistoryBytes), tree: znodes.New(), dirty: true,
-		progress:  &model.Progress{What: "connecting"},
-		following: newFollowing(&opt), deletions: newDeletions()}
-	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentSurvey, Notice: o.notice, Remark: o.remark, Changed: func() { o.dirty = true }})
+	o := &Observer{
+		opt:       opt,
+		frames:    make(chan model.Frame, 1),
+		cmds:      make(chan model.Command, 64),
+		copies:    make(chan chan clusterCopy),
+		done:      make(chan struct{}),
+		tree:      znodes.New(),
+		cluster:   state.NewCluster(opt.Config),
+		following: newShadowLink(&opt),
+		out:       reporter{onEvent: opt.Reported},
+		recorder:  newRecorder(opt.HistoryBytes, opt.Recorded),
+	}
+	o.progress.Store(&model.Progress{What: "connecting"})
+	o.deletions = newDeletionWatch(o.cluster, o.reportDeletion)
+	o.admin = NewAdministration(opt.Admin, AdminHost{Survey: o.currentCluster, Notice: o.out.notify, Remark: o.remark, Changed: o.out.markDirty})
 	return o
 }
 
@@ -130,8 +131,8 @@ func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	return t, o.dualWrite.Load(), ok
 }
 
-// surveyCopy is a fork of the survey, with the tree that it was made from.
-type surveyCopy struct {
+// clusterCopy is a fork of the survey, with the tree that it was made from.
+type clusterCopy struct {
 	cluster *state.Cluster
 	tree    znodes.Tree
 }
@@ -139,7 +140,7 @@ type surveyCopy struct {
 // Decode returns the cluster of a snapshot that was made from a Tree. It shares with the observer
 // what is the same now. Any goroutine but that of the loop may call it.
 func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
-	answer := make(chan surveyCopy, 1)
+	answer := make(chan clusterCopy, 1)
 	select {
 	case o.copies <- answer:
 	case <-o.done:
@@ -154,17 +155,23 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
 	defer close(o.done)
-	o.patience = cmp.Or(o.patience, state.PatienceOf(ctx))
-	o.send()
-	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: o.loading, Recycle: true})
+	o.checks.patience = cmp.Or(o.checks.patience, state.PatienceOf(ctx))
+	o.sendFrame()
+	onProgress := func(p zkwatch.Progress) {
+		o.progress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
+	}
+	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: onProgress, Recycle: true})
 	if err != nil {
 		return err
 	}
 	defer mirror.Close()
-	defer o.following.start(ctx)()
+	stopShadow := o.following.start(ctx)
+	defer stopShadow()
 	tick := time.NewTicker(framePeriod)
 	defer tick.Stop()
-	for stirred, resting := time.Now(), false; ; {
+	lastActivity := time.Now()
+	idle := false // the ticker is slowed down, so that watching a quiet cluster costs little
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -172,219 +179,176 @@ func (o *Observer) Run(ctx context.Context) error {
 			if !open {
 				return mirror.Err()
 			}
-			for part := range slices.Chunk(changes, sliceChanges) {
+			for part := range slices.Chunk(changes, changesPerFrame) {
 				o.apply(part)
-				o.sendIfDue()
+				o.sendFrameIfDue()
 			}
 		case <-o.following.bell:
 			o.takeShadowNews()
 		case c := <-o.cmds:
 			o.command(c)
 		case answer := <-o.copies:
-			answer <- surveyCopy{o.survey.Fork(), o.tree.Fork()}
+			answer <- clusterCopy{o.cluster.Fork(), o.tree.Fork()}
 		case n := <-o.admin.Results():
 			o.admin.Done(n)
 		case <-tick.C:
-			o.watchUpkeep(time.Now())
-			o.checkRegularly()
-			o.checkLogin()
+			o.checkDualWrite(time.Now())
+			o.runPeriodicChecks()
+			o.conn.checkLogin(&o.out, o.opt.Conn)
 			o.admin.Follow()
-			o.sendIfDue()
-			if !resting && o.synced && time.Since(stirred) > restPeriod {
-				resting = true
-				tick.Reset(restPeriod)
+			o.sendFrameIfDue()
+			if !idle && o.conn.isLoaded() && time.Since(lastActivity) > idlePeriod {
+				idle = true
+				tick.Reset(idlePeriod)
 			}
 			continue
 		}
-		if stirred = time.Now(); resting {
-			resting = false
+		lastActivity = time.Now()
+		if idle {
+			idle = false
 			tick.Reset(framePeriod)
 		}
 	}
 }
 
-func (o *Observer) loading(p zkwatch.Progress) {
-	o.setProgress(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
-}
-
-func (o *Observer) setProgress(p *model.Progress) {
-	o.progressMu.Lock()
-	defer o.progressMu.Unlock()
-	o.progress = p
-}
-
-func (o *Observer) loadingNow() *model.Progress {
-	o.progressMu.Lock()
-	defer o.progressMu.Unlock()
-	return o.progress
-}
-
 func (o *Observer) apply(changes []zkwatch.Change) {
-	var fed []shadow.Update
+	var updates []shadow.Update
 	now := time.Now().UnixMilli()
-	o.dirty, o.brokers = true, nil
+	o.out.markDirty()
+	o.brokers = nil
 	for i := range changes {
 		c := &changes[i]
 		switch c.Mark {
 		case zkwatch.Synced:
-			o.treeComplete(now)
-			fed = append(fed, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+			o.handleSynced(now)
+			updates = append(updates, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
 		case zkwatch.Lost:
-			fed = append(fed, shadow.Update{Mark: shadow.Lost})
-			o.lost = &lost{since: now}
-			o.tellLost(now, c.Err)
+			updates = append(updates, shadow.Update{Mark: shadow.Lost})
+			o.conn.noteLost(&o.out, now, c.Err)
 		default:
-			if o.zxid = max(o.zxid, c.Zxid, c.Stat.Mzxid); !o.synced {
+			o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
+			if !o.conn.isLoaded() {
 				o.loadZnode(c, now)
-			} else if o.applyZnode(c, now); o.lost == nil {
-				fed = append(fed, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
+				continue
+			}
+			o.applyZnode(c, now)
+			if !o.conn.isLost() { // after a lost connection, the shadow gets the whole tree instead
+				updates = append(updates, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 			}
 		}
 	}
-	if len(fed) > 0 && o.lost == nil {
-		fed[len(fed)-1].View = o.survey.Freeze()
+	if len(updates) > 0 && !o.conn.isLost() {
+		updates[len(updates)-1].View = o.cluster.Freeze()
 	}
-	o.following.shadow.Feed(fed)
+	o.following.shadow.Feed(updates)
 }
 
-// treeComplete notes that the whole tree has been read, at first or after a lost
-// connection.
-func (o *Observer) treeComplete(now int64) {
-	o.setProgress(nil)
-	if !o.synced {
-		o.firstTroubles(now)
-	}
-	if o.lost != nil {
-		o.notice(model.Info, fmt.Sprintf("the dashboard is up to date again after %v", (time.Duration(now-o.lost.since)*time.Millisecond).Round(100*time.Millisecond)))
-	}
-	first := !o.synced
-	o.synced, o.lost = true, nil
-	o.alarm = alarm{}
-	o.tell(Event{Type: ConnectionEvent, At: now, What: "synced"})
+// handleSynced is called when all znodes have been read, at the start or after a lost connection.
+func (o *Observer) handleSynced(now int64) {
+	o.progress.Store(nil)
+	first := !o.conn.isLoaded()
 	if first {
-		o.deletions.begin(o, now)
+		o.reportInitialZnodeErrors(now)
 	}
-	o.survey.Interrupt()
-	o.tellController(now)
+	o.conn.noteSynced(&o.out, now)
+	o.alarm = alarm{}
+	if first {
+		o.deletions.followExisting(now)
+	}
+	o.cluster.Interrupt() // the time without a connection says nothing about the controller
+	o.controller.reportChange(&o.out, o.cluster, now)
 }
 
 // loadZnode takes a znode of the first picture. That is no news, and treeComplete looks at the topics.
 func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	z, ref := c.Znode(), model.ParsePath(c.Path)
 	if ref.Kind == model.TopicZnode && z.Missing {
-		o.deletions.goes(o, ref.Topic, now)
+		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	if ref.Kind == model.MigrationZnode {
-		o.takeOffset(&z, time.UnixMilli(now))
+		o.applyMigrationZnode(&z, time.UnixMilli(now))
 	}
-	o.survey.Apply(z)
+	o.cluster.Apply(z)
 	o.tree.Apply(&z)
 }
 
 // applyZnode takes a later change.
 func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	z, ref := c.Znode(), model.ParsePath(c.Path)
-	if ref.Kind == model.MigrationZnode && o.takeOffset(&z, time.UnixMilli(now)) {
-		o.survey.Apply(z)
+	if ref.Kind == model.MigrationZnode && o.applyMigrationZnode(&z, time.UnixMilli(now)) {
+		o.cluster.Apply(z)
 		return
 	}
 	if ref.Kind == model.TopicZnode && z.Missing {
-		o.deletions.goes(o, ref.Topic, now)
+		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	old := o.tree.Znode(c.Path)
-	if o.admin.moving == nil {
+	if o.admin.moving == nil { // kstate's own drain makes its own remarks
 		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
 	}
 	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
 	r.Keep(old, z)
 	o.record(r)
-	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.survey.TopicCzxid(ref.Topic)
-	o.tellUncleanElection(&z, now)
-	o.flaps.NoteZnode(o.survey, &z, now)
-	before, wasBad := o.survey.ZnodeError(c.Path)
-	o.survey.Apply(z)
+	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
+	o.emitUncleanElection(&z, now)
+	o.flaps.NoteZnode(o.cluster, &z, now)
+	before, wasBad := o.cluster.ZnodeError(c.Path)
+	o.cluster.Apply(z)
 	o.tree.Apply(&z)
-	o.moment = nil
-	o.tellZnode(&z, ref, now, z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid)
+	o.recorder.noteClusterChanged()
+	existed := z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid
+	o.emitZnode(&z, ref, now, existed)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
-		o.checkElections(now)
-		o.tellController(now)
+		o.controller.checkCrashLoop(&o.out, o.cluster, now)
+		o.controller.reportChange(&o.out, o.cluster, now)
 	}
-	o.deletions.seen(o, ref, z.Missing, now)
+	o.deletions.noteChange(ref, z.Missing, now)
 	if created {
-		o.tellComeback(ref.Topic, now)
+		o.emitRecreatedTopic(ref.Topic, now)
 	}
-	if t, ok := o.survey.ZnodeError(c.Path); ok {
-		if o.trouble(&t, now); !t.HiddenByKafka() {
-			o.notice(model.Warn, model.Printable(t.Err))
+	if t, ok := o.cluster.ZnodeError(c.Path); ok {
+		o.recordZnodeError(&t, now)
+		if !t.HiddenByKafka() {
+			o.out.notify(model.Warn, model.Printable(t.Err))
 		}
-	} else if wasBad && !before.Refused && !z.Missing { // the mirror tells of refusals that are lifted
-		o.notice(model.Info, "znode "+model.Printable(c.Path)+" can be read again")
+	} else if wasBad && !before.Refused && !z.Missing { // a permission that is granted again is reported by zkwatch
+		o.out.notify(model.Info, "znode "+model.Printable(c.Path)+" can be read again")
 	}
 }
 
-func (o *Observer) record(r model.Record) {
-	o.positions++
-	r.Position = o.positions
-	kept := r
-	if o.opt.HistoryBytes > 0 && o.history.NeedsMoment(&r) {
-		if o.moment == nil {
-			o.moment = &model.Moment{View: o.survey.Freeze(), Znodes: new(o.tree.Fork()), Controller: o.role(), Brokers: o.survey.Brokers()}
-		}
-		kept.Before = o.moment
-	}
-	o.history.Append(kept)
-	for _, tell := range o.opt.Recorded {
-		tell(r)
-	}
-}
-
-// remark adds to the log, unless r is nil.
-func (o *Observer) remark(r *model.Remarked) {
-	if r == nil {
-		return
-	}
-	o.record(model.Record{At: time.Now().UnixMilli(), Input: r})
-	o.dirty = true
-}
-
-// trouble records a znode that cannot be read.
-func (o *Observer) trouble(t *state.ZnodeError, now int64) {
+// recordZnodeError records a znode that cannot be read.
+func (o *Observer) recordZnodeError(t *state.ZnodeError, now int64) {
 	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
 }
 
-// firstTroubles records the znodes of the first picture that cannot be read.
-func (o *Observer) firstTroubles(now int64) {
-	all := o.survey.ZnodeErrors()
+// reportInitialZnodeErrors records the znodes of the first picture that cannot be read.
+func (o *Observer) reportInitialZnodeErrors(now int64) {
+	all := o.cluster.ZnodeErrors()
 	for i := range all {
-		o.trouble(&all[i], now)
+		o.recordZnodeError(&all[i], now)
 	}
-	switch all = slices.DeleteFunc(all, state.ZnodeError.HiddenByKafka); len(all) {
+	all = slices.DeleteFunc(all, state.ZnodeError.HiddenByKafka)
+	switch len(all) {
 	case 0:
 	case 1:
-		o.notice(model.Warn, model.Printable(all[0].Err))
+		o.out.notify(model.Warn, model.Printable(all[0].Err))
 	default:
-		o.notice(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, the first is %s", len(all), model.Printable(all[0].Err)))
+		o.out.notify(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, the first is %s", len(all), model.Printable(all[0].Err)))
 	}
 }
 
 func (o *Observer) command(c model.Command) {
 	if !o.admin.Command(c) {
-		o.notice(model.Warn, o.refusal(c))
+		o.out.notify(model.Warn, o.refusal(c))
 	}
 }
 
-// currentSurvey is nil unless the survey is complete and current.
-func (o *Observer) currentSurvey() *state.Cluster {
-	if !o.synced || o.lost != nil {
+// currentCluster is nil unless the survey is complete and current.
+func (o *Observer) currentCluster() *state.Cluster {
+	if !o.conn.isCurrent() {
 		return nil
 	}
-	return o.survey
-}
-
-func (o *Observer) notice(l model.Level, text string) {
-	o.notices.Add(time.Now().UnixMilli(), l, text)
-	o.dirty = true
+	return o.cluster
 }
 
 // refusal explains why a command does nothing here.
@@ -407,25 +371,20 @@ func (o *Observer) mode() model.Mode {
 	return model.ObserveMode
 }
 
-// sendIfDue sends a frame if there is something new, or if the last one is old.
-func (o *Observer) sendIfDue() {
-	age, loading := time.Since(o.shown), o.loadingNow() != nil
-	switch {
-	case loading && age >= loadingPeriod,
-		!loading && o.dirty && age >= framePeriod*9/10, // tickers are not exact
-		age > beatPeriod*9/10:
-		o.send()
+func (o *Observer) sendFrameIfDue() {
+	if o.out.frameIsDue(o.progress.Load() != nil) {
+		o.sendFrame()
 	}
 }
 
-// send sends a frame in place of one that nobody took.
-func (o *Observer) send() {
-	o.alarm.raise(o)
-	if o.synced {
+// sendFrame sends a frame in place of one that nobody took.
+func (o *Observer) sendFrame() {
+	if o.conn.isLoaded() {
+		o.alarm.update(&o.out, o.whyClusterIsNotShown())
 		o.shownTree.Store(new(o.tree.Fork()))
 	}
 	f := o.frame()
-	o.dirty, o.shown = false, time.Now()
+	o.out.noteFrameSent()
 	select {
 	case <-o.frames:
 	default:
@@ -435,12 +394,12 @@ func (o *Observer) send() {
 
 func (o *Observer) frame() model.Frame {
 	if o.brokers == nil {
-		o.brokers = o.survey.Brokers()
+		o.brokers = o.cluster.Brokers()
 	}
 	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Context: o.opt.Context, Now: time.Now().UnixMilli(), Run: model.Running,
-		Connection: o.connection(), Controller: o.role(), Progress: o.loadingNow(), View: o.view(), Brokers: o.brokers,
-		History: o.history.Snapshot(), Notices: o.notices,
-		Alert: o.alert(), Migration: o.migration, Following: o.followed(), Edges: o.following.edges}
+		Connection: o.conn.status(o.opt.Conn), Controller: o.controller.status(o.cluster), Progress: o.progress.Load(), View: o.view(), Brokers: o.brokers,
+		History: o.recorder.history.Snapshot(), Notices: o.out.notices,
+		Alert: o.controller.alert(o.cluster), Migration: o.migration.reported, Following: o.following.summary(o.deletions.followed), Edges: o.following.edges}
 	o.admin.Attach(&f)
 	if o.opt.Journal != nil {
 		f.Journal = o.opt.Journal()
@@ -451,8 +410,8 @@ func (o *Observer) frame() model.Frame {
 // view is empty until the whole tree has been read: half a cluster is not shown, and the survey would
 // copy every partition that it changes after a frame.
 func (o *Observer) view() *model.View {
-	if !o.synced {
+	if !o.conn.isLoaded() {
 		return &model.View{}
 	}
-	return o.survey.Freeze()
+	return o.cluster.Freeze()
 }

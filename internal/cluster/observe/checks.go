@@ -1,0 +1,53 @@
+package observe
+
+import (
+	"cmp"
+	"time"
+
+	"kstate/internal/cluster/state"
+)
+
+const (
+	// checkPeriod is how often the checks run that depend on the passing of time, not on a change of a znode.
+	checkPeriod = time.Second
+	// suspicionTimeout is how long work may wait for the controller before it is suspected to hang. The shadow, which
+	// infers the controller's steps, then waits longer for its writes.
+	suspicionTimeout = 3 * time.Second
+)
+
+// periodicChecks is the timing of those checks. The zero value has the defaults, which tests shorten.
+type periodicChecks struct {
+	period   time.Duration
+	patience state.Patience // after how long pending work counts as overdue or stuck
+	lastRun  time.Time
+}
+
+// startIfDue reports whether the checks are due, and if so counts them as run.
+func (c *periodicChecks) startIfDue() bool {
+	if !hasElapsed(c.lastRun, cmp.Or(c.period, checkPeriod)) {
+		return false
+	}
+	c.lastRun = time.Now()
+	return true
+}
+
+// runPeriodicChecks runs the checks if they are due. They do not run on outdated znodes, in which all work would
+// seem to stand still.
+func (o *Observer) runPeriodicChecks() {
+	if !o.conn.isCurrent() || !o.checks.startIfDue() {
+		return
+	}
+	now := time.Now().UnixMilli()
+	o.deletions.checkAll(now)
+	o.admin.forgetDeletions(o.deletions.isFollowed)
+	o.remark(o.reorders.End(now))
+	o.controller.checkCrashLoop(&o.out, o.cluster, now)
+
+	o.cluster.Tick(now, o.checks.patience, false)
+	backlog := o.cluster.Backlog()
+	o.following.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
+	o.controller.checkStall(&o.out, backlog, now)
+
+	o.checkFlaps(now)
+	o.checkMigration(now)
+}

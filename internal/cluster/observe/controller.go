@@ -1,0 +1,114 @@
+package observe
+
+import (
+	"fmt"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// controllerWatch reports who the controller is, and the two ways in which it fails although /controller names it:
+// a crash loop, in which each new controller resigns at once, and a stall, in which one keeps the role but does no
+// work. The zero value has reported nothing. Times are in ms since 1970.
+type controllerWatch struct {
+	reported  model.ControllerStatus // as of the last call of reportChange
+	crashLoop crashLoopDetector
+	stall     stall
+}
+
+// stall is what has been reported of a controller that does no work. It is zero while the controller works.
+type stall struct {
+	alert string // the dashboard's banner
+	since int64
+}
+
+// status returns who the controller is. In a crash loop, nobody is.
+func (w *controllerWatch) status(cluster *state.Cluster) model.ControllerStatus {
+	c := cluster.Controller()
+	if w.crashLoop.unstable {
+		c.Status = model.ControllerUnstable
+		c.ID = model.NoLeader
+	}
+	return c
+}
+
+// alert returns the dashboard's banner about the controller, or "" if there is none.
+func (w *controllerWatch) alert(cluster *state.Cluster) string {
+	if w.crashLoop.unstable {
+		return fmt.Sprintf("NO CONTROLLER WORKS: %d elected within %d s", w.crashLoop.count(cluster.Controller().Epoch), electionPeriod/1000)
+	}
+	return w.stall.alert
+}
+
+// reportChange reports a new controller, or that there is none. A crash loop is reported once, not for each epoch.
+func (w *controllerWatch) reportChange(out *reporter, cluster *state.Cluster, now int64) {
+	was := w.reported
+	c := w.status(cluster)
+	w.reported = c
+	stillLooping := c.Status == model.ControllerUnstable && was.Status == model.ControllerUnstable
+	if c == was || stillLooping {
+		return
+	}
+	out.emit(Event{Type: ControllerEvent, At: now, What: string(c.Status), Status: string(c.Status), Controller: &c.ID, Term: &c.Epoch})
+	if c.Status == model.ControllerAbsent && was.Status != model.ControllerAbsent {
+		out.notify(model.Warn, "there is no controller")
+	}
+}
+
+// checkCrashLoop reports when a crash loop begins or ends.
+func (w *controllerWatch) checkCrashLoop(out *reporter, cluster *state.Cluster, now int64) {
+	wasUnstable := w.crashLoop.unstable
+	epoch := cluster.Controller().Epoch
+	w.crashLoop.note(epoch, now)
+	if w.crashLoop.unstable == wasUnstable {
+		return
+	}
+	if w.crashLoop.unstable {
+		out.notify(model.Error, fmt.Sprintf("no controller works: %d were elected one after the other; kstate failover shows why", w.crashLoop.count(epoch)))
+	} else {
+		out.notify(model.Info, "the controller elections have stopped")
+	}
+	w.reportChange(out, cluster, now)
+}
+
+// checkStall reports when a stall begins or ends. The cluster's backlog, which is the work that the znodes ask of
+// the controller, decides that: a task is stuck if only the controller can be the reason why it is not done.
+func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now int64) {
+	stuck := backlog.Tasks(state.Stuck)
+	if len(stuck) == 0 {
+		w.endStall(out, now)
+		return
+	}
+	undone := state.Undone(stuck)
+	idle := backlog.Idle()
+	seconds := int(idle / time.Second)
+	if w.stall.alert == "" {
+		out.notify(model.Error, fmt.Sprintf("controller %d is not answering: for %d s it %s", w.reported.ID, seconds, undone))
+		w.emitStall(out, now, "on", "it "+undone)
+	}
+	w.stall = stall{
+		alert: fmt.Sprintf("NOT ANSWERING for %d s: controller %d %s", seconds, w.reported.ID, undone),
+		since: now - idle.Milliseconds(),
+	}
+	out.markDirty()
+}
+
+// endStall reports that a stalled controller answers again, or is gone.
+func (w *controllerWatch) endStall(out *reporter, now int64) {
+	if w.stall.alert == "" {
+		return
+	}
+	what := "is gone"
+	if w.reported.Status == model.ControllerActive || w.reported.Status == model.ControllerNotRegistered {
+		what = "answers again"
+	}
+	out.notify(model.Info, fmt.Sprintf("the controller %s after %d s", what, (now-w.stall.since)/1000))
+	w.emitStall(out, now, "off", what)
+	w.stall = stall{}
+}
+
+func (w *controllerWatch) emitStall(out *reporter, now int64, what, reason string) {
+	c := w.reported
+	out.emit(Event{Type: NotAnsweringEvent, At: now, What: what, Controller: &c.ID, Term: &c.Epoch, Reason: reason, Evidence: "inferred"})
+}

@@ -1,0 +1,131 @@
+package observe
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// deletions are the topics that are being deleted.
+type deletionWatch struct {
+	cluster *state.Cluster
+	report  func(status DeletionStatus, now int64)
+
+	followed map[string]*Deletion
+	touched  map[string]bool // topics that have changed since the last checkAll
+	gone     map[string]goneTopic
+	// enabledEpoch is the last controller epoch in which a deletion was seen to advance, which proves
+	// delete.topic.enable=true for that controller. What one Deletion learns of it is passed to the others.
+	enabledEpoch int32
+}
+
+// goneTopic is a topic that vanished without a request to delete it. A quick deletion is
+// over before the request has been read, so the request may be seen after it, or only its removal.
+type goneTopic struct{ czxid, at int64 }
+
+// lateRequestMillis is how many ms later that can be.
+const lateRequestMillis = 5_000
+
+func newDeletionWatch(cluster *state.Cluster, report func(DeletionStatus, int64)) deletionWatch {
+	return deletionWatch{cluster: cluster, report: report,
+		followed: map[string]*Deletion{}, touched: map[string]bool{}, gone: map[string]goneTopic{}}
+}
+
+// begin starts with the deletions that the first picture of the tree shows.
+func (d *deletionWatch) followExisting(now int64) {
+	for topic := range d.cluster.View().TopicsToBeDeleted.All() {
+		d.follow(topic, now)
+	}
+}
+
+func (d *deletionWatch) follow(topic string, now int64) {
+	if d.followed[topic] != nil {
+		return
+	}
+	czxid := d.cluster.TopicCzxid(topic)
+	if czxid == 0 {
+		czxid = d.gone[topic].czxid
+	}
+	delete(d.gone, topic)
+	f := FollowDeletion(topic, czxid, d.cluster, now)
+	if !f.Status().State.Over() {
+		d.followed[topic] = f
+	}
+	d.report(f.Status(), now)
+}
+
+// goes notes a topic before it leaves the survey.
+func (d *deletionWatch) noteTopicRemoved(topic string, now int64) {
+	if czxid := d.cluster.TopicCzxid(topic); czxid != 0 && d.followed[topic] == nil {
+		d.gone[topic] = goneTopic{czxid, now}
+	}
+}
+
+// seen notes a change of a znode that may belong to a deletion.
+func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) {
+	switch ref.Kind {
+	case model.DeleteTopicZnode:
+		if _, unexplained := d.gone[ref.Topic]; !missing || unexplained {
+			d.follow(ref.Topic, now)
+			return
+		}
+		if f := d.followed[ref.Topic]; f != nil {
+			d.check(ref.Topic, f, now)
+		}
+	case model.TopicZnode:
+		if f := d.followed[ref.Topic]; f != nil {
+			d.check(ref.Topic, f, now)
+		}
+	case model.PartitionStateZnode:
+		if d.followed[ref.Topic] != nil {
+			d.touched[ref.Topic] = true
+		}
+	case model.BrokerZnode, model.ControllerEpochZnode:
+		for topic := range d.followed {
+			d.touched[topic] = true
+		}
+	}
+}
+
+// look checks the deletions that have changed, or whose state may change with time.
+func (d *deletionWatch) checkAll(now int64) {
+	for _, topic := range slices.Sorted(maps.Keys(d.followed)) {
+		f := d.followed[topic]
+		if d.touched[topic] || f.Status().State == DeletionRunning || f.Status().State == DeletionRetrying {
+			d.check(topic, f, now)
+		}
+	}
+	clear(d.touched)
+	maps.DeleteFunc(d.gone, func(_ string, g goneTopic) bool { return now-g.at > lateRequestMillis })
+}
+
+func (d *deletionWatch) check(topic string, f *Deletion, now int64) {
+	f.enabledEpoch = max(f.enabledEpoch, d.enabledEpoch)
+	st, changed := f.Look(d.cluster, now)
+	d.enabledEpoch = f.enabledEpoch
+	if !changed {
+		return
+	}
+	if st.State.Over() {
+		delete(d.followed, topic)
+	}
+	d.report(st, now)
+}
+
+func (d *deletionWatch) isFollowed(topic string) bool { return d.followed[topic] != nil }
+
+func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
+	level, mark := model.Info, ""
+	if st.State == DeletionWaiting || st.State == DeletionRetrying || st.State.Over() && st.State != DeletionDone {
+		level = model.Warn
+	}
+	if st.Inferred {
+		mark = "~ "
+	}
+	if !o.admin.deleting[st.Topic] {
+		o.out.notify(level, mark+st.Text())
+	}
+	o.out.emit(Event{Type: DeletionEvent, At: now, What: st.Text(), Topic: st.Topic, State: string(st.State), Reason: st.Why, BlockedBy: st.BlockedBy, Evidence: evidence(st.Inferred)})
+}

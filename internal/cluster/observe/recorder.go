@@ -1,0 +1,56 @@
+package observe
+
+import (
+	"time"
+
+	"kstate/model"
+)
+
+// recorder numbers what an Observer sees, and keeps it in the history through which the operator can go back. To show
+// the past, the history needs a snapshot of the cluster, a model.Moment, before some of its records.
+type recorder struct {
+	history     *model.History
+	keepMoments bool
+	listeners   []func(model.Record)
+	position    uint64        // of the last record
+	moment      *model.Moment // shared by all records until the cluster changes; nil until one needs it
+}
+
+func newRecorder(historyBytes int64, listeners []func(model.Record)) recorder {
+	return recorder{history: model.NewHistory(historyBytes), keepMoments: historyBytes > 0, listeners: listeners}
+}
+
+// add appends a record to the history, and passes it to the listeners. It calls takeMoment if it needs a snapshot.
+func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
+	rec.position++
+	r.Position = rec.position
+	kept := r
+	if rec.keepMoments && rec.history.NeedsMoment(&r) {
+		if rec.moment == nil {
+			rec.moment = takeMoment()
+		}
+		kept.Before = rec.moment
+	}
+	rec.history.Append(kept)
+	for _, listener := range rec.listeners {
+		listener(r)
+	}
+}
+
+// noteClusterChanged drops the snapshot, which is outdated.
+func (rec *recorder) noteClusterChanged() { rec.moment = nil }
+
+func (o *Observer) record(r model.Record) { o.recorder.add(r, o.takeMoment) }
+
+func (o *Observer) takeMoment() *model.Moment {
+	return &model.Moment{View: o.cluster.Freeze(), Znodes: new(o.tree.Fork()), Controller: o.controller.status(o.cluster), Brokers: o.cluster.Brokers()}
+}
+
+// remark adds to the log, unless r is nil.
+func (o *Observer) remark(r *model.Remarked) {
+	if r == nil {
+		return
+	}
+	o.record(model.Record{At: time.Now().UnixMilli(), Input: r})
+	o.out.markDirty()
+}
