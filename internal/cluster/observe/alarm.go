@@ -33,6 +33,7 @@ func (a *alarm) update(out *reporter, text string) {
 	}
 }
 
+// whyClusterIsNotShown returns the text of the alarm, or "" if the dashboard does show the cluster.
 func (o *Observer) whyClusterIsNotShown() string {
 	if st := o.opt.Conn.State(); st.Phase != zkwatch.Connected {
 		if wrong, ok := errors.AsType[*zkwatch.WrongClusterError](st.Err); ok {

@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// deletions are the topics that are being deleted.
+// deletionWatch follows every topic that is being deleted with a Deletion, which judges its progress from the
+// znodes, and reports each change of status. Times are in ms since 1970.
 type deletionWatch struct {
 	cluster *state.Cluster
 	report  func(status DeletionStatus, now int64)
@@ -25,7 +26,7 @@ type deletionWatch struct {
 // over before the request has been read, so the request may be seen after it, or only its removal.
 type goneTopic struct{ czxid, at int64 }
 
-// lateRequestMillis is how many ms later that can be.
+// lateRequestMillis is how long a goneTopic is remembered.
 const lateRequestMillis = 5_000
 
 func newDeletionWatch(cluster *state.Cluster, report func(DeletionStatus, int64)) deletionWatch {
@@ -33,7 +34,7 @@ func newDeletionWatch(cluster *state.Cluster, report func(DeletionStatus, int64)
 		followed: map[string]*Deletion{}, touched: map[string]bool{}, gone: map[string]goneTopic{}}
 }
 
-// begin starts with the deletions that the first picture of the tree shows.
+// followExisting follows the deletions that were requested before kstate started.
 func (d *deletionWatch) followExisting(now int64) {
 	for topic := range d.cluster.View().TopicsToBeDeleted.All() {
 		d.follow(topic, now)
@@ -56,14 +57,16 @@ func (d *deletionWatch) follow(topic string, now int64) {
 	d.report(f.Status(), now)
 }
 
-// goes notes a topic before it leaves the survey.
+// noteTopicRemoved must be called before a topic's znode is removed from the cluster, while its czxid is still
+// known.
 func (d *deletionWatch) noteTopicRemoved(topic string, now int64) {
 	if czxid := d.cluster.TopicCzxid(topic); czxid != 0 && d.followed[topic] == nil {
 		d.gone[topic] = goneTopic{czxid, now}
 	}
 }
 
-// seen notes a change of a znode that may belong to a deletion.
+// noteChange takes a changed znode. The beginning and the end of a deletion are reported at once. Other changes can
+// come by the thousand, so they only mark the topic for the next checkAll.
 func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) {
 	switch ref.Kind {
 	case model.DeleteTopicZnode:
@@ -89,7 +92,7 @@ func (d *deletionWatch) noteChange(ref model.ZnodeRef, missing bool, now int64) 
 	}
 }
 
-// look checks the deletions that have changed, or whose state may change with time.
+// checkAll checks the deletions that have changed, or whose status may change with time.
 func (d *deletionWatch) checkAll(now int64) {
 	for _, topic := range slices.Sorted(maps.Keys(d.followed)) {
 		f := d.followed[topic]
@@ -116,6 +119,8 @@ func (d *deletionWatch) check(topic string, f *Deletion, now int64) {
 
 func (d *deletionWatch) isFollowed(topic string) bool { return d.followed[topic] != nil }
 
+// reportDeletion reports the new status of a deletion. One that was requested from this dashboard gets no notice,
+// because its plan shows the progress.
 func (o *Observer) reportDeletion(st DeletionStatus, now int64) {
 	level, mark := model.Info, ""
 	if st.State == DeletionWaiting || st.State == DeletionRetrying || st.State.Over() && st.State != DeletionDone {

@@ -5,7 +5,7 @@
 // What the controller has in its memory cannot be read from outside. The package
 // internal/cluster/shadow infers it, and the screen marks what is inferred. Three things
 // follow from the tree alone: how far a deletion is (Deletion), that the controller has
-// stopped working (stall), and that none stays because none can start (elections).
+// stopped working, and that none stays because none can start (controllerWatch).
 //
 // Duties of the caller:
 //   - Set the connection's gate to ReadOnly, or to Admin in admin mode, and leave the

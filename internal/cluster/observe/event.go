@@ -91,7 +91,7 @@ func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64, exist
 	o.out.emit(e)
 }
 
-// emitRecreatedTopic reports a topic that has just been created, if it is one that came back.
+// emitRecreatedTopic reports a new topic if one of the same name has just been deleted.
 func (o *Observer) emitRecreatedTopic(topic string, at int64) {
 	c, found := o.cluster.Comeback(topic)
 	if !found {
@@ -108,7 +108,7 @@ func (o *Observer) emitRecreatedTopic(topic string, at int64) {
 	o.out.emit(e)
 }
 
-// emitUncleanElection takes a znode before it is applied.
+// emitUncleanElection reports a partition whose new leader was not in its ISR. Call it before the znode is applied.
 func (o *Observer) emitUncleanElection(z *model.Znode, at int64) {
 	if l, proven := o.cluster.UncleanElection(z); proven {
 		what := fmt.Sprintf("%s has had an unclean election: the records that broker %d lacked are lost", l.TopicPartition, l.Leader)

@@ -133,7 +133,7 @@ func (o *Observer) mayPredate24() bool {
 // divergenceShown is for how long the screen counts a divergence. The log keeps it.
 const divergenceShown = 30 * time.Second
 
-// followed is the part of a frame that says how well the controller can be followed.
+// summary returns, for a frame, how well the controller is followed and how far the given deletions are.
 func (l *shadowLink) summary(deletions map[string]*Deletion) *model.Following {
 	st := &l.status
 	f := &model.Following{On: st.Following, Why: st.Why, Deletions: map[string]model.DeletionProgress{}}

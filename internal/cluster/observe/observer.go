@@ -114,7 +114,7 @@ func New(opt Options) *Observer {
 // when Run ends.
 func (o *Observer) Frames() <-chan model.Frame { return o.frames }
 
-// Do gives a command.
+// Do passes a command of the dashboard to the loop. Any goroutine may call it.
 func (o *Observer) Do(c model.Command) {
 	select {
 	case o.cmds <- c:
@@ -122,8 +122,8 @@ func (o *Observer) Do(c model.Command) {
 	}
 }
 
-// Tree returns the znodes of the last frame, and DualWrite of state.Config. ok is false until all have
-// been read. Any goroutine may call it.
+// Tree returns a copy of the znodes of the last frame. dualWrite tells that a KRaft controller owns the cluster and
+// keeps them up to date. ok is false until all have been read. Any goroutine may call it.
 func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	if shown := o.shownTree.Load(); shown != nil {
 		t, ok = new(*shown).Fork(), true
@@ -131,14 +131,14 @@ func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	return t, o.dualWrite.Load(), ok
 }
 
-// clusterCopy is a fork of the survey, with the tree that it was made from.
+// clusterCopy is a copy of the decoded cluster, with the znodes that it was decoded from.
 type clusterCopy struct {
 	cluster *state.Cluster
 	tree    znodes.Tree
 }
 
-// Decode returns the cluster of a snapshot that was made from a Tree. It shares with the observer
-// what is the same now. Any goroutine but that of the loop may call it.
+// Decode returns the decoded cluster for a snapshot whose znodes came from Tree. To save time and memory, it starts
+// from the observer's own cluster, and decodes only the znodes that differ. It must not be called from the loop.
 func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	answer := make(chan clusterCopy, 1)
 	select {
@@ -211,139 +211,13 @@ func (o *Observer) Run(ctx context.Context) error {
 	}
 }
 
-func (o *Observer) apply(changes []zkwatch.Change) {
-	var updates []shadow.Update
-	now := time.Now().UnixMilli()
-	o.out.markDirty()
-	o.brokers = nil
-	for i := range changes {
-		c := &changes[i]
-		switch c.Mark {
-		case zkwatch.Synced:
-			o.handleSynced(now)
-			updates = append(updates, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
-		case zkwatch.Lost:
-			updates = append(updates, shadow.Update{Mark: shadow.Lost})
-			o.conn.noteLost(&o.out, now, c.Err)
-		default:
-			o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
-			if !o.conn.isLoaded() {
-				o.loadZnode(c, now)
-				continue
-			}
-			o.applyZnode(c, now)
-			if !o.conn.isLost() { // after a lost connection, the shadow gets the whole tree instead
-				updates = append(updates, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
-			}
-		}
-	}
-	if len(updates) > 0 && !o.conn.isLost() {
-		updates[len(updates)-1].View = o.cluster.Freeze()
-	}
-	o.following.shadow.Feed(updates)
-}
-
-// handleSynced is called when all znodes have been read, at the start or after a lost connection.
-func (o *Observer) handleSynced(now int64) {
-	o.progress.Store(nil)
-	first := !o.conn.isLoaded()
-	if first {
-		o.reportInitialZnodeErrors(now)
-	}
-	o.conn.noteSynced(&o.out, now)
-	o.alarm = alarm{}
-	if first {
-		o.deletions.followExisting(now)
-	}
-	o.cluster.Interrupt() // the time without a connection says nothing about the controller
-	o.controller.reportChange(&o.out, o.cluster, now)
-}
-
-// loadZnode takes a znode of the first picture. That is no news, and treeComplete looks at the topics.
-func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
-	z, ref := c.Znode(), model.ParsePath(c.Path)
-	if ref.Kind == model.TopicZnode && z.Missing {
-		o.deletions.noteTopicRemoved(ref.Topic, now)
-	}
-	if ref.Kind == model.MigrationZnode {
-		o.applyMigrationZnode(&z, time.UnixMilli(now))
-	}
-	o.cluster.Apply(z)
-	o.tree.Apply(&z)
-}
-
-// applyZnode takes a later change.
-func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
-	z, ref := c.Znode(), model.ParsePath(c.Path)
-	if ref.Kind == model.MigrationZnode && o.applyMigrationZnode(&z, time.UnixMilli(now)) {
-		o.cluster.Apply(z)
-		return
-	}
-	if ref.Kind == model.TopicZnode && z.Missing {
-		o.deletions.noteTopicRemoved(ref.Topic, now)
-	}
-	old := o.tree.Znode(c.Path)
-	if o.admin.moving == nil { // kstate's own drain makes its own remarks
-		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
-	}
-	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
-	r.Keep(old, z)
-	o.record(r)
-	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
-	o.emitUncleanElection(&z, now)
-	o.flaps.NoteZnode(o.cluster, &z, now)
-	before, wasBad := o.cluster.ZnodeError(c.Path)
-	o.cluster.Apply(z)
-	o.tree.Apply(&z)
-	o.recorder.noteClusterChanged()
-	existed := z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid
-	o.emitZnode(&z, ref, now, existed)
-	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
-		o.controller.checkCrashLoop(&o.out, o.cluster, now)
-		o.controller.reportChange(&o.out, o.cluster, now)
-	}
-	o.deletions.noteChange(ref, z.Missing, now)
-	if created {
-		o.emitRecreatedTopic(ref.Topic, now)
-	}
-	if t, ok := o.cluster.ZnodeError(c.Path); ok {
-		o.recordZnodeError(&t, now)
-		if !t.HiddenByKafka() {
-			o.out.notify(model.Warn, model.Printable(t.Err))
-		}
-	} else if wasBad && !before.Refused && !z.Missing { // a permission that is granted again is reported by zkwatch
-		o.out.notify(model.Info, "znode "+model.Printable(c.Path)+" can be read again")
-	}
-}
-
-// recordZnodeError records a znode that cannot be read.
-func (o *Observer) recordZnodeError(t *state.ZnodeError, now int64) {
-	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
-}
-
-// reportInitialZnodeErrors records the znodes of the first picture that cannot be read.
-func (o *Observer) reportInitialZnodeErrors(now int64) {
-	all := o.cluster.ZnodeErrors()
-	for i := range all {
-		o.recordZnodeError(&all[i], now)
-	}
-	all = slices.DeleteFunc(all, state.ZnodeError.HiddenByKafka)
-	switch len(all) {
-	case 0:
-	case 1:
-		o.out.notify(model.Warn, model.Printable(all[0].Err))
-	default:
-		o.out.notify(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, the first is %s", len(all), model.Printable(all[0].Err)))
-	}
-}
-
 func (o *Observer) command(c model.Command) {
 	if !o.admin.Command(c) {
 		o.out.notify(model.Warn, o.refusal(c))
 	}
 }
 
-// currentCluster is nil unless the survey is complete and current.
+// currentCluster returns the cluster, or nil while it is incomplete or outdated.
 func (o *Observer) currentCluster() *state.Cluster {
 	if !o.conn.isCurrent() {
 		return nil
@@ -369,49 +243,4 @@ func (o *Observer) mode() model.Mode {
 		return model.AdminMode
 	}
 	return model.ObserveMode
-}
-
-func (o *Observer) sendFrameIfDue() {
-	if o.out.frameIsDue(o.progress.Load() != nil) {
-		o.sendFrame()
-	}
-}
-
-// sendFrame sends a frame in place of one that nobody took.
-func (o *Observer) sendFrame() {
-	if o.conn.isLoaded() {
-		o.alarm.update(&o.out, o.whyClusterIsNotShown())
-		o.shownTree.Store(new(o.tree.Fork()))
-	}
-	f := o.frame()
-	o.out.noteFrameSent()
-	select {
-	case <-o.frames:
-	default:
-	}
-	o.frames <- f
-}
-
-func (o *Observer) frame() model.Frame {
-	if o.brokers == nil {
-		o.brokers = o.cluster.Brokers()
-	}
-	f := model.Frame{Mode: o.mode(), ReadOnly: o.admin.by == nil, Source: o.opt.Source, Context: o.opt.Context, Now: time.Now().UnixMilli(), Run: model.Running,
-		Connection: o.conn.status(o.opt.Conn), Controller: o.controller.status(o.cluster), Progress: o.progress.Load(), View: o.view(), Brokers: o.brokers,
-		History: o.recorder.history.Snapshot(), Notices: o.out.notices,
-		Alert: o.controller.alert(o.cluster), Migration: o.migration.reported, Following: o.following.summary(o.deletions.followed), Edges: o.following.edges}
-	o.admin.Attach(&f)
-	if o.opt.Journal != nil {
-		f.Journal = o.opt.Journal()
-	}
-	return f
-}
-
-// view is empty until the whole tree has been read: half a cluster is not shown, and the survey would
-// copy every partition that it changes after a frame.
-func (o *Observer) view() *model.View {
-	if !o.conn.isLoaded() {
-		return &model.View{}
-	}
-	return o.cluster.Freeze()
 }

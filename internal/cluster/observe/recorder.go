@@ -46,7 +46,7 @@ func (o *Observer) takeMoment() *model.Moment {
 	return &model.Moment{View: o.cluster.Freeze(), Znodes: new(o.tree.Fork()), Controller: o.controller.status(o.cluster), Brokers: o.cluster.Brokers()}
 }
 
-// remark adds to the log, unless r is nil.
+// remark adds a line of text to the history, unless r is nil.
 func (o *Observer) remark(r *model.Remarked) {
 	if r == nil {
 		return

@@ -1,0 +1,145 @@
+package observe
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/shadow"
+	"kstate/internal/cluster/state"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// This file takes the changes of znodes that ZooKeeper reports. Each goes into the raw tree (o.tree) and the
+// decoded cluster (o.cluster), and on to the shadow, which infers the controller's steps from it.
+
+// apply takes a batch of changes, oldest first. Two marks can stand among them: Lost, when the connection breaks,
+// and Synced, when all znodes have been read.
+func (o *Observer) apply(changes []zkwatch.Change) {
+	var updates []shadow.Update
+	now := time.Now().UnixMilli()
+	o.out.markDirty()
+	o.brokers = nil
+	for i := range changes {
+		c := &changes[i]
+		switch c.Mark {
+		case zkwatch.Synced:
+			o.handleSynced(now)
+			updates = append(updates, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+		case zkwatch.Lost:
+			updates = append(updates, shadow.Update{Mark: shadow.Lost})
+			o.conn.noteLost(&o.out, now, c.Err)
+		default:
+			o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
+			if !o.conn.isLoaded() {
+				o.loadZnode(c, now)
+				continue
+			}
+			o.applyZnode(c, now)
+			if !o.conn.isLost() { // after a lost connection, the shadow gets the whole tree instead
+				updates = append(updates, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
+			}
+		}
+	}
+	if len(updates) > 0 && !o.conn.isLost() {
+		updates[len(updates)-1].View = o.cluster.Freeze()
+	}
+	o.following.shadow.Feed(updates)
+}
+
+// handleSynced is called when all znodes have been read, at the start or after a lost connection.
+func (o *Observer) handleSynced(now int64) {
+	o.progress.Store(nil)
+	first := !o.conn.isLoaded()
+	if first {
+		o.reportInitialZnodeErrors(now)
+	}
+	o.conn.noteSynced(&o.out, now)
+	o.alarm = alarm{}
+	if first {
+		o.deletions.followExisting(now)
+	}
+	o.cluster.Interrupt() // the time without a connection says nothing about the controller
+	o.controller.reportChange(&o.out, o.cluster, now)
+}
+
+// loadZnode stores a znode of the first read. It is not reported, because it is no change.
+func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
+	z, ref := c.Znode(), model.ParsePath(c.Path)
+	if ref.Kind == model.TopicZnode && z.Missing {
+		o.deletions.noteTopicRemoved(ref.Topic, now)
+	}
+	if ref.Kind == model.MigrationZnode {
+		o.applyMigrationZnode(&z, time.UnixMilli(now))
+	}
+	o.cluster.Apply(z)
+	o.tree.Apply(&z)
+}
+
+// applyZnode stores, records and reports a change after the first read. Whatever needs the old state of the znode
+// runs before the two calls of Apply.
+func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
+	z, ref := c.Znode(), model.ParsePath(c.Path)
+	if ref.Kind == model.MigrationZnode && o.applyMigrationZnode(&z, time.UnixMilli(now)) {
+		o.cluster.Apply(z)
+		return
+	}
+	if ref.Kind == model.TopicZnode && z.Missing {
+		o.deletions.noteTopicRemoved(ref.Topic, now)
+	}
+	old := o.tree.Znode(c.Path)
+	if o.admin.moving == nil { // kstate's own drain makes its own remarks
+		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
+	}
+	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
+	r.Keep(old, z)
+	o.record(r)
+	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
+	o.emitUncleanElection(&z, now)
+	o.flaps.NoteZnode(o.cluster, &z, now)
+	before, wasBad := o.cluster.ZnodeError(c.Path)
+	o.cluster.Apply(z)
+	o.tree.Apply(&z)
+	o.recorder.noteClusterChanged()
+	existed := z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid
+	o.emitZnode(&z, ref, now, existed)
+	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
+		o.controller.checkCrashLoop(&o.out, o.cluster, now)
+		o.controller.reportChange(&o.out, o.cluster, now)
+	}
+	o.deletions.noteChange(ref, z.Missing, now)
+	if created {
+		o.emitRecreatedTopic(ref.Topic, now)
+	}
+	if t, ok := o.cluster.ZnodeError(c.Path); ok {
+		o.recordZnodeError(&t, now)
+		if !t.HiddenByKafka() {
+			o.out.notify(model.Warn, model.Printable(t.Err))
+		}
+	} else if wasBad && !before.Refused && !z.Missing { // a permission that is granted again is reported by zkwatch
+		o.out.notify(model.Info, "znode "+model.Printable(c.Path)+" can be read again")
+	}
+}
+
+// recordZnodeError records a znode that cannot be read.
+func (o *Observer) recordZnodeError(t *state.ZnodeError, now int64) {
+	o.record(model.Record{At: now, Step: &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(t.Err)}})
+}
+
+// reportInitialZnodeErrors records the znodes that could not be read at the start, and sums them up in one notice.
+// That leaves out the znodes which Kafka itself keeps from other users, such as credentials.
+func (o *Observer) reportInitialZnodeErrors(now int64) {
+	all := o.cluster.ZnodeErrors()
+	for i := range all {
+		o.recordZnodeError(&all[i], now)
+	}
+	all = slices.DeleteFunc(all, state.ZnodeError.HiddenByKafka)
+	switch len(all) {
+	case 0:
+	case 1:
+		o.out.notify(model.Warn, model.Printable(all[0].Err))
+	default:
+		o.out.notify(model.Warn, fmt.Sprintf("%d znodes cannot be read; the log lists them, the first is %s", len(all), model.Printable(all[0].Err)))
+	}
+}
