@@ -46,10 +46,11 @@ func TestTheEndOfAController(t *testing.T) {
 		}
 	})
 	scripts{
-		"no breakpoint delays a shutdown":      {breakAt("begin"), resign, wantShutDown},
-		"a shutdown follows the current event": {block, addTopic, resign, wantStopped(false), unblock, wantShutDown},
-		"no input is taken after a shutdown":   {resign, input(&model.SessionRenewed{Session: 9}), wantShutDown},
-		"only Resign stops the session":        {input(&model.Stopping{}), wantStopped(false)},
+		"no breakpoint delays a shutdown":        {breakAt("begin"), resign, wantShutDown},
+		"a shutdown follows the current event":   {block, addTopic, resign, wantStopped(false), unblock, wantShutDown},
+		"an expired session cancels no shutdown": {block, addTopic, resign, expire, unblock, wantShutDown},
+		"no input is taken after a shutdown":     {resign, input(&model.SessionRenewed{Session: 9}), wantShutDown},
+		"only Resign stops the session":          {input(&model.Stopping{}), wantStopped(false)},
 		"no queued event runs after a shutdown": {
 			slowMotion, block, addTopic, resign, input(&model.SessionRenewed{Session: 9}), unblock, sleep(time.Second), func(r *rig) {
 				if x := r.front.frame(); x.At == nil || x.ContinuesAt != 0 {

@@ -116,6 +116,11 @@ func (s *Session) accept(in model.TimedInput) {
 	s.resumeIfLeaderDied(in.Of)
 	s.opt.Engine.Accept(in)
 	s.checkBreakpoints(&r)
+	if _, expired := in.Of.(*model.SessionExpired); expired && s.resigning {
+		// An expired session empties the engine's event queue. If that dropped the shutdown, the engine would
+		// become the controller again while kstate quits.
+		s.acceptNow(&model.Stopping{})
+	}
 }
 
 // acceptNow is accept for an input that arises in the loop itself, at the current time.
