@@ -346,3 +346,29 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 		t.Errorf("it remembers %s", s.f.run.engine.View().Leadership(a))
 	}
 }
+
+func TestAnElectionOfManyPartitionsIsOneEvent(t *testing.T) {
+	s := newScene(t, nil, 1, 2)
+	s.topic("t", []int32{1, 2}, []int32{1, 2}, []int32{1, 2})
+	s.attach()
+	s.step("broker 1 dies", func() { s.kill(1) })
+	request := &model.ElectLeaders{Type: model.PreferredElection}
+	s.step("broker 1 is back", func() {
+		s.start(1)
+		s.pass(200)
+		for n := range int32(3) {
+			s.propose("t", n, 2, 1)
+			request.Partitions = append(request.Partitions, model.TP("t", n))
+		}
+	})
+	s.step("preferred election", func() { s.ask(request) })
+	events := 0
+	for _, r := range s.news.Records {
+		if _, begins := r.Step.(*model.Begin); begins {
+			events++
+		}
+	}
+	if events != 1 {
+		t.Errorf("the election was reported as %d events", events)
+	}
+}

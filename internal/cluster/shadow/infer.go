@@ -28,6 +28,9 @@ func (f *follower) explainWrite(p *pendingChange) {
 			return
 		}
 		if ask := f.requestBehind(p); ask != nil {
+			if election, ok := ask.(*model.ElectLeaders); ok {
+				f.addQueuedElections(election)
+			}
 			f.lastRequestID++
 			f.sendInput(&model.Asked{ID: f.lastRequestID, From: "somebody", Request: ask})
 			return
@@ -38,6 +41,22 @@ func (f *follower) explainWrite(p *pendingChange) {
 		}
 	}
 	f.applyUnexplained(p)
+}
+
+// addQueuedElections extends the request for the election at the head of the queue by the elections of the same type
+// that follow it without a break. One request usually names many partitions, and should be shown as one election.
+func (f *follower) addQueuedElections(request *model.ElectLeaders) {
+	for _, p := range f.changes.list[1:] {
+		if p != f.changes.oldestOf(p.Znode.Path) { // only the next change of a znode can be compared with the tree
+			return
+		}
+		next, ok := f.requestBehind(p).(*model.ElectLeaders)
+		if !ok || next.Type != request.Type {
+			return
+		}
+		p.tried = true
+		request.Partitions = append(request.Partitions, next.Partitions...)
+	}
 }
 
 // requestBehind returns the request that makes a controller change a znode as p does, or nil if there is none.
