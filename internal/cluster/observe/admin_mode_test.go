@@ -270,3 +270,35 @@ func TestAPlanWaitsUntilTheClusterIsRead(t *testing.T) {
 		t.Errorf("the plan is for %#v", d.admin.planned)
 	}
 }
+
+func TestConsentWritesOnlyAPlanThatIsOpen(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare func(a *Administration)
+		refusal string
+	}{
+		"other work is running":  {func(a *Administration) { a.busy = "a plan is being made" }, "wait: a plan is being made"},
+		"there is nothing to do": {func(a *Administration) { a.plan.Nothing = "it is gone" }, "there is nothing to do: it is gone"},
+	} {
+		d := newDesk(t)
+		d.command(model.DeleteTopic{Topic: "t"})
+		d.settle()
+		c.prepare(d.admin)
+		d.command(model.Consent{Number: 1, Typed: "t"})
+		if d.admin.outcome != nil || d.last() != c.refusal {
+			t.Errorf("%s: outcome %+v, notice %q", name, d.admin.outcome, d.last())
+		}
+	}
+}
+
+func TestAPlanIsVoidOnceAnotherWasAskedFor(t *testing.T) {
+	d := newDesk(t)
+	d.command(model.DeleteTopic{Topic: "t"})
+	d.settle()
+	d.clerk.err = errors.New("read /x: NOAUTH")
+	d.command(model.MoveController{})
+	d.settle()
+	d.command(model.Consent{Number: 1, Typed: "t"})
+	if d.admin.outcome != nil {
+		t.Errorf("the earlier plan is written: %+v", d.admin.outcome)
+	}
+}
