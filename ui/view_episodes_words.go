@@ -101,23 +101,28 @@ func eventTitle(e *model.Episode) string {
 		return "broker " + itoa(ev.Broker) + " answered LeaderAndIsr"
 	case *model.ControlledShutdownEvent:
 		return "broker " + itoa(ev.Request.BrokerID) + " wants to shut down"
-	case *model.IsrChangeNotification:
-		return isrChanges(e)
 	case *model.AlterPartitionReceived:
 		if e.Folded > 0 || e.ISRChanges != nil || endsMoves(e) {
 			return isrChanges(e)
 		}
 		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
-	case *model.ApiPartitionReassignment, *model.ZkPartitionReassignment:
-		return "reassignment requested"
-	case *model.ReplicaLeaderElection:
-		return "leader election requested"
 	case *model.OperatorElection:
 		return ev.Strategy.String() + " election"
 	case *model.AutoPreferredReplicaLeaderElection:
 		return "the balancer checked the leaders"
 	case *model.LogDirEventNotification:
 		return "a broker reported a failed log directory"
+	case *model.OperatorTransition, *model.PartitionReassignmentIsrChange:
+		return ev.String()
+	}
+	// Of an event with a request, an observer's journal has only the name and the controller's state.
+	switch e.Event.State() {
+	case model.StateIsrChange:
+		return isrChanges(e)
+	case model.StateAlterPartitionReassignment:
+		return "reassignment requested"
+	case model.StateManualLeaderBalance:
+		return "leader election requested"
 	}
 	return e.Event.String()
 }
