@@ -53,7 +53,7 @@ type dashboard struct {
 
 	// What the operator is doing.
 	dialogs       dialogStack
-	handlingEnter bool        // set while a dialog handles enter, which must never confirm a change
+	handlingEnter bool        // set while a dialog handles enter; applyOutcome then refuses what needs a "y"
 	prompt        *input      // the filter being edited, or nil
 	steps         stepQueue   // keys that single-step the controller, and have had no result yet
 	stepSize      model.Grain // how far ← and → step
@@ -135,7 +135,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	if switched && openDialog != nil {
 		d.notify(model.Warn, `"`+openDialog.title()+`" was closed, because the dashboard has switched between copy and original`)
 	}
-	d.dialogs.reopenRefused(f.Notices)
+	d.dialogs.reopenRefused(f.Notices) // a form whose command has failed comes back, with the error
 	d.runQueuedStep()
 	d.advanceDemo()
 	d.updateTopDialog()
@@ -151,7 +151,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.episodes.moved = false // its cursor returns to the newest row
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
-	if !d.demoPrepares() { // a demo that is starting has asked for this reset, and must survive it
+	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
 		d.steps = stepQueue{}
 		d.demo = nil
 	}

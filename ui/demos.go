@@ -33,11 +33,11 @@ type demoRun struct {
 
 func (d *dashboard) inDemo(x demo) bool { return d.demo != nil && d.demo.demo == x }
 
-// demoPrepares tells that a demo waits for its new lab.
-func (d *dashboard) demoPrepares() bool { return d.demo != nil && !d.demo.begun }
+// demoIsStarting tells that a demo waits for its new lab.
+func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.begun }
 
-// demoDeletes tells that the deletion of the first demo is under way, or about to be.
-func (d *dashboard) demoDeletes() bool { return d.inDemo(deletionDemo) && !d.demo.over }
+// deletionDemoRuns tells that the deletion of the first demo is under way, or about to be.
+func (d *dashboard) deletionDemoRuns() bool { return d.inDemo(deletionDemo) && !d.demo.over }
 
 // offersNextDemo tells that a demo has been stepped to its end, and enter starts the next.
 func (d *dashboard) offersNextDemo() bool {
@@ -133,7 +133,7 @@ func (d *dashboard) demoHint() line {
 	press := func(key, does string) line {
 		return line{title, {strong, "press "}, {keyName, key}, {strong, " " + does}}
 	}
-	switch stepped := d.demoDeletes() || run.electing && !run.over; {
+	switch stepped := d.deletionDemoRuns() || run.electing && !run.over; {
 	case d.offersNextDemo():
 		return press("enter", "for the next demo: "+lowerFirst(demoMenu(f)[run.demo+1].name))
 	case !run.begun:

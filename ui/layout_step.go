@@ -29,7 +29,7 @@ func (d *dashboard) drawStepView(a area) {
 			queue = 0
 		}
 	}
-	if queue == emptyQueueHeight && d.view == &d.graphs && f.At != nil && d.pace.stands(f) && d.following.Topic() == "" {
+	if queue == emptyQueueHeight && d.view == &d.graphs && f.At != nil && d.pace.isStill(f) && d.following.Topic() == "" {
 		queue = 0 // something else is being stepped
 	}
 	if queue > 0 {
@@ -98,7 +98,7 @@ func (d *dashboard) drawStepsAndDetails(a area) {
 	}
 	d.drawSteps(a.take(min(a.h*3/5, graph.Large().Height()))) // at most down to the sentences
 	f := d.frame
-	if f.At == nil || !d.pace.stands(f) {
+	if f.At == nil || !d.pace.isStill(f) {
 		d.drawView(a, &d.episodes)
 		return
 	}

@@ -165,8 +165,8 @@ func (d *dashboard) recordSentence(r *model.Record, when tense) span {
 // goesOn tells that there is a next step, and that it is not about another topic than the followed one.
 func (d *dashboard) goesOn() bool { return d.frame.At != nil && !d.nextPhase().Aside }
 
-// ending says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
-func (d *dashboard) ending() line {
+// deletionOutcome says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
+func (d *dashboard) deletionOutcome() line {
 	f := d.frame
 	x, ok := d.following.Deletion(f, d.following.Topic())
 	name := x.Topic
@@ -230,7 +230,7 @@ func (d *dashboard) drawNarration(a area) {
 	}
 	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "No step yet."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
-	switch ending := d.ending(); {
+	switch ending := d.deletionOutcome(); {
 	case loss != "":
 		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():

@@ -23,8 +23,8 @@ func (p *pace) note(f *model.Frame) {
 	}
 }
 
-// stands tells that the screen shows a moment that does not pass by itself.
-func (p *pace) stands(f *model.Frame) bool {
+// isStill tells that the screen shows a moment that does not pass by itself.
+func (p *pace) isStill(f *model.Frame) bool {
 	return f.Past != nil && f.Run == model.Paused || f.Past == nil && p.held
 }
 

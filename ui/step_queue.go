@@ -22,19 +22,19 @@ type stepQueue struct {
 	// forward must move through the history too, and not advance the controller.
 	backSteps int
 
-	// skipping is set while the controller is stepped without keys up to its next effect: a state change, a write or
+	// fastForwarding is set while the controller is stepped without keys up to its next effect: a state change, a write or
 	// a request to a broker. The steps before that only read and decide.
-	skipping bool
+	fastForwarding bool
 }
 
-// newSkippingStepQueue returns a queue that first steps the controller up to its next effect.
-func newSkippingStepQueue() stepQueue { return stepQueue{skipping: true} }
+// newFastForwardQueue returns a queue that first steps the controller up to its next effect.
+func newFastForwardQueue() stepQueue { return stepQueue{fastForwarding: true} }
 
-func (q *stepQueue) isSkipping() bool   { return q.skipping }
-func (q *stepQueue) hasInFlight() bool  { return q.inFlight != 0 }
-func (q *stepQueue) hasBackSteps() bool { return q.backSteps > 0 }
-func (q *stepQueue) addBackStep()       { q.backSteps++ }
-func (q *stepQueue) removeBackStep()    { q.backSteps = max(0, q.backSteps-1) }
+func (q *stepQueue) isFastForwarding() bool { return q.fastForwarding }
+func (q *stepQueue) hasInFlight() bool      { return q.inFlight != 0 }
+func (q *stepQueue) hasBackSteps() bool     { return q.backSteps > 0 }
+func (q *stepQueue) addBackStep()           { q.backSteps++ }
+func (q *stepQueue) removeBackStep()        { q.backSteps = max(0, q.backSteps-1) }
 
 // confirmBackSteps stops counting the steps back once f shows the past.
 func (q *stepQueue) confirmBackSteps(f *model.Frame) {
@@ -66,7 +66,7 @@ type stepDecision int
 
 const (
 	keepWaiting    stepDecision = iota
-	skipStep                    // step towards the next effect, without a key
+	fastForward                 // step towards the next effect, without a key
 	takeQueuedStep              // handle the oldest waiting key, which has left the queue
 	reportIdle                  // tell the operator that the waiting keys found nothing to step, and were dropped
 )
@@ -80,11 +80,11 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return keepWaiting, 0
 	}
 	q.inFlight = 0
-	q.skipping = q.skipping && !nextRecord(f).IsEffect()
+	q.fastForwarding = q.fastForwarding && !nextRecord(f).IsEffect()
 	hasWork := f.At != nil
 	switch {
-	case q.skipping && hasWork:
-		return skipStep, model.EffectGrain
+	case q.fastForwarding && hasWork:
+		return fastForward, model.EffectGrain
 	case len(q.queued) == 0:
 	case hasWork:
 		size = q.queued[0]

@@ -47,11 +47,11 @@ func TestOnlyReadsInThePresentAreSkipped(t *testing.T) {
 		frame *model.Frame
 		want  stepDecision
 	}{
-		"a read":             {frameIn(model.ControlMode, beforeRead), skipStep},
+		"a read":             {frameIn(model.ControlMode, beforeRead), fastForward},
 		"a read in the past": {frameIn(model.ControlMode, beforeRead, inHistory, func(f *model.Frame) { f.History = after(f.At, f.At).History }), keepWaiting},
 		"a write":            {inspectedFrame(), keepWaiting},
 	} {
-		q := newSkippingStepQueue()
+		q := newFastForwardQueue()
 		if got, _ := q.next(c.frame); got != c.want {
 			t.Errorf("%s: decision %d, want %d", name, got, c.want)
 		}

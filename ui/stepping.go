@@ -13,10 +13,13 @@ import (
 //
 // The controller's state comes from the current frame (snapshot): At is its next step, or nil if it is idle, and
 // Past is set while the screen shows the history. The lab is kstate's simulated cluster.
+//
+// The controller runs in another goroutine, so the result of a key arrives only with a later frame. d.steps keeps
+// track of keys that are pressed meanwhile.
 
-// stepSizes are the sizes of the steps that ← and → can take, largest first: a whole controller event; a phase
-// (partitions or replicas that change state together, with their writes and requests); one state transition; one
-// call to ZooKeeper or a broker.
+// stepSizes are the sizes of the steps that ← and → can take, largest first: a whole controller event; a phase, which
+// is EffectGrain (partitions or replicas that change state together, with their writes and requests); one state
+// transition; one call to ZooKeeper or a broker.
 var stepSizes = []model.Grain{model.EventGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain}
 
 // sizeName returns the name of a step size on the screen.
@@ -36,20 +39,21 @@ func (d *dashboard) stepsWholePhases() bool {
 // opens the Step view, which will stop where the election has chosen the leaders but has not written them.
 func (d *dashboard) stepThroughElection() {
 	d.sendCommand(model.Pause{})
-	d.following.Follow(d.frame, "", true)
+	d.following.Follow(d.frame, "", true) // show the steps of all topics, as the operator's own choice
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}
-	d.steps = newSkippingStepQueue()
+	d.steps = newFastForwardQueue()
 	if d.inDemo(electionDemo) {
 		d.demo.electing = true
 	}
 }
 
-// stepKeys returns the bindings of ← and →, for the views that have no other use for these keys.
+// stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
+// key is refused with a reason. An idle one works, but is not worth a place in the footer.
 func stepKeys() []binding {
 	return []binding{
 		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
-			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.stands(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
+			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.isStill(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
 		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepSize) }},
@@ -76,13 +80,13 @@ func cannotStepForward(d *dashboard) string {
 	if why == "" {
 		return why
 	}
-	if d.steps.hasBackSteps() || d.demoDeletes() { // a step will be possible, although this frame does not show it yet
+	if d.steps.hasBackSteps() || d.deletionDemoRuns() { // a step will be possible, although this frame does not show it yet
 		return ""
 	}
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
 		why = "this is the present; ← goes back through what the controller did"
 	}
-	return cmp.Or(d.ending().text(), why)
+	return cmp.Or(d.deletionOutcome().text(), why)
 }
 
 // travel moves the screen one step through the recorded history. If the Step view shows a single topic, the steps of
@@ -101,33 +105,34 @@ func (d *dashboard) stepBack(g model.Grain) {
 	d.steps.cancelForward()
 	// The Step view goes back no further than the request that began what it shows, such as a topic's deletion.
 	followed := d.following.Story()
-	atRequest := d.showsSteps() && followed.From > 0 && followed.Done(d.frame) == 0
+	hasRequest := followed.From > 0
+	phasesDone := followed.Done(d.frame)
+	atRequest := d.showsSteps() && hasRequest && phasesDone == 0
 	if d.frame.Past == nil && !atRequest {
-		d.steps.addBackStep()
+		d.steps.addBackStep() // a → that comes before the next frame must undo this, not advance the controller
 	}
 	d.travel(g, true)
 }
 
-// stepForward handles a key that steps forward by g. If the step cannot be taken yet, the key is queued in the lab,
-// and dropped elsewhere.
+// stepForward handles a key that steps forward by g. If the step cannot be taken yet, the key goes to enqueue,
+// which keeps it in the lab and drops it on a real cluster.
 func (d *dashboard) stepForward(g model.Grain) {
 	f, q := d.frame, &d.steps
 	d.adoptStepSize(g)
 	switch {
-	case d.demoPrepares(): // a guided demo is still starting its lab
+	case d.demoIsStarting(): // a guided demo is still starting its lab
 		q.enqueue(f, g)
-	case q.isSkipping() && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
+	case q.isFastForwarding() && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
 		q.enqueue(f, g)
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
 		q.removeBackStep()
 		d.travel(g, false)
-	case f.At == nil && !q.hasInFlight() && f.Run != model.Waiting && (f.Run == model.Paused || !d.demoDeletes()):
-		// The controller has no next step, and none is expected. The key is queued in case one comes after all.
+	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)
 	case f.Mode != model.LabMode: // the position makes sure that only the step on the screen is taken
 		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
-	case q.hasInFlight() || f.Run == model.Waiting && d.pace.held: // the previous step has not finished
+	case q.hasInFlight() || f.Run == model.Waiting && d.pace.held: // paused, but the previous step has not finished
 		q.enqueue(f, g)
 	case f.Run != model.Paused: // in slow motion, the position would be out of date when the command arrives
 		d.sendCommand(model.Pause{})
@@ -135,6 +140,13 @@ func (d *dashboard) stepForward(g model.Grain) {
 	default:
 		d.sendCommand(q.begin(f, g))
 	}
+}
+
+// expectsStep reports whether a controller that has no next step is about to get one.
+func (d *dashboard) expectsStep() bool {
+	waitsForZooKeeper := d.frame.Run == model.Waiting
+	demoWillPause := d.deletionDemoRuns() && d.frame.Run != model.Paused // at the first step of its deletion
+	return d.steps.hasInFlight() || waitsForZooKeeper || demoWillPause
 }
 
 // adoptStepSize makes g the step size if it is one of stepSizes. Some keys step by a fixed size, and the screen
@@ -148,11 +160,11 @@ func (d *dashboard) adoptStepSize(g model.Grain) {
 // runQueuedStep is called for each new frame. It takes the next queued step if the controller is ready for it.
 func (d *dashboard) runQueuedStep() {
 	d.steps.confirmBackSteps(d.frame)
-	if d.demoPrepares() {
+	if d.demoIsStarting() {
 		return
 	}
 	switch decision, g := d.steps.next(d.frame); decision {
-	case skipStep:
+	case fastForward: // stepThroughElection has not reached the first write yet
 		if d.notices.current().level == model.Info { // the message that the election is queued is out of date
 			d.notices.dismiss()
 		}
@@ -167,7 +179,7 @@ func (d *dashboard) runQueuedStep() {
 
 // notifyIdle tells the operator that there is no step to take, unless the screen says so already.
 func (d *dashboard) notifyIdle() {
-	if text := cmp.Or(d.ending().text(), "nothing to step: the controller is idle"); text != d.notices.current().text {
+	if text := cmp.Or(d.deletionOutcome().text(), "nothing to step: the controller is idle"); text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
 }

@@ -106,7 +106,7 @@ func (d *dashboard) midEvent() bool {
 	case nil, *model.End:
 		return false
 	}
-	return d.pace.stands(d.frame) && !d.frame.Mode.Beside()
+	return d.pace.isStill(d.frame) && !d.frame.Mode.Beside()
 }
 
 // drawStrip says in one row how the cluster is.

@@ -83,7 +83,7 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 	if g.onHome {
 		s = &g.Cluster
 	}
-	sceneOf(g.Following, f, s, g.pace.stands(f), *g.stepSize).draw(a, func(item graphItem, parts []area) {
+	sceneOf(g.Following, f, s, g.pace.isStill(f), *g.stepSize).draw(a, func(item graphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
 			g.selected = item
