@@ -45,7 +45,7 @@ func (w *migrationWatch) noteZnode(z *model.Znode, now time.Time, connectionLost
 		return false, false
 	}
 	w.znode = &m
-	if was == nil || was.KRaftMetadataOffset < 0 || connectionLost {
+	if was == nil || was.KRaftMetadataOffset < 0 || connectionLost { // the offset is negative until the metadata is copied
 		return false, false
 	}
 	rose = m.KRaftMetadataOffset > was.KRaftMetadataOffset

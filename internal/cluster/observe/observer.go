@@ -80,9 +80,9 @@ type Observer struct {
 	migration  migrationWatch
 	following  shadowLink
 	deletions  deletionWatch
-	reorders   shadow.ReorderLog // drains and the like, if another process makes them
-	flaps      state.FlapTracker
-	alarm      alarm
+	reorders   shadow.ReorderLog // another process reorders replicas, to move their leaders
+	flaps      state.FlapTracker // brokers and replicas that keep coming and going
+	alarm      alarm             // the znodes do not show the cluster
 	checks     periodicChecks
 
 	out      reporter
@@ -126,7 +126,7 @@ func (o *Observer) Do(c model.Command) {
 // keeps them up to date. ok is false until all have been read. Any goroutine may call it.
 func (o *Observer) Tree() (t znodes.Tree, dualWrite, ok bool) {
 	if shown := o.shownTree.Load(); shown != nil {
-		t, ok = new(*shown).Fork(), true
+		t, ok = new(*shown).Fork(), true // Fork changes its receiver, which other goroutines share
 	}
 	return t, o.dualWrite.Load(), ok
 }

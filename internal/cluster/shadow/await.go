@@ -21,25 +21,25 @@ const maxMissingReported = 20
 
 // awaitedCall is a call of the engine whose writes wait for those of the real controller.
 type awaitedCall struct {
-	call    *model.Call
-	results []model.OpResult
-	left    map[string][]int // indexes of the operations that have no result yet, by path
-	fresh   []string         // paths that have changed since the last look
-	since   int64            // when the last result came
-	seen    bool             // the controller made one of the writes
+	call         *model.Call
+	results      []model.OpResult
+	left         map[string][]int // indexes of the operations that have no result yet, by path
+	changedPaths []string         // paths that have changed since the last look
+	since        int64            // when the last result came
+	seen         bool             // the controller made one of the writes
 }
 
 // answerAwaited matches the awaited writes with the changes that have arrived. It ends the call when all are
 // matched or the deadline has passed, and returns false while the call has to wait.
 func (f *follower) answerAwaited() bool {
-	if f.changes.controllerChangeIsNext(&f.tree) {
+	if f.changes.failoverIsNext(&f.tree) {
 		f.stopEngine()
 		return true
 	}
 	w := f.run.await
-	fresh := w.fresh
-	w.fresh = nil
-	for _, path := range fresh {
+	changedPaths := w.changedPaths
+	w.changedPaths = nil
+	for _, path := range changedPaths {
 		for list := w.left[path]; len(list) > 0; list = w.left[path] {
 			r, ok := f.match(&w.call.Ops[list[0]])
 			if !ok {
@@ -58,7 +58,7 @@ func (f *follower) answerAwaited() bool {
 		if !f.clock.reached(f.deadline(w)) {
 			return false
 		}
-		if f.changes.controllerChanges > 0 { // the controller went before it came to these writes
+		if f.changes.failoverChanges > 0 { // the controller went before it came to these writes
 			f.stopEngine()
 			return true
 		}
@@ -76,8 +76,8 @@ func (f *follower) answerAwaited() bool {
 // because the controller has been replaced or their topics are being deleted.
 func (f *follower) deadline(w *awaitedCall) int64 {
 	switch {
-	case f.changes.controllerChanges > 0:
-		return max(w.since, f.changes.controllerChangedAt) + unclaimedMillis
+	case f.changes.failoverChanges > 0:
+		return max(w.since, f.changes.failoverAt) + unclaimedMillis
 	case f.inDeletedTopics(w):
 		return w.since + settleMillis
 	case f.unresponsive:

@@ -40,7 +40,7 @@ func (f *follower) performCall(c *model.Call) {
 		path := c.Ops[i].Path
 		w.left[path] = append(w.left[path], i)
 		if len(w.left[path]) == 1 {
-			w.fresh = append(w.fresh, path)
+			w.changedPaths = append(w.changedPaths, path)
 		}
 	}
 	f.run.await = w

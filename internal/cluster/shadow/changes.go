@@ -54,8 +54,8 @@ type changeQueue struct {
 	byPath map[string][]*pendingChange
 	last   int64 // the highest key so far
 
-	controllerChanges   int   // how many of the changes are of /controller or /controller_epoch
-	controllerChangedAt int64 // when the last of those was seen
+	failoverChanges int   // how many of the changes are of /controller or /controller_epoch
+	failoverAt      int64 // when the last of those was seen
 }
 
 // add queues a change. known is the czxid of the znode in the shadow's tree, 0 if it is
@@ -82,8 +82,8 @@ func (q *changeQueue) add(c Update, known, at int64) *pendingChange {
 	}
 	q.insert(i, p)
 	if isControllerZnode(p.ref.Kind) {
-		q.controllerChanges++
-		q.controllerChangedAt = at
+		q.failoverChanges++
+		q.failoverAt = at
 	}
 	return p
 }
@@ -121,7 +121,7 @@ func (q *changeQueue) oldestOf(path string) *pendingChange {
 func (q *changeQueue) take(p *pendingChange) {
 	p.taken = true
 	if isControllerZnode(p.ref.Kind) {
-		q.controllerChanges--
+		q.failoverChanges--
 	}
 	path := p.Znode.Path
 	if l := q.byPath[path]; len(l) == 1 {
@@ -154,10 +154,10 @@ func isControllerZnode(k model.ZnodeKind) bool {
 	return k == model.ControllerZnode || k == model.ControllerEpochZnode
 }
 
-// controllerChangeIsNext reports whether the controller resigns or is replaced before it makes another write. tree
+// failoverIsNext reports whether the controller resigns or is replaced before it makes another write. tree
 // has the znodes before all pending changes.
-func (q *changeQueue) controllerChangeIsNext(tree *znodes.Tree) bool {
-	if q.controllerChanges == 0 {
+func (q *changeQueue) failoverIsNext(tree *znodes.Tree) bool {
+	if q.failoverChanges == 0 {
 		return false
 	}
 	for _, p := range q.list {

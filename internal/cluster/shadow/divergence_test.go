@@ -317,7 +317,7 @@ func TestANewPictureEndsTheWait(t *testing.T) {
 	s.topic("t", []int32{1, 2})
 	s.attach()
 	s.f.restarts.backoff = maxRestartMillis
-	s.f.breakOff()
+	s.f.stopFailedEngine()
 	s.f.feed([]Update{{Mark: Lost}, {Mark: Synced}}, s.now)
 	if st := s.f.status(); st.Why != catchingUp {
 		t.Errorf("status %+v", st)

@@ -94,9 +94,9 @@ func (f *follower) restartEngine() {
 	f.startEngine(true)
 }
 
-// breakOff ends an engine that could not take over or has resigned, and tells the operator. Another engine is tried
+// stopFailedEngine ends an engine that could not take over or has resigned, and tells the operator. Another engine is tried
 // later.
-func (f *follower) breakOff() {
+func (f *follower) stopFailedEngine() {
 	f.obstacle = obstacle{reason: "the engine resigned"}
 	err := f.run.engine.TakeoverError()
 	if err != nil {

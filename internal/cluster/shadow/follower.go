@@ -21,6 +21,11 @@ const (
 // engine reacts as the real controller did. A change by the real controller stays in the queue until the engine
 // proposes the same write. That confirms the engine's steps, which are then reported.
 //
+// An engine is disposable, because a new one can rebuild its state from the tree. It is stopped when the connection is
+// lost, when another broker becomes the controller, and while replicas are being reordered. It is replaced when it
+// has expected something else than the real controller did. A start reads the whole cluster, so a schedule keeps
+// starts apart.
+//
 // A follower has no goroutine: it works only within feed and advance.
 type follower struct {
 	followerOptions
@@ -45,8 +50,8 @@ type follower struct {
 	// What is known or assumed of the real controller. It outlives the engines.
 	deletions    deletionTracker
 	assumptions  deletionAssumptions
-	lastDirEvent dirEvent
-	unresponsive bool // the controller seems to hang, so its writes are awaited for longer
+	lastDirEvent dirEvent // the last report of a failed log directory
+	unresponsive bool     // the controller seems to hang, so its writes are awaited for longer
 
 	out outbox
 }
@@ -92,27 +97,27 @@ func (f *follower) feed(list []Update, now int64) {
 			f.synced = false
 			f.hadEngine = false
 			f.obstacle = obstacle{}
-			f.restarts.hurry(f.clock.now + restMillis) // what has kept the engine from starting may be gone
+			f.restarts.bringForward(f.clock.now + restMillis) // cut a long backoff short: its cause may be gone
 			f.applyAllPending()
 		case !f.synced:
 			f.apply(*c)
 		default:
-			f.pauseDuringReorder(c)
-			if !f.queueLateRequest(*c) {
+			f.stopIfReplicasReordered(c)
+			if !f.enqueueLateDeletionRequest(*c) { // such a request is seen after its effects, and goes before them
 				f.enqueue(*c)
 			}
 		}
 	}
 }
 
-// enqueue adds a change to the queue, and lets the writes that are being awaited look at its path again.
+// enqueue adds a change to the queue. If the engine is waiting for writes, the change may be one of them.
 func (f *follower) enqueue(c Update) {
 	known := int64(0)
 	if z := f.tree.Find(c.Znode.Path); z != nil {
 		known = z.Czxid
 	}
 	if f.run.await != nil {
-		f.run.await.fresh = append(f.run.await.fresh, c.Znode.Path)
+		f.run.await.changedPaths = append(f.run.await.changedPaths, c.Znode.Path)
 	}
 	p := f.changes.add(c, known, f.clock.now)
 	f.noteDirEvent(p)
@@ -151,8 +156,8 @@ func (f *follower) step() bool {
 		return false
 	case f.run.engine == nil:
 		return f.stepWithoutEngine()
-	case f.run.await != nil && f.run.engine.TakeoverError() != nil: // the engine wants to resign; the real controller will not follow
-		f.breakOff()
+	case f.run.await != nil && f.run.engine.TakeoverError() != nil: // the engine wants to resign; the real controller will not make those writes
+		f.stopFailedEngine()
 		return true
 	case f.run.await != nil:
 		return f.answerAwaited()
@@ -170,11 +175,11 @@ func (f *follower) stepBetweenEvents() bool {
 	f.deletions.finishDue(f.deletionEvidence())
 	switch {
 	case !f.run.engine.IsActive():
-		f.breakOff()
+		f.stopFailedEngine()
 		return true
-	case !f.adopting && f.answerStopReplica():
+	case !f.adopting && f.answerStopReplica(): // in place of a broker
 		return true
-	case f.rereadStates():
+	case f.rereadStates(): // of partitions for which the real controller wrote something unexpected
 		return true
 	case f.run.quiet: // the engine has caught up, and its steps are reported from now on
 		for topic := range f.run.engine.View().TopicsToBeDeleted.All() {
@@ -185,7 +190,7 @@ func (f *follower) stepBetweenEvents() bool {
 			f.run.engine.TraceOrigins()
 		}
 		return true
-	case !f.restarts.planned() && f.run.rereader.findMismatch(f.run.engine):
+	case !f.restarts.planned() && f.run.rereader.findMismatch(f.run.engine): // rereading has not corrected the engine
 		f.restarts.plan(f.clock.now)
 		return true
 	case f.restarts.planned() && f.restarts.mayStart(&f.clock):
@@ -217,7 +222,7 @@ func (f *follower) stepWithoutEngine() bool {
 		return true
 	}
 	if p.Znode.Path == f.obstacle.path {
-		f.restarts.hurry(f.clock.now) // the znode may have been repaired
+		f.restarts.bringForward(f.clock.now) // the znode may have been repaired
 	}
 	f.applyPending(p)
 	return true
@@ -228,7 +233,7 @@ func (f *follower) stepWithoutEngine() bool {
 func (f *follower) mustFollow(p *pendingChange) bool {
 	_, _, elected := f.controller()
 	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
-	return requestsDeletion && !p.tried && elected && (f.obstacle.reason == "" || f.obstacle.reason == reordering) && !f.changes.controllerChangeIsNext(&f.tree)
+	return requestsDeletion && !p.tried && elected && (f.obstacle.reason == "" || f.obstacle.reason == reordering) && !f.changes.failoverIsNext(&f.tree)
 }
 
 // canStartEngine reports whether an engine should start now. A newly elected controller is followed at once, so
@@ -236,7 +241,7 @@ func (f *follower) mustFollow(p *pendingChange) bool {
 func (f *follower) canStartEngine() bool {
 	_, epoch, ok := f.controller()
 	switch {
-	case !ok || f.changes.controllerChangeIsNext(&f.tree):
+	case !ok || f.changes.failoverIsNext(&f.tree):
 		return false
 	case f.hadEngine && epoch > f.epoch:
 		return true
@@ -260,9 +265,9 @@ func (f *follower) controller() (id, epoch int32, ok bool) {
 	return id, epoch, err == nil
 }
 
-// applyNextChanges handles the head of the queue once it has waited long enough. A write of the real controller is
-// one that the engine has not proposed, so its cause is sought. Changes by others are applied together, up to the
-// controller's next write.
+// applyNextChanges handles the head of the queue once it has waited long enough. If that is a write of the real
+// controller, the engine has failed to propose it, so its cause is sought. Changes by others are applied together,
+// up to the controller's next write.
 func (f *follower) applyNextChanges() bool {
 	p := f.changes.head()
 	if p == nil {
@@ -276,7 +281,7 @@ func (f *follower) applyNextChanges() bool {
 	if !f.clock.reached(ready) {
 		return false
 	}
-	if f.changes.controllerChangeIsNext(&f.tree) {
+	if f.changes.failoverIsNext(&f.tree) {
 		f.stopEngine()
 		return true
 	}

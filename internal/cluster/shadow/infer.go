@@ -23,7 +23,7 @@ func (f *follower) explainWrite(p *pendingChange) {
 	}
 	if !p.tried {
 		p.tried = true
-		if answer := f.failedDirectory(p); answer != nil {
+		if answer := f.failedDirectory(p); answer != nil { // a broker's answer that names its offline replicas
 			f.sendInput(answer)
 			return
 		}
@@ -88,7 +88,9 @@ func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.L
 		return nil
 	}
 	isr, replicas := now.ISR, v.Assignment(tp)
-	joined := len(replicas.Adding) > 0 && now.PartitionEpoch > version+1 // new replicas joined the ISR, and that was overwritten unread
+	// When the new replicas of a reassignment join the ISR, the controller writes twice in a row. If the version has
+	// risen by more than one, kstate has missed the first write, and reconstructs its ISR.
+	joined := len(replicas.Adding) > 0 && now.PartitionEpoch > version+1
 	if joined {
 		isr = append(slices.Clone(was.ISR), model.Without(replicas.Adding, was.ISR)...)
 	}
@@ -96,7 +98,7 @@ func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.L
 		return &model.AlterPartition{Version: 1, BrokerID: b.ID, BrokerEpoch: b.Epoch, Partitions: []model.AlterPartitionEntry{{TopicPartition: tp,
 			ISR: isr, LeaderEpoch: was.LeaderEpoch, PartitionEpoch: version, Recovery: now.Recovery}}}
 	}
-	for _, id := range was.ISR { // a broker is shutting down
+	for _, id := range was.ISR { // a broker that shuts down leaves the ISR, and the leader changes only if it led
 		if b := live(id); b != nil && !slices.Contains(now.ISR, id) && (now.Leader != was.Leader) == (id == was.Leader) {
 			return &model.ControlledShutdown{BrokerID: id, BrokerEpoch: b.Epoch}
 		}
@@ -167,6 +169,7 @@ func (f *follower) applyUnexplained(p *pendingChange) {
 	case p.Znode.Missing && p.ref.Kind == model.DeleteTopicZnode:
 		f.noteDeletionRequestGone(v, p.ref.Topic)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
+		// Only the state of a partition is judged, and not while its topic is queued for deletion.
 	default:
 		before := "nothing"
 		if z := f.tree.Find(p.Znode.Path); z != nil {

@@ -6,10 +6,10 @@ import (
 	"kstate/model"
 )
 
-// queueLateRequest puts the request to delete a topic ahead of its effects. A quick deletion removes the topic
+// enqueueLateDeletionRequest puts the request to delete a topic ahead of its effects. A quick deletion removes the topic
 // before the mirror has read the request, and may remove the request, too: then only that removal is seen.
 // It is false if the change has yet to be queued.
-func (f *follower) queueLateRequest(c Update) bool {
+func (f *follower) enqueueLateDeletionRequest(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)
 	if ref.Kind != model.DeleteTopicZnode || f.tree.Find(path) != nil || f.changes.oldestOf(path) != nil {

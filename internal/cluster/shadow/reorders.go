@@ -13,10 +13,10 @@ const calmMillis = 2_000
 // reordering is why the controller is not followed meanwhile.
 const reordering = "it is reordering replicas"
 
-// pauseDuringReorder stops the engine if a change only reorders the replicas of a partition, as a drain does. The
+// stopIfReplicasReordered stops the engine if a change only reorders the replicas of a partition, as a drain does. The
 // real controller finishes each such reassignment at once, in an order of its own, and removes it from the request
 // before kstate can read that. So the engine could only guess.
-func (f *follower) pauseDuringReorder(c *Update) {
+func (f *follower) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
 	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {
 		return

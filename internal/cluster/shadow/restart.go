@@ -59,5 +59,5 @@ func (s *restartSchedule) planAfterFailure(now int64) {
 // planAt schedules the next start for a fixed time, whatever the backoff.
 func (s *restartSchedule) planAt(at int64) { s.at = at }
 
-// hurry brings a planned restart forward to the given time.
-func (s *restartSchedule) hurry(at int64) { s.at = min(s.at, at) }
+// bringForward brings a planned restart forward to the given time.
+func (s *restartSchedule) bringForward(at int64) { s.at = min(s.at, at) }

@@ -11,9 +11,11 @@ import (
 // slow motion does not handle broker failures in time. So it continues by itself after Options.DeadMan
 // without a command, or when a broker that leads partitions dies.
 
-// isHeld reports whether the active controller has a step to take, and is paused or in slow motion.
+// isHeld reports whether the operator keeps the active controller from its next step, by a pause or by slow motion.
+// A controller that waits for the result of its last step is held up by ZooKeeper, not by the pause.
 func (s *Session) isHeld() bool {
-	return (s.stepper.is(paused) && !s.inFlight.hasEventStep() || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
+	heldByPause := s.stepper.is(paused) && !s.inFlight.hasEventStep()
+	return (heldByPause || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
 }
 
 // enforcePauseLimit resumes a controller that has been held for too long. It returns the time that remains,
@@ -50,7 +52,7 @@ func (s *Session) resumeIfLeaderDied(in model.Input) {
 	if !ok || fired.Kind != model.NodeDeleted || !s.opt.ResumeOnLeaderDeath || s.onStandby() {
 		return
 	}
-	held := s.stepper.isManual() || s.pace > 0
+	held := s.stepper.isManual() || s.pace > 0 // unlike isHeld, also if the controller has no work yet
 	if !held || s.stepper.atBreakpoint() {
 		return
 	}

@@ -21,9 +21,9 @@ type Options struct {
 	Env     Environment    // ZooKeeper and the brokers; a Lab, if the operator can manipulate them
 	Mode    model.Mode
 	Source  string            // the cluster's name on the screen
-	Context string            // only passed on to the screen, as model.Frame.Context
-	ForkOf  *model.ForkOrigin // only passed on, as model.Frame.ForkOf
-	Address string            // only passed on, as model.Frame.Address
+	Context string            // for the screen: the name of the saved connection settings in use
+	ForkOf  *model.ForkOrigin // for the screen: what this lab is a copy of; may be nil
+	Address string            // for the screen: ZooKeeper's address, if Source is not that
 
 	Recorded       []func(model.Record) // are called with every input and step, in order, on Run's goroutine
 	StateChangeLog io.Writer            // gets the state transitions in Kafka's log format; may be nil
@@ -31,7 +31,7 @@ type Options struct {
 
 	Breakpoints  *Breakpoints // may be nil
 	HistoryBytes int64        // the memory for the history; with 0, it keeps no earlier states of the cluster
-	// Znodes returns a snapshot of the cluster's znodes, or nil. It must be quick. HistoryBytes needs it.
+	// Znodes returns a snapshot of the cluster's znodes, or nil. It must be quick. Required with HistoryBytes.
 	Znodes func() model.Znodes
 
 	Scenarios []model.Scenario // the exercises that a lab offers
@@ -86,11 +86,11 @@ type Session struct {
 	pace       model.Pace    // slow motion, in transitions a second; 0 for full speed
 	next       model.Record  // the next step, once it has been checked against the breakpoints
 	stepsTaken uint64        // by all engines, so that a late command cannot match a step of a new one
-	workDone   func()        // ends the work announced to opt.LabClock; nil if there is none
+	workDone   func()        // lets the lab's time run again once the controller rests; may be nil
 
 	// What has happened.
 	history           *model.History
-	external          *ExternalState  // watches, timers and requests, for forks; nil if none can be made
+	external          *ExternalState  // watches, timers and requests, for forks; nil in a fork, or without history
 	log               *StateChangeLog // nil without opt.StateChangeLog
 	recordCount       uint64          // of the history
 	recordedAt        int64           // when the newest record was made, in Unix milliseconds
@@ -100,7 +100,7 @@ type Session struct {
 	lastReplicaMove   model.Step      // the same for a replica
 
 	// What the operator has asked the controller to do.
-	lastRequestID  uint64                           // without operatorRequestBit
+	lastRequestID  uint64                           // numbers the operator's requests
 	replyWaiters   map[uint64]chan<- model.Response // the callers of Ask, by request ID
 	electionWaiter chan<- model.Response            // is closed when the operator's election ends; may be nil
 	beforeElection *model.View                      // the cluster when that election began
