@@ -107,6 +107,12 @@ func TestControllerGatePaths(t *testing.T) {
 		refused = append(refused, set("/brokers/topics/"+topic, "x", -1), remove("/brokers/topics/"+topic, -1), model.Op{Kind: model.OpCreate, Path: "/admin/delete_topics/" + topic},
 			create("/brokers/topics/"+topic+"/partitions/0/state", "x"), remove("/config/topics/"+topic, -1))
 	}
+	sequential := func(kind model.OpKind, path string) model.Op {
+		return model.Op{Kind: kind, Path: path, Sequential: true}
+	}
+	allowed = append(allowed, sequential(model.OpCreate, model.ConfigChangePath("")))
+	refused = append(refused, sequential(model.OpCreate, "/brokers/topics/t"), sequential(model.OpSet, model.ConfigChangePath("")),
+		set("", "x", -1), get("/config/topics/t"), set("/config/users", "x", -1))
 	// A topic that was created by hand can have a name that Kafka would refuse.
 	allowed = append(allowed, create("/brokers/topics/"+strings.Repeat("x", 249), "x"), set("/brokers/topics/with space", "x", -1), remove("/brokers/topics/with space", -1),
 		create("/brokers/topics/with space/partitions/0/state", "x"))
@@ -130,6 +136,17 @@ func TestControllerGatePaths(t *testing.T) {
 	}
 }
 
+// Containers and znodes with a time to live would otherwise pass as persistent ones.
+func TestGateRefusesOtherKindsOfZnodes(t *testing.T) {
+	for flags := range byte(7) {
+		body := frameBody(opCreate, "/brokers/topics/t")
+		body[len(body)-1] = flags
+		if err := Controller().admit(opCreate, body, ""); (err == nil) != (flags == 0) {
+			t.Errorf("flags %d: %v", flags, err)
+		}
+	}
+}
+
 func TestGateSeesThroughTheChroot(t *testing.T) {
 	g := Controller()
 	const inside = "/controller_epoch"
@@ -141,6 +158,11 @@ func TestGateSeesThroughTheChroot(t *testing.T) {
 			t.Errorf("%s passed", path)
 		}
 	}
+	for _, op := range []int32{opSetData, opMulti} {
+		if err := g.admit(op, frameBody(op, inside), "/k"); err == nil || !strings.Contains(err.Error(), "outside the chroot") {
+			t.Errorf("%s: %v", opName(op), err)
+		}
+	}
 }
 
 func TestPermitsAreExactAndUsedOnce(t *testing.T) {
@@ -150,6 +172,7 @@ func TestPermitsAreExactAndUsedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	near := []model.Op{create(marker.Path, ""), create(marker.Path, "x"), remove(marker.Path, 0), {Kind: model.OpCreate, Path: marker.Path + "x"}, {Kind: model.OpCreate, Path: marker.Path, Ephemeral: true}}
+	near = append(near, model.Op{Kind: model.OpCreate, Path: marker.Path, Sequential: true})
 	for _, op := range near {
 		if g.pass([]model.Op{op}) == nil {
 			t.Errorf("%s passed", op.String())
@@ -172,10 +195,10 @@ func TestPermitsAreExactAndUsedOnce(t *testing.T) {
 			t.Error("a permit was taken that cannot be")
 		}
 	}
-	if err := g.Permit(set("/x", "a", 3)); err != nil {
+	if err := errors.Join(g.Permit(set("/x", "a", 3)), g.Permit(remove("/x", 3))); err != nil {
 		t.Fatal(err)
 	}
-	for _, op := range []model.Op{set("/x", "a", -1), set("/x", "b", 3), {Kind: model.OpSet, Path: "/x", Version: 3}} {
+	for _, op := range []model.Op{set("/x", "a", -1), set("/x", "b", 3), {Kind: model.OpSet, Path: "/x", Version: 3}, remove("/x", -1)} {
 		if g.pass([]model.Op{op}) == nil {
 			t.Errorf("%s passed", op.String())
 		}
