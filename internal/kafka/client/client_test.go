@@ -25,6 +25,8 @@ type scriptedBroker struct {
 	port   int32
 	script []model.KafkaError
 	old    bool // as Kafka 2.3
+	// alwaysCreates has no version of Metadata that can name a topic without creating it, as Kafka 0.10.
+	alwaysCreates bool
 	// expires closes a connection at the request after a change, as after connections.max.reauth.ms.
 	expires bool
 	changes atomic.Int32
@@ -93,6 +95,9 @@ func (b *scriptedBroker) fill(resp kmsg.Response) bool {
 		versions := map[kmsg.Key]int16{kmsg.ApiVersions: 3, kmsg.Metadata: 9, kmsg.ElectLeaders: 2, kmsg.AlterPartitionAssignments: 0}
 		if b.old {
 			versions = map[kmsg.Key]int16{kmsg.ApiVersions: 2, kmsg.Metadata: 8, kmsg.ElectLeaders: 0}
+		}
+		if b.alwaysCreates {
+			versions[kmsg.Metadata] = 3
 		}
 		for key, newest := range versions {
 			r.ApiKeys = append(r.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key.Int16(), MaxVersion: newest})

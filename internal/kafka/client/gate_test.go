@@ -2,6 +2,9 @@ package client
 
 import (
 	"errors"
+	"net"
+	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -48,5 +51,38 @@ func TestAReadOnlyClientSendsNoChange(t *testing.T) {
 	_, err = c.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("t", 0)}, time.Minute)
 	if _, stopped := errors.AsType[*NotReadingError](err); !stopped || b.changes.Load() != 0 {
 		t.Errorf("%v; %d changes have reached the broker", err, b.changes.Load())
+	}
+}
+
+func TestANodeSendsNoMetadataRequestThatCouldCreateATopic(t *testing.T) {
+	c := (&scriptedBroker{alwaysCreates: true}).client(t)
+	n, err := c.At(c.bootstrap[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
+	if response, err := n.Request(t.Context(), kmsg.NewPtrMetadataRequest()); err == nil {
+		t.Errorf("it was sent with version %d", response.GetVersion())
+	}
+}
+
+type discardingConn struct{ net.Conn }
+
+func (discardingConn) Write(p []byte) (int, error) { return len(p), nil }
+
+func TestTheGateTakesOnlyOneWholeRequest(t *testing.T) {
+	request := func(key kmsg.Key) []byte { return []byte{0, 0, 0, 2, 0, byte(key)} }
+	for name, c := range map[string]struct {
+		frame  []byte
+		passes bool
+	}{
+		"a read":                 {request(kmsg.Metadata), true},
+		"a change behind a read": {slices.Concat(request(kmsg.Metadata), request(kmsg.DeleteTopics)), false},
+		"an empty frame":         {[]byte{0, 0, 0, 0}, false},
+	} {
+		_, err := gatedConn{discardingConn{}, new(atomic.Int64)}.Write(c.frame)
+		if (err == nil) != c.passes {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
