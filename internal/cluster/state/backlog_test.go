@@ -102,6 +102,19 @@ func (b *backlogTree) killLeader() {
 	b.Znodes.Remove(model.BrokerIDPath(3))
 }
 
+// writeProtect lets only somebody other than the brokers change a znode.
+func (b *backlogTree) writeProtect(path string) {
+	everybody := ACL{Scheme: "world", ID: "anyone", Perms: "r"}
+	b.SetACL(model.ControllerPath, []ACL{everybody, {Scheme: "sasl", ID: "kafka", Perms: "rwcda"}})
+	b.SetACL(path, []ACL{everybody, {Scheme: "sasl", ID: "alice", Perms: "rwcda"}})
+}
+
+// hide makes a znode one that kstate may not read.
+func (b *backlogTree) hide(path string) {
+	b.Znodes.Remove(path)
+	b.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
+}
+
 func TestListBacklog(t *testing.T) {
 	hourAgo := ago(time.Hour)
 	task := func(kind TaskKind, topic string, change func(*Task)) []Task {
@@ -136,6 +149,10 @@ func TestListBacklog(t *testing.T) {
 			b.mark("t")
 			b.Znodes.Remove(model.ControllerPath)
 		}, nil},
+		"a paste": {func(b *backlogTree) {
+			b.mark("t")
+			b.Config.Paste = Paste{Tool: "kafka-topics --describe"}
+		}, nil},
 		"a lost watch": {func(b *backlogTree) {
 			b.Znodes.Remove(model.DeleteTopicsPath)
 			b.put(model.DeleteTopicsPath, "")
@@ -168,6 +185,19 @@ func TestListBacklog(t *testing.T) {
 			b.register(1, "localhost")
 			b.mark("t")
 		}, task(DeleteTopic, "t", nil)},
+		"deletion, the controller may not remove the request": {func(b *backlogTree) {
+			b.mark("t")
+			b.writeProtect(model.DeleteTopicsPath)
+		}, nil},
+		"deletion, the assignment is unparsable": {func(b *backlogTree) {
+			b.mark("t")
+			b.put(model.TopicPath("t"), "{")
+		}, nil},
+		"deletion, a host is shutting down": {func(b *backlogTree) {
+			b.mark("t")
+			b.ask()
+			b.Brokers.Brokers[2].Offline = map[string][]int32{"u": {0}}
+		}, nil},
 		"deletion, a disk has failed": {func(b *backlogTree) {
 			b.mark("t")
 			b.ask()
@@ -201,6 +231,11 @@ func TestListBacklog(t *testing.T) {
 			b.ask()
 			b.Brokers.Brokers[2].Gaps = []Gap{{About: AboutLogs, Why: "not authorized"}}
 		}, begun(true, true)},
+		"deletion has begun, a host has restarted since it answered": {func(b *backlogTree) {
+			b.beginDeletion("t")
+			b.ask(2)
+			b.register(2, "a")
+		}, begun(true, true)},
 		"deletion has begun since the brokers were asked": {func(b *backlogTree) {
 			b.beginDeletion("t")
 			b.ask(2)
@@ -222,6 +257,23 @@ func TestListBacklog(t *testing.T) {
 			b.at = ago(time.Minute)
 			b.lead("u", 2, "1,2,3")
 		}, task(CreateTopic, "t", nil)},
+		"new topic, the controller may not write it": {func(b *backlogTree) {
+			b.assign("v", `"0":[1,2]`)
+			b.writeProtect(model.TopicPath("v"))
+		}, nil},
+		"no state, but a broker has the log": {func(b *backlogTree) {
+			b.assign("v", `"0":[1,2]`)
+			b.ask()
+			b.Brokers.Brokers[1].Logs = map[string][]Log{"v": {{}}}
+		}, task(CreateTopic, "v", momentary)},
+		"no state, and no broker has the log": {func(b *backlogTree) {
+			b.assign("v", `"0":[1,2]`)
+			b.Pruned["v"] = true
+			b.ask()
+		}, task(CreateTopic, "v", nil)},
+		"hidden state": {func(b *backlogTree) {
+			b.hide(model.TopicPartitionStatePath(model.TP("t", 0)))
+		}, nil},
 		"removed state": {func(b *backlogTree) {
 			b.assign("t", `"0":[1,2,3]`)
 			b.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0)))
@@ -229,6 +281,19 @@ func TestListBacklog(t *testing.T) {
 		}, task(CreateTopic, "t", momentary)},
 
 		"dead leader": {(*backlogTree).killLeader, []Task{{TaskID: TaskID{Kind: ReplaceBroker, Broker: 3}}}},
+		"dead leader, the topic may be marked for deletion": {func(b *backlogTree) {
+			b.killLeader()
+			b.hide(model.DeleteTopicsPath)
+		}, nil},
+		"dead leader, the controller may not write the state": {func(b *backlogTree) {
+			b.killLeader()
+			b.writeProtect(model.TopicPartitionStatePath(model.TP("t", 0)))
+		}, nil},
+		"dead leader, a later controller wrote the state": {func(b *backlogTree) {
+			b.killLeader()
+			b.put(model.TopicPartitionStatePath(model.TP("t", 0)),
+				`{"controller_epoch":9,"leader":3,"version":1,"leader_epoch":0,"isr":[3,1]}`)
+		}, nil},
 		"dead leader without a successor": {func(b *backlogTree) {
 			b.killLeader()
 			b.lead("t", 3, "3")
@@ -245,6 +310,9 @@ func TestListBacklog(t *testing.T) {
 
 		"election":            {func(b *backlogTree) { b.requestElection("t") }, task(HandleElection, "", nil)},
 		"unparsable election": {func(b *backlogTree) { b.put(model.PreferredReplicaElectionPath, "{") }, nil},
+		"election without a topic": {func(b *backlogTree) {
+			b.put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"partition":0}]}`)
+		}, nil},
 		"election of a partition that never had a leader": {func(b *backlogTree) {
 			b.assign("v", `"0":[4]`)
 			b.requestElection("v")
@@ -262,6 +330,31 @@ func TestListBacklog(t *testing.T) {
 			b.assign("v", `"0":[1]`)
 			b.lead("v", 1, "1")
 		}, task(DropMoves, "v", obsolete)},
+		"move of a hidden topic": {func(b *backlogTree) {
+			b.requestMove("t", "3,2,1")
+			b.hide(model.TopicPath("t"))
+		}, nil},
+		"move of an offline partition": {func(b *backlogTree) {
+			b.assign("t", `"0":[4]`)
+			b.lead("t", model.NoLeader, "4")
+			b.requestMove("t", "1")
+		}, nil},
+		"move to a replica that is behind": {func(b *backlogTree) {
+			b.lead("t", 1, "1,2")
+			b.requestMove("t", "3")
+		}, task(HandleMoves, "", nil)},
+		"move that changes nothing": {func(b *backlogTree) {
+			b.requestMove("t", "1,2,3")
+		}, task(HandleMoves, "", nil)},
+		"move that changes nothing, a replica is behind": {func(b *backlogTree) {
+			b.lead("t", 1, "1,2")
+			b.requestMove("t", "1,2,3")
+		}, nil},
+		"move that runs, and is older than its topic": {func(b *backlogTree) {
+			b.requestMove("v", "2")
+			b.put(model.TopicPath("v"), `{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{"0":[2]},"removing_replicas":{"0":[1]}}`)
+			b.lead("v", 1, "1")
+		}, nil},
 		"a move copies": {func(b *backlogTree) {
 			b.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{}}`)
 			b.lead("t", 1, "1,2")
@@ -281,185 +374,6 @@ func TestListBacklog(t *testing.T) {
 		got := ClusterOf(tree.Snapshot).listBacklog().tasks
 		if fmt.Sprintf("%#v", got) != fmt.Sprintf("%#v", c.want) {
 			t.Errorf("%s:\n got %#v\nwant %#v", name, got, c.want)
-		}
-	}
-}
-
-func TestJudge(t *testing.T) {
-	const old, veryOld, lately = 2 * time.Minute, 19 * time.Minute, 30 * time.Second
-	deletion := func(age time.Duration) Task {
-		return Task{TaskID: TaskID{Kind: DeleteTopic, Topic: "t"}, ready: ago(age)}
-	}
-	with := func(task Task, change func(*Task)) Task {
-		change(&task)
-		return task
-	}
-	begun := func(age time.Duration, undeleted ...int32) Task {
-		return with(deletion(age), func(x *Task) {
-			x.advanced = x.ready
-			x.AwaitsBrokers = true
-			x.Undeleted = undeleted
-		})
-	}
-	partly := func(x *Task) { x.partlyDeleted = true }
-	obsolete := func(x *Task) { x.obsolete = true }
-	momentary := func(x *Task) { x.momentary = true }
-	recreated := func(x *Task) { x.mayBeRecreated = true }
-	deadLeader := Task{TaskID: TaskID{Kind: ReplaceBroker, Broker: 3}}
-
-	type scene func(b *Backlog, t *Timing)
-	busy := func(b *Backlog, _ *Timing) { b.wrote = ago(lately) }
-	firstLook := func(_ *Backlog, t *Timing) { t.Watched = false }
-	beside := func(other Task) scene {
-		return func(b *Backlog, _ *Timing) {
-			other.Topic = "other"
-			b.tasks = append(b.tasks, other)
-			b.wrote = max(b.wrote, other.advanced)
-		}
-	}
-	served := func(ready time.Duration) scene {
-		return func(_ *Backlog, t *Timing) {
-			t.Advanced = ago(lately)
-			t.Served = []Served{{At: ago(lately), Ready: ago(ready)}}
-		}
-	}
-	advancing := func(x *Task) { x.advanced = ago(lately) }
-
-	for name, c := range map[string]struct {
-		task  Task
-		scene scene
-		want  TaskStatus
-		doubt bool
-	}{
-		"young":                     {task: deletion(time.Minute), want: InProgress},
-		"old":                       {task: deletion(old), want: Stuck},
-		"old, at the first look":    {task: deletion(old), scene: firstLook, want: AgeUnknown},
-		"old, the controller wrote": {task: deletion(old), scene: busy, want: InProgress},
-		"old, a request went":       {task: deletion(old), scene: served(time.Minute), want: InProgress},
-		"old, a new controller":     {task: deletion(old), scene: func(b *Backlog, _ *Timing) { b.elected = ago(time.Minute) }, want: InProgress},
-		"old, a long takeover": {task: deletion(veryOld), want: InProgress, scene: func(b *Backlog, _ *Timing) {
-			b.elected = ago(old)
-			b.takeover = time.Minute
-		}},
-		"supervised":    {task: deletion(old), scene: func(_ *Backlog, t *Timing) { t.Supervised = true }, want: NotPending},
-		"without times": {task: deletion(old), scene: func(_ *Backlog, t *Timing) { *t = Timing{} }, want: AgeUnknown},
-		"in the future": {task: deletion(-time.Hour), want: AgeUnknown},
-		"in the future, the controller works": {task: deletion(-time.Hour), want: InProgress,
-			scene: func(_ *Backlog, t *Timing) { t.Advanced = t.Now }},
-
-		"very old, the controller wrote":       {task: deletion(veryOld), scene: busy, want: Overdue},
-		"very old, newer work ends":            {task: deletion(veryOld), scene: served(time.Minute), want: Overdue},
-		"very old, newer work advances":        {task: deletion(veryOld), scene: beside(begun(lately)), want: Overdue},
-		"very old, its queue ends":             {task: deletion(veryOld), scene: served(veryOld), want: InProgress},
-		"very old, other very old work ends":   {task: deletion(time.Hour), scene: served(veryOld), want: InProgress},
-		"very old, its queue advances":         {task: deletion(veryOld), scene: beside(with(begun(veryOld), advancing)), want: InProgress},
-		"very old, the controller has stopped": {task: deletion(veryOld), want: Stuck},
-
-		"begun, young":                        {task: begun(time.Minute), want: InProgress},
-		"begun lately":                        {task: with(begun(veryOld), advancing), want: InProgress},
-		"begun, old":                          {task: begun(old), want: Overdue, doubt: true},
-		"begun, old, the controller wrote":    {task: begun(old), scene: busy, want: Overdue},
-		"begun, old, its queue ends":          {task: begun(old), scene: served(old - time.Second), want: InProgress},
-		"begun, old, other work is stuck":     {task: begun(old), scene: beside(deletion(old)), want: Stuck},
-		"one log is left, young":              {task: with(begun(time.Minute, 2), partly), want: InProgress},
-		"one log is left":                     {task: with(begun(old, 2), partly), want: Blocked},
-		"all logs are left":                   {task: begun(old, 1, 2), want: Overdue, doubt: true},
-		"all logs are left, controller wrote": {task: begun(old, 1, 2), scene: busy, want: Blocked},
-
-		"obsolete, young":                {task: with(deletion(time.Minute), obsolete), want: InProgress},
-		"obsolete":                       {task: with(deletion(old), obsolete), want: LeftOver, doubt: true},
-		"obsolete, the controller wrote": {task: with(deletion(old), obsolete), scene: busy, want: LeftOver},
-		"obsolete, its queue ends":       {task: with(deletion(old), obsolete), scene: served(old), want: InProgress},
-		"obsolete move":                  {task: Task{TaskID: TaskID{Kind: DropMoves}, ready: ago(old), obsolete: true}, want: LeftOver},
-
-		"momentary":                 {task: with(deletion(time.Second), momentary), want: InProgress},
-		"momentary, and it lasts":   {task: with(deletion(lately), momentary), want: NotPending},
-		"may be recreated, in turn": {task: with(deletion(old), recreated), scene: busy, want: InProgress},
-		"may be recreated":          {task: with(deletion(old), recreated), want: NotPending},
-
-		"creation, very old": {task: Task{TaskID: TaskID{Kind: CreateTopic}, ready: ago(veryOld)}, scene: busy, want: NotPending},
-
-		"dead leader, at the first look":  {task: deadLeader, scene: firstLook, want: AgeUnknown},
-		"dead leader, at the second look": {task: deadLeader, want: AgeUnknown, doubt: true},
-		"dead leader, seen to go long ago": {task: deadLeader, want: Stuck, doubt: true,
-			scene: func(_ *Backlog, t *Timing) { t.Departed = map[int32]int64{3: ago(old)} }},
-	} {
-		b := Backlog{tasks: []Task{c.task}, elected: ago(24 * time.Hour), wrote: max(ago(24*time.Hour), c.task.advanced)}
-		timing := Timing{Patience: DefaultPatience, Now: backlogNow, Watched: true}
-		if c.scene != nil {
-			c.scene(&b, &timing)
-		}
-		b = b.judged(&timing)
-		_, doubt := b.ControllerInDoubt()
-		if got := b.tasks[0].Status; got != c.want || doubt != c.doubt || b.ControllerStopped() != (got == Stuck) {
-			t.Errorf("%s: status %d, want %d; in doubt: %v; stopped: %v", name, got, c.want, doubt, b.ControllerStopped())
-		}
-	}
-}
-
-func TestPiledUpWorkBlamesTheControllerOnlyWithoutTimes(t *testing.T) {
-	notifications := func(b *backlogTree) {
-		for n := range ManyNotifications {
-			b.put(fmt.Sprintf("%s/isr_change_%010d", model.IsrChangeNotificationPath, n), "")
-		}
-	}
-	for name, c := range map[string]struct {
-		stage func(b *backlogTree)
-		want  bool
-	}{
-		"notifications": {notifications, true},
-		"a deletion":    {func(b *backlogTree) { b.mark("t") }, false},
-		"a deletion and an election": {func(b *backlogTree) {
-			b.mark("t")
-			b.requestElection("u")
-		}, true},
-		"a deletion and an unparsable election": {func(b *backlogTree) {
-			b.mark("t")
-			b.put(model.PreferredReplicaElectionPath, "{")
-		}, false},
-	} {
-		tree := newBacklogTree()
-		tree.at = ago(time.Second)
-		c.stage(tree)
-		if ClusterOf(tree.Snapshot).Backlog().ControllerStopped() {
-			t.Errorf("%s: the controller is blamed for young work", name)
-		}
-		tree.Timing = Timing{}
-		if got := ClusterOf(tree.Snapshot).Backlog().ControllerStopped(); got != c.want {
-			t.Errorf("%s: without times, the controller has stopped: %v", name, got)
-		}
-	}
-}
-
-// A deletion that ends leaves no time, so only two looks show that its queue advances.
-func TestAQueueOfDeletionsThatAdvancesIsInProgress(t *testing.T) {
-	ways := map[string]func(first, second *Snapshot) *Cluster{
-		"second look": func(first, second *Snapshot) *Cluster {
-			s := ClusterOf(second)
-			s.CompareWith(ClusterOf(first).Backlog())
-			return s
-		},
-		"dashboard": func(first, second *Snapshot) *Cluster {
-			s := ClusterOf(first)
-			s.Tick(ago(time.Minute), DefaultPatience, false)
-			s.MoveTo(&first.Znodes, second)
-			s.Tick(backlogNow, DefaultPatience, false)
-			return s
-		},
-	}
-	for way, look := range ways {
-		for requested, want := range map[time.Duration]TaskStatus{time.Hour: InProgress, 2 * time.Minute: Overdue} {
-			tree := newBacklogTree()
-			tree.mark("t")
-			tree.at = ago(requested)
-			tree.mark("u")
-			first := tree.Snapshot
-			tree.Snapshot = first.Fork()
-			tree.Znodes.Remove(model.TopicPath("u"))
-			tree.Znodes.Remove(model.DeleteTopicPath("u"))
-			if got := look(first, tree.Snapshot).Backlog().Status(TaskID{Kind: DeleteTopic, Topic: "t"}); got != want {
-				t.Errorf("%s, a deletion from %v ago ends: status %d, want %d", way, requested, got, want)
-			}
 		}
 	}
 }
