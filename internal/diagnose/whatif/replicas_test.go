@@ -1,0 +1,85 @@
+package whatif
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+func TestWhatANewLeaderLoses(t *testing.T) {
+	log := func(has share, end int64) replica { return replica{has: has, end: end} }
+	stalled := replica{has: all, end: 5, stalled: true}
+	wipedTwice := log(all, 9)
+	wipedTwice.wipe()
+	wipedTwice.wipe()
+	onOther := &Loss{On: []int32{2}}
+	for name, c := range map[string]struct {
+		leader, other replica // on the brokers 1 and 2
+		diverged      state.Divergences
+		want          *Loss
+	}{
+		"it is in sync":              {leader: log(all, 5), other: log(all, 9)},
+		"it has the longer log":      {leader: log(some, 9), other: log(some, 5)},
+		"it has the shorter log":     {leader: log(some, 5), other: log(some, 9), want: &Loss{On: []int32{2}, AtLeast: 4}},
+		"its end is not known":       {leader: log(some, state.Unknown), other: log(some, 9), want: onOther},
+		"the other end is not known": {leader: log(some, 5), other: log(some, state.Unknown), want: onOther},
+		"the other log is empty":     {leader: log(some, state.Unknown), other: log(nothing, 0)},
+		"both logs are empty":        {leader: log(nothing, 0), other: log(nothing, 0), want: &Loss{All: true}},
+		"the other disk is lost":     {leader: log(some, 5), other: wipedTwice, want: onOther},
+		"it is in sync, but stalled": {leader: stalled, other: log(all, 5), want: &Loss{}},
+		"it is longer, but has diverged": {leader: log(some, 9), other: log(some, 5),
+			diverged: state.Divergences{{Newer: 2, Older: 1, Offset: 3}}, want: &Loss{On: []int32{2}, AtLeast: 2}},
+	} {
+		c.leader.broker = 1
+		c.other.broker = 2
+		p := partition{replicas: []replica{c.leader, c.other}, written: true, diverged: c.diverged}
+		if loss, lost := p.lossBy(p.on(1)); lost != (c.want != nil) || lost && !reflect.DeepEqual(&loss, c.want) {
+			t.Errorf("%s: lost: %t, %+v, want %+v", name, lost, loss, c.want)
+		}
+	}
+}
+
+func TestWhatTheReplicasHaveAtFirst(t *testing.T) {
+	for name, c := range map[string]struct {
+		snap *state.Snapshot
+		want []share // on the brokers 3, 1 and 2
+	}{
+		"two are out of sync":  {ledBy(model.NoLeader, "3"), []share{all, some, some}},
+		"one reports no log":   {answered(ledBy(model.NoLeader, "3"), func(b *state.BrokerAnswer) { b.Logs = nil }), []share{all, some, nothing}},
+		"a deletion has begun": {withZnode(ledBy(model.NoLeader, "3"), model.DeleteTopicPath("t"), ""), []share{all, nothing, nothing}},
+		"the state is lost":    {lostState(), []share{all, all, all}},
+	} {
+		var have []share
+		for _, r := range pastOf(state.ClusterOf(c.snap), onlyPartition).replicas {
+			have = append(have, r.has)
+		}
+		if !slices.Equal(have, c.want) {
+			t.Errorf("%s: %v, want %v", name, have, c.want)
+		}
+	}
+}
+
+func TestWhenAFollowerCatchesUp(t *testing.T) {
+	follower := model.Replica{TopicPartition: onlyPartition, Broker: 2}
+	for name, c := range map[string]struct {
+		change func(*brokers, *partition)
+		want   bool
+	}{
+		"nothing is in the way":             {func(*brokers, *partition) {}, true},
+		"the leader does not lead":          {func(_ *brokers, p *partition) { p.on(1).restart() }, false},
+		"it does not know the leader":       {func(_ *brokers, p *partition) { p.on(2).restart() }, false},
+		"its log has a later epoch":         {func(_ *brokers, p *partition) { p.on(2).logEpoch = highEpoch }, false},
+		"it is behind for an unknown cause": {func(b *brokers, _ *partition) { b.behind[follower] = true }, false},
+	} {
+		b := newBrokers(state.ClusterOf(ledBy(1, "1")))
+		p := b.partition(onlyPartition)
+		c.change(b, &p)
+		b.changed[onlyPartition] = p
+		if got := b.fetch(follower, 1); got != c.want {
+			t.Errorf("%s: it catches up: %t", name, got)
+		}
+	}
+}
