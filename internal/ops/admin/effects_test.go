@@ -2,10 +2,13 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -72,6 +75,43 @@ func TestWhatChanged(t *testing.T) {
 		if !strings.Contains(have, row.want) || row.want == "" && have != "" {
 			t.Errorf("row %d: %q, want %q", i, have, row.want)
 		}
+	}
+}
+
+// Only what is among a plan's effects is compared after the confirmation.
+func TestTheEffectsOfATrial(t *testing.T) {
+	t0 := []model.TopicPartition{model.TP("t", 0)}
+	shrunk := world(stateOfT0, ledBy(2, "2"))
+	for name, c := range map[string]struct {
+		after *state.File
+		trial whatif.Difference
+		want  string
+	}{
+		"a smaller ISR":    {shrunk, whatif.Difference{}, ""},
+		"too small an ISR": {shrunk, whatif.Difference{Refusing: t0}, "refusing acks=all"},
+		"another leader":   {world(stateOfT0, ledBy(1, "1,2")), whatif.Difference{}, "with leader 1"},
+		"other replicas":   {world("/brokers/topics/u", `{"version":2,"partitions":{"0":[3,1]}}`), whatif.Difference{}, "replicas 3 -> 3,1"},
+		"lost records":     {world(), whatif.Difference{Lost: t0}, "t-0 could now lose records"},
+		"a guessed leader": {world(), whatif.Difference{Guessed: t0}, "t-0 could now lose records"},
+		"a deletion":       {world(), whatif.Difference{Gone: []string{"u"}}, "the deletion of u would now finish"},
+	} {
+		now := &Plan{effects: newEffects()}
+		now.effects.addTrial(&c.trial, state.ClusterOf(world().Snapshot()).View(), state.ClusterOf(c.after.Snapshot()).View())
+		have := whatChanged(&Plan{effects: newEffects()}, now)
+		if !strings.Contains(have, c.want) || c.want == "" && have != "" {
+			t.Errorf("%s: %q, want %q", name, have, c.want)
+		}
+	}
+}
+
+// The copy does not get all partitions of a large plan, so the planner has to note their effects itself.
+func TestBatchesHaveEffectsBeforeTheirTrial(t *testing.T) {
+	p, err := elects("t")(planner(world(), Settings{}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if have := fmt.Sprint(p.effects.partitions[model.TP("t", 0)]); have != "replicas 1,2 with leader 1" || p.effects.topics["t"] == 0 {
+		t.Errorf("%s; topics: %v", have, p.effects.topics)
 	}
 }
 

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -49,6 +50,14 @@ func TestTakingAMigrationBack(t *testing.T) {
 				t.Errorf("%s\nwant %s", got, c.want)
 			}
 		})
+	}
+}
+
+func TestTheWayBackWarnsOfDataLoss(t *testing.T) {
+	const warning = "make sure that all controllers are stopped"
+	p, err := planner(world("/controller", kraftOwner), Settings{}).TakeBack(Migration{Warnings: []string{warning}}, false)
+	if err != nil || p.Risk != model.MayLoseData || !slices.Contains(p.Warnings, warning) {
+		t.Errorf("%v: %+v", err, p)
 	}
 }
 

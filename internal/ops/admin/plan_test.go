@@ -56,6 +56,13 @@ func world(changes ...string) *state.File {
 	return f
 }
 
+const stateOfT0 = "/brokers/topics/t/partitions/0/state"
+
+// ledBy is the data of a state znode in the world.
+func ledBy(leader int32, isr string) string {
+	return fmt.Sprintf(`{"controller_epoch":7,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr)
+}
+
 func planner(f *state.File, s Settings) *Planner {
 	return &Planner{Source: OfSnapshot(f.Snapshot()), Name: "a tree", Settings: s, Draw: func() model.Uuid { return model.Uuid{15: 9} }}
 }

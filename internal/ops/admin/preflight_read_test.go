@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -26,6 +27,35 @@ func TestAPlanNeedsItsTopicsToHoldStill(t *testing.T) {
 		p.Topics = c.topics
 		if err := heldStill(p, state.ClusterOf(snap)); (err != nil) != c.refused {
 			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+func TestAFailoverNeedsOfflineTopicsToHoldStill(t *testing.T) {
+	online, offline := model.TopicPath("t"), model.TopicPath("u")
+	for _, c := range []struct {
+		changing state.Changing
+		refused  bool
+	}{
+		{state.Changing{online}, false},
+		{state.Changing{offline}, true},
+		{state.Changing{model.BrokerIDsPath, offline}, true},
+	} {
+		snap := world("/brokers/ids/3", absent).Snapshot()
+		snap.Changing = c.changing
+		_, err := prepared(t, snap, (*Planner).MoveController)
+		if refused := err != nil && strings.Contains(err.Error(), "try again"); refused != c.refused {
+			t.Errorf("%v: %v", c.changing, err)
+		}
+	}
+}
+
+func TestTheCopyHasTheTopicsOfWaitingRequests(t *testing.T) {
+	for _, path := range []string{model.ReassignPartitionsPath, model.PreferredReplicaElectionPath} {
+		tree := world(path, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`)
+		snap, err := onSaved(t, tree.Snapshot()).concerned(&Plan{Topics: []string{"t"}})
+		if err != nil || snap.Znodes.Find(model.TopicPath("u")) == nil {
+			t.Errorf("%s: the copy lacks u: %v", path, err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/source"
@@ -109,5 +110,25 @@ func TestALeaderForALostStateMayLoseData(t *testing.T) {
 	p, err := prepared(t, snap, (*Planner).MoveController)
 	if err != nil || p.Risk != model.MayLoseData {
 		t.Errorf("%v %+v", err, p)
+	}
+}
+
+func TestWhatAWrongAssumptionAddsToAPlan(t *testing.T) {
+	lost := []model.TopicPartition{model.TP("t", 0)}
+	for name, c := range map[string]struct {
+		risk        model.Risk // if the assumption is right; otherwise the plan may lose data
+		lostIfWrong []model.TopicPartition
+		assumed     bool
+	}{
+		"nothing":        {model.MayLoseData, nil, false},
+		"a higher risk":  {model.NoDataLoss, nil, true},
+		"further losses": {model.MayLoseData, lost, true},
+	} {
+		p := &Plan{Plan: model.Plan{Risk: c.risk}}
+		other := &Plan{Plan: model.Plan{Risk: model.MayLoseData}, effects: effects{lost: c.lostIfWrong}}
+		p.assume(state.Assumption{Setting: model.UncleanSetting, Value: "false", Lack: &state.Lack{}}, other)
+		if (p.Assumed != nil) != c.assumed || !slices.Equal(p.effects.atRisk, c.lostIfWrong) || len(p.Warnings) != len(c.lostIfWrong) {
+			t.Errorf("%s: assumes %q, risks %v, warns %q", name, p.Assumed, p.effects.atRisk, p.Warnings)
+		}
 	}
 }
