@@ -2,11 +2,14 @@ package admin
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -48,5 +51,60 @@ check /controller_epoch v4 v4
 		"/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`, "/brokers/ids/1", absent, "/brokers/ids/2", `{"version":2,"host":"h","port":1,"endpoints":["PLAINTEXT://h:1"],"jmx_port":-1,"timestamp":"1"}`)
 	if p, err := moves(to("t", 1, 3, 2))(planner(old, Settings{})); err != nil || !strings.Contains(p.Refused(), "broker 3 is down") {
 		t.Errorf("before Kafka 2.4, a reorder with a dead replica is not refused: %v %s", err, written(p))
+	}
+}
+
+func TestTheCopyHasEveryUncleanChange(t *testing.T) {
+	changes := slices.Repeat([]model.LeaderChange{{From: []int32{1, 2}, To: []int32{2, 1}}}, leaders.ReorderBatch+2)
+	changes[len(changes)-1].Unclean = true
+	tried := (&draft{surveyed: state.ClusterOf(world().Snapshot())}).toTry(changes)
+	if len(tried) != leaders.ReorderBatch+1 || !tried[len(tried)-1].Unclean {
+		t.Errorf("%d are tried, the last one is %+v", len(tried), tried[len(tried)-1])
+	}
+}
+
+// A request does not pass Execute, which refuses the write of such a step.
+func TestARefusedStepSendsNoRequest(t *testing.T) {
+	r := newConfirmedRun(t, world(), elects("t"))
+	run := r.operation.newRun(t.Context(), r.options)
+	run.work = t.Context()
+	run.via = "a broker"
+	r.apply(server.Set(model.ControllerPath, []byte(kraftOwner), -1))
+	err := run.send(run.draft(), func() (string, error) { return "sent", nil })
+	wantError(t, err, "KRaft controller 3000", false)
+}
+
+// No controller runs here. In each row, something happens just before each of kstate's writes.
+func TestAStepOfABatchFails(t *testing.T) {
+	touch := func(path string) func(*stage) {
+		return func(s *stage) {
+			data, _, _ := s.store.Get(path)
+			s.apply(server.Set(path, data, -1))
+		}
+	}
+	for name, c := range map[string]struct {
+		plan   planning
+		before func(*stage)
+		tries  int
+		want   string
+	}{
+		"the controller does nothing": {elects("t"), func(*stage) {}, 1, "the controller has not finished"},
+		"the controller has changed":  {elects("t"), touch(model.ControllerEpochPath), 1, "somebody else has changed it"},
+		"the topic keeps changing":    {moves(to("t", 0, 2, 1)), touch(model.TopicPath("t")), reorderTries, "somebody else has changed it"},
+		"another request comes first": {moves(to("t", 0, 2, 1)), func(s *stage) {
+			s.store.Apply(0, server.Create(model.ReassignPartitionsPath, nil, 0))
+		}, 1, "somebody else has created it"},
+	} {
+		r := newConfirmedRun(t, world(), c.plan)
+		r.options.Timeout = time.Millisecond
+		r.onWrite.Store(new(func() server.Verdict {
+			c.before(r.stage)
+			return server.Verdict{}
+		}))
+		_, err := r.operation.Run(r.options)
+		intents := slices.DeleteFunc(r.records(), func(x auditRecord) bool { return x.Stage != "intent" })
+		if !strings.Contains(fmt.Sprint(err), c.want) || len(intents) != c.tries {
+			t.Errorf("%s: after %d tries: %v", name, len(intents), err)
+		}
 	}
 }

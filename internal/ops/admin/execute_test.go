@@ -27,13 +27,22 @@ type stage struct {
 	log     string
 	cut     atomic.Int32           // of the next multi or write: a server.Cut
 	then    atomic.Pointer[func()] // is called when a client asks for anything after that
+
+	onWrite atomic.Pointer[func() server.Verdict] // if set, decides on each of a client's writes
+	syncs   atomic.Int32
 }
 
 func newStage(t *testing.T, f *state.File) *stage {
 	t.Helper()
 	s := &stage{t: t, log: filepath.Join(t.TempDir(), "state", "audit.log")}
 	s.store = server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
+		if r.Op == server.OpSync {
+			s.syncs.Add(1)
+		}
 		if len(r.Ops) > 0 && r.Peer != "" {
+			if decide := s.onWrite.Load(); decide != nil {
+				return (*decide)()
+			}
 			return server.Verdict{Cut: server.Cut(s.cut.Swap(0))}
 		}
 		if s.cut.Load() == 0 && r.Peer != "" {
@@ -204,6 +213,52 @@ func TestALostAnswerOfARequestThatIsOver(t *testing.T) {
 		err := Execute(s.conn, p, s.audit)
 		if e, ok := errors.AsType[*WriteError](err); !ok || e.Unknown != (cut == server.CutAfter) || !strings.Contains(e.Why, want) {
 			t.Errorf("error %v, want %q", err, want)
+		}
+	}
+}
+
+func TestAnotherClientsWriteIsNotTakenForOurs(t *testing.T) {
+	const path = "/config/topics/t"
+	ours, theirs := []byte("ours"), []byte("theirs")
+	remove := server.Delete(path, -1)
+	for name, c := range map[string]struct {
+		kind  model.OpKind
+		since []server.Op
+		want  int
+	}{
+		"created with other data":    {model.OpCreate, []server.Op{remove, server.Create(path, theirs, 0)}, unclear},
+		"set to other data":          {model.OpSet, []server.Op{server.Set(path, theirs, -1)}, unclear},
+		"set twice":                  {model.OpSet, []server.Op{server.Set(path, theirs, -1), server.Set(path, ours, -1)}, unclear},
+		"deleted instead of set":     {model.OpSet, []server.Op{remove}, unclear},
+		"deleted, and created again": {model.OpDelete, []server.Op{remove, server.Create(path, theirs, 0)}, yes},
+	} {
+		s := newStage(t, world(path, absent))
+		s.apply(server.Create(path, nil, 0))
+		read, err := model.ReadZnodes(s.conn.Do, "plan", path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		before := read[0]
+		before.Missing = c.kind == model.OpCreate
+		p := &Plan{}
+		p.Writes = []model.PlannedWrite{{Op: model.Op{Kind: c.kind, Path: path, Data: ours}, Before: before}}
+		for _, op := range c.since {
+			s.apply(op)
+		}
+		if got := applied(s.conn, p, 0); got != c.want {
+			t.Errorf("%s: %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestARefusedOrEmptyPlanIsNotExecuted(t *testing.T) {
+	s := newStage(t, world())
+	refused := s.plan(deletes("t"))
+	refused.Checks = append(refused.Checks, model.PlanCheck{Saw: "it would do harm"})
+	for _, p := range []*Plan{refused, {}} {
+		err := Execute(s.conn, p, s.audit)
+		if err == nil || s.records() != nil {
+			t.Errorf("%v; records: %+v", err, s.records())
 		}
 	}
 }
