@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/kafka/security"
 	"kstate/model"
 )
 
@@ -65,5 +66,18 @@ func TestATermFailsOnlyWhileEveryChannelDoes(t *testing.T) {
 	traffic.note(&model.Responded{Broker: 1})
 	if failing, _ := traffic.failingFor(channels, now); failing != 0 {
 		t.Errorf("failing for %v after an answer", failing)
+	}
+}
+
+func TestARejectionEndsATermSoonerThanSilence(t *testing.T) {
+	for refusal, want := range map[error]time.Duration{
+		errNoAnswer:              unreachableLimit,
+		errNoClusterAction:       rejectedLimit,
+		new(security.LoginError): rejectedLimit,
+	} {
+		s := &brokerSurvey{contacts: []brokerContact{{refusal: refusal}}}
+		if got := s.patience(); got != want {
+			t.Errorf("%#v: %v, want %v", refusal, got, want)
+		}
 	}
 }
