@@ -46,6 +46,7 @@ func TestTheJudge(t *testing.T) {
 				c.put(model.TopicPartitionsPath(ascending(i)), "")
 			}
 		}, start, "Try: start broker 3; not tested on "},
+		{"a topic cannot be read", refuse(model.TopicPath("u")), start, "Try: start broker 3; not tested on all topics"},
 		{"the only replica in sync restarts", func(c *cluster) {
 			c.lead("u", 2, 1, "2")
 			c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, model.UncleanSetting, "false"))

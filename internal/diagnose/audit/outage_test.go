@@ -1,9 +1,14 @@
 package audit
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -11,6 +16,75 @@ func ifDown(t *testing.T, c *cluster, id int32) (*Outage, error) {
 	t.Helper()
 	a := auditOf(t, c.Snapshot)
 	return (&Result{a, a.Check()}).IfDown(t.Context(), id)
+}
+
+func asPaste(c *cluster) { c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"} }
+
+func inDualWrite(c *cluster) {
+	c.put(model.ControllerPath, string(model.EncodeController(2, 3000, 1, 5)))
+	c.Config.DualWrite = true
+}
+
+func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
+	const yes, no, unknown = "yes", "no", "unknown"
+	var (
+		noSettings   = func(c *cluster) { c.Config.Settings = nil }
+		hiddenState  = refuse(model.TopicPartitionStatePath(model.TP("t", 0)))
+		lostID       = func(c *cluster) { c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`) }
+		timingOut    = func(c *cluster) { c.ask(2).Gaps = []state.Gap{{About: state.AboutOffsets, Why: state.TimedOut}} }
+		topicChanges = func(c *cluster) { c.Changing = state.Changing{model.TopicPath("t")} }
+	)
+	for name, row := range map[string]struct {
+		change      func(*cluster)
+		brokers     []int32
+		answer, why string
+	}{
+		"nothing":                  {inOrder(), []int32{1}, yes, "keeps one"},
+		"they are all there are":   {inOrder(), []int32{1, 2, 3}, no, "no other broker is up"},
+		"there is no such broker":  {inOrder(), []int32{9}, unknown, "there is no broker 9"},
+		"a paste shows too little": {asPaste, []int32{3}, unknown, "nothing in the paste is against it"},
+		"a topic keeps changing":   {topicChanges, []int32{3}, unknown, "ask again"},
+		"it is the only candidate": {placedOn("3,4", model.NoLeader, "3"), []int32{3}, no, "only broker 3 can lead"},
+
+		"its registration is persistent": {damage[rules.BrokerZnodePersistent], []int32{3}, no, "nobody would notice"},
+		"another one is persistent":      {damage[rules.BrokerZnodePersistent], []int32{2}, unknown, "belongs to no session"},
+		"another broker times out":       {timingOut, []int32{3}, unknown, "whether broker 2 can take over"},
+		"a follower does not fetch":      {damage[rules.FollowerNotFetching], []int32{1}, no, "don't replicate as they should"},
+		"the next controller does harm":  {lostID, []int32{1}, no, "which would do harm"},
+
+		"its registration is hidden":       {refuse(model.BrokerIDPath(3)), []int32{3}, unknown, "whether broker 3 is up"},
+		"it may have hidden replicas":      {refuse(model.TopicPath("t")), []int32{9}, unknown, "whether it has replicas"},
+		"a state is hidden":                {hiddenState, []int32{3}, unknown, "cannot tell"},
+		"one broker's settings are hidden": {refuse(model.BrokerConfigPath(1)), []int32{3}, unknown, "min.insync.replicas is not known"},
+		"all are hidden, and not given":    {inOrder(refuse(model.ConfigBrokersPath), noSettings), []int32{3}, unknown, "min.insync.replicas is not known"},
+		"all are hidden, but given":        {refuse(model.ConfigBrokersPath), []int32{3}, yes, "keeps one"},
+
+		"dual write, no such broker":         {inDualWrite, []int32{9}, unknown, "whether there is a broker 9"},
+		"dual write, a topic keeps changing": {inOrder(inDualWrite, topicChanges), []int32{3}, unknown, "ask again"},
+		"dual write, a state is hidden":      {inOrder(inDualWrite, hiddenState), []int32{3}, unknown, "cannot tell"},
+		"dual write, an only replica":        {inOrder(inDualWrite, placedOn("3", 3, "3")), []int32{3}, no, "Waiting will not help"},
+	} {
+		c := healthy()
+		c.needing("1")
+		row.change(c)
+		o, err := judged(t, c.Snapshot).IfDown(t.Context(), row.brokers...)
+		answer, why := unknown, fmt.Sprint(err)
+		if err == nil {
+			answer = map[bool]string{true: yes, false: no}[o.Safe]
+			why = o.Reason
+		}
+		if answer != row.answer || !strings.Contains(why, row.why) {
+			t.Errorf("%s: %s: %s\nwant %s: %s", name, answer, why, row.answer, row.why)
+		}
+	}
+}
+
+func TestAnOutageThatLeavesNoControllerIsNotSafe(t *testing.T) {
+	var o Outage
+	o.judge(&whatif.Difference{NoController: errors.New("its start fails")})
+	if o.Safe || !strings.Contains(o.Reason, "its start fails") {
+		t.Errorf("%+v", o)
+	}
 }
 
 func TestAnOutageOfKafkasOwnTopicsNamesTheClients(t *testing.T) {

@@ -47,13 +47,8 @@ func inOrder(changes ...func(*cluster)) func(*cluster) {
 // Each plan was made for a cluster on which it is harmless, and is guarded on one on which it may not be.
 func TestWithPrecautions(t *testing.T) {
 	var (
-		down3  = (*cluster).withoutBroker3
-		doomed = damage[rules.InternalTopicDeleting]
-		pasted = func(c *cluster) { c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"} }
-		kraft  = func(c *cluster) {
-			c.put(model.ControllerPath, string(model.EncodeController(2, 3000, 1, 5)))
-			c.Config.DualWrite = true
-		}
+		down3       = (*cluster).withoutBroker3
+		doomed      = damage[rules.InternalTopicDeleting]
 		noSuccessor = func(c *cluster) { c.put("/brokers/ids/one", "") }
 		lostID      = func(c *cluster) { c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`) }
 		needing     = func(n string) func(*cluster) { return func(c *cluster) { c.needing(n) } }
@@ -87,7 +82,7 @@ func TestWithPrecautions(t *testing.T) {
 		"the plan stops and starts nothing": {repair, inOrder(doomed, noSuccessor), nil, ""},
 
 		"Kafka's own topic would be deleted": {restart2, doomed, []string{"cancel the deletion of __consumer_offsets", "--cancel", "stop broker 2"}, ""},
-		"the same in a paste":                {start3, inOrder(doomed, pasted), []string{"cancel the deletion", "give --zookeeper", "start broker 3"}, "--cancel"},
+		"the same in a paste":                {start3, inOrder(doomed, asPaste), []string{"cancel the deletion", "give --zookeeper", "start broker 3"}, "--cancel"},
 		"deletions are off": {restart2, inOrder(doomed, func(c *cluster) {
 			c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, "delete.topic.enable", "false"))
 		}), []string{"stop broker 2"}, "cancel"},
@@ -99,6 +94,8 @@ func TestWithPrecautions(t *testing.T) {
 
 		"a stop causes an unclean election":  {restart2, inOrder(inSync("2"), unclean("u")), []string{model.UncleanSetting, "stop broker 2"}, ""},
 		"a start causes an unclean election": {start3, inOrder(down3, lastInSyncOn("v", "4,3", "4"), unclean("v")), []string{model.UncleanSetting, "start broker 3"}, ""},
+		"the same for a broker without replicas": {start3, inOrder(down3, placedOn("1", 1, "1"), lastInSyncOn("u", "4,2", "4"), unclean("u")),
+			[]string{model.UncleanSetting, "start broker 3"}, ""},
 
 		"a stop takes a partition offline": {restart2, inSync("2"), []string{"stop broker 2", "offline while the broker is down: u-0"}, model.UncleanSetting},
 		"a stop refuses producers":         {restart2, inOrder(needing("2"), inSync("2,1")), []string{"stop broker 2", refused + "u-0"}, "t-0"},
@@ -117,8 +114,8 @@ func TestWithPrecautions(t *testing.T) {
 			[]string{"stop broker 2", refused}, "start broker 3"},
 
 		"the last copy may be gone": {start3, lastCopy, []string{"if broker 3 still has its data", "has lost its disk, do not start it yet", "kstate audit says"}, ""},
-		"the same in pasted output": {start3, inOrder(lastCopy, pasted), []string{"do not start it yet", "give --zookeeper to see what must come first"}, ""},
-		"the same under KRaft":      {start3, inOrder(lastCopy, kraft), []string{"do not start it yet", "kafka-leader-election.sh"}, ""},
+		"the same in pasted output": {start3, inOrder(lastCopy, asPaste), []string{"do not start it yet", "give --zookeeper to see what must come first"}, ""},
+		"the same under KRaft":      {start3, inOrder(lastCopy, inDualWrite), []string{"do not start it yet", "kafka-leader-election.sh"}, ""},
 		"the plan has that case":    {start34, inOrder(down3, lastInSyncOn("v", "3,4", "3")), nil, ""},
 
 		"a setting keeps brokers from starting": {restart2, damage[rules.SettingStopsBrokers], []string{"/config/topics/t", "stop broker 2"}, ""},

@@ -49,6 +49,34 @@ func TestABrokerThatIsGoneHasAWayOut(t *testing.T) {
 	})
 }
 
+func TestWhatLimitsARetirement(t *testing.T) {
+	gone := placedOn("1,9", 1, "1")
+	isController := func(c *cluster) { c.putEphemeral(model.ControllerPath, string(model.EncodeOutsider(9, 0))) }
+	noneIsUp := func(c *cluster) {
+		c.Znodes.Remove(model.ControllerPath)
+		for id := int32(1); id <= 3; id++ {
+			c.Znodes.Remove(model.BrokerIDPath(id))
+		}
+	}
+	twoLosses := func(c *cluster) {
+		placedOn("9", model.NoLeader, "9")(c)
+		c.assign("u", 2, `"0":[9,1]`)
+		c.lead("u", model.NoLeader, 1, "9")
+	}
+	needsFour := inOrder(placedOn("1,2,3,9", 1, "1,2,3"), func(c *cluster) { c.needing("4") })
+	retirement := []string{"gone for good"}
+	checkSpoken(t, []spokenCase{
+		{"nothing", gone, "", retirement, nil},
+		{"it is the controller", inOrder(gone, isController), "", nil, retirement},
+		{"a paste", inOrder(gone, asPaste), "", nil, retirement},
+		{"KRaft", inOrder(gone, inDualWrite), "", nil, retirement},
+		{"no broker is left", noneIsUp, "", nil, retirement},
+		{"it would finish the deletion of the offsets", damage[rules.InternalTopicDeleting], "broker 4", nil, []string{"remove broker 4 from"}},
+		{"two kinds of loss", twoLosses, "broker 9", []string{"all records of t-0 are lost\n", "the newest records of u-0 are lost\n"}, nil},
+		{"too few for acks=all", needsFour, "broker 9", []string{"below min.insync.replicas of t"}, nil},
+	})
+}
+
 func TestARetirementIsTheLastAdvice(t *testing.T) {
 	eachTrouble(t, func(t *testing.T, _ *Audit, list []model.Finding) {
 		advice := rules.Advice(list)
