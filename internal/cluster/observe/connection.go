@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -39,7 +40,11 @@ func reportLost(out *reporter, now int64, why error) {
 	if why != nil {
 		reason = why.Error()
 	}
-	out.notify(model.Error, "kstate is missing changes: "+reason)
+	shown := reason
+	if login, ok := errors.AsType[*zkwatch.LoginError](why); ok { // the server and the user would push the cause off the line
+		shown = fmt.Sprintf("cannot authenticate: %v", login.Unwrap())
+	}
+	out.notify(model.Error, "kstate is missing changes: "+shown)
 	out.emit(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: reason})
 }
 

@@ -48,7 +48,7 @@ func TestAnExpiredTicketIsToldAfterTheConnectionIsLost(t *testing.T) {
 
 	login.expired.Store(true)
 	s.server.Cut(conn.State().SessionID)
-	s.await("the reason", told("kstate is missing changes: cannot authenticate", "the ticket has expired"))
+	s.await("the reason", told("kstate is missing changes: cannot authenticate: the ticket has expired"))
 	if text := s.frame.Connection.Text; !strings.Contains(text, "the ticket has expired") {
 		t.Errorf("the connection is %q", text)
 	}
