@@ -129,7 +129,7 @@ func (p *Poller) Run(ctx context.Context, now func() (*state.Snapshot, error)) {
 }
 
 // errKRaft is why a round has no answers during a migration: the brokers' registrations are incomplete.
-var errKRaft = errors.New("a KRaft controller is in charge. kstate migrate status asks them")
+var errKRaft = errors.New("a KRaft controller is in charge")
 
 // round asks once. owed is how long the brokers must be left alone then, and rest how long they should be.
 func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error)) (owed, rest time.Duration) {
@@ -178,6 +178,8 @@ func (p *Poller) take(round context.Context, a state.BrokerAnswers, err error) {
 		keepComparisons(&a, p.answers)
 	}
 	switch p.status.At, p.status.Problem = a.At, a.Unasked(); {
+	case errors.Is(err, errKRaft):
+		p.status.Problem = "the brokers are not asked about partitions: " + err.Error()
 	case err != nil:
 		p.status.Problem = "the brokers could not be asked: " + err.Error()
 	case !a.Asked():

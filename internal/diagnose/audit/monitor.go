@@ -88,13 +88,24 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		m.prepareAudit(f)
 	}
 	m.list = m.audit.checker.FindingsExcept(m.sound, rules.ByBroker, nil)
-	for i := 0; i < len(m.list) && m.migration != nil && len(m.migration.Phases) == 1; i++ {
-		if x := &m.list[i]; rules.KindOf(x) == rules.KRaftController && x.Severity == model.SeverityError { // in a known phase, that is intended
-			x.Severity, x.Text = model.SeverityWarning, "KRaft controllers own the cluster: "+m.migration.Text
-		}
-	}
+	demoteKRaftController(m.list, m.migration)
 	m.now = f.Now
 	return m.attention(true)
+}
+
+// demoteKRaftController makes the finding that a KRaft controller owns the cluster a warning, if the migration says
+// more: in a known phase that is intended, and an error such as a lost quorum must come first. migration may be nil.
+func demoteKRaftController(list []model.Finding, migration *model.Migration) {
+	isError := func(f model.Finding) bool { return f.Severity == model.SeverityError }
+	if migration == nil || len(migration.Phases) != 1 && !slices.ContainsFunc(migration.Dangers, isError) {
+		return
+	}
+	for i := range list {
+		if f := &list[i]; rules.KindOf(f) == rules.KRaftController && isError(*f) {
+			f.Severity = model.SeverityWarning
+			f.Text = "KRaft controllers own the cluster: " + migration.Text
+		}
+	}
 }
 
 func (m *Monitor) prepareAudit(f *model.Frame) {
