@@ -26,21 +26,21 @@ type Adopted struct {
 // It can't know what the real controller has seen that the tree does not show: failed log
 // directories, brokers that are shutting down, events that wait in its queue. steps may be nil.
 func Adopt(t znodes.Tree, cfg engine.Config, steps *progress.Task) (*Adopted, error) {
-	f := newFollower()
-	f.tree, f.synced, f.adopting = t, true, true
-	_, epoch, ok := f.controller()
+	tr := newTracker()
+	tr.tree, tr.synced, tr.forSimulation = t, true, true
+	_, epoch, ok := tr.controller()
 	if !ok {
 		return nil, errors.New("there is no controller")
 	}
-	f.startEngineWith(cfg, epoch, true)
-	for f.run.engine != nil && f.run.quiet && f.step() {
+	tr.startEngineWith(cfg, epoch, true)
+	for tr.run.engine != nil && tr.run.quiet && tr.step() {
 		steps.Add(1)
 	}
-	if f.run.engine == nil {
-		return nil, errors.New(f.obstacle.reason)
+	if tr.run.engine == nil {
+		return nil, errors.New(tr.obstacle.reason)
 	}
-	a := &Adopted{Engine: f.run.engine, Watches: f.run.watches, Gen: f.tree.Gen()}
-	for _, h := range f.run.stopReplicas {
+	a := &Adopted{Engine: tr.run.engine, Watches: tr.run.watches, Gen: tr.tree.Gen()}
+	for _, h := range tr.run.stopReplicas {
 		a.Unanswered = append(a.Unanswered, model.Send{Broker: h.broker, Request: h.request})
 	}
 	return a, nil

@@ -7,11 +7,11 @@ import (
 	"kstate/model"
 )
 
-// deletionAssumptions is what the follower has concluded about the real controller's topic deletions. It is kept apart
-// from the engine (the follower's copy of the controller), because it must survive the engine's restarts. The zero
+// deletionAssumptions is what the tracker has concluded about the real controller's topic deletions. It is kept apart
+// from the engine (the tracker's copy of the controller), because it must survive the engine's restarts. The zero
 // value assumes that deletion is enabled, and that every deletion takes its usual course.
 type deletionAssumptions struct {
-	disabled bool // the controller has delete.topic.enable=false
+	deletionDisabled bool // the controller has delete.topic.enable=false
 	// early has the topics whose deletion began before the engine learned of it. The engine does not know how far
 	// they are, so the real controller's writes to them may differ from its own.
 	early map[string]bool
@@ -19,11 +19,13 @@ type deletionAssumptions struct {
 	doubted map[string]bool
 }
 
-func (a *deletionAssumptions) isEarly(topic string) bool { return a.early[topic] }
+func (a *deletionAssumptions) deletionBeganEarly(topic string) bool { return a.early[topic] }
 
 func (a *deletionAssumptions) isDoubted(topic string) bool { return a.doubted[topic] }
 
-func (a *deletionAssumptions) markEarly(topic string) { a.early = withTopic(a.early, topic) }
+func (a *deletionAssumptions) markDeletionBeganEarly(topic string) {
+	a.early = withTopic(a.early, topic)
+}
 
 func (a *deletionAssumptions) markDoubted(topic string) { a.doubted = withTopic(a.doubted, topic) }
 
@@ -53,7 +55,7 @@ func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *change
 	maps.DeleteFunc(a.early, func(topic string, _ bool) bool { return changes.oldestOf(model.DeleteTopicPath(topic)) == nil })
 	if requests := tree.Find(model.DeleteTopicsPath); requests != nil {
 		for topic := range requests.Children() {
-			a.markEarly(topic)
+			a.markDeletionBeganEarly(topic)
 		}
 	}
 }
@@ -61,45 +63,45 @@ func (a *deletionAssumptions) noteEngineStart(tree *znodes.Tree, changes *change
 // inferDeletionSetting guesses the controller's delete.topic.enable when p is a request to delete a topic, by
 // looking ahead at the queued changes. If the request disappears and the topic is untouched, deletion is probably
 // disabled. If the controller works on the topic, it is enabled, whatever was assumed before.
-func (f *follower) inferDeletionSetting(p *pendingChange) {
-	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || f.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
+func (tr *tracker) inferDeletionSetting(p *pendingChange) {
+	if p.ref.Kind != model.DeleteTopicZnode || p.Znode.Missing || tr.tree.Find(model.TopicPath(p.ref.Topic)) == nil {
 		return
 	}
-	touched := f.changes.any(func(o *pendingChange) bool {
-		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && byController(o, f.tree.Find(o.Znode.Path))
+	touched := tr.changes.any(func(o *pendingChange) bool {
+		return o.ref.Topic == p.ref.Topic && o.ref.Kind != model.DeleteTopicZnode && byController(o, tr.tree.Find(o.Znode.Path))
 	})
-	gone := f.changes.any(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
+	gone := tr.changes.any(func(o *pendingChange) bool { return o.Znode.Path == p.Znode.Path && o.Znode.Missing })
 	switch {
-	case f.assumptions.disabled && touched:
-		f.assumptions.disabled = false // the engine starts again once it sees that it was wrong
-	case !f.assumptions.disabled && gone && !touched:
-		f.assumeDeletionDisabled()
+	case tr.assumptions.deletionDisabled && touched:
+		tr.assumptions.deletionDisabled = false // the engine starts again once it sees that it was wrong
+	case !tr.assumptions.deletionDisabled && gone && !touched:
+		tr.assumeDeletionDisabled()
 	}
 }
 
 // noteDeletionRequestGone handles a request to delete a topic that has disappeared while the topic is still there.
 // If a partition has lost its leader, the deletion has begun, and somebody else has removed the request. Otherwise
 // the controller is taken to have dropped it. v is the engine's view of the cluster.
-func (f *follower) noteDeletionRequestGone(v *model.View, topic string) {
-	if !v.IsQueued(topic) || f.tree.Find(model.TopicPath(topic)) == nil || f.assumptions.disabled {
+func (tr *tracker) noteDeletionRequestGone(v *model.View, topic string) {
+	if !v.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
 		return
 	}
 	for n, p := range v.Topic(topic).Partitions() {
-		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && f.restarts.uptime(f.clock.now) > trustMillis {
+		if p.Leadership != nil && p.Leadership.Leader == model.NoLeader && tr.restarts.uptime(tr.clock.now) > trustMillis {
 			return // the deletion has begun
 		}
-		if l := f.tree.Find(model.TopicPartitionStatePath(model.TP(topic, n))); l != nil {
+		if l := tr.tree.Find(model.TopicPartitionStatePath(model.TP(topic, n))); l != nil {
 			if st, ok, err := model.DecodePartitionState("", l.Data); err == nil && ok && st.Leader == model.NoLeader {
 				return
 			}
 		}
 	}
-	f.assumeDeletionDisabled()
+	tr.assumeDeletionDisabled()
 }
 
 // assumeDeletionDisabled tells the operator, and restarts the engine with delete.topic.enable=false.
-func (f *follower) assumeDeletionDisabled() {
-	f.assumptions.disabled = true
-	f.out.notify(f.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
-	f.restartEngine()
+func (tr *tracker) assumeDeletionDisabled() {
+	tr.assumptions.deletionDisabled = true
+	tr.out.notify(tr.clock.now, model.Info, "a request to delete a topic was removed, and the topic is still there: kstate assumes that the controller's delete.topic.enable is false")
+	tr.restartEngine()
 }

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// The engine (the follower's copy of the controller) never writes to ZooKeeper. When it proposes writes, the
-// follower waits until the real controller has made them, and refuses those that do not come. All times are in ms.
+// The engine (the tracker's copy of the controller) never writes to ZooKeeper. When it proposes writes, the
+// tracker waits until the real controller has made them, and refuses those that do not come. All times are in ms.
 
 // awaitMillis is how long a proposed write waits for the real controller's.
 const awaitMillis = 5_000
@@ -31,22 +31,22 @@ type awaitedCall struct {
 
 // answerAwaited matches the awaited writes with the changes that have arrived. It ends the call when all are
 // matched or the deadline has passed, and returns false while the call has to wait.
-func (f *follower) answerAwaited() bool {
-	if f.changes.failoverIsNext(&f.tree) {
-		f.stopEngine()
+func (tr *tracker) answerAwaited() bool {
+	if tr.changes.failoverIsNext(&tr.tree) { // the real controller was replaced, and none of its writes is left to match
+		tr.stopEngine()
 		return true
 	}
-	w := f.run.await
+	w := tr.run.await
 	changedPaths := w.changedPaths
 	w.changedPaths = nil
 	for _, path := range changedPaths {
 		for list := w.left[path]; len(list) > 0; list = w.left[path] {
-			r, ok := f.match(&w.call.Ops[list[0]])
+			r, ok := tr.match(&w.call.Ops[list[0]])
 			if !ok {
 				break
 			}
 			w.results[list[0]] = r
-			w.since = f.clock.now
+			w.since = tr.clock.now
 			w.seen = true
 			w.left[path] = list[1:]
 			if len(list) == 1 {
@@ -55,80 +55,84 @@ func (f *follower) answerAwaited() bool {
 		}
 	}
 	if len(w.left) > 0 {
-		if !f.clock.reached(f.deadline(w)) {
+		if !tr.clock.reached(tr.deadline(w)) {
 			return false
 		}
-		if f.changes.failoverChanges > 0 { // the controller went before it came to these writes
-			f.stopEngine()
+		if tr.changes.failoverChanges > 0 { // it was replaced after other writes, but before these
+			tr.stopEngine()
 			return true
 		}
-		f.abandon(w)
+		tr.abandon(w)
 	}
-	f.run.await = nil
-	if w.seen && !f.run.event.abandoned {
-		f.reportEventSoFar()
+	tr.run.await = nil
+	if w.seen && !tr.run.event.abandoned {
+		tr.reportEventSoFar()
 	}
-	f.settle(model.Result{Ops: w.results})
+	tr.settle(model.Result{Ops: w.results})
 	return true
 }
 
 // deadline returns when the writes that are still missing are given up. That is soon if they can no longer come,
 // because the controller has been replaced or their topics are being deleted.
-func (f *follower) deadline(w *awaitedCall) int64 {
+func (tr *tracker) deadline(w *awaitedCall) int64 {
 	switch {
-	case f.changes.failoverChanges > 0:
-		return max(w.since, f.changes.failoverAt) + unclaimedMillis
-	case f.inDeletedTopics(w):
-		return w.since + settleMillis
-	case f.unresponsive:
+	case tr.changes.failoverChanges > 0: // the old controller's last writes may still be on their way to kstate
+		return max(w.since, tr.changes.failoverAt) + lateChangeMillis
+	case tr.inDeletedTopics(w):
+		return w.since + arrivalDelayMillis
+	case tr.unresponsive:
 		return w.since + silentMillis
 	}
 	return w.since + awaitMillis
 }
 
-// inDeletedTopics reports whether all missing writes are in topics that are gone by now, or in which the controller
-// has already left out a write because it is deleting them.
-func (f *follower) inDeletedTopics(w *awaitedCall) bool {
+// inDeletedTopics reports whether all missing writes are to topics that the real controller is deleting. It makes no
+// other writes to such a topic.
+func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
 	for path := range w.left {
 		topic := model.ParsePath(path).Topic
-		if skipped := f.assumptions.isEarly(topic) && f.deletionAhead(topic); !skipped && !f.changes.deletes(topic) {
+		gone := tr.changes.deletes(topic)
+		// A deletion has begun early if the real controller came to it before the engine did.
+		beingDeleted := tr.assumptions.deletionBeganEarly(topic) && tr.deletionIsUnknownToEngine(topic)
+		if !gone && !beingDeleted {
 			return false
 		}
 	}
 	return true
 }
 
-// deletionAhead reports whether the deletion of a topic has been requested, and the engine does not know it yet.
-func (f *follower) deletionAhead(topic string) bool {
+// deletionIsUnknownToEngine reports whether the deletion of a topic has been requested, and the engine does not know it yet.
+func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
 	request := model.DeleteTopicPath(topic)
-	return topic != "" && !f.run.engine.View().IsQueued(topic) && (f.tree.Find(request) != nil || f.changes.oldestOf(request) != nil)
+	return topic != "" && !tr.run.engine.View().IsQueued(topic) && (tr.tree.Find(request) != nil || tr.changes.oldestOf(request) != nil)
 }
 
-// abandon refuses the writes that the real controller has not made in time.
-func (f *follower) abandon(w *awaitedCall) {
+// abandon fails the writes that the real controller has not made in time. The engine logs the errors and finishes
+// its event, which is not reported, and is then replaced.
+func (tr *tracker) abandon(w *awaitedCall) {
 	missing := 0
 	for i := range w.call.Ops {
 		op := &w.call.Ops[i]
 		if !slices.Contains(w.left[op.Path], i) {
 			continue
 		}
-		w.results[i] = model.OpResult{Code: refusal}
+		w.results[i] = model.OpResult{Code: codeNotWritten}
 		ref := model.ParsePath(op.Path)
-		if f.changes.deletes(ref.Topic) || f.deletionAhead(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
-			f.assumptions.markEarly(ref.Topic)
+		if tr.changes.deletes(ref.Topic) || tr.deletionIsUnknownToEngine(ref.Topic) { // the controller has seen the request to delete it sooner than the engine
+			tr.assumptions.markDeletionBeganEarly(ref.Topic)
 			continue
 		}
 		missing++
-		if missing <= maxMissingReported && !f.assumptions.isEarly(ref.Topic) {
+		if missing <= maxMissingReported && !tr.assumptions.deletionBeganEarly(ref.Topic) {
 			subject := op.Path
 			if ref.Kind == model.PartitionStateZnode {
 				subject = ref.TopicPartition().String()
 			}
-			f.loseTrack(subject, "expected "+describeWrite(op)+", which it did not write")
+			tr.loseTrack(subject, "expected "+describeWrite(op)+", which it did not write")
 		}
 	}
-	f.run.event.abandoned = true
-	f.run.event.records = nil
+	tr.run.event.abandoned = true
+	tr.run.event.records = nil
 }
 
 // describeWrite describes a write for the log.

@@ -34,7 +34,7 @@ type pendingChange struct {
 	key   int64 // a zxid that gives its place in the order, as far as known
 	at    int64 // when it was seen
 	taken bool  // it has been applied to the tree, and stays in the list only until it is the first
-	tried bool  // the follower has already tried once to make the engine propose it
+	tried bool  // the tracker has already tried once to make the engine propose it
 }
 
 // removesPartOf tells whether it deletes the znode of a topic, or one below that.
@@ -46,7 +46,7 @@ func (p *pendingChange) removesPartOf(topic string) bool {
 	return false
 }
 
-// changeQueue holds the changes that kstate has seen in ZooKeeper, but that the follower has not yet applied to its
+// changeQueue holds the changes that kstate has seen in ZooKeeper, but that the tracker has not yet applied to its
 // own tree of znodes. It sorts them by zxid, because they arrive out of order: a deletion is known as soon as its
 // watch fires, but any other change only once the znode has been read. The zero value is an empty queue.
 type changeQueue struct {

@@ -1,23 +1,23 @@
 package shadow
 
-// clock is the follower's time, in ms since 1970. The follower never sleeps or reads the real time: its caller sets
-// the clock, and asks it when the follower has to run again. So the same code follows a live cluster and a recording.
+// clock is the tracker's time, in ms since 1970. The tracker never sleeps or reads the real time: its caller sets
+// the clock, and asks it when the tracker has to run again. So the same code follows a live cluster and a recording.
 type clock struct {
 	now    int64
-	wakeAt int64 // the earliest time that the follower waits for; 0 if it waits for none
+	wakeAt int64 // the earliest time that the tracker waits for; 0 if it waits for none
 }
 
 // set moves the clock forward. An earlier time is ignored.
 func (c *clock) set(now int64) { c.now = max(c.now, now) }
 
-// wakeBy asks the caller to run the follower again no later than the given time.
+// wakeBy asks the caller to run the tracker again no later than the given time.
 func (c *clock) wakeBy(at int64) {
 	if c.wakeAt == 0 || at < c.wakeAt {
 		c.wakeAt = at
 	}
 }
 
-// reached reports whether a deadline has come. If it has not, the follower is woken when it does.
+// reached reports whether a deadline has come. If it has not, the tracker is woken when it does.
 func (c *clock) reached(deadline int64) bool {
 	if c.now < deadline {
 		c.wakeBy(deadline)

@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// The engine (the follower's copy of the controller) can miss any part of a topic's deletion: it may restart in the
+// The engine (the tracker's copy of the controller) can miss any part of a topic's deletion: it may restart in the
 // middle, or learn of the request only when the topic is gone. But every deletion passes through the same states, so
 // the steps that the engine has left out can be filled in.
 
@@ -38,14 +38,14 @@ type deletion struct {
 	replicas   map[model.Replica]model.ReplicaState
 }
 
-// deletionTracker remembers which steps of each deletion have been reported, and supplies the missing ones. The zero
+// deletionLedger remembers which steps of each deletion have been reported, and supplies the missing ones. The zero
 // value tracks no topic.
-type deletionTracker struct {
+type deletionLedger struct {
 	topics map[string]*deletion
 	due    map[string]bool // topics whose deletion may have finished since the last call of finishDue
 }
 
-// deletionEvidence is what a deletionTracker needs of its follower.
+// deletionEvidence is what a deletionLedger needs of its tracker.
 type deletionEvidence struct {
 	now     int64          // ms since 1970
 	tree    *znodes.Tree   // the znodes as the engine sees them
@@ -56,28 +56,28 @@ type deletionEvidence struct {
 }
 
 // resync is called when the tree has been read anew, and anything may have happened in between.
-func (t *deletionTracker) resync(tree *znodes.Tree) {
-	for topic, d := range t.topics {
+func (l *deletionLedger) resync(tree *znodes.Tree) {
+	for topic, d := range l.topics {
 		d.noteBrokers(tree)
-		t.due = withTopic(t.due, topic)
+		l.due = withTopic(l.due, topic)
 	}
 }
 
 // track returns the deletion of a topic, and begins to track it if necessary. It returns nil if the topic neither
 // exists nor is tracked.
-func (t *deletionTracker) track(e deletionEvidence, topic string) *deletion {
+func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 	z := e.tree.Find(model.TopicPath(topic))
-	d := t.topics[topic]
+	d := l.topics[topic]
 	if z == nil || d != nil && d.czxid == z.Czxid {
 		return d
 	}
-	t.finish(e, topic) // of an earlier topic with this name
+	l.finish(e, topic) // of an earlier topic with this name
 	d = &deletion{czxid: z.Czxid, assignment: z.Data, requested: e.tree.Find(model.DeleteTopicPath(topic)) != nil, brokers: map[int32]bool{},
 		partitions: map[model.TopicPartition]model.PartitionState{}, replicas: map[model.Replica]model.ReplicaState{}}
-	if t.topics == nil {
-		t.topics = map[string]*deletion{}
+	if l.topics == nil {
+		l.topics = map[string]*deletion{}
 	}
-	t.topics[topic] = d
+	l.topics[topic] = d
 	d.noteBrokers(e.tree)
 	if e.engine == nil {
 		return d
@@ -116,31 +116,31 @@ func (d *deletion) noteBrokers(tree *znodes.Tree) {
 }
 
 // noteChange must be called with every change before it is applied to the tree.
-func (t *deletionTracker) noteChange(e deletionEvidence, p *pendingChange) {
+func (l *deletionLedger) noteChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
-	d := t.topics[topic]
+	d := l.topics[topic]
 	switch {
 	case p.ref.Kind == model.BrokerZnode:
-		for name, d := range t.topics {
+		for name, d := range l.topics {
 			d.brokers[p.ref.Broker] = true
-			t.due = withTopic(t.due, name)
+			l.due = withTopic(l.due, name)
 		}
 		return
 	case p.ref.Kind == model.DeleteTopicZnode:
 		if d == nil || !p.Znode.Missing {
-			d = t.track(e, topic)
+			d = l.track(e, topic)
 		}
 		if d != nil {
 			withdrawn := p.Znode.Missing && !d.isGone(e.tree, topic) && !e.changes.removesPartOf(topic)
 			d.requested = !withdrawn
 		}
 	case p.removesPartOf(topic):
-		d = t.track(e, topic)
+		d = l.track(e, topic)
 	case d != nil && p.ref.Kind == model.TopicZnode && p.Znode.Stat.Czxid == d.czxid:
 		d.assignment = p.Znode.Data
 	}
 	if d != nil {
-		t.due = withTopic(t.due, topic)
+		l.due = withTopic(l.due, topic)
 	}
 }
 
@@ -152,20 +152,20 @@ func (d *deletion) isGone(tree *znodes.Tree, topic string) bool {
 
 // finishDue finishes the deletions whose topics are gone. It must not be called while the engine handles an event,
 // whose steps may not have been reported yet.
-func (t *deletionTracker) finishDue(e deletionEvidence) {
-	if len(t.due) == 0 {
+func (l *deletionLedger) finishDue(e deletionEvidence) {
+	if len(l.due) == 0 {
 		return
 	}
-	for _, topic := range slices.Sorted(maps.Keys(t.due)) {
-		t.finish(e, topic)
+	for _, topic := range slices.Sorted(maps.Keys(l.due)) {
+		l.finish(e, topic)
 	}
-	clear(t.due)
+	clear(l.due)
 }
 
 // finish reports the remaining steps of a deletion if the topic is gone, and the controller can have deleted it. A
 // topic that vanished in another way stays tracked for a while, because its request may still be seen.
-func (t *deletionTracker) finish(e deletionEvidence, topic string) {
-	d := t.topics[topic]
+func (l *deletionLedger) finish(e deletionEvidence, topic string) {
+	d := l.topics[topic]
 	if d == nil || !d.isGone(e.tree, topic) {
 		return
 	}
@@ -180,11 +180,11 @@ func (t *deletionTracker) finish(e deletionEvidence, topic string) {
 		explained = explained && (started || d.brokers[r.Broker]) // the controller waits for a broker that is down
 	}
 	if !explained {
-		maps.DeleteFunc(t.topics, func(_ string, d *deletion) bool { return d.goneAt != 0 && e.now-d.goneAt > lateRequestMillis })
+		maps.DeleteFunc(l.topics, func(_ string, d *deletion) bool { return d.goneAt != 0 && e.now-d.goneAt > lateRequestMillis })
 		return
 	}
-	missed := t.fillIn(reached, e.now)
-	delete(t.topics, topic)
+	missed := l.fillIn(reached, e.now)
+	delete(l.topics, topic)
 	if len(missed) > 0 {
 		e.reportMissed(missed)
 	}
@@ -192,19 +192,19 @@ func (t *deletionTracker) finish(e deletionEvidence, topic string) {
 
 // withMissedSteps returns the engine's records as they are to be reported: after the steps of a deletion that must
 // have come before them, and without steps that were reported already.
-func (t *deletionTracker) withMissedSteps(records []model.Record, now int64) []model.Record {
+func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []model.Record {
 	reached := map[model.Replica]model.ReplicaState{}
 	for _, r := range slices.Backward(records) { // so that the first move of each replica counts
-		if move, ok := r.Step.(*model.MoveReplica); ok && t.topics[move.Topic] != nil {
+		if move, ok := r.Step.(*model.MoveReplica); ok && l.topics[move.Topic] != nil {
 			reached[move.Replica] = move.From
 		}
 	}
 	maps.DeleteFunc(reached, func(r model.Replica, from model.ReplicaState) bool {
-		return from == model.NonExistentReplica || !t.topics[r.Topic].requested
+		return from == model.NonExistentReplica || !l.topics[r.Topic].requested
 	})
-	all := slices.Grow(t.fillIn(reached, now), len(records))
+	all := slices.Grow(l.fillIn(reached, now), len(records))
 	for _, r := range records {
-		repeated := t.noteStep(r.Step)
+		repeated := l.noteStep(r.Step)
 		if !repeated {
 			all = append(all, r)
 		}
@@ -213,14 +213,14 @@ func (t *deletionTracker) withMissedSteps(records []model.Record, now int64) []m
 }
 
 // noteStep remembers the state into which a step moves a partition or replica of a tracked topic.
-func (t *deletionTracker) noteStep(step model.Step) (repeated bool) {
+func (l *deletionLedger) noteStep(step model.Step) (repeated bool) {
 	switch move := step.(type) {
 	case *model.MovePartition:
-		if d := t.topics[move.Topic]; d != nil && d.goneAt == 0 {
+		if d := l.topics[move.Topic]; d != nil && d.goneAt == 0 {
 			d.partitions[move.TopicPartition] = move.To
 		}
 	case *model.MoveReplica:
-		if d := t.topics[move.Topic]; d != nil && d.goneAt == 0 {
+		if d := l.topics[move.Topic]; d != nil && d.goneAt == 0 {
 			if d.replicas[move.Replica] == model.NonExistentReplica && move.From != model.NonExistentReplica {
 				return true // an engine that has started again repeats the end
 			}
@@ -232,14 +232,14 @@ func (t *deletionTracker) noteStep(step model.Step) (repeated bool) {
 
 // fillIn returns the steps that take replicas from their last reported states to those that they have reached.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
-func (t *deletionTracker) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
+func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) (missed []model.Record) {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
 	infer := func(s model.Step) {
 		missed = append(missed, model.Record{At: now, Inferred: true, Step: s})
 	}
 	for stage, to := range partitionDeletionPath {
 		for _, r := range replicas {
-			states := t.topics[r.Topic].partitions
+			states := l.topics[r.Topic].partitions
 			from := cmp.Or(states[r.TopicPartition], model.OnlinePartition)
 			started := slices.Index(replicaDeletionPath, reached[r]) > 0
 			if started && slices.Index(partitionDeletionPath, from) < stage {
@@ -250,7 +250,7 @@ func (t *deletionTracker) fillIn(reached map[model.Replica]model.ReplicaState, n
 	}
 	for stage, to := range replicaDeletionPath {
 		for _, r := range replicas {
-			states := t.topics[r.Topic].replicas
+			states := l.topics[r.Topic].replicas
 			from := cmp.Or(states[r], model.OnlineReplica)
 			if slices.Index(replicaDeletionPath, from) < stage && stage <= slices.Index(replicaDeletionPath, reached[r]) {
 				infer(&model.MoveReplica{Replica: r, From: from, To: to, Reason: missedStep})

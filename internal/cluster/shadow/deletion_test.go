@@ -34,7 +34,7 @@ func (m *slowMirror) read(i int) {
 	m.updates = append(m.updates, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat}})
 }
 
-// deliver feeds all updates to the follower, with random pauses.
+// deliver feeds all updates to the tracker, with random pauses.
 func (m *slowMirror) deliver(r *rand.Rand) {
 	for len(m.unread) > 0 {
 		m.read(0)
@@ -42,7 +42,7 @@ func (m *slowMirror) deliver(r *rand.Rand) {
 	pauses := []int64{20, 140, 500, 6_000, 20_000}
 	rarity := 1 + r.IntN(12)
 	for _, u := range m.updates {
-		m.s.f.feed([]Update{u}, m.s.now)
+		m.s.tr.feed([]Update{u}, m.s.now)
 		if r.IntN(rarity) == 0 {
 			m.s.pass(pauses[r.IntN(len(pauses))])
 		}

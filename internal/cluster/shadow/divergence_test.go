@@ -14,7 +14,7 @@ import (
 func (s *scene) plant(topic string, leader, epoch int32, isr ...int32) {
 	s.t.Helper()
 	s.set(model.TopicPartitionStatePath(model.TP(topic, 0)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-		LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr}, ControllerEpoch: s.f.epoch}))
+		LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr}, ControllerEpoch: s.tr.epoch}))
 }
 
 // Another leader than the expected one is taken over, and the subject marked.
@@ -29,13 +29,13 @@ func TestAnotherLeaderIsAdopted(t *testing.T) {
 	if d := s.news.Divergences; len(d) != 1 || d[0].Subject != "t-0" || d[0].Text != "expected leader 3, ISR 3,1, leader epoch 1, but it wrote leader 1, ISR 1,3, leader epoch 1" {
 		t.Fatalf("divergences %v", d)
 	}
-	if l := s.f.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 1 {
-		t.Errorf("the follower has %v", l)
+	if l := s.tr.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 1 {
+		t.Errorf("the tracker has %v", l)
 	}
 	if !s.marks("t-0 OfflinePartition>OnlinePartition") {
 		t.Error("a transition of a diverged partition is told as seen")
 	}
-	if st := s.f.status(); !st.Following || len(st.Diverged) != 1 {
+	if st := s.tr.status(); !st.Following || len(st.Diverged) != 1 {
 		t.Errorf("status %+v", st)
 	}
 }
@@ -57,7 +57,7 @@ func TestATopicThatGoes(t *testing.T) {
 	if len(s.told) > 0 {
 		t.Errorf("broker 2 still has its replica, and the controller has done nothing, but told: %v", s.told)
 	}
-	if s.f.run.engine.View().KnowsTopic("t") {
+	if s.tr.run.engine.View().KnowsTopic("t") {
 		t.Error("the topic is remembered")
 	}
 }
@@ -80,17 +80,17 @@ func TestUncleanElectionSwitchedOn(t *testing.T) {
 func TestTheControllersOwnSettingWins(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.attach()
-	unclean := func() string { return s.f.run.engine.Config().BrokerConfig[model.UncleanSetting] }
+	unclean := func() string { return s.tr.run.engine.Config().BrokerConfig[model.UncleanSetting] }
 	put := func(path, value string) {
 		s.create(path, model.EncodeConfig(map[string]string{model.UncleanSetting: value}))
 		s.pass(5_000)
 	}
-	put(model.BrokerConfigPath(s.f.run.engine.Config().ID), "false")
+	put(model.BrokerConfigPath(s.tr.run.engine.Config().ID), "false")
 	put(model.BrokerDefaultConfigPath(), "true")
 	if unclean() == "true" {
 		t.Error("the value for all brokers wins")
 	}
-	s.remove(model.BrokerConfigPath(s.f.run.engine.Config().ID))
+	s.remove(model.BrokerConfigPath(s.tr.run.engine.Config().ID))
 	s.pass(5_000)
 	if unclean() != "true" {
 		t.Error("the value for all brokers is ignored")
@@ -119,9 +119,9 @@ func TestATreeOnWhichNoControllerStarts(t *testing.T) {
 		return true
 	})
 	s.see()
-	s.f.feed([]Update{{Mark: Synced}}, s.now)
+	s.tr.feed([]Update{{Mark: Synced}}, s.now)
 	s.pass(500)
-	if st := s.f.status(); st.Following || !strings.Contains(st.Why, "nobody") {
+	if st := s.tr.status(); st.Following || !strings.Contains(st.Why, "nobody") {
 		t.Fatalf("status %+v", st)
 	}
 	if len(s.news.Notices) != 1 || s.news.Notices[0].Level != model.Warn {
@@ -129,7 +129,7 @@ func TestATreeOnWhichNoControllerStarts(t *testing.T) {
 	}
 	s.remove(model.BrokerIDsPath + "/nobody")
 	s.pass(20_000)
-	if st := s.f.status(); !st.Following {
+	if st := s.tr.status(); !st.Following {
 		t.Errorf("status %+v, notices %v", st, s.news.Notices)
 	}
 }
@@ -144,8 +144,8 @@ func TestALateRefusal(t *testing.T) {
 	s.pass(1_000)
 	s.stopped = false
 	s.pass(20_000)
-	if len(s.told) > 0 || s.f.run.engine.View().IsQueued("t") {
-		t.Errorf("told %v, queued %v", s.told, s.f.run.engine.View().IsQueued("t"))
+	if len(s.told) > 0 || s.tr.run.engine.View().IsQueued("t") {
+		t.Errorf("told %v, queued %v", s.told, s.tr.run.engine.View().IsQueued("t"))
 	}
 	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "delete.topic.enable") }) {
 		t.Errorf("notices %v, divergences %v", s.news.Notices, s.news.Divergences)
@@ -163,14 +163,14 @@ func TestABrokerDiesWhileItDeletes(t *testing.T) {
 	s.pass(1_000)
 	s.kill(2)
 	s.pass(2_000)
-	if got := s.f.status().Deleting["t"]; got[model.OfflineReplica] != 1 || got[model.ReplicaDeletionSuccessful] != 1 {
+	if got := s.tr.status().Deleting["t"]; got[model.OfflineReplica] != 1 || got[model.ReplicaDeletionSuccessful] != 1 {
 		t.Errorf("replicas by state: %v; told %v, did %v", got, set(s.told), set(s.did))
 	}
 	s.mute[2] = false
 	s.start(2)
 	s.pass(3_000)
 	if did, told := set(s.did), set(s.told); !slices.Equal(did, told) {
-		t.Errorf("the controller did %s, the follower told %s", missing(did, told), missing(told, did))
+		t.Errorf("the controller did %s, the tracker told %s", missing(did, told), missing(told, did))
 	}
 }
 
@@ -188,7 +188,7 @@ func TestARequestThatSomebodyRemoved(t *testing.T) {
 	s.see()
 	s.stopped = false
 	s.pass(15_000)
-	if !s.f.assumptions.disabled {
+	if !s.tr.assumptions.deletionDisabled {
 		t.Fatal("the request was not missed")
 	}
 	s.create(model.DeleteTopicPath("u"), nil)
@@ -209,7 +209,7 @@ func TestADeletionFromBeforeIsNoSurprise(t *testing.T) {
 	s.attach()
 	s.start(2)
 	s.pass(20_000)
-	if st := s.f.status(); len(st.Diverged) > 0 || !st.Following {
+	if st := s.tr.status(); len(st.Diverged) > 0 || !st.Following {
 		t.Errorf("status %+v", st)
 	}
 }
@@ -227,7 +227,7 @@ func TestAControllerGoesInTheMiddleOfItsWork(t *testing.T) {
 	s.create(model.TopicPartitionPath(model.TP("b", 1)), nil)
 	s.world.Expire()
 	s.pass(1_500)
-	if st := s.f.status(); st.Following || len(s.news.Divergences) > 0 {
+	if st := s.tr.status(); st.Following || len(s.news.Divergences) > 0 {
 		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
 	}
 }
@@ -260,8 +260,8 @@ func TestATopicGrowsAndIsDeletedDuringATakeover(t *testing.T) {
 			if s.exists(model.TopicPath("t")) {
 				t.Fatal("the topic is still there")
 			}
-			if s.f.changes.head() != nil {
-				t.Errorf("the follower is behind: %v", s.f)
+			if s.tr.changes.head() != nil {
+				t.Errorf("the tracker is behind: %v", s.tr)
 			}
 			if s.pass(20_000); len(s.news.Divergences) > 0 {
 				t.Errorf("divergences %v", s.news.Divergences)
@@ -280,7 +280,7 @@ func TestATopicGrowsAndItsDeletionWaits(t *testing.T) {
 	s.step("broker 3 dies", func() { s.kill(3) })
 	s.growAndDeleteDuringATakeover("t")
 	s.pass(20_000)
-	if st := s.f.status(); len(s.news.Divergences) > 0 || !st.Following || !s.f.run.engine.View().IsQueued("t") {
+	if st := s.tr.status(); len(s.news.Divergences) > 0 || !st.Following || !s.tr.run.engine.View().IsQueued("t") {
 		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
 	}
 	s.step("broker 2 dies", func() { s.kill(2) })
@@ -297,16 +297,16 @@ func TestARepairIsFollowedAtOnce(t *testing.T) {
 	whole, _, _ := s.store.Get(model.TopicPath("t"))
 	s.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
 	s.pass(1_000)
-	s.f.stopEngine()
-	s.news, s.f.restarts.backoff = News{}, maxRestartMillis
-	s.f.startEngine(false)
+	s.tr.stopEngine()
+	s.news, s.tr.restarts.backoff = News{}, maxRestartMillis
+	s.tr.startEngine(false)
 	s.pass(1_000)
-	if st := s.f.status(); st.Following || !strings.Contains(st.Why, "topic_id") {
+	if st := s.tr.status(); st.Following || !strings.Contains(st.Why, "topic_id") {
 		t.Errorf("status %+v", st)
 	}
 	s.set(model.TopicPath("t"), whole)
 	s.pass(10_000)
-	if st := s.f.status(); !st.Following || len(s.news.Divergences) > 0 {
+	if st := s.tr.status(); !st.Following || len(s.news.Divergences) > 0 {
 		t.Errorf("status %+v, divergences %v", st, s.news.Divergences)
 	}
 }
@@ -316,14 +316,14 @@ func TestANewPictureEndsTheWait(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.topic("t", []int32{1, 2})
 	s.attach()
-	s.f.restarts.backoff = maxRestartMillis
-	s.f.stopFailedEngine()
-	s.f.feed([]Update{{Mark: Lost}, {Mark: Synced}}, s.now)
-	if st := s.f.status(); st.Why != catchingUp {
+	s.tr.restarts.backoff = maxRestartMillis
+	s.tr.stopFailedEngine()
+	s.tr.feed([]Update{{Mark: Lost}, {Mark: Synced}}, s.now)
+	if st := s.tr.status(); st.Why != catchingUp {
 		t.Errorf("status %+v", st)
 	}
 	s.pass(2_000)
-	if st := s.f.status(); !st.Following {
+	if st := s.tr.status(); !st.Following {
 		t.Errorf("status %+v", st)
 	}
 }

@@ -9,9 +9,11 @@ import (
 	"kstate/model"
 )
 
-// engineRun is one engine (the follower's copy of the controller) with all that ends when it does. An engine takes
-// over from the follower's tree of znodes, and runs until the cluster elects another controller or the engine loses
-// track of the real one. The zero value means that no engine runs.
+// The tracker infers the steps of a cluster's real controller by running a copy of it, the engine, on the same znodes.
+
+// engineRun is one engine with all that ends when it does. An engine takes over from the tracker's tree of znodes,
+// and runs until the cluster elects another controller or the engine loses track of the real one. The zero value
+// means that no engine runs.
 type engineRun struct {
 	engine  *engine.Engine
 	watches znodes.Watches // that the engine has set on the tree
@@ -31,30 +33,30 @@ type engineRun struct {
 }
 
 // startEngine starts an engine with the settings that the real controller probably has. See engineRun for quiet.
-func (f *follower) startEngine(quiet bool) {
-	id, epoch, _ := f.controller()
+func (tr *tracker) startEngine(quiet bool) {
+	id, epoch, _ := tr.controller()
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false // the real timer cannot be seen, so its elections are inferred from their writes
-	cfg.DeleteTopicEnable = !f.assumptions.disabled
-	cfg.IBP = f.protocol()
-	cfg.InterBrokerListener = f.listener()
-	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, f.znodeData)
-	f.startEngineWith(cfg, epoch, quiet)
+	cfg.DeleteTopicEnable = !tr.assumptions.deletionDisabled
+	cfg.IBP = tr.protocol()
+	cfg.InterBrokerListener = tr.listener()
+	cfg.BrokerConfig = engine.WithDynamicSettings(nil, id, tr.znodeData)
+	tr.startEngineWith(cfg, epoch, quiet)
 }
 
 // startEngineWith starts an engine with the given settings, as the controller of the given epoch.
-func (f *follower) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
-	f.run = engineRun{engine: engine.New(cfg), electing: true, quiet: quiet, removed: map[string]bool{}}
-	if !f.adopting {
-		f.run.engine.OmitStateRequests() // no broker receives them
+func (tr *tracker) startEngineWith(cfg engine.Config, epoch int32, quiet bool) {
+	tr.run = engineRun{engine: engine.New(cfg), electing: true, quiet: quiet, removed: map[string]bool{}}
+	if !tr.forSimulation { // only a simulation has brokers that get LeaderAndIsr and UpdateMetadata
+		tr.run.engine.OmitStateRequests()
 	}
-	f.shortenTakeover(quiet)
-	f.epoch = epoch
-	f.hadEngine = true
-	f.obstacle = obstacle{}
-	f.restarts.noteStart(f.clock.now)
-	f.assumptions.noteEngineStart(&f.tree, &f.changes, quiet)
-	f.sendInput(&model.Started{})
+	tr.shortenTakeover(quiet)
+	tr.epoch = epoch
+	tr.hadEngine = true
+	tr.obstacle = obstacle{}
+	tr.restarts.noteStart(tr.clock.now)
+	tr.assumptions.noteEngineStart(&tr.tree, &tr.changes, quiet)
+	tr.sendInput(&model.Started{})
 }
 
 // maxListedReplicas is the number of replicas up to which every step of a takeover is reported. The records of
@@ -64,62 +66,62 @@ const maxListedReplicas = 750_000
 // shortenTakeover saves a new engine work. The engine shares the znodes that are decoded already. If its takeover
 // is not reported in full, it also skips the transitions of replicas that simply stay online, except in topics that
 // have queued changes.
-func (f *follower) shortenTakeover(quiet bool) {
-	large := f.decoded != nil && f.decoded.ReplicaCounts[model.OnlineReplica] > f.maxListedReplicas
-	if f.decoded != nil {
-		f.run.engine.ShareWith(f.decoded)
+func (tr *tracker) shortenTakeover(quiet bool) {
+	large := tr.decoded != nil && tr.decoded.ReplicaCounts[model.OnlineReplica] > tr.maxListedReplicas
+	if tr.decoded != nil {
+		tr.run.engine.ShareWith(tr.decoded)
 	}
-	if f.adopting || !quiet && !large {
+	if tr.forSimulation || !quiet && !large {
 		return
 	}
-	ahead := f.changes.topics()
-	f.run.engine.Resume(func(topic string) bool { return ahead[topic] })
+	ahead := tr.changes.topics()
+	tr.run.engine.Resume(func(topic string) bool { return ahead[topic] }) // skips those transitions in all other topics
 	if !quiet {
-		f.out.notify(f.clock.now, model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
+		tr.out.notify(tr.clock.now, model.Info, "the cluster is large, so the steps of the new controller leave out the replicas that stay online")
 	}
 }
 
 // stopEngine ends the engine, if one runs, and drops all that it was waiting for.
-func (f *follower) stopEngine() {
-	if f.run.engine == nil {
+func (tr *tracker) stopEngine() {
+	if tr.run.engine == nil {
 		return
 	}
-	f.run.engine.Close()
-	f.run = engineRun{}
-	f.restarts.planAt(f.clock.now + restMillis)
+	tr.run.engine.Close()
+	tr.run = engineRun{}
+	tr.restarts.planAt(tr.clock.now + restartDelayMillis)
 }
 
-func (f *follower) restartEngine() {
-	f.stopEngine()
-	f.startEngine(true)
+func (tr *tracker) restartEngine() {
+	tr.stopEngine()
+	tr.startEngine(true)
 }
 
 // stopFailedEngine ends an engine that could not take over or has resigned, and tells the operator. Another engine is tried
 // later.
-func (f *follower) stopFailedEngine() {
-	f.obstacle = obstacle{reason: "the engine resigned"}
-	err := f.run.engine.TakeoverError()
+func (tr *tracker) stopFailedEngine() {
+	tr.obstacle = obstacle{reason: "the engine resigned"}
+	err := tr.run.engine.TakeoverError()
 	if err != nil {
-		f.obstacle.reason = err.Error()
+		tr.obstacle.reason = err.Error()
 	}
 	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
-		f.obstacle.path = bad.Path
+		tr.obstacle.path = bad.Path
 	}
-	f.stopEngine()
-	f.restarts.planAfterFailure(f.clock.now)
-	f.out.notifyBreakOff(f.clock.now, f.obstacle.reason)
+	tr.stopEngine()
+	tr.restarts.planAfterFailure(tr.clock.now)
+	tr.out.notifyCannotFollow(tr.clock.now, tr.obstacle.reason)
 }
 
 // protocol guesses the controller's inter.broker.protocol.version from the formats of the znodes.
-func (f *follower) protocol() model.InterBrokerProtocol {
-	protocol, _ := state.InferTree(&f.tree).Protocol() // only a configured protocol can be invalid
+func (tr *tracker) protocol() model.InterBrokerProtocol {
+	protocol, _ := state.InferTree(&tr.tree).Protocol() // only a configured protocol can be invalid
 	return protocol
 }
 
 // listener returns the name of a listener that most brokers have. The engine needs one, but never connects to it.
-func (f *follower) listener() string {
+func (tr *tracker) listener() string {
 	var brokers []model.Broker
-	if ids := f.tree.Find(model.BrokerIDsPath); ids != nil {
+	if ids := tr.tree.Find(model.BrokerIDsPath); ids != nil {
 		for name, b := range ids.Children() {
 			if reg, err := model.DecodeBroker(model.BrokerIDsPath+"/"+name, b.Data); err == nil {
 				brokers = append(brokers, reg.Broker)
@@ -132,25 +134,27 @@ func (f *follower) listener() string {
 // forwardConfigChange tells the engine if a changed config znode switches unclean leader election on or off. The
 // real controller hears that from its broker, not through a watch. Its server.properties cannot be seen, and is
 // assumed to leave the setting off.
-func (f *follower) forwardConfigChange(p *pendingChange) {
+func (tr *tracker) forwardConfigChange(p *pendingChange) {
 	if p.ref.Kind != model.ConfigEntityZnode {
 		return
 	}
-	cfg := f.run.engine.Config()
-	if news := model.UncleanChange(p.ref, cfg.ID, model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), false, f.znodeData); news != nil {
-		f.sendInput(news)
+	cfg := tr.run.engine.Config()
+	wasOn := model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
+	const onInServerProperties = false
+	if change := model.UncleanChange(p.ref, cfg.ID, wasOn, onInServerProperties, tr.znodeData); change != nil {
+		tr.sendInput(change)
 	}
 }
 
 // znodeData returns the data of a znode in the tree, or nil if it is not there.
-func (f *follower) znodeData(path string) []byte {
-	if z := f.tree.Find(path); z != nil {
+func (tr *tracker) znodeData(path string) []byte {
+	if z := tr.tree.Find(path); z != nil {
 		return z.Data
 	}
 	return nil
 }
 
 // sendInput tells the engine that something has happened now.
-func (f *follower) sendInput(in model.Input) {
-	f.run.engine.Accept(model.TimedInput{At: f.clock.now, Of: in})
+func (tr *tracker) sendInput(in model.Input) {
+	tr.run.engine.Accept(model.TimedInput{At: tr.clock.now, Of: in})
 }

@@ -10,47 +10,47 @@ import (
 
 // The real controller also acts on requests from brokers and admin clients, which do not show in ZooKeeper. Only
 // the resulting writes do. This file works back from such a write to its request, and gives that request to the
-// engine (the follower's copy of the controller), which should then propose the same write.
+// engine (the tracker's copy of the controller), which should then propose the same write.
 
 // explainWrite handles a write of the real controller that the engine has not proposed. At the first call, the
 // engine gets the input that may have caused it. If the write is still unmatched at the second call, it is applied
 // as it is.
-func (f *follower) explainWrite(p *pendingChange) {
-	z := f.tree.Find(p.Znode.Path)
+func (tr *tracker) explainWrite(p *pendingChange) {
+	z := tr.tree.Find(p.Znode.Path)
 	if z != nil && !p.Znode.Missing && z.Czxid == p.Znode.Stat.Czxid && z.Mzxid >= p.Znode.Stat.Mzxid {
-		f.changes.take(p) // older than what the tree has
+		tr.changes.take(p) // older than what the tree has
 		return
 	}
 	if !p.tried {
 		p.tried = true
-		if answer := f.failedDirectory(p); answer != nil { // a broker's answer that names its offline replicas
-			f.sendInput(answer)
+		if answer := tr.failedDirectory(p); answer != nil { // a broker's answer that names its offline replicas
+			tr.sendInput(answer)
 			return
 		}
-		if ask := f.requestBehind(p); ask != nil {
+		if ask := tr.requestBehind(p); ask != nil {
 			if election, ok := ask.(*model.ElectLeaders); ok {
-				f.addQueuedElections(election)
+				tr.addQueuedElections(election)
 			}
-			f.lastRequestID++
-			f.sendInput(&model.Asked{ID: f.lastRequestID, From: "somebody", Request: ask})
+			tr.lastRequestID++
+			tr.sendInput(&model.Asked{ID: tr.lastRequestID, From: "somebody", Request: ask})
 			return
 		}
-		if s := f.electionBehind(p); s != 0 {
-			f.sendInput(&model.OperatorElects{Strategy: s, Partitions: []model.TopicPartition{p.ref.TopicPartition()}})
+		if s := tr.electionBehind(p); s != 0 {
+			tr.sendInput(&model.OperatorElects{Strategy: s, Partitions: []model.TopicPartition{p.ref.TopicPartition()}})
 			return
 		}
 	}
-	f.applyUnexplained(p)
+	tr.applyUnexplained(p)
 }
 
 // addQueuedElections extends the request for the election at the head of the queue by the elections of the same type
 // that follow it without a break. One request usually names many partitions, and should be shown as one election.
-func (f *follower) addQueuedElections(request *model.ElectLeaders) {
-	for _, p := range f.changes.list[1:] {
-		if p != f.changes.oldestOf(p.Znode.Path) { // only the next change of a znode can be compared with the tree
+func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
+	for _, p := range tr.changes.list[1:] {
+		if p != tr.changes.oldestOf(p.Znode.Path) { // only the next change of a znode can be compared with the tree
 			return
 		}
-		next, ok := f.requestBehind(p).(*model.ElectLeaders)
+		next, ok := tr.requestBehind(p).(*model.ElectLeaders)
 		if !ok || next.Type != request.Type {
 			return
 		}
@@ -60,8 +60,8 @@ func (f *follower) addQueuedElections(request *model.ElectLeaders) {
 }
 
 // requestBehind returns the request that makes a controller change a znode as p does, or nil if there is none.
-func (f *follower) requestBehind(p *pendingChange) model.Request {
-	z := f.tree.Find(p.Znode.Path)
+func (tr *tracker) requestBehind(p *pendingChange) model.Request {
+	z := tr.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing {
 		return nil
 	}
@@ -69,8 +69,8 @@ func (f *follower) requestBehind(p *pendingChange) model.Request {
 	case model.TopicZnode:
 		return reassignmentBehind(p, z)
 	case model.PartitionStateZnode:
-		if was, now, ok := f.stateChange(p); ok {
-			return f.requestBehindState(p.ref.TopicPartition(), &was, &now, z.Version)
+		if was, now, ok := tr.stateChange(p); ok {
+			return tr.requestBehindState(p.ref.TopicPartition(), &was, &now, z.Version)
 		}
 	}
 	return nil
@@ -79,8 +79,8 @@ func (f *follower) requestBehind(p *pendingChange) model.Request {
 // requestBehindState returns the request that changes a partition's state from was to now: a leader's
 // AlterPartition, a controlled shutdown, a reassignment to the same replicas, or an election. It returns nil if
 // none does. version is that of the state znode before the change.
-func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
-	v := f.run.engine.View()
+func (tr *tracker) requestBehindState(tp model.TopicPartition, was, now *model.LeaderIsrAndControllerEpoch, version int32) model.Request {
+	v := tr.run.engine.View()
 	live := func(id int32) *model.Broker {
 		if v.IsLive(id) {
 			return v.Broker(id)
@@ -118,7 +118,7 @@ func (f *follower) requestBehindState(tp model.TopicPartition, was, now *model.L
 
 // electionBehind returns the strategy by which p gives a leader to a partition that the engine has without one, or
 // 0 if p is no such change.
-func (f *follower) electionBehind(p *pendingChange) model.Strategy {
+func (tr *tracker) electionBehind(p *pendingChange) model.Strategy {
 	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
 		return 0
 	}
@@ -126,7 +126,7 @@ func (f *follower) electionBehind(p *pendingChange) model.Strategy {
 	if err != nil || !ok || now.Leader < 0 {
 		return 0
 	}
-	switch f.run.engine.View().PartitionState(p.ref.TopicPartition()) {
+	switch tr.run.engine.View().PartitionState(p.ref.TopicPartition()) {
 	case model.NewPartition, model.OfflinePartition:
 		return model.OfflineStrategy
 	}
@@ -163,19 +163,19 @@ func reassignmentBehind(p *pendingChange, z *znodes.Node) model.Request {
 }
 
 // applyUnexplained applies a write of the real controller for which no cause was found.
-func (f *follower) applyUnexplained(p *pendingChange) {
-	v := f.run.engine.View()
+func (tr *tracker) applyUnexplained(p *pendingChange) {
+	v := tr.run.engine.View()
 	switch {
 	case p.Znode.Missing && p.ref.Kind == model.DeleteTopicZnode:
-		f.noteDeletionRequestGone(v, p.ref.Topic)
+		tr.noteDeletionRequestGone(v, p.ref.Topic)
 	case p.Znode.Missing, p.ref.Kind != model.PartitionStateZnode, v.IsQueued(p.ref.Topic):
 		// Only the state of a partition is judged, and not while its topic is queued for deletion.
 	default:
 		before := "nothing"
-		if z := f.tree.Find(p.Znode.Path); z != nil {
+		if z := tr.tree.Find(p.Znode.Path); z != nil {
 			before = describeState(p.Znode.Path, z.Data)
 		}
-		f.reportUnexpectedState(p, fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, describeState(p.Znode.Path, p.Znode.Data)))
+		tr.reportUnexpectedState(p, fmt.Sprintf("it changed %s to %s, and kstate does not see why", before, describeState(p.Znode.Path, p.Znode.Data)))
 	}
-	f.applyPending(p)
+	tr.applyPending(p)
 }

@@ -9,25 +9,25 @@ import (
 // enqueueLateDeletionRequest puts the request to delete a topic ahead of its effects. A quick deletion removes the topic
 // before the mirror has read the request, and may remove the request, too: then only that removal is seen.
 // It is false if the change has yet to be queued.
-func (f *follower) enqueueLateDeletionRequest(c Update) bool {
+func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	path := c.Znode.Path
 	ref := model.ParsePath(path)
-	if ref.Kind != model.DeleteTopicZnode || f.tree.Find(path) != nil || f.changes.oldestOf(path) != nil {
+	if ref.Kind != model.DeleteTopicZnode || tr.tree.Find(path) != nil || tr.changes.oldestOf(path) != nil {
 		return false
 	}
-	first := slices.IndexFunc(f.changes.list, func(p *pendingChange) bool { return !p.taken && p.removesPartOf(ref.Topic) })
+	first := slices.IndexFunc(tr.changes.list, func(p *pendingChange) bool { return !p.taken && p.removesPartOf(ref.Topic) })
 	if first < 0 {
 		return false
 	}
-	key := f.changes.list[first].key
+	key := tr.changes.list[first].key
 	if !c.Znode.Missing && c.Znode.Stat.Czxid < key { // its zxid puts it in its place
 		return false
 	}
-	request := &pendingChange{Update: c, ref: ref, key: key, at: f.clock.now}
+	request := &pendingChange{Update: c, ref: ref, key: key, at: tr.clock.now}
 	if c.Znode.Missing {
 		zxid := max(key, 1)
 		request.Znode = model.Znode{Path: path, Stat: model.Stat{Czxid: zxid, Mzxid: zxid}}
 	}
-	f.changes.insert(first, request)
+	tr.changes.insert(first, request)
 	return !c.Znode.Missing
 }

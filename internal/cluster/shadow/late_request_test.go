@@ -23,7 +23,7 @@ func TestADeletionThatOutrunsTheMirror(t *testing.T) {
 			s.paths = slices.DeleteFunc(s.paths, func(path string) bool { return path == request })
 			s.see()
 			if read {
-				s.f.feed([]Update{{Znode: model.Znode{Path: request, Stat: stat.Stat}}}, s.now)
+				s.tr.feed([]Update{{Znode: model.Znode{Path: request, Stat: stat.Stat}}}, s.now)
 			}
 			s.paths = []string{request}
 		})

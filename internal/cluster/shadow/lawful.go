@@ -6,13 +6,13 @@ import (
 	"kstate/model"
 )
 
-// The engine (the follower's copy of the controller) lacks much that the real controller knows: requests, answers
+// The engine (the tracker's copy of the controller) lacks much that the real controller knows: requests, answers
 // of brokers, settings, and the order of its event queue. So a write that the engine has not proposed usually means
 // only that it has lost track. The write is reported as a divergence only if Kafka would never make it.
 
 // stateChange decodes a state znode before and after a pending change. ok is false for any other change.
-func (f *follower) stateChange(p *pendingChange) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
-	z := f.tree.Find(p.Znode.Path)
+func (tr *tracker) stateChange(p *pendingChange) (was, now model.LeaderIsrAndControllerEpoch, ok bool) {
+	z := tr.tree.Find(p.Znode.Path)
 	if z == nil || p.Znode.Missing || p.ref.Kind != model.PartitionStateZnode {
 		return was, now, false
 	}
@@ -23,12 +23,12 @@ func (f *follower) stateChange(p *pendingChange) (was, now model.LeaderIsrAndCon
 }
 
 // kafkaCouldWrite tells whether Kafka could have made a change of a state znode. Kafka: LeaderAndIsr, Election.
-func (f *follower) kafkaCouldWrite(p *pendingChange) bool {
+func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
 	if _, present, err := model.DecodePartitionState(p.Znode.Path, p.Znode.Data); err != nil || !present {
 		return false
 	}
-	was, now, ok := f.stateChange(p)
-	if !ok || f.guessed[p.Znode.Path] || f.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
+	was, now, ok := tr.stateChange(p)
+	if !ok || tr.guessed[p.Znode.Path] || tr.tree.Find(p.Znode.Path).Czxid != p.Znode.Stat.Czxid {
 		return true // what it had before is not known
 	}
 	writes, epochs := now.PartitionEpoch-was.PartitionEpoch, now.LeaderEpoch-was.LeaderEpoch
@@ -42,16 +42,16 @@ func (f *follower) kafkaCouldWrite(p *pendingChange) bool {
 	case len(model.Without(now.ISR, was.ISR)) > 0: // only an unclean election adds to the ISR
 		return slices.Equal(now.ISR, []int32{now.Leader})
 	}
-	return now.Leader == was.Leader || now.Leader == model.NoLeader || f.isFirstChoice(p.ref.TopicPartition(), &now)
+	return now.Leader == was.Leader || now.Leader == model.NoLeader || tr.isFirstChoice(p.ref.TopicPartition(), &now)
 }
 
 // isFirstChoice tells whether a new leader is the first replica that is up and in sync, as in every election
 // but that of a reassignment.
-func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
+func (tr *tracker) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAndControllerEpoch) bool {
 	path := model.TopicPath(tp.Topic)
-	v := f.run.engine.View()
+	v := tr.run.engine.View()
 	a := v.Assignment(tp)
-	if a.IsBeingReassigned() || f.changes.oldestOf(path) != nil || f.restarts.planned() { // the engine's assignment may be outdated
+	if a.IsBeingReassigned() || tr.changes.oldestOf(path) != nil || tr.restarts.planned() { // the engine's assignment may be outdated
 		return true
 	}
 	for _, id := range a.Replicas {
@@ -64,21 +64,21 @@ func (f *follower) isFirstChoice(tp model.TopicPartition, now *model.LeaderIsrAn
 
 // reportUnexpectedState reports a change of a state znode that the engine has not proposed. Call it before the
 // change is applied to the tree.
-func (f *follower) reportUnexpectedState(p *pendingChange, text string) {
+func (tr *tracker) reportUnexpectedState(p *pendingChange, text string) {
 	tp := p.ref.TopicPartition()
-	f.run.rereader.markStale(tp)
+	tr.run.rereader.markStale(tp)
 	switch {
-	case f.assumptions.isEarly(tp.Topic): // the engine does not know how far the deletion was when it started
-	case f.kafkaCouldWrite(p):
-		f.loseTrack(tp.String(), text)
+	case tr.assumptions.deletionBeganEarly(tp.Topic): // the engine does not know how far the deletion was when it started
+	case tr.kafkaCouldWrite(p):
+		tr.loseTrack(tp.String(), text)
 	default:
-		f.out.addDivergence(f.clock.now, tp, text)
+		tr.out.addDivergence(tr.clock.now, tp, text)
 	}
 }
 
 // loseTrack logs that the engine has guessed wrong, and plans a new engine, which starts from the znodes.
-func (f *follower) loseTrack(subject, text string) {
-	f.run.event.assumed = true
-	f.out.log(f.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
-	f.restarts.plan(f.clock.now)
+func (tr *tracker) loseTrack(subject, text string) {
+	tr.run.event.assumed = true
+	tr.out.log(tr.clock.now, model.Info, "kstate could not follow the controller, and catches up from the znodes: "+subject+": "+text)
+	tr.restarts.plan(tr.clock.now)
 }

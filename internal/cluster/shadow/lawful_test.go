@@ -31,7 +31,7 @@ func TestAFailedDirectoryIsFollowed(t *testing.T) {
 		s.blind = blind
 		s.failDir(1, model.TP("t", 0), model.TP("t", 1), model.TP("t", 2))
 		s.pass(10_000)
-		if v := s.f.run.engine.View(); v.OnOfflineDirs(1) != 3 || !v.IsLive(1) || len(s.news.Divergences) > 0 || !slices.Contains(s.told, "t-1@1 OnlineReplica>OfflineReplica") {
+		if v := s.tr.run.engine.View(); v.OnOfflineDirs(1) != 3 || !v.IsLive(1) || len(s.news.Divergences) > 0 || !slices.Contains(s.told, "t-1@1 OnlineReplica>OfflineReplica") {
 			t.Errorf("blind %v: told %v, divergences %v", blind, s.told, s.news.Divergences)
 		}
 	}
@@ -41,10 +41,10 @@ func TestAMoveToTheSameReplicasIsFollowed(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.topic("t", []int32{1, 2})
 	s.attach()
-	first := s.f.run.engine
+	first := s.tr.run.engine
 	s.move(model.TP("t", 0), 1, 2)
 	s.pass(10_000)
-	if s.f.run.engine != first || first.View().Leadership(model.TP("t", 0)).LeaderEpoch != 1 || len(s.news.Divergences) > 0 {
+	if s.tr.run.engine != first || first.View().Leadership(model.TP("t", 0)).LeaderEpoch != 1 || len(s.news.Divergences) > 0 {
 		t.Errorf("records %v, divergences %v", s.news.Records, s.news.Divergences)
 	}
 }

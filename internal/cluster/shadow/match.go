@@ -8,25 +8,25 @@ import (
 	"kstate/model"
 )
 
-// This file pairs a write that the engine (the follower's copy of the controller) proposes with the change that the
-// real controller has made. Such changes wait in f.changes until they are applied to f.tree, the znodes as the
+// This file pairs a write that the engine (the tracker's copy of the controller) proposes with the change that the
+// real controller has made. Such changes wait in tr.changes until they are applied to tr.tree, the znodes as the
 // engine sees them. kstate reads a znode only after its watch has fired, so of several quick writes it may see only
 // the last.
 
 // match returns the result of a proposed write. It returns false if the real controller has not made the write yet.
 // A write that ZooKeeper would refuse gets that error at once.
-func (f *follower) match(op *model.Op) (model.OpResult, bool) {
+func (tr *tracker) match(op *model.Op) (model.OpResult, bool) {
 	if op.Path == phantomPath {
-		f.run.rereader.deletePhantom()
+		tr.run.rereader.deletePhantom()
 		return model.OpResult{}, true
 	}
-	z, p := f.tree.Find(op.Path), f.changes.oldestOf(op.Path)
+	z, p := tr.tree.Find(op.Path), tr.changes.oldestOf(op.Path)
 	switch op.Kind {
 	case model.OpCreate:
 		if z != nil {
 			return model.OpResult{Code: model.CodeNodeExists}, true
 		}
-		return f.matchCreate(op, p)
+		return tr.matchCreate(op, p)
 	case model.OpSet:
 		if z == nil {
 			return model.OpResult{Code: model.CodeNoNode}, true
@@ -34,99 +34,99 @@ func (f *follower) match(op *model.Op) (model.OpResult, bool) {
 		if op.Version != model.AnyVersion && op.Version != z.Version {
 			return model.OpResult{Code: model.CodeBadVersion}, true
 		}
-		return f.matchSet(op, z, p)
+		return tr.matchSet(op, z, p)
 	case model.OpDelete:
 		if z == nil {
 			return model.OpResult{Code: model.CodeNoNode}, true
 		}
-		return f.matchDelete(op)
+		return tr.matchDelete(op)
 	}
 	return model.OpResult{}, true
 }
 
 // matchCreate is match for the creation of a znode. p is the oldest queued change of its path, or nil. If the znode
 // was changed or deleted before kstate read it, it is assumed to have been created as proposed.
-func (f *follower) matchCreate(op *model.Op, p *pendingChange) (model.OpResult, bool) {
+func (tr *tracker) matchCreate(op *model.Op, p *pendingChange) (model.OpResult, bool) {
 	if p == nil {
 		return model.OpResult{}, false
 	}
 	st := model.Stat{Czxid: p.Znode.Stat.Czxid, Mzxid: p.Znode.Stat.Czxid}
 	switch {
 	case p.Znode.Missing: // created and deleted again
-		f.applyUnreadWrite(op.Path, op.Data, st)
+		tr.applyUnreadWrite(op.Path, op.Data, st)
 		return model.OpResult{Stat: st}, true
 	case sameMeaning(op.Path, op.Data, p.Znode.Data):
-		f.confirm(p)
+		tr.confirm(p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	case p.Znode.Stat.Version > 0:
-		f.applyUnreadWrite(op.Path, op.Data, st)
+		tr.applyUnreadWrite(op.Path, op.Data, st)
 		return model.OpResult{Stat: st}, true
 	}
-	f.applyDifferentWrite(op, p)
+	tr.applyDifferentWrite(op, p)
 	return model.OpResult{Stat: p.Znode.Stat}, true
 }
 
 // matchSet is match for a write to the existing znode z. p is the oldest queued change of its path, or nil.
-func (f *follower) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (model.OpResult, bool) {
+func (tr *tracker) matchSet(op *model.Op, z *znodes.Node, p *pendingChange) (model.OpResult, bool) {
 	if p == nil {
 		return model.OpResult{}, false
 	}
 	switch {
 	case p.Znode.Missing: // written, then deleted before it was read
 	case sameMeaning(op.Path, op.Data, p.Znode.Data):
-		f.confirm(p)
+		tr.confirm(p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	case p.Znode.Stat.Version > z.Version+1: // written again before it was read
 	case byLeader(op.Path, z.Data, p.Znode.Data): // a leader wrote first: the engine has to read again
-		f.applyPending(p)
+		tr.applyPending(p)
 		return model.OpResult{Code: model.CodeBadVersion}, true
 	default:
-		f.applyDifferentWrite(op, p)
+		tr.applyDifferentWrite(op, p)
 		return model.OpResult{Stat: p.Znode.Stat}, true
 	}
 	st := statOf(z)
 	st.Version++
-	f.applyUnreadWrite(op.Path, op.Data, st)
+	tr.applyUnreadWrite(op.Path, op.Data, st)
 	return model.OpResult{Stat: st}, true
 }
 
 // matchDelete is match for the deletion of a znode. It also applies the earlier changes of that znode.
-func (f *follower) matchDelete(op *model.Op) (model.OpResult, bool) {
-	list := f.changes.byPath[op.Path]
+func (tr *tracker) matchDelete(op *model.Op) (model.OpResult, bool) {
+	list := tr.changes.byPath[op.Path]
 	gone := slices.IndexFunc(list, func(p *pendingChange) bool { return p.Znode.Missing })
 	if gone < 0 {
 		return model.OpResult{}, false
 	}
 	for _, p := range slices.Clone(list[:gone+1]) {
-		f.applyPending(p)
+		tr.applyPending(p)
 	}
 	return model.OpResult{}, true
 }
 
 // applyUnreadWrite puts the engine's data into the tree, in place of a real write that was overwritten before
 // kstate read it.
-func (f *follower) applyUnreadWrite(path string, data []byte, st model.Stat) {
-	f.apply(Update{Znode: model.Znode{Path: path, Data: data, Stat: st}})
-	f.guessed[path] = true
+func (tr *tracker) applyUnreadWrite(path string, data []byte, st model.Stat) {
+	tr.apply(Update{Znode: model.Znode{Path: path, Data: data, Stat: st}})
+	tr.guessed[path] = true
 }
 
 // confirm applies a change that the real controller made just as the engine proposed.
-func (f *follower) confirm(p *pendingChange) {
-	f.applyPending(p)
-	f.run.event.confirmed[p.Znode.Path] = true
+func (tr *tracker) confirm(p *pendingChange) {
+	tr.applyPending(p)
+	tr.run.event.confirmed[p.Znode.Path] = true
 	if p.ref.Kind == model.PartitionStateZnode {
-		f.out.clearDivergence(p.ref.TopicPartition())
+		tr.out.clearDivergence(p.ref.TopicPartition())
 	}
 }
 
 // applyDifferentWrite reports and applies a change that the real controller made in place of the proposed one.
-func (f *follower) applyDifferentWrite(op *model.Op, p *pendingChange) {
+func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) {
 	if p.ref.Kind == model.PartitionStateZnode {
-		f.reportUnexpectedState(p, "expected "+describeState(op.Path, op.Data)+", but it wrote "+describeState(op.Path, p.Znode.Data))
+		tr.reportUnexpectedState(p, "expected "+describeState(op.Path, op.Data)+", but it wrote "+describeState(op.Path, p.Znode.Data))
 	} else {
-		f.loseTrack(p.Znode.Path, "it wrote something unexpected")
+		tr.loseTrack(p.Znode.Path, "it wrote something unexpected")
 	}
-	f.applyPending(p)
+	tr.applyPending(p)
 }
 
 // sameMeaning tells whether two contents of a znode mean the same. The order of an ISR, fields of

@@ -27,7 +27,7 @@ type Notice struct {
 	Text  string
 }
 
-// News is what a follower has found out since its caller last asked. The caller numbers the records.
+// News is what a tracker has found out since its caller last asked. The caller numbers the records.
 type News struct {
 	Records     []model.Record
 	Notices     []Notice
@@ -35,7 +35,7 @@ type News struct {
 	BrokeOff    bool // one of the notices says that the controller cannot be followed
 }
 
-// outbox collects what the follower has found out until its caller takes it. It also remembers which partitions have
+// outbox collects what the tracker has found out until its caller takes it. It also remembers which partitions have
 // diverged, because their later transitions are less certain. The zero value is empty and ready to use.
 type outbox struct {
 	news     News
@@ -58,8 +58,8 @@ func (o *outbox) notify(now int64, level model.Level, text string) {
 	o.news.Notices = append(o.news.Notices, Notice{At: now, Level: level, Text: text})
 }
 
-// notifyBreakOff tells the operator why the controller cannot be followed.
-func (o *outbox) notifyBreakOff(now int64, why string) {
+// notifyCannotFollow tells the operator why the controller cannot be followed.
+func (o *outbox) notifyCannotFollow(now int64, why string) {
 	o.news.BrokeOff = true
 	o.notify(now, model.Warn, "kstate shows the znodes, but cannot follow the controller: "+why)
 }

@@ -16,21 +16,21 @@ const reordering = "it is reordering replicas"
 // stopIfReplicasReordered stops the engine if a change only reorders the replicas of a partition, as a drain does. The
 // real controller finishes each such reassignment at once, in an order of its own, and removes it from the request
 // before kstate can read that. So the engine could only guess.
-func (f *follower) stopIfReplicasReordered(c *Update) {
+func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
 	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {
 		return
 	}
 	var before []byte
-	if earlier := f.changes.byPath[path]; len(earlier) > 0 {
+	if earlier := tr.changes.byPath[path]; len(earlier) > 0 {
 		before = earlier[len(earlier)-1].Znode.Data
-	} else if z := f.tree.Find(path); z != nil {
+	} else if z := tr.tree.Find(path); z != nil {
 		before = z.Data
 	}
 	if reorders(path, before, c.Znode.Data) {
-		f.stopEngine()
-		f.obstacle = obstacle{reason: reordering}
-		f.restarts.planAt(f.clock.now + calmMillis)
+		tr.stopEngine()
+		tr.obstacle = obstacle{reason: reordering}
+		tr.restarts.planAt(tr.clock.now + calmMillis)
 	}
 }
 

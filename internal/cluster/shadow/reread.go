@@ -13,7 +13,7 @@ const (
 	phantomPath = model.IsrChangeNotificationPath + "/" + phantomName
 )
 
-// stateRereader makes the engine (the follower's copy of the controller) read the state znodes of partitions again,
+// stateRereader makes the engine (the tracker's copy of the controller) read the state znodes of partitions again,
 // after the real controller has written something else than the engine expected. A controller does not watch those
 // znodes, but reads the ones that an ISR change notification lists. So the rereader makes up such a notification,
 // the phantom. The zero value has nothing to reread.
@@ -71,13 +71,13 @@ func (r *stateRereader) findMismatch(e *engine.Engine) bool {
 }
 
 // rereadStates notifies the engine of a new phantom, and reports whether one was needed.
-func (f *follower) rereadStates() bool {
-	if !f.run.watches.Watching(model.IsrChangeNotificationPath, model.OpChildren) {
+func (tr *tracker) rereadStates() bool {
+	if !tr.run.watches.Watching(model.IsrChangeNotificationPath, model.OpChildren) {
 		return false
 	}
-	created := f.run.rereader.createPhantom(!f.run.quiet)
+	created := tr.run.rereader.createPhantom(!tr.run.quiet)
 	if created {
-		f.fireWatch(model.IsrChangeNotificationPath, model.NodeChildrenChanged)
+		tr.fireWatch(model.IsrChangeNotificationPath, model.NodeChildrenChanged)
 	}
 	return created
 }

@@ -4,12 +4,12 @@ package shadow
 const (
 	minRestartMillis = 5_000   // the first backoff
 	maxRestartMillis = 300_000 // the longest backoff
-	// restMillis is how long the follower stays without an engine after it has stopped one, unless a new controller
+	// restartDelayMillis is how long the tracker stays without an engine after it has stopped one, unless a new controller
 	// is elected sooner.
-	restMillis = 1_000
+	restartDelayMillis = 1_000
 )
 
-// restartSchedule decides when the follower replaces its engine (its copy of the controller) with a new one, which it
+// restartSchedule decides when the tracker replaces its engine (its copy of the controller) with a new one, which it
 // does whenever the engine has lost track of the real controller. A new engine reads the whole cluster, so frequent
 // restarts back off exponentially. Times are in ms since 1970. In the zero value, no restart is planned.
 type restartSchedule struct {

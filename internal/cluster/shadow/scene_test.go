@@ -16,13 +16,13 @@ import (
 )
 
 // scene is a controller at work on a ZooKeeper in memory, with brokers that
-// answer, and a follower beside it that sees the tree and nothing else.
+// answer, and a tracker beside it that sees the tree and nothing else.
 type scene struct {
 	t       *testing.T
 	store   *server.Store
 	world   *world.World
 	real    *engine.Engine
-	f       *follower
+	tr      *tracker
 	session map[int32]int64
 	now     int64
 	asks    uint64
@@ -34,7 +34,7 @@ type scene struct {
 	blind   bool                   // the mirror reads later: what is overwritten is never seen
 	late    bool                   // the mirror reads nothing for now
 	did     []string               // transitions of the controller
-	told    []string               // transitions that the follower told
+	told    []string               // transitions that the tracker told
 	marked  map[string]bool
 	news    News
 }
@@ -61,12 +61,12 @@ func newScene(t *testing.T, change func(*engine.Config), brokers ...int32) *scen
 		s.start(b)
 	}
 	s.world.Push(&model.Started{Session: s.world.Session})
-	s.f = newFollower()
-	t.Cleanup(func() { s.f.stopEngine() })
+	s.tr = newTracker()
+	t.Cleanup(func() { s.tr.stopEngine() })
 	return s
 }
 
-// attach is when the follower comes: it gets the tree as it is.
+// attach is when the tracker comes: it gets the tree as it is.
 func (s *scene) attach() {
 	s.t.Helper()
 	s.run()
@@ -80,10 +80,10 @@ func (s *scene) attach() {
 		}
 		return true
 	})
-	s.f.feed(append(list, Update{Mark: Synced, View: s.decoded()}), s.now)
+	s.tr.feed(append(list, Update{Mark: Synced, View: s.decoded()}), s.now)
 	s.pass(1_000)
-	if s.f.run.engine == nil || s.f.run.quiet {
-		s.t.Fatalf("no engine follows: %s", s.f.status().Why)
+	if s.tr.run.engine == nil || s.tr.run.quiet {
+		s.t.Fatalf("no engine follows: %s", s.tr.status().Why)
 	}
 	s.did = nil
 	if len(s.told) > 0 {
@@ -152,13 +152,13 @@ func (s *scene) see() {
 		list = append(list, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}})
 	}
 	s.paths, list[len(list)-1].View = nil, s.decoded()
-	s.f.feed(list, s.now)
+	s.tr.feed(list, s.now)
 	s.advance()
 }
 
 func (s *scene) advance() {
-	s.f.advance(s.now)
-	n := s.f.out.take()
+	s.tr.advance(s.now)
+	n := s.tr.out.take()
 	s.news.Notices = append(s.news.Notices, n.Notices...)
 	s.news.Divergences = append(s.news.Divergences, n.Divergences...)
 	s.news.Records = append(s.news.Records, n.Records...)
@@ -187,7 +187,7 @@ func (s *scene) pass(ms int64) {
 	}
 }
 
-// step is done when all rests; what the follower told must be what the
+// step is done when all rests; what the tracker told must be what the
 // controller did, as sets.
 func (s *scene) step(name string, act func()) {
 	s.t.Helper()
@@ -196,7 +196,7 @@ func (s *scene) step(name string, act func()) {
 	s.pass(2_000)
 	did, told := set(s.did), set(s.told)
 	if !slices.Equal(did, told) {
-		s.t.Errorf("%s:\nthe controller did  %s\nthe follower told    %s\ndivergences %v", name, missing(did, told), missing(told, did), s.news.Divergences)
+		s.t.Errorf("%s:\nthe controller did  %s\nthe tracker told    %s\ndivergences %v", name, missing(did, told), missing(told, did), s.news.Divergences)
 	}
 	if len(s.news.Divergences) > 0 {
 		s.t.Errorf("%s: diverged: %v", name, s.news.Divergences)
@@ -289,7 +289,7 @@ func (s *scene) grow(name string, replicas ...int32) {
 	s.set(path, model.EncodeTopic(a))
 }
 
-// ask is a request over the wire: the follower does not see it.
+// ask is a request over the wire: the tracker does not see it.
 func (s *scene) ask(a model.Request) {
 	s.asks++
 	s.world.Push(&model.Asked{ID: s.asks, Request: a})

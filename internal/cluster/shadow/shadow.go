@@ -97,9 +97,9 @@ func (s *Shadow) Take() (News, Status) {
 
 // Run follows until ctx ends.
 func (s *Shadow) Run(ctx context.Context) {
-	f := newFollower()
-	f.origins = true
-	defer func() { f.stopEngine() }()
+	tr := newTracker()
+	tr.origins = true
+	defer func() { tr.stopEngine() }()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for started := false; ; {
@@ -111,15 +111,15 @@ func (s *Shadow) Run(ctx context.Context) {
 		}
 		s.mu.Lock()
 		list := s.inbox
-		s.inbox, f.unresponsive = nil, s.suspect
+		s.inbox, tr.unresponsive = nil, s.suspect
 		s.mu.Unlock()
-		f.feed(list, s.opt.Clock())
-		first := f.synced && !started
+		tr.feed(list, s.opt.Clock())
+		first := tr.synced && !started
 		if first && !s.awaitTurn(ctx) {
 			return
 		}
-		next := f.advance(s.opt.Clock())
-		s.publish(f)
+		next := tr.advance(s.opt.Clock())
+		s.publish(tr)
 		if first {
 			started = true
 			s.opt.Started()
@@ -162,11 +162,11 @@ func (s *Shadow) awaitTurn(ctx context.Context) bool {
 
 const catchingUp = "kstate is still catching up"
 
-// publish hands over what the follower has found out.
-func (s *Shadow) publish(f *follower) {
-	st := f.status()
+// publish hands over what the tracker has found out.
+func (s *Shadow) publish(tr *tracker) {
+	st := tr.status()
 	s.mu.Lock()
-	n := f.out.take()
+	n := tr.out.take()
 	ring := len(n.Records)+len(n.Notices)+len(n.Divergences) > 0 || st.Following != s.status.Following || st.Why != s.status.Why
 	s.news.Records = append(s.news.Records, n.Records...)
 	s.news.Notices = append(s.news.Notices, n.Notices...)
@@ -180,24 +180,24 @@ func (s *Shadow) publish(f *follower) {
 }
 
 // status sums up whether the controller is followed, and how far its deletions are.
-func (f *follower) status() Status {
-	st := Status{Following: f.run.engine != nil && !f.run.quiet, Epoch: f.epoch}
-	_, _, elected := f.controller()
+func (tr *tracker) status() Status {
+	st := Status{Following: tr.run.engine != nil && !tr.run.quiet, Epoch: tr.epoch}
+	_, _, elected := tr.controller()
 	switch {
-	case !f.synced:
+	case !tr.synced:
 		st.Why = "the cluster is being read"
-	case f.obstacle.reason != "":
-		st.Why = f.obstacle.reason
-	case f.run.engine == nil && !elected:
+	case tr.obstacle.reason != "":
+		st.Why = tr.obstacle.reason
+	case tr.run.engine == nil && !elected:
 		st.Why = "no broker is the controller"
-	case f.run.engine == nil, f.run.quiet:
+	case tr.run.engine == nil, tr.run.quiet:
 		st.Why = catchingUp
 	}
-	st.Diverged = f.out.divergences()
+	st.Diverged = tr.out.divergences()
 	if !st.Following {
 		return st
 	}
-	v := f.run.engine.View()
+	v := tr.run.engine.View()
 	for topic := range v.TopicsToBeDeleted.All() {
 		if t := v.Topic(topic); t != nil {
 			if st.Deleting == nil {
@@ -210,28 +210,28 @@ func (f *follower) status() Status {
 }
 
 // Trail follows a controller of the past, on a clock that its caller moves.
-type Trail struct{ f *follower }
+type Trail struct{ tr *tracker }
 
 // NewTrail begins with a tree, which belongs to it afterwards, at a time in ms since 1970. With
 // origins its records have theirs, which doubles the work. Close it.
 func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
-	f := newFollower()
-	f.origins = origins
-	f.feed([]Update{{Mark: Synced, Tree: &t}}, at)
-	f.advance(at)
-	return Trail{f}
+	tr := newTracker()
+	tr.origins = origins
+	tr.feed([]Update{{Mark: Synced, Tree: &t}}, at)
+	tr.advance(at)
+	return Trail{tr}
 }
 
 // Advance lets the time pass, then adds changes. It returns what the controller has done before them.
 func (t Trail) Advance(at int64, changes []Update) []model.Record {
-	for t.f.clock.wakeAt != 0 && t.f.clock.wakeAt < at && t.f.clock.now < at {
-		t.f.advance(max(t.f.clock.wakeAt, t.f.clock.now+1))
+	for t.tr.clock.wakeAt != 0 && t.tr.clock.wakeAt < at && t.tr.clock.now < at {
+		t.tr.advance(max(t.tr.clock.wakeAt, t.tr.clock.now+1))
 	}
-	records := t.f.out.take().Records
-	t.f.feed(changes, at)
-	t.f.clock.wakeBy(t.f.clock.now)
+	records := t.tr.out.take().Records
+	t.tr.feed(changes, at)
+	t.tr.clock.wakeBy(t.tr.clock.now)
 	return records
 }
 
 // Close ends its engine.
-func (t Trail) Close() { t.f.stopEngine() }
+func (t Trail) Close() { t.tr.stopEngine() }

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// The engine (the follower's copy of the controller) does nothing by itself. It proposes one step at a time, such
+// The engine (the tracker's copy of the controller) does nothing by itself. It proposes one step at a time, such
 // as a call to ZooKeeper, a request to a broker or a state transition, and waits for the result. This file gives it
 // those results, and decides which steps are reported as the real controller's. A reported step is marked as
 // inferred if no znode proves it.
@@ -23,37 +23,37 @@ type currentEvent struct {
 }
 
 // perform carries out the step that the engine proposes.
-func (f *follower) perform(at model.Step) {
+func (tr *tracker) perform(at model.Step) {
 	switch s := at.(type) {
 	case *model.Begin:
-		f.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
-		_, f.run.event.standIn = s.Event.Event.(*model.OperatorElection)
+		tr.run.event = currentEvent{assumed: hasUnseenInput(s.Event.Event), confirmed: map[string]bool{}}
+		_, tr.run.event.standIn = s.Event.Event.(*model.OperatorElection)
 	case *model.Call:
-		f.performCall(s)
+		tr.performCall(s)
 		return
 	case *model.Send:
-		f.run.stopReplicas.add(s, f.clock.now)
+		tr.run.stopReplicas.add(s, tr.clock.now)
 	case *model.Link:
 		if !s.Up {
-			f.run.stopReplicas.dropBroker(s.Broker.ID)
+			tr.run.stopReplicas.dropBroker(s.Broker.ID)
 		}
 	}
-	f.recordStep(at)
+	tr.recordStep(at)
 	r := model.Result{}
 	if _, ok := at.(*model.Draw); ok {
-		f.lastTopicID++
-		binary.BigEndian.PutUint64(r.ID[8:], f.lastTopicID) // topics without an id must get different ones
+		tr.lastTopicID++
+		binary.BigEndian.PutUint64(r.ID[8:], tr.lastTopicID) // topics without an id must get different ones
 	}
-	f.settle(r)
+	tr.settle(r)
 	if _, ok := at.(*model.End); ok {
-		f.endEvent()
+		tr.endEvent()
 	}
 }
 
 // settle gives the engine the result of its step, which lets it go on to the next.
-func (f *follower) settle(r model.Result) {
-	r.At = f.clock.now
-	f.run.engine.Settle(r)
+func (tr *tracker) settle(r model.Result) {
+	r.At = tr.clock.now
+	tr.run.engine.Settle(r)
 }
 
 // hasUnseenInput reports whether an event is caused by a request or an answer, which ZooKeeper does not show.
@@ -69,24 +69,24 @@ func hasUnseenInput(e model.Event) bool {
 }
 
 // recordStep adds a step to the records of the current event, unless it is of no interest, as reads are.
-func (f *follower) recordStep(at model.Step) {
-	if f.run.quiet {
+func (tr *tracker) recordStep(at model.Step) {
+	if tr.run.quiet {
 		return
 	}
-	if f.run.event.standIn {
+	if tr.run.event.standIn {
 		at = withoutOperator(at)
 	}
-	r := model.Record{At: f.clock.now, EventSeq: f.run.engine.EventSeq(), Step: at, Origin: f.run.engine.Origin(0), Inferred: f.run.event.assumed}
+	r := model.Record{At: tr.clock.now, EventSeq: tr.run.engine.EventSeq(), Step: at, Origin: tr.run.engine.Origin(0), Inferred: tr.run.event.assumed}
 	switch s := at.(type) {
 	case *model.MovePartition:
-		r.Inferred = f.isInferred(s.TopicPartition) || f.deleting(s.Topic)
+		r.Inferred = tr.isInferred(s.TopicPartition) || tr.deleting(s.Topic)
 	case *model.MoveReplica:
-		r.Inferred = f.isInferred(s.TopicPartition) || removesReplica(s.To)
-		if f.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
-			r.Inferred = s.To != model.OfflineReplica || !f.run.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
+		r.Inferred = tr.isInferred(s.TopicPartition) || removesReplica(s.To)
+		if tr.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
+			r.Inferred = s.To != model.OfflineReplica || !tr.run.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
 		}
 	case *model.Mark:
-		r.Inferred = s.Set != model.ToBeDeleted || s.On && f.assumptions.isEarly(s.Topic) // only this set is visible, as /admin/delete_topics
+		r.Inferred = s.Set != model.ToBeDeleted || s.On && tr.assumptions.deletionBeganEarly(s.Topic) // only this set is visible, as /admin/delete_topics
 	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
 	case *model.Call:
 		if !s.Writes() {
@@ -101,16 +101,16 @@ func (f *follower) recordStep(at model.Step) {
 	default:
 		return
 	}
-	f.run.event.records = append(f.run.event.records, r)
+	tr.run.event.records = append(tr.run.event.records, r)
 	switch at.(type) {
 	case *model.Begin, *model.End:
 	default:
-		f.run.event.noteworthy = true
+		tr.run.event.noteworthy = true
 	}
 }
 
 // withoutOperator returns what may be reported of a step in a stand-in event, or nil. To repeat an election whose
-// cause it has missed, the follower uses the engine's event for an election by the operator. No operator has asked
+// cause it has missed, the tracker uses the engine's event for an election by the operator. No operator has asked
 // for it, so the event and its reason must not be shown.
 func withoutOperator(at model.Step) model.Step {
 	switch s := at.(type) {
@@ -137,35 +137,35 @@ func removesReplica(s model.ReplicaState) bool {
 }
 
 // deleting reports whether the tree has a request to delete the topic.
-func (f *follower) deleting(topic string) bool {
-	return f.tree.Find(model.DeleteTopicPath(topic)) != nil
+func (tr *tracker) deleting(topic string) bool {
+	return tr.tree.Find(model.DeleteTopicPath(topic)) != nil
 }
 
 // isInferred reports whether a transition of the partition rests on an assumption. It never does if the real
 // controller has written the partition's state as the engine proposed.
-func (f *follower) isInferred(tp model.TopicPartition) bool {
-	if f.run.event.confirmed[model.TopicPartitionStatePath(tp)] {
+func (tr *tracker) isInferred(tp model.TopicPartition) bool {
+	if tr.run.event.confirmed[model.TopicPartitionStatePath(tp)] {
 		return false
 	}
-	return f.run.event.assumed || f.assumptions.isEarly(tp.Topic) || f.out.hasDiverged(tp)
+	return tr.run.event.assumed || tr.assumptions.deletionBeganEarly(tp.Topic) || tr.out.hasDiverged(tp)
 }
 
 // reportEventSoFar reports the steps of the current event that were held back.
-func (f *follower) reportEventSoFar() {
-	f.out.addRecords(f.deletions.withMissedSteps(f.run.event.records, f.clock.now)...)
-	f.run.event.records = nil
+func (tr *tracker) reportEventSoFar() {
+	tr.out.addRecords(tr.deletions.withMissedSteps(tr.run.event.records, tr.clock.now)...)
+	tr.run.event.records = nil
 }
 
 // endEvent reports the rest of the current event. If the real controller did something else, it plans a new engine
 // instead.
-func (f *follower) endEvent() {
-	if f.run.event.abandoned {
-		f.run.event = currentEvent{}
-		f.restarts.plan(f.clock.now)
+func (tr *tracker) endEvent() {
+	if tr.run.event.abandoned {
+		tr.run.event = currentEvent{}
+		tr.restarts.plan(tr.clock.now)
 		return
 	}
-	if f.run.event.noteworthy {
-		f.reportEventSoFar()
+	if tr.run.event.noteworthy {
+		tr.reportEventSoFar()
 	}
-	f.run.event = currentEvent{}
+	tr.run.event = currentEvent{}
 }

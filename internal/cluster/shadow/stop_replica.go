@@ -8,7 +8,7 @@ import (
 )
 
 // A controller deletes replicas with StopReplica requests, and waits for the brokers' answers. Neither shows in
-// ZooKeeper. So the follower answers its engine (its copy of the controller) in the brokers' place, and assumes
+// ZooKeeper. So the tracker answers its engine (its copy of the controller) in the brokers' place, and assumes
 // that they succeed.
 
 // trustMillis is how long brokers are assumed to have deleted their replicas although the topic is still there.
@@ -33,7 +33,7 @@ func (r *stopReplicaRequest) success(topic string) *model.Responded {
 	return answer
 }
 
-// stopReplicaRequests are the requests that the follower has not answered in full, oldest first.
+// stopReplicaRequests are the requests that the tracker has not answered in full, oldest first.
 type stopReplicaRequests []stopReplicaRequest
 
 // add keeps a request if it deletes replicas. The engine needs no answer to any other request.
@@ -78,40 +78,40 @@ func (list *stopReplicaRequests) takeAnswer(mayAnswer func(r *stopReplicaRequest
 
 // answerStopReplica gives the engine one assumed answer, and reports whether there was one to give. The last answer
 // for a topic would complete its deletion, so it is withheld until the real controller removes the topic's znodes.
-func (f *follower) answerStopReplica() bool {
-	if len(f.run.stopReplicas) == 0 {
+func (tr *tracker) answerStopReplica() bool {
+	if len(tr.run.stopReplicas) == 0 {
 		return false
 	}
-	view := f.run.engine.View()
-	answer := f.run.stopReplicas.takeAnswer(func(r *stopReplicaRequest, topic string) bool {
+	view := tr.run.engine.View()
+	answer := tr.run.stopReplicas.takeAnswer(func(r *stopReplicaRequest, topic string) bool {
 		switch {
 		case !view.TopicsWithDeletionStarted.Has(topic): // the replica goes because of a reassignment
 			return true
-		case f.changes.removesPartOf(topic):
+		case tr.changes.removesPartOf(topic):
 			return true
-		case f.assumptions.isDoubted(topic):
+		case tr.assumptions.isDoubted(topic):
 			return false
 		case completesDeletion(view, topic, r.broker):
-			f.doubtIfOverdue(topic, r.sentAt)
+			tr.doubtIfOverdue(topic, r.sentAt)
 			return false
 		}
 		return true
 	})
 	if answer != nil {
-		f.sendInput(answer)
+		tr.sendInput(answer)
 	}
 	return answer != nil
 }
 
 // doubtIfOverdue takes back the answers that were assumed for a topic if it is still there after trustMillis. Some
 // broker has not answered, and ZooKeeper does not show which, so a new engine starts that gets none of the answers.
-func (f *follower) doubtIfOverdue(topic string, sentAt int64) {
-	if !f.clock.reached(sentAt + trustMillis) {
+func (tr *tracker) doubtIfOverdue(topic string, sentAt int64) {
+	if !tr.clock.reached(sentAt + trustMillis) {
 		return
 	}
-	f.assumptions.markDoubted(topic)
-	f.out.notify(f.clock.now, model.Warn, fmt.Sprintf("nothing blocks the deletion of %s, but it is not done after %d s; perhaps a broker has not deleted its replica", topic, trustMillis/1000))
-	f.restarts.plan(f.clock.now)
+	tr.assumptions.markDoubted(topic)
+	tr.out.notify(tr.clock.now, model.Warn, fmt.Sprintf("nothing blocks the deletion of %s, but it is not done after %d s; perhaps a broker has not deleted its replica", topic, trustMillis/1000))
+	tr.restarts.plan(tr.clock.now)
 }
 
 // completesDeletion reports whether this broker is the last one that has yet to delete its replicas of the topic.

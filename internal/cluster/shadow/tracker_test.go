@@ -123,11 +123,11 @@ func reorderAndFollow(t *testing.T, partitions int32) {
 	}
 	s.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 	s.pass(calmMillis / 2)
-	if st := s.f.status(); st.Following || st.Why != "it is reordering replicas" {
+	if st := s.tr.status(); st.Following || st.Why != "it is reordering replicas" {
 		t.Errorf("%+v", st)
 	}
 	s.pass(2 * calmMillis)
-	if st := s.f.status(); !st.Following || len(st.Diverged) > 0 {
+	if st := s.tr.status(); !st.Following || len(st.Diverged) > 0 {
 		t.Errorf("%+v", st)
 	}
 	s.step("broker 1 dies", func() { s.kill(1) })
@@ -167,7 +167,7 @@ func TestAnAssumedAnswerIsTakenBack(t *testing.T) {
 		t.Errorf("not taken back: %v, %v", s.news.Notices, s.news.Divergences)
 	}
 	s.pass(10_000)
-	if counts := s.f.status().Deleting["t"]; counts[model.ReplicaDeletionStarted] != 2 {
+	if counts := s.tr.status().Deleting["t"]; counts[model.ReplicaDeletionStarted] != 2 {
 		t.Errorf("replicas by state: %v", counts)
 	}
 	s.did, s.told = nil, nil
@@ -190,13 +190,13 @@ func TestADivergenceIsAdopted(t *testing.T) {
 	s.attach()
 	s.step("broker 2 dies", func() { s.kill(2) })
 	s.did, s.told, s.news = nil, nil, News{}
-	// The follower's engine does not know that unclean election is on.
+	// The tracker's engine does not know that unclean election is on.
 	s.kill(1)
 	s.pass(300)
 	s.start(2)
 	s.pass(20_000)
-	if p := s.f.run.engine.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
-		t.Errorf("the follower has %v, %v; divergences %v", p.State, p.Leadership, s.news.Divergences)
+	if p := s.tr.run.engine.View().Partition(model.TP("t", 0)); p.State != model.OnlinePartition || p.Leadership.Leader != 2 {
+		t.Errorf("the tracker has %v, %v; divergences %v", p.State, p.Leadership, s.news.Divergences)
 	}
 }
 
@@ -211,10 +211,10 @@ func TestAPlantedDivergence(t *testing.T) {
 	if len(s.news.Divergences) == 0 || s.news.Divergences[0].Subject != "t-0" {
 		t.Errorf("divergences %v", s.news.Divergences)
 	}
-	if l := s.f.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
-		t.Errorf("the follower has %v", l)
+	if l := s.tr.run.engine.View().Leadership(model.TP("t", 0)); l.Leader != 3 || l.LeaderEpoch != 7 {
+		t.Errorf("the tracker has %v", l)
 	}
-	if st := s.f.status(); !st.Following || len(st.Diverged) != 1 {
+	if st := s.tr.status(); !st.Following || len(st.Diverged) != 1 {
 		t.Errorf("status %+v", st)
 	}
 }
@@ -230,14 +230,14 @@ func TestASilentControllerIsWaitedFor(t *testing.T) {
 			s.stopped = true
 			s.kill(1)
 			s.pass(4_000)
-			s.f.unresponsive = suspect
+			s.tr.unresponsive = suspect
 			s.pass(21_000)
 			if len(s.told) > 0 {
 				t.Errorf("told although nothing happened: %v", s.told)
 			}
-			s.stopped, s.f.unresponsive = false, false
+			s.stopped, s.tr.unresponsive = false, false
 			s.pass(8_000)
-			if l := s.f.run.engine.View(); l.PartitionState(model.TP("t", 0)) != model.OnlinePartition || l.Leadership(model.TP("t", 0)).Leader != 2 {
+			if l := s.tr.run.engine.View(); l.PartitionState(model.TP("t", 0)) != model.OnlinePartition || l.Leadership(model.TP("t", 0)).Leader != 2 {
 				t.Errorf("after it woke: %v", l.Leadership(model.TP("t", 0)))
 			}
 			if suspect {
@@ -253,7 +253,7 @@ func TestANewTermIsFollowed(t *testing.T) {
 	s := newScene(t, nil, 1, 2, 3)
 	s.topic("t", []int32{2, 3}, []int32{3, 1})
 	s.attach()
-	old := s.f.epoch
+	old := s.tr.epoch
 	s.step("another term", func() {
 		s.world.Expire()
 		s.kill(3)
@@ -261,8 +261,8 @@ func TestANewTermIsFollowed(t *testing.T) {
 		s.pass(500)
 		s.world.Renew()
 	})
-	if s.f.epoch != old+1 {
-		t.Errorf("follows term %d after %d", s.f.epoch, old)
+	if s.tr.epoch != old+1 {
+		t.Errorf("follows term %d after %d", s.tr.epoch, old)
 	}
 }
 
@@ -275,7 +275,7 @@ func TestADroppedMarker(t *testing.T) {
 		s.create(model.DeleteTopicPath("t"), nil)
 		s.pass(15_000)
 	}
-	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.f.run.engine.View().IsQueued("t") {
+	if len(s.told) > 0 || len(s.news.Divergences) > 0 || s.tr.run.engine.View().IsQueued("t") {
 		t.Errorf("told %v, diverged %v", s.told, s.news.Divergences)
 	}
 }
@@ -285,16 +285,16 @@ func TestALostConnectionBeginsAnew(t *testing.T) {
 	s := newScene(t, nil, 1, 2)
 	s.topic("t", []int32{1, 2})
 	s.attach()
-	s.f.feed([]Update{{Mark: Lost}}, s.now)
+	s.tr.feed([]Update{{Mark: Lost}}, s.now)
 	s.advance()
-	if st := s.f.status(); st.Following {
+	if st := s.tr.status(); st.Following {
 		t.Error("follows although changes are missed")
 	}
 	s.kill(2)
 	s.run()
-	s.f.feed([]Update{{Mark: Synced}}, s.now)
+	s.tr.feed([]Update{{Mark: Synced}}, s.now)
 	s.pass(1_000)
-	if st := s.f.status(); !st.Following || s.f.run.engine.View().IsLive(2) {
+	if st := s.tr.status(); !st.Following || s.tr.run.engine.View().IsLive(2) {
 		t.Errorf("status %+v", st)
 	}
 	if len(s.told) > 0 {
@@ -323,7 +323,7 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 	s.topic("a", []int32{1, 2})
 	s.topic("t", []int32{2, 3}, []int32{3, 1})
 	s.attach()
-	s.f.maxListedReplicas = 1
+	s.tr.maxListedReplicas = 1
 	s.world.Expire()
 	s.kill(3)
 	s.run()
@@ -342,8 +342,8 @@ func TestATakeoverOfALargeClusterLeavesOutWhatStaysOnline(t *testing.T) {
 	if !slices.ContainsFunc(s.news.Notices, func(n Notice) bool { return strings.Contains(n.Text, "leave out the replicas that stay online") }) {
 		t.Errorf("notices: %v", s.news.Notices)
 	}
-	if a := model.TP("a", 0); s.f.run.engine.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
-		t.Errorf("it remembers %s", s.f.run.engine.View().Leadership(a))
+	if a := model.TP("a", 0); s.tr.run.engine.View().Leadership(a).String() != s.real.View().Leadership(a).String() {
+		t.Errorf("it remembers %s", s.tr.run.engine.View().Leadership(a))
 	}
 }
 

@@ -1,0 +1,310 @@
+package shadow
+
+import (
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+const (
+	// arrivalDelayMillis is how long a change waits in the queue. Changes arrive out of order, and by then the earlier
+	// ones have arrived.
+	arrivalDelayMillis = 120
+	// lateChangeMillis is how long a write of the real controller waits if the engine has not proposed it. The change
+	// that caused the write may still be on its way.
+	lateChangeMillis = 400
+)
+
+// tracker infers the steps of a cluster's real controller from the znodes that it changes. It runs a second
+// controller, the engine, on a private copy of the znodes, the tree, which it keeps a little behind ZooKeeper.
+//
+// Every change of a znode first waits in a queue. A change by a broker or a tool is then applied to the tree, and the
+// engine reacts as the real controller did. A change by the real controller stays in the queue until the engine
+// proposes the same write. That confirms the engine's steps, which are then reported.
+//
+// An engine is disposable, because a new one can rebuild its state from the tree. It is stopped when the connection is
+// lost, when another broker becomes the controller, and while replicas are being reordered. It is replaced when it
+// has expected something else than the real controller did. A start reads the whole cluster, so a schedule keeps
+// starts apart.
+//
+// A tracker has no goroutine: it works only within feed and advance.
+type tracker struct {
+	trackerOptions
+	clock clock
+
+	// The znodes.
+	tree    znodes.Tree
+	synced  bool            // the tree is complete, and no changes are being missed
+	guessed map[string]bool // paths whose data in the tree is the engine's proposal; see applyUnreadWrite
+	changes changeQueue     // seen in ZooKeeper, but not yet applied to the tree
+	decoded *model.View     // the cluster after all those changes, which saves a new engine the decoding; may be nil
+
+	// The engine, and when the next one starts.
+	run           engineRun
+	restarts      restartSchedule
+	obstacle      obstacle
+	epoch         int32  // the controller epoch of the last engine
+	hadEngine     bool   // an engine has run since kstate last connected to ZooKeeper
+	lastRequestID uint64 // numbers the requests that the tracker makes up for the engine
+	lastTopicID   uint64 // numbers the topic ids that the engine asks for
+
+	// What is known or assumed of the real controller. It outlives the engines.
+	deletions    deletionLedger
+	assumptions  deletionAssumptions
+	lastDirEvent dirEvent // the last report of a failed log directory
+	unresponsive bool     // the controller seems to hang, so its writes are awaited for longer
+
+	out outbox
+}
+
+// trackerOptions are set before a tracker is first used.
+type trackerOptions struct {
+	forSimulation     bool // the engine will be handed to a caller, whose simulated brokers answer its requests; see Adopt
+	origins           bool // records name the line of the engine's code that made them
+	maxListedReplicas int  // tests lower the constant of this name
+}
+
+// obstacle is why the controller cannot be followed at present. The zero value means that it can.
+type obstacle struct {
+	reason string
+	path   string // the znode that the engine could not decode, if that is the reason
+}
+
+func newTracker() *tracker {
+	return &tracker{
+		trackerOptions: trackerOptions{maxListedReplicas: maxListedReplicas},
+		tree:           znodes.New(),
+		guessed:        map[string]bool{},
+	}
+}
+
+// feed takes updates from ZooKeeper, oldest first. It only stores them; advance acts on them.
+func (tr *tracker) feed(list []Update, now int64) {
+	tr.clock.set(now)
+	for i := range list {
+		c := &list[i]
+		tr.decoded = c.View
+		c.View = nil // a queued change would keep the whole view in memory
+		switch {
+		case c.Mark == Synced:
+			tr.applyAllPending()
+			tr.synced = true
+			if c.Tree != nil {
+				tr.tree = *c.Tree
+			}
+			tr.deletions.resync(&tr.tree)
+		case c.Mark == Lost:
+			tr.stopEngine()
+			tr.synced = false
+			tr.hadEngine = false
+			tr.obstacle = obstacle{}
+			tr.restarts.bringForward(tr.clock.now + restartDelayMillis) // cut a long backoff short: its cause may be gone
+			tr.applyAllPending()
+		case !tr.synced:
+			tr.apply(*c)
+		default:
+			tr.stopIfReplicasReordered(c)
+			if !tr.enqueueLateDeletionRequest(*c) { // such a request is seen after its effects, and goes before them
+				tr.enqueue(*c)
+			}
+		}
+	}
+}
+
+// enqueue adds a change to the queue. If the engine is waiting for writes, the change may be one of them.
+func (tr *tracker) enqueue(c Update) {
+	known := int64(0)
+	if z := tr.tree.Find(c.Znode.Path); z != nil {
+		known = z.Czxid
+	}
+	if tr.run.await != nil {
+		tr.run.await.changedPaths = append(tr.run.await.changedPaths, c.Znode.Path)
+	}
+	p := tr.changes.add(c, known, tr.clock.now)
+	tr.noteDirEvent(p)
+}
+
+// applyAllPending empties the queue into the tree. No engine may be running.
+func (tr *tracker) applyAllPending() {
+	for p := tr.changes.head(); p != nil; p = tr.changes.head() {
+		tr.applyPending(p)
+	}
+}
+
+// applyPending moves one change from the queue into the tree.
+func (tr *tracker) applyPending(p *pendingChange) {
+	tr.deletions.noteChange(tr.deletionEvidence(), p)
+	tr.changes.take(p)
+	if p.ref.Kind == model.DeleteTopicZnode && p.Znode.Missing { // the next topic of that name is another one
+		tr.assumptions.forget(p.ref.Topic)
+	}
+	tr.apply(p.Update)
+}
+
+// advance does all the work that is due at the given time. It returns when it must be called again if no update
+// comes before, or 0 if it need not be.
+func (tr *tracker) advance(now int64) int64 {
+	tr.clock = clock{now: max(tr.clock.now, now)}
+	for tr.step() {
+	}
+	return tr.clock.wakeAt
+}
+
+// step does one piece of work. Like the functions that it calls, it returns false if nothing can be done now.
+func (tr *tracker) step() bool {
+	switch {
+	case !tr.synced:
+		return false
+	case tr.run.engine == nil:
+		return tr.stepWithoutEngine()
+	case tr.run.await != nil && tr.run.engine.TakeoverError() != nil: // the engine wants to resign; the real controller will not make those writes
+		tr.stopFailedEngine()
+		return true
+	case tr.run.await != nil:
+		return tr.answerAwaited()
+	}
+	if at := tr.run.engine.At(); at != nil {
+		tr.perform(at)
+		return true
+	}
+	return tr.stepBetweenEvents()
+}
+
+// stepBetweenEvents does the most urgent piece of work while the engine is idle. New changes come last, so that the
+// engine has dealt with all earlier ones.
+func (tr *tracker) stepBetweenEvents() bool {
+	tr.deletions.finishDue(tr.deletionEvidence())
+	switch {
+	case !tr.run.engine.IsActive():
+		tr.stopFailedEngine()
+		return true
+	case !tr.forSimulation && tr.answerStopReplica(): // in place of a broker
+		return true
+	case tr.rereadStates(): // of partitions for which the real controller wrote something unexpected
+		return true
+	case tr.run.quiet: // the engine has caught up, and its steps are reported from now on
+		for topic := range tr.run.engine.View().TopicsToBeDeleted.All() {
+			tr.deletions.track(tr.deletionEvidence(), topic)
+		}
+		tr.run.quiet = false
+		if tr.origins {
+			tr.run.engine.TraceOrigins()
+		}
+		return true
+	case !tr.restarts.planned() && tr.run.rereader.findMismatch(tr.run.engine): // rereading has not corrected the engine
+		tr.restarts.plan(tr.clock.now)
+		return true
+	case tr.restarts.planned() && tr.restarts.mayStart(&tr.clock):
+		tr.restartEngine()
+		return true
+	}
+	return tr.applyNextChanges()
+}
+
+// stepWithoutEngine starts an engine if there is a controller to follow, and otherwise applies the next change.
+func (tr *tracker) stepWithoutEngine() bool {
+	tr.deletions.finishDue(tr.deletionEvidence())
+	if tr.canStartEngine() {
+		_, epoch, _ := tr.controller()
+		quiet := !tr.hadEngine || epoch == tr.epoch // only the takeover of a newly elected controller is reported
+		tr.startEngine(quiet)
+		return true
+	}
+	p := tr.changes.head()
+	if p == nil {
+		return false
+	}
+	if !tr.clock.reached(p.at + arrivalDelayMillis) {
+		return false
+	}
+	if tr.mustFollow(p) {
+		p.tried = true
+		tr.startEngine(true)
+		return true
+	}
+	if p.Znode.Path == tr.obstacle.path {
+		tr.restarts.bringForward(tr.clock.now) // the znode may have been repaired
+	}
+	tr.applyPending(p)
+	return true
+}
+
+// mustFollow reports whether a change is worth starting an engine ahead of the schedule. A request to delete a
+// topic is: if the deletion is blocked, it would otherwise show no step until it ends.
+func (tr *tracker) mustFollow(p *pendingChange) bool {
+	_, _, elected := tr.controller()
+	requestsDeletion := p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
+	return requestsDeletion && !p.tried && elected && (tr.obstacle.reason == "" || tr.obstacle.reason == reordering) && !tr.changes.failoverIsNext(&tr.tree)
+}
+
+// canStartEngine reports whether an engine should start now. A newly elected controller is followed at once, so
+// that its takeover is seen. Any other is joined when the queue is empty and the schedule allows it.
+func (tr *tracker) canStartEngine() bool {
+	_, epoch, ok := tr.controller()
+	switch {
+	case !ok || tr.changes.failoverIsNext(&tr.tree):
+		return false
+	case tr.hadEngine && epoch > tr.epoch:
+		return true
+	case tr.changes.head() != nil:
+		return false
+	}
+	return tr.restarts.mayStart(&tr.clock)
+}
+
+// controller returns the controller's broker id and epoch according to the tree. ok is false if there is none.
+func (tr *tracker) controller() (id, epoch int32, ok bool) {
+	c, e := tr.tree.Find(model.ControllerPath), tr.tree.Find(model.ControllerEpochPath)
+	if c == nil || e == nil || c.Owner == 0 { // a /controller that is not ephemeral is a leftover, or KRaft's
+		return 0, 0, false
+	}
+	id, present, err := model.DecodeController(model.ControllerPath, c.Data)
+	if err != nil || !present || id < 0 {
+		return 0, 0, false
+	}
+	epoch, err = model.DecodeControllerEpoch(model.ControllerEpochPath, e.Data)
+	return id, epoch, err == nil
+}
+
+// applyNextChanges handles the head of the queue once it has waited long enough. If that is a write of the real
+// controller, the engine has failed to propose it, so its cause is sought. Changes by others are applied together,
+// up to the controller's next write.
+func (tr *tracker) applyNextChanges() bool {
+	p := tr.changes.head()
+	if p == nil {
+		return false
+	}
+	ready := p.at + arrivalDelayMillis
+	unclaimed := byController(p, tr.tree.Find(p.Znode.Path))
+	if unclaimed {
+		ready = p.at + lateChangeMillis
+	}
+	if !tr.clock.reached(ready) {
+		return false
+	}
+	if tr.changes.failoverIsNext(&tr.tree) {
+		tr.stopEngine()
+		return true
+	}
+	if unclaimed {
+		tr.explainWrite(p)
+		return true
+	}
+	for ; p != nil && !byController(p, tr.tree.Find(p.Znode.Path)); p = tr.changes.head() {
+		tr.inferDeletionSetting(p)
+		tr.applyPending(p)
+		tr.forwardConfigChange(p)
+	}
+	return true
+}
+
+func (tr *tracker) deletionEvidence() deletionEvidence {
+	return deletionEvidence{now: tr.clock.now, tree: &tr.tree, changes: &tr.changes, engine: tr.run.engine, reportMissed: tr.reportMissedDeletion}
+}
+
+// reportMissedDeletion reports the last steps of a deletion that has finished without the engine.
+func (tr *tracker) reportMissedDeletion(steps []model.Record) {
+	tr.out.addRecords(steps...)
+	if tr.run.engine != nil {
+		tr.restarts.plan(tr.clock.now) // the engine still has the topic in its memory
+	}
+}
