@@ -20,7 +20,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 	var updates []shadow.Update
 	now := time.Now().UnixMilli()
 	o.out.markDirty()
-	o.brokers = nil
+	o.brokers = nil // the next frame lists them anew
 	for i := range changes {
 		c := &changes[i]
 		switch c.Mark {
@@ -56,11 +56,11 @@ func (o *Observer) handleSynced(now int64) {
 		o.reportInitialZnodeErrors(now)
 	}
 	o.conn.noteSynced(&o.out, now)
-	o.alarm = alarm{}
+	o.alarm = alarm{} // if the znodes still do not show the cluster, the operator is told again at once
 	if first {
 		o.deletions.followExisting(now)
 	}
-	o.cluster.Interrupt() // the time without a connection says nothing about the controller
+	o.cluster.Interrupt() // restart the timing of the controller's pending work, which could not be watched
 	o.controller.reportChange(&o.out, o.cluster, now)
 }
 
@@ -77,31 +77,35 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	o.tree.Apply(&z)
 }
 
-// applyZnode stores, records and reports a change after the first read. Whatever needs the old state of the znode
-// runs before the two calls of Apply.
+// applyZnode records, stores and reports a change after the first read.
 func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
-	z, ref := c.Znode(), model.ParsePath(c.Path)
-	if ref.Kind == model.MigrationZnode && o.applyMigrationZnode(&z, time.UnixMilli(now)) {
-		o.cluster.Apply(z)
-		return
+	z := c.Znode()
+	ref := model.ParsePath(c.Path)
+	if ref.Kind == model.MigrationZnode {
+		// A KRaft controller writes /migration twice a second. Such a heartbeat stays out of the history, which it
+		// would flood, and out of the tree, where each change causes a new diagnosis.
+		heartbeat := o.applyMigrationZnode(&z, time.UnixMilli(now))
+		if heartbeat {
+			o.cluster.Apply(z)
+			return
+		}
 	}
+
+	// These need the cluster as it was before the change.
 	if ref.Kind == model.TopicZnode && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
-	old := o.tree.Znode(c.Path)
-	if o.admin.moving == nil { // kstate's own drain makes its own remarks
-		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
-	}
-	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
-	r.Keep(old, z)
-	o.record(r)
-	created := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
+	o.recordChange(c, now)
 	o.emitUncleanElection(&z, now)
-	o.flaps.NoteZnode(o.cluster, &z, now)
-	before, wasBad := o.cluster.ZnodeError(c.Path)
+	o.flaps.NoteZnode(o.cluster, &z, now) // counts how often brokers register, and replicas leave the ISR
+	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
+	oldError, hadError := o.cluster.ZnodeError(c.Path)
+
 	o.cluster.Apply(z)
 	o.tree.Apply(&z)
 	o.recorder.noteClusterChanged()
+
+	// These need it as it is now.
 	existed := z.Stat.Version > 0 || z.Stat.Czxid != z.Stat.Mzxid
 	o.emitZnode(&z, ref, now, existed)
 	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
@@ -109,16 +113,37 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 		o.controller.reportChange(&o.out, o.cluster, now)
 	}
 	o.deletions.noteChange(ref, z.Missing, now)
-	if created {
+	if topicCreated {
 		o.emitRecreatedTopic(ref.Topic, now)
 	}
-	if t, ok := o.cluster.ZnodeError(c.Path); ok {
-		o.recordZnodeError(&t, now)
-		if !t.HiddenByKafka() {
-			o.out.notify(model.Warn, model.Printable(t.Err))
+	o.reportReadability(&z, hadError && !oldError.Refused, now)
+}
+
+// recordChange adds a change to the history, with the old and the new data, so that the operator can compare them.
+func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
+	z := c.Znode()
+	old := o.tree.Znode(c.Path)
+	// Moving the leaders off a broker reorders many replica lists. A line of text before the first such change lets the
+	// log show them as one event. If this kstate is moving the leaders itself, it has written that line already.
+	if o.admin.moving == nil {
+		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
+	}
+	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
+	r.Keep(old, z)
+	o.record(r)
+}
+
+// reportReadability tells the operator if a changed znode cannot be read, or if one with invalid data was repaired.
+func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64) {
+	problem, unreadable := o.cluster.ZnodeError(z.Path)
+	switch {
+	case unreadable:
+		o.recordZnodeError(&problem, now)
+		if !problem.HiddenByKafka() {
+			o.out.notify(model.Warn, model.Printable(problem.Err))
 		}
-	} else if wasBad && !before.Refused && !z.Missing { // a permission that is granted again is reported by zkwatch
-		o.out.notify(model.Info, "znode "+model.Printable(c.Path)+" can be read again")
+	case wasInvalid && !z.Missing:
+		o.out.notify(model.Info, "znode "+model.Printable(z.Path)+" can be read again")
 	}
 }
 

@@ -80,7 +80,7 @@ func (w *controllerWatch) checkStall(out *reporter, backlog *state.Backlog, now 
 		w.endStall(out, now)
 		return
 	}
-	undone := state.Undone(stuck)
+	undone := state.Undone(stuck) // words for what it has failed to do
 	idle := backlog.Idle()
 	seconds := int(idle / time.Second)
 	if w.stall.alert == "" {
@@ -100,7 +100,7 @@ func (w *controllerWatch) endStall(out *reporter, now int64) {
 		return
 	}
 	what := "is gone"
-	if w.reported.Status == model.ControllerActive || w.reported.Status == model.ControllerNotRegistered {
+	if w.reported.Status == model.ControllerActive || w.reported.Status == model.ControllerNotRegistered { // it still holds /controller
 		what = "answers again"
 	}
 	out.notify(model.Info, fmt.Sprintf("the controller %s after %d s", what, (now-w.stall.since)/1000))
