@@ -178,9 +178,12 @@ func (p *prover) byHand(a model.Action, printed string) {
 	}
 }
 
-func (p *prover) inSyncEverywhere(id int32) bool {
+func (p *prover) inSyncEverywhere(id int32, except ...string) bool {
 	s, err := realkafka.Snapshot(p.c.Conn, p.c.Chroot)
 	for topic, a := range s.Topics {
+		if slices.Contains(except, topic) {
+			continue
+		}
 		if slices.Contains(a.Partitions["0"], id) && !slices.Contains(s.Partitions[topic+"-0"].ISR, id) {
 			return false
 		}

@@ -328,6 +328,10 @@ var stateRepairs = []repair{
 		time.Sleep(11 * time.Second) // a state that is created sooner looks like the first
 		r.removeTree(model.ParentPath(r.statePath(0)))
 		r.repair("to clear the old leader epoch")
+		// The state of an earlier row was created again, too. Until that partition is in sync, the advice includes it.
+		await(r.t, "that the other topics are in sync", func() bool {
+			return r.inSyncEverywhere(2, r.topic) && r.inSyncEverywhere(3, r.topic)
+		})
 		r.repair("raise the leader epoch")
 	}},
 	{name: "missing-topic", covers: "createZnodesOf", run: func(r *repairer) {
