@@ -41,11 +41,15 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 	var lack *Lack
 	var unread []string
 	other := snap.Fork()
+	successor, mayBeUnclean := s.brokerWithUnclean()
 	for t := range s.View().Topics() {
 		if !hasReplicaOutOfSync(t) {
 			continue
 		}
 		setting := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID)
+		if setting.Lack == nil && mayBeUnclean && model.IsOn(s.Setting(model.UncleanSetting, t.Name, successor).Value) {
+			setting.Lack = &Lack{Facts: TopicSettings, Reason: BrokersDiffer}
+		}
 		if setting.Lack == nil || model.IsOn(setting.Value) {
 			continue
 		}
@@ -70,7 +74,22 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 		other.Apply(z)
 		cluster.Apply(z)
 	}
-	return []Alternative{{Assumption{model.UncleanSetting, "false", lack}, other, cluster}}
+	assumed := "false"
+	if lack.Reason == BrokersDiffer {
+		assumed = fmt.Sprintf("false on the next controller, although broker %d has it enabled", successor)
+	}
+	return []Alternative{{Assumption{model.UncleanSetting, assumed, lack}, other, cluster}}
+}
+
+// brokerWithUnclean finds a live broker whose own default allows unclean elections. A copy keeps the settings of the
+// present controller through a failover, but in the real cluster that broker may take over.
+func (s *Cluster) brokerWithUnclean() (id int32, found bool) {
+	for _, id := range s.View().Live() {
+		if model.IsOn(s.Setting(model.UncleanSetting, "", id).Value) {
+			return id, true
+		}
+	}
+	return 0, false
 }
 
 // hasReplicaOutOfSync tells whether an unclean election could find a candidate.

@@ -49,6 +49,7 @@ const (
 	ReadFailed              // when the tree was exported
 	NotInPaste
 	OwnedByKRaft
+	BrokersDiffer // the answer depends on which broker becomes the controller
 	NotInZooKeeper
 	NotGiven // by the operator
 )
@@ -71,6 +72,8 @@ func (l *Lack) Why() string {
 		return "a paste does not show whether the controller and the brokers work"
 	case NotInZooKeeper:
 		return "only the controller knows"
+	case BrokersDiffer:
+		return "the brokers have different settings, and any of them can become the controller"
 	case OwnedByKRaft:
 		return "a KRaft controller owns the cluster, and ZooKeeper does not show what it would do"
 	}
@@ -88,6 +91,8 @@ func (l *Lack) Supply() string {
 		return "see kstate migrate status"
 	case l.Reason == NotInZooKeeper:
 		return "see its controller.log"
+	case l.Reason == BrokersDiffer:
+		return "give all brokers the same value"
 	case l.Reason == NotGiven:
 		return "give --properties"
 	case l.Facts == BrokerSettings:
