@@ -386,6 +386,9 @@ func (o *Outage) judge(d *whatif.Difference) {
 		o.Reason = "no other broker could become the controller: " + d.NoController.Error()
 	case len(d.Lost) > 0:
 		o.Reason = some(o.Lost, "lose records")
+	case len(d.Guessed) > 0:
+		o.Reason = fmt.Sprintf("%s could get a leader that lacks records, because ZooKeeper has lost the ISR: %s. See kstate audit",
+			model.Plural(len(d.Guessed), "partition"), model.FirstOf(d.Guessed, outageNames, ", "))
 	case len(d.Offline) > 0:
 		o.Reason = some(o.Offline, "go offline")
 	case len(d.Refusing) > 0:

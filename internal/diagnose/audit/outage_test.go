@@ -28,10 +28,17 @@ func inDualWrite(c *cluster) {
 func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 	const yes, no, unknown = "yes", "no", "unknown"
 	var (
-		noSettings   = func(c *cluster) { c.Config.Settings = nil }
-		hiddenState  = refuse(model.TopicPartitionStatePath(model.TP("t", 0)))
-		lostID       = func(c *cluster) { c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`) }
-		timingOut    = func(c *cluster) { c.ask(2).Gaps = []state.Gap{{About: state.AboutOffsets, Why: state.TimedOut}} }
+		noSettings  = func(c *cluster) { c.Config.Settings = nil }
+		hiddenState = refuse(model.TopicPartitionStatePath(model.TP("t", 0)))
+		lostID      = func(c *cluster) { c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`) }
+		timingOut   = func(c *cluster) { c.ask(2).Gaps = []state.Gap{{About: state.AboutOffsets, Why: state.TimedOut}} }
+		lostState   = func(c *cluster) {
+			c.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("u", 0)), Missing: true})
+		}
+		uncleanOn2 = inOrder(placedOn("4,2", model.NoLeader, "4"), func(c *cluster) {
+			c.set("brokers/<default>", model.UncleanSetting, "false")
+			c.set("brokers/2", model.UncleanSetting, "true")
+		})
 		topicChanges = func(c *cluster) { c.Changing = state.Changing{model.TopicPath("t")} }
 	)
 	for name, row := range map[string]struct {
@@ -51,6 +58,10 @@ func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 		"another broker times out":       {timingOut, []int32{3}, unknown, "whether broker 2 can take over"},
 		"a follower does not fetch":      {damage[rules.FollowerNotFetching], []int32{1}, no, "don't replicate as they should"},
 		"the next controller does harm":  {lostID, []int32{1}, no, "which would do harm"},
+
+		"the next controller guesses a leader": {lostState, []int32{1}, no, "lacks records"},
+		"nobody knows whether it is needed":    {lostState, []int32{3}, no, "has lost the ISR"},
+		"the next controller elects uncleanly": {uncleanOn2, []int32{1}, unknown, "false on the next controller"},
 
 		"its registration is hidden":       {refuse(model.BrokerIDPath(3)), []int32{3}, unknown, "whether broker 3 is up"},
 		"it may have hidden replicas":      {refuse(model.TopicPath("t")), []int32{9}, unknown, "whether it has replicas"},
