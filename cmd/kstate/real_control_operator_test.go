@@ -161,8 +161,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	p.keys("4")
 	p.pauseBeforeTheDataGoes("doomed")
 	c.KillBroker(3)
-	readUntil("URGENT: broker 3 is down")
-	readUntil("the pause timed out", "RUNNING")
+	readUntil("broker 3 died", "RUNNING")
 	await(t, "the failover", func() bool { return stateInZooKeeper(t, c, model.TP("orders", 0)).Leader == 1 })
 
 	p.follow([][]string{{"Space", "PAUSED"}})
