@@ -22,9 +22,9 @@ const (
 // proposes the same write. That confirms the engine's steps, which are then reported.
 //
 // An engine is disposable, because a new one can rebuild its state from the tree. It is stopped when the connection is
-// lost, when another broker becomes the controller, and while replicas are being reordered. It is replaced when it
-// has expected something else than the real controller did. A start reads the whole cluster, so a schedule keeps
-// starts apart.
+// lost, when another broker becomes the controller, and while a tool reorders replicas, which is too fast to follow.
+// It is replaced when it has expected something else than the real controller did. A start reads the whole cluster,
+// so a schedule keeps starts apart.
 //
 // A tracker has no goroutine: it works only within feed and advance.
 type tracker struct {
@@ -34,7 +34,7 @@ type tracker struct {
 	// The znodes.
 	tree    znodes.Tree
 	synced  bool            // the tree is complete, and no changes are being missed
-	guessed map[string]bool // paths whose data in the tree is the engine's proposal; see applyUnreadWrite
+	guessed map[string]bool // paths that have the engine's data, because the real write was overwritten unread
 	changes changeQueue     // seen in ZooKeeper, but not yet applied to the tree
 	decoded *model.View     // the cluster after all those changes, which saves a new engine the decoding; may be nil
 
@@ -48,10 +48,10 @@ type tracker struct {
 	lastTopicID   uint64 // numbers the topic ids that the engine asks for
 
 	// What is known or assumed of the real controller. It outlives the engines.
-	deletions    deletionLedger
-	assumptions  deletionAssumptions
-	lastDirEvent dirEvent // the last report of a failed log directory
-	unresponsive bool     // the controller seems to hang, so its writes are awaited for longer
+	deletions    deletionLedger      // which steps of each deletion have been reported
+	assumptions  deletionAssumptions // what ZooKeeper does not show of them
+	lastDirEvent dirEvent            // the last report of a failed log directory
+	unresponsive bool                // the controller seems to hang, so its writes are awaited for longer
 
 	out outbox
 }
@@ -159,7 +159,7 @@ func (tr *tracker) step() bool {
 	case tr.run.await != nil && tr.run.engine.TakeoverError() != nil: // the engine wants to resign; the real controller will not make those writes
 		tr.stopFailedEngine()
 		return true
-	case tr.run.await != nil:
+	case tr.run.await != nil: // the engine has proposed writes, which wait for the real controller's
 		return tr.answerAwaited()
 	}
 	if at := tr.run.engine.At(); at != nil {
@@ -181,7 +181,7 @@ func (tr *tracker) stepBetweenEvents() bool {
 		return true
 	case tr.rereadStates(): // of partitions for which the real controller wrote something unexpected
 		return true
-	case tr.run.quiet: // the engine has caught up, and its steps are reported from now on
+	case tr.run.quiet: // an idle engine has caught up, so its quiet start ends here
 		for topic := range tr.run.engine.View().TopicsToBeDeleted.All() {
 			tr.deletions.track(tr.deletionEvidence(), topic)
 		}
@@ -274,8 +274,8 @@ func (tr *tracker) applyNextChanges() bool {
 		return false
 	}
 	ready := p.at + arrivalDelayMillis
-	unclaimed := byController(p, tr.tree.Find(p.Znode.Path))
-	if unclaimed {
+	isControllerWrite := byController(p, tr.tree.Find(p.Znode.Path))
+	if isControllerWrite {
 		ready = p.at + lateChangeMillis
 	}
 	if !tr.clock.reached(ready) {
@@ -285,7 +285,7 @@ func (tr *tracker) applyNextChanges() bool {
 		tr.stopEngine()
 		return true
 	}
-	if unclaimed {
+	if isControllerWrite {
 		tr.explainWrite(p)
 		return true
 	}
