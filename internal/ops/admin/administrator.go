@@ -35,6 +35,7 @@ type Administrator struct {
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
 
 	stages  *progress.Task                   // see CountStages; may be nil
+	checker leaderChecker                    // replaces Probe during a change; nil except in tests
 	open    sync.Map                         // has each *Operation of the dashboard that was written, and has not ended
 	asked   atomic.Pointer[client.Client]    // see throughAsked; nil until it is needed
 	running atomic.Pointer[background]       // the last batches of the screen

@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
@@ -119,6 +121,52 @@ func TestARunStopsIfANewLeaderDoesNotAnswer(t *testing.T) {
 	})
 	if !strings.Contains(fmt.Sprint(err), "t-0 may be unavailable") || !strings.Contains(err.Error(), "0 of 2") {
 		t.Error(err)
+	}
+}
+
+// faultyLeader reports that the new leader does not fetch one partition, or refuses to lead one.
+type faultyLeader struct {
+	*probe.Prober
+	stalled, refused model.TopicPartition
+}
+
+func (f faultyLeader) NotFetching(_ context.Context, _ state.BrokerAnswers, batch []model.LeaderChange) string {
+	if batch[0].TopicPartition == f.stalled {
+		return "it does not fetch"
+	}
+	return ""
+}
+
+func (f faultyLeader) NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt {
+	return map[model.TopicPartition]probe.Doubt{f.refused: {Refuses: true, Why: "it refuses"}}
+}
+
+func TestARunFailsIfANewLeaderDoesNotFetchOrLead(t *testing.T) {
+	first, last := model.TP("t", 0), model.TP("t", 1)
+	for name, c := range map[string]struct {
+		fault   faultyLeader
+		want    string
+		leaders [2]int32 // afterwards
+	}{
+		"stalled in the first batch": {faultyLeader{stalled: first}, "nothing was written, because it does not fetch", [2]int32{1, 1}},
+		"stalled in the last batch":  {faultyLeader{stalled: last}, "it does not fetch", [2]int32{2, 1}},
+		"refused in the first batch": {faultyLeader{refused: first}, "nobody can write to t-0", [2]int32{2, 1}},
+		"refused in the last batch":  {faultyLeader{refused: last}, "nobody can write to t-1", [2]int32{2, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("XDG_STATE_HOME", t.TempDir())
+			d, a := twoBatches(t)
+			a.Probe = patientProber()
+			c.fault.Prober = a.Probe
+			a.CheckLeadersWith(c.fault)
+			err := drainBroker1(t, a, admin.RunOptions{Timeout: labtest.Timeout}, func(int) {})
+			if !strings.Contains(fmt.Sprint(err), c.want) {
+				t.Errorf("%v, want %q", err, c.want)
+			}
+			if have := [2]int32{d.State(first).Leader, d.State(last).Leader}; have != c.leaders {
+				t.Errorf("the leaders are %v, want %v", have, c.leaders)
+			}
+		})
 	}
 }
 

@@ -76,9 +76,9 @@ func (r *batchRun) checkTargets(fetching bool) error {
 	if !r.a.probes() {
 		return nil
 	}
-	why := r.a.Probe.Lost(r.work, r.planner.answers(), leaders.Targets(r.rollout.Batch()))
+	why := r.a.leaderChecker().Lost(r.work, r.planner.answers(), leaders.Targets(r.rollout.Batch()))
 	if why == "" && fetching {
-		why = r.a.Probe.NotFetching(r.work, r.planner.answers(), r.rollout.Batch())
+		why = r.a.leaderChecker().NotFetching(r.work, r.planner.answers(), r.rollout.Batch())
 	}
 	switch {
 	case why == "":

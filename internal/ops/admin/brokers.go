@@ -59,6 +59,20 @@ func (a *Administrator) askBrokers() error {
 
 func (a *Administrator) probes() bool { return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff()) }
 
+// leaderChecker is the part of a probe.Prober that checks new leaders before and after their election.
+type leaderChecker interface {
+	Lost(context.Context, state.BrokerAnswers, []int32) string
+	NotFetching(context.Context, state.BrokerAnswers, []model.LeaderChange) string
+	NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt
+}
+
+func (a *Administrator) leaderChecker() leaderChecker {
+	if a.checker != nil {
+		return a.checker
+	}
+	return a.Probe
+}
+
 // answers is what the brokers have said for this plan.
 func (p *Planner) answers() state.BrokerAnswers {
 	if p.asked == nil {
@@ -176,7 +190,7 @@ func (a *Administrator) verifyLeaders(ctx context.Context, earlier state.BrokerA
 	if !a.probes() || len(elected) == 0 {
 		return
 	}
-	doubts := a.Probe.NotLeading(ctx, earlier, elected, timeout)
+	doubts := a.leaderChecker().NotLeading(ctx, earlier, elected, timeout)
 	for i := range outcomes {
 		o := &outcomes[i]
 		_, asked := elected[o.TopicPartition]

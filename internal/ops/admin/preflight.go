@@ -61,7 +61,7 @@ func (a *Administrator) preflight(p *Plan) error {
 		return err
 	}
 	warnOfCopying(p, before.cluster)
-	return a.tryForAllValues(p, before)
+	return tryForAllValues(p, before, a.try)
 }
 
 // try is preflight for a cluster whose settings are taken to be known.

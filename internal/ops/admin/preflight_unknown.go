@@ -12,12 +12,12 @@ import (
 
 // tryForAllValues tests a plan with the best guess for each unknown setting, and again with its other value. If that
 // does more harm, the plan names the guess. The error is a *state.Lack if the plan can't be tested.
-func (a *Administrator) tryForAllValues(p *Plan, before situation) error {
+func tryForAllValues(p *Plan, before situation, try func(*Plan, situation) error) error {
 	if lack := before.cluster.Coverage().Unread().Lacks(whatif.ControllerReads); lack != nil {
 		return untestable(p, lack)
 	}
 	untried := p.forTrial()
-	if err := a.try(p, before); err != nil || p.Refused() != "" {
+	if err := try(p, before); err != nil || p.Refused() != "" {
 		return err
 	}
 	if v := before.cluster.View(); p.batches != nil && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
@@ -25,7 +25,7 @@ func (a *Administrator) tryForAllValues(p *Plan, before situation) error {
 	}
 	for _, alt := range state.Alternatives(before.snap, before.cluster) {
 		other := untried.forTrial()
-		if err := a.try(other, situation{alt.Snapshot, alt.Cluster}); err != nil {
+		if err := try(other, situation{alt.Snapshot, alt.Cluster}); err != nil {
 			return err
 		}
 		if other.Refused() != "" {

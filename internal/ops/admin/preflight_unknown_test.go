@@ -38,6 +38,30 @@ func TestAVerdictNamesOnlyAnAssumptionThatMatters(t *testing.T) {
 	}
 }
 
+func TestAPlanThatAnotherValueWouldRefuseIsUntestable(t *testing.T) {
+	refuseIfUnclean := func(p *Plan, s situation) error {
+		p.Check(goesOn, !s.snap.Config.UncleanElection(), "it depends on the setting")
+		return nil
+	}
+	degraded := world(stateOfT0, `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`).Snapshot()
+	offline := world("/brokers/ids/2", absent, stateOfT0, `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[2]}`).Snapshot()
+	for name, c := range map[string]struct {
+		snap       *state.Snapshot
+		batches    *batches
+		untestable bool
+	}{
+		"the setting is unknown":          {degraded, nil, true},
+		"the setting is known":            {withUnclean(degraded, "false"), nil, false},
+		"elections of online partitions":  {degraded, &batches{}, false},
+		"elections of offline partitions": {offline, &batches{}, true},
+	} {
+		err := tryForAllValues(&Plan{batches: c.batches}, decoded(t.Context(), c.snap), refuseIfUnclean)
+		if _, lacks := errors.AsType[*state.Lack](err); lacks != c.untestable {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 // With a znode closed or a setting unknown, a plan is refused as before or can't be tested, and is never safer.
 func TestAPlanThatKnowsLessPromisesNoMore(t *testing.T) {
 	files, _ := filepath.Glob("../../cluster/state/testdata/reports/*.json")

@@ -46,6 +46,39 @@ func TestTheVerdictOfAPreflight(t *testing.T) {
 	}
 }
 
+func TestAPreflightEndsAtItsFirstRefusal(t *testing.T) {
+	// No controller can resume the move of a partition whose state has a later controller epoch.
+	laterEpoch := world(stateOfT0, `{"controller_epoch":9,"leader":2,"version":1,"leader_epoch":3,"isr":[1,2]}`)
+	deadFollower := world("/brokers/ids/1", absent, "/controller", `{"version":1,"brokerid":2,"timestamp":"1"}`)
+	writesMove := func(target ...int32) planning {
+		data := model.EncodeReassignPartitions([]model.PartitionReassignment{to("t", 0, target...)})
+		return unchecked(model.Op{Kind: model.OpCreate, Path: model.ReassignPartitionsPath, Data: data})
+	}
+	requestsMove := func(*Planner) (*Plan, error) {
+		targets := []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Target: []int32{2, 3}}}
+		return &Plan{Ask: &model.AlterPartitionReassignments{Partitions: targets}, effects: newEffects()}, nil
+	}
+	for name, c := range map[string]struct {
+		tree *state.File
+		plan planning
+		want string
+	}{
+		"a takeover before the write": {world("/brokers/ids/one", "x"), unchecked(model.Op{Kind: model.OpDelete, Path: model.ControllerPath, Version: -1}),
+			"no other broker can become the controller"},
+		"a takeover after the write":  {laterEpoch, writesMove(2, 3), "each would fail at /admin/reassign_partitions"},
+		"the change":                  {deadFollower, writesMove(1), "the only replica in sync would be removed"},
+		"a takeover after the change": {laterEpoch, requestsMove, "each would fail at /brokers/topics/t"},
+	} {
+		p, err := prepared(t, c.tree.Snapshot(), c.plan)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if !strings.Contains(p.Refused(), c.want) || len(p.Checks) != 1 || p.Risk != model.Untested || p.Notes != nil {
+			t.Errorf("%s: checks %+v, risk %q, notes %q", name, p.Checks, p.Risk, p.Notes)
+		}
+	}
+}
+
 func TestWhichHarmIsRefused(t *testing.T) {
 	offline := whatif.Difference{Offline: []model.TopicPartition{model.TP("t", 0)}}
 	creating := func(path string) *Plan {
