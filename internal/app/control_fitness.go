@@ -143,14 +143,13 @@ func (c *Control) awaitFitness() bool {
 
 // watchFitness returns when no broker has accepted the controller's requests for too long, or with nil at the end of
 // the term.
-func (c *Control) watchFitness(term context.Context) error {
+func (c *Control) watchFitness(term context.Context, channels func() []model.Channel, askBrokers func(context.Context) *brokerSurvey) error {
 	for ; term.Err() == nil; time.Sleep(time.Second) {
-		channels := c.outside.Channels()
-		failing, denied := c.traffic.failingFor(channels, time.Now())
+		failing, denied := c.traffic.failingFor(channels(), time.Now())
 		if failing < rejectedLimit {
 			continue
 		}
-		survey := *c.freshSurvey(term) // a broker that is only busy with a large request answers this
+		survey := *askBrokers(term) // a broker that is only busy with a large request answers this
 		survey.contacts = slices.Clone(survey.contacts)
 		for i, contact := range survey.contacts {
 			if slices.Contains(denied, contact.ID) {

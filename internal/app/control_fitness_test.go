@@ -1,9 +1,11 @@
 package app
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kstate/internal/kafka/security"
@@ -79,5 +81,40 @@ func TestARejectionEndsATermSoonerThanSilence(t *testing.T) {
 		if got := s.patience(); got != want {
 			t.Errorf("%#v: %v, want %v", refusal, got, want)
 		}
+	}
+}
+
+func TestWhenASilentBrokerEndsATerm(t *testing.T) {
+	const second = time.Second
+	for name, row := range map[string]struct {
+		refusal        error // of the survey, which takes two seconds
+		termLasts      time.Duration
+		asked, resigns bool
+	}{
+		"the silence is short":            {errNoClusterAction, rejectedLimit - second, false, false},
+		"it is only busy":                 {nil, 2 * unreachableLimit, true, false},
+		"its registration may yet expire": {errNoAnswer, unreachableLimit - second, true, false},
+		"it stays unreachable":            {errNoAnswer, 2 * unreachableLimit, true, true},
+		"it rejects kstate":               {errNoClusterAction, 2 * rejectedLimit, true, true},
+		"the term ends during the survey": {errNoClusterAction, rejectedLimit + second, true, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			term, end := context.WithTimeout(t.Context(), row.termLasts)
+			defer end()
+			silent := []model.Channel{{Broker: 1, Depth: 1, HeadSince: time.Now().UnixMilli()}}
+			asked := false
+			survey := func(context.Context) *brokerSurvey {
+				asked = true
+				time.Sleep(2 * second)
+				return &brokerSurvey{contacts: []brokerContact{{refusal: row.refusal}}}
+			}
+			why := new(Control).watchFitness(term, func() []model.Channel { return silent }, survey)
+			if asked != row.asked || (why != nil) != row.resigns {
+				t.Errorf("%s: the broker was asked: %t; the reason to resign: %v", name, asked, why)
+			}
+			if why == nil && term.Err() == nil {
+				t.Errorf("%s: the watch has ended before the term", name)
+			}
+		})
 	}
 }

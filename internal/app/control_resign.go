@@ -40,7 +40,7 @@ func within[T any](limit time.Duration, late T, work func() T) T {
 func (c *Control) stepDown() (report []string) {
 	c.leaving.Store(true)
 	c.admin.StopBatches()
-	if err := c.resign(); err != nil {
+	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.leave); err != nil {
 		report = append(report, err.Error())
 	}
 	c.outside.Close()
@@ -60,16 +60,16 @@ func (c *Control) stepDown() (report []string) {
 	return report
 }
 
-// resign gives up the controller's role. After an error, closing the session has the same effect.
-func (c *Control) resign() error {
-	timeout := c.timeout(resignTimeout)
+// resign gives up the controller's role in two steps, each of which may take the timeout. After an error, closing the
+// session has the same effect.
+func resign(timeout time.Duration, stopController func(context.Context) error, leave func() error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	if err := c.Session().Resign(ctx); err != nil {
+	if err := stopController(ctx); err != nil {
 		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", timeout)
 	}
 	late := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, timeout)
-	if err := within(timeout, late, c.leave); err != nil {
+	if err := within(timeout, late, leave); err != nil {
 		return fmt.Errorf("%w; it will disappear with the session", err)
 	}
 	return nil

@@ -3,6 +3,7 @@ package app_test
 import (
 	"context"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,18 +11,15 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-func TestQuittingOnStandbyLeavesTheControllerInPlace(t *testing.T) {
-	t.Parallel()
-	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
-	store := l.Cluster().Store()
-	before, _ := store.Exists(model.ControllerPath)
+// onStandby runs control mode beside the controller of a lab until operate returns.
+func onStandby(t *testing.T, l *labtest.Lab, operate func(*app.Control)) {
 	settings, err := new(config.Broker).Controller()
 	if err != nil {
 		t.Fatal(err)
@@ -35,10 +33,48 @@ func TestQuittingOnStandbyLeavesTheControllerInPlace(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Run(t.Context(), func(context.Context, app.Screen) error { return nil }); err != nil {
+	err = c.Run(t.Context(), func(context.Context, app.Screen) error {
+		operate(c)
+		return nil
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestQuittingOnStandbyLeavesTheControllerInPlace(t *testing.T) {
+	t.Parallel()
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	store := l.Cluster().Store()
+	before, _ := store.Exists(model.ControllerPath)
+	onStandby(t, l, func(*app.Control) {})
 	if after, _ := store.Exists(model.ControllerPath); before.Czxid == 0 || after != before {
 		t.Errorf("%s was %+v, and is %+v", model.ControllerPath, before, after)
 	}
+}
+
+func TestSteppingDownStopsARunOfBatches(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	l := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}}})
+	l.Online(2, 4)
+	onStandby(t, l, func(c *app.Control) {
+		a := c.Administrator()
+		a.Engine = nil // the lab's controller carries out the batches, so only stepDown can end them
+		a.Planner.Pace = leaders.Pace{BatchSize: 1, Pause: time.Hour}
+		drain, err := a.Plan(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+		if err == nil {
+			_, err = drain.Write()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.StepDown()
+		for deadline := time.Now().Add(labtest.Timeout); !a.Batches().Over && time.Now().Before(deadline); {
+			time.Sleep(time.Millisecond)
+		}
+		if !strings.Contains(a.Batches().Result, "interrupted; after 1 of 2 batches") {
+			t.Errorf("%+v", a.Batches())
+		}
+	})
 }

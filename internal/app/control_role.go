@@ -97,7 +97,7 @@ func (c *Control) noteRole(active bool, epoch int32) {
 		c.term.Store(&term{ctx, end})
 		c.served.Store(true)
 		go func() {
-			if why := c.watchFitness(ctx); why != nil {
+			if why := c.watchFitness(ctx, c.outside.Channels, c.freshSurvey); why != nil {
 				c.end(fmt.Errorf("resigned as the controller: %w", why))
 			}
 		}()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kstate/internal/config"
@@ -185,6 +186,34 @@ func TestLeaveDeletesOnlyItsOwnControllerZnode(t *testing.T) {
 		if kept := b.controllerOwner() != 0; kept != row.kept || (err != nil) != row.fails {
 			t.Errorf("%s: /controller is kept: %t; %v", name, kept, err)
 		}
+	}
+}
+
+func TestResigningGivesUpOnAStepThatHangs(t *testing.T) {
+	const slow, hangs = resignTimeout - time.Second, time.Hour
+	for name, row := range map[string]struct {
+		stopTakes, leaveTakes time.Duration
+		want                  string
+	}{
+		"both steps are slow":  {slow, slow, "<nil>"},
+		"the controller hangs": {hangs, 0, "the controller did not stop within 5s"},
+		"ZooKeeper hangs":      {0, hangs, "ZooKeeper did not answer within 5s"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			work := func(ctx context.Context, takes time.Duration) error {
+				select {
+				case <-ctx.Done():
+				case <-time.After(takes):
+				}
+				return ctx.Err()
+			}
+			err := resign(resignTimeout,
+				func(ctx context.Context) error { return work(ctx, row.stopTakes) },
+				func() error { return work(t.Context(), row.leaveTakes) })
+			if !strings.Contains(fmt.Sprint(err), row.want) {
+				t.Errorf("%s: %v, want %q", name, err, row.want)
+			}
+		})
 	}
 }
 
