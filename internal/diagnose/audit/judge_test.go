@@ -4,8 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -76,4 +78,71 @@ func rulingOn(a *Audit, p rules.Plan) string {
 	}
 	advice := r.advice()
 	return advice.Label() + ": " + advice.Text("")
+}
+
+func TestAPlanIsTriedWithItsPrerequisites(t *testing.T) {
+	c := &cluster{damaged(rules.SettingStopsBrokers)}
+	c.withoutBroker3()
+	a := auditOf(t, c.Snapshot)
+	j := a.newJudge(a.Check())
+	defer j.close()
+	r := j.rule(startOfBroker3(t, rules.StartBroker))
+	if r.err != nil {
+		t.Fatal(r.err)
+	}
+	if f := rules.First(auditOf(t, r.after).Check(), rules.SettingStopsBrokers); f != nil {
+		t.Errorf("after the trial: %s", f.Text)
+	}
+}
+
+// The real safeguards nearly always help, so this test replaces them with one that restarts a broker.
+func TestTheJudgeKeepsOnlyASafeguardThatHelps(t *testing.T) {
+	usual := safeguards
+	t.Cleanup(func() { safeguards = usual })
+	start := startOfBroker3(t, rules.StartBroker)
+	// Broker 2 refuses the leader epoch of a new state for t-0 until it restarts.
+	loseState := func(c *cluster) {
+		c.assign("t", 1, `"0":[2]`)
+		c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0)))
+	}
+	for name, row := range map[string]struct {
+		change   func(*cluster) // of one in which broker 3 is down
+		restarts int32
+		kept     bool
+	}{
+		"it changes nothing":     {func(*cluster) {}, 2, false},
+		"it is forbidden":        {func(c *cluster) { c.put(model.TopicPath("u"), "{") }, 1, false},
+		"it revives a partition": {loseState, 2, true},
+		"it revives a partition, but another loses records": {func(c *cluster) {
+			loseState(c)
+			c.assign("u", 2, `"0":[2,1]`)
+			c.lead("u", 2, 1, "2")
+			c.set("topics/u", model.UncleanSetting, "true")
+		}, 2, false},
+	} {
+		restart := func(c *rules.Checker, p rules.Plan, _ *harm) rules.Plan {
+			return c.RestartAfter(p, []int32{row.restarts})
+		}
+		safeguards = []func(*rules.Checker, rules.Plan, *harm) rules.Plan{restart}
+		c := healthy()
+		c.withoutBroker3()
+		row.change(c)
+		have := rulingOn(auditOf(t, c.Snapshot), start)
+		if !strings.Contains(have, "start broker 3") || strings.Contains(have, "restart broker") != row.kept {
+			t.Errorf("%s: %s", name, have)
+		}
+	}
+}
+
+func TestAPlanThatFailsOnAnAlternativeIsNotAdvised(t *testing.T) {
+	a := auditOf(t, healthy().Snapshot)
+	restart := a.checker.RestartAfter(rules.Plan{}, []int32{1})
+	j := a.newJudge(a.Check())
+	defer j.close()
+	// This cluster stands in for another value of a setting. No controller starts in it.
+	other := damaged(rules.BrokerIDNotInteger)
+	j.benchFor(restart).others = []*bench{newBench(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}
+	if j.rule(restart).err == nil {
+		t.Error("the plan is advised")
+	}
 }
