@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -126,7 +128,8 @@ func consume(ctx context.Context, t *testing.T, consumer *kgo.Client, enough fun
 	seen := map[string]int{}
 	for !enough(seen) {
 		fetches := consumer.PollFetches(ctx)
-		if err := fetches.Err(); err != nil {
+		// A slow broker may not have heard of a new topic yet. The client asks again until ctx ends.
+		if err := fetches.Err(); err != nil && !errors.Is(err, kerr.UnknownTopicID) {
 			t.Errorf("after %d records: %v", len(seen), err)
 			return seen
 		}

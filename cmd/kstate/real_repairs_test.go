@@ -363,6 +363,11 @@ func (r *repairer) restoreAfterMove() {
 	r.reassign(r.topic, 3, 2)
 	r.awaitReplicas(r.topic, 3, 2)
 	r.write()
+	if r.jars.Version < "2.7" {
+		// The leader announces the ISR of the move up to 7.5 s later. The controller would then read the state in the
+		// middle of the repair, and tell it to the brokers. Kafka: ReplicaManager.maybePropagateIsrChanges.
+		time.Sleep(10 * time.Second)
+	}
 	r.overwrite(model.TopicPath(r.topic), topic)
 	r.replace(r.statePath(0), state)
 }
