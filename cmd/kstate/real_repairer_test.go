@@ -127,6 +127,7 @@ func (r *repairer) runLine(line string) {
 	argv, err := r.throughShell(line)
 	r.must(err)
 	switch args := argv[1:]; {
+	case argv[0] == "kstate" && args[0] == "replay": // it only tells the cause, which the row has staged
 	case argv[0] == "kstate":
 		o := kstate(r.t, append(args, "--yes", "--audit-log", filepath.Join(r.t.TempDir(), "audit.log"))...)
 		if o.code != exitOK {
