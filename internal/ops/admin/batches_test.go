@@ -108,3 +108,50 @@ func TestAStepOfABatchFails(t *testing.T) {
 		}
 	}
 }
+
+// A lost answer is reported for the first operation, which is a check. That must not pass for a changed topic.
+func TestAReorderThatMayHaveBeenWrittenIsNotRepeated(t *testing.T) {
+	r := newConfirmedRun(t, world(), moves(to("t", 0, 2, 1)))
+	r.cut.Store(int32(server.CutAfter))
+	r.then.Store(new(func() { r.apply(server.Delete(model.ReassignPartitionsPath, -1)) }))
+	_, err := r.operation.Run(r.options)
+	wantError(t, err, "check it before you try again", true)
+	if r.there(model.ReassignPartitionsPath) {
+		t.Error("the request was written again")
+	}
+}
+
+func TestARefusedPlanAnnouncesNoElections(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	for refused, tree := range map[bool]*state.File{
+		false: world(),
+		true:  world(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[]}`),
+	} {
+		p, err := drains(2, "")(planner(tree, Settings{}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		announced := strings.Contains(fmt.Sprint(p.Notes), "the elections follow")
+		if (p.Refused() != "") != refused || announced == refused {
+			t.Errorf("refusal: %q; notes: %q", p.Refused(), p.Notes)
+		}
+	}
+}
+
+// A drain names no topic, so only its batches tell which topics the operator has confirmed.
+func TestADrainNoticesATopicThatWasCreatedAgain(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	drain := func(tree *state.File) *Plan {
+		p, err := drains(2, "")(planner(tree, Settings{}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return p
+	}
+	later := world()
+	topic := slices.IndexFunc(later.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPath("t") })
+	later.Znodes[topic].Czxid++
+	if have := whatChanged(drain(world()), drain(later)); have != "topic t was deleted and created again" {
+		t.Errorf("the change is %q", have)
+	}
+}

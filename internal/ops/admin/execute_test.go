@@ -217,6 +217,17 @@ func TestALostAnswerOfARequestThatIsOver(t *testing.T) {
 	}
 }
 
+// Only its parent shows whether a missing request has been there.
+func TestAMissingRequestProvesNothingIfItsParentIsHidden(t *testing.T) {
+	s := newStage(t, world())
+	p := s.plan(deletes("t"))
+	writeOnly := []server.ACL{{Perms: server.PermWrite, Scheme: "world", ID: "anyone"}}
+	s.apply(server.Op{Kind: server.OpSetACL, Path: model.DeleteTopicsPath, ACL: writeOnly, Version: -1})
+	if got := applied(s.conn, p, s.conn.Zxid()); got != unclear {
+		t.Errorf("%d, want %d", got, unclear)
+	}
+}
+
 func TestAnotherClientsWriteIsNotTakenForOurs(t *testing.T) {
 	const path = "/config/topics/t"
 	ours, theirs := []byte("ours"), []byte("theirs")
