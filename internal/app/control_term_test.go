@@ -13,9 +13,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
+	"kstate/internal/ops/admin"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -30,6 +32,7 @@ type bareCluster struct {
 	said    strings.Builder
 
 	beforeWrite atomic.Pointer[func()] // is called once, before kstate's next write
+	beforeRead  atomic.Pointer[func()] // is called once, before kstate's next read
 }
 
 func newBareCluster(t *testing.T) *bareCluster {
@@ -63,11 +66,16 @@ func newBareCluster(t *testing.T) *bareCluster {
 }
 
 func (b *bareCluster) intercept(r server.Request) server.Verdict {
-	if len(r.Ops) > 0 && r.Peer != "" {
-		hook := b.beforeWrite.Swap(nil)
-		if hook != nil {
-			(*hook)()
-		}
+	var hook *func()
+	switch {
+	case r.Peer == "": // the test's own request
+	case len(r.Ops) > 0:
+		hook = b.beforeWrite.Swap(nil)
+	case len(r.Paths) > 0:
+		hook = b.beforeRead.Swap(nil)
+	}
+	if hook != nil {
+		(*hook)()
 	}
 	return server.Verdict{}
 }
@@ -168,6 +176,10 @@ func TestLeaveDeletesOnlyItsOwnControllerZnode(t *testing.T) {
 		"a broker takes over just before the deletion": {kept: true, fails: true, change: func(b *bareCluster, _ *zkwatch.Conn) {
 			b.beforeWrite.Store(new(func() { b.replaceController() }))
 		}},
+		"the session expires during the read": {kept: true, change: func(b *bareCluster, conn *zkwatch.Conn) {
+			b.replaceController()
+			b.beforeRead.Store(new(func() { b.store.Expire(conn.State().SessionID) }))
+		}},
 		"there is no connection": {kept: true, fails: true, change: func(b *bareCluster, conn *zkwatch.Conn) {
 			b.replaceController()
 			conn.Close()
@@ -240,6 +252,28 @@ func TestWithoutZooKeeperTheEndOfATermClaimsNothing(t *testing.T) {
 	})
 	if said := b.said.String(); err != nil || !strings.Contains(said, unknownSuccessor) || !strings.Contains(said, unknown) {
 		t.Errorf("%v; it said:\n%s", err, said)
+	}
+	if !strings.Contains(b.said.String(), "("+errNoAnswer.Error()+")") {
+		t.Errorf("kstate has asked ZooKeeper again, for the leftovers:\n%s", &b.said)
+	}
+}
+
+func TestOnlyABrokerCountsAsASuccessor(t *testing.T) {
+	t.Parallel()
+	const nobody = "no broker is registered that could take over"
+	for holder, want := range map[int32]string{1: "broker 1 is the controller now", firstOwnID: nobody, engine.NoController: nobody} {
+		b := newBareCluster(t)
+		if holder != engine.NoController {
+			b.write(server.Create(model.ControllerPath, model.EncodeController(2, holder, 1, -1), server.Ephemeral))
+		}
+		c := &Control{id: firstOwnID, opt: b.options, admin: &admin.Administrator{Ctx: t.Context()}}
+		if err := c.admin.Connect(b.options.ZooKeeper, admin.Settings{}, true); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(c.admin.Close)
+		if have := c.awaitSuccessor(); !strings.Contains(have, want) {
+			t.Errorf("/controller names %d: %q, want %q", holder, have, want)
+		}
 	}
 }
 
