@@ -90,6 +90,22 @@ func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 	}
 }
 
+// A controller changes no state that has a later epoch than its own, so only a successor can elect here.
+func TestAStopOnACopyFailsOverOnlyForTheController(t *testing.T) {
+	const controller, other, nextEpoch = 1, 2, 2
+	for stopped, offline := range map[int32]string{controller: "[]", other: "[t-0]"} {
+		c := healthy()
+		c.lead("t", stopped, nextEpoch, "1,2,3")
+		d, err := stopOnCopy(t.Context(), c.Snapshot, state.ClusterOf(c.Snapshot), []int32{stopped})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if d.NoController != nil || fmt.Sprint(d.Offline) != offline {
+			t.Errorf("without broker %d, %v are offline, want %s; %v", stopped, d.Offline, offline, d.NoController)
+		}
+	}
+}
+
 func TestAnOutageThatLeavesNoControllerIsNotSafe(t *testing.T) {
 	var o Outage
 	o.judge(&whatif.Difference{NoController: errors.New("its start fails")})

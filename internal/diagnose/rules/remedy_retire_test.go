@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -28,5 +29,32 @@ func TestThePriceOfARetirementNamesEveryLoss(t *testing.T) {
 	r.add(behind, partition(&model.LeaderIsrAndControllerEpoch{}, 9, 1), true, 3)
 	if plan = r.priceOfEmptied(); plan.price != "all records of alone-0 are lost; the newest records of behind-0 are lost" {
 		t.Errorf("with an unclean election, it costs %q", plan.price)
+	}
+}
+
+// A retirement edits znodes, which a paste does not show and a KRaft controller ignores.
+func TestNoBrokerIsRetiredInAPasteOrUnderKRaft(t *testing.T) {
+	for name, row := range map[string]struct {
+		change func(*state.Cluster)
+		want   []int32
+	}{
+		"ZooKeeper mode": {change: func(*state.Cluster) {}, want: []int32{2}},
+		"a paste": {change: func(s *state.Cluster) {
+			pasted := s.Config()
+			pasted.Paste = state.Paste{Tool: "kcat -L", Brokers: true, Partitions: true}
+			s.SetConfig(pasted)
+		}},
+		"dual write": {change: func(s *state.Cluster) {
+			s.Apply(model.Znode{Path: model.ControllerPath, Data: model.EncodeController(2, 3000, 1, 5)})
+			s.SetDualWrite(true)
+		}},
+	} {
+		s := withOnlyReplicaOn2("")
+		s.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)),
+			Data: []byte(`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[2]}`)})
+		row.change(s)
+		if have := OfCluster(s).retirable(); !slices.Equal(have, row.want) {
+			t.Errorf("%s: %v can be retired, want %v", name, have, row.want)
+		}
 	}
 }
