@@ -48,3 +48,16 @@ func TestTheWayBackWarnsOfBrokersThatAreNotRegistered(t *testing.T) {
 		}
 	}
 }
+
+// By the time of dual write the topics are deleted, even if kstate has not seen them go.
+func TestASkippedCopyBlocksTheWayBackOnceDualWriteBegins(t *testing.T) {
+	for _, dualWrite := range []bool{false, true} {
+		seen := watched(t, kraft, wrote)
+		seen.Cluster.SetDualWrite(dualWrite)
+		seen.Quorum = (&loneController{Answers: true, Ready: true, Epoch: 2, Offset: 100, Copied: new(false)}).quorum()
+		back := StatusOf(seen).Back
+		if blocked := strings.Contains(back.Reason, "restore them first"); blocked != dualWrite {
+			t.Errorf("dual write: %t: %s", dualWrite, back.Reason)
+		}
+	}
+}
