@@ -38,6 +38,8 @@ func TestAlternatives(t *testing.T) {
 		"the topic's value is hidden":  {[]model.Znode{off, {Path: ofTopic, Err: "NoAuth"}}, "false"},
 		"another broker has it on":     {[]model.Znode{off, onAt2}, "false on the next controller, although broker 2 has it enabled"},
 		"a dead broker has it on":      {[]model.Znode{off, onAt2, {Path: model.BrokerIDPath(2), Missing: true}}, ""},
+		"an absent broker 0 has it on": {[]model.Znode{off, unclean(model.BrokerConfigPath(0), "true")}, ""},
+		"only another broker sets it":  {[]model.Znode{onAt2}, "false"},
 		"the topic overrides a broker": {[]model.Znode{off, onAt2, unclean(ofTopic, "false")}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
