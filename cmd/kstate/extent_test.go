@@ -28,6 +28,8 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 			trees[name] = labtest.LoadTree(t, file)
 		}
 	}
+	// Piled-up requests blame the controller only in a source without times. On a live cluster it takes their age.
+	delete(trees, "17-deletion-not-progressing.json")
 	var runs sync.WaitGroup // they mostly wait, to count elections
 	for name, f := range trees {
 		addr, export := labtest.ServeTreeOfUnknownAge(t, f)+f.Chroot, filepath.Join(t.TempDir(), "tree.json")

@@ -36,8 +36,8 @@ func ServeTree(t testing.TB, f *state.File, open ...server.ACL) (store *server.S
 // ServeTreeOfUnknownAge is ServeTree with a clock that is ahead, so that its times tell no more than a file does.
 func ServeTreeOfUnknownAge(t testing.TB, f *state.File) (addr string) {
 	t.Helper()
-	tomorrow := func() time.Time { return time.Now().Add(24 * time.Hour) }
-	_, addr = serveTree(t, f, server.Options{Now: tomorrow}, nil)
+	tomorrow := time.Now().Add(24 * time.Hour) // it stands still, or the times would tell the order of the znodes
+	_, addr = serveTree(t, f, server.Options{Now: func() time.Time { return tomorrow }}, nil)
 	return addr
 }
 
