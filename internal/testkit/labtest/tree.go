@@ -33,11 +33,10 @@ func ServeTree(t testing.TB, f *state.File, open ...server.ACL) (store *server.S
 	return serveTree(t, f, server.Options{}, open)
 }
 
-// ServeTreeOfUnknownAge is ServeTree with a clock that is ahead, so that its times tell no more than a file does.
+// ServeTreeOfUnknownAge is ServeTree with znodes that have no times, like those of a file.
 func ServeTreeOfUnknownAge(t testing.TB, f *state.File) (addr string) {
 	t.Helper()
-	tomorrow := time.Now().Add(24 * time.Hour) // it stands still, or the times would tell the order of the znodes
-	_, addr = serveTree(t, f, server.Options{Now: func() time.Time { return tomorrow }}, nil)
+	_, addr = serveTree(t, f, server.Options{Now: func() time.Time { return time.UnixMilli(0) }}, nil)
 	return addr
 }
 
