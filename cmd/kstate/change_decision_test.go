@@ -77,11 +77,14 @@ func checkDecision(t *testing.T, text string, warnings []string, facts ...string
 // asks runs a command on a terminal, and checks its question against the plan of a dry run.
 func (c *changer) asks(line, effect string) {
 	c.t.Helper()
+	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
+	var plan, out, errs strings.Builder
+	run(c.t.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.addr, "--audit-log", c.log),
+		console{strings.NewReader(""), &plan, &errs})
 	var r changeReport
-	if o := c.with("", line+" --dry-run --json"); json.Unmarshal([]byte(o.out), &r) != nil || r.Plan == nil {
-		c.t.Fatalf("%s: %+v", line, o)
+	if json.Unmarshal([]byte(plan.String()), &r) != nil || r.Plan == nil {
+		c.t.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
 	}
-	var out, errs strings.Builder
 	records := c.records()
 	run(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log),
 		console{strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs})
