@@ -163,23 +163,32 @@ func (p *pane) quiet(words ...string) {
 	})
 }
 
-var dialogCorner = regexp.MustCompile(`╭─ [A-Z]|Elect leaders, for|Leaders per broker|enter keeps`)
+var dialogTitle = regexp.MustCompile(`╭─ [A-Z][a-z ]*|Elect leaders, for|Leaders per broker|enter keeps`)
 
-// leaveDialogs presses Escape until no dialog is open. It waits after each one, because a
-// key that follows at once would count as one key together with Escape.
+// leaveDialogs presses Escape until no dialog is open. After each one it waits for the effect: on a slow machine, one
+// Escape too many would also leave the view below the dialogs.
 func (p *pane) leaveDialogs() {
 	p.t.Helper()
-	quiet, last := 0, ""
-	p.await(testTimeout, "a screen without a dialog", func(text string) bool {
+	for open := p.openDialogs(nil); len(open) > 0; open = p.openDialogs(open) {
+		p.keys("Escape")
+	}
+}
+
+// openDialogs returns the titles of the dialogs on a screen at rest. If before is not nil, it waits until they differ
+// from those, or for a long time, because an Escape may only clear a dialog's filter.
+func (p *pane) openDialogs(before []string) (titles []string) {
+	p.t.Helper()
+	looks, last := 0, ""
+	giveUp := time.Now().Add(testTimeout / 4)
+	p.await(testTimeout, "a screen at rest", func(text string) bool {
 		if text != last {
-			quiet, last = 0, text
+			looks, last = 0, text
 		}
-		if quiet++; quiet > 3 && dialogCorner.MatchString(text) {
-			quiet = 0
-			p.keys("Escape")
-		}
-		return quiet > 3
+		looks++
+		titles = dialogTitle.FindAllString(text, -1)
+		return looks > 3 && (before == nil || !slices.Equal(titles, before) || time.Now().After(giveUp))
 	})
+	return titles
 }
 
 // holding is a condition for await: the text contains all words.
