@@ -53,7 +53,7 @@ type dashboard struct {
 
 	// What the operator is doing.
 	dialogs       dialogStack
-	handlingEnter bool        // set while a dialog handles enter; applyOutcome then refuses what needs a "y"
+	handlingEnter bool        // set while a dialog handles enter; a change then gets a question, which takes a "y"
 	prompt        *input      // the filter being edited, or nil
 	steps         stepQueue   // keys that single-step the controller, and have had no result yet
 	stepSize      model.Grain // how far ← and → step

@@ -9,10 +9,11 @@ import (
 // This file sends commands, and puts a confirmation before those that change a cluster. A command is a request to
 // the code behind the dashboard. It returns nothing: its result shows in a later frame (snapshot of the cluster).
 //
-// There are two kinds of confirmation:
-//   - On a real cluster, a change is "planned": its command only asks for a plan, which says what would be written.
-//     The consent dialog shows that plan, and sends a second command if the operator agrees.
-//   - In the lab, kstate's simulated cluster, a command acts at once, so any question comes before it is sent.
+// There are three kinds of confirmation:
+//   - On a real cluster, the command for a change only asks for a plan, which says what would be written. The consent
+//     dialog shows that plan, and sends a second command if the operator agrees.
+//   - In the lab, kstate's simulated cluster, a command acts at once. If it can destroy data, a warning comes first.
+//   - Any other change gets a short question if it was submitted with enter, because only y confirms a change.
 
 // sendCommand sends c without asking, and prepares the screen for its result. It does nothing if c is nil.
 func (d *dashboard) sendCommand(c model.Command) {
@@ -20,7 +21,7 @@ func (d *dashboard) sendCommand(c model.Command) {
 	case nil:
 		return
 	case model.DeleteTopic:
-		if !planned(d, c) { // the deletion starts now, so show its progress
+		if !needsPlan(d, c) { // the deletion starts now, so show its progress
 			d.following.AwaitDeletion(d.frame, c.Topic)
 			d.show(&d.graphs)
 		}
@@ -31,26 +32,18 @@ func (d *dashboard) sendCommand(c model.Command) {
 }
 
 // applyOutcome carries out what a dialog or a key asks for. In this order, it closes dialogs, sends the command,
-// opens a dialog, runs the follow-up action, and quits; each part is optional. If the command needs a confirmation,
-// the dialog for that is opened.
+// opens a dialog, runs the follow-up action, and quits; each part is optional.
 func (d *dashboard) applyOutcome(o outcome) {
-	if d.handlingEnter && d.needsYes(o) { // only y confirms a change, never enter
-		o = outcome{open: newChangeQuestion(o)}
+	if d.handlingEnter && d.needsYes(o) {
+		o = outcome{open: newChangeQuestion(o)} // the question applies the original outcome after a y
 	}
 	if o.command != nil {
+		// Remember the form that is closed, to reopen it with its text if the command is refused.
 		d.dialogs.popSubmitted(o.close, d.frame.Present().Now, d.notices.lastSeq())
 	} else {
 		d.dialogs.pop(o.close)
 	}
-	if planned(d, o.command) {
-		o.open = newConsent(d, o.command)
-	} else if warning := guard(d.frame, o.command); warning != nil && !o.confirmed {
-		// The command can destroy data in the lab. The warning sends it if the operator agrees.
-		o.open = warning
-		o.command = nil
-	} else if _, moves := o.command.(model.MoveLeaders); moves && o.open == nil {
-		o.open = newBatches(d, nil, nil) // shows the progress of the move
-	}
+	o = d.withDialogForCommand(o)
 	d.sendCommand(o.command)
 	if o.open != nil {
 		d.dialogs.push(o.open)
@@ -64,10 +57,26 @@ func (d *dashboard) applyOutcome(o outcome) {
 	d.updateTopDialog()
 }
 
+// withDialogForCommand returns o with the dialog that its command calls for: a plan, a warning, or a progress report.
+func (d *dashboard) withDialogForCommand(o outcome) outcome {
+	warning := dataLossWarning(d.frame, o.command)
+	_, movesLeaders := o.command.(model.MoveLeaders)
+	switch {
+	case needsPlan(d, o.command):
+		o.open = newConsent(d, o.command) // the command is still sent: it only asks for the plan
+	case warning != nil && !o.confirmed:
+		o.open = warning
+		o.command = nil // the warning sends it if the operator agrees
+	case movesLeaders && o.open == nil:
+		o.open = newBatches(d, nil, nil) // leaders move in batches, and this dialog shows their progress
+	}
+	return o
+}
+
 // updateTopDialog lets the top dialog read the current frame, if it is one that waits for results.
 func (d *dashboard) updateTopDialog() {
-	if g, ok := d.dialogs.top().(follower); ok {
-		g.follow(d)
+	if watcher, ok := d.dialogs.top().(frameWatcher); ok {
+		watcher.follow(d)
 	}
 }
 

@@ -19,8 +19,8 @@ type dialog interface {
 	keys(d *dashboard) []key.Help
 }
 
-// follower is a dialog that depends on the frames. It is called after each frame and each key, and may give commands.
-type follower interface{ follow(d *dashboard) }
+// frameWatcher is a dialog that depends on the frames. It is called after each frame and each key, and may send commands.
+type frameWatcher interface{ follow(d *dashboard) }
 
 // wholeScreen is the size of a dialog that has no border, and leaves nothing of the views.
 const wholeScreen = -1

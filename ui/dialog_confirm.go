@@ -33,8 +33,9 @@ func newHarm(c model.Command, deed, harm string) dialog {
 		do: outcome{close: 1, command: c, confirmed: true}}
 }
 
-// guard is the dialog that has to come before a command of the lab, from whichever key or menu; nil if none has to.
-func guard(f *model.Frame, c model.Command) dialog {
+// dataLossWarning returns the question that must precede a command which can destroy data in the lab, from whichever
+// key or menu. It returns nil for other commands.
+func dataLossWarning(f *model.Frame, c model.Command) dialog {
 	if _, ok := c.(model.DeleteTopic); ok {
 		return newHarm(c, "delete", deletionMeans)
 	}
@@ -57,9 +58,9 @@ func guard(f *model.Frame, c model.Command) dialog {
 	return newHarm(c, "change the config", harm)
 }
 
-// needsYes tells that an outcome changes the cluster, and that neither a plan nor its guard confirms it.
+// needsYes reports whether an outcome changes the cluster, and neither a plan nor a warning asks about it.
 func (d *dashboard) needsYes(o outcome) bool {
-	return describeChange(o.command) != nil && !o.confirmed && !planned(d, o.command) && guard(d.frame, o.command) == nil
+	return describeChange(o.command) != nil && !o.confirmed && !needsPlan(d, o.command) && dataLossWarning(d.frame, o.command) == nil
 }
 
 // newChangeQuestion lies over the dialog that the change comes from, so that esc leads back to what was typed.

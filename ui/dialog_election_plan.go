@@ -13,7 +13,7 @@ import (
 
 // requestPlan is called with each new forecast.
 func (e *election) requestPlan(d *dashboard) {
-	if c := e.forecast; e.consent == nil && e.asked == nil && c != nil && planned(d, c.run) && cannotWrite(d) == "" {
+	if c := e.forecast; e.consent == nil && e.asked == nil && c != nil && needsPlan(d, c.run) && cannotWrite(d) == "" {
 		e.consent = newConsent(d, c.run)
 		d.sendCommand(c.run)
 	}

@@ -208,7 +208,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	f.Settings = []model.SettingValue{{Name: model.UncleanSetting, Value: "true"}}
 	for c, asks := range map[model.ChangeSetting]bool{{Name: on.Name, Value: "true"}: true, {Name: on.Name, Value: "false"}: false, {Name: on.Name, Unset: true}: false,
 		{Name: on.Name, Topic: "orders", Unset: true}: true, {Name: "delete.topic.enable", Value: "true"}: false} {
-		if (guard(f, c) != nil) != asks {
+		if (dataLossWarning(f, c) != nil) != asks {
 			t.Errorf("%+v: want a question: %v", c, asks)
 		}
 	}

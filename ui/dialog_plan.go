@@ -28,8 +28,8 @@ type consent struct {
 	exact            bool // the details are shown
 }
 
-// planned tells that a command needs a plan first.
-func planned(d *dashboard, c model.Command) bool {
+// needsPlan reports whether a command changes a real cluster, and so must be planned and confirmed first.
+func needsPlan(d *dashboard, c model.Command) bool {
 	return d.frame.Mode.Plans() && model.IsPlanned(c)
 }
 
