@@ -6,16 +6,23 @@ import (
 	"kstate/model"
 )
 
-// The engine (the tracker's copy of the controller) does nothing by itself. It proposes one step at a time, such
-// as a call to ZooKeeper, a request to a broker or a state transition, and waits for the result. This file gives it
-// those results, and decides which steps are reported as the real controller's. A reported step is marked as
-// inferred if no znode proves it.
+// kstate cannot see inside Kafka's controller. So a tracker runs a controller of its own, the engine, on a copy of
+// the same znodes, and compares the engine's writes with the real ones.
+//
+// The engine does nothing by itself. It proposes one step at a time, such as a call to ZooKeeper, a request to a
+// broker or a state transition, and waits for the result. This file gives it those results, and decides which steps
+// are reported as the real controller's.
+//
+// A reported step is marked as inferred if it rests on an assumption. For example, the loss of a broker shows in
+// ZooKeeper, so the transitions that follow from it are not inferred. A controlled shutdown is a request to the
+// controller, which does not show. The tracker assumes it, and its transitions are inferred, except for the
+// partitions whose state the real controller has written exactly as the engine proposed.
 
 // currentEvent is the controller event that the engine is handling. Its steps are held back until a write of the real
 // controller confirms them, or the event ends without being contradicted.
 type currentEvent struct {
 	assumed    bool            // its cause was assumed, not seen in ZooKeeper
-	standIn    bool            // it replaces an unknown event of the real controller; see withoutOperator
+	standIn    bool            // the tracker made it up, to repeat an election whose cause it has missed
 	abandoned  bool            // the real controller did not make one of its writes, so nothing more of it is reported
 	noteworthy bool            // it has a step to report besides its beginning and end
 	confirmed  map[string]bool // paths that the real controller wrote as the engine proposed
@@ -40,7 +47,7 @@ func (tr *tracker) perform(at model.Step) {
 	}
 	tr.recordStep(at)
 	r := model.Result{}
-	if _, ok := at.(*model.Draw); ok {
+	if _, ok := at.(*model.Draw); ok { // the engine asks for a random topic id
 		tr.lastTopicID++
 		binary.BigEndian.PutUint64(r.ID[8:], tr.lastTopicID) // topics without an id must get different ones
 	}
@@ -70,7 +77,7 @@ func hasUnseenInput(e model.Event) bool {
 
 // recordStep adds a step to the records of the current event, unless it is of no interest, as reads are.
 func (tr *tracker) recordStep(at model.Step) {
-	if tr.run.quiet {
+	if tr.run.quiet { // the engine is catching up with what the real controller did long ago
 		return
 	}
 	if tr.run.event.standIn {
@@ -82,11 +89,14 @@ func (tr *tracker) recordStep(at model.Step) {
 		r.Inferred = tr.isInferred(s.TopicPartition) || tr.deleting(s.Topic)
 	case *model.MoveReplica:
 		r.Inferred = tr.isInferred(s.TopicPartition) || removesReplica(s.To)
-		if tr.deleting(s.Topic) { // of a deletion, the znodes show only that replicas leave the ISR
+		if tr.deleting(s.Topic) {
+			// In a deletion, only the move to OfflineReplica leaves a trace: the replica is removed from the ISR.
 			r.Inferred = s.To != model.OfflineReplica || !tr.run.event.confirmed[model.TopicPartitionStatePath(s.TopicPartition)]
 		}
-	case *model.Mark:
-		r.Inferred = s.Set != model.ToBeDeleted || s.On && tr.assumptions.deletionBeganEarly(s.Topic) // only this set is visible, as /admin/delete_topics
+	case *model.Mark: // a topic enters or leaves one of the controller's sets of topics under deletion
+		shownInZooKeeper := s.Set == model.ToBeDeleted // as the children of /admin/delete_topics
+		requestAssumed := s.On && tr.assumptions.deletionBeganEarly(s.Topic)
+		r.Inferred = !shownInZooKeeper || requestAssumed
 	case *model.Begin, *model.End, *model.Elect, *model.RefusePartition, *model.RefuseReplica, *model.Link:
 	case *model.Call:
 		if !s.Writes() {
@@ -156,8 +166,8 @@ func (tr *tracker) reportEventSoFar() {
 	tr.run.event.records = nil
 }
 
-// endEvent reports the rest of the current event. If the real controller did something else, it plans a new engine
-// instead.
+// endEvent reports the rest of the current event. If the real controller did something else, the engine no longer
+// matches it: the event is dropped, and a restart of the engine from the znodes is scheduled.
 func (tr *tracker) endEvent() {
 	if tr.run.event.abandoned {
 		tr.run.event = currentEvent{}
