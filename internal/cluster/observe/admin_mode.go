@@ -91,6 +91,9 @@ func NewAdministration(by Administrator, host AdminHost) *Administration {
 // Results has what was planned or written in the background. Pass each to Done.
 func (a *Administration) Results() <-chan AdminResult { return a.news }
 
+// isReadOnly reports whether kstate only observes, and so cannot plan changes.
+func (a *Administration) isReadOnly() bool { return a.by == nil }
+
 // Attach adds the plan and its progress to a frame.
 func (a *Administration) Attach(f *model.Frame) {
 	f.Plan, f.Planned, f.Outcome = a.plan, a.planned, a.outcome

@@ -10,8 +10,8 @@ import (
 const (
 	// checkPeriod is how often the checks run that depend on the passing of time, not on a change of a znode.
 	checkPeriod = time.Second
-	// suspicionTimeout is how long work may wait for the controller before it is suspected to hang. The shadow, which
-	// infers the controller's steps, then waits longer for its writes.
+	// suspicionTimeout is how long work may wait before the controller is suspected to hang. The shadow, which
+	// infers the controller's steps, then waits longer for the controller's writes.
 	suspicionTimeout = 3 * time.Second
 )
 
@@ -40,10 +40,11 @@ func (o *Observer) runPeriodicChecks() {
 	now := time.Now().UnixMilli()
 	o.deletions.checkAll(now)
 	o.admin.forgetDeletions(o.deletions.isFollowed)
-	o.remark(o.reorders.End(now))
+	o.remark(o.reorders.End(now)) // one line in the log for a series of reordered replica lists that has ended
 	o.controller.checkCrashLoop(&o.out, o.cluster, now)
 
-	o.cluster.Tick(now, o.checks.patience, false)
+	const supervised = false // the controller is not kstate's own
+	o.cluster.Tick(now, o.checks.patience, supervised)
 	backlog := o.cluster.Backlog()
 	o.following.shadow.Suspect(backlog.Idle() >= suspicionTimeout)
 	o.controller.checkStall(&o.out, backlog, now)

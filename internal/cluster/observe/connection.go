@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -40,8 +41,9 @@ func reportLost(out *reporter, now int64, why error) {
 	if why != nil {
 		reason = why.Error()
 	}
-	shown := reason
-	if login, ok := errors.AsType[*zkwatch.LoginError](why); ok { // the server and the user would push the cause off the line
+	shown := cmp.Or(reason, "the connection to ZooKeeper is lost")
+	if login, ok := errors.AsType[*zkwatch.LoginError](why); ok {
+		// Omit the names of the server and the user, so that the cause fits on the line.
 		shown = fmt.Sprintf("cannot authenticate: %v", login.Unwrap())
 	}
 	out.notify(model.Error, "kstate is missing changes: "+shown)

@@ -9,7 +9,8 @@ import (
 // A frame is all that the dashboard needs to draw one screen. Nothing in it changes after it is sent.
 
 func (o *Observer) sendFrameIfDue() {
-	if o.out.frameIsDue(o.progress.Load() != nil) {
+	readingZnodes := o.progress.Load() != nil
+	if o.out.frameIsDue(readingZnodes) {
 		o.sendFrame()
 	}
 }
@@ -17,7 +18,9 @@ func (o *Observer) sendFrameIfDue() {
 // sendFrame sends a new frame. It replaces the previous one if the dashboard has not taken that yet.
 func (o *Observer) sendFrame() {
 	if o.conn.isLoaded() {
+		// Warn if the frame would mislead, as it does without the permission to read the znodes.
 		o.alarm.update(&o.out, o.whyClusterIsNotShown())
+		// Observer.Tree gives other goroutines the znodes that belong to the frame on the screen.
 		o.shownTree.Store(new(o.tree.Fork()))
 	}
 	f := o.frame()
@@ -29,13 +32,14 @@ func (o *Observer) sendFrame() {
 	o.frames <- f
 }
 
+// frame builds the frame for the present moment.
 func (o *Observer) frame() model.Frame {
-	if o.brokers == nil {
+	if o.brokers == nil { // the list is cached until a znode changes
 		o.brokers = o.cluster.Brokers()
 	}
 	f := model.Frame{
 		Mode:       o.mode(),
-		ReadOnly:   o.admin.by == nil,
+		ReadOnly:   o.admin.isReadOnly(),
 		Source:     o.opt.Source,
 		Context:    o.opt.Context,
 		Now:        time.Now().UnixMilli(),
@@ -47,10 +51,10 @@ func (o *Observer) frame() model.Frame {
 		Brokers:    o.brokers,
 		History:    o.recorder.history.Snapshot(),
 		Notices:    o.out.notices,
-		Alert:      o.controller.alert(o.cluster),
+		Alert:      o.controller.alert(o.cluster), // what is wrong with the controller now
 		Migration:  o.migration.reported,
-		Following:  o.following.summary(o.deletions.followed),
-		Edges:      o.following.edges,
+		Following:  o.following.summary(o.deletions.followed), // how well the controller's steps can be inferred
+		Edges:      o.following.edges,                         // the transitions that the graphs highlight
 	}
 	o.admin.Attach(&f)
 	if o.opt.Journal != nil {
@@ -59,8 +63,8 @@ func (o *Observer) frame() model.Frame {
 	return f
 }
 
-// view returns the topics and brokers for a frame. It is empty until all znodes have been read: half a cluster
-// would mislead, and after each Freeze the cluster has to copy every partition that it changes.
+// view returns the topics and brokers for a frame. It is empty until all znodes have been read, because half a
+// cluster would mislead. Freeze takes a copy-on-write snapshot, so calling it meanwhile would also slow the read.
 func (o *Observer) view() *model.View {
 	if !o.conn.isLoaded() {
 		return &model.View{}
