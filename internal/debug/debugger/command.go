@@ -25,7 +25,7 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 		s.pauseTimer.extend(s.opt.Clock())
 	}
 	switch cmd.command.(type) {
-	case model.KeepPaused: // not journaled: it changes nothing
+	case model.KeepPaused: // not journaled: it only extends the pause
 	case model.Sequence: // not journaled: its commands come here one by one
 	default:
 		s.opt.Journal.Command(s.opt.Clock(), cmd.command)
@@ -105,8 +105,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	return false
 }
 
-// stepBy takes the step that the operator saw, and lets the controller run for the distance c.Grain, such as
-// to the next event. It refuses if the engine has moved on to another step.
+// stepBy performs the pending step, and lets the controller run on to the next boundary of the size c.Grain, such as
+// the next event. It refuses if the pending step is no longer the one that the operator saw.
 func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	step := s.opt.Engine.At()
 	switch {

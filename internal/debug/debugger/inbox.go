@@ -36,8 +36,9 @@ func enqueue[T any](b *inbox, queue *[]T, item T) {
 	}
 }
 
-// take empties the queues and returns their contents. Commands stay queued unless withCommands is set.
-// The queues are emptied under one lock, so a job is never returned ahead of an input that was added before it.
+// take empties the queues and returns their contents. Commands stay queued unless withCommands is set: the loop
+// leaves them there while it replaces the controller. The queues are emptied under one lock, so if a job is returned,
+// so is every input that was added before it.
 func (b *inbox) take(withCommands bool) (inputs []model.TimedInput, jobs []func(), commands []pendingCommand) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -56,7 +57,8 @@ func (b *inbox) hasWork(withCommands bool) bool {
 	return len(b.inputs)+len(b.jobs) > 0 || withCommands && len(b.commands) > 0
 }
 
-// requeue puts commands that were taken, but not handled, back at the front of their queue.
+// requeue puts commands that were taken, but not handled, back at the front of their queue. Only the loop calls
+// it, so there is nobody to wake.
 func (b *inbox) requeue(commands []pendingCommand) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -47,11 +47,15 @@ func (s *Session) attachEngine() {
 // adoptFork takes over the state of a fork: a copy of another session's controller, made from a point in its
 // history.
 func (s *Session) adoptFork(f *Fork) {
-	s.opt.Begun, s.opt.Paused, s.opt.Fork = false, false, nil // these do not apply to later engines
-	s.external = nil                                          // a fork cannot be forked again
-	s.beforeElection = f.begun                                // the fork may be in the middle of an election
+	// The fork's engine was already running and paused. An engine that replaces it later starts as usual.
+	s.opt.Begun = false
+	s.opt.Paused = false
+	s.opt.Fork = nil
+	// A fork needs a record of the engine's watches, timers and requests since its start, so this one cannot be forked.
+	s.external = nil
+	s.beforeElection = f.begun // the fork may be in the middle of an election
 	s.stepper.setPauseReason("copied here")
-	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs
+	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
 		s.lastRequestID = max(s.lastRequestID, id&^operatorRequestBit)
 	}
 	s.faults.inherit(f.Faults, f.Held)
@@ -103,8 +107,8 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 }
 
 // replaceEngine closes the engine and asks the lab for a new one, in the background. When the lab has
-// answered, the loop calls then with the lab's error, and answers cmd.
-func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, then func(error)) {
+// answered, the loop calls onDone with the lab's error, and answers cmd.
+func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand, onDone func(error)) {
 	s.generation++
 	s.replacing = true
 	s.inFlight = inFlightSteps{}
@@ -119,7 +123,7 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 			s.opt.Engine, s.opt.Env = fresh, env
 			s.inbox.dropInputs() // they are from the old environment
 		}
-		then(err)
+		onDone(err)
 		cmd.answer("", err)
 	})
 }
