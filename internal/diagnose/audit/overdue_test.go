@@ -186,6 +186,28 @@ func TestAdviceAboutAStuckControllerIsGuarded(t *testing.T) {
 	}
 }
 
+// Under a stuck controller all brokers have old metadata. That does not keep the next one from deleting their logs.
+func TestBrokersThatDoNotHearSaveNoRecords(t *testing.T) {
+	for name, fault := range map[string]func(*state.BrokerAnswer){
+		"old metadata": func(b *state.BrokerAnswer) { b.Stale = []state.Belief{{Observed: observedT0, Leader: 3}} },
+		"no answer":    func(b *state.BrokerAnswer) { b.Contact = state.Silent },
+	} {
+		c := healthy()
+		c.assign(model.GroupMetadataTopic, 3, `"0":[2,3]`)
+		c.lead(model.GroupMetadataTopic, 2, 1, "2,3")
+		c.put(model.DeleteTopicPath(model.GroupMetadataTopic), "")
+		fault(c.ask(2))
+		fault(c.ask(3))
+		for _, f := range judged(t, c.aged(2*time.Minute)).Findings {
+			for _, fix := range f.Fix {
+				if fix.Kind == rules.MoveController && fix.Worst() < model.LosesRecords {
+					t.Errorf("%s: %s has a bare move as its fix: %+v", name, f.Kind, fix)
+				}
+			}
+		}
+	}
+}
+
 func TestAMoveThatCannotEndUnderItsThrottleIsAWarning(t *testing.T) {
 	for name, x := range map[string]struct {
 		age            time.Duration

@@ -101,6 +101,7 @@ func (b *brokers) each(broker int32, list []model.TopicPartition, change func(*r
 // respond is a world.Options.Respond.
 func (b *brokers) respond(broker int32, request model.ControlRequest) (out model.ControlResponse, answers bool) {
 	if b.unfit[broker] {
+		b.noteQueuedDeletions(broker, request)
 		return out, false
 	}
 	if request.Kind() != model.UpdateMetadataKind {
@@ -125,6 +126,26 @@ func (b *brokers) respond(broker int32, request model.ControlRequest) (out model
 		}
 	}
 	return out, true
+}
+
+// noteQueuedDeletions counts the logs as erased that a broker will delete once a request reaches it. The controller
+// keeps sending that, so the broker's silence saves no records.
+func (b *brokers) noteQueuedDeletions(broker int32, request model.ControlRequest) {
+	stop, ok := request.(*model.StopReplicaRequest)
+	if !ok {
+		return
+	}
+	for _, e := range stop.Entries {
+		p := b.partition(e.TopicPartition)
+		b.noteErased(p.on(broker), e)
+	}
+}
+
+// noteErased records a topic whose records a request deletes from a replica.
+func (b *brokers) noteErased(r *replica, e model.StopReplicaEntry) {
+	if e.Delete && e.LeaderEpoch == model.EpochDuringDelete && r.has != nothing && !slices.Contains(b.erased, e.Topic) {
+		b.erased = append(b.erased, e.Topic)
+	}
 }
 
 func (b *brokers) leadOrFollow(broker int32, e *model.LeaderAndIsrEntry) model.KafkaError {
@@ -159,9 +180,7 @@ func (b *brokers) stop(broker int32, e model.StopReplicaEntry) model.KafkaError 
 	r.leader = model.NoLeader
 	if e.Delete {
 		ofTopic := e.LeaderEpoch == model.EpochDuringDelete
-		if ofTopic && r.has != nothing && !slices.Contains(b.erased, e.Topic) {
-			b.erased = append(b.erased, e.Topic)
-		}
+		b.noteErased(r, e)
 		*r = emptyReplica(broker)
 		p.written = p.written && (!ofTopic || slices.ContainsFunc(p.replicas, func(r replica) bool { return r.has != nothing }))
 	}
