@@ -37,7 +37,10 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		d.saveOrder(c.View, plan, saveTo)
 	}
 	if len(plan.Changes) == 0 {
-		d.plan.Nothing = plan.Outcome
+		// A balance is about the present. The other goals say where replicas stay, and the next step may rely on that.
+		if command.Goal == model.BalanceLeaders || d.checkNoneQueued(topic) {
+			d.plan.Nothing = plan.Outcome
+		}
 		return d.done()
 	}
 	if d.plan.Outcome = plan.Outcome; plan.LosesRecords() {

@@ -124,9 +124,10 @@ type draft struct {
 
 	reading *progress.Task // counts the gets; may be nil
 
-	shrunk  []string // a warning for each partition that will have fewer replicas
-	moved   moveTally
-	leftOut int // partitions that can have no election
+	shrunk   []shrinking // the partitions that will have fewer replicas
+	replaced []string    // the running reassignments that get another target
+	moved    moveTally
+	leftOut  int // partitions that can have no election
 }
 
 // start begins a plan. Every change needs a cluster with a ZooKeeper controller. The operator

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -169,8 +170,23 @@ func (d *draft) expectMove(tp model.TopicPartition, now model.ReplicaAssignment,
 		d.checkPreferred(tp, to, "Put another broker first")
 	}
 	if have := len(now.Origin()); have > len(to) {
-		d.shrunk = append(d.shrunk, fmt.Sprintf("%s has %s and will have %d", tp, model.Plural(have, "replica"), len(to)))
+		d.shrunk = append(d.shrunk, shrinking{tp, have, len(to)})
 	}
+}
+
+// shrinking is a partition that will have fewer replicas.
+type shrinking struct {
+	partition     model.TopicPartition
+	before, after int
+}
+
+func (s shrinking) String() string {
+	return fmt.Sprintf("%s has %s and will have %d", s.partition, model.Plural(s.before, "replica"), s.after)
+}
+
+// compare puts the partition first that keeps the fewest replicas, and then the one that loses the most.
+func (s shrinking) compare(other shrinking) int {
+	return cmp.Or(cmp.Compare(s.after, other.after), cmp.Compare(other.before, s.before))
 }
 
 // promotes tells whether new replicas make their first one the leader or the preferred replica, as far as the
@@ -189,11 +205,12 @@ const shrunkListed = 3
 // warnOfLoad says what the copying of these moves does to the brokers. While other moves run,
 // Kafka's tool starts none without --additional.
 func (d *draft) warnOfLoad(moves []model.PartitionReassignment) {
+	slices.SortStableFunc(d.shrunk, shrinking.compare)
 	if len(d.shrunk) > shrunkListed {
 		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.shrunk[0], len(d.shrunk)-1)
 	} else {
-		for _, text := range d.shrunk {
-			d.warnOf(lossOfService, "%s", text)
+		for _, s := range d.shrunk {
+			d.warnOf(lossOfService, "%s", s)
 		}
 	}
 	own := map[model.TopicPartition]bool{}

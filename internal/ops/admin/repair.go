@@ -56,7 +56,11 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 		if err == nil && len(unknown) > 0 {
 			plan.warn("%s", noSuchBrokers(unknown, v))
 		}
+		if err == nil {
+			plan.warnOfRefilling(v, goal)
+		}
 		return plan, err
+	case !d.checkNoneQueued(goal.Topic):
 	case len(repair.Running) > 0:
 		d.awaitMoves(repair.Running)
 		d.plan.leaveUndone(left)
@@ -70,6 +74,32 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 		d.plan.Nothing = "no partition is assigned to stay on " + state.NameBrokers(goal.Replace)
 	}
 	return d.done()
+}
+
+// warnOfRefilling warns if a repair copies replicas to a broker that the running reassignments are emptying. That is
+// probably a replacement, which this would undo.
+func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
+	removing := map[int32]int{}
+	for _, move := range Moves(v) {
+		for _, id := range move.Removing {
+			removing[id]++
+		}
+	}
+	var refilled []int32
+	for _, id := range slices.Sorted(maps.Keys(removing)) {
+		getsCopy := slices.ContainsFunc(p.copies, func(c model.PartitionReassignment) bool { return slices.Contains(c.Replicas, id) })
+		if getsCopy && removing[id] == v.Hosts(id) {
+			refilled = append(refilled, id)
+		}
+	}
+	if refilled == nil {
+		return
+	}
+	advice := ""
+	if goal.Replace != nil {
+		advice = ". To avoid that, give --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
+	}
+	p.warn("running reassignments take every replica off %s, and this puts new ones there%s", state.NameBrokers(refilled), advice)
 }
 
 // noSuchBrokers describes ids that are mistyped, or whose brokers have been replaced and stopped already.

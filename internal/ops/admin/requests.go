@@ -107,11 +107,13 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		return d.done()
 	}
 	seen := map[model.TopicPartition]bool{}
+	assignments := map[string]model.TopicAssignment{}
 	for _, name := range topics {
 		_, a, ok := d.existing(name)
 		if !ok || !d.notDeleted(name) {
 			break
 		}
+		assignments[name] = a
 		for i := range list {
 			if e := &list[i]; e.Topic == name && d.listedOnce(e.TopicPartition, seen) {
 				if to, ok := d.askedMove(e, &a); ok {
@@ -126,11 +128,20 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	if d.refused() {
 		return d.done()
 	}
+	// A request in ZooKeeper does not count as on its way: this one may be meant to get round a controller that ignores it.
+	if running := onTheirWay(moves, assignments, nil); cancels == 0 && running != nil {
+		d.plan.Expect, d.plan.copies = nil, nil
+		d.awaitMoves(running)
+		return d.done()
+	}
 	if cancels == 0 && d.onlyReorders(moves, via) {
 		return d.done()
 	}
 	if cancels == 0 && !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
 		return d.done()
+	}
+	if d.replaced != nil {
+		d.warn("this replaces the running reassignment of %s", model.FirstOf(d.replaced, listed, ", "))
 	}
 	if cancels < len(list) {
 		d.warnOfLoad(moves)
@@ -158,6 +169,8 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 		return nil, d.check("the partitions exist", false, "there is no partition %s", e.TopicPartition)
 	case e.Cancel && d.movesTheOldWay(e.TopicPartition, a):
 		return nil, d.check("the reassignment can be cancelled", false, "%s", state.NoCancelBefore24)
+	case e.Cancel && !now.IsBeingReassigned() && d.requestedMoves()[e.TopicPartition] != nil:
+		return nil, d.refuseQueued([]model.TopicPartition{e.TopicPartition})
 	case e.Cancel && !now.IsBeingReassigned():
 		return nil, d.check("a reassignment is running", false, "%s is not being reassigned: it stays on %s", e.TopicPartition, model.JoinIDs(now.Replicas))
 	case e.Cancel:
@@ -167,8 +180,8 @@ func (d *draft) askedMove(e *model.ReassignmentTarget, a *model.TopicAssignment)
 	case len(e.Target) == 0 || model.Repeats(e.Target):
 		return nil, d.check("the new replicas are valid", false, "the new replicas of %s are missing, or contain the same broker twice: %s", e.TopicPartition, model.IDsOrNone(e.Target))
 	}
-	if now.IsBeingReassigned() {
-		d.warn("%s is being reassigned already (to %s): the new reassignment replaces that", e.TopicPartition, model.JoinIDs(now.Target()))
+	if now.IsBeingReassigned() && !slices.Equal(now.Target(), e.Target) {
+		d.replaced = append(d.replaced, fmt.Sprintf("%s (to %s)", e.TopicPartition, model.JoinIDs(now.Target())))
 	}
 	d.expectMove(e.TopicPartition, now, e.Target)
 	// Another order copies nothing, and decides whom an unclean election chooses while a broker is down.

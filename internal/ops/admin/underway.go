@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -64,6 +65,33 @@ func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
 		}
 	}
 	return targets
+}
+
+// checkNoneQueued is for a plan that has found its goal reached in the last survey, of a topic or of all if that is
+// empty. It refuses the plan if a reassignment that the controller has not begun is about to change what it has seen.
+func (d *draft) checkNoneQueued(topic string) bool {
+	var queued []model.TopicPartition
+	for tp, target := range d.requestedMoves() {
+		part := d.surveyed.View().Partition(tp)
+		if part == nil || part.Assignment == nil || topic != "" && tp.Topic != topic {
+			continue
+		}
+		if !leaders.IsMoving(part) && !slices.Equal(part.Assignment.Replicas, target) {
+			queued = append(queued, tp)
+		}
+	}
+	if queued == nil {
+		return true
+	}
+	slices.SortFunc(queued, model.TopicPartition.Compare)
+	return d.refuseQueued(queued)
+}
+
+// refuseQueued refuses a plan because of reassignments that are requested, and that the controller has not begun.
+func (d *draft) refuseQueued(queued []model.TopicPartition) bool {
+	return d.check("no other reassignment is waiting", false,
+		"a reassignment of %s is requested, and the controller has not begun it yet. Wait until it has, or see what it waits for: kstate why controller",
+		model.FirstOf(queued, listed, ", "))
 }
 
 // onTheirWay returns the moves of a list that are running, if all the others are complete.

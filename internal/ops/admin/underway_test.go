@@ -16,6 +16,10 @@ func repairs(goal placement.Goal) planning {
 	return func(p *Planner) (*Plan, error) { return p.Repair(goal, "") }
 }
 
+func asks(list ...model.PartitionReassignment) planning {
+	return func(p *Planner) (*Plan, error) { return p.AskReassignment(Targets(list, false), "a broker") }
+}
+
 // request23 is u-0 on its way from broker 3 to these, as a controller before Kafka 2.4 shows it.
 func request23(replicas, target string) *state.File {
 	return world("/brokers/topics/t", absent, "/brokers/topics/t/partitions/0/state", absent, "/brokers/topics/t/partitions/1/state", absent,
@@ -39,6 +43,7 @@ func TestRequestedIsNotDone(t *testing.T) {
 		"a broker is replaced":           {replaced, replace, true},
 		"the same, before 2.4":           {request23("3,1", "1"), replace, true},
 		"the same, by its replicas":      {replaced, moves(to("u", 0, 1), to("t", 0, 1, 2)), true},
+		"the same, through the brokers":  {replaced, asks(to("u", 0, 1)), true},
 		"a replica is added":             {grown, grow, true},
 		"it is added before 2.4":         {request23("3,1", "3,1"), grow, true},
 		"it is added by name before 2.4": {request23("3,1", "3,1"), moves(to("u", 0, 3, 1)), true},
@@ -61,6 +66,36 @@ func TestRequestedIsNotDone(t *testing.T) {
 		if _, err = op.Run(opt); err != nil {
 			t.Errorf("%s, told not to wait: %v", name, err)
 		}
+	}
+}
+
+// The znodes of the topics do not show a reassignment that the controller has not begun.
+func TestAGoalIsNotReachedWhileAQueuedMoveMayUndoIt(t *testing.T) {
+	leaders := func(c model.MoveLeaders) planning {
+		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: "u"}
+		return func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, "", "") }
+	}
+	queued := func(move model.PartitionReassignment) *state.File {
+		return world(model.ReassignPartitionsPath, string(model.EncodeReassignPartitions([]model.PartitionReassignment{move})))
+	}
+	for name, plan := range map[string]planning{
+		"a replacement":  repairs(placement.Goal{Topic: "u", Replace: []int32{1}}),
+		"a named leader": leaders(model.MoveLeaders{Goal: model.NamedLeader, Leader: 3}),
+		"a drain":        leaders(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}),
+	} {
+		p, err := plan(planner(queued(to("u", 0, 1, 3)), Settings{}))
+		if err != nil || p.Nothing != "" || !strings.Contains(p.Refused(), "u-0 is requested, and the controller has not begun it") {
+			t.Errorf("%s: %+v, %v", name, p, err)
+		}
+		for _, harmless := range []model.PartitionReassignment{to("u", 0, 3), to("t", 0, 1, 3), to("gone", 0, 1)} {
+			if p, err = plan(planner(queued(harmless), Settings{})); err != nil || p.Nothing == "" {
+				t.Errorf("%s, beside %v: %+v, %v", name, harmless, p, err)
+			}
+		}
+	}
+	p, err := planner(queued(to("u", 0, 1, 3)), Settings{}).AskReassignment(Targets([]model.PartitionReassignment{to("u", 0)}, true), "a broker")
+	if err != nil || !strings.Contains(p.Refused(), "has not begun it") {
+		t.Errorf("a cancellation: %+v, %v", p, err)
 	}
 }
 
