@@ -23,6 +23,8 @@ func (c *forecast) noteLoss(v *model.View, tp model.TopicPartition) {
 	}
 }
 
+const betterReplica = "Another replica would lose less of "
+
 // compareLogs warns where Kafka's unclean election passes over a better log, or may do so.
 func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
 	var passedOver, unknown []model.TopicPartition
@@ -44,7 +46,7 @@ func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
 		}
 	}
 	if passedOver != nil {
-		c.warnings = append(c.warnings, "Another replica would lose less of "+model.FirstOf(passedOver, 2, ", "))
+		c.warnings = append(c.warnings, betterReplica+model.FirstOf(passedOver, 2, ", "))
 	}
 	if unknown != nil {
 		c.warnings = append(c.warnings, "It is not known which replica has the most records of "+model.FirstOf(unknown, 2, ", "))

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -80,7 +81,10 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 	default:
 		risk = append(risk, span{bad, p.RiskText()})
 	}
-	for _, text := range slices.Concat(p.Warnings, c.warnings) {
+	own := slices.DeleteFunc(slices.Clone(p.Warnings), func(text string) bool {
+		return c.better != nil && strings.HasPrefix(capitalized(text), betterReplica) // the preview says that, with a key
+	})
+	for _, text := range slices.Concat(own, c.warnings) {
 		if text = withAskKey(d.frame, text, closeAndAsk); !slices.Contains(warnings, text) {
 			warnings = append(warnings, text)
 		}

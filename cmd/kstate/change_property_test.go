@@ -81,7 +81,7 @@ func (p *planProperty) commands() []writingCommand {
 
 // consequences are the warnings that describe a command itself, on any cluster.
 var consequences = regexp.MustCompile(`^(all records of the topic are lost|records with keys will go|the data is copied at full speed|` +
-	`another broker \(or the same\) becomes|until then no leader is elected|\S+ has \d replicas? and will have)`)
+	`until the new controller has started|\S+ has \d replicas? and will have)`)
 
 type planProperty struct {
 	*changer

@@ -213,6 +213,11 @@ func TestIncidentUncleanChoice(t *testing.T) {
 	if e.Leader != 1 || !e.Unclean || e.Furthest != 2 || e.Lost != 300 || fmt.Sprint(ends) != "map[1:100 2:400]" {
 		t.Errorf("%+v, with the log ends %v", e, ends)
 	}
+	var run struct{ Plan struct{ Warnings []string } }
+	x.ask(&run, "elect", "run", "--strategy", "unclean", "--topic", "orders", "--dry-run", "--bootstrap-server", "127.0.0.1:1")
+	if warnings := strings.Join(run.Plan.Warnings, "\n"); !strings.Contains(warnings, "at least 300 offsets lost") || !strings.Contains(warnings, "--leader 2") {
+		t.Errorf("the plan does not name the longer log: %s", warnings)
+	}
 	x.Do(model.RunElection{Strategy: model.OfflineUncleanStrategy})
 	x.Await("broker 2 has lost those records", func(*model.Frame) bool {
 		end, _ := x.Cluster().Cluster().Broker(2).LogEnd(orders0)

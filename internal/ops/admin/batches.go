@@ -52,6 +52,7 @@ func (d *draft) inBatches(c leaders.Cluster, changes []model.LeaderChange, via s
 		d.plan.effects.topics[change.Topic] = d.topics[change.Topic].Stat.Czxid
 		d.plan.effects.partitions[change.TopicPartition] = effect{from: change.From, to: change.To, leader: new(change.Leader), loses: change.Unclean}
 	}
+	d.warnOfBetterLogs(changes)
 	d.firstBatch(c, b)
 	d.plan.batches, d.plan.Topics = b, topicsOf(partitionsOf(b.tried))
 	d.plan.Follow = "the order of the replicas and the leaders, until the controller has finished"

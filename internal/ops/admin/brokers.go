@@ -170,6 +170,32 @@ func (d *draft) loss(r *model.PreviewResult) string {
 	return ""
 }
 
+// warnOfBetterLogs warns of unclean elections that pass over a replica which would lose fewer records.
+func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
+	if d.p.asked == nil {
+		return
+	}
+	var passedOver []model.TopicPartition
+	var first state.Furthest
+	for _, change := range changes {
+		if !change.Unclean {
+			continue
+		}
+		logs, known := d.p.asked.Furthest(change.TopicPartition, change.Leader)
+		if !known || logs.Best() == change.Leader || d.p.asked.MayLead(logs.Best()).Objection() != "" {
+			continue
+		}
+		if passedOver == nil {
+			first = logs
+		}
+		passedOver = append(passedOver, change.TopicPartition)
+	}
+	if passedOver != nil {
+		d.warnOf(lossOfRecords, "another replica would lose less of %s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
+			model.FirstOf(passedOver, listed, ", "), passedOver[0], first, first.Best(), model.QuoteTopic(passedOver[0].Topic), passedOver[0].Partition)
+	}
+}
+
 // warnOfOldLogs is for a new topic: its replicas would meet the logs of an earlier one with its name.
 func (d *draft) warnOfOldLogs(topic string) {
 	answers := d.p.answers()

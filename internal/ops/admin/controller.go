@@ -43,8 +43,8 @@ func (d *draft) moveController() {
 	}
 	d.hold(epoch)
 	d.delete(z)
-	d.warnOf(sideEffect, "another broker (or the same) becomes the controller: it reads everything from ZooKeeper, and sends LeaderAndIsr and UpdateMetadata to all brokers")
-	d.warnOf(sideEffect, "until then no leader is elected and no topic is created or deleted; on a large cluster that takes many seconds")
+	d.expect("another broker (or the same) becomes the controller: it reads everything from ZooKeeper, and sends LeaderAndIsr and UpdateMetadata to all brokers")
+	d.warnOf(sideEffect, "until the new controller has started, no leader is elected and no topic is created or deleted; on a large cluster that takes many seconds")
 	d.plan.Follow = "who becomes the controller"
 	from := int32(-1)
 	if n, err := model.DecodeControllerEpoch(epoch.Path, epoch.Data); err == nil {

@@ -16,6 +16,7 @@ type Migration struct {
 	Hidden   string   // a znode that may have a higher one, but permission denied; or empty
 	Lost     []string // topics that have lost their id
 	Against  string   // why it can't be taken back now, or empty
+	Unasked  bool     // kstate knows no address of a KRaft controller
 	Warnings []string // what the operator must make sure of
 }
 
@@ -42,7 +43,11 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	now, _ := model.DecodeControllerEpoch(epoch.Path, epoch.Data) // 0 if there is none
 	highest := max(now, m.Highest)
 	raise := left || highest > now
-	d.check("no KRaft controller and no broker in KRaft mode is in the way", m.Against == "", "%s", cmp.Or(m.Against, "none was found"))
+	saw := "none was found"
+	if m.Unasked {
+		saw += ", but kstate has no address of a controller to ask"
+	}
+	d.check("no KRaft controller and no broker in KRaft mode is in the way", m.Against == "", "%s", cmp.Or(m.Against, saw))
 	if clean {
 		d.check("a broker is the controller", !left, "%s", ownerText(controller, reg, err))
 		raise = false
@@ -63,6 +68,9 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	}
 	for _, text := range m.Warnings {
 		d.warnOf(lossOfRecords, "%s", text)
+	}
+	if !clean {
+		d.warnOf(lossOfRecords, "what the KRaft controllers had not yet written to ZooKeeper is lost, such as the latest topics and ISR changes")
 	}
 	d.plan.Outcome = "This deletes 1 znode, " + model.MigrationPath + "."
 	if raise {

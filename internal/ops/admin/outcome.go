@@ -12,19 +12,19 @@ import (
 // brokersNamed is how many brokers the Outcome of a plan names.
 const brokersNamed = 8
 
-// replicaTally counts replicas, and knows their brokers.
+// replicaTally counts replicas, in all and by broker.
 type replicaTally struct {
 	count   int
-	brokers map[int32]bool
+	brokers map[int32]int
 }
 
 func (t *replicaTally) add(ids []int32) {
 	if t.brokers == nil {
-		t.brokers = map[int32]bool{}
+		t.brokers = map[int32]int{}
 	}
 	t.count += len(ids)
 	for _, id := range ids {
-		t.brokers[id] = true
+		t.brokers[id]++
 	}
 }
 
@@ -34,6 +34,20 @@ func (t *replicaTally) text(preposition string) string {
 		return "no replica"
 	}
 	return fmt.Sprintf("%s %s %s", model.Plural(t.count, "replica"), preposition, state.NameFirstBrokers(slices.Sorted(maps.Keys(t.brokers)), brokersNamed))
+}
+
+// largestShare names the broker with the most replicas, as in: " (278 of them to broker 2)". It is empty unless that
+// has more than twice the mean of the others.
+func (t *replicaTally) largestShare() string {
+	if len(t.brokers) < 2 {
+		return ""
+	}
+	busiest := slices.MaxFunc(slices.Sorted(maps.Keys(t.brokers)), func(a, b int32) int { return t.brokers[a] - t.brokers[b] })
+	most := t.brokers[busiest]
+	if most*(len(t.brokers)-1) <= 2*(t.count-most) {
+		return ""
+	}
+	return fmt.Sprintf(" (%d of them to broker %d)", most, busiest)
 }
 
 // withReplicas is as in: 2 partitions with 4 replicas on brokers 1, 2 and 3.
@@ -60,5 +74,6 @@ func (t *moveTally) add(now model.ReplicaAssignment, to []int32) {
 }
 
 func (t *moveTally) String() string {
-	return fmt.Sprintf("In %s, this copies %s, and removes %s.", model.Plural(t.partitions, "partition"), t.copied.text("to"), t.removed.text("from"))
+	copied := t.copied.text("to") + t.copied.largestShare()
+	return fmt.Sprintf("In %s, this copies %s, and removes %s.", model.Plural(t.partitions, "partition"), copied, t.removed.text("from"))
 }

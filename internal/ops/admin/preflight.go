@@ -133,6 +133,10 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 	}
 	a.reached(changeTried)
 	d := whatif.Compare(now, after)
+	if p.movesController() {
+		// The copy of the present controller has begun every pending deletion. The real one may be stuck before that.
+		d.Erased = after.Since(before.cluster).Erased
+	}
 	if refuseHarm(p, d); p.Refused() != "" {
 		return nil, nil
 	}
@@ -253,6 +257,8 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		}
 		if effect := rules.IfDeleted(topic); effect != "" {
 			p.warnOf(lossOfRecords, "the deletion of %s goes on: %s", topic, effect)
+		} else if p.failover && !slices.Contains(d.Gone, topic) {
+			p.warnOf(lossOfRecords, "the deletion of %s goes on, and deletes records", topic)
 		}
 	}
 	var refused []model.TopicPartition
@@ -282,8 +288,12 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 	for _, name := range append(whatif.Names(d.Lost), whatif.Names(d.Online)...) {
 		said[name] = true
 	}
+	heldUp := warnOfLaggingReplicas(p, after.cluster.View())
 	findings := func(s situation) []model.Finding {
 		return slices.DeleteFunc(rules.OfCluster(s.cluster).Findings(), func(f model.Finding) bool {
+			if heldUp[f.Partition] && rules.KindOf(&f) == rules.ReassignmentInProgress {
+				return true
+			}
 			return said[f.Partition] || rules.KindOf(&f) == rules.ControllerNotRegistered // the lab's controller is no broker
 		})
 	}

@@ -40,6 +40,32 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	}
 }
 
+// warnOfLaggingReplicas warns of the plan's moves that have not ended on a copy, because a replica that stays is up but
+// out of sync. It returns the names of their partitions.
+func warnOfLaggingReplicas(p *Plan, after *model.View) (heldUp map[string]bool) {
+	heldUp = map[string]bool{}
+	var partitions []model.TopicPartition
+	var brokers []int32
+	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
+		part := after.Partition(tp)
+		if !after.Assignment(tp).IsBeingReassigned() || !part.IsOnline() {
+			continue
+		}
+		missing := model.Without(part.Assignment.Target(), part.ISR())
+		lagging := model.Without(missing, part.Assignment.Adding)
+		if len(lagging) > 0 && !slices.ContainsFunc(missing, func(id int32) bool { return !after.IsReplicaOnline(id, tp, false) }) {
+			heldUp[tp.String()] = true
+			partitions = append(partitions, tp)
+			brokers = append(brokers, lagging...)
+		}
+	}
+	if partitions != nil {
+		slices.Sort(brokers)
+		p.warn("the reassignment of %s waits for the replicas that are out of sync on %s", model.FirstOf(partitions, listed, ", "), state.NameBrokers(slices.Compact(brokers)))
+	}
+	return heldUp
+}
+
 func howToThrottle(p *Plan) string {
 	switch {
 	case p.byTool:
@@ -90,6 +116,9 @@ func whoDeletes(s *state.Cluster, topic string) string {
 				later[id] = true
 			}
 		}
+	}
+	if len(now) == 0 {
+		return fmt.Sprintf("the logs of %s are deleted as soon as the controller reaches %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(later))))
 	}
 	text := fmt.Sprintf("the logs of %s are deleted now on %s", topic, state.NameBrokers(slices.Sorted(maps.Keys(now))))
 	switch ids := slices.Sorted(maps.Keys(later)); {

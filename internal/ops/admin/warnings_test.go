@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/diagnose/placement"
 	"kstate/model"
 )
 
@@ -42,6 +43,65 @@ func TestMoreReplicasAreNoRisk(t *testing.T) {
 	p, err := planner(world(), Settings{}).Reassign([]model.PartitionReassignment{to("t", 0, 1, 2, 3), to("t", 1, 2)})
 	if want := []string{"t-1 has 2 replicas and will have 1"}; err != nil || !slices.Equal(p.Warnings, want) {
 		t.Errorf("warnings %q, %v; want %q", p.Warnings, err, want)
+	}
+}
+
+func TestWhatAReassignmentWarnsOf(t *testing.T) {
+	emptying3 := world("/brokers/topics/u", `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`,
+		"/brokers/topics/t", `{"partitions":{"0":[1,2]},"version":2}`, "/brokers/topics/t/partitions/1/state", absent)
+	lagging1 := world("/brokers/topics/t/partitions/0/state", `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`)
+	threeReplicas := world("/brokers/topics/t", `{"partitions":{"0":[1,2],"1":[2,3,1]},"version":2}`)
+	for _, c := range []struct {
+		tree  *state.File
+		plan  planning
+		first string
+	}{
+		{emptying3, repairs(placement.Goal{Topic: "t", Replace: []int32{2}}),
+			"running reassignments take every replica off broker 3, and this puts new ones there. To avoid that, give --replace-broker 2,3"},
+		{emptying3, asks(to("u", 0, 2)), "this replaces the running reassignment of u-0 (to 1)"},
+		{lagging1, moves(to("t", 0, 1, 2, 3)), "the reassignment of t-0 waits for the replicas that are out of sync on broker 1"},
+		{threeReplicas, moves(to("t", 0, 2), to("t", 1, 2)), "t-1 has 3 replicas and will have 1"},
+	} {
+		op, err := onSaved(t, c.tree.Snapshot()).Prepare(PlanFunc(c.plan))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p := op.Plan(); len(p.Warnings) == 0 || p.Warnings[0] != c.first {
+			t.Errorf("want first %q, have %q; refused: %q", c.first, p.Warnings, p.Refused())
+		}
+	}
+}
+
+// Whether or not the deletion can end, the next controller has the brokers delete their logs.
+func TestAFailoverNamesTheLossOfAPendingDeletion(t *testing.T) {
+	pending := func() *state.File { return world(model.DeleteTopicPath("t"), "") }
+	silent := answering(pending(), func(a *state.BrokerAnswers) {
+		for _, b := range a.Brokers {
+			b.Contact = state.Silent
+		}
+	})
+	for name, snap := range map[string]*state.Snapshot{
+		"all brokers are up": pending().Snapshot(),
+		"one is silent":      answering(pending(), func(a *state.BrokerAnswers) { a.Brokers[3].Contact = state.Silent }),
+		"none answers":       silent,
+	} {
+		op, err := onSaved(t, snap).Prepare((*Planner).MoveController)
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		if p := op.Plan(); p.Risk != model.MayLoseData || !strings.Contains(strings.Join(p.Warnings, "\n"), "deletion") {
+			t.Errorf("%s: %s %q", name, p.Risk, p.Warnings)
+		}
+	}
+}
+
+func TestAnUnevenCopyNamesItsBusiestBroker(t *testing.T) {
+	for want, brokers := range map[string][]int32{"": {1, 1, 2, 3}, " (3 of them to broker 2)": {1, 2, 2, 2, 3}} {
+		var copied replicaTally
+		copied.add(brokers)
+		if have := copied.largestShare(); have != want {
+			t.Errorf("%v: %q", brokers, have)
+		}
 	}
 }
 
