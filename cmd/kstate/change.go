@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
+	"kstate/internal/progress"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -242,7 +243,8 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 type change struct {
 	inv    *invocation
 	report changeReport
-	risk   model.Risk // of the plan
+	risk   model.Risk     // of the plan
+	moving *progress.Task // counts the partitions of a large reassignment; may be nil
 }
 
 // run carries out a change and decides on the exit code.
@@ -259,6 +261,7 @@ func (c *change) run(ch *admin.Operation) error {
 		opt.Ask = nil
 	}
 	end, err := ch.Run(opt)
+	c.moving.End()
 	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "" && !opt.DryRun) {
 		defer c.sayHowToRestore(p.OrderFile)
 	}
@@ -292,7 +295,7 @@ func (c *change) show(p *model.Plan) error {
 	if out == nil {
 		return nil
 	}
-	if !c.report.DryRun && term.NewPrinter(out).OnTerminal() {
+	if (!c.report.DryRun || c.inv.briefPlan) && term.NewPrinter(out).OnTerminal() {
 		return writeDecision(out, p, c.inv.number("limit", -1))
 	}
 	if err := writePlan(out, p, c.inv.limit(defaultLimit, 0)); err != nil {

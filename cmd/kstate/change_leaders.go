@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
+	"kstate/internal/progress"
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -78,7 +79,24 @@ func (c *change) tell(o admin.Progress) {
 	if b != nil && b.Of > 1 {
 		p.EndProgress()
 	}
+	if p.OnTerminal() && o.Moves > movesTold && c.countMoves(&o) {
+		return
+	}
 	p.Line(term.Faint.Of(now+" "), progressStyle(&o).Of(o.State+": "), term.Plain.Of(o.Text))
+}
+
+// movesTold is up to how many partitions a terminal gets a line for each one that has moved.
+const movesTold = 10
+
+// countMoves shows a large reassignment on the status line. It returns false for the first progress, which is
+// printed too, and if there is no status line.
+func (c *change) countMoves(o *admin.Progress) (counted bool) {
+	counted = c.moving != nil
+	if !counted {
+		c.moving = progress.Begin(c.inv.ctx, "reassigning", progress.Partitions)
+	}
+	c.moving.Set(o.Moved, o.Moves)
+	return counted
 }
 
 // noteLeaders reports what has become of the partitions of an election or a reorder.

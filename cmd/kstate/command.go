@@ -123,6 +123,8 @@ type invocation struct {
 	files   loginFiles
 	status  *term.StatusLine // nil without a terminal
 
+	briefPlan bool // --dry-run was not typed, but follows from --out, so a terminal does not get the whole plan
+
 	failedAttempt atomic.Pointer[zkwatch.State] // to connect; nil while there is a connection
 
 	defaults           map[string]string // for each flag in given that was not typed, where it is from

@@ -69,6 +69,7 @@ func repairReplicas(inv *invocation) error {
 	repair := (*admin.Administrator).Repair
 	if inv.has("out") {
 		repair = (*admin.Administrator).RepairByTool
+		inv.briefPlan = !inv.has("dry-run")
 		inv.given["dry-run"] = []string{"true"}
 	}
 	var howToRun []string
@@ -128,7 +129,7 @@ func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) (lines 
 		lines = []string{saved + "Start it with a limit, in bytes per second:", execute + " --throttle " + sampleThrottle}
 	} else if throttle := throttleCommands(repair.Throttle(), connection); throttle != nil {
 		lines = slices.Concat([]string{saved + "Kafka's tool cannot set a throttle while a broker of a move is down, so set it yourself, in bytes per second:"},
-			throttle, []string{"then start the plan:", execute})
+			throttle, []string{fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute})
 	} else {
 		lines = []string{saved + "It copies no data. Start it:", execute}
 	}

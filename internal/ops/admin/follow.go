@@ -33,6 +33,8 @@ type Progress struct {
 	Missed  []leaders.Miss          // partitions of batches that are not as planned
 	Pending []model.TopicPartition  // partitions of batches that had not ended when the run did
 	Batches *model.BatchProgress    // nil unless the change has batches
+
+	Moved, Moves int // of a running reassignment: the partitions that have finished, and all
 }
 
 // ElectionOutcome is one partition of an election. Error is empty if it has the planned leader.
@@ -197,11 +199,11 @@ func (f *reassignment) Look(s *state.Cluster, now time.Time) Progress {
 	text := fmt.Sprintf("%d of %s moved", done, model.Plural(len(f.list), "partition"))
 	switch {
 	case moving != "":
-		return Progress{State: "running", Text: text + "; " + moving}
+		return Progress{State: "running", Text: text + "; " + moving, Moved: done, Moves: len(f.list)}
 	case done == len(f.list) && !(there && f.waitsIn(z)):
 		return f.conclude(v, text, now)
 	case there && begun:
-		return Progress{State: "running", Text: text}
+		return Progress{State: "running", Text: text, Moved: done, Moves: len(f.list)}
 	case there:
 		return Progress{State: "queued", Text: "requested; " + text}
 	case !over:
