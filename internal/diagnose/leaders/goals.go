@@ -209,6 +209,9 @@ func (p *planner) whyNoOther(tp model.TopicPartition, part *model.Partition, dra
 	for _, id := range slices.Sorted(slices.Values(model.Without(part.Assignment.Replicas, drained))) {
 		reasons = append(reasons, p.obstacle(tp, part, id))
 	}
+	if len(part.Assignment.Replicas) > 1 && reasons == nil {
+		return "all replicas are on the drained brokers"
+	}
 	return cmp.Or(strings.Join(reasons, ", "), "no other broker has a replica")
 }
 
