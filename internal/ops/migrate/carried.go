@@ -26,6 +26,7 @@ const (
 	boolValue                        // in any letter case
 	numberValue                      // with or without leading zeros or a sign
 	listValue                        // separated by commas, in order
+	rulesValue                       // separated by commas, in order; a rule may contain commas, too
 	principalsValue                  // separated by semicolons, in any order
 	secretValue                      // as it is, and never shown
 )
@@ -66,7 +67,7 @@ var carriedSettings = []carried{
 		effect: "whether a resource without an ACL is open to everybody"},
 	{name: "principal.builder.class", byKafka: "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", readers: byBoth,
 		effect: "who the sender of a request is, also of one that a broker passes on"},
-	{name: "ssl.principal.mapping.rules", byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
+	{name: "ssl.principal.mapping.rules", typ: rulesValue, byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
 		effect: "which user a certificate stands for"},
 	{name: "sasl.kerberos.principal.to.local.rules", typ: listValue, byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
 		effect: "which user a Kerberos principal stands for"},
@@ -131,6 +132,21 @@ func (s *carried) valueIn(p *Process) (value string, known bool) {
 	return s.typ.normalize(strings.TrimSpace(text)), !placeholder.MatchString(text) || s.isRule()
 }
 
+// ofListener is the setting as it applies to one listener of a process: with the prefix listener.name.NAME, or else
+// without.
+func (s *carried) ofListener(listener string, p *Process) (value string, known bool) {
+	own := *s
+	own.name = s.nameFor(listener)
+	if _, set := p.Settings[own.name]; set {
+		return own.valueIn(p)
+	}
+	return s.valueIn(p)
+}
+
+func (s *carried) nameFor(listener string) string {
+	return "listener.name." + strings.ToLower(listener) + "." + s.name
+}
+
 // isRule tells that the value has regular expressions, whose $ is no placeholder.
 func (s *carried) isRule() bool { return strings.HasSuffix(s.name, ".rules") }
 
@@ -144,11 +160,16 @@ func (t valueType) normalize(text string) string {
 		}
 	case listValue:
 		return strings.Join(listed(text), ",")
+	case rulesValue:
+		return betweenRules.ReplaceAllString(text, ",$1")
 	case principalsValue:
 		return strings.Join(principals(text), ";")
 	}
 	return text
 }
+
+// betweenRules matches the comma before a rule, with the spaces that Kafka ignores. Kafka: SslPrincipalMapper.splitRules.
+var betweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
 
 // expects says what Kafka wants in place of a value that it refuses, or is empty. Kafka: ConfigDef.parseType.
 func (t valueType) expects(value string) string {
@@ -158,9 +179,14 @@ func (t valueType) expects(value string) string {
 		return "true or false"
 	case t == numberValue && err != nil:
 		return "a number"
+	case t == principalsValue && slices.ContainsFunc(principals(value), lacksType):
+		return "names such as User:kafka"
 	}
 	return ""
 }
+
+// lacksType tells that an authorizer cannot parse a user's name. Kafka: SecurityUtils.parseKafkaPrincipal.
+func lacksType(principal string) bool { return !strings.Contains(principal, ":") }
 
 // commaBetweenUsers does not match the commas within a certificate's name, as in User:CN=a,OU=b.
 var commaBetweenUsers = regexp.MustCompile(`,\s*User:`)

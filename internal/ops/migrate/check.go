@@ -61,6 +61,9 @@ type checker struct {
 // empty.
 func Check(f *state.Snapshot, also Inputs) *Report {
 	f = f.With(also.brokerSettings())
+	if f.Config.Settings.Listener() == "" {
+		f = f.With(also.controllersListener())
+	}
 	s := state.ClusterOf(f)
 	c := &checker{f: f, s: s, v: s.View(), audit: rules.OfCluster(s),
 		deleting: map[string]bool{}, orphans: map[string]bool{}, brokers: map[int32]bool{}, taken: map[int32]bool{}, noted: map[string]bool{}}

@@ -20,10 +20,12 @@ func (p *Process) authorizer() string { return strings.TrimSpace(p.Settings[auth
 // carriedOver checks that the KRaft nodes will enforce what the brokers enforce today.
 func (c *checker) carriedOver(list []Process) {
 	today := brokersOfToday(list)
+	c.sameAmongBrokers(today)
 	for i := range list {
 		p := &list[i]
 		c.refusedValues(p)
-		c.authorizer(p, today)
+		c.authorizer(p, today, list)
+		c.principalsByListener(p, today)
 		c.ownSuperUsers(p, today)
 		for k := range carriedSettings {
 			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.mattersTo(p) {
@@ -48,7 +50,8 @@ func (c *checker) refusedValues(p *Process) {
 		s := &carriedSettings[i]
 		value, known := s.valueIn(p)
 		expected := s.typ.expects(value)
-		if p.Secrets && known && expected != "" && s.name != allowEveryoneSetting { // the authorizer parses that one
+		lenient := s.name == allowEveryoneSetting || s.name == superUsersSetting && !s.mattersTo(p) // only the authorizer parses these
+		if p.Secrets && known && expected != "" && !lenient {
 			c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("%s is %q, not %s", s.name, value, expected)).Setting = s.name
 		}
 	}
@@ -70,9 +73,68 @@ func brokersOfToday(list []Process) []*Process {
 	return running
 }
 
-// authorizer checks that a process has one if a broker has one today, and that it suits the mode.
-func (c *checker) authorizer(p *Process, today []*Process) {
+// sameAmongBrokers warns of brokers that differ from the first. For a KRaft node, each of their values counts as right,
+// so one lax broker would otherwise hide a lax controller.
+func (c *checker) sameAmongBrokers(today []*Process) {
+	for i := range carriedSettings {
+		s := &carriedSettings[i]
+		if s.name == authorizerSetting || c.isSetForCluster(s.name) {
+			continue
+		}
+		var first *Process
+		var expected string
+		for _, b := range today {
+			switch values, _ := valuesOf(s, []*Process{b}); {
+			case len(values) == 0:
+			case first == nil:
+				first, expected = b, values[0]
+			case values[0] != expected:
+				f := c.add("setting-differs", b.Name).because(fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.shown(values[0]), s.shown(expected), first.Name))
+				f.Setting = s.name
+				f.Then = "It decides " + s.effect + "."
+				f.First = "Give all brokers the value that is meant, and check the KRaft nodes against that."
+			}
+		}
+	}
+}
+
+// principalsByListener compares the settings that name the users, where a broker has them for one listener only.
+func (c *checker) principalsByListener(p *Process, today []*Process) {
+	if !p.isKRaftBroker() {
+		return
+	}
+	for _, name := range []string{"principal.builder.class", "ssl.principal.mapping.rules", "sasl.kerberos.principal.to.local.rules"} {
+		s := carriedNamed(name)
+		for _, listener := range p.listenerNames("listeners") {
+			i := slices.IndexFunc(today, func(b *Process) bool { return b.Settings[s.nameFor(listener)] != "" })
+			if i < 0 || !s.mattersTo(p) {
+				continue
+			}
+			value, known := s.ofListener(listener, p)
+			expected, expectedKnown := s.ofListener(listener, today[i])
+			if known && expectedKnown && value != expected {
+				own := *s
+				own.name = s.nameFor(listener)
+				c.differs(&own, p, value, expected)
+			}
+		}
+	}
+}
+
+// isMisspelled tells that a class is meant to be one of Kafka's authorizers, and is not.
+func isMisspelled(class string) bool {
+	name := strings.Trim(class, `"'`)
+	ofKafka := strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "org.apache.kafka.")
+	return ofKafka && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class)
+}
+
+// authorizer checks that a process has one if a broker has one today, and that it suits the mode. Without a broker of
+// today, the other files show whether ACLs are enforced.
+func (c *checker) authorizer(p *Process, today []*Process, all []Process) {
 	enforced := slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() != "" })
+	if len(today) == 0 {
+		enforced = slices.ContainsFunc(all, func(other Process) bool { return other.authorizer() != "" })
+	}
 	fitting := standardAuthorizer
 	if p.isZooKeeperBroker() {
 		fitting = zooKeeperAuthorizers[0]
@@ -89,10 +151,12 @@ func (c *checker) authorizer(p *Process, today []*Process) {
 	case p.isZooKeeperBroker():
 	case slices.Contains(zooKeeperAuthorizers, class):
 		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting)
+	case isMisspelled(class):
+		c.add("migration-settings-wrong", p.Name).because("Kafka has no class "+class).set(authorizerSetting, fitting)
 	case class != "" && !enforced && len(today) > 0:
 		c.differs(carriedNamed(authorizerSetting), p, class, "")
 	case class != "" && class != standardAuthorizer && !slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() == class }):
-		c.add("custom-authorizer", p.Name).because(class) // or a misspelled one
+		c.add("custom-authorizer", p.Name).because(class)
 	}
 }
 
@@ -175,18 +239,20 @@ func (c *checker) isSetForCluster(name string) bool {
 	return defaults[name] != ""
 }
 
-func (c *checker) differs(s *carried, p *Process, value, today string) {
-	shown := func(value string) string {
-		switch {
-		case value == "":
-			return "not set"
-		case s.typ == secretValue:
-			return "a secret"
-		}
-		return value
+// shown is a value for a sentence, without a secret.
+func (s *carried) shown(value string) string {
+	switch {
+	case value == "":
+		return "not set"
+	case s.typ == secretValue:
+		return "a secret"
 	}
-	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, shown(value), shown(today))
-	if shown(value) == shown(today) {
+	return value
+}
+
+func (c *checker) differs(s *carried, p *Process, value, today string) {
+	what := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.shown(value), s.shown(today))
+	if s.shown(value) == s.shown(today) {
 		what = s.name + " is not that of the brokers"
 	}
 	f := c.add("setting-differs", p.Name).because(what)
@@ -233,6 +299,8 @@ func (c *checker) controllersNeed(today []*Process) {
 		}
 		values = slices.DeleteFunc(values, func(value string) bool { return value == s.byKafka })
 		switch {
+		case len(values) == 0 && s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer):
+			lines = append(lines, s.line("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>")) // see ownSuperUsers
 		case len(values) == 0:
 		case s.name == authorizerSetting && slices.Contains(zooKeeperAuthorizers, values[0]):
 			lines = append(lines, s.line(standardAuthorizer))

@@ -47,7 +47,10 @@ func reportText(t *testing.T, r *Report) string {
 }
 
 func TestFilesAreCompared(t *testing.T) {
+	const mappingRules = "ssl.principal.mapping.rules"
 	commas := []string{"super.users=User:kafka, User:ops"}
+	sameRules := []string{mappingRules + "=RULE:^CN=(.*),OU=a$/$1/,DEFAULT"}
+	secured := []string{protocolMapSetting + "=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL"}
 	for name, c := range map[string]struct {
 		broker, controller, kraft []string
 		outcome                   Outcome
@@ -77,8 +80,17 @@ func TestFilesAreCompared(t *testing.T) {
 		"another secret":                {[]string{"delegation.token.master.key=hush"}, []string{tokenKeySetting + "=psst"}, []string{tokenKeySetting + "=hush"}, GoesThrough, "is not that of the brokers|not:|hush|psst|K differs"},
 		"no boolean":                    {nil, []string{"delete.topic.enable=no"}, nil, Waits, `error    C has settings|delete.topic.enable is "no", not true or false|not:|C differs`},
 		"a comment behind a number":     {[]string{"num.partitions=1 # same"}, nil, nil, Waits, "error    B has settings|not a number|not:|Set num.partitions"},
-		"a misspelled authorizer":       {nil, []string{"authorizer.class.name=org.apache.kafka.StandardAuthorizer"}, nil, GoesThrough, "warning  C has an authorizer that is not Kafka's own"},
-		"a placeholder":                 {nil, []string{"num.partitions=${N}"}, nil, GoesThrough, "Not checked: num.partitions in C|not:|warning"},
+		"a misspelled authorizer":       {nil, []string{"authorizer.class.name=org.apache.kafka.StandardAuthorizer"}, nil, Waits, "error    C has settings|Kafka has no class|=" + standardAuthorizer},
+		"a vendor's authorizer":         {nil, []string{"authorizer.class.name=com.example.Authorizer"}, nil, GoesThrough, "warning  C has an authorizer that is not Kafka's own"},
+		"a user without a type":         {nil, []string{"super.users=User:kafka;User:ops;admin"}, nil, Waits, "error    C has settings|not names such as User:kafka"},
+		"spaces between rules":          {[]string{mappingRules + "=RULE:^CN=(.*),OU=a$/$1/, DEFAULT"}, sameRules, sameRules, GoesThrough, "goes through|not:|warning"},
+		"rules of one listener": {[]string{"listener.name.plaintext." + sameRules[0]}, nil, []string{"listeners=PLAINTEXT://:1"}, GoesThrough,
+			"K differs|Set listener.name.plaintext." + mappingRules + "|not:|C differs"},
+		"the same, for all listeners": {[]string{"listener.name.plaintext." + sameRules[0]}, nil, []string{"listeners=PLAINTEXT://:1", "listener.name.plaintext." + sameRules[0]},
+			GoesThrough, "goes through|not:|warning"},
+		"another protocol": {nil, secured, secured, Waits, "error    B has settings|CONTROLLER is PLAINTEXT there, and SASL_SSL in C|not:|K has"},
+		"a login":          {secured, secured, secured, GoesThrough, "Not checked: whether the KRaft controllers and the brokers accept|not:|error"},
+		"a placeholder":    {nil, []string{"num.partitions=${N}"}, nil, GoesThrough, "Not checked: num.partitions in C|not:|warning"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := compared(t, false, files(with(hybridFile, c.broker...), with(controllerFile, c.controller...), with(kraftFile, c.kraft...)))
@@ -87,6 +99,16 @@ func TestFilesAreCompared(t *testing.T) {
 			}
 			inOrder(t, reportText(t, r), c.want)
 		})
+	}
+}
+
+func TestALaxFileIsFoundAmongItsLikes(t *testing.T) {
+	open := allowEveryoneSetting + "=true"
+	for want, list := range map[string][]Process{
+		"warning  B2 differs|true there, and false in B1": {{"B1", hybridFile, true}, {"B2", with(hybridFile, open), true}, {"C", with(controllerFile, open), true}},
+		"error    C2 has no authorizer":                   {{"C1", controllerFile, true}, {"C2", with(controllerFile, "node.id=3001", authorizerSetting+"="), true}},
+	} {
+		inOrder(t, reportText(t, compared(t, false, list)), want)
 	}
 }
 

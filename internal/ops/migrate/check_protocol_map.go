@@ -63,3 +63,48 @@ func (p *Process) listenerNames(setting string) (names []string) {
 	}
 	return names
 }
+
+// protocolOf is the security protocol that the map of a file gives a listener; empty if it gives none that is valid.
+func (p *Process) protocolOf(listener string) string {
+	for _, entry := range listed(p.Settings[protocolMapSetting]) {
+		name, protocol, _ := strings.Cut(strings.ToUpper(entry), ":")
+		if protocol = strings.TrimSpace(protocol); strings.TrimSpace(name) == listener && slices.Contains(securityProtocols, protocol) {
+			return protocol
+		}
+	}
+	return ""
+}
+
+// sameProtocols checks that the files agree with a controller's on the listeners over which they talk to it, and it
+// to them. Whether their logins and certificates fit shows only when they connect.
+func (c *checker) sameProtocols(list []Process) {
+	first := slices.IndexFunc(list, func(p Process) bool { return p.isController() })
+	if first < 0 {
+		return
+	}
+	controller := &list[first]
+	for i := range list {
+		p := &list[i]
+		if !p.Secrets { // see protocolMap
+			continue
+		}
+		used := p.listenerNames("controller.listener.names")
+		used = used[:min(1, len(used))] // a node connects to the first only
+		if p.isZooKeeperBroker() {
+			used = append(used, p.listenerNames(config.ListenerName)...)
+		}
+		for _, listener := range used {
+			own, expected := p.protocolOf(listener), controller.protocolOf(listener)
+			switch {
+			case own == "" || expected == "":
+			case own != expected:
+				f := c.add("migration-settings-wrong", p.Name).because(listener + " is " + own + " there, and " + expected + " in " + controller.Name)
+				f.Setting = protocolMapSetting
+				f.Then = "The two cannot connect to each other."
+				f.First = "Give " + listener + " the same protocol in " + protocolMapSetting + " of both."
+			case slices.Contains(securedProtocols, own):
+				c.notChecked("whether the KRaft controllers and the brokers accept each other's logins and certificates (sasl.*, ssl.*)")
+			}
+		}
+	}
+}

@@ -136,6 +136,21 @@ func (k *Inputs) brokerSettings() (b *config.Broker) {
 	return k.Overrides.Over(b)
 }
 
+// controllersListener is the inter-broker listener in a controller's file. If no broker's settings are given, that is
+// a better guess than Kafka's default. Otherwise, or if no file names one, it is nil.
+func (k *Inputs) controllersListener() (b *config.Broker) {
+	for i := range k.Processes {
+		p := &k.Processes[i]
+		if !p.isController() {
+			return nil
+		}
+		if name := p.Settings[config.ListenerName]; name != "" {
+			b = b.With(p.Name, config.ListenerName, name)
+		}
+	}
+	return b
+}
+
 // processes checks the settings of all processes, one by one and against each other.
 func (c *checker) processes(list []Process) {
 	protocols := map[string]string{} // name of a broker by its protocol
@@ -163,6 +178,7 @@ func (c *checker) processes(list []Process) {
 		}
 	}
 	c.sameVoters(list)
+	c.sameProtocols(list)
 	c.carriedOver(list)
 	if len(protocols) > 1 {
 		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == "protocol-below-release" })
