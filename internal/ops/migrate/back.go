@@ -32,6 +32,7 @@ func Back(seen Observation) admin.Migration {
 		out.Warnings = append(out.Warnings, "if you have finalized the migration, don't go back: what has changed since then is lost")
 	}
 	if all := j.st.Controllers; len(all) == 0 {
+		out.Unasked = true
 		out.Warnings = append(out.Warnings, "kstate can't see whether a KRaft controller is running: make sure that all of them are stopped")
 	} else {
 		out.Warnings = append(out.Warnings, "KRaft "+all.String()+" did not answer, but this host may have no route there: make sure that all of them are stopped")

@@ -29,6 +29,9 @@ func (st *Status) Next() string {
 		return st.restoreQuorum()
 	case slices.Contains(problems, FlagMissing):
 		return st.restoreFlags()
+	case len(problems) == 0 && !st.Known() && st.mayLackQuorum():
+		silent := st.Controllers.where(Controller.silent)
+		return "see that " + silent.String() + silent.inflect(" runs", " run") + ". If not, the quorum is lost: stop no broker until it is back"
 	case len(problems) > 0, !st.Known():
 		return ""
 	}
@@ -62,7 +65,7 @@ func (st *Status) nextInDualWrite() string {
 	case len(st.Brokers(Down)) > 0:
 		return "start " + naming(st.Brokers(Down))
 	case len(old) > 0:
-		return "restart " + naming(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it"
+		return "restart " + naming(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it. Check its new file first, with kstate migrate check"
 	case !*st.Finalize.Safe:
 		return ""
 	case len(flagless) > 0:
@@ -80,6 +83,12 @@ func (st *Status) completeQuorum() string {
 		return ""
 	}
 	return "see that " + silent.String() + silent.inflect(" runs", " run") + " before you restart anything else: the quorum needs a majority"
+}
+
+// mayLackQuorum tells that no majority of the controllers answers, although this host reaches some of them.
+func (st *Status) mayLackQuorum() bool {
+	running := len(st.Controllers.where(Controller.runs))
+	return running > 0 && 2*running <= len(st.Controllers)
 }
 
 // restoreQuorum is what to do if no controller is active.

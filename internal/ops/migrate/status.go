@@ -103,7 +103,8 @@ func newJudge(seen Observation) *judge {
 	if j.is(Waiting) {
 		j.waitsFor()
 	}
-	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless { // nothing shows when the quorum was lost
+	// Nothing shows when the quorum was lost, or when the migration was finalized.
+	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless && !j.maybe(Finalized) {
 		j.st.Since = began
 	}
 	return j

@@ -37,7 +37,11 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	}
 	phase := []term.Span{style.Of(strings.ToUpper(text[:1]) + text[1:])}
 	if since := now.Sub(time.UnixMilli(st.Since)).Round(time.Second); st.Since > 0 && since > 0 {
-		phase = append(phase, term.Faint.Sprintf(" (for %v)", since))
+		atLeast := ""
+		if st.byKRaft { // ZooKeeper shows only the last failover
+			atLeast = "at least "
+		}
+		phase = append(phase, term.Faint.Sprintf(" (for %s%v)", atLeast, since))
 	}
 	p.Verdict(style, phase...)
 	for _, d := range st.Problems() {
