@@ -24,6 +24,7 @@ func (s *partialCluster) note(r *model.Record, needed bool) {
 	if r.Digest = s.Digest(); !needed && r.Digest == s.expected {
 		return
 	}
+	s.Unlisted = !s.listed // then a broker that was never named is not known to be down
 	r.Before = &model.Moment{View: s.Freeze(), Controller: s.controller, Brokers: s.BrokerStatuses()}
 	for i := 0; i < len(r.Before.Brokers) && !s.listed; i++ {
 		r.Before.Brokers[i].State = model.BrokerUnknown
