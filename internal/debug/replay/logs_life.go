@@ -47,7 +47,7 @@ type life struct {
 type loadProgress struct{ done, total int }
 
 // serverLine is one of KafkaServer's own. The first has no head, because the id is not known yet.
-var serverLine = regexp.MustCompile(`^\[Kafka ?Server (?:id=)?-?\d+\],? (starting|started|Starting controlled shutdown|shutting down|shut down completed)$`)
+var serverLine = regexp.MustCompile(`^\[(?:Kafka ?|Broker)Server (?:id=)?-?\d+\],? (starting|started|Starting controlled shutdown|shutting down|shut down completed)$`)
 
 // exitPhrases are logged by a broker that exits because of an error.
 var exitPhrases = []string{
@@ -60,7 +60,10 @@ func serverEvent(text string) string {
 	if text == "starting" {
 		return text
 	}
-	if !strings.HasPrefix(text, "[Kafka") {
+	if strings.HasPrefix(text, "[KafkaRaftServer ") && strings.HasSuffix(text, "Kafka Server started") { // after a migration
+		return "started"
+	}
+	if !strings.HasPrefix(text, "[Kafka") && !strings.HasPrefix(text, "[BrokerServer ") {
 		return ""
 	}
 	if m := serverLine.FindStringSubmatch(text); m != nil {
@@ -191,7 +194,14 @@ func (k *kafka) uncleanDirFound(who string, m []string) {
 
 func (k *kafka) unmarkedDirFound(string, []string) { k.whileLoading().unmarked = true }
 
+// metadataLog is KRaft's, which a broker also has during a migration. Kafka recovers it at every start.
+// Kafka: KafkaMetadataLog.apply.
+const metadataLog = "__cluster_metadata-0"
+
 func (k *kafka) segmentRecovered(_ string, m []string) {
+	if m[3] == metadataLog {
+		return
+	}
 	if k.life().phase == running { // a replica that was created anew, or has moved
 		return
 	}

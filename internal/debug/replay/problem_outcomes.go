@@ -20,9 +20,16 @@ const (
 	over
 )
 
+// manyReturns is more than the spells that a rolling restart causes between two brokers.
+const manyReturns = 5
+
 // judge also says what the status rests on, if the kind does not say it all.
 func (k *kafka) judge(t *tally) (status, string) {
 	kind, l := t.kind, k.lifeOf(t)
+	quiet := k.quietAfter(t)
+	if kind.every > 0 && t.returns >= manyReturns && quiet < 2*millis(t.lastPause) {
+		return needsAction, "it keeps coming back, last after " + roughly(millis(t.lastPause))
+	}
 	var evidence string
 	if kind.outcome != nil {
 		var ended bool
@@ -30,7 +37,6 @@ func (k *kafka) judge(t *tally) (status, string) {
 			return over, evidence
 		}
 	}
-	quiet := k.quietAfter(t)
 	if kind.every > 0 && quiet > max(kind.every, 2*millis(t.longestGap)) {
 		return over, "the log goes on for " + roughly(quiet) + " without it"
 	}
@@ -126,8 +132,10 @@ func registeredSince(k *kafka, t *tally) (bool, string) {
 	return false, "the log does not show that the broker registered again; kstate why broker tells"
 }
 
+// reachedSince does not trust a connection after which the request has failed before: the controller logs one before
+// each retry. Kafka: RequestSendThread.brokerReady.
 func reachedSince(k *kafka, t *tally) (bool, string) {
-	if at := k.reachedAt[link{t.writer.Broker, t.peer}]; at >= t.last {
+	if at := k.reachedAt[link{t.writer.Broker, t.peer}]; at >= t.last && !t.relapsed {
 		return true, "the controller connected at " + k.clock(at)
 	}
 	return false, ""

@@ -27,6 +27,9 @@ type tally struct {
 	began       int64 // the first line since the last pause
 	longestGap  int64 // between two lines since then, in ms
 	quietBefore int64 // the longest that an earlier run of the broker went on after the last line, in ms
+	lastPause   int64 // the time between the last two spells, in ms
+	returns     int   // how many spells in a row have each begun within recurrence of the one before
+	relapsed    bool  // in this spell, the controller has connected to the peer, and then failed again
 
 	partitions map[model.TopicPartition]int32 // with the leader epoch at the last line, or unknown
 	details    map[string]string
@@ -84,9 +87,10 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 		t.first, t.details = at, s.details
 	}
 	if gap := at - t.last; gap > max(time.Minute, kind.every).Milliseconds() {
-		t.began, t.longestGap = at, 0
+		t.beginSpell(at, gap)
 	} else {
 		t.longestGap = max(t.longestGap, gap)
+		t.relapsed = t.relapsed || k.reachedAt[link{key.writer.Broker, key.peer}] >= t.last
 	}
 	t.lines++
 	t.last = at
@@ -98,6 +102,21 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 		}
 	}
 	return t
+}
+
+// recurrence is the longest pause after which a problem counts as coming back, and not as a new one.
+const recurrence = 15 * time.Minute
+
+// beginSpell starts a new series of lines, after a pause of so many ms.
+func (t *tally) beginSpell(at, pause int64) {
+	t.began = at
+	t.longestGap = 0
+	t.relapsed = false
+	t.lastPause = pause
+	t.returns++
+	if millis(pause) > recurrence {
+		t.returns = 0
+	}
 }
 
 func (p *problemLog) find(key tallyKey) *tally {

@@ -200,7 +200,7 @@ var exitProblems = []*problemKind{
 // uncleanStop is told from the recovery at the next start.
 var uncleanStop = &problemKind{
 	title: "{broker} had to recover logs after an unclean shutdown",
-	cause: "the run before was killed, crashed, or had too little time to stop",
+	cause: "the run before was killed, crashed, had too little time to stop, or had a failed log directory",
 	next: "if the recovery still runs, let it finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
 		"out-of-memory killer; a service or a pod needs enough time to stop",
 	severity: model.SeverityWarning, outcome: recoveredSince,

@@ -89,7 +89,10 @@ func TestHowALogEnds(t *testing.T) {
 		"a first start of 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found", hasStarted}, []string{"nothing to act on."}},
 		"recovering in 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found",
 			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 loaded in /a)"}, []string{"is recovering", "2 of 8 logs"}},
-		"recovered":     {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "the recovery is done", "dmesg"}},
+		"recovered": {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "the recovery is done", "dmesg"}},
+		"KRaft's own log": {[]string{"INFO starting", "INFO [LogLoader partition=__cluster_metadata-0, dir=/a] Recovering unflushed segment 0. 0/1 recovered for __cluster_metadata-0.", hasStarted},
+			[]string{"nothing to act on.", "!unclean"}},
+		"in KRaft mode": {[]string{"INFO Loading logs.", "INFO [KafkaRaftServer nodeId=3] Kafka Server started"}, []string{"started at", "!loading"}},
 		"a new replica": {[]string{hasStarted, "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"}, []string{"broker 3 started", "!loading"}},
 		"two brokers":   {[]string{"INFO starting", "INFO [KafkaServer id=1] started", "INFO starting", hasStarted}, []string{"broker 1 started", "broker 3 started", "!starting"}},
 		"quiet":         {[]string{idleLine}, []string{"nothing to act on.", "Not in these logs: a broker's start", "state-change.log"}},
@@ -125,7 +128,14 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 		expands         = "INFO [Partition a-1 broker=3] Expanding ISR from 3 to 3,2"
 		offline         = "ERROR [Controller id=3 epoch=6] Controller 3 epoch 6 failed to change state for partition a-1 from OfflinePartition to OnlinePartition"
 		elected         = "INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=5, leaderEpoch=1, isr=List(5), zkVersion=1)"
+		sendFails       = "WARN [RequestSendThread controllerId=3] Controller 3 epoch 6 fails to send request (type: UpdateMetadataRequest) to broker k2:9092 (id: 2 rack: null). Reconnecting to broker."
+		connects        = "INFO [RequestSendThread controllerId=3] Controller 3 connected to k2:9092 (id: 2 rack: null) for sending state change requests"
 	)
+	var loop, spells string
+	for i := range 10 {
+		loop += once(30*i, sendFails) + once(30*i+1, connects)
+		spells += once(127*i, noConnection) + once(127*i+100, idleLine)
+	}
 	for name, c := range map[string]struct{ log, want string }{
 		"a leader restarts":        {during(0, 5, noConnection) + once(60, idleLine), over},
 		"the log ends too early":   {during(0, 5, noConnection), open},
@@ -144,6 +154,9 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 		"offline":                  {once(0, offline) + once(600, idleLine), act},
 		"offline after a leader":   {logOf(elected, offline), act},
 		"elected":                  {logOf(offline, elected), over},
+		"the controller connects":  {once(0, sendFails) + once(1, connects), over},
+		"it connects in vain":      {loop, act},
+		"a fault keeps returning":  {spells, act},
 		"a client in the broker":   {once(0, idleLine) + during(0, 200, "WARN [Producer clientId=x] Connection to node 2 could not be established."), "Not explained: 201 warnings"},
 	} {
 		says(t, name, summaryOf(c.log), c.want)
