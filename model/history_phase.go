@@ -52,6 +52,7 @@ const (
 // It goes by the effects themselves where it can, because the history of another controller has no batches.
 type phaseTracker struct {
 	event     uint64
+	at        int64 // of the last effect, ms since 1970
 	work      phaseWork
 	moves     effectKind // of its transitions, without the state that they leave; zero before the first
 	topic     string     // of removingTopic
@@ -61,12 +62,17 @@ type phaseTracker struct {
 	sent      bool       // some have
 }
 
+// eventGapMillis is the pause after which an effect counts as that of another event, in a source that does not show
+// events, such as state-change.log.
+const eventGapMillis = 2000
+
 // note takes the next record, and tells whether it begins a phase.
 func (t *phaseTracker) note(r *Record) bool {
 	if r.Step == nil || r.Aside != 0 {
 		return false
 	}
-	if r.EventSeq != t.event {
+	afterGap := r.EventSeq == 0 && t.work != noWork && r.At-t.at > eventGapMillis
+	if r.EventSeq != t.event || afterGap {
 		*t = phaseTracker{event: r.EventSeq}
 	}
 	if !r.IsEffect() {
@@ -77,6 +83,7 @@ func (t *phaseTracker) note(r *Record) bool {
 	if begins {
 		*t = t.begunBy(r)
 	}
+	t.at = r.At
 	t.afterMove = r.IsTransition()
 	if t.afterMove {
 		t.moves = r.Phase().kind

@@ -56,3 +56,19 @@ func TestWhereAPhaseBegins(t *testing.T) {
 		}
 	}
 }
+
+// Kafka's state-change.log does not show where an event ends.
+func TestWithoutEventsAPauseEndsAPhase(t *testing.T) {
+	for _, c := range []struct {
+		event  uint64
+		pause  int64
+		begins bool
+	}{{0, 50, false}, {0, 6000, true}, {1, 6000, false}} {
+		h := NewHistory(0)
+		h.Append(Record{EventSeq: c.event, At: 1000, Step: &MovePartition{To: OnlinePartition}})
+		h.Append(Record{EventSeq: c.event, At: 1000 + c.pause, Step: &MovePartition{To: OnlinePartition}})
+		if v := h.Snapshot(); v.Record(v.End()-1).BeginsPhase != c.begins {
+			t.Errorf("%+v", c)
+		}
+	}
+}
