@@ -163,7 +163,11 @@ func (e *Explanation) Lines(max int) []ExplanationLine {
 	l.add(AnswerLine, 2, e.Answer)
 	causes := slices.DeleteFunc(slices.Clone(e.Causes), func(c Cause) bool { return c.Implied })
 	for i, group := range withEffects(causes[:l.shown(len(causes))]) {
-		l.cause(group, i == 0 && endsWith(e.Answer, group[0].Subject))
+		answered := e.answers(group[0])
+		if i > 0 && answered && len(group) == 1 && len(group[0].Resumes) == 0 { // nothing is left to say of it
+			continue
+		}
+		l.cause(group, i == 0 && answered)
 	}
 	l.more(len(causes))
 	l.replicas(e.Replicas)
@@ -203,10 +207,10 @@ func (e *Explanation) relevantFacts() []Evidence {
 	return slices.DeleteFunc(slices.Clone(e.Facts), func(fact Evidence) bool { return fact.Background })
 }
 
-// endsWith ignores upper and lower case: the answer may begin with the cause.
-func endsWith(answer, cause string) bool {
-	n := len(answer) - len(cause)
-	return n >= 0 && strings.EqualFold(answer[n:], cause)
+// answers tells whether the answer ends in a cause. It ignores upper and lower case: the answer may begin with it.
+func (e *Explanation) answers(c *Cause) bool {
+	n := len(e.Answer) - len(c.Subject)
+	return n >= 0 && strings.EqualFold(e.Answer[n:], c.Subject)
 }
 
 type explanationLines struct {

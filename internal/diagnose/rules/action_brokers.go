@@ -42,7 +42,7 @@ func startEmpty(ids ...int32) Plan {
 	plan := planOf(action{kind: StartEmptyBroker, verb: model.ActionStartEmpty, words: words, brokers: ids,
 		changes: append(onEach(ids, diskLost), onEach(ids, brokerUp)...)})
 	if slices.Max(ids) > lastStaticID {
-		return plan.noting("a generated id was in meta.properties on the old disk: set it as broker.id, with broker.id.generation.enable=false")
+		return plan.noting("a generated id is kept in meta.properties: if there is no such file, set it as broker.id, with broker.id.generation.enable=false")
 	}
 	return plan
 }

@@ -84,6 +84,7 @@ func (e *explainer) conclude(o opening, told testimony, lack *state.Lack) {
 		answer += string(o.link) + e.shortened(named)
 		if isOutageOfTopic(&e.Causes[0]) && o.well == state.Yes {
 			answer = named
+			o.afterword = ""
 		}
 	}
 	for _, fault := range told.faults {

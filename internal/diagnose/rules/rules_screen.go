@@ -49,10 +49,10 @@ var screenRules = []Rule{
 	},
 	{
 		Kind: ControllerRival, Severity: model.SeverityError,
-		Means: "only on the dashboard: in the lab, another process is the controller, and does nothing",
+		Means: "only on the dashboard: in the lab, another process is the controller",
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
-				r.add(model.Finding{}, "another process is the controller, and does nothing").Try = r.onScreen("stop the other controller", model.RivalLeaves{})
+				r.add(model.Finding{}, "another process is the controller, so the lab's own is on standby").Try = r.onScreen("stop the other controller", model.RivalLeaves{})
 			}
 		},
 	},

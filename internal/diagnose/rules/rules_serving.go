@@ -108,7 +108,7 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, p
 	log, found := c.answers().Log(id, tp)
 	switch {
 	case c.znodes.IsStale(id):
-		x.Subject, plans = "it has not heard of its election", []Plan{seeBroker(id)}
+		x.Subject, plans = "it has not heard of its election", c.updateStale(&model.Finding{Broker: &id})
 	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
 		x.Subject, plans = "the controller has an outdated ISR", []Plan{moveController().withoutTrial()}
 	case found && log.Unserved:
