@@ -105,7 +105,7 @@ var (
 	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
 	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
-	saysWrite     = regexp.MustCompile(`^(Write|Create|Delete) (/|the state)|^Remove the znodes|written to ZooKeeper|change in ZooKeeper|NO WAY BACK +(Records|\d+ partition)`)
+	saysWrite     = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)|^Remove the znodes|written to ZooKeeper|changes? in ZooKeeper|NO WAY BACK +(Records|\d+ partition)`)
 	saysRequests  = regexp.MustCompile(`^(Send|Ask) |told|brokers stop`)
 )
 
@@ -192,6 +192,9 @@ func (x *stepEffects) unannouncedLeaders(changed []model.TopicPartition) string 
 		is, _ := stateIn(x.after, tp)
 		if is.Leader != model.NoLeader && (!existed || is.Leader != was.Leader) && !strings.HasPrefix(x.said, "Elect ") {
 			return tp.String() + " has a new leader"
+		}
+		if is.Leader != was.Leader && strings.Contains(x.said, "The ISR changes") {
+			return tp.String() + " has lost its leader"
 		}
 		lost = lost || existed && is.Leader != model.NoLeader && !slices.Contains(was.ISR, is.Leader)
 	}

@@ -5,6 +5,9 @@ import "kstate/ui/internal/graph"
 // leastGrid is a header and three partitions.
 const leastGrid = 4
 
+// leastList is a title, one partition, and the count of the others.
+const leastList = 3
+
 // emptyQueueHeight is its title.
 const emptyQueueHeight = 1
 
@@ -79,6 +82,8 @@ func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
 		drawTopicGrid(a, f, t, inferred)
 		return
 	case stepsBeside && d.following.Topic() != "": // it is gone
+		return
+	case stepsBeside && a.h < leastList && f.Cluster().PartitionCount() > 1:
 		return
 	case stepsBeside && d.election() != nil && d.election().Count() > 1:
 		d.drawChoiceList(a, d.election())

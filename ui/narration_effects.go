@@ -43,12 +43,29 @@ func membersConsequence(f *model.Frame, p *story.Phase) string {
 		return inMemory
 	case t.To.Partition == model.OnlinePartition && p.Writes:
 		return "That is written to ZooKeeper, and the brokers are told"
-	case t.To.Replica == model.OfflineReplica && p.Writes:
+	case t.To.Replica == model.OfflineReplica && p.Writes && mayDropLeaders(v, p):
 		return "Leader and ISR change in ZooKeeper; " + offlineRequests(v, p)
+	case t.To.Replica == model.OfflineReplica && p.Writes:
+		return "The ISR changes in ZooKeeper; " + offlineRequests(v, p)
 	case t.To.Replica == model.OfflineReplica:
 		return capitalized(offlineRequests(v, p))
 	}
 	return then
+}
+
+// mayDropLeaders tells that a replica which goes offline in a phase may still be the leader. That is so in a deletion,
+// and on a dead broker for whose partitions nobody could be elected. Otherwise an election has come first.
+func mayDropLeaders(v *model.View, p *story.Phase) bool {
+	first := p.Member.Subject
+	leadership := v.Leadership(first.TopicPartition)
+	deadLeader := func(id int32) bool { return !v.IsLiveOrShuttingDown(id) && v.Leads(id) > 0 }
+	switch {
+	case v.IsQueued(first.Topic), leadership != nil && leadership.Leader == first.Broker:
+		return true
+	case p.Brokers == nil:
+		return slices.ContainsFunc(v.Assigned(), deadLeader)
+	}
+	return slices.ContainsFunc(p.Brokers, deadLeader)
 }
 
 // offlineRequests says what the brokers hear when replicas go offline.

@@ -110,12 +110,16 @@ func restOfElection(e *story.Election) string {
 func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
 	told := toldText(f, e)
 	switch {
+	case e.Elected() > 0 && whole && e.Stage(f) >= story.Written: // Kafka logs an election after its write
+		return "That is already written to ZooKeeper; " + told
 	case e.Elected() > 0 && whole:
 		return "That is written to ZooKeeper, and " + told
 	case e.Elected() > e.Unwritten || e.Recipients != nil && e.Elected() == 0:
 		return capitalized(told)
 	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
 		return "Nothing is written. Without a leader, nobody can read or write"
+	case e.Selected.Was != nil && e.Selected.Was.Leader == model.NoLeader:
+		return "Nothing is written; it stays offline until another election"
 	}
 	return "Nothing is written, and the leader stays the same"
 }
@@ -123,10 +127,10 @@ func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
 // toldText names the brokers that get LeaderAndIsr. All brokers get the new metadata.
 func toldText(f *model.Frame, e *story.Election) string {
 	registered := slices.DeleteFunc(slices.Clone(e.Recipients), func(id int32) bool { return !f.Cluster().IsLiveOrShuttingDown(id) })
-	switch len(registered) {
-	case 0:
+	switch {
+	case len(registered) == 0, f.Mode.Beside(): // nobody sees the requests of another controller
 		return "the brokers are told"
-	case 1:
+	case len(registered) == 1:
 		return brokersText(registered) + " is told"
 	}
 	return brokersText(registered) + " are told"

@@ -224,6 +224,9 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 		}
 		return does + "the state of " + ref.TopicPartition().String()
 	}
+	if ref := model.ParsePath(op.Path); op.Kind == model.OpSet && ref.Kind == model.TopicZnode && len(s.Ops) == 1 {
+		return does + "the assignment of " + ref.Topic
+	}
 	if len(s.Ops) > 1 {
 		return does + op.Path + " and " + model.Plural(len(s.Ops)-1, "more znode")
 	}

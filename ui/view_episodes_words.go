@@ -123,6 +123,10 @@ func eventTitle(e *model.Episode) string {
 		return "reassignment requested"
 	case model.StateManualLeaderBalance:
 		return "leader election requested"
+	case model.StateControlledShutdown:
+		return "a broker wants to shut down"
+	case model.StateUncleanLeaderElectionEnable, model.StateTopicUncleanLeaderElectionEnable:
+		return "unclean election was enabled"
 	}
 	return e.Event.String()
 }

@@ -27,7 +27,7 @@ func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
 		lines = lines[1:]
 	}
 	lines = append(lines, standingLines(replicas, h-1-len(lines), e.Inferred)...)
-	if c.Setting != "" && e.Strategy == model.OfflineStrategy && len(lines) < h-1 {
+	if c.Setting != "" && e.Strategy == model.OfflineStrategy && settingMatters(&c.Verdict) && len(lines) < h-1 {
 		lines = append(lines, line{{faint, "   " + c.Setting}})
 	}
 	pane := a.take(1 + len(lines))
@@ -75,10 +75,32 @@ func electionStages(f *model.Frame, e *story.Election) line {
 	}
 	if stage == story.Told {
 		told = done(marked("brokers told", f.Mode.Beside()))
+		if ids := unreached(f, e); ids != nil {
+			told = line{{warn, "● no answer from " + brokersText(ids)}}
+		}
 	}
 	l := append(line{{plain, "   "}}, chosen...)
 	l = append(append(l, span{border, " ─ "}), written...)
 	return append(append(l, span{border, " ─ "}), told...)
+}
+
+// unreached lists the recipients of an election that leave requests unanswered, because they are cut off or silent.
+func unreached(f *model.Frame, e *story.Election) (ids []int32) {
+	if f.Past != nil {
+		return nil
+	}
+	for _, c := range f.Channels {
+		stuck := c.Depth > 0 && !c.Connected || c.Silent(f.Now) > 0
+		if stuck && slices.Contains(e.Recipients, c.Broker) {
+			ids = append(ids, c.Broker)
+		}
+	}
+	return ids
+}
+
+// settingMatters tells that an unclean election has, or would have, a candidate.
+func settingMatters(v *model.Verdict) bool {
+	return slices.ContainsFunc(v.Candidates, func(c model.Candidate) bool { return c.Online })
 }
 
 var (
@@ -86,7 +108,7 @@ var (
 	outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
 )
 
-// outcomeCounts counts the partitions by outcome. If there is room, it names the brokers that are elected.
+// outcomeCounts counts the partitions by outcome. If there is room, it names the brokers that were chosen.
 func outcomeCounts(e *story.Election, w int) line {
 	l := line{{plain, "   "}}
 	for _, effect := range listedOutcomes {
@@ -95,7 +117,7 @@ func outcomeCounts(e *story.Election, w int) line {
 		}
 	}
 	hint := line{{keyName, "enter"}, {plain, " lists them"}}
-	if winners := "elected: " + brokersText(e.Winners) + "   "; e.Winners != nil && width(l.text()+winners+hint.text()) <= w {
+	if winners := "chosen: " + brokersText(e.Winners) + "   "; e.Winners != nil && width(l.text()+winners+hint.text()) <= w {
 		l = append(l, span{plain, winners})
 	}
 	return append(l, hint...)

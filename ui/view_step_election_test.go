@@ -118,7 +118,7 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	}
 	s.rest()
 	s.kill(2)
-	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take the replica of orders-0 on broker 2 offline.", "Leader and ISR change in ZooKeeper")
+	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take the replica of orders-0 on broker 2 offline.", "The ISR changes in ZooKeeper")
 	holds(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
 }
 
@@ -178,6 +178,26 @@ func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
 		o.play("right|~\\d on request.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
 		if got := epoch(); got != int32(i+1) {
 			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
+		}
+	}
+}
+
+func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
+	s := ordersStage([]int32{3, 1, 2})
+	defer s.engine.Close()
+	f := s.kill(3).run(nil)
+	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
+	holds(t, "the stages", newScreen(f, 80, 24).typed("4").text(), "✓ written to ZooKeeper ─ ● no answer from broker 1\n")
+}
+
+func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	f := s.kill(1).atElection().frame()
+	for h := minHeight; h < 45; h++ {
+		text := newScreen(f, 120, h).typed("4").text()
+		if _, list, shown := strings.Cut(text, "Partitions of this election"); shown && strings.Contains(strings.Split(list, "\n")[1], " more ") {
+			t.Errorf("%d rows:\n%s", h, text)
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (s *Session) handleReply(r *model.Reply) {
 		what := "reassignment of " + p.TopicPartition.String()
 		switch p.Error {
 		case model.ErrNone:
-			s.notice(model.Info, what+" has begun")
+			s.notice(model.Info, what+" was accepted")
 		case model.ErrInvalidReplicaAssignment: // Kafka's answer gives no reason
 			s.notice(model.Error, what+" was refused: "+p.Error.String()+": the brokers that get a replica must be up")
 		default:
