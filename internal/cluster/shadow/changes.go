@@ -7,8 +7,11 @@ import (
 	"kstate/model"
 )
 
-// Mark is a change that concerns the whole tree: Synced if all of it has been fed, Lost
-// if changes are missed until the next Synced.
+// The shadow infers the steps of Kafka's controller from the changes of the znodes. Its caller watches ZooKeeper, and
+// passes each change on as an Update. This file queues them, in the order in which they were written.
+
+// Mark is news about the caller's copy of the znodes as a whole. Synced means that it is complete and current. Lost
+// means that changes are being missed, until the next Synced.
 type Mark uint8
 
 const (
@@ -23,8 +26,8 @@ type Update struct {
 	Mark  Mark
 	Znode model.Znode
 	Zxid  int64
-	Tree  *znodes.Tree // with Synced, in place of the changes before it; may be nil
-	View  *model.View  // what the tree means with this update, so that no engine decodes it again; may be nil
+	Tree  *znodes.Tree // with Synced: all znodes, so that they need not come as updates one by one; may be nil
+	View  *model.View  // the topics and brokers after this update, which saves decoding the znodes again; may be nil
 }
 
 // pendingChange is an entry of a changeQueue.
@@ -34,7 +37,7 @@ type pendingChange struct {
 	key   int64 // a zxid that gives its place in the order, as far as known
 	at    int64 // when it was seen
 	taken bool  // it has been applied to the tree, and stays in the list only until it is the first
-	tried bool  // the tracker has already tried once to make the engine propose it
+	tried bool  // the tracker has already tried once to make its own controller write the same
 }
 
 // removesPartOf tells whether it deletes the znode of a topic, or one below that.
@@ -58,21 +61,21 @@ type changeQueue struct {
 	failoverAt      int64 // when the last of those was seen
 }
 
-// add queues a change. known is the czxid of the znode in the shadow's tree, 0 if it is
-// not there.
-func (q *changeQueue) add(c Update, known, at int64) *pendingChange {
+// add queues a change at the place of its zxid. knownCzxid is the zxid that created the znode in the shadow's tree, or
+// 0 if it is not there.
+func (q *changeQueue) add(c Update, knownCzxid, at int64) *pendingChange {
 	p := &pendingChange{Update: c, ref: model.ParsePath(c.Znode.Path), at: at, key: c.Znode.Stat.Mzxid}
 	before := q.byPath[c.Znode.Path]
 	if n := len(before); n > 0 {
-		known = before[n-1].Znode.Stat.Czxid
+		knownCzxid = before[n-1].Znode.Stat.Czxid // the tree will have that znode when this change is applied
 	}
 	switch {
-	case c.Znode.Missing:
+	case c.Znode.Missing: // a deletion may come without a zxid, so it goes behind all that was seen before it
 		p.key = max(c.Zxid, q.last)
-	case c.Znode.Stat.Czxid != known: // a new znode counts from its creation
+	case c.Znode.Stat.Czxid != knownCzxid: // a new znode is placed by its creation, even if it was written again since
 		p.key = c.Znode.Stat.Czxid
 	}
-	if n := len(before); n > 0 {
+	if n := len(before); n > 0 { // the changes of one znode keep their order
 		p.key = max(p.key, before[n-1].key)
 	}
 	q.last = max(q.last, p.key)
