@@ -217,6 +217,23 @@ func TestTheConnectionOfADryRunCannotWrite(t *testing.T) {
 	wantError(t, Execute(a.Conn, s.plan(deletes("t")), s.audit), "write gate: read-only", false)
 }
 
+// The dashboard follows a change through Look.
+func TestLookRecordsTheEndOfAChangeOnce(t *testing.T) {
+	r := newConfirmedRun(t, world(), deletes("t"))
+	if _, err := r.operation.Write(); err != nil {
+		t.Fatal(err)
+	}
+	gone := state.ClusterOf(world("/brokers/topics/t", absent, "/config/topics/t", absent,
+		"/brokers/topics/t/partitions/0/state", absent, "/brokers/topics/t/partitions/1/state", absent).Snapshot())
+	for done, now := false, time.Now(); !done; now = now.Add(time.Minute) {
+		_, _, done = r.operation.Look(gone, now)
+	}
+	r.operation.a.Close()
+	if log := r.records(); len(log) != 3 || !strings.HasPrefix(log[2].Outcome, "done") {
+		t.Errorf("%+v", log)
+	}
+}
+
 func TestClosingRecordsAnUnfinishedChange(t *testing.T) {
 	r := newConfirmedRun(t, world(), deletes("t"))
 	if _, err := r.operation.Write(); err != nil {
