@@ -26,6 +26,9 @@ const reports = "../../internal/cluster/state/testdata/reports/"
 // testTimeout is how long a test waits for something that must happen.
 const testTimeout = labtest.Timeout
 
+// commandTimeout interrupts a command that hangs. On a busy machine, one for 30,000 partitions takes over a minute.
+const commandTimeout = 5 * time.Minute
+
 // output is the result of a command line.
 type output struct {
 	code     int
@@ -39,7 +42,7 @@ func kstate(t testing.TB, args ...string) output {
 
 func kstateWith(t testing.TB, in string, args ...string) output {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 	defer cancel()
 	var out, errs bytes.Buffer
 	code := run(ctx, args, console{strings.NewReader(in), &out, &errs})
