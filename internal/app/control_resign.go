@@ -47,7 +47,8 @@ func (c *Control) stepDown() (report []string) {
 	outcome := "kstate is not the controller"
 	if t := c.term.Load(); t != nil {
 		t.end()
-		outcome = within(c.timeout(successorTimeout)+time.Second, unknownSuccessor, c.awaitSuccessor)
+		// The last read may begin when the wait is nearly over, so it gets as much time again.
+		outcome = within(2*c.timeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
 		c.auditRole("resign as the controller", outcome)
 	}
 	report = append(report, "stopped; "+outcome)
