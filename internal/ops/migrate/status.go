@@ -104,7 +104,7 @@ func newJudge(seen Observation) *judge {
 		j.waitsFor()
 	}
 	// Nothing shows when the quorum was lost, or when the migration was finalized.
-	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless && !j.maybe(Finalized) {
+	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless && !j.is(Finalized) {
 		j.st.Since = began
 	}
 	return j

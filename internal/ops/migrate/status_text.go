@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,7 +37,7 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 		style = term.Warn
 	}
 	phase := []term.Span{style.Of(strings.ToUpper(text[:1]) + text[1:])}
-	if since := now.Sub(time.UnixMilli(st.Since)).Round(time.Second); st.Since > 0 && since > 0 {
+	if since := now.Sub(time.UnixMilli(st.Since)).Round(time.Second); st.Since > 0 && since > 0 && !slices.Contains(st.Phases, Finalized) {
 		atLeast := ""
 		if st.byKRaft { // ZooKeeper shows only the last failover
 			atLeast = "at least "
