@@ -55,7 +55,7 @@ func hasAll(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	eachStored(t, "tree.json", 5, func(t *testing.T, path string) {
+	eachStored(t, "tree.json", 6, func(t *testing.T, path string) {
 		want, got := readStoredTree(t, string(contents(t, path))), readStoredTree(t, kstate(t, "export", "--tree", path, "--out", "-").out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
@@ -102,7 +102,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func TestStoredJournals(t *testing.T) {
-	eachStored(t, "*.journal", 15, func(t *testing.T, path string) {
+	eachStored(t, "*.journal", 18, func(t *testing.T, path string) {
 		kstate(t, "replay", path).check(t, exitOK, "move replica", "")
 		l := loadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
@@ -118,7 +118,7 @@ func TestStoredJournals(t *testing.T) {
 			}
 		}
 	})
-	eachStored(t, "lab.journal", 5, func(t *testing.T, path string) {
+	eachStored(t, "lab.journal", 6, func(t *testing.T, path string) {
 		l := loadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
@@ -127,7 +127,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 		kstate(t, "history", "partition", "kept-0", path).check(t, exitOK, "leader 1 -> 3", "")
 	})
-	eachStored(t, "scenario.journal", 5, func(t *testing.T, path string) {
+	eachStored(t, "scenario.journal", 6, func(t *testing.T, path string) {
 		l := loadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
@@ -172,7 +172,7 @@ func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 }
 
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	eachStored(t, "lab-data", 5, func(t *testing.T, path string) {
+	eachStored(t, "lab-data", 6, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -202,11 +202,11 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 5, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 6, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
-	eachStored(t, "bundle.zip", 4, func(t *testing.T, path string) {
+	eachStored(t, "bundle.zip", 5, func(t *testing.T, path string) {
 		z, err := zip.OpenReader(path)
 		if err != nil {
 			t.Fatal(err)
@@ -239,7 +239,7 @@ func TestStoredBundles(t *testing.T) {
 }
 
 func TestStoredBreakpoints(t *testing.T) {
-	eachStored(t, "breakpoints.json", 4, func(t *testing.T, path string) {
+	eachStored(t, "breakpoints.json", 5, func(t *testing.T, path string) {
 		saved, copied := contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
@@ -254,4 +254,17 @@ func TestStoredBreakpoints(t *testing.T) {
 			}
 		}
 	})
+}
+
+// In this file, ZooKeeper has broker 2 as the controller, and all brokers name the one before it.
+func TestStoredOtherController(t *testing.T) {
+	const path = "testdata/format7/tree.json"
+	for id := 1; id <= 3; id++ {
+		want := fmt.Sprintf("broker %d does not hear from the controller: it names broker 1000 as the controller", id)
+		kstate(t, "audit", "--tree", path).check(t, exitFound, want, "")
+	}
+	want := jsonValues[map[string]any](t, string(contents(t, path)))[0]
+	if got := jsonValues[map[string]any](t, kstate(t, "export", "--tree", path, "--out", "-").out)[0]; !hasAll(got, want) {
+		t.Errorf("got %v\nwant %v", got, want)
+	}
 }
