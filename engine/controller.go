@@ -138,6 +138,12 @@ func (e *Engine) elect() error {
 		e.logf(controllerLogger, model.Debug, "broker %d has been elected as the controller, so stopping the election process", e.ActiveController())
 		return nil
 	}
+	return e.claimRole(id, func() error { return nil })
+}
+
+// claimRole becomes the controller in place of id, which may be NoController. prepare runs between the election and
+// the failover.
+func (e *Engine) claimRole(id int32, prepare func() error) error {
 	if id != e.cfg.ID { // a controller that replaces itself must not wait: it holds /controller, with an empty memory
 		if wait, err := e.awaitsProtocol(); wait || err != nil {
 			return err
@@ -148,7 +154,7 @@ func (e *Engine) elect() error {
 	if id != NoController {
 		register = func() (int32, int32, error) { return e.takeOver(id) }
 	}
-	err = e.tryToBecomeController(register)
+	err := e.tryToBecomeController(register, prepare)
 	e.takeoverErr = err
 	switch {
 	case err == nil:
@@ -164,7 +170,7 @@ func (e *Engine) elect() error {
 	return e.triggerControllerMove()
 }
 
-func (e *Engine) tryToBecomeController(register func() (epoch, version int32, err error)) error {
+func (e *Engine) tryToBecomeController(register func() (epoch, version int32, err error), prepare func() error) error {
 	epoch, version, err := register()
 	if err != nil {
 		return err
@@ -172,6 +178,9 @@ func (e *Engine) tryToBecomeController(register func() (epoch, version int32, er
 	e.ctx.Epoch, e.ctx.EpochZkVersion = epoch, version
 	e.active = e.cfg.ID
 	e.logf(controllerLogger, model.Info, "%d successfully elected as the controller: epoch incremented to %d and epoch zk version is now %d", e.cfg.ID, epoch, version)
+	if err := prepare(); err != nil {
+		return err
+	}
 	return e.failover()
 }
 

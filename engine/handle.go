@@ -66,6 +66,8 @@ func (e *Engine) process(ev model.Event) error {
 		return e.processSettingsChange(ev.Settings)
 	case *model.OperatorTakeover:
 		return e.processOperatorTakeover()
+	case *model.NewTerm:
+		return e.processNewTerm(&ev.Withdraw)
 	case *model.AllocateProducerIDsEvent:
 		return e.processAllocateProducerIDs(ev)
 	}

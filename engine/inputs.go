@@ -45,6 +45,8 @@ func (e *Engine) Accept(in model.TimedInput) {
 		e.put(new(model.SettingsChange(*s)), cause)
 	case *model.OperatorTakesOver:
 		e.put(&model.OperatorTakeover{From: s.From}, cause)
+	case *model.StepDropped:
+		e.dropStep(s, cause)
 	case *model.UncleanEnabled:
 		e.uncleanEnabled(s.Topic, cause)
 	case *model.UncleanDisabled: // Kafka has no event for it: elections read the setting
@@ -208,21 +210,16 @@ func (e *Engine) uncleanEnabled(topic, cause string) {
 // such a client, neither do we.
 // Kafka: the preempt methods of ControllerEvent.
 func (e *Engine) preempt(ev model.Event) {
-	owe := func(id uint64, a model.Response) {
-		if ask, ok := e.asks[id]; ok {
-			e.preempted = append(e.preempted, model.Reply{RequestID: id, Name: ask.RequestName(), Response: a})
-		}
-	}
 	switch ev := ev.(type) {
 	case *model.ControlledShutdownEvent:
-		owe(ev.RequestID, &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch})
+		e.owe(ev.RequestID, &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch})
 	case *model.ApiPartitionReassignment:
-		owe(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
+		e.owe(ev.RequestID, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController})
 	case *model.ListPartitionReassignmentsEvent:
-		owe(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
+		e.owe(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
 	case *model.ReplicaLeaderElection:
 		if ev.Request != nil {
-			owe(ev.RequestID, notController(ev.Request))
+			e.owe(ev.RequestID, notController(ev.Request))
 		}
 	case *model.AlterPartitionReceived:
 		delete(e.asks, ev.RequestID)
@@ -230,6 +227,13 @@ func (e *Engine) preempt(ev model.Event) {
 		delete(e.asks, ev.RequestID)
 	case *model.AllocateProducerIDsEvent:
 		delete(e.asks, ev.RequestID)
+	}
+}
+
+// owe keeps the answer to a request for answerPreempted, unless it has been answered.
+func (e *Engine) owe(id uint64, a model.Response) {
+	if ask, ok := e.asks[id]; ok {
+		e.preempted = append(e.preempted, model.Reply{RequestID: id, Name: ask.RequestName(), Response: a})
 	}
 }
 

@@ -196,6 +196,8 @@ func (e *Engine) takeOver(holder int32) (epoch, version int32, err error) {
 	switch {
 	case err != nil:
 		return 0, 0, err
+	case holder == e.cfg.ID && reg.Broker != holder: // only its own term was to be renewed
+		return 0, 0, ErrControllerMoved
 	case reg.IsKRaft():
 		return 0, 0, illegalf("%s belongs to the KRaft controller %d, which is not replaced", model.ControllerPath, reg.Broker)
 	}

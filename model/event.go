@@ -129,6 +129,8 @@ type (
 		Strategy   Strategy
 		Partitions []TopicPartition
 	}
+	// NewTerm follows the input StepDropped. Kafka has no such event.
+	NewTerm struct{ Withdraw Withdrawal }
 )
 
 // EventNames are how the String of each event begins.
@@ -139,7 +141,7 @@ var EventNames = []string{
 	"AutoPreferredReplicaLeaderElection", "ReplicaLeaderElection", "UncleanLeaderElectionEnable", "TopicUncleanLeaderElectionEnable",
 	"ControlledShutdown", "LeaderAndIsrResponseReceived", "UpdateMetadataResponseReceived", "LogDirEventNotification",
 	"IsrChangeNotification", "AlterPartitionReceived", "UpdateFeatures", "AllocateProducerIds", "ProtocolSettled",
-	"OperatorTransition", "OperatorElection", "OperatorTakeover", "SettingsChange",
+	"OperatorTransition", "OperatorElection", "OperatorTakeover", "SettingsChange", "NewTerm",
 }
 
 // ElectionTrigger is who requested an election.
@@ -217,9 +219,11 @@ func (e *OperatorElection) String() string {
 }
 func (e *OperatorTakeover) String() string { return fmt.Sprintf("OperatorTakeover(%d)", e.From) }
 func (e *SettingsChange) String() string   { return fmt.Sprintf("SettingsChange(%d)", e.Broker) }
+func (*NewTerm) String() string            { return "NewTerm" }
 
 func (*Startup) State() ControllerState                                  { return StateControllerChange }
 func (*ControllerChange) State() ControllerState                         { return StateControllerChange }
+func (*NewTerm) State() ControllerState                                  { return StateControllerChange }
 func (*Reelect) State() ControllerState                                  { return StateControllerChange }
 func (*RegisterBrokerAndReelect) State() ControllerState                 { return StateControllerChange }
 func (*Expire) State() ControllerState                                   { return StateControllerChange }

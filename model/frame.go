@@ -429,8 +429,15 @@ type Frame struct {
 	// ContinuedBecause is what ended that pause, such as "broker 2 died"; empty if it timed out.
 	ContinuedBecause string
 	// Urgent is what waits behind a pause while clients suffer, such as "broker 2 is down"; empty if nothing does.
-	Urgent     string
-	Position   uint64 // of the next step; a StepBy has to name it
+	Urgent string
+	// DropsStep tells that at ContinuesAt the held step is dropped, not taken.
+	DropsStep bool
+	// Registered has the broker epochs in ZooKeeper while brokers have come or gone and a held controller has not
+	// handled that; otherwise it is nil.
+	Registered map[int32]int64
+	Outdated   *Outdated    // nil unless the paused step is
+	Request    *HeldRequest // nil unless the paused controller is working on one
+	Position   uint64       // of the next step; a StepBy has to name it
 	Connection Connection
 	Controller ControllerStatus
 	Progress   *Progress // nil if nothing is being loaded
@@ -467,6 +474,7 @@ type Frame struct {
 	Explanation *Explanation // see the command Explain; nil until it is ready
 	StepZnodes  *StepZnodes
 	Preview     *ElectionPreview
+	Drop        *DropPlan     // for PreviewDrop, or else for an outdated step in control mode; nil until it is ready
 	Plan        *Plan         // the last one; nil before the first
 	Planned     Command       // that the plan is for; may be nil
 	Outcome     *PlanProgress // of that plan; nil before the operator has agreed

@@ -75,6 +75,11 @@ type (
 	}
 	// OperatorTakesOver: kstate's operator has it replace the controller From.
 	OperatorTakesOver struct{ From int32 }
+	// StepDropped: the controller ends its current event where it is, and then its term.
+	StepDropped struct {
+		Why      string
+		Withdraw Withdrawal `json:",omitzero"`
+	}
 	// OperatorElects: kstate's operator runs an election.
 	OperatorElects struct {
 		Strategy   Strategy
@@ -125,3 +130,4 @@ func (s *SettingsLearned) String() string {
 }
 
 func (s *OperatorTakesOver) String() string { return "you ask kstate to take over" }
+func (s *StepDropped) String() string       { return "the step is dropped: " + s.Why }

@@ -282,7 +282,7 @@ func (rec *Record) addResults(list []rawOpResult) error {
 var (
 	stimuli = byName[model.Input](&model.Started{}, &model.Stopping{}, &model.WatchFired{}, &model.SessionExpired{}, &model.SessionRenewed{},
 		&model.Responded{}, &model.AlarmRang{}, &model.Asked{}, &model.ClientLeft{}, &model.ZnodeSeen{}, &model.UncleanEnabled{}, &model.UncleanDisabled{}, &model.ProtocolLearned{}, &model.OperatorElects{}, &model.OperatorMoves{}, &model.Remarked{},
-		&model.SettingsLearned{}, &model.OperatorTakesOver{})
+		&model.SettingsLearned{}, &model.OperatorTakesOver{}, &model.StepDropped{})
 	asks = byName[model.Request](&model.AlterPartition{}, &model.ControlledShutdown{}, &model.ElectLeaders{}, &model.AlterPartitionReassignments{},
 		&model.ListPartitionReassignments{}, &model.AllocateProducerIDs{}, &model.CreateTopics{}, &model.DeleteTopics{}, &model.CreatePartitions{}, &model.UpdateFeatures{})
 )

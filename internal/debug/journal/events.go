@@ -13,7 +13,7 @@ func ParseEvent(text string) model.Event {
 	whole := named[model.Event](text, &model.Startup{}, &model.ControllerChange{}, &model.Reelect{}, &model.RegisterBrokerAndReelect{},
 		&model.Expire{}, &model.ShutdownEventThread{}, &model.BrokerChange{}, &model.TopicChange{}, &model.TopicDeletion{},
 		&model.ZkPartitionReassignment{}, &model.AutoPreferredReplicaLeaderElection{}, &model.UncleanLeaderElectionEnable{},
-		&model.LogDirEventNotification{}, &model.IsrChangeNotification{},
+		&model.LogDirEventNotification{}, &model.IsrChangeNotification{}, &model.NewTerm{},
 		&model.BrokerModifications{Broker: int32(number(subject))}, &model.PartitionModifications{Topic: subject},
 		&model.PartitionReassignmentIsrChange{TopicPartition: tp}, &model.TopicUncleanLeaderElectionEnable{Topic: subject})
 	if whole != nil {

@@ -8,8 +8,9 @@ import (
 )
 
 // FormatVersion is the version that this program writes, and the newest that it can read. Version 2 adds the
-// inputs SettingsLearned and OperatorTakesOver, and the field Leaders of Remarked.
-const FormatVersion = 2
+// inputs SettingsLearned and OperatorTakesOver, and the field Leaders of Remarked. Version 3 adds the input
+// StepDropped.
+const FormatVersion = 3
 
 // Header is the first line of every file of a recording.
 type Header struct {

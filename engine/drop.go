@@ -1,0 +1,115 @@
+package engine
+
+import (
+	"errors"
+	"slices"
+
+	"kstate/model"
+)
+
+// This file lets the controller refuse a step, which Kafka's cannot. It does what follows when Kafka's controller dies
+// at that step and the same process is elected next, but the cluster is never without a controller.
+
+// ErrDropped is the error of an event that model.StepDropped has ended.
+var ErrDropped = errors.New("dropped: the term ends without the rest of this event")
+
+// dropStep ends the current event before its next step, and queues a new term in place of the old one's work.
+func (e *Engine) dropStep(in *model.StepDropped, cause string) {
+	if t := e.turn; t != nil && !endsTerm(t.event.Event) {
+		t.stop()
+		if reply, held := e.at.(*model.Reply); held {
+			e.oweHeld(*reply)
+		}
+		e.held = nil
+		e.psm.clear()
+		e.rsm.clear()
+		e.own.clear()
+		e.refuseRequestOf(t.event.Event)
+		e.at = e.start(t.event, func() error { return ErrDropped })
+	}
+	waiting := e.queue
+	if slices.ContainsFunc(waiting, func(q model.QueuedEvent) bool { return endsTerm(q.Event) }) {
+		return // that event has emptied the queue, and no term can begin before it
+	}
+	e.queue = nil
+	e.put(&model.NewTerm{Withdraw: in.Withdraw}, cause)
+	for _, q := range waiting {
+		if outlastsTerm(q.Event) {
+			e.put(q.Event, q.Cause)
+		} else {
+			e.refuseRequestOf(q.Event)
+		}
+	}
+}
+
+// oweHeld keeps an answer that was the next step: its work is done, and its client must not wait. But a broker gets no
+// leave to stop, because the requests that move its leaders may not have left yet.
+func (e *Engine) oweHeld(reply model.Reply) {
+	if _, stops := reply.Response.(*model.ControlledShutdownResponse); stops {
+		reply.Response = &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch}
+	}
+	e.preempted = append(e.preempted, reply)
+}
+
+func endsTerm(ev model.Event) bool {
+	switch ev.(type) {
+	case *model.Expire, *model.ShutdownEventThread:
+		return true
+	}
+	return false
+}
+
+// outlastsTerm tells whether a queued event is left to the new term: no failover makes up for it, and it is not a
+// request to change leaders or replicas. A broker would only repeat its request after a delay.
+func outlastsTerm(ev model.Event) bool {
+	switch ev.(type) {
+	case *model.Startup, *model.Reelect, *model.ControllerChange, *model.RegisterBrokerAndReelect, *model.SettingsChange,
+		*model.ProtocolSettled, *model.ControlledShutdownEvent, *model.AlterPartitionReceived, *model.AllocateProducerIDsEvent,
+		*model.ListPartitionReassignmentsEvent, *model.UpdateFeaturesEvent:
+		return true
+	}
+	return false
+}
+
+// refuseRequestOf is preempt, but it also answers the brokers that Kafka leaves waiting. The death of a controller
+// would close their connections; here they would wait for their timeout.
+func (e *Engine) refuseRequestOf(ev model.Event) {
+	switch ev := ev.(type) {
+	case *model.AlterPartitionReceived:
+		e.owe(ev.RequestID, &model.AlterPartitionResponse{Error: model.ErrNotController})
+	case *model.AllocateProducerIDsEvent:
+		e.owe(ev.RequestID, &model.AllocateProducerIDsResponse{Error: model.ErrNotController})
+	default:
+		e.preempt(ev)
+	}
+}
+
+// processNewTerm forgets the cluster, and replaces this process as the controller. If the role has gone to another
+// one meanwhile, that one keeps it, and nothing is withdrawn.
+func (e *Engine) processNewTerm(w *model.Withdrawal) error {
+	e.answerPreempted()
+	if e.IsActive() {
+		e.active = NoController
+		e.resign()
+	}
+	id, err := e.getControllerID()
+	if err != nil {
+		return err
+	}
+	if id != NoController && id != e.cfg.ID {
+		e.active = id
+		return nil
+	}
+	var failure error
+	err = e.claimRole(id, func() error {
+		failure = e.withdraw(w)
+		if moved(failure) {
+			return failure
+		}
+		return nil // the cluster needs a controller all the same
+	})
+	if err == nil && e.IsActive() {
+		err = e.finishCancellations(w.Reassignments)
+	}
+	return errors.Join(failure, err)
+}

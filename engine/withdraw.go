@@ -1,0 +1,139 @@
+package engine
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// withdraw takes requests out of ZooKeeper, after the election of a new term and before its failover. One that
+// cannot be withdrawn does not keep the others from it.
+func (e *Engine) withdraw(w *model.Withdrawal) error {
+	failures := []error{e.withdrawDeletions(w), e.reverseReassignments(w.Reassignments)}
+	if w.PreferredElection {
+		failures = append(failures, e.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, true))
+	}
+	for _, topic := range w.ForbidUnclean {
+		failures = append(failures, e.forbidUnclean(topic))
+	}
+	if w.StopBalancer {
+		e.cfg.AutoRebalance = false
+	}
+	return errors.Join(failures...)
+}
+
+// withdrawDeletions removes the markers, and gives the partitions their leaders and ISRs back. Those replicas are
+// still in sync: the brokers stop taking writes for a topic before its ISRs shrink.
+func (e *Engine) withdrawDeletions(w *model.Withdrawal) error {
+	var markers []string
+	for _, topic := range w.Deletions {
+		markers = append(markers, model.DeleteTopicPath(topic))
+	}
+	if err := e.deleteFenced("delete_markers", markers, true); err != nil {
+		return err
+	}
+	var tps []model.TopicPartition
+	for _, former := range w.Leaders {
+		tps = append(tps, former.TopicPartition)
+	}
+	states, err := e.getStates(tps)
+	if err != nil {
+		return err
+	}
+	var writes []stateWrite
+	for _, former := range w.Leaders {
+		if l := states[former.TopicPartition]; l != nil {
+			writes = append(writes, stateWrite{former.TopicPartition, l.NewLeaderAndIsr(former.Leader, former.ISR)})
+		}
+	}
+	_, _, err = e.updateLeaderAndIsr(writes) // where that fails, the failover elects the replica that is left in the ISR
+	return err
+}
+
+// reverseReassignments turns each reassignment into one back to the original replicas. Any controller that finds that
+// removes the added replicas, which it would not know of if they had only left the assignment.
+func (e *Engine) reverseReassignments(list []model.ReassignmentTarget) error {
+	if len(list) == 0 {
+		return nil
+	}
+	origins := map[model.TopicPartition][]int32{}
+	topics := map[string]bool{}
+	for _, r := range list {
+		origins[r.TopicPartition] = r.Target
+		topics[r.Topic] = true
+	}
+	err := e.removeFromReassignZnode(func(r model.PartitionReassignment) bool { return origins[r.TopicPartition] != nil })
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		err = errors.Join(err, e.reverseInTopic(topic, origins))
+	}
+	return err
+}
+
+func (e *Engine) reverseInTopic(topic string, origins map[model.TopicPartition][]int32) error {
+	t := newTopic{topic: topic}
+	if err := e.readTopicAgain(&t); err != nil {
+		return err
+	}
+	changed := false
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		if origin := origins[model.TP(topic, p.Partition)]; origin != nil {
+			added := model.Without(p.Replicas, origin)
+			back := model.ReplicaAssignment{Replicas: slices.Concat(origin, added), Removing: added}
+			changed = changed || !p.ReplicaAssignment.Equal(back)
+			p.ReplicaAssignment = back
+		}
+	}
+	if !changed {
+		return nil
+	}
+	op := model.Op{Kind: model.OpSet, Path: model.TopicPath(topic), Version: t.version, Data: model.EncodeTopic(t.TopicAssignment)}
+	return e.writeOne("set_topic", op)
+}
+
+// finishCancellations cancels, as Kafka does, what the failover could not complete because an original replica is
+// out of sync. A partition whose leader could only be an added replica keeps waiting for the original ones.
+func (e *Engine) finishCancellations(list []model.ReassignmentTarget) error {
+	var targets []target
+	for _, r := range list {
+		if !e.ctx.IsBeingReassigned(r.TopicPartition) {
+			continue
+		}
+		inSync := keep(r.Target, func(b int32) bool { return slices.Contains(e.ctx.Partition(r.TopicPartition).ISR(), b) })
+		if anyOnline(e.ctx, r.TopicPartition, inSync) {
+			targets = append(targets, target{r.TopicPartition, model.ReplicaAssignment{Replicas: r.Target}})
+		}
+	}
+	_, err := e.triggerReassignments(targets)
+	return err
+}
+
+// forbidUnclean sets unclean.leader.election.enable=false for a topic, and tells the brokers.
+// Kafka: AdminZkClient.changeTopicConfig.
+func (e *Engine) forbidUnclean(topic string) error {
+	path := model.TopicConfigPath(topic)
+	data, _, _, err := e.getUnwatched(path)
+	if err != nil {
+		return err
+	}
+	config, err := model.DecodeConfig(path, data)
+	if err != nil {
+		return err
+	}
+	if err := e.writeTopicConfig(topic, WithUnclean(config, "false")); err != nil {
+		return err
+	}
+	change := model.EncodeConfigChange(model.ConfigTypeTopics + "/" + topic)
+	return e.writeOne("create_config_change", model.Op{Kind: model.OpCreate, Path: model.ConfigChangePath(""), Sequential: true, Data: change})
+}
+
+// writeOne performs a fenced write that must succeed.
+func (e *Engine) writeOne(purpose string, op model.Op) error {
+	r, err := e.fenced(purpose, []model.Op{op})
+	if err == nil && r[0].Code != model.CodeOK {
+		return &keeperError{r[0].Code, op.Kind.String() + " " + op.Path}
+	}
+	return err
+}
