@@ -10,25 +10,43 @@ import (
 // IDs of requests from the network never get so high, so the bit says where a reply must go.
 const operatorRequestBit = 1 << 63
 
+// answer is what Ask returns.
+type answer struct {
+	response model.Response
+	err      error
+}
+
 // Ask sends the controller a request, as a client would, and waits for the response. A paused controller
 // responds when it has been stepped that far. An OperatorElects request has no response: Ask returns nil when
-// the election is over. The only error is ctx.Err().
+// the election is over. The error is ctx.Err(), or wraps ErrDropped.
 func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, error) {
-	answer := make(chan model.Response, 1)
+	answered := make(chan answer, 1)
 	s.inLoop(func() {
 		if election, ok := r.(*model.OperatorElects); ok {
 			s.acceptNow(election)
-			s.electionWaiter = answer
+			s.electionWaiter = answered
 			return
 		}
 		s.sendRequest(r)
-		s.replyWaiters[operatorRequestBit|s.lastRequestID] = answer
+		s.replyWaiters[operatorRequestBit|s.lastRequestID] = answered
 	})
 	select {
-	case response := <-answer:
-		return response, nil
+	case a := <-answered:
+		return a.response, a.err
 	case <-ctx.Done():
 		return nil, ctx.Err()
+	}
+}
+
+// failWaiters gives an error to the callers of Ask. The controller's own answers to their requests are not shown.
+func (s *Session) failWaiters(err error) {
+	for _, waiter := range s.replyWaiters {
+		waiter <- answer{err: err}
+	}
+	clear(s.replyWaiters)
+	if s.electionWaiter != nil {
+		s.electionWaiter <- answer{err: err}
+		s.electionWaiter = nil
 	}
 }
 
@@ -53,13 +71,13 @@ func replyToOperator(step model.Step) (*model.Reply, bool) {
 // handleReply passes a reply to the caller of Ask that waits for it. If nobody waits, the outcome of a
 // reassignment is shown on the screen.
 func (s *Session) handleReply(r *model.Reply) {
-	if answer, ok := s.replyWaiters[r.RequestID]; ok {
+	if waiter, ok := s.replyWaiters[r.RequestID]; ok {
 		delete(s.replyWaiters, r.RequestID)
-		answer <- r.Response
+		waiter <- answer{response: r.Response}
 		return
 	}
 	a, ok := r.Response.(*model.AlterPartitionReassignmentsResponse)
-	if !ok || r.RequestID == s.leaders.request { // a leader move reports its failures when it ends
+	if !ok || r.RequestID == s.leaders.request || s.role.isRenewing() { // a leader move or a drop reports that
 		return
 	}
 	if a.Error != model.ErrNone {

@@ -61,17 +61,22 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 			s.pause(cmp.Or(c.Why, "paused on request"))
 		}
 	case model.Continue:
+		s.release(byKey)
 		s.resume()
 		s.role.cancelPause()
 		s.autoResumed = resumption{}
 	case model.KeepPaused:
 	case model.ChangePace:
+		s.release(byKey)
 		s.pace = s.pace.Changed(c)
 		s.notice(model.Info, "pace: "+s.pace.String())
 	case model.SetPace:
+		s.release(byKey)
 		s.pace = c.Pace
 	case model.StepBy:
 		s.stepBy(ctx, c)
+	case model.DropStep:
+		s.dropStep(c)
 	case model.RunUntil:
 		s.runUntil(c)
 	case model.InjectFault:
@@ -113,14 +118,17 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	case s.inFlight.hasEventStep():
 		s.notice(model.Warn, "not stepped: the last step still waits for ZooKeeper")
 	case step == nil:
-		s.stepper.stepBy(c.Grain, nil)
+		s.stepper.stepBy(c.Grain, nil, 0)
 		s.notice(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.position():
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.position(), c.Position))
 	default:
-		s.stepper.stepBy(c.Grain, step)
+		s.release(byKey)
+		s.stepper.stepBy(c.Grain, step, s.position())
 		s.stepZnodes = nil
-		s.perform(ctx, step)
+		if s.mayTake() {
+			s.perform(ctx, step)
+		}
 	}
 }
 
@@ -203,6 +211,7 @@ func (s *Session) runUntil(c model.RunUntil) {
 		s.notice(model.Warn, "give the text of the step to run until")
 		return
 	}
+	s.release(byKey)
 	s.stepper.seek(c.Step)
 	s.stepZnodes = nil
 	s.notice(model.Info, "running until a step with: "+string(c.Step))

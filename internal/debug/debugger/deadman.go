@@ -34,48 +34,60 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	if urgent := s.urgentReason(); urgent != "" {
 		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, urgent)
 	}
-	s.autoResume("")
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
-		s.pace, text = 0, text+"; breakpoints and slow motion are off"
+		text += "; breakpoints and slow motion are off"
 	}
 	s.notice(model.Warn, text)
+	s.autoResume("")
 	return 0
 }
 
-// resumeIfLeaderDied ends a pause or slow motion when a broker that leads partitions loses its registration:
-// those partitions take no writes until the controller acts. Breakpoints stay on, and one that has stopped the
-// controller keeps it stopped, because they are how an operator asks to see a failover.
-//
-// The controller watches each broker's znode, so the input names the broker before the controller has read anything.
-func (s *Session) resumeIfLeaderDied(in model.Input) {
+// noteDeath remembers a broker that loses its registration during a hold. The controller watches each broker's znode,
+// so the input names the broker before the controller has read anything.
+func (s *Session) noteDeath(in model.Input) {
 	fired, ok := in.(*model.WatchFired)
-	if !ok || fired.Kind != model.NodeDeleted || !s.opt.ResumeOnLeaderDeath || s.onStandby() {
+	if !ok || fired.Kind != model.NodeDeleted || !s.opt.ResumeOnLeaderDeath || !s.holds() {
 		return
 	}
-	held := s.stepper.isManual() || s.pace > 0 // unlike isHeld, also if the controller has no work yet
-	if !held || s.stepper.atBreakpoint() {
-		return
-	}
-	v := s.opt.Engine.View()
-	for _, id := range v.LiveOrShuttingDown() {
-		if fired.Path != model.BrokerIDPath(id) || v.Leads(id) == 0 {
-			continue
-		}
-		cause := fmt.Sprintf("broker %d died", id)
-		text := fmt.Sprintf("%s while it led %s: the controller continues", cause, model.Plural(v.Leads(id), "partition"))
-		if s.pace > 0 {
-			s.pace = 0
-			text += "; slow motion is off"
-		}
-		s.autoResume(cause)
-		s.notice(model.Warn, text)
+	ref := model.ParsePath(fired.Path)
+	if b := s.opt.Engine.View().Broker(ref.Broker); ref.Kind == model.BrokerZnode && b != nil {
+		s.died = append(s.died, *b)
 	}
 }
 
-// autoResume ends a pause without the operator, and tells the screen the cause, which is empty if the time is
-// up.
+// resumeIfLeaderDied ends a pause or slow motion if a broker that has died during it leads partitions, also if a step
+// has only just made it their leader: they take no writes until the controller acts. Breakpoints stay on, and one that
+// has stopped the controller keeps it stopped, because they are how an operator asks to see a failover.
+func (s *Session) resumeIfLeaderDied() {
+	if !s.holds() {
+		s.died = nil
+	}
+	if s.died == nil || s.stepper.atBreakpoint() {
+		return
+	}
+	v := s.opt.Engine.View()
+	for _, dead := range s.died {
+		known := v.Broker(dead.ID)
+		if v.Leads(dead.ID) == 0 || known != nil && known.Epoch != dead.Epoch {
+			continue
+		}
+		cause := fmt.Sprintf("broker %d died", dead.ID)
+		text := fmt.Sprintf("%s while it led %s: the controller continues", cause, model.Plural(v.Leads(dead.ID), "partition"))
+		if s.pace > 0 {
+			text += "; slow motion is off"
+		}
+		s.notice(model.Warn, text)
+		s.autoResume(cause)
+		return
+	}
+}
+
+// autoResume ends a pause and slow motion without the operator, and tells the screen the cause, which is empty if the
+// time is up.
 func (s *Session) autoResume(cause string) {
+	s.release(unattended)
 	s.resume()
+	s.pace, s.died = 0, nil
 	s.pauseTimer.stop()
 	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }

@@ -1,6 +1,8 @@
 package debugger_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -68,8 +70,12 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 			o.change(func() { o.store.Apply(0, server.Delete(model.BrokerIDPath(c.dies), -1)) })
 
 			if c.stopReason != "" {
+				urgent := fmt.Sprintf("broker %d is down", c.dies)
+				if c.breakpoint == "state=OfflinePartition" { // the controller has forgotten the broker by then
+					urgent = "a broker has stopped or started"
+				}
 				x := f.await("the failover waits", func(x *model.Frame) bool {
-					return held(x) && x.StopReason == c.stopReason && x.Urgent == "a broker has stopped or started"
+					return held(x) && x.StopReason == c.stopReason && x.Urgent == urgent
 				})
 				if x.ContinuesAt != now+20_000 || x.ContinuedBecause != "" {
 					t.Errorf("it continues at %d, and has continued because %q", x.ContinuesAt, x.ContinuedBecause)
@@ -81,8 +87,8 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 				t.Errorf("%s at pace %d, continued at %d because %q", x.Run, x.Pace, x.ContinuedAt, x.ContinuedBecause)
 			}
 			const told = model.Pattern("broker 0 died while it led 1 partition: the controller continues")
-			if last := x.Notices[len(x.Notices)-1]; !told.In(last.Text) {
-				t.Errorf("the last notice is %q", last.Text)
+			if !slices.ContainsFunc(x.Notices, func(n model.Notice) bool { return told.In(n.Text) }) {
+				t.Errorf("the notices are %v", x.Notices)
 			}
 		})
 	}

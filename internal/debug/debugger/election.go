@@ -1,33 +1,28 @@
 package debugger
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
 // electionsNamed is how many partitions the result of an election names.
 const electionsNamed = 3
 
-// trackElection looks at each step of the controller for the beginning and the end of a leader election that
-// the operator asked for. At the end, it shows which leaders have changed, and wakes the caller of Ask, if
-// any.
-func (s *Session) trackElection(step model.Step) {
-	switch step := step.(type) {
-	case *model.Begin:
-		if _, ok := step.Event.Event.(*model.OperatorElection); ok {
-			s.beforeElection = s.opt.Engine.View()
-		}
-	case *model.End:
-		if e, ok := step.Event.Event.(*model.OperatorElection); ok {
-			s.notice(model.Info, electionResult(e, s.beforeElection, s.opt.Engine.View()))
-			s.beforeElection = nil
-			if s.electionWaiter != nil {
-				close(s.electionWaiter)
-				s.electionWaiter = nil
-			}
-		}
+// reportElection looks at the end of an event. If that was a leader election that the operator asked for, it shows
+// which leaders have changed, and wakes the caller of Ask, if any.
+func (s *Session) reportElection(end *model.End) {
+	e, ok := end.Event.Event.(*model.OperatorElection)
+	if !ok || errors.Is(end.Err, engine.ErrDropped) {
+		return
+	}
+	s.notice(model.Info, electionResult(e, s.work.begun, s.opt.Engine.View()))
+	if s.electionWaiter != nil {
+		close(s.electionWaiter)
+		s.electionWaiter = nil
 	}
 }
 

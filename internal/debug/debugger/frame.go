@@ -71,7 +71,7 @@ func (s *Session) frame() model.Frame {
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		StepZnodes: s.stepZnodes, Notices: s.notices}
 	switch {
-	case s.inFlight.hasEventStep():
+	case s.inFlight.hasEventStep(), s.stepper.is(stepping) && s.stepper.from == s.position():
 		f.Run = model.Waiting
 	case s.stepper.is(stepping) && e.At() == nil:
 		f.Run, f.StopReason = model.Paused, "the event queue is empty"
@@ -83,6 +83,11 @@ func (s *Session) frame() model.Frame {
 	f.ContinuesAt = s.pauseTimer.deadline(s.opt.DeadMan)
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
+	if f.Run == model.Paused && s.holds() {
+		f.Outdated, f.Request = s.outdated(allWork), s.heldRequest()
+		f.DropsStep = f.ContinuesAt > 0 && (f.Outdated != nil || s.awaitsLossyElection())
+	}
+	f.Registered = s.news.registered
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
 	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})

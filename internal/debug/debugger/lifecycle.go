@@ -32,6 +32,11 @@ func (s *Session) resetState() {
 func (s *Session) attachEngine() {
 	s.stepZnodes = nil
 	s.dirty = true
+	s.news.clear()
+	s.news.reading = false // the result for the previous engine is dropped
+	s.linked, s.deletions, s.work = map[int32]bool{}, map[string]*deletion{}, work{}
+	s.died, s.dropDue, s.dropped, s.described = nil, nil, nil, describedRequest{}
+	s.role.endRenewal()
 	s.faults.attach(labOf(s.opt.Env))
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
@@ -53,7 +58,12 @@ func (s *Session) adoptFork(f *Fork) {
 	s.opt.Fork = nil
 	// A fork needs a record of the engine's watches, timers and requests since its start, so this one cannot be forked.
 	s.external = nil
-	s.beforeElection = f.begun // the fork may be in the middle of an election
+	if f.Engine.Current() != nil {
+		s.work.begun = f.begun
+	}
+	for id, link := range f.Links {
+		s.linked[id] = link.Up
+	}
 	s.stepper.setPauseReason("copied here")
 	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
 		s.lastRequestID = max(s.lastRequestID, id&^operatorRequestBit)
@@ -128,10 +138,11 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	})
 }
 
-// Resign shuts the controller down, even if it is paused, and waits until it has given up its role. It
+// Resign shuts the controller down, without a step that is held, and waits until it has given up its role. It
 // returns ctx.Err() if ctx ends first.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
+		s.release(byResigning)
 		s.resume()
 		s.resigning = true
 		s.acceptNow(&model.Stopping{})

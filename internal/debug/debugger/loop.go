@@ -26,6 +26,8 @@ func (s *Session) Run(ctx context.Context) {
 			s.beginWork()
 		}
 		s.drainInbox(ctx)
+		s.dropIfDue()
+		s.resumeIfLeaderDied()
 		moreAdminSteps := false
 		for range stepsAtOnce {
 			if moreAdminSteps = s.takeAdminSteps(ctx); !moreAdminSteps {
@@ -38,12 +40,14 @@ func (s *Session) Run(ctx context.Context) {
 			}
 		}
 
+		s.resumeIfLeaderDied()
 		s.deferPause() // on standby, a pause waits until kstate is the controller
 		// Each of these calls does what is due, and returns when it must be called again, or 0.
 		pauseLeft := s.enforcePauseLimit()
+		nextRead := s.followBrokers()
 		nextBatch := s.advanceLeaderMove()
 		wait := s.publishFrame()
-		for _, due := range [...]time.Duration{pauseLeft, nextBatch, s.paceWait()} {
+		for _, due := range [...]time.Duration{pauseLeft, nextRead, nextBatch, s.paceWait()} {
 			if due > 0 {
 				wait = min(wait, due)
 			}
@@ -112,9 +116,15 @@ func (s *Session) accept(in model.TimedInput) {
 	if _, remark := in.Of.(*model.Remarked); remark {
 		return // a remark only annotates the history
 	}
-	s.role.observeInput(in.Of, s.opt.Engine.IsActive())
-	s.resumeIfLeaderDied(in.Of)
+	s.noteBrokerWatch(in.Of)
+	s.noteDeath(in.Of)
 	s.opt.Engine.Accept(in)
+	if endsRole(in.Of) && s.opt.Engine.IsActive() {
+		if !s.onStandby() {
+			s.release(byLosingRole)
+		}
+		s.role.depose()
+	}
 	s.checkBreakpoints(&r)
 	if _, expired := in.Of.(*model.SessionExpired); expired && s.resigning {
 		// An expired session empties the engine's event queue. If that dropped the shutdown, the engine would

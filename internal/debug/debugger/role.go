@@ -18,28 +18,29 @@ import (
 // The zero value has seen no loss and has no postponed pause.
 type roleTracker struct {
 	deposed        bool  // ZooKeeper has reported a loss of the role that the engine has not handled yet
+	renewing       bool  // a step has been dropped, and the term after it has not begun yet
 	pausePostponed bool  // the controller is to be paused after the next takeover
 	activeSince    int64 // when the takeover was first seen complete, in Unix milliseconds; 0 before that
 }
 
 func (r *roleTracker) isDeposed() bool         { return r.deposed }
+func (r *roleTracker) depose()                 { r.deposed = true }
+func (r *roleTracker) isRenewing() bool        { return r.renewing }
+func (r *roleTracker) beginRenewal()           { r.renewing = true }
+func (r *roleTracker) endRenewal()             { r.renewing = false }
 func (r *roleTracker) hasPostponedPause() bool { return r.pausePostponed }
 func (r *roleTracker) postponePause()          { r.pausePostponed = true }
 func (r *roleTracker) cancelPause()            { r.pausePostponed = false }
 
-// observeInput looks for a loss of the role in an input that the engine is about to get. active says whether
-// the engine believes that it is the controller.
-func (r *roleTracker) observeInput(in model.Input, active bool) {
-	lost := false
+// endsRole reports whether an input says that an active controller has lost its role.
+func endsRole(in model.Input) bool {
 	switch in := in.(type) {
 	case *model.SessionExpired:
-		lost = true
+		return true
 	case *model.WatchFired:
-		lost = in.Path == model.ControllerPath && in.Kind != model.NodeCreated
+		return in.Path == model.ControllerPath && in.Kind != model.NodeCreated
 	}
-	if lost && active {
-		r.deposed = true
-	}
+	return false
 }
 
 // eventEnded trusts the engine again after an event in which it has checked its role.

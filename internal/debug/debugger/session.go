@@ -45,6 +45,12 @@ type Options struct {
 	Fork     *Fork         // the fork that Engine comes from, if any; requires Begun
 
 	ResumeOnLeaderDeath bool // a pause ends when a broker that leads partitions dies
+
+	// These may be nil. They are called on Run's goroutine.
+	Dropping  func(Drop)        // before a step is dropped, and before anything is withdrawn
+	Abandoned func(Drop, error) // when the term after an abandoned request has begun, or has failed to
+	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
+	ElectsUncleanly func() bool
 }
 
 // Session runs a Kafka controller under the control of an operator, who can pause it and step through it.
@@ -88,6 +94,19 @@ type Session struct {
 	stepsTaken uint64        // by all engines, so that a late command cannot match a step of a new one
 	workDone   func()        // lets the lab's time run again once the controller rests; may be nil
 
+	// What becomes of a held step.
+	news       brokerNews           // the brokers that have come or gone during a hold
+	linked     map[int32]bool       // the brokers to which the controller has a channel
+	died       []model.Broker       // those that have died during this hold
+	releasedBy exit                 // how the last hold has ended
+	unreviewed bool                 // no step has been found current since
+	reviewed   reviewed             // whether the next step is outdated
+	work       work                 // the request that the controller is working on
+	deletions  map[string]*deletion // how far each queued deletion has come
+	described  describedRequest     // that request, for the screen
+	dropDue    *Drop                // waits for the step in flight; may be nil
+	dropped    *Drop                // waits for its new term; may be nil
+
 	// What has happened.
 	history           *model.History
 	external          *ExternalState  // watches, timers and requests, for forks; nil in a fork, or without history
@@ -100,11 +119,10 @@ type Session struct {
 	lastReplicaMove   model.Step      // the same for a replica
 
 	// What the operator has asked the controller to do.
-	lastRequestID  uint64                           // numbers the operator's requests
-	replyWaiters   map[uint64]chan<- model.Response // the callers of Ask, by request ID
-	electionWaiter chan<- model.Response            // is closed when the operator's election ends; may be nil
-	beforeElection *model.View                      // the cluster when that election began
-	leaders        leaderMoves                      // a change of partition leaders in batches
+	lastRequestID  uint64                   // numbers the operator's requests
+	replyWaiters   map[uint64]chan<- answer // the callers of Ask, by request ID
+	electionWaiter chan<- answer            // the one that waits for the end of the operator's election; may be nil
+	leaders        leaderMoves              // a change of partition leaders in batches
 
 	// What the screen is told.
 	notices       model.Notices     // messages for the operator
@@ -124,7 +142,7 @@ func NewSession(opt Options) *Session {
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1),
 		calls: make(chan callJob, 1), resigned: make(chan struct{})}
-	s.replyWaiters = map[uint64]chan<- model.Response{}
+	s.replyWaiters = map[uint64]chan<- answer{}
 	s.inbox = inbox{wake: s.wake}
 	if opt.StateChangeLog != nil {
 		s.log = &StateChangeLog{W: opt.StateChangeLog}

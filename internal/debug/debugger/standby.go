@@ -12,9 +12,10 @@ import (
 // from learning who the controller is, and a pause during a takeover would leave the cluster without one. So
 // the session postpones such a pause until the takeover is complete.
 
-// onStandby reports whether the session is in control mode, and kstate is not, or no longer, the controller.
+// onStandby reports whether the session is in control mode, and kstate is not, or no longer, the controller. In any
+// mode, that includes the time from a dropped step to the end of the takeover that follows.
 func (s *Session) onStandby() bool {
-	return s.opt.Mode == model.ControlMode && (s.role.isDeposed() || !s.opt.Engine.IsActive())
+	return s.role.isRenewing() || s.opt.Mode == model.ControlMode && (s.role.isDeposed() || !s.opt.Engine.IsActive())
 }
 
 // deferPause lifts a pause on standby, and restores it once kstate has taken over and the brokers have

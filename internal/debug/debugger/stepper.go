@@ -30,6 +30,7 @@ type stepper struct {
 	pausedAt uint64 // position of the step that waited when the last pause began; 0 if none did
 
 	grain        model.Grain // while stepping: how far to go
+	from         uint64      // while stepping: the position of the first step, which the key itself takes; 0 if there is none
 	fromEffect   bool        // while stepping: the first step was an effect
 	queueEmptied bool        // while stepping: the last step left the controller without events
 
@@ -68,10 +69,11 @@ func (p *stepper) seek(pattern model.Pattern) {
 	*p = stepper{mode: seeking, pattern: pattern, pausedAt: p.pausedAt}
 }
 
-// stepBy lets the controller run from the step first up to the next boundary of the grain. first is nil if
-// the controller is idle.
-func (p *stepper) stepBy(grain model.Grain, first model.Step) {
+// stepBy lets the controller run from the step first, at a position, up to the next boundary of the grain. first is nil
+// if the controller is idle.
+func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	p.mode, p.grain, p.queueEmptied = stepping, grain, false
+	p.from = position
 	p.fromEffect = false
 	if first != nil {
 		p.reason = ""
@@ -94,6 +96,7 @@ func (p *stepper) controllerRestarted() {
 // and with which reason for the screen. lastPhase is the phase of the most recent transition.
 func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
 	switch {
+	case p.mode == stepping && position == p.from: // it has had to wait
 	case p.mode == stepping && p.queueEmptied && !beginsAnswer(next.Step):
 		// A broker's answer follows from what was stepped through. Any other event is new to the operator.
 		return "a new event has arrived", true

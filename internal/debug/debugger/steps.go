@@ -91,10 +91,14 @@ func Performed(step model.Step) bool {
 // settle gives the engine the result of a step. If the step ends an event, settle also handles what the event
 // may have changed about kstate's role as the controller.
 func (s *Session) settle(step model.Step, r model.Result) {
-	s.trackElection(step)
+	end, endsEvent := step.(*model.End)
+	if endsEvent {
+		s.reportElection(end)
+	}
+	s.trackWork(step)
 	s.opt.Engine.Settle(r)
 	s.stepsTaken++
-	end, endsEvent := step.(*model.End)
+	s.noteBrokerStep(step)
 	s.stepper.stepTaken(endsEvent && s.opt.Engine.At() == nil)
 	if !endsEvent {
 		return
@@ -104,6 +108,10 @@ func (s *Session) settle(step model.Step, r model.Result) {
 		close(s.resigned)
 	}
 	s.role.eventEnded(end.Event.Event)
+	s.finishDrop(end)
+	if !s.opt.Engine.IsActive() { // other controllers go on with the deletions
+		clear(s.deletions)
+	}
 	s.reportTakeoverFailure()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())
 }

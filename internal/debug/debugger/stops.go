@@ -31,7 +31,7 @@ func (s *Session) runnableStep() model.Step {
 		s.next.Stop = true // the history marks where the controller has paused
 		return nil
 	}
-	if s.paceWait() > 0 {
+	if s.paceWait() > 0 || !s.mayTake() {
 		return nil
 	}
 	return step

@@ -2,9 +2,9 @@ package debugger
 
 import (
 	"fmt"
-	"math"
+	"maps"
+	"slices"
 
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -15,13 +15,9 @@ func (s *Session) urgentReason() string {
 	if s.opt.Mode != model.ControlMode || s.stepper.is(running) && s.pace == 0 || !s.opt.Engine.IsActive() {
 		return ""
 	}
-	events, _ := s.opt.Engine.Queue(math.MaxInt)
-	if current := s.opt.Engine.Current(); current != nil {
-		events = append(events, *current)
-	}
 	first := ""
-	for _, q := range events {
-		if _, brokers := q.Event.(*model.BrokerChange); brokers { // usually the cause of all the others
+	for _, q := range s.events() {
+		if isBrokerChange(q) { // usually the cause of all the others
 			return s.describeBrokerChange()
 		}
 		if first == "" {
@@ -45,21 +41,12 @@ func (s *Session) createsTopic(q model.QueuedEvent) bool {
 		return false
 	}
 	v := s.opt.Engine.View()
-	unread := countTopics(s.opt.Znodes()) > v.TopicCount
+	unread := s.children(model.TopicsPath).Len() > v.TopicCount
 	electing := q.Seq == s.opt.Engine.EventSeq() && v.PartitionCounts[model.NewPartition] > 0
 	if unread || electing {
 		s.newTopicEvent = q.Seq // between these two stages, no count shows the topic
 	}
 	return s.newTopicEvent == q.Seq
-}
-
-// countTopics returns the number of topics in ZooKeeper, or 0 if the znodes are not known.
-func countTopics(z model.Znodes) int {
-	tree, ok := z.(*znodes.Tree)
-	if !ok || !tree.HasChildren(model.TopicsPath) {
-		return 0
-	}
-	return tree.Find(model.TopicsPath).Len()
 }
 
 // urgency returns why an event must not wait, or "" if it can.
@@ -79,18 +66,14 @@ func urgency(e model.Event) string {
 	return ""
 }
 
-// describeBrokerChange describes a waiting BrokerChange event. It looks for a dead broker in the znodes,
-// because the controller has not read them yet.
+// describeBrokerChange describes a waiting BrokerChange event, which the controller has not handled yet.
 func (s *Session) describeBrokerChange() string {
-	const unnamed = "a broker has stopped or started"
-	if s.opt.Znodes == nil {
-		return unnamed
-	}
-	znodes := s.opt.Znodes()
-	for _, id := range s.opt.Engine.View().LiveOrShuttingDown() {
-		if znodes != nil && znodes.Znode(model.BrokerIDPath(id)).Missing {
-			return fmt.Sprintf("broker %d is down", id)
+	changes := s.brokerChanges()
+	ids := slices.Sorted(maps.Keys(changes))
+	for _, way := range []brokerChange{wentDown, restarted, cameBack} {
+		if id := changes.find(ids, way); id != model.NoBroker && s.opt.Engine.View().Hosts(id) > 0 {
+			return changes.describe(id)
 		}
 	}
-	return unnamed
+	return "a broker has stopped or started"
 }
