@@ -210,6 +210,7 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	options.ResumeOnLeaderDeath = c.opt.ResumeOnLeaderDeath
+	options.Dropping, options.Abandoned, options.ElectsUncleanly = c.dropping, c.abandoned, c.admin.ElectsUncleanly
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}

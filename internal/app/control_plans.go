@@ -10,6 +10,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/observe"
 	"kstate/internal/config"
+	"kstate/internal/debug/debugger"
 	"kstate/model"
 )
 
@@ -104,8 +105,12 @@ func (e ownEngine) Ask(ctx context.Context, r model.Request) (model.Response, er
 	defer cancel(nil)
 	defer context.AfterFunc(t, func() { cancel(errNotController) })()
 	response, err := e.Session().Ask(ctx, r)
-	if err != nil {
-		return nil, context.Cause(ctx)
+	switch cause := context.Cause(ctx); {
+	case err == nil, errors.Is(err, debugger.ErrDropped):
+		return response, err
+	case errors.Is(cause, context.Canceled):
+		return nil, errors.New("kstate was stopped before its controller had answered")
+	default:
+		return nil, cause
 	}
-	return response, nil
 }

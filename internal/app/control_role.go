@@ -110,9 +110,13 @@ func (c *Control) noteRole(active bool, epoch int32) {
 	}
 }
 
+// rolePlan names a change of kstate's role in the audit log.
+func (c *Control) rolePlan(what string) *model.Plan {
+	return &model.Plan{What: what, Source: c.admin.Planner.Name, ClusterID: c.clusterID}
+}
+
 func (c *Control) auditRole(what, outcome string) {
-	p := &model.Plan{What: what, Source: c.admin.Planner.Name, ClusterID: c.clusterID}
-	if err := c.admin.Audit.End(p, c.outside.Conn.State().SessionID, outcome); err != nil {
+	if err := c.admin.Audit.End(c.rolePlan(what), c.outside.Conn.State().SessionID, outcome); err != nil {
 		c.failed(err)
 	}
 }

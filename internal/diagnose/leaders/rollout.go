@@ -285,6 +285,11 @@ func (r *Rollout) Text() string {
 // Interrupted says what is done when the operator has stopped it.
 func (r *Rollout) Interrupted() string { return r.ended("interrupted", "Run it again to go on") }
 
+// Abandoned says what is done when the operator has withdrawn the request of a batch.
+func (r *Rollout) Abandoned() string {
+	return r.ended("you have withdrawn the request", "The rest stays as it is")
+}
+
 // Stopped says what is done, and what has kept it from going on.
 func (r *Rollout) Stopped(why string) string {
 	return r.ended(why, "Check the cluster before you run it again")

@@ -15,14 +15,20 @@ func Successor(f *state.Snapshot, whole *state.Cluster, steps []model.Change) (*
 	return succeed(f, brokersOf(f, whole), steps)
 }
 
-func succeed(f *state.Snapshot, b *brokers, steps []model.Change) (*Copy, error) {
+// NewTerm lets a controller take over a copy of some or all topics, as kstate's own does after it has dropped a step.
+func NewTerm(f *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
+	return succeed(f, brokersOf(f, whole), nil, &model.StepDropped{Withdraw: w})
+}
+
+// succeed gives the new controller the inputs before its first step.
+func succeed(f *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
 	c, err := NewFailover(f)
 	if err != nil {
 		return nil, err
 	}
 	c.connect(b)
 	n := beforeTakeover(steps)
-	if err = c.prepareAndTakeOver(steps[:n]); err == nil {
+	if err = c.prepareAndTakeOver(steps[:n], inputs); err == nil {
 		err = c.Change(steps[n:]...)
 	}
 	if err != nil {
@@ -39,7 +45,7 @@ func beforeTakeover(steps []model.Change) int {
 	return cmp.Or(frees+1, starts+1, len(steps))
 }
 
-func (c *Copy) prepareAndTakeOver(steps []model.Change) error {
+func (c *Copy) prepareAndTakeOver(steps []model.Change, inputs []model.Input) error {
 	for i := range steps {
 		if _, code := c.store.Exists(model.ControllerPath); steps[i].Path == model.ControllerPath && code != model.CodeOK {
 			continue // this copy has left it out
@@ -49,6 +55,9 @@ func (c *Copy) prepareAndTakeOver(steps []model.Change) error {
 		}
 	}
 	c.world.Push(&model.Started{Session: c.world.Session})
+	for _, in := range inputs {
+		c.world.Push(in)
+	}
 	if err := c.run(); err != nil {
 		return err
 	}

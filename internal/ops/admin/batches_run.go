@@ -143,6 +143,9 @@ func (r *batchRun) conclude(err error) error {
 	end.Missed, end.Pending, end.Batches.Over = r.rollout.Misses(), r.rollout.Pending(), true
 	_, unknown := errors.AsType[*source.UnknownError](err)
 	switch {
+	case context.Cause(r.stop) == abandoned{}:
+		end.State, end.Result, end.Text = "abandoned", Refused, r.rollout.Abandoned()
+		return errors.New(end.Text)
 	case errors.Is(err, errNotFollowed):
 		if end.Text += "; the rest is " + notFollowed; r.rollout.Progress().Batch == 0 {
 			end.Text = notFollowed

@@ -11,8 +11,9 @@ import (
 
 // background is a run of batches beside the screen.
 type background struct {
-	stop context.CancelFunc
-	over chan struct{}
+	stop    context.CancelCauseFunc
+	unclean bool // one of its elections is
+	over    chan struct{}
 
 	mu   sync.Mutex
 	last Progress
@@ -21,8 +22,8 @@ type background struct {
 
 // startBatches returns when the first step is written, or has failed.
 func (c *Operation) startBatches() (string, error) {
-	ctx, stop := context.WithCancel(c.a.Ctx)
-	b, wrote := &background{stop: stop, over: make(chan struct{})}, make(chan struct{})
+	ctx, stop := context.WithCancelCause(c.a.Ctx)
+	b, wrote := &background{stop: stop, unclean: c.plan.Leaders.LosesRecords(), over: make(chan struct{})}, make(chan struct{})
 	run := c.newRun(ctx, RunOptions{Timeout: c.a.stepTimeout(), Wrote: func() { close(wrote) }, Tell: func(p Progress) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
@@ -32,7 +33,7 @@ func (c *Operation) startBatches() (string, error) {
 	c.running = b
 	c.a.running.Store(b)
 	go func() {
-		defer stop()
+		defer stop(nil)
 		defer close(b.over)
 		_, b.err = run.run()
 	}()
@@ -92,7 +93,7 @@ func (a *Administrator) StopBatches() bool {
 	if b == nil || b.isOver() {
 		return false
 	}
-	b.stop()
+	b.stop(nil)
 	return true
 }
 

@@ -38,6 +38,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		if marker.Stat.NumChildren > 0 {
 			d.check("the request can be removed", false, "%s has znodes below it: delete them first", marker.Path)
 		}
+		d.warnOf(lossOfService, "once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them", topic)
 		d.keep(topic, &a, &kept)
 		d.delete(marker)
 	}

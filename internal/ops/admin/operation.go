@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -28,6 +29,8 @@ type Operation struct {
 	answer   func() *Progress                      // if set, how the request has failed; nil if it has not
 	follower Follower
 	running  *background // of its batches, after Write
+
+	abandoned atomic.Bool // see Administrator.Abandon
 }
 
 // RunOptions says how to carry out a change by a command.
@@ -223,7 +226,10 @@ func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has answered"}, true
 	}
-	o := c.follower.Look(s, now)
+	o := Progress{State: "abandoned", Result: Refused, Text: abandoned{}.Error()}
+	if !c.abandoned.Load() {
+		o = c.follower.Look(s, now)
+	}
 	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: o.State + ": " + o.Text}
 	switch o.Result {
 	case Partly, Refused:

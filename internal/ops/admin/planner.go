@@ -56,17 +56,19 @@ type Planner struct {
 // Plan is a plan for the operator, with what kstate needs to follow it.
 type Plan struct {
 	model.Plan
-	Topics   []string          // which the change concerns; nil: all
-	Ask      model.Request     // of the controller, instead of Writes; nil if there is none
-	Watch    []string          // subtrees that its Follower needs, besides those that are always watched
-	ACLs     map[string]string // for a new znode, the one whose access control list it gets
-	follower func() Follower
-	recorded []string // Request with all its partitions, for the audit log
-	effects  effects
-	harms    map[string]harm               // of its Warnings
-	failover bool                          // all that it does is to replace the controller
-	takeover bool                          // by kstate's own controller
-	copies   []model.PartitionReassignment // the replicas that its moves add
+	Topics     []string          // which the change concerns; nil: all
+	Ask        model.Request     // of the controller, instead of Writes; nil if there is none
+	Watch      []string          // subtrees that its Follower needs, besides those that are always watched
+	ACLs       map[string]string // for a new znode, the one whose access control list it gets
+	follower   func() Follower
+	recorded   []string // Request with all its partitions, for the audit log
+	effects    effects
+	harms      map[string]harm               // of its Warnings
+	failover   bool                          // all that it does is to replace the controller
+	takeover   bool                          // by kstate's own controller
+	controller int32                         // its id
+	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
+	copies     []model.PartitionReassignment // the replicas that its moves add
 
 	repair *Repair // nil unless kstate has chosen those
 	byTool bool    // Kafka's tool carries out the repair

@@ -36,7 +36,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 // takeOver returns the controller that is replaced.
 func (d *draft) takeOver(e Engine) (holder int32) {
 	p := d.plan
-	p.takeover, p.failover = true, true
+	p.takeover, p.failover, p.controller = true, true, e.ID()
 	var refusal error
 	p.Notes, p.Warnings, refusal = e.Terms() // in place of the warning that nothing happens without a controller
 	holder, how := engine.NoController, "create "+model.ControllerPath
@@ -62,13 +62,15 @@ func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
 	before := whole.unsettled(a.Ctx)
 	vacant := before.snap.Fork()
 	vacant.Znodes.Remove(model.ControllerPath)
-	vacant.Config.ControllerID = a.Engine.ID()
-	after, err := whatif.Successor(vacant, whole.cluster, nil)
+	vacant.Config.ControllerID = p.controller
+	after, err := whatif.NewTerm(vacant, whole.cluster, p.withdrawal)
 	if err != nil {
 		return nil, err
 	}
 	defer after.Close()
-	warnOfBalancer(p, whole)
+	if a.Engine != nil {
+		warnOfBalancer(p, whole)
+	}
 	d := after.Since(before.cluster)
 	end := withoutLogs(after.Snapshot(), d.Erased)
 	if acl := before.snap.ACL(model.ControllerPath); acl != nil { // nothing else shows the brokers' identity
@@ -88,6 +90,10 @@ func describeFailover(p *Plan, before *model.View) {
 			d.expect("%s: leader %s -> %s", tp, model.LeaderName(was), model.LeaderName(*e.leader))
 		}
 	}
+	withdrawn := map[model.TopicPartition]bool{}
+	for _, r := range p.withdrawal.Reassignments {
+		withdrawn[r.TopicPartition] = true
+	}
 	for t := range before.Topics() {
 		if before.IsQueued(t.Name) {
 			deletions++
@@ -96,6 +102,7 @@ func describeFailover(p *Plan, before *model.View) {
 		for n, partition := range t.Partitions() {
 			tp := model.TP(t.Name, n)
 			switch e := p.effects.partitions[tp]; {
+			case withdrawn[tp]:
 			case !slices.Equal(e.from, e.to):
 				moves++
 				d.expect("%s", reassignmentLine(tp, e.from, e.to))
@@ -118,13 +125,20 @@ func warnOfBalancer(p *Plan, s situation) {
 	if on, _ := s.snap.Config.Settings.Switch(config.AutoRebalance); !on {
 		return
 	}
-	v := s.cluster.View()
-	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
-	needed = slices.DeleteFunc(needed, func(r model.PreviewResult) bool { return r.Error != model.ErrNone })
-	if len(needed) > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("5 seconds later the balancer moves up to %s to the preferred replicas. To prevent that, give --override %s=false",
-			model.Plural(len(needed), "leader"), config.AutoRebalance))
+	if n := imbalanced(s.cluster); n > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s. To prevent that, give --override %s=false", balancerWarning(n), config.AutoRebalance))
 	}
+}
+
+// imbalanced counts the partitions whose preferred replica could lead, and does not.
+func imbalanced(c *state.Cluster) int {
+	v := c.View()
+	needed, _ := state.ToElect(v, model.PreferredStrategy, engine.PartitionsOf(v, model.Subject{}))
+	return len(slices.DeleteFunc(needed, func(r model.PreviewResult) bool { return r.Error != model.ErrNone }))
+}
+
+func balancerWarning(leaders int) string {
+	return "5 seconds later the balancer moves up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
 }
 
 // takingOver follows a takeover.

@@ -1,0 +1,85 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// This file has what plans need to know when kstate's own controller drops a held step. The controller carries that
+// out itself, because the change that it is working on still occupies the way of all others.
+
+// PlanDrop tests the term that follows a dropped step, as any takeover is tested. f is the frame with that step,
+// and snap and whole are its cluster.
+func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
+	p := &Plan{effects: newEffects(), takeover: true, failover: true, withdrawal: f.Request.Withdrawn(c)}
+	p.What, p.Confirm = "drop the outdated step", "drop"
+	if c.Abandon {
+		p.What, p.Confirm = "abandon "+f.Request.What, "abandon"
+	}
+	p.Source, p.Context = f.Source, f.Context
+	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
+	p.controller = f.Controller.ID
+
+	before := situation{snap, whole}
+	if kept := p.withdrawal.Deletions; kept != nil { // a copy would take their logs for deleted
+		before = decoded(ctx, snap.OnlyTopics(func(topic string) bool { return !slices.Contains(kept, topic) }))
+	}
+	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
+		p.warn("%v", err)
+	}
+	balances, _ := snap.Config.Settings.Switch(config.AutoRebalance)
+	stoppable := c.Abandon && f.Request.Withdrawal.StopBalancer // the request says that, with what prevents it
+	if n := imbalanced(whole); balances && n > 0 && !stoppable {
+		p.warnOf(sideEffect, "%s", balancerWarning(n))
+	}
+	if c.Abandon {
+		describeAbandonment(p, f.Request, c.Prevent)
+	}
+	p.rankWarnings()
+	return &p.Plan
+}
+
+func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {
+	repeats := r.Repeats
+	if prevent && r.Prevention != "" {
+		repeats += " To prevent that, kstate will " + r.Prevention + "."
+	}
+	if r.Lost != "" {
+		p.warnOf(lossOfRecords, "%s", r.Lost)
+	}
+	p.Outcome = strings.Join(strings.Fields(fmt.Sprint(r.Done, " ", r.Returns, " ", repeats, " ", p.Outcome)), " ")
+}
+
+// abandoned ends a change whose request the operator has withdrawn.
+type abandoned struct{}
+
+func (abandoned) Error() string { return "you have withdrawn the request" }
+
+// Abandon ends the dashboard's changes whose requests are about to be withdrawn.
+func (a *Administrator) Abandon(w model.Withdrawal) {
+	if b := a.running.Load(); b != nil && w.Deletions == nil {
+		b.stop(abandoned{})
+	}
+	topics := slices.Clone(w.Deletions)
+	for _, r := range w.Reassignments {
+		topics = append(topics, r.Topic)
+	}
+	for key := range a.open.Range {
+		op := key.(*Operation)
+		if slices.ContainsFunc(op.plan.Topics, func(topic string) bool { return slices.Contains(topics, topic) }) {
+			op.abandoned.Store(true)
+		}
+	}
+}
+
+// ElectsUncleanly reports whether a change of leaders is under way that has an unclean election.
+func (a *Administrator) ElectsUncleanly() bool {
+	b := a.running.Load()
+	return b != nil && b.unclean && !b.isOver()
+}
