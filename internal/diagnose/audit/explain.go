@@ -20,6 +20,7 @@ func (a *Audit) Explain(subject model.Subject) (*model.Explanation, error) {
 func (a *Audit) addRemediesTo(e *model.Explanation, ofFrame []model.Finding) {
 	list := slices.Concat(e.Problems, a.checker.Related(e, ofFrame))
 	a.AddRemedies(list)
+	list = rules.BlamePause(e, list, ofFrame)
 	own := copy(e.Problems, list)
 	rules.ShowRemedies(e, list[own:])
 	a.checker.MentionRetirement(e)

@@ -38,6 +38,7 @@ type Monitor struct {
 	minISR    *model.MinISR
 	brokers   brokerMemory
 	stopped   []int32
+	hold      rules.Hold
 	order     *model.SavedOrder // of the last frame
 	drained   map[int32]model.Drain
 	failed    error // of a copy
@@ -63,6 +64,9 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 	}
 	if changed || f.SavedOrder != m.order {
 		m.order, m.drained = f.SavedOrder, drains(snap, m.cluster.View(), f.SavedOrder)
+	}
+	if hold := rules.HoldOf(f); hold != m.hold {
+		m.hold, changed = hold, true
 	}
 	outdated := changed || m.audit == nil
 	if outdated {
@@ -113,7 +117,7 @@ func (m *Monitor) prepareAudit(f *model.Frame) {
 	blockers, m.failed = whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.stopped = m.brokers.stopped(m.cluster, f)
 	m.audit = newAudit(m.snap, m.cluster, blockers, m.stopped...)
-	m.audit.checker.WithLosses(m.losses)
+	m.audit.checker.WithLosses(m.losses).WithHold(m.hold)
 	if !f.Mode.Replays() {
 		m.audit.Target.ZooKeeper = cmp.Or(f.Address, f.Source)
 	}

@@ -31,6 +31,9 @@ func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
 // hints are plans as the advice of a cause.
 func (c *Checker) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
+		if p.Kind() == MoveController && cmp.Or(c.adviser.guard, c).facts.Hold.Paused { // it is not stuck
+			continue
+		}
 		list = append(list, model.Advice{Remedy: c.guarded(p)})
 	}
 	return list

@@ -84,6 +84,7 @@ type Facts struct {
 	// Only the dashboard knows these.
 	Stopped []int32 // brokers that are still registered, and were seen to stop
 	Drained map[int32]model.Drain
+	Hold    Hold
 }
 
 // With adds facts. Call it before anything else.

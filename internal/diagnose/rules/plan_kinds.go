@@ -32,6 +32,10 @@ const (
 	CancelDeletion   model.RemedyKind = "cancel-deletion"
 	RecreateTopic    model.RemedyKind = "recreate-topic"
 	EditZnode        model.RemedyKind = "edit-znode"
+
+	// Only the dashboard has these.
+	AbandonRequest model.RemedyKind = "abandon-request"
+	EndPause       model.RemedyKind = "end-pause"
 )
 
 // InOrder is the kind of a remedy that does several things. If one of them has no kind, neither has the whole.
@@ -59,10 +63,11 @@ var TestedKinds = []model.RemedyKind{
 	InOrder(RemoveLogs, MoveController),
 }
 
-// IsTested tells whether a kind is among TestedKinds. One stays so if unclean election is switched off before it, or
-// if it elects the longest log several times.
+// IsTested tells whether a kind is among TestedKinds. One stays so if a held request is abandoned or unclean
+// election is switched off before it, or if it elects the longest log several times.
 func IsTested(kind model.RemedyKind) bool {
-	parts := strings.Split(strings.TrimPrefix(string(kind), string(DisableUnclean)+"+"), "+")
+	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
+	parts := strings.Split(strings.TrimPrefix(rest, string(DisableUnclean)+"+"), "+")
 	parts = slices.DeleteFunc(parts, func(part string) bool { return part == string(ReorderReplicas) })
 	return slices.Contains(TestedKinds, model.RemedyKind(strings.Join(slices.Compact(parts), "+")))
 }

@@ -127,7 +127,7 @@ func anotherController(c *Checker, same []*model.Finding) []Proposal {
 
 // restartAny restarts the first broker that is up and not the controller. It doesn't matter which one it is.
 func (c *Checker) restartAny(effect string) []Plan {
-	if !c.noticesRestarts() {
+	if !c.noticesRestarts() || c.facts.Hold.Paused {
 		return nil
 	}
 	for _, id := range c.view.Live() {

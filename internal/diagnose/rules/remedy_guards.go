@@ -88,11 +88,11 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 	return then(first, p)
 }
 
-// WithFirstAid puts before a plan what only the brokers' answers call for, and no copy would miss. A look at the
-// logs stays the first step: it changes nothing, and names the cause.
+// WithFirstAid puts before a plan what only the brokers' answers or a held step call for, and no copy would miss.
+// A look at the logs stays the first step: it changes nothing, and names the cause.
 func (c *Checker) WithFirstAid(p Plan) Plan {
 	diagnosis, cure := p.splitAfterLogs()
-	return then(diagnosis, c.saveLastCopies(p), c.stopZombies(p), c.recallForeigners(p), cure)
+	return then(diagnosis, c.abandonFirst(p), c.saveLastCopies(p), c.stopZombies(p), c.recallForeigners(p), cure)
 }
 
 // Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.

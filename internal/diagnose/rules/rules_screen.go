@@ -21,18 +21,8 @@ var screenRules = []Rule{
 	{
 		Kind: ControllerPaused, Severity: model.SeverityInfo,
 		Means: "only on the dashboard: kstate's own controller is paused or slowed down, and something waits for it",
-		Frame: func(r *finder, f *model.Frame) {
-			switch {
-			case f.Mode.Beside() || f.Event == nil && f.At == nil && f.QueueLen == 0:
-			case f.Past != nil:
-				r.add(model.Finding{}, "the controller has not finished at this moment")
-			case f.Run == model.Paused:
-				r.add(model.Finding{}, "the controller is paused; space continues").Try = r.onScreen("let the controller continue", model.Continue{})
-			case f.Pace > 0:
-				r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
-			}
-		},
-		Root: func(*model.Finding) string { return string(ControllerPaused) },
+		Frame: findPause,
+		Root:  func(*model.Finding) string { return string(ControllerPaused) },
 		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) {
 			x.Subject, x.Evidence = "it has not finished its work", nil
 		},
@@ -138,34 +128,6 @@ func repairOf(id int32, c model.Command) string {
 		return fmt.Sprintf("reconnect broker %d to the controller", id)
 	}
 	return fmt.Sprintf("free disk space on broker %d", id)
-}
-
-// BehindPause puts what waits for a paused controller below that finding: it needs no other remedy. If
-// nothing waits, the pause is not worth a line.
-func BehindPause(list []model.Finding) []model.Finding {
-	if First(list, ControllerPaused) == nil {
-		return list
-	}
-	out, waiting := slices.Clone(list), false
-	for i := range out {
-		f := &out[i]
-		switch kind := KindOf(f); {
-		case kind == PartitionNotInitialized && f.Because == "":
-			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new, and has no leader yet", ""
-		case kind == ElectionPending:
-			f.Severity = model.SeverityInfo
-		case kind == DeletionNotBlocked:
-			f.Text, f.Headline = f.Topic+" is being deleted", ""
-		case !slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == MoveController }):
-			continue
-		}
-		f.Because, waiting = string(ControllerPaused), true
-		f.Fix, f.Try, f.Advice = nil, nil, nil
-	}
-	if !waiting {
-		out = slices.DeleteFunc(out, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
-	}
-	return out
 }
 
 // untried is a plan for Finding.Try.

@@ -1,0 +1,140 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// This file has what advice must know while the operator holds kstate's own controller. Such a controller is not
+// stuck, and it has a step in hand that no copy of the znodes knows of.
+
+// Hold is the state of kstate's own controller, as far as it matters to advice. The zero value is no pause.
+type Hold struct {
+	Paused bool
+	// Untried is the held request if a trial leaves it out: only the controller's memory has it, or it can lose
+	// records before a remedy takes effect.
+	Untried string
+}
+
+// HoldOf returns the hold that a frame shows.
+func HoldOf(f *model.Frame) Hold {
+	h := Hold{Paused: isPausedWithWork(f)}
+	if r := f.Request; h.Paused && r != nil && r.TooLate == "" && (r.InMemory || r.LosesRecords) {
+		h.Untried = r.What
+	}
+	return h
+}
+
+func hasWork(f *model.Frame) bool {
+	return !f.Mode.Beside() && (f.Event != nil || f.At != nil || f.QueueLen > 0)
+}
+
+func isPausedWithWork(f *model.Frame) bool {
+	return hasWork(f) && f.Past == nil && f.Run == model.Paused
+}
+
+// WithHold is With for Facts.Hold alone.
+func (c *Checker) WithHold(h Hold) *Checker {
+	c.facts.Hold = h
+	return c
+}
+
+func abandon(request string) Plan {
+	return planOf(action{kind: AbandonRequest, verb: model.ActionOther, words: "abandon " + request,
+		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}}})
+}
+
+// abandonFirst is what must come before a plan for its trial to be true.
+func (c *Checker) abandonFirst(p Plan) Plan {
+	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
+	if c.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
+		return Plan{}
+	}
+	return abandon(c.facts.Hold.Untried)
+}
+
+// findPause adds the finding about a controller that has work, and does not run freely.
+func findPause(r *finder, f *model.Frame) {
+	switch {
+	case !hasWork(f):
+	case f.Past != nil:
+		r.add(model.Finding{}, "the controller has not finished at this moment")
+	case f.Run == model.Paused:
+		text, plans := waysOutOfPause(f)
+		x := r.add(model.Finding{}, "%s", text)
+		for _, p := range plans {
+			x.Try = append(x.Try, r.guarded(p))
+		}
+	case f.Pace > 0:
+		r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
+	}
+}
+
+// waysOutOfPause describes a pause, and lists what ends it, the least harmful first.
+func waysOutOfPause(f *model.Frame) (text string, plans []Plan) {
+	end := func(words string, act model.Command) Plan {
+		return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, screen: []model.Command{act}})
+	}
+	proceed, request := end("let the controller continue", model.Continue{}), f.Request
+	if request != nil && request.TooLate == "" {
+		plans = []Plan{abandon(request.What)}
+	}
+	switch o := f.Outdated; {
+	case o != nil && f.Mode == model.ControlMode:
+		return "the controller is paused at an outdated step: " + o.Change, []Plan{end("drop the outdated step", model.DropStep{})}
+	case o != nil:
+		return "the controller is paused at an outdated step: " + o.Change, append(plans, proceed.costing(model.HarmsWrites, "the step would now "+o.Cost))
+	case request != nil && request.LosesRecords:
+		return "the controller is paused before " + request.What, append(plans, proceed.costing(model.LosesRecords, "the election can lose records"))
+	}
+	return "the controller is paused; space continues", []Plan{proceed}
+}
+
+// BehindPause puts what waits for a paused controller below that finding: it needs no other remedy. If
+// nothing waits, the pause is not worth a line.
+func BehindPause(list []model.Finding) []model.Finding {
+	if First(list, ControllerPaused) == nil {
+		return list
+	}
+	out, waiting := slices.Clone(list), false
+	for i := range out {
+		f := &out[i]
+		switch kind := KindOf(f); {
+		case kind == PartitionNotInitialized && f.Because == "":
+			f.Severity, f.Text, f.Headline = model.SeverityInfo, f.Partition+" is new, and has no leader yet", ""
+		case kind == ElectionPending:
+			f.Severity = model.SeverityInfo
+		case kind == DeletionNotBlocked:
+			f.Text, f.Headline = f.Topic+" is being deleted", ""
+		case !slices.ContainsFunc(f.Fix, onlyMovesController):
+			continue
+		}
+		f.Because, waiting = string(ControllerPaused), true
+		f.Fix, f.Try, f.Advice = nil, nil, nil
+	}
+	if !waiting {
+		out = slices.DeleteFunc(out, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
+	}
+	return out
+}
+
+func onlyMovesController(r model.Remedy) bool {
+	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
+}
+
+// BlamePause is BehindPause for the findings behind an explanation, which have their remedies. If one of them waits,
+// the pause becomes the explanation's first cause.
+func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.Finding {
+	pause := First(ofFrame, ControllerPaused)
+	if pause == nil || pause.Try == nil || First(behind, ControllerPaused) != nil {
+		return behind
+	}
+	list := BehindPause(append(slices.Clip(behind), *pause))
+	if len(list) == len(behind) {
+		return behind
+	}
+	cause := model.Cause{What: pause.Kind, Subject: pause.Text, Holds: true, BlockedBy: []string{}, Evidence: []model.Evidence{}}
+	e.Causes = slices.Insert(e.Causes, 0, cause)
+	return list
+}
