@@ -22,7 +22,8 @@ func (w *Worker) lookUp(j *job) {
 	previews := j.election != nil && j.answers.Preview == nil
 	hasPreview := j.answers.Preview != nil && f.Asking != nil
 	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
-	if !inspects && !overwrites && !previews && !hasPreview && !plansLeaders {
+	drop, drops := j.wantedDrop()
+	if !inspects && !overwrites && !previews && !hasPreview && !plansLeaders && !drops {
 		return
 	}
 	s := w.snapshot(f)
@@ -38,6 +39,9 @@ func (w *Worker) lookUp(j *job) {
 	}
 	if previews || hasPreview && j.previewedWith != s.Brokers.At {
 		w.updatePreview(j, &s)
+	}
+	if drops {
+		w.updateDrop(j, &s, drop)
 	}
 	if plansLeaders {
 		plan := planLeaders(f, &s, model.MoveLeaders(*j.leaders))

@@ -27,13 +27,17 @@ type Answers struct {
 	Inspection  *model.Inspection
 	Preview     *model.ElectionPreview
 	Leaders     *model.LeaderPlan
+	Drop        *model.DropPlan
 	StepZnodes  *model.StepZnodes // only in the past: in the present, the debugger reads them from ZooKeeper
 }
 
 // Attach puts the answers into a frame.
 func (a Answers) Attach(f *model.Frame) {
 	f.Attention, f.Explanation, f.Inspection, f.Preview = a.Attention, a.Explanation, a.Inspection, a.Preview
-	f.LeaderPreview = a.Leaders
+	f.LeaderPreview, f.Drop = a.Leaders, nil
+	if a.Drop != nil && a.Drop.Command.Position == f.Position {
+		f.Drop = a.Drop
+	}
 	if f.Past != nil {
 		f.StepZnodes = a.StepZnodes
 	}
@@ -46,9 +50,11 @@ type job struct {
 	moment   int // one more for each frame that does not continue the one before
 	election *model.PreviewElection
 	leaders  *model.PreviewLeaders
+	drop     model.PreviewDrop
 	answers  Answers
 
-	previewedWith int64 // the time of the brokers' answers in answers.Preview
+	dropBasis     dropBasis // of answers.Drop
+	previewedWith int64     // the time of the brokers' answers in answers.Preview
 }
 
 // Worker answers for one series of frames. Its methods never wait for its work.
@@ -138,6 +144,14 @@ func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.leaders, w.job.answers.Leaders = &c, nil
+	w.wake(true)
+}
+
+// PreviewDrop asks what a DropStep would do, for as long as its step is held.
+func (w *Worker) PreviewDrop(c model.PreviewDrop) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.job.drop, w.job.answers.Drop = c, nil
 	w.wake(true)
 }
 
