@@ -437,6 +437,7 @@ type Frame struct {
 	Registered map[int32]int64
 	Outdated   *Outdated    // nil unless the paused step is
 	Request    *HeldRequest // nil unless the paused controller is working on one
+	Dropped    *Notice      // about the last step that was dropped; nil before the first
 	Position   uint64       // of the next step; a StepBy has to name it
 	Connection Connection
 	Controller ControllerStatus

@@ -10,6 +10,15 @@ func (f *Frame) Cluster() *View {
 	return f.View
 }
 
+// IsRegistered reports whether a broker is registered in ZooKeeper, which a held controller may not know yet.
+func (f *Frame) IsRegistered(broker int32) bool {
+	if f.Registered == nil {
+		return f.Cluster().IsLiveOrShuttingDown(broker)
+	}
+	_, registered := f.Registered[broker]
+	return registered
+}
+
 // Moment is the number of the record before which the frame is.
 func (f *Frame) Moment() int {
 	if f.Past != nil {

@@ -21,6 +21,7 @@ type Episode struct {
 	Inferred bool // some of it is not certain
 	Assumed  bool // its cause is not
 	Resigned bool // the controller gave up its role
+	Dropped  bool // its event was ended at a step, which was not taken
 	Trouble  bool // something failed or went offline, and nobody had asked for that
 	Effects  []Effect
 

@@ -20,6 +20,9 @@ type outcomeTracker struct {
 func (t *outcomeTracker) note(e *Episode, r *Record) {
 	switch s := r.Step.(type) {
 	case nil:
+		if _, dropped := r.Input.(*StepDropped); dropped && e.Event != nil {
+			e.Dropped = true
+		}
 		if r.Changed != nil && e.Event == nil {
 			t.compareZnodes(e, r.Changed.Changes)
 		}

@@ -138,7 +138,11 @@ func (w *Worker) updateInspection(j *job, s *Snapshot) {
 func preview(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
 	read := s.reader(f)
 	if !f.Mode.Beside() {
-		return engine.PreviewScope(f.View, s.Controller.IBP, c, s.Controller.BrokerConfig, read)
+		view := f.View
+		if f.Registered != nil && s.Err == nil { // the controller learns of the brokers before it gets a new request
+			view = s.Decode.clusterOf(&s.Snapshot).View()
+		}
+		return engine.PreviewScope(view, s.Controller.IBP, c, s.Controller.BrokerConfig, read)
 	}
 	var given map[string]string
 	if setting, known := s.Config.Settings.Lookup(model.UncleanSetting); known {

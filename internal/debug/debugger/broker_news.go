@@ -39,6 +39,26 @@ func (n *brokerNews) clear() {
 	*n = brokerNews{revision: n.revision + 1, wanted: n.wanted + 1, reading: n.reading}
 }
 
+// correct gives brokers the state that ZooKeeper shows, in place of the one that the controller remembers.
+func (n *brokerNews) correct(brokers []model.BrokerStatus) {
+	if n.registered == nil {
+		return
+	}
+	for i := range brokers {
+		b := &brokers[i]
+		epoch, registered := n.registered[b.ID]
+		switch {
+		case registered && (b.State == model.BrokerDead || b.State == model.BrokerRunning):
+			b.State = model.BrokerLive
+		case !registered && (b.State == model.BrokerLive || b.State == model.BrokerShuttingDown):
+			b.State = model.BrokerDead
+		case !registered && b.State == model.BrokerKilled:
+			b.State = model.BrokerDown
+		}
+		b.Epoch = epoch
+	}
+}
+
 // noteBrokerWatch looks for a change of the brokers in an input.
 func (s *Session) noteBrokerWatch(in model.Input) {
 	fired, ok := in.(*model.WatchFired)

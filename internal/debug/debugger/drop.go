@@ -181,8 +181,14 @@ func (s *Session) dropIfDue() {
 	}
 	s.acceptNow(&model.StepDropped{Why: d.Why, Withdraw: d.Withdraw})
 	if !d.Abandoned {
-		s.notice(model.Warn, d.String())
+		s.reportDrop(model.Warn, d.String())
 	}
+}
+
+// reportDrop gives a notice that the screen keeps: the notices of the requests that end with a drop follow at once.
+func (s *Session) reportDrop(level model.Level, text string) {
+	s.notice(level, text)
+	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: level, Text: text}
 }
 
 // String says what is dropped and why, and whether a request is gone with it.
@@ -216,9 +222,9 @@ func (s *Session) finishDrop(end *model.End) {
 		failure = end.Err
 	}
 	if failure != nil {
-		s.notice(model.Error, fmt.Sprintf("%s may not be abandoned: %v", d.Request.What, failure))
+		s.reportDrop(model.Error, fmt.Sprintf("%s may not be abandoned: %v", d.Request.What, failure))
 	} else {
-		s.notice(model.Info, d.Request.What+" is abandoned")
+		s.reportDrop(model.Info, d.Request.What+" is abandoned")
 		s.work.topics, s.work.moves = nil, nil
 	}
 	for _, topic := range d.Withdraw.Deletions {

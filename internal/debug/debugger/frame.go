@@ -87,7 +87,7 @@ func (s *Session) frame() model.Frame {
 		f.Outdated, f.Request = s.outdated(allWork), s.heldRequest()
 		f.DropsStep = f.ContinuesAt > 0 && (f.Outdated != nil || s.awaitsLossyElection())
 	}
-	f.Registered = s.news.registered
+	f.Registered, f.Dropped = s.news.registered, s.dropNotice
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
 	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})
@@ -106,6 +106,7 @@ func (s *Session) frame() model.Frame {
 	if lab := labOf(s.opt.Env); lab != nil {
 		f.Scenario = lab.Scenario(&f)
 	}
+	s.news.correct(f.Brokers)
 	return f
 }
 

@@ -105,6 +105,7 @@ type Session struct {
 	deletions  map[string]*deletion // how far each queued deletion has come
 	described  describedRequest     // that request, for the screen
 	dropDue    *Drop                // waits for the step in flight; may be nil
+	dropNotice *model.Notice        // about the last drop; may be nil
 	dropped    *Drop                // waits for its new term; may be nil
 
 	// What has happened.
