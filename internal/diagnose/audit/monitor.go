@@ -66,6 +66,11 @@ func (m *Monitor) Look(snap *state.Snapshot, f *model.Frame) *model.Attention {
 		m.order, m.drained = f.SavedOrder, drains(snap, m.cluster.View(), f.SavedOrder)
 	}
 	if hold := rules.HoldOf(f); hold != m.hold {
+		if hold.Untried != m.hold.Untried && m.last != nil { // the last remedies would promise too much
+			a := *m.last // frames hold the original
+			a.Concerns = withoutRemedies(a.Concerns)
+			m.last = &a
+		}
 		m.hold, changed = hold, true
 	}
 	outdated := changed || m.audit == nil

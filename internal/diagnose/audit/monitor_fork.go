@@ -14,7 +14,7 @@ func (m *Monitor) Fork() *Monitor {
 		f.snap, f.cluster = m.snap.Fork(), m.cluster.Fork()
 		f.audit = newAudit(f.snap, f.cluster, m.audit.blockers, m.stopped...)
 		f.audit.Target = m.audit.Target
-		f.audit.checker.WithLosses(m.losses)
+		f.audit.checker.WithLosses(m.losses).WithHold(m.hold)
 	}
 	f.forkedAt = m.last
 	return &f
@@ -23,9 +23,9 @@ func (m *Monitor) Fork() *Monitor {
 // Adopt takes over the remedies that a fork has tried. If the cluster has changed since, only the concerns that are
 // still the same get them, until the next trial. The result is nil if there is no look to add them to.
 func (m *Monitor) Adopt(fork *Monitor) *model.Attention {
-	switch m.last {
-	case nil:
-	case fork.forkedAt:
+	switch {
+	case m.last == nil, m.hold.Untried != fork.hold.Untried:
+	case m.last == fork.forkedAt:
 		m.last, m.list = fork.last, nil
 	default:
 		a := *m.last // frames hold the original
@@ -44,6 +44,14 @@ func (m *Monitor) withRemedies(concerns []model.Concern) []model.Concern {
 			c.Fix = was.Fix
 		}
 		c.Effects = m.withRemedies(c.Effects)
+	}
+	return concerns
+}
+
+func withoutRemedies(concerns []model.Concern) []model.Concern {
+	concerns = slices.Clone(concerns)
+	for i := range concerns {
+		concerns[i].Fix, concerns[i].Effects = nil, withoutRemedies(concerns[i].Effects)
 	}
 	return concerns
 }

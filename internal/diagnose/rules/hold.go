@@ -136,5 +136,8 @@ func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.F
 	}
 	cause := model.Cause{What: pause.Kind, Subject: pause.Text, Holds: true, BlockedBy: []string{}, Evidence: []model.Evidence{}}
 	e.Causes = slices.Insert(e.Causes, 0, cause)
+	if len(e.Problems) > 0 && list[0].Because == pause.Kind { // the answer is about the worst problem
+		e.Answer += ". The cause: " + pause.Text
+	}
 	return list
 }

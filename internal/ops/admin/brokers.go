@@ -161,11 +161,19 @@ func (d *draft) loss(r *model.PreviewResult) string {
 		return ""
 	case d.p.asked == nil && r.Verdict.Strategy == model.OfflineUncleanStrategy && !r.Verdict.Unclean:
 		return ", unless its log directory has failed"
-	case d.p.asked == nil || !r.Verdict.Unclean:
+	case d.knownLoss(r) != "":
+		return "; " + d.knownLoss(r)
+	}
+	return ""
+}
+
+// knownLoss is what an unclean election loses according to the brokers; empty if they do not show that.
+func (d *draft) knownLoss(r *model.PreviewResult) string {
+	if d.p.asked == nil || !r.Verdict.Unclean {
 		return ""
 	}
 	if f, known := d.p.asked.Furthest(r.TopicPartition, r.Verdict.Leader); known {
-		return "; " + f.String()
+		return f.String()
 	}
 	return ""
 }

@@ -157,7 +157,9 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 		if r.Error != model.ErrNone {
 			failing = append(failing, r.TopicPartition)
 		}
-		plan.Changes = append(plan.Changes, leaders.OfElection(v, s, r))
+		change := leaders.OfElection(v, s, r)
+		change.Loss = d.knownLoss(r)
+		plan.Changes = append(plan.Changes, change)
 	}
 	slices.SortStableFunc(needed, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
 	for i := range needed {
