@@ -62,6 +62,7 @@ type dashboard struct {
 	// Output.
 	notices       noticeBoard // one-line messages to the operator
 	pauseReminder pauseReminder
+	seenDrop      *model.Notice // the last Frame.Dropped at which a key was pressed
 	terminal      terminalControl
 	w, h          int // the size of the terminal, in cells
 	canvas        canvas

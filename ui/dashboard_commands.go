@@ -17,6 +17,10 @@ import (
 
 // sendCommand sends c without asking, and prepares the screen for its result. It does nothing if c is nil.
 func (d *dashboard) sendCommand(c model.Command) {
+	if letsRun(c) && mustDrop(d.frame) {
+		d.dropOutdated()
+		return
+	}
 	switch c := c.(type) {
 	case nil:
 		return
@@ -29,6 +33,15 @@ func (d *dashboard) sendCommand(c model.Command) {
 		d.drivingLog = nil
 	}
 	d.onCommand(c)
+}
+
+// letsRun reports whether a command lets a paused controller take steps.
+func letsRun(c model.Command) bool {
+	switch c.(type) {
+	case model.Continue, model.StepBy, model.RunUntil:
+		return true
+	}
+	return false
 }
 
 // applyOutcome carries out what a dialog or a key asks for. In this order, it closes dialogs, sends the command,

@@ -16,6 +16,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dialogs.forgetSubmitted()
 	d.extendPause()
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
+	d.seenDrop = d.frame.Present().Dropped
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()): // in a visible prompt, ctrl+c only clears the filter
 		d.interrupt()

@@ -86,6 +86,11 @@ func describeChange(c model.Command) (lines []string) {
 		return []string{"replace everything in the lab with " + cmp.Or(c.Scenario, "its initial state")}
 	case model.CreateTopic: // its assignment can fill the screen
 		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d", c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
+	case model.DropStep:
+		if c.Abandon {
+			return []string{"abandon the request that is being stepped"}
+		}
+		return []string{"drop the outdated step"}
 	case model.ClearFault:
 		return []string{"clear the selected faults"}
 	}

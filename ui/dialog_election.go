@@ -102,11 +102,13 @@ func electionOf(d *dashboard, method int, scope model.Scope) *election {
 	return e
 }
 
-// previewOf begins on a command; nil if that is none of the methods.
+// previewOf shows what a command would do; nil unless that is one of the methods, or a drop.
 func previewOf(d *dashboard, c model.Command) dialog {
 	switch c := c.(type) {
 	case model.RunElection:
 		return electionOf(d, methodOf(c.Strategy, 0), c.Scope)
+	case model.DropStep:
+		return newDropConsent(d, c)
 	case model.MoveLeaders:
 		if c.Partitions == nil && c.Order == nil {
 			e := electionOf(d, methodOf(0, c.Goal), c.Scope)

@@ -85,11 +85,19 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 		return c.better != nil && strings.HasPrefix(capitalized(text), betterReplica) // the preview says that, with a key
 	})
 	for _, text := range slices.Concat(own, c.warnings) {
+		if strings.HasPrefix(text, unknownLogs) && knowsLosses(p.Leaders) { // a plan always asks the brokers
+			continue
+		}
 		if text = withAskKey(d.frame, text, closeAndAsk); !slices.Contains(warnings, text) {
 			warnings = append(warnings, text)
 		}
 	}
 	return risk, warnings
+}
+
+// knowsLosses reports whether a plan, which may be nil, has the loss of each of its unclean elections.
+func knowsLosses(p *model.LeaderPlan) bool {
+	return p != nil && !slices.ContainsFunc(p.Changes, func(c model.LeaderChange) bool { return c.Unclean && c.Loss == "" })
 }
 
 // refusal is why the plan that was asked for will not come; empty if it has come, or still may.

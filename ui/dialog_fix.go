@@ -116,8 +116,13 @@ func noFix(d *dashboard) string {
 // fixTitle cuts a long remedy after its first step. The dialog has them all.
 func fixTitle(r *model.Remedy) string {
 	const long = 120
-	if first, _, several := strings.Cut(r.Do, ", then "); several && len(r.Do) > long {
-		return fmt.Sprintf("%s, … (%d steps)", first, len(r.Order))
+	const then = ", then "
+	steps, shown := strings.Split(r.Do, then), 1
+	if len(r.Order) > 0 && strings.HasPrefix(r.Order[0].Do, "abandon ") { // all remedies begin with that
+		shown++
+	}
+	if len(steps) > shown && len(r.Do) > long {
+		return fmt.Sprintf("%s, … (%d steps)", strings.Join(steps[:shown], then), len(r.Order))
 	}
 	return r.Do
 }
@@ -135,7 +140,7 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 		return span{bad, "loses records"}
 	case x.Harm != model.Harmless:
 		return span{warn, "has a side effect"}
-	case len(x.Act) == 1 && x.Act[0] == model.Command(model.Continue{}): // there is nothing to test
+	case endsPause(x.Act): // there is nothing to test
 		return span{}
 	case !x.Tried:
 		return span{warn, "not tested"}
@@ -221,14 +226,25 @@ func remedyStyle(l *model.ExplanationLine) style {
 	return plain
 }
 
+// endsPause reports whether all that a remedy does is to take or drop a held step.
+func endsPause(act []model.Command) bool {
+	if len(act) != 1 {
+		return false
+	}
+	_, drops := act[0].(model.DropStep)
+	return drops || letsRun(act[0])
+}
+
 // cannotAct says why this mode can't give the commands of a remedy; empty if it can.
 func cannotAct(d *dashboard, act []model.Command) string {
 	f := d.frame
 	switch {
 	case f.Past != nil:
 		return "The history is read-only: to try it in a lab, press esc and L."
-	case len(act) > 0 && f.Mode == model.LabMode:
+	case len(act) > 0 && f.Mode == model.LabMode, endsPause(act):
 		return ""
+	case len(act) > 1 && endsPause(act[:1]):
+		return "Press esc and Q to abandon it; then do the rest."
 	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
 		return "kstate can't do this for you."
 	case cannotWrite(d) != "":

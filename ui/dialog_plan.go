@@ -67,13 +67,17 @@ func (c *consent) takePlan(f *model.Frame) bool {
 	if c.given || p == nil || p == c.before || c.plan != nil && p.Number == c.plan.Number || f.Planned != nil && !reflect.DeepEqual(f.Planned, c.command) {
 		return false
 	}
+	c.show(f, p)
+	return true
+}
+
+func (c *consent) show(f *model.Frame, p *model.Plan) {
 	c.plan, c.sight.drawn, c.typed = p, false, newInput("")
 	summary, details := planTexts(f, p)
 	if deletion, ok := c.command.(model.DeleteTopic); ok && c.writable() {
 		summary = deletionSummary(summary, deletion.Topic)
 	}
 	c.summary, c.details = planPages(summary), planPages(details)
-	return true
 }
 
 // planRowWidth is a row of the dialog on a terminal of 80 columns.
@@ -216,6 +220,8 @@ func (c *consent) verb() string {
 		return "create"
 	case model.RunElection:
 		return "elect"
+	case model.DropStep:
+		return c.plan.Confirm
 	}
 	return "apply"
 }
@@ -328,6 +334,9 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (c *consent) cancel() outcome {
+	if _, drops := c.command.(model.DropStep); drops {
+		return outcome{close: 1, command: model.PreviewDrop{}}
+	}
 	if c.asking() {
 		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
 	}
@@ -335,6 +344,9 @@ func (c *consent) cancel() outcome {
 }
 
 func (c *consent) agree(d *dashboard, typed string) outcome {
+	if _, drops := c.command.(model.DropStep); drops {
+		return outcome{close: 1, command: c.command, confirmed: true}
+	}
 	c.given = true
 	o := outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
 	deletion, deletes := c.command.(model.DeleteTopic)

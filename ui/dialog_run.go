@@ -23,8 +23,8 @@ func newQuit(d *dashboard) dialog {
 		means = "If you quit, this copy of the cluster is lost."
 	case liveFrame(d.frame).Controller.Self:
 		means = "kstate is the controller. If you quit, it resigns and a broker takes over."
-		if liveFrame(d.frame).At != nil {
-			means += " Quitting cancels nothing: a deletion or an election that you have confirmed continues."
+		if rest := quitConsequence(liveFrame(d.frame)); rest != "" {
+			means += " " + rest
 		}
 	}
 	return &question{name: "Quit", yes: "quit", lines: []string{means}, do: outcome{close: 1, quit: true}}

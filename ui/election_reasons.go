@@ -32,11 +32,14 @@ func standings(f *model.Frame, c story.Choice) (list []standing) {
 	}
 	for i := range v.Candidates {
 		x := &v.Candidates[i]
+		s := standing{broker: x.Broker, why: passedOver(x, v)}
 		if x.Broker == v.Leader {
-			list = append(list, winner(v))
-		} else {
-			list = append(list, standing{broker: x.Broker, why: passedOver(x, v)})
+			s = winner(v)
 		}
+		if news := newsOf(f, x); news != "" {
+			s.why = span{bad, news}
+		}
+		list = append(list, s)
 	}
 	others := v.Recipients
 	if c.Was != nil && v.Strategy == model.ReassignStrategy {
@@ -53,6 +56,19 @@ func standings(f *model.Frame, c story.Choice) (list []standing) {
 		list = append(list, standing{broker: id, why: span{plain, why}})
 	}
 	return list
+}
+
+// newsOf says how a candidate has changed since the choice; empty if it has not.
+func newsOf(f *model.Frame, c *model.Candidate) string {
+	switch {
+	case f.Mode.Beside() || f.Mode.Replays() || c.Unknown || c.Registered == f.IsRegistered(c.Broker):
+		return ""
+	case c.Registered:
+		return "down since the choice was made"
+	case c.InISR:
+		return "in the ISR, and back since the choice was made"
+	}
+	return "back since the choice was made"
 }
 
 func winner(v *model.Verdict) standing {

@@ -51,7 +51,7 @@ func runKeys() []binding {
 		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotStepForward,
 			run: func(d *dashboard) { d.stepForward(g.grain) }})
 	}
-	return append(keys, sizeKey,
+	return append(keys, sizeKey, abandonKey,
 		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: sends(model.ChangePace{Slower: true})},
 		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: sends(model.ChangePace{})},
 		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
@@ -79,6 +79,9 @@ func pastKeys() (keys []binding) {
 func holdLabel(d *dashboard) string {
 	if d.frame.Run == model.Paused && d.frame.Past != nil {
 		return "play"
+	}
+	if mustDrop(d.frame) {
+		return "drop"
 	}
 	if d.frame.Run == model.Paused {
 		return "continue"

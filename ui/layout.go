@@ -59,6 +59,7 @@ func (d *dashboard) drawFrame(a area) {
 	if hint := d.demoHint(); hint != nil {
 		a.take(1).putLine(0, hint)
 	}
+	d.drawHeldStep(&a)
 	if !d.showsSteps() || d.h > usualHeight+4 { // the Step view needs every row
 		d.drawStrip(a.take(1))
 	}

@@ -114,6 +114,9 @@ func (d *dashboard) nextPhase() story.Phase {
 
 // nextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
 func (d *dashboard) nextSentence(when tense, w int) span {
+	if mustDrop(d.frame) {
+		return span{warn, "Drop the outdated step, and begin a new term"}
+	}
 	p := d.nextPhase()
 	next := d.recordSentence(nextRecord(d.frame), when)
 	if p.Exists() {
@@ -126,6 +129,9 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 		next.text += short
 	}
 	switch written := when == doIt && d.following.Cluster.Written(d.frame); {
+	case when == doIt && erasesOffsets(d.frame, &p):
+		next.st = bad
+		ending(": this erases the consumers' committed offsets", ": erases committed offsets")
 	case written && p.Writes && p.Member.To.Replica == model.OfflineReplica && len(p.Brokers) != 1:
 		broker := itoa(p.Member.Subject.Broker)
 		ending(" (already written to ZooKeeper for broker "+broker+")", " (already written for broker "+broker+")")

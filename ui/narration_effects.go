@@ -14,6 +14,8 @@ const noReturn = " NO WAY BACK "
 func (d *dashboard) consequence() string {
 	f, p := d.frame, d.nextPhase()
 	switch {
+	case mustDrop(f):
+		return "Nothing of the step is written or sent, and kstate pauses again"
 	case p.Election != nil && !d.stepsWholePhases() && p.Election.Elected() > 0:
 		return "That is written to ZooKeeper; the brokers are told in later steps"
 	case p.Election != nil && (!p.Rest || p.Count > 0):
@@ -24,6 +26,20 @@ func (d *dashboard) consequence() string {
 		return ""
 	}
 	return membersConsequence(f, &p)
+}
+
+// erasesOffsets reports whether the next phase tells the brokers to forget a topic, or is a part of the one that does.
+// Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
+func erasesOffsets(f *model.Frame, next *story.Phase) bool {
+	if next.Moves() && next.Member.To.Partition == model.NonExistentPartition {
+		return true
+	}
+	r := f.Request
+	if r == nil || len(r.Withdrawal.Deletions) == 0 || r.Lost != "" {
+		return false
+	}
+	t := f.Cluster().Topic(r.Withdrawal.Deletions[0])
+	return t != nil && t.PartitionCounts[model.NonExistentPartition] > 0
 }
 
 func stateWrite(s model.Step) bool {
@@ -84,6 +100,9 @@ func offlineRequests(v *model.View, p *story.Phase) string {
 
 // loss says which records the next step, at the chosen size, gives up; empty if none.
 func (d *dashboard) loss() string {
+	if mustDrop(d.frame) {
+		return ""
+	}
 	if d.destroysData() {
 		return "The brokers delete the logs: the data is gone"
 	}

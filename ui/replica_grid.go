@@ -41,9 +41,9 @@ func gridRowOf(f *model.Frame, p query.Partition) gridRow {
 	return gridRow{p, p.Deleting && f.Mode.Beside()}
 }
 
-func (p gridRow) sign(v *model.View, id int32) replicaSign {
+func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 	r, _ := p.Replica(id)
-	down := r.OfflineDir || !v.IsLiveOrShuttingDown(id) && !v.KRaft
+	down := r.OfflineDir || !f.IsRegistered(id) && !f.Cluster().KRaft
 	switch {
 	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
 		return deletedSign
@@ -116,14 +116,14 @@ func (g *replicaGrid) drawHeader(a area) {
 	}
 }
 
-func (g *replicaGrid) drawRow(a area, y int, v *model.View, p gridRow) {
+func (g *replicaGrid) drawRow(a area, y int, f *model.Frame, p gridRow) {
 	name := "partition " + itoa(p.Name.Partition)
 	if !g.numbered {
-		name = shortPartition(v, p.Name, g.names-1)
+		name = shortPartition(f.Cluster(), p.Name, g.names-1)
 	}
 	a.put(1, y, partitionStyle(p.Partition), name)
 	for i := range g.brokers {
-		if s, x := p.sign(v, g.brokers[i].ID), g.names+g.cell*i; g.hasWords() {
+		if s, x := p.sign(f, g.brokers[i].ID), g.names+g.cell*i; g.hasWords() {
 			a.put(x, y, s.st, s.symbol+" "+s.word)
 		} else {
 			a.put(x+g.cell-1, y, s.st, s.symbol)

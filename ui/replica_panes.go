@@ -40,7 +40,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		rest = append(line{{faint, " and " + model.Plural(total-n, "more partition") + " "}}, rest...)
 	}
 	for y, p := range rows[:n] {
-		g.drawRow(a, y, f.Cluster(), p)
+		g.drawRow(a, y, f, p)
 		a.sub(0, y, a.w, 1).onClick(reveal(model.PartitionAsSubject(p.Name)))
 	}
 	if legend := append(rest, signsLegend()...); !g.hasWords() && width(legend.text()) <= a.w {
@@ -69,7 +69,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 		}
 		for _, id := range p.Assignment.Replicas {
 			hosts[id] = true
-			if row(n).sign(v, id).st == bad {
+			if row(n).sign(f, id).st == bad {
 				list = &blocked
 			}
 		}

@@ -90,7 +90,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
 	}
 	if f.ContinuesAt > 0 {
-		out = append(out, span{st, fmt.Sprintf(" continues in %d s ", max(0, f.ContinuesAt-f.Now+999)/1000)})
+		out = append(out, span{st, " " + countdownText(f) + " "})
 	}
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)

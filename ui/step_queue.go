@@ -80,7 +80,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return keepWaiting, 0
 	}
 	q.inFlight = 0
-	q.fastForwarding = q.fastForwarding && !nextRecord(f).IsEffect()
+	q.fastForwarding = q.fastForwarding && !nextRecord(f).IsEffect() && !mustDrop(f)
 	hasWork := f.At != nil
 	switch {
 	case q.fastForwarding && hasWork:

@@ -141,11 +141,35 @@ func electionLoss(f *model.Frame, e *story.Election) string {
 	switch n := e.Tally[model.ChangesUncleanly]; {
 	case n == 0:
 		return ""
+	case e.Count() == 1 && previewedLoss(f, e.Selected) != "":
+		return capitalized(previewedLoss(f, e.Selected))
 	case e.Count() == 1:
 		return "Records can be lost; " + toldText(f, e)
 	default:
 		return model.Plural(n, "partition") + " can lose records; the brokers are told"
 	}
+}
+
+// previewedLoss is what the plan or the preview of an unclean election knew of its loss; empty if they knew nothing.
+func previewedLoss(f *model.Frame, c story.Choice) string {
+	if o := outcomeOf(f, f.Plan); o != nil && !o.Done && f.Plan.Leaders != nil {
+		changes := f.Plan.Leaders.Changes
+		i, found := slices.BinarySearchFunc(changes, c.TopicPartition, func(x model.LeaderChange, tp model.TopicPartition) int { return x.Compare(tp) })
+		if found && changes[i].Leader == c.Verdict.Leader && changes[i].Loss != "" {
+			return changes[i].Loss
+		}
+	}
+	if p := f.Preview; p != nil {
+		i, found := slices.BinarySearchFunc(p.Results, c.TopicPartition, func(x model.PreviewResult, tp model.TopicPartition) int { return x.Compare(tp) })
+		if found && sameElection(&p.Results[i].Verdict, &c.Verdict) {
+			return p.Logs[c.TopicPartition].Loss
+		}
+	}
+	return ""
+}
+
+func sameElection(a, b *model.Verdict) bool {
+	return a.New != nil && b.New != nil && a.Leader == b.Leader && a.New.LeaderEpoch == b.New.LeaderEpoch
 }
 
 // changeText says what an election writes for one partition, or why it writes nothing.

@@ -22,6 +22,9 @@ func episodeTitle(e *model.Episode) string {
 	case e.Resigned:
 		return controllerChange(e)
 	}
+	if e.Dropped {
+		text += " (dropped)"
+	}
 	if e.Resigned && !isControllerChange(e.Event) {
 		text += ", then the controller resigned"
 	}
@@ -45,7 +48,7 @@ func inputText(e *model.Episode) string {
 
 func isControllerChange(ev model.Event) bool {
 	switch ev.(type) {
-	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.Expire:
+	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange, *model.OperatorTakeover, *model.NewTerm, *model.Expire:
 		return true
 	}
 	return false
@@ -79,6 +82,8 @@ func eventTitle(e *model.Episode) string {
 			return "kstate took over from broker " + itoa(ev.From)
 		}
 		return controllerChange(e)
+	case *model.NewTerm:
+		return "a new term, after a dropped step"
 	case *model.ProtocolSettled:
 		return "kstate connects to the brokers, with protocol " + ev.IBP.String()
 	case *model.SettingsChange:

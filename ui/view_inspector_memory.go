@@ -308,7 +308,7 @@ func replicaFacts(fs *facts, f *model.Frame, d *decoded, r model.Replica) {
 	fs.fact("in the ISR", in(p.Leadership), in(d.leadership), d.stateRead)
 	fs.fact("leads", leads(p.Leadership), leads(d.leadership), d.stateRead)
 	assignmentFacts(fs, p, d, r.Partition)
-	fs.plainFact("broker", brokerInMemory(v, r.Broker))
+	fs.plainFact("broker", brokerInMemory(f, r.Broker))
 	deletionFacts(fs, v, d, r.Topic)
 }
 
@@ -316,7 +316,7 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 	v := f.Cluster()
 	b := v.Broker(id)
 	fs.fact("registered", model.YesNo(b != nil), model.YesNo(d.broker != nil), d.brokerRead)
-	fs.plainFact("state", brokerInMemory(v, id))
+	fs.plainFact("state", brokerInMemory(f, id))
 	if b != nil {
 		var epoch int64
 		var endpoints []model.Endpoint
@@ -354,8 +354,10 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 	}
 }
 
-func brokerInMemory(v *model.View, id int32) string {
-	switch {
+func brokerInMemory(f *model.Frame, id int32) string {
+	switch v := f.Cluster(); {
+	case f.IsRegistered(id) && !v.IsLiveOrShuttingDown(id):
+		return "not live yet: it has registered since the pause"
 	case v.IsLive(id):
 		return "live"
 	case v.IsLiveOrShuttingDown(id):

@@ -47,7 +47,7 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	g.drawHeader(header)
 	m.drawRows(body, s, focused, func(y int, tp model.TopicPartition) {
 		p := m.kind.row(f, tp)
-		g.drawRow(body, y, v, gridRowOf(f, p))
+		g.drawRow(body, y, f, gridRowOf(f, p))
 		if x := g.names + g.cell*fit + 2; a.w-x >= len("Offline") {
 			body.put(x, y, faint, p.StateName())
 		}

@@ -19,7 +19,7 @@ func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
 	f, c := d.frame, e.Selected
 	lines := []line{electionStages(f, e)}
 	if e.Count() > 1 {
-		lines = append(lines, outcomeCounts(e, a.w))
+		lines = append(lines, outcomeCounts(f, e, a.w))
 	}
 	lines = append(lines, choiceLine(f, e, c, a.w))
 	replicas := standings(f, c)
@@ -109,11 +109,15 @@ var (
 )
 
 // outcomeCounts counts the partitions by outcome. If there is room, it names the brokers that were chosen.
-func outcomeCounts(e *story.Election, w int) line {
+func outcomeCounts(f *model.Frame, e *story.Election, w int) line {
 	l := line{{plain, "   "}}
 	for _, effect := range listedOutcomes {
 		if n := e.Tally[effect]; n > 0 {
-			l = append(l, span{outcomeStyles[effect], outcomeText(e, effect, n)}, span{plain, "   "})
+			st := outcomeStyles[effect]
+			if f.Outdated != nil {
+				st = bad
+			}
+			l = append(l, span{st, outcomeText(e, effect, n)}, span{plain, "   "})
 		}
 	}
 	hint := line{{keyName, "enter"}, {plain, " lists them"}}

@@ -41,6 +41,11 @@ func (l *deletionLog) update(h model.HistoryView) {
 }
 
 func (l *deletionLog) note(r *model.Record, n int) {
+	if dropped, ok := r.Input.(*model.StepDropped); ok {
+		for _, topic := range dropped.Withdraw.Deletions {
+			delete(l.topics, topic)
+		}
+	}
 	switch s := r.Step.(type) {
 	case *model.Begin:
 		l.event, l.eventAt = s.Event.Seq, n

@@ -64,6 +64,10 @@ func (l *electionLog) withEffect(n int) *Election {
 
 func (l *electionLog) note(h model.HistoryView, n int) {
 	r := h.Record(n)
+	if _, dropped := r.Input.(*model.StepDropped); dropped && l.newest() != nil {
+		l.newest().end()
+		l.newest().superseded = min(l.newest().superseded, n)
+	}
 	if r.Step == nil || r.Aside != 0 {
 		return
 	}

@@ -110,7 +110,7 @@ func (s *Story) restOfBatch(f *model.Frame) Phase {
 	}
 	if len(named) < total {
 		p.Member, p.Count, p.Edges = next, max(1, total-s.batch.taken), []EdgeCount{{Edge: next.Edge}}
-		p.Writes = p.Writes || to.Replica == model.OfflineReplica
+		p.Writes = p.Writes || mayLeaveISR(f.Cluster(), next)
 		return p
 	}
 	moved := map[model.Replica]bool{}
@@ -132,7 +132,7 @@ func (s *Story) restOfBatch(f *model.Frame) Phase {
 			p.Others++
 		}
 		moved[r] = true
-		if to.Replica == model.OfflineReplica && r.Broker != next.Subject.Broker { // each broker has a write of its own
+		if r.Broker != next.Subject.Broker && mayLeaveISR(f.Cluster(), member(r)) { // each broker has a write of its own
 			p.Writes = true
 		}
 	}
@@ -140,6 +140,13 @@ func (s *Story) restOfBatch(f *model.Frame) Phase {
 		return Phase{}
 	}
 	return p
+}
+
+// mayLeaveISR reports whether a transition may write a smaller ISR. A repeated request to shut down takes replicas
+// offline that are offline already, and have left it.
+func mayLeaveISR(v *model.View, t graph.Transition) bool {
+	inISR := slices.Contains(v.Partition(t.Subject.TopicPartition).ISR(), t.Subject.Broker)
+	return t.To.Replica == model.OfflineReplica && (t.From.Replica != model.OfflineReplica || inISR)
 }
 
 // stateBefore is the state that a partition or replica leaves at its next transition. As in Kafka, one

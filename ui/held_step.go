@@ -1,0 +1,128 @@
+package ui
+
+import (
+	"strings"
+
+	"kstate/model"
+)
+
+// This file has what the screen says and offers when the operator does not want the step at which the controller is
+// paused, or when brokers have come or gone since it was decided.
+
+var abandonKey = binding{Binding: bind("abandon", "Q"), footer: always, disabled: cannotAbandon,
+	does: "abandon the election, deletion or reassignment that is being stepped; kstate stays the controller",
+	run:  func(d *dashboard) { d.askToDrop(model.DropStep{Abandon: true, Prevent: true}) }}
+
+func cannotAbandon(d *dashboard) string {
+	switch f := d.frame; {
+	case f.Past != nil:
+		return inPast(d)
+	case f.Mode.Beside() || f.Mode.Replays():
+		return "only kstate's own controller can abandon a step"
+	case f.Run != model.Paused:
+		return "the controller is not paused"
+	case f.Request == nil:
+		return "no election, deletion or reassignment is being stepped"
+	case f.Request.TooLate != "":
+		return "it is too late for " + f.Request.What + ": " + f.Request.TooLate
+	}
+	return ""
+}
+
+// mustDrop reports whether the next step cannot be taken. The lab takes an outdated step, as Kafka would.
+func mustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
+
+// planOfDrop is what the term after a dropped step would do, or nil if that is still being tested.
+func planOfDrop(f *model.Frame, c model.DropStep) *model.Plan {
+	if f.Drop == nil || f.Drop.Command != c {
+		return nil
+	}
+	return f.Drop.Plan
+}
+
+// dropOutdated takes the place of a key that would let the controller run. It asks unless the screen has shown all
+// that the new term does, and that loses no data.
+func (d *dashboard) dropOutdated() {
+	c := model.DropStep{Position: d.frame.Position}
+	if p := planOfDrop(d.frame, c); p != nil && p.Risk == model.NoDataLoss {
+		d.sendCommand(c)
+		return
+	}
+	d.askToDrop(c)
+}
+
+func (d *dashboard) askToDrop(c model.DropStep) { d.applyOutcome(outcome{open: newDropConsent(d, c)}) }
+
+// heldStepRows is the most that drawHeldStep takes.
+const heldStepRows = 5
+
+// drawHeldStep takes the first rows of an area to say that the held step is outdated, and what it would now cost. Or it
+// says why a step was dropped, until a key is pressed.
+func (d *dashboard) drawHeldStep(a *area) {
+	var rows []line
+	switch f := d.frame; {
+	case f.Outdated != nil:
+		o := f.Outdated
+		rows = wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, a.w, keyGap)
+		if mustDrop(f) {
+			rows = append(rows, wrap(newTermLine(f), a.w, keyGap)...)
+		}
+	case f.Dropped != nil && f.Dropped != d.seenDrop:
+		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
+		rows = wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, a.w, keyGap)
+	}
+	rows = rows[:min(len(rows), heldStepRows)]
+	a.take(len(rows)).putLines(rows)
+}
+
+// effectsNamed is how many effects of a new term are named. More are counted.
+const effectsNamed = 2
+
+// newTermLine names the effects of the term that follows the drop of an outdated step.
+func newTermLine(f *model.Frame) line {
+	l := line{{keyName, " space"}, {plain, " drops it, and begins a new term. "}}
+	p := planOfDrop(f, model.DropStep{Position: f.Position})
+	switch {
+	case p == nil:
+		return append(l, span{faint, "Testing that on a copy …"})
+	case p.Risk != model.NoDataLoss:
+		return append(l, span{bad, p.RiskText()}, span{plain, " kstate asks first."})
+	}
+	effects := p.Outcome
+	if n := len(p.Expect); n > 0 && n <= effectsNamed {
+		effects = "Then " + strings.Join(p.Expect, "; ") + "."
+	}
+	l = append(l, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})
+	for _, text := range p.Warnings {
+		l = append(l, span{warn, " " + sentence(text)})
+	}
+	return l
+}
+
+// countdownText says when a pause ends by itself, and what happens then.
+func countdownText(f *model.Frame) string {
+	seconds := itoa(max(0, f.ContinuesAt-f.Now+999)/1000) + " s"
+	switch r := f.Request; {
+	case f.DropsStep:
+		return "drops the step in " + seconds
+	case r != nil && len(r.Withdrawal.Deletions) > 0:
+		return "continues in " + seconds + ", and deletes"
+	}
+	return "continues in " + seconds
+}
+
+// quitConsequence says what becomes of the controller's work if kstate resigns; empty if it has none.
+func quitConsequence(f *model.Frame) string {
+	const dropped = "Nothing of the held step is written or sent."
+	switch r := f.Request; {
+	case f.At == nil:
+		return ""
+	case f.Run != model.Paused:
+		return "Quitting cancels nothing: the next controller does what ZooKeeper asks for, such as a deletion."
+	case r == nil || r.TooLate != "":
+		return dropped + " The next controller does what ZooKeeper asks for, such as a deletion."
+	case r.InMemory && r.Repeats == "":
+		return dropped + " The request for " + r.What + " is gone."
+	}
+	return dropped + " But the next controller can go on with " + f.Request.What + ". To abandon it, press esc and Q."
+}
