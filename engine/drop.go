@@ -84,8 +84,8 @@ func (e *Engine) refuseRequestOf(ev model.Event) {
 	}
 }
 
-// processNewTerm forgets the cluster, and replaces this process as the controller. If the role has gone to another
-// one meanwhile, that one keeps it, and nothing is withdrawn.
+// processNewTerm forgets the cluster, and replaces this process as the controller. If it has lost the role
+// meanwhile, nothing is withdrawn, and the watch on the role decides what comes next.
 func (e *Engine) processNewTerm(w *model.Withdrawal) error {
 	e.answerPreempted()
 	if e.IsActive() {
@@ -96,7 +96,7 @@ func (e *Engine) processNewTerm(w *model.Withdrawal) error {
 	if err != nil {
 		return err
 	}
-	if id != NoController && id != e.cfg.ID {
+	if id != e.cfg.ID {
 		e.active = id
 		return nil
 	}

@@ -1,0 +1,150 @@
+package engine_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/engine"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+var dropped0 = model.TP("t", 0)
+
+// newDropCluster has the topic t on brokers 1 and 2, and a third broker.
+func newDropCluster(t *testing.T) *cluster {
+	c := newOutsider(t, nil, nil, 1, 2, 3)
+	c.create("t", []int32{1, 2})
+	c.run()
+	return c
+}
+
+// runTo takes steps until the next one begins with a text.
+func (c *cluster) runTo(next string) {
+	c.t.Helper()
+	for {
+		for in, ok := c.world.Next(); ok; in, ok = c.world.Next() {
+			c.engine.Accept(in)
+		}
+		if at := c.engine.At(); at == nil {
+			c.t.Fatalf("no step begins with %q", next)
+		} else if strings.HasPrefix(at.String(), next) {
+			return
+		}
+		c.world.TakeStep(c.engine)
+	}
+}
+
+func (c *cluster) drop(w model.Withdrawal) {
+	c.world.Push(&model.StepDropped{Why: "a test", Withdraw: w})
+	c.run()
+}
+
+func (c *cluster) has(path string) bool {
+	_, code := c.store.Exists(path)
+	return code == server.OK
+}
+
+func (c *cluster) wantState(leader int32, isr ...int32) {
+	c.t.Helper()
+	if p := c.engine.View().Partition(dropped0); p.Leader() != leader || !slices.Equal(p.ISR(), isr) {
+		c.t.Errorf("leader %d and ISR %v, want %d and %v", p.Leader(), p.ISR(), leader, isr)
+	}
+}
+
+func (c *cluster) shutDown(id int32) {
+	c.world.Push(&model.Asked{ID: 7, Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.engine.View().Broker(id).Epoch}})
+}
+
+func TestADroppedWriteIsNotMade(t *testing.T) {
+	c := newDropCluster(t)
+	c.shutDown(1)
+	c.runTo("call set /brokers/topics/t/partitions/0/state")
+	c.drop(model.Withdrawal{})
+	c.wantState(1, 1, 2)
+	if !c.engine.IsActive() || c.engine.Epoch() != 2 {
+		t.Errorf("active %v in epoch %d", c.engine.IsActive(), c.engine.Epoch())
+	}
+	if answer := c.answer(7).(*model.ControlledShutdownResponse); answer.Error == model.ErrNone {
+		t.Error("the broker may stop, although it still leads")
+	}
+}
+
+// The requests that move the broker's leaders may still be in the queues that the new term drops.
+func TestADroppedAnswerGivesNoLeaveToStop(t *testing.T) {
+	c := newDropCluster(t)
+	c.shutDown(1)
+	c.runTo("reply")
+	c.drop(model.Withdrawal{})
+	if answer := c.answer(7).(*model.ControlledShutdownResponse); answer.Error != model.ErrStaleControllerEpoch {
+		t.Errorf("the answer is %+v", answer)
+	}
+}
+
+func TestADropTakesTheRoleFromNobodyElse(t *testing.T) {
+	c := newDropCluster(t)
+	c.put(model.DeleteTopicPath("t"), nil)
+	c.runTo("begin TopicDeletion")
+	c.store.Apply(0, server.Set(model.ControllerPath, model.EncodeController(1, 2, 1, -1), server.AnyVersion))
+	c.drop(model.Withdrawal{Deletions: []string{"t"}})
+	if c.engine.IsActive() || c.engine.ActiveController() != 2 || !c.has(model.DeleteTopicPath("t")) {
+		t.Errorf("active %v, controller %d, marker %v", c.engine.IsActive(), c.engine.ActiveController(), c.has(model.DeleteTopicPath("t")))
+	}
+}
+
+func TestAWithdrawnDeletionKeepsLeadersAndISRs(t *testing.T) {
+	c := newDropCluster(t)
+	c.put(model.DeleteTopicPath("t"), nil)
+	c.runTo("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+	c.drop(model.Withdrawal{Deletions: []string{"t"}, Leaders: []model.FormerLeader{{TopicPartition: dropped0, Leader: 1, ISR: []int32{1, 2}}}})
+	c.wantState(1, 1, 2)
+	for _, sent := range c.world.Sent {
+		if stop, ok := sent.Request.(*model.StopReplicaRequest); ok && stop.Entries[0].Delete {
+			t.Errorf("broker %d got %v", sent.Broker, stop)
+		}
+	}
+	if c.has(model.DeleteTopicPath("t")) {
+		t.Error("the marker is left")
+	}
+}
+
+// A new term would complete this reassignment, because its new replicas are in sync.
+func TestAWithdrawnReassignmentRemovesOnlyTheAddedReplica(t *testing.T) {
+	c := newDropCluster(t)
+	c.ask(1, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: dropped0, Target: []int32{3}}}})
+	c.run()
+	l := c.engine.View().Leadership(dropped0)
+	caughtUp := model.AlterPartitionEntry{TopicPartition: dropped0, ISR: []int32{1, 2, 3}, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
+	c.world.Push(&model.Asked{ID: 2, Request: &model.AlterPartition{BrokerID: 1, BrokerEpoch: c.engine.View().Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{caughtUp}}})
+	c.runTo("elect")
+	c.drop(model.Withdrawal{Reassignments: []model.ReassignmentTarget{{TopicPartition: dropped0, Target: []int32{1, 2}}}})
+	c.wantState(1, 1, 2)
+	var emptied []int32
+	for _, sent := range c.world.Sent {
+		if stop, ok := sent.Request.(*model.StopReplicaRequest); ok && stop.Entries[0].Delete {
+			emptied = append(emptied, sent.Broker)
+		}
+	}
+	if a := c.topic("t").Partitions[0]; !slices.Equal(a.Replicas, []int32{1, 2}) || a.IsBeingReassigned() || !slices.Equal(emptied, []int32{3}) {
+		t.Errorf("the assignment is %+v, and brokers %v have deleted their logs", a, emptied)
+	}
+}
+
+func TestAWithdrawalKeepsTheNewTermFromDoingTheSame(t *testing.T) {
+	c := newOutsider(t, func(cfg *engine.Config) { cfg.AutoRebalance = true }, nil, 1, 2)
+	c.put(model.TopicConfigPath("t"), model.EncodeConfig(engine.WithUnclean(nil, "true")))
+	c.create("t", []int32{1, 2})
+	c.run()
+	c.kill(2)
+	c.run()
+	c.start(2)
+	c.run()
+	c.kill(1)
+	c.runTo("call set /brokers/topics/t/partitions/0/state")
+	c.drop(model.Withdrawal{ForbidUnclean: []string{"t"}, StopBalancer: true})
+	c.wantState(model.NoLeader, 1)
+	if c.engine.Config().AutoRebalance {
+		t.Error("the balancer is on")
+	}
+}
