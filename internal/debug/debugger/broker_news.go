@@ -59,6 +59,15 @@ func (n *brokerNews) correct(brokers []model.BrokerStatus) {
 	}
 }
 
+// isRegistered goes by the news if there are any, and otherwise by the controller's memory.
+func (s *Session) isRegistered(broker int32) bool {
+	if s.news.registered == nil {
+		return s.opt.Engine.View().IsLiveOrShuttingDown(broker)
+	}
+	_, registered := s.news.registered[broker]
+	return registered
+}
+
 // noteBrokerWatch looks for a change of the brokers in an input.
 func (s *Session) noteBrokerWatch(in model.Input) {
 	fired, ok := in.(*model.WatchFired)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
@@ -80,11 +81,27 @@ func (s *Session) findLossyElection() bool {
 		if e, ok := s.undecidedElection(q); ok && e.strategy == model.OfflineUncleanStrategy {
 			return true
 		}
+		if asked, ok := q.Event.(*model.ApiPartitionReassignment); ok && slices.ContainsFunc(asked.Request.Partitions, s.invitesUncleanElection) {
+			return true
+		}
 		if _, ok := s.requestedElection(q.Event); ok && q.Seq == s.opt.Engine.EventSeq() && slices.ContainsFunc(s.work.choices, isUnclean) {
 			return true
 		}
 	}
 	return false
+}
+
+// invitesUncleanElection reports whether a reassignment adds an empty replica to a partition that has no replica in
+// sync, and whose topic lets the controller elect any.
+func (s *Session) invitesUncleanElection(to model.ReassignmentTarget) bool {
+	v := s.opt.Engine.View()
+	adds := len(model.Without(to.Target, v.Assignment(to.TopicPartition).Replicas)) > 0
+	return adds && !slices.ContainsFunc(v.Partition(to.TopicPartition).ISR(), s.isRegistered) && s.allowsUnclean(to.Topic)
+}
+
+func (s *Session) allowsUnclean(topic string) bool {
+	allowed, _ := engine.UncleanAllowed(s.opt.Engine.Config().BrokerConfig, s.znode(model.TopicConfigPath(topic)))
+	return allowed
 }
 
 func isUnclean(choice *model.Elect) bool { return choice.Verdict.Unclean }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
@@ -23,6 +22,7 @@ type describedRequest struct {
 // requestKey has all that a description depends on. The znodes may be a moment behind the controller.
 type requestKey struct {
 	position         uint64
+	revision         int // of the brokers' news
 	queued, markers  int
 	elects, reassign bool
 }
@@ -31,7 +31,7 @@ type requestKey struct {
 func (s *Session) heldRequest() *model.HeldRequest { return s.describe().request }
 
 func (s *Session) describe() *describedRequest {
-	key := requestKey{position: s.position(), markers: s.children(model.DeleteTopicsPath).Len()}
+	key := requestKey{position: s.position(), revision: s.news.revision, markers: s.children(model.DeleteTopicsPath).Len()}
 	_, key.queued = s.opt.Engine.Queue(0)
 	key.elects = !s.znode(model.PreferredReplicaElectionPath).Missing
 	key.reassign = !s.znode(model.ReassignPartitionsPath).Missing
@@ -149,7 +149,7 @@ func (s *Session) describeElection(e election, unclean []model.TopicPartition) *
 		r.Returns = "A partition without a leader stays offline until a replica that is in sync returns."
 	}
 	for _, topic := range topicsOf(unclean) {
-		if allowed, _ := engine.UncleanAllowed(cfg.BrokerConfig, s.znode(model.TopicConfigPath(topic))); allowed {
+		if s.allowsUnclean(topic) {
 			r.Withdrawal.ForbidUnclean = append(r.Withdrawal.ForbidUnclean, topic)
 		}
 	}

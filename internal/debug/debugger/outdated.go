@@ -183,7 +183,11 @@ func (r *review) checkElection(e election, ibp model.InterBrokerProtocol) {
 }
 
 // checkMove judges a reassignment that has not been written yet. Kafka refuses one that adds a broker that is down.
-func (r *review) checkMove(to model.ReassignmentTarget) {
+func (r *review) checkMove(to model.ReassignmentTarget, invitesUnclean bool) {
+	if invitesUnclean {
+		r.flag(losesRecords, to.TopicPartition, r.changes.find(r.view.Partition(to.TopicPartition).ISR(), wentDown))
+		r.flag(losesRecords, to.TopicPartition, r.changes.find(r.view.Assignment(to.TopicPartition).Replicas, cameBack))
+	}
 	added := model.Without(to.Target, r.view.Assignment(to.TopicPartition).Replicas)
 	r.flag(addsDeadReplica, to.TopicPartition, r.changes.find(added, wentDown))
 }
@@ -253,11 +257,7 @@ func (s *Session) outdated(sc scope) *model.Outdated {
 	if now == s.reviewed {
 		return now.outdated
 	}
-	r := &review{view: s.opt.Engine.View(), changes: s.brokerChanges(), causes: map[int32]bool{}}
-	r.isUp = func(id int32) bool {
-		_, registered := s.news.registered[id]
-		return registered
-	}
+	r := &review{view: s.opt.Engine.View(), changes: s.brokerChanges(), isUp: s.isRegistered, causes: map[int32]bool{}}
 	if len(r.changes) > 0 && writes {
 		r.checkWrite(call)
 	}
@@ -296,7 +296,7 @@ func (s *Session) lookAhead(r *review, atWrite bool) {
 		}
 		if asked, ok := q.Event.(*model.ApiPartitionReassignment); ok {
 			for _, to := range asked.Request.Partitions {
-				r.checkMove(to)
+				r.checkMove(to, s.invitesUncleanElection(to))
 			}
 		}
 	}

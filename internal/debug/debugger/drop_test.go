@@ -1,0 +1,127 @@
+package debugger_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+var t0 = model.TP("t0", 0)
+
+func killBroker(id int32) action {
+	return write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
+}
+
+func startBroker(id int32) action {
+	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}}}
+	return write(server.Create(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1), 0))
+}
+
+func request(r model.Request) action { return input(&model.Asked{ID: 1, Request: r}) }
+
+// stepTo takes single calls until the next step has a text.
+func stepTo(step model.Pattern) action {
+	return func(r *rig) {
+		for x := look(r.t, r.front); x.At == nil || !step.In(x.At.String()); x = look(r.t, r.front) {
+			inOrder(wantHeld, stepBy(model.IOGrain))(r)
+		}
+	}
+}
+
+func wantLeader(id int32) action {
+	return func(r *rig) {
+		z := r.Peek(model.TopicPartitionStatePath(t0))
+		if l, _, err := model.DecodePartitionState(z.Path, z.Data); err != nil || l.Leader != id {
+			r.t.Fatalf("want leader %d; ZooKeeper has %s", id, z.Data)
+		}
+	}
+}
+
+func wantOutdated(change, cost string) action {
+	return want("an outdated step", func(x *model.Frame) bool {
+		return x.Outdated != nil && *x.Outdated == model.Outdated{Change: change, Cost: cost}
+	})
+}
+
+func wantRequest(what string, holds func(*model.HeldRequest) bool) action {
+	return want(what, func(x *model.Frame) bool { return x.Request != nil && holds(x.Request) })
+}
+
+func wantEpoch(epoch int32) action {
+	return want("another epoch", func(x *model.Frame) bool { return x.Controller.Self && x.Controller.Epoch == epoch })
+}
+
+var (
+	noticed      = sleep(time.Second)
+	timeout      = sleep(pauseLimit + time.Second)
+	stateWrite   = model.Pattern("call set /brokers/topics/t0/partitions/0/state")
+	dropOutdated = command(model.DropStep{})
+	abandon      = command(model.DropStep{Abandon: true})
+	wantCurrent  = want("a current step", func(x *model.Frame) bool { return held(x) && x.Outdated == nil })
+
+	// beforeUnclean pauses before the write that makes broker 1 the leader. Broker 0 is down, and alone in the ISR.
+	beforeUnclean = inOrder(killBroker(1), killBroker(2), killBroker(0), startBroker(1), wantLeader(model.NoLeader),
+		pause, request(&model.ElectLeaders{Type: model.UncleanElection}), stepTo(stateWrite))
+	// beforePreferred pauses before the write that makes broker 2 the leader, in place of broker 0.
+	beforePreferred = inOrder(request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 0, 1}}}}),
+		pause, request(&model.ElectLeaders{Type: model.PreferredElection}), stepTo(stateWrite))
+	inSyncReturns = inOrder(beforeUnclean, startBroker(0), noticed, wantOutdated("broker 0 is back", "lose records of t0-0"))
+	chosenDies    = inOrder(beforePreferred, killBroker(2), noticed, wantOutdated("broker 2 is down", "leave t0-0 without a working leader"))
+	markDeleted   = write(server.Create(model.DeleteTopicPath("t0"), nil, 0))
+)
+
+func TestHowAPauseEndsOnARealCluster(t *testing.T) {
+	scripts{
+		"a key takes a current step":           {beforeUnclean, wantCurrent, command(model.Continue{}), noticed, wantLeader(1), wantEpoch(1)},
+		"the timer takes a current step":       {beforePreferred, timeout, wantLeader(2), wantEpoch(1)},
+		"the timer drops an unclean election":  {beforeUnclean, timeout, wantLeader(model.NoLeader), wantEpoch(2), wantNotice("The request for the unclean election of t0-0 is gone")},
+		"quitting drops a current step":        {beforePreferred, resign, noticed, wantLeader(0)},
+		"losing the role drops a current step": {beforePreferred, loseRole, noticed, wantLeader(0)},
+		"so it does in slow motion":            {beforePreferred, slowMotion, resign, noticed, wantLeader(0)},
+
+		"a key does not take an outdated step": {inSyncReturns, stepBy(model.EffectGrain), noticed, command(model.Continue{}), noticed, wantLeader(model.NoLeader), wantHeld},
+		"a drop by key pauses again":           {inSyncReturns, dropOutdated, noticed, wantLeader(0), wantEpoch(2), want("a pause", paused)},
+		"the timer drops an outdated step":     {chosenDies, timeout, wantLeader(0), wantEpoch(2), wantRunning},
+		"a leader's death drops it":            {chosenDies, killBroker(0), noticed, wantLeader(1), wantEpoch(2), wantRunning},
+		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0)},
+		"a change that is undone does not":     {inSyncReturns, killBroker(0), noticed, wantCurrent},
+
+		"a change that does not matter drops nothing": {beforePreferred, startBroker(7), noticed, wantCurrent, dropOutdated,
+			wantNotice("the step is not outdated"), timeout, wantLeader(2), wantEpoch(1)},
+		"a drop is for the step that was seen": {chosenDies, command(model.DropStep{Position: 1}), wantNotice("the controller has moved on"), wantEpoch(1)},
+	}.run(t, model.ControlMode)
+}
+
+func TestTheLabTakesAnOutdatedStep(t *testing.T) {
+	scripts{
+		"by a key":           {inSyncReturns, stepBy(model.EffectGrain), wantLeader(1), wantEpoch(1)},
+		"unless it is asked": {inSyncReturns, abandon, noticed, wantLeader(0), wantEpoch(2)},
+		"and a dead leader then ends the pause": {chosenDies, stepBy(model.EffectGrain), noticed, wantRunning, wantLeader(0),
+			want("its cause", func(x *model.Frame) bool { return x.ContinuedBecause == "broker 2 died" })},
+	}.run(t, model.LabMode)
+}
+
+func TestAbandoning(t *testing.T) {
+	isKept := func(r *rig) {
+		if r.Peek(model.TopicPath("t0")).Missing || !r.Peek(model.DeleteTopicPath("t0")).Missing {
+			r.t.Fatal("the topic is gone, or is still to be deleted")
+		}
+		if x := look(r.t, r.front); !slices.Equal(x.View.Partition(t0).ISR(), []int32{0, 1, 2}) {
+			r.t.Fatalf("the ISR is %v", x.View.Partition(t0).ISR())
+		}
+	}
+	scripts{
+		"an election":         {beforePreferred, abandon, noticed, wantNotice("the preferred election of t0-0 is abandoned"), timeout, wantLeader(0)},
+		"a written election":  {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("it is too late"), wantEpoch(1)},
+		"nothing":             {pause, addTopic, abandon, wantNotice("is not working on an election"), wantEpoch(1)},
+		"without a pause":     {abandon, wantNotice("the controller is not paused")},
+		"a deletion, at once": {pause, markDeleted, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandon, timeout, isKept},
+		"a deletion whose offsets are gone": {pause, markDeleted, stepTo("send to broker 0 StopReplica"),
+			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, isKept, wantLeader(0)},
+		"a deletion whose logs are gone": {pause, markDeleted, stepBy(model.EventGrain), abandon, wantNotice("have been told to delete the logs"), wantEpoch(1)},
+	}.run(t, model.ControlMode)
+}
