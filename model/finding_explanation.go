@@ -56,6 +56,8 @@ type Cause struct {
 	Fix       []Remedy   `json:"fix"`     // those that were tried on a copy, and help
 	// Implied tells that the answer says it already, so that a text leaves it out.
 	Implied bool `json:"-"`
+	// Underlying tells that it is the reason for what the answer says, and not one more problem.
+	Underlying bool `json:"-"`
 	// Partitions are those of a topic that the cause is about, in ascending order; nil if it is not about some of them.
 	Partitions []int32 `json:"-"`
 }
@@ -271,7 +273,11 @@ func (l *explanationLines) cause(group []*Cause, answered bool) {
 		if last := l.out[len(l.out)-1]; !strings.HasPrefix(last.Text, alsoLead) {
 			l.add(BlankLine, 0, "")
 		}
-		l.add(group[0].lineKind(), 2, alsoLead+group[0].Subject)
+		lead := alsoLead
+		if group[0].Underlying {
+			lead = causeLead
+		}
+		l.add(group[0].lineKind(), 2, lead+group[0].Subject)
 	}
 	for _, effect := range group[1:] {
 		l.add(effect.lineKind(), len(effectLead), effectLead+effect.Subject)
@@ -296,6 +302,7 @@ func adviceOf(group []*Cause) []Advice {
 
 const (
 	alsoLead   = "Also: "
+	causeLead  = "Cause: "
 	effectLead = "  - "
 )
 

@@ -139,7 +139,8 @@ func preview(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.Electi
 	read := s.reader(f)
 	if !f.Mode.Beside() {
 		view := f.View
-		if f.Registered != nil && s.Err == nil { // the controller learns of the brokers before it gets a new request
+		// The controller learns who has come or gone before it gets a new request. But only it knows who shuts down.
+		if f.Registered != nil && s.Err == nil && c.Strategy != model.ControlledShutdownStrategy {
 			view = s.Decode.clusterOf(&s.Snapshot).View()
 		}
 		return engine.PreviewScope(view, s.Controller.IBP, c, s.Controller.BrokerConfig, read)

@@ -135,9 +135,7 @@ func BlamePause(e *model.Explanation, behind, ofFrame []model.Finding) []model.F
 		return behind
 	}
 	cause := model.Cause{What: pause.Kind, Subject: pause.Text, Holds: true, BlockedBy: []string{}, Evidence: []model.Evidence{}}
+	cause.Underlying = len(e.Problems) > 0 && list[0].Because == pause.Kind // the answer is about the worst problem
 	e.Causes = slices.Insert(e.Causes, 0, cause)
-	if len(e.Problems) > 0 && list[0].Because == pause.Kind { // the answer is about the worst problem
-		e.Answer += ". The cause: " + pause.Text
-	}
 	return list
 }
