@@ -21,6 +21,8 @@ func cannotAbandon(d *dashboard) string {
 		return "only kstate's own controller can abandon a step"
 	case f.Run != model.Paused:
 		return "the controller is not paused"
+	case f.Request == nil && d.election() != nil && d.election().Elected() > d.election().Unwritten:
+		return "it is too late for the election: its new leaders are written to ZooKeeper"
 	case f.Request == nil:
 		return "no election, deletion or reassignment is being stepped"
 	case f.Request.TooLate != "":

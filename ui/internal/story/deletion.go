@@ -28,11 +28,14 @@ type deletionLog struct {
 	newest string // the topic that was queued last
 	queued int    // how many were
 
+	abandoned []string // topics, by the records of the last update
+
 	event   uint64 // the last one that has begun
 	eventAt int    // its first record
 }
 
 func (l *deletionLog) update(h model.HistoryView) {
+	l.abandoned = nil
 	for n := max(l.read, h.First); n < h.End(); n++ {
 		l.note(h.Record(n), n)
 	}
@@ -45,6 +48,7 @@ func (l *deletionLog) note(r *model.Record, n int) {
 		for _, topic := range dropped.Withdraw.Deletions {
 			delete(l.topics, topic)
 		}
+		l.abandoned = append(l.abandoned, dropped.Withdraw.Deletions...)
 	}
 	switch s := r.Step.(type) {
 	case *model.Begin:

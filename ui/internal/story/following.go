@@ -102,6 +102,8 @@ func (w *Following) Update(f *model.Frame) {
 	switch {
 	case began && f.Past == nil && !(w.chosen && v.KnowsTopic(w.Topic())):
 		w.Follow(f, w.deletions.newest, false)
+	case slices.Contains(w.deletions.abandoned, w.Topic()):
+		w.Follow(f, "", false)
 	case w.Topic() == "" && waiting && !w.chosen:
 		w.Follow(f, first, false)
 	case w.isOver(f):

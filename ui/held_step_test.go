@@ -1,0 +1,105 @@
+package ui
+
+import (
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab/script"
+	"kstate/model"
+)
+
+// uncleanChoice pauses the lab before the unclean election of broker 1, while broker 3 has the most records.
+func uncleanChoice(t *testing.T) *operator {
+	text, _ := script.Text("unclean-choice")
+	o, _ := openScenario(t, "unclean-choice", text)
+	o.play("~broker 3 is down|V|3|~at least 300 offsets lost.*s step|s|~Next ═  Elect broker 1.*NO WAY BACK  At least 300 offsets lost.*Q abandon")
+	return o
+}
+
+func TestARemedyBeginsByAbandoningTheHeldElection(t *testing.T) {
+	t.Parallel()
+	o := uncleanChoice(t)
+	o.play("1|~abandon the unclean election of orders-0,\\s+then start broker 3  tested on a copy: no data loss|f|y|~is abandoned")
+	o.until("broker 3", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
+	o.play("space|in sync")
+	if leader := o.frame.View.Partition(model.TP("orders", 0)).Leader(); leader != 3 {
+		t.Errorf("broker %d leads", leader)
+	}
+}
+
+var calledDown = regexp.MustCompile(`3 +(is |\()?down|orders-0 .*✗ down`)
+
+func TestNoPanelCallsAReturnedBrokerDown(t *testing.T) {
+	t.Parallel()
+	o := uncleanChoice(t)
+	o.play("S|y|~OUTDATED  broker 3 is back: the step would now lose records of orders-0.*broker 3  in the ISR, and back")
+	o.play("w|~Cause: the controller is paused at an outdated step")
+	if text := o.text(); strings.Contains(text, "move the controller") || strings.Contains(text, "restart broker") {
+		t.Errorf("the pause is taken for a stuck controller:\n%s", text)
+	}
+	for _, name := range viewNames() {
+		if text := o.at(name).text(); calledDown.MatchString(text) {
+			t.Errorf("%s:\n%s", name, text)
+		}
+	}
+	o.play("4|Q|~abandon the unclean election of orders-0.*leader none → 3.*y abandon|y|~is abandoned|5|~unclean election \\(dropped\\)")
+}
+
+func TestQSaysWhyItCannotAbandon(t *testing.T) {
+	t.Parallel()
+	o := uncleanChoice(t)
+	o.play("right|~✓ written|Q|~too late for the election|space|~RUNNING|Q|~the controller is not paused")
+}
+
+func outdatedFrame(risk model.Risk) *model.Frame {
+	s := ordersStage([]int32{3, 1, 2})
+	defer s.engine.Close()
+	f := s.kill(3).atElection().frame()
+	f.Mode, f.ContinuesAt, f.DropsStep = model.ControlMode, f.Now+20_000, true
+	f.Outdated = &model.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
+	f.Registered = map[int32]int64{2: 1, 4: 1}
+	f.Drop = &model.DropPlan{Command: model.DropStep{Position: f.Position}, Plan: &model.Plan{What: "drop the outdated step", Confirm: "drop", Risk: risk,
+		Expect: []string{"orders-0: leader 3 -> 2"}}}
+	return f
+}
+
+func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
+	changes := func(s *screen) (list []model.Command) {
+		for _, c := range s.commands {
+			if _, drops := c.(model.DropStep); drops || letsRun(c) {
+				list = append(list, c)
+			}
+		}
+		return list
+	}
+	for _, key := range []string{"right", "space", "c", "e", "i"} {
+		f := outdatedFrame(model.NoDataLoss)
+		want := []model.Command{model.DropStep{Position: f.Position}}
+		s := newScreen(f, 80, 24).typed("4")
+		holds(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  down since the choice", "Next ═  Drop the outdated step", "drops the step in 20 s")
+		if got := changes(s.typed(key)); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s sends %v", key, got)
+		}
+
+		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).typed("4", key, "y", "backspace")
+		if got := changes(s); got != nil {
+			t.Errorf("%s sends %v, although the new term can lose data", key, got)
+		}
+		if got := changes(s.typed("'drop", "enter")); !reflect.DeepEqual(got, want) {
+			t.Errorf("the confirmation sends %v", got)
+		}
+	}
+}
+
+// The question is about one step. If the timer has ended the pause, it must not abandon another.
+func TestTheQuestionClosesWhenTheStepIsGone(t *testing.T) {
+	f := outdatedFrame(model.MayLoseData)
+	s := newScreen(f, 80, 24).typed("space")
+	later := *f
+	later.Position++
+	if s.setFrame(&later); s.dialogs.len() != 0 {
+		t.Errorf("it is still open:\n%s", s.text())
+	}
+}
