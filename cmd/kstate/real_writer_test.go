@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,7 +17,7 @@ import (
 type writer struct {
 	t     *testing.T
 	topic string
-	seeds kgo.Opt
+	reach []kgo.Opt // the brokers
 	stop  func()
 
 	mu    sync.Mutex
@@ -31,7 +30,7 @@ type writer struct {
 func (p *prover) topic(name string, settings map[string]string, replicas ...int32) *writer {
 	p.t.Helper()
 	p.c.CreateTopic(name, [][]int32{replicas}, settings)
-	w := &writer{t: p.t, topic: name, seeds: kgo.SeedBrokers(strings.Split(p.c.Bootstrap(), ",")...)}
+	w := &writer{t: p.t, topic: name, reach: slices.Clip(p.c.ClientOptions())}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -48,7 +47,7 @@ func (p *prover) topic(name string, settings map[string]string, replicas ...int3
 
 // writeUntilError uses a new client, which has no memory of topic ids and leader epochs.
 func (w *writer) writeUntilError(ctx context.Context, prefix string) {
-	client, err := kgo.NewClient(w.seeds, kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(time.Second))
+	client, err := kgo.NewClient(append(w.reach, kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(time.Second))...)
 	if err != nil {
 		w.t.Error(err)
 		return
@@ -88,7 +87,7 @@ func (w *writer) atRisk() { w.safe = w.count() }
 func (w *writer) checkLosses(r *model.Remedy) {
 	w.t.Helper()
 	w.stop()
-	consumer, err := kgo.NewClient(w.seeds, kgo.ConsumeTopics(w.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	consumer, err := kgo.NewClient(append(w.reach, kgo.ConsumeTopics(w.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))...)
 	if err != nil {
 		w.t.Fatal(err)
 	}

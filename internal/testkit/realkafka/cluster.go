@@ -32,7 +32,7 @@ type Options struct {
 	BrokerConf map[string]string           // broker settings in addition to the usual ones; they win
 	OfBroker   map[int32]map[string]string // settings of single brokers; they win over BrokerConf
 	Heap       string                      // of each broker, as Java's -Xmx; "" means 400m
-	ZooKeeper  string                      // host:port of a running ZooKeeper; "" starts one
+	ZooKeeper  string                      // host:port of a running ZooKeeper, or several with commas; "" starts one
 	Hold       bool                        // don't start the brokers; the test calls StartBroker
 	Listener   string                      // a second listener as NAME://HOST:PORT, only for a single broker
 	Links      bool                        // clients use the listener CLIENT, and brokers INTERNAL, behind a Link
@@ -138,6 +138,11 @@ func (c *Cluster) addrs() []string {
 // logs, including the controller's log and all state changes.
 func (c *Cluster) LogPath(id int32) string {
 	return fmt.Sprintf("%s/%s.log", c.work, brokerName(id))
+}
+
+// PropertiesPath returns the server.properties of a broker that has been started.
+func (c *Cluster) PropertiesPath(id int32) string {
+	return fmt.Sprintf("%s/%s.properties", c.work, brokerName(id))
 }
 
 // DataDir returns a broker's log.dirs.
