@@ -308,3 +308,33 @@ func TestAPastThatDoesNotFitSaysSoOnce(t *testing.T) {
 		t.Errorf("from record %d: %v", l.Frame.History.First, l.Frame.Notices)
 	}
 }
+
+// The engine that reads the journal must drop the same step, and a masked bundle must not name what was abandoned.
+func TestAJournalWithAnAbandonedDeletion(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "journal")
+	t.Run("record", func(t *testing.T) {
+		d := labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path })
+		d.Up()
+		d.Pause()
+		d.Do(model.DeleteTopic{Topic: "orders"})
+		for f := d.Held(); f.View.ReplicaCounts[model.OfflineReplica] == 0; {
+			f = d.Step(model.EffectGrain)
+		}
+		d.Session().Do(model.DropStep{Abandon: true})
+		d.Await("the pause in the new term", func(f *model.Frame) bool { return f.Controller.Epoch == 2 && f.Run == model.Paused })
+	})
+	s := must(replay.Open(path))
+	history := loaded(s).Frame.History
+	for n := history.First; n < history.End(); n++ {
+		if _, differs := history.Moment(n); differs != "" {
+			t.Fatalf("record %d: %s", n, differs)
+		}
+	}
+	if m := end(s); m.View.Epoch != 2 || m.View.IsQueued("orders") || m.View.Topic("orders").PartitionCounts[model.OnlinePartition] != 3 {
+		t.Errorf("at the end: epoch %d, %+v", m.View.Epoch, m.View.Topic("orders"))
+	}
+	_, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: userfile.Path(path)}, Versions: replay.Versions{Masked: []string{"topics"}}})
+	if name := regexp.MustCompile(`.{20}orders`).FindString(text); name != "" {
+		t.Errorf("the masked bundle has %q", name)
+	}
+}

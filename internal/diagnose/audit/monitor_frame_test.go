@@ -110,3 +110,26 @@ func TestAResetForgetsTheClusterBefore(t *testing.T) {
 		t.Errorf("after a reset:\n%s\nwant:\n%s", reset, first)
 	}
 }
+
+func TestARemedyAbandonsARequestThatItsTrialLeavesOut(t *testing.T) {
+	tree, _ := grid(1)
+	addOffline(tree, "x", 20, 40)
+	f := ownFrame(1, 1)
+	f.Run, f.QueueLen = model.Paused, 1
+	var m Monitor
+	for _, inMemory := range []bool{false, true, false} {
+		f.Request = &model.HeldRequest{What: "the election", InMemory: inMemory}
+		if early := m.Look(&state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}, f); early.Find("broker-down 20").Fix != nil {
+			t.Errorf("before its trial, the remedy is still %s", early.Find("broker-down 20").Fix[0].Do)
+		}
+		fix := m.Adopt(tried(m.Fork())).Find("broker-down 20").Fix[0]
+		if _, abandons := fix.Act[0].(model.DropStep); abandons != inMemory || !fix.Tested {
+			t.Errorf("in memory: %v; the remedy is %+v", inMemory, fix.Remedy)
+		}
+	}
+}
+
+func tried(m *Monitor) *Monitor {
+	m.Try()
+	return m
+}

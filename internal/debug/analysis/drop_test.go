@@ -1,0 +1,42 @@
+package analysis_test
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+
+	"kstate/internal/debug/analysis"
+	"kstate/model"
+)
+
+// The term after a drop resumes every deletion that is not withdrawn, and the operator must be asked about that.
+func TestThePlanOfADropHasTheEffectsOfTheNewTerm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t, model.ControlMode)
+		plan := func(change func(*model.Frame)) *model.Plan {
+			f := b.frame(nil)
+			f.Position = 5
+			change(f)
+			b.Submit(f, analysis.Subjects{})
+			if b.settled().Attach(f); f.Drop == nil {
+				return &model.Plan{}
+			}
+			return f.Drop.Plan
+		}
+		outdated := func(f *model.Frame) { f.Outdated = &model.Outdated{} }
+		if p := plan(outdated); p.Risk != model.NoDataLoss {
+			t.Errorf("with nothing to resume: %+v", p)
+		}
+
+		b.set("/admin/delete_topics/t", "")
+		if p := plan(outdated); p.Risk != model.MayLoseData || len(p.Expect) != 1 {
+			t.Errorf("with a deletion to resume: %+v", p)
+		}
+
+		b.PreviewDrop(model.PreviewDrop{Position: 5, Abandon: true})
+		request := &model.HeldRequest{What: "the deletion of t", Lost: "The offsets are gone.", Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
+		if p := plan(func(f *model.Frame) { f.Request = request }); p.Risk != model.NoDataLoss || !slices.Contains(p.Warnings, request.Lost) {
+			t.Errorf("with that deletion abandoned: %+v", p)
+		}
+	})
+}
