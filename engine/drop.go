@@ -88,7 +88,8 @@ func (e *Engine) refuseRequestOf(ev model.Event) {
 // meanwhile, nothing is withdrawn, and the watch on the role decides what comes next.
 func (e *Engine) processNewTerm(w *model.Withdrawal) error {
 	e.answerPreempted()
-	if e.IsActive() {
+	wasActive := e.IsActive()
+	if wasActive {
 		e.active = NoController
 		e.resign()
 	}
@@ -96,7 +97,7 @@ func (e *Engine) processNewTerm(w *model.Withdrawal) error {
 	if err != nil {
 		return err
 	}
-	if id != e.cfg.ID {
+	if first := id == NoController && !wasActive; id != e.cfg.ID && !first { // a copy begins with this event
 		e.active = id
 		return nil
 	}

@@ -40,3 +40,20 @@ func TestThePlanOfADropHasTheEffectsOfTheNewTerm(t *testing.T) {
 		}
 	})
 }
+
+func TestThePlanOfAnAbandonmentHasItsPrevention(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t, model.ControlMode)
+		b.set("/config/topics/t", `{"version":1,"config":{"unclean.leader.election.enable":"true"}}`)
+		b.set("/brokers/topics/t/partitions/0/state", `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
+		f := b.frame(nil)
+		f.Position, f.Request = 5, &model.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
+		b.Submit(f, analysis.Subjects{})
+		for prevent, want := range map[bool]model.Risk{true: model.NoDataLoss, false: model.MayLoseData} {
+			b.PreviewDrop(model.PreviewDrop{Position: 5, Abandon: true, Prevent: prevent})
+			if a := b.settled(); a.Drop.Plan.Risk != want {
+				t.Errorf("with prevention %v: %+v", prevent, a.Drop.Plan)
+			}
+		}
+	})
+}
