@@ -103,3 +103,12 @@ func TestTheQuestionClosesWhenTheStepIsGone(t *testing.T) {
 		t.Errorf("it is still open:\n%s", s.text())
 	}
 }
+
+// The partitions get leaders that had left their ISRs, as in an unclean election.
+func TestAnAbandonedDeletionLeavesNoFinding(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
+	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle|right|~Next ═  Take 3 partitions|right|~erases the consumers' committed offsets|right|~Next ═  Take 9|right|~NO WAY BACK")
+	o.until("the findings", func() bool { return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader })
+	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon|y|~is abandoned.*PAUSED|space|1|~Nothing is wrong")
+}

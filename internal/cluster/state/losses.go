@@ -47,6 +47,9 @@ func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 		return loss, false
 	}
 	nextState := now.PartitionEpoch == was.PartitionEpoch+1
+	if nextState && len(model.Without(was.ISR, now.ISR)) == 0 { // no election keeps the old ISR: an abandoned deletion has restored it
+		return loss, false
+	}
 	nextLeader := was.Leader == model.NoLeader && now.LeaderEpoch == was.LeaderEpoch+1
 	loss = Loss{TopicPartition: tp, At: z.Stat.Mtime, Leader: now.Leader, Holders: was.ISR, topicCzxid: s.TopicCzxid(tp.Topic), leaderEpoch: now.LeaderEpoch}
 	return loss, nextState || nextLeader || now.Recovery == model.Recovering
