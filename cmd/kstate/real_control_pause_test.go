@@ -70,7 +70,7 @@ var pauseEndings = []struct {
 	end  func(*pausing)
 }{
 	{"key", func(x *pausing) {
-		x.hold("begins a new term. T")
+		x.hold("begins a new term. The")
 		x.follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
 		x.quit()
 	}},
@@ -229,7 +229,6 @@ func (x *pausing) confirm(question string) {
 }
 
 // abandonReassignment waits until the new replica is in sync and has been chosen, and the old one is about to go.
-// As after Kafka's own cancellation, the replicas keep the order that the reassignment has given them.
 func (x *pausing) abandonReassignment(topic string) {
 	w := x.writeTo(topic, 1, 2)
 	x.quiet("RUNNING")
@@ -239,7 +238,7 @@ func (x *pausing) abandonReassignment(topic string) {
 	if isr := x.state(topic).ISR; !slices.Contains(isr, 3) {
 		x.t.Fatalf("the ISR is %v", isr)
 	}
-	x.follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 2,1"}})
+	x.follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 1,2"}})
 	question, _ := x.capture()
 	x.confirm(question)
 	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
@@ -248,7 +247,7 @@ func (x *pausing) abandonReassignment(topic string) {
 	x.awaitISR(topic, 1, 2)
 	await(x.t, "the removal of the added replica", func() bool { return logsOnDisk(x.c, topic+"-0") == 2 })
 	data, _, err := x.c.Conn.Get(x.c.Chroot + model.TopicPath(topic))
-	if text := string(data); err != nil || !strings.Contains(text, `"partitions":{"0":[2,1]}`) || !strings.Contains(text, `"removing_replicas":{}`) {
+	if text := string(data); err != nil || !strings.Contains(text, `"partitions":{"0":[1,2]}`) || !strings.Contains(text, `"removing_replicas":{}`) {
 		x.t.Errorf("the assignment is %s, %v", data, err)
 	}
 	w.succeeds()

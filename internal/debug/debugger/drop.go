@@ -66,7 +66,11 @@ func (s *Session) release(by exit) {
 	case by == byLosingRole:
 		s.drop(Drop{Why: "kstate has lost the role of controller"})
 	case by == unattended && s.awaitsLossyElection():
-		s.drop(Drop{Why: "an election that can lose records needs the operator"})
+		why := "an election that can lose records needs the operator"
+		if outdated := s.outdated(allWork); outdated != nil {
+			why = outdatedText(outdated)
+		}
+		s.drop(Drop{Why: why})
 	}
 }
 
@@ -241,7 +245,7 @@ func (s *Session) finishDrop(end *model.End) {
 	if failure != nil {
 		s.reportDrop(model.Error, fmt.Sprintf("%s may not be abandoned: %v", d.Request.What, failure))
 	} else {
-		s.reportDrop(model.Info, d.Request.What+" is abandoned")
+		s.reportDrop(model.Info, d.Request.What+" is abandoned"+preventionText(d.Withdraw))
 		s.work.topics, s.work.moves = nil, nil
 	}
 	for _, topic := range d.Withdraw.Deletions {
@@ -252,4 +256,15 @@ func (s *Session) finishDrop(end *model.End) {
 	if s.opt.Abandoned != nil {
 		s.opt.Abandoned(*d, failure)
 	}
+}
+
+// preventionText names the settings that an abandonment has changed.
+func preventionText(w model.Withdrawal) string {
+	switch {
+	case w.ForbidUnclean != nil:
+		return ", and " + model.UncleanSetting + " is now false for " + nameFew(w.ForbidUnclean, "topic")
+	case w.StopBalancer:
+		return ", and kstate's balancer is off"
+	}
+	return ""
 }

@@ -87,7 +87,7 @@ func TestHowAPauseEndsOnARealCluster(t *testing.T) {
 		"a drop by key pauses again":           {inSyncReturns, dropOutdated, noticed, wantLeader(0), wantEpoch(2), want("a pause", paused)},
 		"the timer drops an outdated step":     {chosenDies, timeout, wantLeader(0), wantEpoch(2), wantRunning},
 		"a leader's death drops it":            {chosenDies, killBroker(0), noticed, wantLeader(1), wantEpoch(2), wantRunning},
-		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0)},
+		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0), wantHeld},
 		"a change that is undone does not":     {inSyncReturns, killBroker(0), noticed, wantCurrent},
 
 		"a change that does not matter drops nothing": {beforePreferred, startBroker(7), noticed, wantCurrent, dropOutdated,
@@ -115,10 +115,14 @@ func TestAbandoning(t *testing.T) {
 		}
 	}
 	scripts{
-		"an election":         {beforePreferred, abandon, noticed, wantNotice("the preferred election of t0-0 is abandoned"), timeout, wantLeader(0)},
-		"a written election":  {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("it is too late"), wantEpoch(1)},
-		"nothing":             {pause, addTopic, abandon, wantNotice("is not working on an election"), wantEpoch(1)},
-		"without a pause":     {abandon, wantNotice("the controller is not paused")},
+		"an election":        {beforePreferred, abandon, noticed, wantNotice("the preferred election of t0-0 is abandoned"), timeout, wantLeader(0)},
+		"a written election": {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("it is too late"), wantEpoch(1)},
+		"nothing":            {pause, addTopic, abandon, wantNotice("is not working on an election"), wantEpoch(1)},
+		"without a pause":    {abandon, wantNotice("the controller is not paused")},
+		"a reassignment, in a later event": {startBroker(7), pause,
+			request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 7}}}}),
+			stepBy(model.EventGrain), abandon, timeout, wantLeader(0),
+			want("the former order", func(x *model.Frame) bool { return slices.Equal(x.View.Assignment(t0).Replicas, []int32{0, 1, 2}) })},
 		"a deletion, at once": {pause, markDeleted, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandon, timeout, isKept},
 		"a deletion whose offsets are gone": {pause, markDeleted, stepTo("send to broker 0 StopReplica"),
 			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, isKept, wantLeader(0)},

@@ -143,7 +143,7 @@ func (s *Session) describeElection(e election, unclean []model.TopicPartition) *
 		strategy = model.OfflineUncleanStrategy
 	}
 	r := &model.HeldRequest{What: fmt.Sprintf("the %s election of %s", strategy, nameFew(e.partitions, "partition")),
-		Done: nothingDone, Returns: "The leaders stay as they are.", InMemory: !e.byZnode, LosesRecords: unclean != nil}
+		Done: nothingDone, Returns: "This election changes no leader.", InMemory: !e.byZnode, LosesRecords: unclean != nil}
 	r.Withdrawal.PreferredElection = e.byZnode
 	if unclean != nil {
 		r.Returns = "A partition without a leader stays offline until a replica that is in sync returns."
@@ -252,7 +252,7 @@ func (s *Session) describeMoves(tps []model.TopicPartition, requested bool) *mod
 		abandoned = append(abandoned, tp)
 		r.InMemory = r.InMemory || !written && !stored
 		if written || stored {
-			r.Withdrawal.Reassignments = append(r.Withdrawal.Reassignments, model.ReassignmentTarget{TopicPartition: tp, Target: was.Origin()})
+			r.Withdrawal.Reassignments = append(r.Withdrawal.Reassignments, model.ReassignmentTarget{TopicPartition: tp, Target: s.formerOrder(tp, was.Origin())})
 		}
 		if written {
 			r.Done = "The new assignment is in ZooKeeper. No replica has been deleted."
@@ -264,15 +264,29 @@ func (s *Session) describeMoves(tps []model.TopicPartition, requested bool) *mod
 		return nil
 	case abandoned == nil:
 		return &model.HeldRequest{What: "the reassignment of " + nameFew(late, "partition"), TooLate: tooLate}
-	case len(r.Withdrawal.Reassignments) == 1 && r.Done != nothingDone:
+	case len(abandoned) == 1 && r.Done != nothingDone:
 		back := r.Withdrawal.Reassignments[0]
-		r.Returns = fmt.Sprintf("%s returns to the replicas %s, and any added one is deleted.", back.TopicPartition, model.JoinIDs(back.Target))
+		r.Returns = fmt.Sprintf("%s returns to the replicas %s, with %d as the preferred leader. Any added one is deleted.",
+			back.TopicPartition, model.JoinIDs(back.Target), back.Target[0])
 	}
 	if late != nil {
 		r.Done += fmt.Sprintf(" It is too late for %s: %s.", nameFew(late, "partition"), tooLate)
 	}
 	r.What = "the reassignment of " + nameFew(abandoned, "partition")
 	return r
+}
+
+// formerOrder gives the original replicas their order back, if the operator has stepped through the request. The
+// assignment no longer shows it, so Kafka's own cancellation can change the preferred leader.
+func (s *Session) formerOrder(tp model.TopicPartition, origin []int32) []int32 {
+	if s.work.unmoved == nil {
+		return origin
+	}
+	former := s.work.unmoved.Assignment(tp).Replicas
+	if len(former) != len(origin) || len(model.Without(former, origin)) > 0 {
+		return origin
+	}
+	return former
 }
 
 // pastCancelling returns why a partition cannot go back to its original replicas, or "" if it can.

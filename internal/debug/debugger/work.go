@@ -20,10 +20,11 @@ type work struct {
 	elected bool                          // an election has been written
 	emptied map[model.TopicPartition]bool // partitions of which a broker has been told to delete a replica
 
-	// These two outlast their event while the controller is held, because such a request takes several events.
+	// These outlast their event while the controller is held, because such a request takes several events.
 	topics   []string // that are being deleted
 	topicsOf uint64   // the last event that has worked on them
 	moves    []model.TopicPartition
+	unmoved  *model.View // the controller's memory before those moves
 }
 
 // deletion is what has been done to a topic that is queued for deletion.
@@ -41,12 +42,12 @@ func (s *Session) trackWork(step model.Step) {
 	case *model.Begin:
 		w.begun = s.opt.Engine.View()
 		if moves := s.requestedMoves(step.Event.Event); moves != nil {
-			w.topics, w.moves = nil, moves
+			w.topics, w.moves, w.unmoved = nil, moves, w.begun
 		}
 	case *model.End:
-		*w = work{topics: w.topics, topicsOf: w.topicsOf, moves: w.moves}
+		*w = work{topics: w.topics, topicsOf: w.topicsOf, moves: w.moves, unmoved: w.unmoved}
 		if !s.holds() && !s.role.hasPostponedPause() {
-			w.topics, w.moves = nil, nil
+			w.topics, w.moves, w.unmoved = nil, nil, nil
 		}
 	case *model.Elect:
 		w.choices = append(w.choices, step)
