@@ -31,7 +31,7 @@ func (c *dropConsent) follow(d *dashboard) {
 	f, drop := d.frame, c.drop()
 	if f.Position != drop.Position || drop.Abandon && cannotAbandon(d) != "" || !drop.Abandon && !mustDrop(f) {
 		d.applyOutcome(c.cancel())
-		d.notify(model.Warn, "the question was closed, because the held step has changed; N lists what has happened")
+		d.notify(model.Warn, "too late: the held step has changed")
 		return
 	}
 	if !c.previewed {

@@ -118,13 +118,17 @@ func fixTitle(r *model.Remedy) string {
 	const long = 120
 	const then = ", then "
 	steps, shown := strings.Split(r.Do, then), 1
-	if len(r.Order) > 0 && strings.HasPrefix(r.Order[0].Do, "abandon ") { // all remedies begin with that
+	if beginsByAbandoning(r) { // all remedies begin with that
 		shown++
 	}
 	if len(steps) > shown && len(r.Do) > long {
 		return fmt.Sprintf("%s, … (%d steps)", strings.Join(steps[:shown], then), len(r.Order))
 	}
 	return r.Do
+}
+
+func beginsByAbandoning(r *model.Remedy) bool {
+	return len(r.Order) > 0 && strings.HasPrefix(r.Order[0].Do, "abandon ")
 }
 
 // fixCost says what a remedy loses, and how far it helps.
@@ -174,6 +178,8 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.inspector.unfolded = mayFold(&x.Remedy)
 	if d.frame.Past != nil {
 		d.notify(model.Info, inPast(d))
+	} else if beginsByAbandoning(&x.Remedy) {
+		d.notify(model.Info, "press Q to abandon; do the rest outside kstate")
 	} else {
 		d.notify(model.Info, "do this outside kstate: "+fixTitle(&x.Remedy))
 	}

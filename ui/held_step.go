@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -91,8 +92,9 @@ func newTermLine(f *model.Frame) line {
 		return append(l, span{bad, p.RiskText()}, span{plain, " kstate asks first."})
 	}
 	effects := p.Outcome
-	if n := len(p.Expect); n > 0 && n <= effectsNamed {
-		effects = "Then " + strings.Join(p.Expect, "; ") + "."
+	sumsUp := func(text string) bool { return strings.HasPrefix(text, "these partitions") } // the lines after it
+	if len(p.Expect) > 0 && len(p.Expect) <= effectsNamed {
+		effects = "Then " + strings.Join(slices.DeleteFunc(slices.Clone(p.Expect), sumsUp), "; ") + "."
 	}
 	l = append(l, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})
 	for _, text := range p.Warnings {
@@ -107,6 +109,8 @@ func countdownText(f *model.Frame) string {
 	switch r := f.Request; {
 	case f.DropsStep:
 		return "drops the step in " + seconds
+	case r != nil && r.LosesRecords:
+		return "continues in " + seconds + ", and can lose records"
 	case r != nil && len(r.Withdrawal.Deletions) > 0:
 		return "continues in " + seconds + ", and deletes"
 	}

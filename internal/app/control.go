@@ -69,9 +69,10 @@ type Control struct {
 	outside      *env.Live
 	admin        *admin.Administrator
 	settings     clusterSettings
-	term         atomic.Pointer[term] // nil on standby
-	served       atomic.Bool          // it has had a term
-	leaving      atomic.Bool          // Run is about to return
+	term         atomic.Pointer[term]   // nil on standby
+	served       atomic.Bool            // it has had a term
+	leaving      atomic.Bool            // Run is about to return
+	droppedLast  atomic.Pointer[string] // says which step was dropped in order to resign
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool

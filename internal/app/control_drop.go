@@ -12,6 +12,9 @@ import (
 func (c *Control) dropping(d debugger.Drop) {
 	if !d.Abandoned {
 		c.auditRole("drop the held step", d.String())
+		if c.leaving.Load() && d.Request != nil { // the screen is gone
+			c.droppedLast.Store(new(d.String()))
+		}
 		return
 	}
 	c.admin.Abandon(d.Withdraw)

@@ -43,6 +43,9 @@ func (c *Control) stepDown() (report []string) {
 	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.leave); err != nil {
 		report = append(report, err.Error())
 	}
+	if dropped := c.droppedLast.Load(); dropped != nil {
+		report = append(report, *dropped)
+	}
 	c.outside.Close()
 	outcome := "kstate is not the controller"
 	if t := c.term.Load(); t != nil {

@@ -33,6 +33,10 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
 		p.warn("%v", err)
 	}
+	p.Outcome = strings.Replace(p.Outcome, "The failover", "The new term", 1)
+	if b := f.Batches; b != nil && !b.Over && c.Abandon && p.withdrawal.Deletions == nil {
+		p.Notes = append(p.Notes, "this also ends: "+b.What+". Its earlier batches stay, and so does any new order of replicas; kstate elect restore undoes a balance or a drain")
+	}
 	balances, _ := snap.Config.Settings.Switch(config.AutoRebalance)
 	stoppable := c.Abandon && f.Request.Withdrawal.StopBalancer // the request says that, with what prevents it
 	if n := imbalanced(whole); balances && n > 0 && !stoppable {
