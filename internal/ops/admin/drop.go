@@ -34,7 +34,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 		p.warn("%v", err)
 	}
 	p.Outcome = strings.Replace(p.Outcome, "The failover", "The new term", 1)
-	if b := f.Batches; b != nil && !b.Over && c.Abandon && p.withdrawal.Deletions == nil {
+	if b := f.Batches; c.Abandon && p.withdrawal.Deletions == nil && isMoreThanOneElection(b) {
 		p.Notes = append(p.Notes, "this also ends: "+b.What+". Its earlier batches stay, and so does any new order of replicas; kstate elect restore undoes a balance or a drain")
 	}
 	balances, _ := snap.Config.Settings.Switch(config.AutoRebalance)
@@ -47,6 +47,11 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	}
 	p.rankWarnings()
 	return &p.Plan
+}
+
+// isMoreThanOneElection reports whether a change of leaders, which may be nil, is under way and has several requests.
+func isMoreThanOneElection(b *model.BatchProgress) bool {
+	return b != nil && !b.Over && (b.Of > 1 || !strings.HasPrefix(b.What, "elect "))
 }
 
 func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {
