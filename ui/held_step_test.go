@@ -3,6 +3,7 @@ package ui
 import (
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -111,4 +112,17 @@ func TestAnAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle|right|~Next ═  Take 3 partitions|right|~erases the consumers' committed offsets|right|~Next ═  Take 9|right|~NO WAY BACK")
 	o.until("the findings", func() bool { return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader })
 	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon|y|~is abandoned.*PAUSED|space|1|~Nothing is wrong")
+}
+
+// A broker repeats its request to shut down while the controller is held. By then its replicas have left their ISRs.
+func TestARepeatedShutdownAnnouncesNoWrite(t *testing.T) {
+	s := ordersStage(slices.Repeat([][]int32{{1, 2, 3}}, model.MembersKept+1)...)
+	defer s.engine.Close()
+	s.shutDown(3)
+	s.rest()
+	s.shutDown(3)
+	s.takeUntil(func(at model.Step) bool { _, moves := at.(*model.MoveReplica); return moves })
+	if text := newScreen(s.frame(), 80, 24).typed("4").text(); !strings.Contains(text, "Next ═  Take") || strings.Contains(text, "in ZooKeeper;") {
+		t.Errorf("got:\n%s", text)
+	}
 }
