@@ -57,3 +57,24 @@ func TestThePlanOfAnAbandonmentHasItsPrevention(t *testing.T) {
 		}
 	})
 }
+
+// The topic whose deletion is abandoned is a part of the trial: its former leader may have died meanwhile.
+func TestThePlanOfAnAbandonedDeletionTestsItsTopic(t *testing.T) {
+	for leader, want := range map[int32]model.Risk{2: model.NoDataLoss, 3: model.MayLoseData} {
+		synctest.Test(t, func(t *testing.T) {
+			b := newBench(t, model.ControlMode)
+			b.set("/config/topics/t", `{"version":1,"config":{"unclean.leader.election.enable":"true"}}`)
+			b.set("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2,3]}}`)
+			b.set("/brokers/topics/t/partitions/0/state", `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[3]}`)
+			b.set("/admin/delete_topics/t", "")
+			former := model.FormerLeader{TopicPartition: model.TP("t", 0), Leader: leader, ISR: []int32{leader}}
+			f := b.frame(nil)
+			f.Position, f.Request = 5, &model.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}, Leaders: []model.FormerLeader{former}}}
+			b.Submit(f, analysis.Subjects{})
+			b.PreviewDrop(model.PreviewDrop{Position: 5, Abandon: true})
+			if p := b.settled().Drop.Plan; p.Risk != want {
+				t.Errorf("with the former leader %d: %+v", leader, p)
+			}
+		})
+	}
+}

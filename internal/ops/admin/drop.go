@@ -27,8 +27,8 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	p.controller = f.Controller.ID
 
 	before := situation{snap, whole}
-	if kept := p.withdrawal.Deletions; kept != nil { // a copy would take their logs for deleted
-		before = decoded(ctx, snap.OnlyTopics(func(topic string) bool { return !slices.Contains(kept, topic) }))
+	if p.withdrawal.Deletions != nil {
+		before = decoded(ctx, withoutDeletions(snap, &p.withdrawal))
 	}
 	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
 		p.warn("%v", err)
@@ -47,6 +47,24 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	}
 	p.rankWarnings()
 	return &p.Plan
+}
+
+// withoutDeletions is a cluster after its deletions are withdrawn. A copy must begin there: from the znodes of a begun
+// deletion it would conclude that the logs are gone.
+func withoutDeletions(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot {
+	kept := snap.Fork()
+	for _, topic := range w.Deletions {
+		kept.Znodes.Remove(model.DeleteTopicPath(topic))
+	}
+	for _, former := range w.Leaders {
+		z := kept.Znodes.Znode(model.TopicPartitionStatePath(former.TopicPartition))
+		if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
+			l.Leader, l.ISR = former.Leader, former.ISR
+			z.Data = model.EncodePartitionState(l)
+			kept.Znodes.Apply(&z)
+		}
+	}
+	return kept
 }
 
 // isMoreThanOneElection reports whether a change of leaders, which may be nil, is under way and has several requests.
