@@ -123,7 +123,7 @@ func quitConsequence(f *model.Frame) string {
 	switch r := f.Request; {
 	case f.At == nil:
 		return ""
-	case f.Run != model.Paused:
+	case f.Run != model.Paused && f.Pace == 0:
 		return "Quitting cancels nothing: the next controller does what ZooKeeper asks for, such as a deletion."
 	case r == nil || r.TooLate != "":
 		return dropped + " The next controller does what ZooKeeper asks for, such as a deletion."

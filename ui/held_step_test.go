@@ -126,3 +126,27 @@ func TestARepeatedShutdownAnnouncesNoWrite(t *testing.T) {
 		t.Errorf("got:\n%s", text)
 	}
 }
+
+func TestQAbandonsAnElectionOfEachStrategy(t *testing.T) {
+	t.Parallel()
+	for strategy, trigger := range map[string]string{"offline": "K|'1|enter|y", "controlled-shutdown": "d|'1|enter|y", "reassignment": ">Partitions|R|'2,3|enter|y|4"} {
+		t.Run(strategy, func(t *testing.T) {
+			t.Parallel()
+			o, _ := openScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
+			o.play("4|space|~PAUSED|" + trigger + "|~Next ═  Handle")
+			for !strings.Contains(o.text(), "Next ═  Elect broker 2") {
+				seen := o.frame.Position
+				o.play("right")
+				o.until("the next step", func() bool { return o.frame.Position > seen && o.frame.Run == model.Paused && o.frame.At != nil })
+			}
+			o.play("Q|~abandon the " + strategy + ".*y abandon|y|~is abandoned.*PAUSED")
+			want := int32(1)
+			if strategy == "offline" { // any controller replaces a dead leader
+				want = 2
+			}
+			if leader := o.frame.View.Partition(model.TP("orders", 0)).Leader(); leader != want {
+				t.Errorf("broker %d leads:\n%s", leader, o.text())
+			}
+		})
+	}
+}

@@ -114,8 +114,8 @@ func TestRealControlDropsOutdatedElections(t *testing.T) {
 	}
 }
 
-// inSyncBrokerReturns pauses before the unclean election of broker 1, and starts broker 2, which has all records.
-func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
+// beforeUncleanElection takes over, and pauses before it elects broker 1. Broker 2 has more records, and is down.
+func (x *pausing) beforeUncleanElection(topic string) *writer {
 	w := x.writeTo(topic, 2, 1)
 	x.c.TermBroker(1)
 	x.awaitISR(topic, 2)
@@ -128,6 +128,11 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 	x.takeOver("--dead-man", "8s")
 	x.follow([][]string{{"V", "Elect leaders"}, {"3", "loses records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
 		{"Enter", "Elect broker 1 for " + topic, "NO WAY BACK", "Q abandon", "drops the step in"}})
+	return w
+}
+
+func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
+	w := x.beforeUncleanElection(topic)
 	x.c.StartBroker(2)
 	x.hold("OUTDATED", "broker 2 is back")
 	end(x)
@@ -175,11 +180,24 @@ func (x *pausing) removeTopic(topic string) {
 func TestRealControlAbandons(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{BrokerConf: map[string]string{"offsets.topic.num.partitions": "1"}})
 	x := &pausing{t: t, c: c, admin: kadm.NewClient(c.Client())}
+	x.abandonElection("ledger")
 	x.takeOver("--dead-man", "2m")
 	x.follow([][]string{{"4", "[4 Step]"}})
 	for steps := 0; !x.abandonDeletion(fmt.Sprint("doomed", steps), steps); steps++ {
 	}
 	x.abandonReassignment("moved")
+}
+
+// abandonElection follows the remedy that is offered during that pause.
+func (x *pausing) abandonElection(topic string) {
+	w := x.beforeUncleanElection(topic)
+	x.follow([][]string{{"1", "abandon the unclean election of " + topic, "start broker 2"}, {"Q", "no data loss", "y abandon"},
+		{"y", "is abandoned", "PAUSED"}, {"Space", "RUNNING"}})
+	x.c.StartBroker(2)
+	x.awaitISR(topic, 1, 2)
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+	x.quit()
 }
 
 // abandonDeletion abandons a deletion after some steps. It reports whether the next one would have deleted the logs.
