@@ -364,7 +364,7 @@ func opUpdateStates(b *bench, g *operationGiven) (Object, error) {
 		writes = append(writes, stateWrite{tp, someState.WithPartitionEpoch(epoch)})
 	}
 	slices.SortFunc(writes, func(a, b stateWrite) int { return a.tp.Compare(b.tp) })
-	finished, retry, err := b.e.updateLeaderAndIsr(writes)
+	finished, retry, err := b.e.updateLeaderAndIsr(writes, nil)
 	ok, failed := Object{}, Object{}
 	for tp, r := range finished {
 		if r.err == nil {
@@ -423,7 +423,7 @@ func opSetStates(b *bench, g *operationGiven) (Object, error) {
 			codes = append(codes, codeText(model.Code(r.Code), r.Stat.Version))
 			continue
 		}
-		finished, retry, err := b.e.updateLeaderAndIsr([]stateWrite{{tp, someState.WithPartitionEpoch(int32(version))}})
+		finished, retry, err := b.e.updateLeaderAndIsr([]stateWrite{{tp, someState.WithPartitionEpoch(int32(version))}}, nil)
 		switch {
 		case err != nil:
 			return nil, err

@@ -59,7 +59,7 @@ func (e *Engine) writeHeld(held *heldWrites) error {
 		if !e.ctx.KnowsTopic(topic) { // the last reassignment has let its deletion finish
 			continue
 		}
-		if err := e.writeTopicWith(topic, held.topics[topic]); err != nil {
+		if err := e.writeTopicWith(topic, held.topics[topic], nil); err != nil {
 			return err
 		}
 	}

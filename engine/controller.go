@@ -325,7 +325,8 @@ func (e *Engine) triggerControllerMove() error {
 // changed.
 // Kafka: KafkaZkClient.deleteController.
 func (e *Engine) deleteController(epochVersion int32) error {
-	_, err := e.fencedAt("delete_controller", []model.Op{{Kind: model.OpDelete, Path: model.ControllerPath, Version: model.AnyVersion}}, epochVersion)
+	op := model.Op{Kind: model.OpDelete, Path: model.ControllerPath, Version: model.AnyVersion}
+	_, err := e.fencedCall(&model.Call{Purpose: "delete_controller", Ops: []model.Op{op}, Epoch: epochVersion})
 	return err
 }
 

@@ -35,14 +35,16 @@ func (e *Engine) perform(c *model.Call) ([]model.OpResult, error) {
 // Kafka, the first such failure is the error, even if other writes succeeded.
 // Kafka: KafkaZkClient.unwrapResponseWithControllerEpochCheck.
 func (e *Engine) fenced(purpose string, ops []model.Op) ([]model.OpResult, error) {
-	return e.fencedAt(purpose, ops, e.ctx.EpochZkVersion)
+	return e.fencedCall(&model.Call{Purpose: purpose, Ops: ops, Epoch: e.ctx.EpochZkVersion})
 }
 
-func (e *Engine) fencedAt(purpose string, ops []model.Op, epoch int32) ([]model.OpResult, error) {
-	if len(ops) == 0 {
+// fencedCall is fenced for a call that has its own Epoch, or an Intent.
+func (e *Engine) fencedCall(c *model.Call) ([]model.OpResult, error) {
+	if len(c.Ops) == 0 {
 		return nil, nil
 	}
-	results, err := e.perform(&model.Call{Purpose: purpose, Ops: ops, Fenced: true, Epoch: epoch})
+	c.Fenced = true
+	results, err := e.perform(c)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +54,7 @@ func (e *Engine) fencedAt(purpose string, ops []model.Op, epoch int32) ([]model.
 		case model.CodeBadVersion:
 			return nil, ErrControllerMoved
 		default:
-			return nil, &keeperError{results[i].Check, purpose + ": check of " + model.ControllerEpochPath}
+			return nil, &keeperError{results[i].Check, c.Purpose + ": check of " + model.ControllerEpochPath}
 		}
 	}
 	return results, nil

@@ -166,12 +166,15 @@ func (e *Engine) tryAlterPartition(ev *model.AlterPartitionReceived) ([]*proposa
 		return nil, err
 	}
 	var writes []stateWrite
+	intent := &model.Intent{}
 	for _, p := range ps {
 		if p.write {
 			writes = append(writes, stateWrite{p.tp, p.record})
+			intent.First = writes[0].tp
+			intent.AddISRChange(e.ctx.Partition(p.tp).ISR(), p.record.ISR, e.ctx.Assignment(p.tp).Adding)
 		}
 	}
-	finished, _, err := e.updateLeaderAndIsr(writes)
+	finished, _, err := e.updateLeaderAndIsr(writes, intent)
 	if err != nil {
 		return nil, err
 	}

@@ -379,7 +379,7 @@ func (e *Engine) writeElected(valid []candidacy, s model.Strategy, out outcomes)
 		writes = append(writes, stateWrite{c.tp, *v.New})
 		recipients[c.tp] = v.Recipients
 	}
-	finished, retry, err := e.updateLeaderAndIsr(writes)
+	finished, retry, err := e.updateLeaderAndIsr(writes, nil)
 	if err != nil {
 		return nil, nil, err
 	}

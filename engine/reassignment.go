@@ -102,7 +102,7 @@ func (e *Engine) finishReassignment(tp model.TopicPartition, from model.ReplicaA
 	if err := e.stopRemovedReplicas(tp, from.Removing); err != nil { // B4, B5
 		return err
 	}
-	if err := e.writeAssignment(tp, done); err != nil { // B6
+	if err := e.writeAssignment(tp, from, done); err != nil { // B6
 		return err
 	}
 	if err := e.endReassignment(tp, done); err != nil { // B7
@@ -128,7 +128,7 @@ func on(tp model.TopicPartition, brokers []int32) []model.Replica {
 func (e *Engine) updateCurrentReassignment(tp model.TopicPartition, to model.ReplicaAssignment) error {
 	if current := e.ctx.Assignment(tp); !current.Equal(to) {
 		e.logf(controllerLogger, model.Info, "updating assignment of partition %s from %s to %s", tp, assignmentText(current), assignmentText(to))
-		if err := e.writeAssignment(tp, to); err != nil { // U1
+		if err := e.writeAssignment(tp, current, to); err != nil { // U1
 			return err
 		}
 		if err := e.updateAssignment(tp, to); err != nil { // U2
@@ -153,17 +153,17 @@ func assignmentText(a model.ReplicaAssignment) string {
 
 // writeAssignment changes one partition in the topic znode.
 // Kafka: KafkaController.updateReplicaAssignmentForPartition.
-func (e *Engine) writeAssignment(tp model.TopicPartition, a model.ReplicaAssignment) error {
-	changed := assignments{tp.Partition: a}
+func (e *Engine) writeAssignment(tp model.TopicPartition, was, is model.ReplicaAssignment) error {
+	changed := assignments{tp.Partition: is}
 	if e.held.holds(model.TopicPath(tp.Topic)) {
 		e.held.topics[tp.Topic] = changed
 		return nil
 	}
-	return e.writeTopicWith(tp.Topic, changed)
+	return e.writeTopicWith(tp.Topic, changed, &model.Intent{First: tp, Was: &was, Is: &is})
 }
 
 // writeTopicWith takes the other partitions from memory.
-func (e *Engine) writeTopicWith(topic string, changed assignments) error {
+func (e *Engine) writeTopicWith(topic string, changed assignments, intent *model.Intent) error {
 	var ps []model.PartitionAssignment
 	for _, n := range slices.Sorted(maps.Keys(changed)) {
 		ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
@@ -173,7 +173,7 @@ func (e *Engine) writeTopicWith(topic string, changed assignments) error {
 			ps = append(ps, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
-	r, err := e.setTopicAssignment(topic, ps)
+	r, err := e.setTopicAssignment(topic, ps, intent)
 	switch {
 	case err != nil:
 		return err
@@ -258,7 +258,7 @@ func (e *Engine) updateLeaderEpoch(tp model.TopicPartition) (*model.LeaderIsrAnd
 		case l.ControllerEpoch > e.ctx.Epoch:
 			return nil, failedf("leader and isr path written by another controller: the current controller with epoch %d went through a soft failure and another controller was elected with epoch %d", e.ctx.Epoch, l.ControllerEpoch)
 		}
-		finished, retry, err := e.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}})
+		finished, retry, err := e.updateLeaderAndIsr([]stateWrite{{tp, l.NewEpoch()}}, &model.Intent{First: tp, RaisesEpoch: true})
 		if err != nil {
 			return nil, err
 		}

@@ -310,7 +310,7 @@ func (e *Engine) removeFromIsrOnce(broker int32, tps []model.TopicPartition, out
 			confirmed = append(confirmed, stateWrite{tp, l.LeaderAndIsr})
 		}
 	}
-	finished, retry, err := e.updateLeaderAndIsr(writes)
+	finished, retry, err := e.updateLeaderAndIsr(writes, nil)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -153,14 +153,14 @@ func (e *Engine) createStates(tps []model.TopicPartition, records []*model.Leade
 // since its record was read. The outcomes have the new version or an error. The list has
 // the partitions whose znode has changed. The only possible error is ErrControllerMoved.
 // Kafka: KafkaZkClient.updateLeaderAndIsr.
-func (e *Engine) updateLeaderAndIsr(writes []stateWrite) (outcomes, []model.TopicPartition, error) {
+func (e *Engine) updateLeaderAndIsr(writes []stateWrite, intent *model.Intent) (outcomes, []model.TopicPartition, error) {
 	ops := make([]model.Op, len(writes))
 	for i, w := range writes {
 		ops[i] = model.Op{Kind: model.OpSet, Path: model.TopicPartitionStatePath(w.tp), Version: w.record.PartitionEpoch,
 			Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: w.record, ControllerEpoch: e.ctx.Epoch})}
 	}
 	out := make(outcomes, len(writes))
-	results, err := e.fenced("update_state", ops)
+	results, err := e.fencedCall(&model.Call{Purpose: "update_state", Ops: ops, Epoch: e.ctx.EpochZkVersion, Intent: intent})
 	if moved(err) {
 		return nil, nil, err
 	}
@@ -276,14 +276,15 @@ func (e *Engine) deleteMarkers(topics []string) error {
 
 // setTopicAssignment writes a topic znode of any version.
 // Kafka: KafkaZkClient.setTopicAssignmentRaw.
-func (e *Engine) setTopicAssignment(topic string, ps []model.PartitionAssignment) (model.OpResult, error) {
+func (e *Engine) setTopicAssignment(topic string, ps []model.PartitionAssignment, intent *model.Intent) (model.OpResult, error) {
 	var id model.Uuid
 	if t := e.ctx.Topic(topic); t != nil {
 		id = t.ID
 	}
 	slices.SortFunc(ps, func(a, b model.PartitionAssignment) int { return int(a.Partition) - int(b.Partition) })
-	r, err := e.fenced("set_topic_assignment", []model.Op{{Kind: model.OpSet, Path: model.TopicPath(topic), Version: model.AnyVersion,
-		Data: model.EncodeTopic(model.TopicAssignment{Version: 3, ID: id, Partitions: ps})}})
+	write := model.Op{Kind: model.OpSet, Path: model.TopicPath(topic), Version: model.AnyVersion,
+		Data: model.EncodeTopic(model.TopicAssignment{Version: 3, ID: id, Partitions: ps})}
+	r, err := e.fencedCall(&model.Call{Purpose: "set_topic_assignment", Ops: []model.Op{write}, Epoch: e.ctx.EpochZkVersion, Intent: intent})
 	if err != nil {
 		return model.OpResult{}, err
 	}

@@ -238,7 +238,7 @@ func (e *Engine) restoreAssignment(topic string, a model.TopicAssignment) error 
 			ps = append(ps, model.PartitionAssignment{Partition: p.Partition, ReplicaAssignment: e.ctx.Assignment(model.TP(topic, p.Partition))})
 		}
 	}
-	r, err := e.setTopicAssignment(topic, ps)
+	r, err := e.setTopicAssignment(topic, ps, nil)
 	if err != nil {
 		return err
 	}

@@ -48,7 +48,7 @@ func (e *Engine) withdrawDeletions(w *model.Withdrawal) error {
 			writes = append(writes, stateWrite{former.TopicPartition, l.NewLeaderAndIsr(former.Leader, former.ISR)})
 		}
 	}
-	_, _, err = e.updateLeaderAndIsr(writes) // where that fails, the failover elects the replica that is left in the ISR
+	_, _, err = e.updateLeaderAndIsr(writes, nil) // where that fails, the failover elects the replica that is left in the ISR
 	return err
 }
 

@@ -95,22 +95,39 @@ func (t *outcomeTracker) compareZnodes(e *Episode, changes []ZnodeChange) {
 }
 
 func (t *outcomeTracker) compareISRs(e *Episode, tp TopicPartition, was, is []int32) {
-	for _, id := range Without(is, was) {
-		adding := t.before != nil && slices.Contains(t.before.Assignment(tp).Adding, id)
-		e.addISRChange(ISRChange{Broker: id, Adding: adding, Count: 1})
+	var adding []int32
+	if t.before != nil {
+		adding = t.before.Assignment(tp).Adding
 	}
-	for _, id := range Without(was, is) {
-		e.addISRChange(ISRChange{Broker: id, Left: true, Count: 1})
+	var seen Intent
+	seen.AddISRChange(was, is, adding)
+	for _, c := range seen.ISRs {
+		e.addISRChange(c)
 	}
 }
 
 func (e *Episode) addISRChange(c ISRChange) {
-	e.ISRChanges = slices.Clone(e.ISRChanges) // a snapshot may have them
-	for i := range e.ISRChanges {
-		if x := &e.ISRChanges[i]; x.Broker == c.Broker && x.Left == c.Left && x.Adding == c.Adding {
+	e.ISRChanges = c.addTo(slices.Clone(e.ISRChanges)) // a snapshot may have them
+}
+
+// addTo adds c to the change of the same kind in a list, or else to its end.
+func (c ISRChange) addTo(list []ISRChange) []ISRChange {
+	for i := range list {
+		if x := &list[i]; x.Broker == c.Broker && x.Left == c.Left && x.Adding == c.Adding {
 			x.Count += c.Count
-			return
+			return list
 		}
 	}
-	e.ISRChanges = append(e.ISRChanges, c)
+	return append(list, c)
+}
+
+// AddISRChange counts the brokers that join or leave the ISR of a partition. adding are the replicas that a
+// reassignment is adding.
+func (x *Intent) AddISRChange(was, is, adding []int32) {
+	for _, id := range Without(is, was) {
+		x.ISRs = ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1}.addTo(x.ISRs)
+	}
+	for _, id := range Without(was, is) {
+		x.ISRs = ISRChange{Broker: id, Left: true, Count: 1}.addTo(x.ISRs)
+	}
 }

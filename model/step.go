@@ -179,6 +179,15 @@ type Call struct {
 	Fenced  bool
 	Epoch   int32
 	Atomic  bool
+	Intent  *Intent // nil for most calls, and for one that was read from a recording
+}
+
+// Intent is what a write changes. Its operations show that only beside the old data.
+type Intent struct {
+	First       TopicPartition     // of those that it writes
+	Was, Is     *ReplicaAssignment // set if it writes that partition's assignment
+	ISRs        []ISRChange        // set if it writes the ISRs that a leader has asked for
+	RaisesEpoch bool               // it changes nothing but the leader epoch
 }
 
 // Writes tells whether any operation writes.
