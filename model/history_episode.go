@@ -211,7 +211,7 @@ type episodes struct {
 	dropped int
 	recent  []Episode // the last closed ones, which the next may still join
 	open    Episode
-	remarks []Episode // made while an event runs; they follow it
+	remarks []Episode // made while an event runs; they follow it, unless it had only chosen leaders
 	outcome outcomeTracker
 
 	addresses map[int32][]Endpoint // the last known of each broker, also of one that is down
@@ -242,6 +242,10 @@ func (h *episodes) note(r *Record, n int) {
 		return
 	case h.open.empty() || seen != (h.open.Input != nil) || r.At-h.open.At > burstMillis:
 		h.start(fresh)
+	}
+	if len(h.remarks) > 0 && k.step == 'w' && h.open.onlyDecides() { // it was held, and what was remarked has come before its effects
+		h.flushRemarks()
+		h.open.First, h.open.At = n, r.At
 	}
 	h.open.Last = n
 	if seen && h.open.Event == nil {
@@ -294,6 +298,11 @@ func isStaleMetadataAnswer(ev Event) bool {
 	return ok && answer.Response.Error == ErrStaleBrokerEpoch
 }
 
+// onlyDecides tells that it is an event that has chosen leaders, and has done nothing else so far.
+func (e *Episode) onlyDecides() bool {
+	return e.Event != nil && len(e.Effects) > 0 && !slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step != 'e' })
+}
+
 func (e *Episode) empty() bool { return e.Effects == nil && e.Input == nil && !e.Resigned }
 
 // start closes the open episode.
@@ -301,17 +310,22 @@ func (h *episodes) start(next Episode) {
 	if !h.open.empty() {
 		h.recent = joinLast(append(h.recent, h.open))
 	}
-	for _, remark := range h.remarks {
-		h.recent = joinLast(append(h.recent, remark))
-	}
+	h.flushRemarks()
 	if settled := len(h.recent) - episodesJoined; settled > 0 {
 		for _, e := range h.recent[:settled] {
 			h.done = append(h.done, e.settled())
 		}
 		h.recent = slices.Delete(h.recent, 0, settled)
 	}
-	h.open, h.remarks = next, nil
+	h.open = next
 	h.outcome = outcomeTracker{before: h.outcome.before}
+}
+
+func (h *episodes) flushRemarks() {
+	for _, remark := range h.remarks {
+		h.recent = joinLast(append(h.recent, remark))
+	}
+	h.remarks = nil
 }
 
 // dropBefore forgets episodes whose records are gone, except for the newest ones.

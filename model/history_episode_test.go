@@ -213,3 +213,17 @@ func TestISRChangesAreCountedByBroker(t *testing.T) {
 		t.Errorf("the snapshot has changed: %+v", got)
 	}
 }
+
+// What happens while an election is held before its write has happened before the new leader.
+func TestARemarkComesBeforeTheElectionThatWasHeld(t *testing.T) {
+	h := NewHistory(0)
+	h.Append(Record{Step: &Begin{QueuedEvent{Event: &OperatorElection{}}}})
+	h.Append(Record{Step: &Elect{}})
+	h.Append(Record{At: 5, Input: &Remarked{Text: "broker 3 started"}})
+	h.Append(Record{At: 9, Step: &Call{Ops: []Op{{Kind: OpSet}}}})
+	h.Append(Record{At: 9, Step: &End{}})
+	all := h.Snapshot().Episodes
+	if all.Len() != 2 || all.At(0).Input == nil || all.At(1).First <= all.At(0).First || all.At(1).At != 9 {
+		t.Errorf("episodes %+v", all)
+	}
+}
