@@ -29,6 +29,8 @@ type Plan struct {
 
 	// UnknownSettings has the Warnings that only say that a setting is not known, each with that setting.
 	UnknownSettings map[string]string `json:"-"`
+	Erases          bool              `json:"-"` // to lose data is what it is for
+	Instead         string            `json:"-"` // a sentence on the way that loses nothing; empty if none is known
 }
 
 // Risk says whether a plan can lose data.
@@ -51,6 +53,8 @@ func (r Risk) String() string {
 func (p *Plan) RiskText() string {
 	assumed := strings.Join(p.Assumed, ", and that ")
 	switch {
+	case p.Erases:
+		return "This loses data."
 	case assumed == "":
 		return p.Risk.String()
 	case p.Risk == NoDataLossAssumed:

@@ -23,8 +23,12 @@ func TestAPlanBeginsWithOutcomeAndRisks(t *testing.T) {
 	for _, l := range p.Text(0) {
 		kinds = append(kinds, l.Kind)
 	}
-	want := []PlanTextKind{PlanTitle, PlanFact, PlanOutcome, PlanSafe, PlanWarning, PlanHeading, PlanFact, PlanHeading, PlanHeading, PlanOp, PlanNew}
+	want := []PlanTextKind{PlanTitle, PlanFact, PlanOutcome, PlanFact, PlanWarning, PlanHeading, PlanFact, PlanHeading, PlanHeading, PlanOp, PlanNew}
 	if !slices.Equal(kinds, want) {
 		t.Errorf("the lines are %v", p.Text(0))
+	}
+	p.Warnings = nil
+	if verdict := p.Summary()[3]; verdict.Kind != PlanSafe {
+		t.Errorf("without a warning, the verdict is %v", verdict)
 	}
 }

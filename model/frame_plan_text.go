@@ -20,7 +20,7 @@ const (
 	PlanFact    // an expectation, a note
 	PlanWarning // something to consider first
 	PlanOutcome // what will happen, in a sentence
-	PlanSafe    // nothing is lost
+	PlanSafe    // nothing is lost, and nothing else speaks against it
 )
 
 // PlanText is one line of a plan's text. Its indent is part of it.
@@ -60,7 +60,10 @@ func (p *Plan) Summary() []PlanText {
 		if p.Outcome != "" {
 			out.add(PlanOutcome, "%s", p.Outcome)
 		}
-		out.add([...]PlanTextKind{Untested: PlanWarning, NoDataLoss: PlanSafe, MayLoseData: PlanFails, NoDataLossAssumed: PlanWarning}[p.Risk], "%s", p.RiskText())
+		out.add(p.riskKind(), "%s", p.RiskText())
+		if p.Instead != "" {
+			out.add(PlanOutcome, "%s", p.Instead)
+		}
 	}
 	for _, l := range p.Warnings {
 		out.add(PlanWarning, "WARNING: %s", l)
@@ -78,6 +81,19 @@ func (p *Plan) Summary() []PlanText {
 		out.add(PlanFact, "  %s", l)
 	}
 	return out
+}
+
+// riskKind is PlanSafe only if no warning follows the verdict.
+func (p *Plan) riskKind() PlanTextKind {
+	switch {
+	case p.Risk == MayLoseData:
+		return PlanFails
+	case p.Risk != NoDataLoss:
+		return PlanWarning
+	case len(p.Warnings) > 0:
+		return PlanFact
+	}
+	return PlanSafe
 }
 
 // Details are what was checked, and the exact write. Payloads are cut after limit bytes (0 for no

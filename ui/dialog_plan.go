@@ -83,13 +83,9 @@ func (c *consent) show(f *model.Frame, p *model.Plan) {
 // planRowWidth is a row of the dialog on a terminal of 80 columns.
 const planRowWidth = 80 - frameWidth
 
-// deletionSummary leaves out the risk, which a warning says exactly. A long name, which the question has, stays only
-// in the title, and only if that fits into a row.
+// deletionSummary keeps a long name, which the question has, only in the title, and only if that fits into a row.
 func deletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
 	for _, l := range summary {
-		if l.Text == model.MayLoseData.String() {
-			continue
-		}
 		if l.Kind == model.PlanTitle {
 			l.Text = withoutTopic(line{{plain, l.Text}}, topic, planRowWidth).text()
 		} else if !strings.Contains(l.Text, " --") { // a command must stay as it is

@@ -243,13 +243,13 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 type change struct {
 	inv    *invocation
 	report changeReport
-	risk   model.Risk     // of the plan
 	moving *progress.Task // counts the partitions of a large reassignment; may be nil
 }
 
 // run carries out a change and decides on the exit code.
 func (c *change) run(ch *admin.Operation) error {
-	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"), Ask: c.ask,
+	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"),
+		Ask:     func(string) (string, error) { return c.ask(ch.Plan()) },
 		Timeout: c.inv.duration("timeout", followTimeout),
 		Wrote: func() {
 			if c.report.Written = true; len(ch.Plan().Request) == 0 {
@@ -288,7 +288,7 @@ func (c *change) run(ch *admin.Operation) error {
 // show prints the plan.
 func (c *change) show(p *model.Plan) error {
 	c.report.Plan, c.report.DryRun = planAsJSON(p), c.inv.has("dry-run")
-	if c.risk = p.Risk; c.inv.has("json") {
+	if c.inv.has("json") {
 		c.report.leadersReport = leadersAsJSON(p)
 	}
 	out := c.human()
@@ -328,15 +328,15 @@ func (c *change) say(text ...term.Span) {
 
 // ask returns what the operator types. It also returns after Ctrl-C, although the read
 // itself can't be stopped.
-func (c *change) ask(word string) (string, error) {
+func (c *change) ask(plan *model.Plan) (string, error) {
 	if f, ok := c.inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
 		return "", c.inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
 	}
 	p := term.NewPrinter(c.human())
 	if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
-		p.Prompt(term.Plain.Of(c.risk.String() + " "))
+		p.Prompt(term.Plain.Of(plan.RiskText() + " "))
 	}
-	printQuestion(p, word)
+	printQuestion(p, plan)
 	if err := p.Flush(); err != nil {
 		return "", err
 	}

@@ -70,12 +70,13 @@ func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
 // decide chooses what the last screen has.
 func decide(plan *model.Plan) *decision {
 	short := *plan
-	short.Expect, short.Notes, short.Warnings = nil, nil, nil
+	short.Expect, short.Notes = nil, nil
 	short.Checks = term.First(failedChecks(plan), refusalsShown)
-	d := &decision{plan: plan, head: summaryOf(&short)}
-	short.Warnings = plan.Warnings
-	all := summaryOf(&short)[len(d.head):]
-	room := screenRows - questionRows(plan.Asks())
+	lines := summaryOf(&short)
+	headLines := len(lines) - len(plan.Warnings)
+	d := &decision{plan: plan, head: lines[:headLines:headLines]}
+	all := lines[headLines:]
+	room := screenRows - questionRows(plan)
 	if rowsOf(d.head...)+rowsOf(all...) <= room {
 		d.warnings = all
 		return d
@@ -148,10 +149,10 @@ func rowsOf(lines ...model.PlanText) int {
 }
 
 // questionRows has room for the answer, too.
-func questionRows(word string) int {
+func questionRows(plan *model.Plan) int {
 	return countRows(func(p *term.Printer) {
-		printQuestion(p, word)
-		p.Prompt(term.Plain.Of(word))
+		printQuestion(p, plan)
+		p.Prompt(term.Plain.Of(plan.Asks()))
 	})
 }
 
@@ -196,8 +197,12 @@ func cutShort(lines []model.PlanText) []model.PlanText {
 }
 
 // printQuestion leaves the cursor behind the question.
-func printQuestion(p *term.Printer, word string) {
-	const before, after, otherwise = "Type ", " to write this.", "Anything else cancels: "
+func printQuestion(p *term.Printer, plan *model.Plan) {
+	const before, otherwise = "Type ", "Anything else cancels: "
+	word, after := plan.Asks(), " to write this."
+	if plan.Erases || onlyDeletes(plan) {
+		after = " to write this deletion."
+	}
 	p.Prompt(term.Plain.Of(before), term.Heading.Of(word), term.Plain.Of(after))
 	if p.OnTerminal() && len(before+word+after+" "+otherwise+word) >= screenColumns {
 		p.Line()
@@ -205,4 +210,10 @@ func printQuestion(p *term.Printer, word string) {
 		p.Prompt(term.Plain.Of(" "))
 	}
 	p.Prompt(term.Plain.Of(otherwise))
+}
+
+// onlyDeletes tells that a plan does nothing but delete znodes.
+func onlyDeletes(plan *model.Plan) bool {
+	other := func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() && w.Op.Kind != model.OpDelete }
+	return len(plan.Writes) > 0 && !slices.ContainsFunc(plan.Writes, other)
 }

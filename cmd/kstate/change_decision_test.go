@@ -92,7 +92,7 @@ func (c *changer) asks(line, effect string) {
 		c.t.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)
 	}
 	risk := model.Risk(slices.Index(riskVerdicts[:], r.Plan.Verdict))
-	verdict := (&model.Plan{Risk: risk, Assumed: r.Plan.Assumed}).RiskText()
+	verdict := (&model.Plan{Risk: risk, Assumed: r.Plan.Assumed, Erases: strings.HasPrefix(r.Plan.What, "delete topic")}).RiskText()
 	checkDecision(c.t, out.String(), r.Plan.Warnings, r.Plan.What, r.Plan.ClusterID, r.Plan.Source, effect, verdict)
 	if strings.Contains(out.String(), "which must") {
 		c.t.Errorf("%s prints its writes:\n%s", line, &out)
@@ -170,7 +170,7 @@ func TestTheQuestionInATerminal(t *testing.T) {
 	_, c := plainCluster(t)
 	topic, _ := topicOf(t)
 	p := openPane(t, screenColumns, screenRows, "topics", "delete", topic, "--zookeeper", c.addr, "--audit-log", c.log)
-	p.await(testTimeout, "the decision", holding("delete topic "+topic, "This deletes", "This can lose data.\n! WARNING: all records", "Type "+topic+" to write"))
+	p.await(testTimeout, "the decision", holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
 }
 
 func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {
@@ -193,7 +193,7 @@ func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {
 				t.Fatal(err)
 			}
 			p := term.NewPrinter(w)
-			printQuestion(p, name)
+			printQuestion(p, &model.Plan{Confirm: name})
 			p.Flush()
 			return text.String()
 		}

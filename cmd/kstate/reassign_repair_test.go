@@ -48,7 +48,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	r = c.json(exitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
-	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: there is no leader") || d.Settled().View.Hosts(3) != 1 {
+	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: no replica is up to copy from, so no election helps") || d.Settled().View.Hosts(3) != 1 {
 		t.Errorf("%+v", r.Outcome)
 	}
 }

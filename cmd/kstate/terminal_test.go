@@ -93,7 +93,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 		{"failover --limit 3", []string{"✓ a new controller starts", "events-9", "events-15", "... and 10 more"}, []string{"a new controller starts"}, "logs-0"},
 		{"migrate check", []string{"✗ The migration would never begin", "✗ Broker 4 is down"}, []string{"error    Broker 4 is down"}, "%!"},
 		{"elect run --strategy preferred --topic events --dry-run --limit 5", []string{"expected:", "events-0: ", " more: --limit 0 shows all", "checked:"}, []string{"expected:", "... and 31 more", "checked:"}, "events-66: "},
-		{"topics delete --topic events --dry-run", []string{"✗ This can lose data.", "! WARNING: ", "nothing was written"}, []string{"\nThis can lose data.\n", "\nWARNING: "}, "%!"},
+		{"topics delete --topic events --dry-run", []string{"✗ This loses data.", "! WARNING: ", "nothing was written"}, []string{"\nThis loses data.\n", "\nWARNING: "}, "%!"},
 	} {
 		args := strings.Fields(c.args + " --tree -")
 		terminal, pipe := onTerminal(tree, args...), kstateWith(t, tree, args...)

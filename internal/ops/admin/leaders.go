@@ -124,8 +124,35 @@ func (d *draft) elect(s model.Strategy, scope electionScope, via string) (*Plan,
 	default:
 		d.plan.Nothing = fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", d.every(), total)
 	}
-	d.plan.Leaders = plan
+	d.plan.Leaders, d.plan.Instead = plan, wayWithoutLoss(c.View, plan)
 	return d.done()
+}
+
+// wayWithoutLoss names the brokers whose return makes the unclean elections of a plan needless. It is empty if there is
+// no such election, or if one of them has no in-sync replica on a broker that is down.
+func wayWithoutLoss(v *model.View, plan *model.LeaderPlan) string {
+	var ids []int32
+	up := v.LiveOrShuttingDown()
+	for _, c := range plan.Changes {
+		if !c.Unclean {
+			continue
+		}
+		switch down := model.Without(v.Partition(c.TopicPartition).ISR(), up); {
+		case len(model.Without(down, ids)) < len(down): // one of them is named already
+		case len(down) == 0:
+			return ""
+		default:
+			ids = append(ids, down[0])
+		}
+	}
+	slices.Sort(ids)
+	switch len(ids) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("To lose nothing, start broker %d instead, if it still has its data.", ids[0])
+	}
+	return fmt.Sprintf("To lose nothing, start the brokers %s instead, if they still have their data.", model.JoinIDs(ids))
 }
 
 // toElect lists the partitions that need the election, and notes for each what will

@@ -44,7 +44,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		return d.done()
 	}
 	if d.plan.Outcome = plan.Outcome; plan.LosesRecords() {
-		d.plan.Risk = model.MayLoseData
+		d.plan.Risk, d.plan.Instead = model.MayLoseData, wayWithoutLoss(c.View, plan)
 		if why := NoWayFromOutside(model.OfflineUncleanStrategy, via != ""); why != "" {
 			d.check("the election can be requested", false, "broker %d is not in sync, and %s", command.Leader, why)
 		}

@@ -189,10 +189,26 @@ func copySummary(copies []model.PartitionReassignment) string {
 
 func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
 	for _, obstacle := range slices.Sorted(maps.Keys(r.LeftOut)) {
-		list := r.LeftOut[obstacle]
-		reasons = append(reasons, model.FirstOf(list, listed, ", ")+": "+r.explain(obstacle, list[0], goal))
+		var electable, others []model.TopicPartition
+		for _, tp := range r.LeftOut[obstacle] {
+			if obstacle == placement.NoLeader && r.hasReplicaUp(tp) {
+				electable = append(electable, tp)
+			} else {
+				others = append(others, tp)
+			}
+		}
+		for _, list := range [][]model.TopicPartition{electable, others} {
+			if list != nil {
+				reasons = append(reasons, model.FirstOf(list, listed, ", ")+": "+r.explain(obstacle, list[0], goal))
+			}
+		}
 	}
 	return reasons
+}
+
+func (r *Repair) hasReplicaUp(tp model.TopicPartition) bool {
+	v := r.Cluster.View()
+	return slices.ContainsFunc(v.Assignment(tp).Replicas, v.IsLive)
 }
 
 func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition, goal placement.Goal) string {
@@ -205,6 +221,9 @@ func (r *Repair) explain(obstacle placement.Obstacle, first model.TopicPartition
 	case placement.Deleting:
 		return "Kafka does not reassign a topic that is being deleted. " + see
 	case placement.NoLeader:
+		if !r.hasReplicaUp(first) {
+			return "no replica is up to copy from, so no election helps. " + see
+		}
 		return "there is no leader to copy from, so an election must come first. " + see
 	case placement.ReplicaDown:
 		return "the reassignment would wait for another replica, which is offline. " + see

@@ -345,6 +345,7 @@ func (d *draft) notReassigned(topic string, a *model.TopicAssignment) bool {
 func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d := p.start("delete topic "+topic, topic)
 	d.plan.Topics, d.plan.Risk = []string{topic}, model.MayLoseData
+	d.plan.Erases = true
 	z, a, ok := d.existing(topic)
 	if !ok {
 		return d.done()
