@@ -193,6 +193,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		x := &c.Fix[i]
 		cost := fixCost(x, c)
 		item := menuItem{text: fixTitle(&x.Remedy), note: cost.text, noteStyle: cost.st}
+		item.folded = i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
 		if x.Worst() == model.HarmsWrites { // the next line names the side effect
 			item.note = ""
 		}
@@ -219,6 +220,12 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		m.items = append(m.items, item)
 	}
 	return m
+}
+
+// isLike tells that two remedies do the same at the same price, to whichever subjects.
+func isLike(a, b *model.Remedy) bool {
+	sameKind := func(x, y model.Action) bool { return x.Kind == y.Kind }
+	return a.Price == b.Price && a.Worst() == b.Worst() && slices.EqualFunc(a.Actions(), b.Actions(), sameKind)
 }
 
 // remedyStyle sets off what a remedy costs.

@@ -164,6 +164,10 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			return outcome{}
 		}
 		c, err := f.build(d, f.values())
+		if missing, ok := errors.AsType[missingField](err); ok && f.at != missing.at {
+			f.at = missing.at
+			return outcome{}
+		}
 		if err != nil {
 			f.err = err.Error()
 			return outcome{}
@@ -174,6 +178,12 @@ func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		f.fields[f.at].input.press(k)
 	}
 	return outcome{}
+}
+
+// missingField is an error of form.build. If the cursor is not yet in that field, it only goes there.
+type missingField struct {
+	at int
+	error
 }
 
 func (f *form) values() []string {

@@ -16,6 +16,7 @@ type menu struct {
 	yes   string // what y does; enter does the same, but asks before a change
 	items []menuItem
 	empty string // shown if there are none
+	looks bool   // no item changes anything, so the footer names enter: y is for changes
 	terse bool   // each item has one row, and its note may be cut
 	at    int
 	top   int // the first visible item
@@ -27,6 +28,7 @@ type menuItem struct {
 	text, note string
 	noteStyle  style  // plain stands for faint
 	more       []line // below it, indented
+	folded     bool   // those lines are shown only while it is selected
 	yes        string // what y does, if not what the menu says
 	do         outcome
 	heading    bool
@@ -78,16 +80,20 @@ func (m *menu) lines(i, w, notes int) []line {
 	if x.heading {
 		return wrapText(heading, x.text, w, 0)
 	}
+	more := x.more
+	if x.folded && i != m.at {
+		more = nil
+	}
 	text, note := line{{plain, pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
 	used := width(text.text())
 	if gap := max(keyGap, notes-used); m.terse || used+gap+width(x.note) <= w {
-		return append([]line{append(text, span{plain, pad("", gap)}, note)}, underItem(w, x.more...)...)
+		return append([]line{append(text, span{plain, pad("", gap)}, note)}, underItem(w, more...)...)
 	}
 	lines := wrap(text, w, itemIndent)
 	if x.note != "" {
 		lines = append(lines, underItem(w, line{note})...)
 	}
-	return append(lines, underItem(w, x.more...)...)
+	return append(lines, underItem(w, more...)...)
 }
 
 func underItem(w int, lines ...line) (out []line) {
@@ -225,5 +231,9 @@ func (m *menu) keys(*dashboard) []key.Help {
 	if len(m.items) == 0 {
 		return []key.Help{cancelKey}
 	}
-	return []key.Help{{Key: "y", Desc: cmp.Or(m.items[m.at].yes, m.yes)}, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
+	yes := key.Help{Key: "y", Desc: cmp.Or(m.items[m.at].yes, m.yes)}
+	if m.looks {
+		yes.Key = "enter"
+	}
+	return []key.Help{yes, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
 }

@@ -178,7 +178,11 @@ func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
 				if !fits(b.BrokerStatus) || !strings.HasPrefix(itoa(b.ID), typed) && (isID || !hasWords(b.rack+" "+hosts, typed)) {
 					continue
 				}
-				if !yield(choice{itoa(b.ID), span{cmp.Or(b.style(), faint), b.state() + ", leads " + itoa(b.Leads) + "  " + place}}) {
+				note := span{cmp.Or(b.style(), faint), b.state() + ", leads " + itoa(b.Leads) + "  " + place}
+				if f.Unaware() && b.State == model.BrokerRunning { // only the controller knows more
+					note = span{faint, "running  " + place}
+				}
+				if !yield(choice{itoa(b.ID), note}) {
 					return
 				}
 			}

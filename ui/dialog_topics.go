@@ -256,7 +256,7 @@ func buildReassign(d *dashboard, v []string) (model.Command, error) {
 	}
 	if v[1] == "" {
 		if !p.Reassigning && !p.Assignment.IsBeingReassigned() {
-			return nil, errors.New("there is no reassignment to cancel; enter the brokers")
+			return nil, missingField{1, errors.New("there is no reassignment to cancel; enter the brokers")}
 		}
 		return model.Reassign{TopicPartition: tp, Cancel: true}, nil
 	}

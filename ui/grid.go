@@ -140,7 +140,7 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 // newSort lists the columns of the view.
 func newSort(d *dashboard) dialog {
 	v := d.view.(searchable)
-	m := &menu{name: "Sort by", yes: "sort; again: reverse"}
+	m := &menu{name: "Sort by", yes: "sort; again: reverse", looks: true}
 	for i, title := range v.titles() {
 		m.items = append(m.items, menuItem{text: title, do: outcome{close: 1, then: func(*dashboard) { v.sortBy(i) }}})
 	}

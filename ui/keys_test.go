@@ -266,7 +266,7 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"D", "enter"}, "enter the name of a topic"},
 		{[]string{"R", "'nope", "enter"}, "is not a partition"},
 		{[]string{"R", "'orders-9", "tab", "'1", "enter"}, "there is no partition orders-9"},
-		{[]string{"R", "'orders-0", "enter"}, "enter the brokers"},
+		{[]string{"R", "'orders-0", "enter", "enter"}, "enter the brokers"},
 		{[]string{"R", "'orders-0", "tab", "'1,x", "enter"}, "is not a broker id"},
 		{[]string{"K", "'9", "enter"}, "there is no broker 9"},
 		{[]string{"K", "'x", "enter"}, "is not a broker id"},

@@ -138,7 +138,7 @@ func pad(s string, w int) string {
 
 // capitalized begins a phrase of ours with a capital letter.
 func capitalized(s string) string {
-	first := min(len(s), 1)
+	_, first := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:first]) + s[first:]
 }
 
