@@ -13,15 +13,36 @@ type Census struct {
 	Deleting   bool // it is of a topic that is being deleted, so to be offline is no trouble
 }
 
-func (c *Census) Count(s graph.State) (n, total int) {
-	counts, i := c.partitions[:], int(s.Partition)
+// counts are those of a state's machine, with the place of that state.
+func (c *Census) counts(s graph.State) ([]int, int) {
 	if s.Replica != model.NoReplicaState {
-		counts, i = c.replicas[:], int(s.Replica)
+		return c.replicas[:], int(s.Replica)
 	}
+	return c.partitions[:], int(s.Partition)
+}
+
+// Count is how many are in a state, and in all states of its machine.
+func (c *Census) Count(s graph.State) (n, total int) {
+	counts, i := c.counts(s)
 	for _, n := range counts {
-		total += n
+		total += max(n, 0)
 	}
-	return counts[i], total
+	return max(counts[i], 0), total
+}
+
+// Add changes the count of a state. That may fall below zero, because a controller does not count all that is
+// NonExistent.
+func (c *Census) Add(s graph.State, n int) {
+	counts, i := c.counts(s)
+	counts[i] += n
+}
+
+// Undo takes the members back along some edges.
+func (c *Census) Undo(edges []EdgeCount) {
+	for _, e := range edges {
+		c.Add(e.From, e.N)
+		c.Add(e.To, -e.N)
+	}
 }
 
 func (c *Census) add(other *Census) {

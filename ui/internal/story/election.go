@@ -18,6 +18,7 @@ type Election struct {
 	Unwritten  int     // leaders whose write has failed
 	Conflicts  int     // those of them whose state had changed since it was read
 	Retry      bool
+	Incidental bool
 	Inferred   bool
 	Partial    bool        // the history had dropped its first decisions
 	At         int64       // ms since 1970

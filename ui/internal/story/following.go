@@ -14,6 +14,7 @@ type Following struct {
 	own       Story // of the followed topic; its topic is empty if there is none
 	deletions deletionLog
 	elections electionLog
+	requests  requestLog
 
 	chosen  bool // by the operator, so a new deletion does not take its place
 	existed bool // the followed topic, in a frame of the present
@@ -92,6 +93,7 @@ func (w *Following) Update(f *model.Frame) {
 	if f.Past == nil && f.History.End() < w.Cluster.read { // another history
 		w.Restart()
 	}
+	w.requests.update(f.History)
 	w.elections.update(f.History)
 	w.Cluster.update(f.History, &w.elections)
 	w.deletions.update(f.History)

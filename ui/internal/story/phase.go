@@ -30,6 +30,8 @@ type Phase struct {
 	Failure  string     // of its last write; empty if there is none
 	Requests Requests
 	Election *Election // nil if it is none
+
+	seen int // how many changes of znodes an observer had seen before it
 }
 
 // Requests counts requests to brokers, by their kind.
@@ -86,11 +88,21 @@ func (p *Phase) add(t graph.Transition) {
 	if t.Refused || t.Edge == (graph.Edge{}) {
 		return
 	}
-	i := slices.IndexFunc(p.Edges, func(x EdgeCount) bool { return x.Edge == t.Edge })
-	if i < 0 {
-		i, p.Edges = len(p.Edges), append(p.Edges, EdgeCount{Edge: t.Edge})
+	p.AddEdges([]EdgeCount{{t.Edge, 1}}, 1)
+}
+
+// AddEdges adds to the counts of its edges, or with the sign -1 takes from them. An edge that nobody takes is removed.
+func (p *Phase) AddEdges(edges []EdgeCount, sign int) {
+	for _, e := range edges {
+		i := slices.IndexFunc(p.Edges, func(x EdgeCount) bool { return x.Edge == e.Edge })
+		if i < 0 {
+			i, p.Edges = len(p.Edges), append(p.Edges, EdgeCount{Edge: e.Edge})
+		}
+		p.Edges[i].N += sign * e.N
+		if p.Edges[i].N <= 0 {
+			p.Edges = slices.Delete(p.Edges, i, i+1)
+		}
 	}
-	p.Edges[i].N++
 }
 
 // withBroker adds a broker to a sorted set.
@@ -99,4 +111,12 @@ func withBroker(set []int32, id int32) []int32 {
 		return slices.Insert(set, at, id)
 	}
 	return set
+}
+
+// Intent is that of the write with which it begins; zero if there is none.
+func (p *Phase) Intent() model.Intent {
+	if call, ok := p.Effect.(*model.Call); ok && call.Intent != nil {
+		return *call.Intent
+	}
+	return model.Intent{}
 }

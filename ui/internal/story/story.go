@@ -1,6 +1,7 @@
 package story
 
 import (
+	"slices"
 	"sort"
 
 	"kstate/model"
@@ -14,6 +15,7 @@ type Story struct {
 	From    int // it leaves out the records before
 	read    int // how many records
 	changed int // the last one that is a member of a phase
+	seen    int // changes of znodes among them
 	Phases  []Phase
 
 	// The phase of the last records joins Phases when one of them is about the topic.
@@ -35,6 +37,9 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 	for n := max(s.read, s.From, h.First); n < h.End(); n++ {
 		r := h.Record(n)
 		s.batch.note(r, n)
+		if r.Step == nil && r.ChangesZnodes() {
+			s.seen++
+		}
 		if s.note(r, n) {
 			s.current().Election = elections.withEffect(n)
 		}
@@ -64,7 +69,7 @@ func (s *Story) note(r *model.Record, n int) (begins bool) {
 	t, kind, isMember := memberOf(r)
 	if begins = !s.begun || r.BeginsPhase || isMember && !s.current().accepts(t.Subject.Topic, kind); begins {
 		s.begun, s.listed, s.awaited = true, false, nil
-		s.unlisted = Phase{First: n}
+		s.unlisted = Phase{First: n, seen: s.seen}
 	}
 	p, about := s.current(), s.Topic == ""
 	p.Last, p.At = n, r.At
@@ -198,4 +203,24 @@ func (s *Story) LastMember(f *model.Frame, p *Phase) *model.Record {
 		}
 	}
 	return nil
+}
+
+// Between lists the phases that have moved something between two moments. from and to are what Around has called the
+// last phase at each. Of these two, only the edges that were taken in between are counted.
+func (s *Story) Between(from, to *Phase) (list []Phase) {
+	first := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= from.First })
+	for i := first; i < len(s.Phases) && to.Exists() && s.Phases[i].First <= to.First; i++ {
+		p := s.Phases[i]
+		if p.Last >= to.First {
+			p = *to
+		}
+		p.Edges = slices.Clone(p.Edges)
+		if i == first && p.First <= from.First {
+			p.AddEdges(from.Edges, -1)
+		}
+		if len(p.Edges) > 0 {
+			list = append(list, p)
+		}
+	}
+	return list
 }

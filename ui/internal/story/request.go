@@ -1,0 +1,186 @@
+package story
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// RequestKind is what somebody wants of the controller, or what it has to cope with.
+type RequestKind uint8
+
+const (
+	OtherWork    RequestKind = iota // such as a new topic or a new controller; a deletion has its own type
+	Elects                          // an election alone
+	MovesLeaders                    // a named leader, a balance, a drain or a restore: reorders, then elections
+	Reassigns
+	BrokerKilled // in the lab, until its session expires
+	BrokerFails
+	BrokerShutsDown
+	BrokerStarts
+	ChangesISRs
+)
+
+// Request is what the controller works on, over one event or several.
+type Request struct {
+	Kind    RequestKind
+	First   int         // its first record
+	At      int64       // of its first work, ms since 1970; 0 before that
+	Cause   model.Event // its first event; nil if it begins with a remark
+	What    string      // of a change of leaders: drain broker 1
+	Brokers []int32     // that fail, stop or start, or whose ISRs change; sorted, and nil if not known yet
+	Leaves  bool        // they leave ISRs
+
+	// Partitions are the first ones that it is about, with those of Kafka's own topics last. Count is how many there
+	// are at least.
+	Partitions []*Partition
+	Count      int
+
+	// Records, or model.Now while there is none.
+	end    int // the first of the next request
+	closed int // the remark that ends a change of leaders, or where a broker that shuts down is gone
+
+	lastAt int64     // of its last step
+	moves  int       // partitions whose reassignment has begun
+	spare  Partition // takes the news of a partition that is not kept
+}
+
+// Task is a stage of a request.
+type Task uint8
+
+const (
+	noTask Task = iota
+	Reorders
+	TakesOffline // partitions
+	ElectsLeaders
+	StopsReplicas
+	AwaitsExit // of a broker
+	Announces  // a broker to the others
+	StartsReplicas
+	AddsReplicas
+	Copies
+	SwitchesOver
+	RemovesReplicas
+)
+
+var tasksByKind = map[RequestKind][]Task{
+	MovesLeaders:    {Reorders, ElectsLeaders},
+	Reassigns:       {AddsReplicas, Copies, SwitchesOver, RemovesReplicas},
+	BrokerFails:     {TakesOffline, ElectsLeaders, StopsReplicas},
+	BrokerShutsDown: {ElectsLeaders, StopsReplicas, AwaitsExit},
+	BrokerStarts:    {Announces, StartsReplicas, ElectsLeaders},
+}
+
+// Tasks are its stages in their order. An election has those of an ElectionStage instead, and some kinds have none.
+func (r *Request) Tasks() []Task { return tasksByKind[r.Kind] }
+
+// taskOf is the stage to which a phase belongs, or noTask if it only goes on with the one before.
+func (r *Request) taskOf(p *Phase) Task {
+	if r.Kind == Reassigns {
+		return reassignmentTask(p)
+	}
+	send, _ := p.Effect.(*model.Send)
+	_, replies := p.Effect.(*model.Reply)
+	switch to := p.Member.To; {
+	case p.Intent().Is != nil:
+		return Reorders
+	case p.Election != nil && p.Election.Incidental:
+		return noTask
+	case p.Election != nil, to.Partition == model.OnlinePartition:
+		return ElectsLeaders
+	case to.Partition == model.OfflinePartition:
+		return TakesOffline
+	case to.Replica == model.OnlineReplica:
+		return StartsReplicas
+	case to.Replica == model.OfflineReplica, send != nil && send.Request.Kind() == model.StopReplicaKind:
+		return StopsReplicas
+	case replies:
+		return AwaitsExit
+	}
+	return noTask
+}
+
+// Kafka: KafkaController.onPartitionReassignment, phases A and B.
+func reassignmentTask(p *Phase) Task {
+	switch intent, to := p.Intent(), p.Member.To.Replica; {
+	case intent.Is != nil && intent.Is.IsBeingReassigned(), to == model.NewReplica:
+		return AddsReplicas
+	case intent.ISRs != nil:
+		return Copies
+	case p.Election != nil, to == model.OnlineReplica:
+		return SwitchesOver
+	case intent.Is != nil && intent.Was.IsBeingReassigned(), to != model.NoReplicaState:
+		return RemovesReplicas
+	}
+	return noTask
+}
+
+// Awaited is the stage in which a request stays while the controller has nothing to do for it, or noTask if it is
+// over.
+func (r *Request) Awaited(f *model.Frame) Task {
+	v := f.Cluster()
+	moving := func(p *Partition) bool { return v.Assignment(p.TopicPartition).IsBeingReassigned() }
+	switch {
+	case r.Kind == MovesLeaders && r.closed >= f.Moment():
+		return ElectsLeaders
+	case r.Kind == BrokerShutsDown && r.closed >= f.Moment():
+		return AwaitsExit
+	case r.Kind != Reassigns:
+	case slices.ContainsFunc(r.Partitions, moving), r.Count > len(r.Partitions) && v.ReassigningCount() > 0:
+		return Copies
+	}
+	return noTask
+}
+
+// phasesSearched is how far Stage looks back for a phase that shows the stage.
+const phasesSearched = 16
+
+// Stage is the place in r.Tasks of the stage under way at the moment of a frame, or their number if r is over.
+func (w *Following) Stage(f *model.Frame, r *Request) int {
+	s, tasks := &w.Cluster, r.Tasks()
+	last, next := s.Around(f)
+	aftermath := r.Kind != Reassigns && next.Intent().ISRs != nil
+	goesOn := next.Exists() && next.First < r.end && !aftermath || f.Past == nil && w.requests.isRunning(f, r)
+	begun := last.Exists() && last.First >= r.First
+	switch {
+	case !goesOn && !begun && r.Kind == MovesLeaders && !f.Mode.Beside() && r.closed >= f.Moment():
+		return 0
+	case !goesOn && r.Awaited(f) == noTask:
+		return len(tasks)
+	case !goesOn:
+		return slices.Index(tasks, r.Awaited(f))
+	case r.Kind == BrokerShutsDown && r.closed < f.Moment(): // its replicas go offline once more
+		return slices.Index(tasks, AwaitsExit)
+	}
+	at := slices.Index(tasks, r.taskOf(&next))
+	done := s.Done(f)
+	for i := done - 1; at < 0 && i >= max(0, done-phasesSearched) && s.Phases[i].First >= r.First; i-- {
+		at = slices.Index(tasks, r.taskOf(&s.Phases[i]))
+	}
+	return max(at, 0)
+}
+
+// Request is the one that the controller works on at the moment of a frame, is about to begin, or has done last. It is
+// nil if the history shows none.
+func (w *Following) Request(f *model.Frame) *Request {
+	r := w.requests.pending(f)
+	if r == nil {
+		r = w.requests.at(f.Moment())
+	}
+	if f.Past != nil || f.At != nil && !reportsISRs(f) {
+		return r
+	}
+	killed := &Request{Kind: BrokerKilled, First: f.Moment()}
+	if r != nil && r.Kind == ChangesISRs && (r.Leaves || r.Brokers == nil) {
+		killed = &Request{Kind: BrokerKilled, First: r.First, At: r.At, Partitions: r.Partitions, Count: r.Count}
+	}
+	for _, b := range f.Brokers {
+		if b.State == model.BrokerKilled {
+			killed.Brokers = append(killed.Brokers, b.ID)
+		}
+	}
+	if killed.Brokers != nil {
+		return killed
+	}
+	return r
+}

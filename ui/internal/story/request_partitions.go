@@ -1,0 +1,174 @@
+package story
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// Partition is one that a request is about.
+type Partition struct {
+	model.TopicPartition
+	Target   []int32 // of a reassignment; nil if not known
+	From, To int32   // the old and the next leader; model.NoLeader if not known
+
+	chosen, elected int // records, or model.Now
+}
+
+// Leaders are the old and the next leader at the moment of a frame, and whether the next one leads by then. Either is
+// model.NoLeader if it is not known.
+func (p *Partition) Leaders(f *model.Frame) (from, to int32, elected bool) {
+	from, to = p.From, p.To
+	if from == model.NoLeader && p.elected >= f.Moment() {
+		from = f.Cluster().Partition(p.TopicPartition).Leader()
+	}
+	if p.chosen > f.Moment() {
+		to = model.NoLeader
+	}
+	return from, to, p.elected < f.Moment()
+}
+
+// noteEvent takes the partitions that an event names.
+func (r *Request) noteEvent(event model.Event, n int) {
+	asked, ok := event.(*model.ApiPartitionReassignment)
+	if !ok {
+		return
+	}
+	moves := asked.Request.Partitions
+	r.Count = max(r.Count, len(moves))
+	for _, move := range moves[:min(len(moves), model.MembersKept)] {
+		p := r.partition(move.TopicPartition)
+		p.Target = move.Target
+		if r.Kind == MovesLeaders && len(move.Target) > 0 {
+			p.To, p.chosen = move.Target[0], n
+		}
+	}
+}
+
+func (r *Request) noteStep(step model.Step, n int) {
+	if r.Kind == OtherWork {
+		return
+	}
+	switch s := step.(type) {
+	case *model.Link:
+		if r.Kind == BrokerShutsDown {
+			r.closed = n
+		} else if s.Up == (r.Kind == BrokerStarts) {
+			r.Brokers = withBroker(r.Brokers, s.Broker.ID)
+		}
+	case *model.OpenBatch:
+		for _, g := range s.Groups {
+			for _, member := range g.First {
+				r.partition(member.TopicPartition)
+			}
+			r.atLeast(g.Total)
+		}
+	case *model.Call:
+		r.noteIntent(s)
+	case *model.Elect:
+		r.noteChoice(s, n)
+	default:
+		if t, moves := graph.TransitionOf(step); moves {
+			p := r.partition(t.Subject.TopicPartition)
+			if t.To.Partition == model.OnlinePartition && !t.Refused {
+				p.elected = n
+			}
+		}
+	}
+}
+
+func (r *Request) noteIntent(write *model.Call) {
+	x := write.Intent
+	if x == nil {
+		return
+	}
+	switch {
+	case x.ISRs == nil, r.Kind == Reassigns && x.ISRs[0].Adding:
+		p := r.partition(x.First)
+		if x.Is != nil && p.Target == nil {
+			p.Target = x.Is.Target()
+		}
+		if x.Is != nil && x.Is.IsBeingReassigned() {
+			r.moves++
+			r.atLeast(r.moves)
+		}
+	case r.Kind == ChangesISRs:
+		for _, op := range write.Ops[:min(len(write.Ops), partitionsKept)] {
+			r.partition(model.ParsePath(op.Path).TopicPartition())
+		}
+		r.atLeast(len(write.Ops))
+		for _, c := range x.ISRs {
+			if c.Left == r.Leaves || r.Brokers == nil {
+				r.Brokers, r.Leaves = withBroker(r.Brokers, c.Broker), c.Left
+			}
+		}
+	}
+}
+
+func (r *Request) noteChoice(x *model.Elect, n int) {
+	if r.Kind == MovesLeaders && len(r.Partitions) == 0 && x.Verdict.Strategy != model.ReassignStrategy {
+		r.Kind = Elects // in batches, without a reorder
+	}
+	p := r.partition(x.TopicPartition)
+	if x.Verdict.Leader == model.NoLeader {
+		return
+	}
+	p.To, p.chosen, p.elected = x.Verdict.Leader, min(p.chosen, n), model.Now
+	if x.Was != nil {
+		p.From = x.Was.Leader
+	}
+}
+
+// noteWrite takes a new leader from a change of a znode.
+func (r *Request) noteWrite(c model.ZnodeChange, n int) {
+	ref := model.ParsePath(c.Op.Path)
+	if ref.Kind != model.PartitionStateZnode {
+		return
+	}
+	was, _, errWas := model.DecodePartitionState(c.Op.Path, c.Before.Data)
+	is, _, errIs := model.DecodePartitionState(c.Op.Path, c.Op.Data)
+	if errWas == nil && errIs == nil && was.Leader != is.Leader {
+		p := r.partition(ref.TopicPartition())
+		p.From, p.To, p.chosen, p.elected = was.Leader, is.Leader, n, n
+	}
+}
+
+// partitionsKept is how many partitions a request names: more than a screen has rows for.
+const partitionsKept = 48
+
+// atLeast raises the count of its partitions, if they are too many to be counted by their names.
+func (r *Request) atLeast(n int) {
+	if r.Count > len(r.Partitions) {
+		r.Count = max(r.Count, n)
+	}
+}
+
+func (r *Request) find(tp model.TopicPartition) *Partition {
+	for _, p := range r.Partitions {
+		if p.Partition == tp.Partition && p.Topic == tp.Topic {
+			return p
+		}
+	}
+	return nil
+}
+
+// partition finds or adds one. If there is no room for it, the result is not kept.
+func (r *Request) partition(tp model.TopicPartition) *Partition {
+	if p := r.find(tp); p != nil {
+		return p
+	}
+	isInternal := func(p *Partition) bool { return model.IsInternalTopic(p.Topic) }
+	r.spare = Partition{TopicPartition: tp, From: model.NoLeader, To: model.NoLeader, chosen: model.Now, elected: model.Now}
+	at := len(r.Partitions)
+	for at > 0 && isInternal(r.Partitions[at-1]) && !isInternal(&r.spare) {
+		at--
+	}
+	r.Count = max(r.Count, len(r.Partitions)+1)
+	if at == partitionsKept {
+		return &r.spare
+	}
+	r.Partitions = slices.Insert(r.Partitions, at, new(r.spare))
+	r.Partitions = r.Partitions[:min(len(r.Partitions), partitionsKept)]
+	return r.Partitions[at]
+}
