@@ -14,9 +14,10 @@ const bannerRows = 2
 func drawBanner(a *area, f *model.Frame) {
 	s, more := f.Scenario, line{{keyName, "H"}, {faint, " more"}}
 	l := line{{heading, "Goal: "}, {strong, s.Goal}}
+	reached := line{{good, "✓ Goal reached: "}, {good, s.Goal}}
 	switch {
-	case s.Reached:
-		l = (line{{good, "✓ Goal reached: "}, {good, s.Goal}})
+	case s.Reached && f.Past == nil:
+		l = reached
 		if f.Scenarios != nil {
 			more = line{{keyName, "x"}, {faint, " next"}}
 		}
@@ -34,7 +35,8 @@ func drawBanner(a *area, f *model.Frame) {
 	if len(rows) > bannerRows {
 		rows = append(rows[:bannerRows-1], slices.Concat(rows[bannerRows-1], rows[bannerRows][1:]))
 	}
-	banner := a.take(len(rows))
+	h := max(len(rows), min(len(wrap(reached, w, keyGap)), bannerRows)) // reaching the goal moves nothing below
+	banner := a.take(h)
 	banner.sub(0, 0, w, len(rows)).putLines(rows)
 	banner.sub(w+1, 0, a.w, 1).putLine(0, more)
 }

@@ -26,7 +26,7 @@ type dashboard struct {
 	// The newest frame, and what has been derived from the frames so far.
 	frame     *model.Frame    // noFrame until the first one arrives
 	pace      pace            // whether the controller is paused or slow enough to show single steps
-	trends    healthTrends    // how the counts of unhealthy partitions have changed
+	motion    motion          // of the marks in the graphs
 	following story.Following // the topic or election whose progress the Step tab shows
 
 	// The views. Each keeps its own cursor, filter and scroll position.
@@ -106,11 +106,9 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 
 	// A view is drawn without access to the dashboard, so it gets pointers to the state that it shares.
 	d.graphs.Following = &d.following
-	d.graphs.pace = &d.pace
 	d.deletion.following = &d.following
 	d.inspector.pace = &d.pace
 	d.inspector.flags = &d.flags
-	d.graphs.stepSize = &d.stepSize
 
 	d.tabs = tabTable(d)
 	d.commonKeys = keyTable(d)
@@ -130,8 +128,8 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.syncLogCursors(f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
-	d.trends.note(f.Present())
 	d.following.Update(f)
+	d.noteMotion()
 	d.notices.receive(f)
 	if switched && openDialog != nil {
 		d.notify(model.Warn, `"`+openDialog.title()+`" was closed, because the dashboard has switched between copy and original`)
@@ -141,6 +139,11 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.advanceDemo()
 	d.updateTopDialog()
 	d.notices.expire(f.Present().Now)
+}
+
+// noteMotion is called for each new frame, and when another view is shown.
+func (d *dashboard) noteMotion() {
+	d.motion.note(d.frame, &d.following, d.shownStory(), d.pace.isStill(d.frame))
 }
 
 // resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a copy and its
@@ -156,7 +159,7 @@ func (d *dashboard) resetForNewCluster() {
 		d.steps = stepQueue{}
 		d.demo = nil
 	}
-	d.trends = healthTrends{}
+	d.motion.stop()
 	for _, p := range d.pages() {
 		if v, ok := p.view.(searchable); ok {
 			v.forget() // drop cached search results

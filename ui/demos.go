@@ -27,17 +27,34 @@ type demoRun struct {
 	resets   int    // of the lab before; the demo begins when the next one is ready
 	begun    bool   // it has
 	deleting string // the topic of deletionDemo, until it is gone
-	electing bool   // the election of electionDemo is being stepped
+	broker   int32  // that dies in electionDemo
+	act      act    // of electionDemo
 	over     bool   // its steps have all been taken
 }
+
+// act is a part of the story of electionDemo.
+type act uint8
+
+const (
+	brokerDies act = iota + 1
+	brokerIsDead
+	brokerReturns
+	brokerIsBack
+	brokerIsElected
+)
+
+// inAct tells that the screen shows the present of an act.
+func (d *dashboard) inAct(x act) bool { return d.demo != nil && d.demo.act == x && d.frame.Past == nil }
 
 func (d *dashboard) inDemo(x demo) bool { return d.demo != nil && d.demo.demo == x }
 
 // demoIsStarting tells that a demo waits for its new lab.
 func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.begun }
 
-// deletionDemoRuns tells that the deletion of the first demo is under way, or about to be.
-func (d *dashboard) deletionDemoRuns() bool { return d.inDemo(deletionDemo) && !d.demo.over }
+// demoHasSteps tells that a demo waits for →, or is about to.
+func (d *dashboard) demoHasSteps() bool {
+	return d.demoIsStarting() && !d.inDemo(productionDemo) || d.inDemo(deletionDemo) && !d.demo.over || d.inAct(brokerDies) || d.inAct(brokerIsDead)
+}
 
 // offersNextDemo tells that a demo has been stepped to its end, and enter starts the next.
 func (d *dashboard) offersNextDemo() bool {
@@ -70,10 +87,10 @@ func (d *dashboard) awaitDemo(x demo) {
 	d.stepSize = model.EffectGrain
 	d.following.Follow(d.frame, "", false)
 	d.graphs.selected = graphItem{}
-	if x == deletionDemo {
-		d.show(&d.graphs)
-	} else {
+	if x == productionDemo {
 		d.show(&d.home)
+	} else {
+		d.show(&d.graphs)
 	}
 }
 
@@ -86,12 +103,26 @@ func (d *dashboard) advanceDemo() {
 	case run.over && !d.showsSteps():
 		d.demo = nil
 	case run.over:
-	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.electing && d.electionIsTold():
+	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
 		run.over = true
 		d.sendCommand(model.Continue{})
-	case run.demo == electionDemo && !run.electing && d.dialogs.len() == 0:
-		d.demo = nil
+	case run.act == brokerDies && !f.Cluster().IsLiveOrShuttingDown(run.broker) && f.At == nil && !awaitsAnswer(f):
+		run.act = brokerIsDead
+	case run.act == brokerIsDead && f.Cluster().IsLive(run.broker): // the operator has started it
+		run.act = brokerReturns
+	case run.act == brokerReturns && f.Cluster().IsLive(run.broker) && f.At == nil && isInSync(f):
+		run.act = brokerIsBack
 	}
+}
+
+// isInSync tells that no partition is under-replicated, and that the findings know it: V begins on what they call for.
+func isInSync(f *model.Frame) bool {
+	for _, p := range allPartitions(f, nil) {
+		if p.IsUnderReplicated() {
+			return false
+		}
+	}
+	return f.Attention != nil && f.Attention.UnderReplicated == 0
 }
 
 func (d *dashboard) electionIsTold() bool {
@@ -119,7 +150,7 @@ func (d *dashboard) beginDemo() {
 	case deletionDemo:
 		d.showDeletion()
 	case electionDemo:
-		d.showElection()
+		d.killDemoBroker()
 	}
 }
 
@@ -133,7 +164,8 @@ func (d *dashboard) demoHint() line {
 	press := func(key, does string) line {
 		return line{title, {strong, "press "}, {keyName, key}, {strong, " " + does}}
 	}
-	switch stepped := d.deletionDemoRuns() || run.electing && !run.over; {
+	broker := "broker " + itoa(run.broker)
+	switch stepped := run.demo != productionDemo && !run.over; {
 	case d.offersNextDemo():
 		return press("enter", "for the next demo: "+lowerFirst(demoMenu(f)[run.demo+1].name))
 	case !run.begun:
@@ -142,7 +174,17 @@ func (d *dashboard) demoHint() line {
 		return press("4", "to return to the steps")
 	case run.demo == deletionDemo && d.showsSteps():
 		return press("→", "for the controller's next step, until the topic is gone")
-	case run.electing && d.showsSteps():
+	case run.act > 0 && f.Past != nil:
+		return press(".", "to return to the present")
+	case run.act == brokerDies:
+		return press("→", "for each step after the death of "+broker)
+	case run.act == brokerIsDead:
+		return press("→", "to start "+broker+" again")
+	case run.act == brokerReturns:
+		return line{title, {strong, broker + " starts, and catches up …"}}
+	case run.act == brokerIsBack:
+		return press("V", "for the preferred election: "+broker+" leads nothing")
+	case run.act == brokerIsElected:
 		return press("→", "to write the choice and tell the brokers")
 	case run.demo != productionDemo || f.Scenario == nil || !f.Scenario.Ready:
 		return nil
@@ -170,48 +212,25 @@ func (d *dashboard) showDeletion() {
 	d.sendCommand(model.DeleteTopic{Topic: largest.Name})
 }
 
-// electionTopic gives each broker some partitions to lead.
-const electionTopic = "payments"
-
-// showElection restarts a broker first, so that there is something to elect.
-func (d *dashboard) showElection() {
-	f := d.frame
-	live := f.Cluster().Brokers()
-	if len(live) < 2 {
-		open(newElection)(d)
+// killDemoBroker pauses the controller, and kills the broker that leads the most.
+func (d *dashboard) killDemoBroker() {
+	brokers := d.frame.Brokers
+	if len(brokers) < 2 {
+		d.notify(model.Info, "an election needs a second broker; S starts one")
+		d.demo = nil
 		return
 	}
-	d.sendCommand(model.CreateTopic{Topic: electionTopic, Partitions: 6 * len(live), ReplicationFactor: min(usualFactor, len(live))})
-	says := question{name: "Restarting broker " + itoa(live[0].ID),
-		lines: []string{"It hands its leaders to the other brokers.", "When it is back, an election can return them."}}
-	d.applyOutcome(outcome{open: &restarting{question: says, before: live[0]}})
+	d.demo.act = brokerDies
+	d.demo.broker = slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads }).ID
+	d.sendCommand(model.Pause{})
+	// The demo does not wait for the session to expire.
+	d.sendCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: d.demo.broker}, model.ExpireSession{Broker: d.demo.broker}}})
 }
 
-// restarting restarts a broker once electionTopic is online. When the broker is back and in sync, it gives way to
-// the election.
-type restarting struct {
-	question
-	before model.Broker
-	begun  bool
-}
-
-func (r *restarting) follow(d *dashboard) {
-	f, id := d.frame, r.before.ID
-	if t := f.Cluster().Topic(electionTopic); !r.begun && t != nil && t.PartitionCounts[model.OnlinePartition] > 0 {
-		r.begun = true
-		d.sendCommand(model.RestartBroker{Broker: id})
-	}
-	if b := brokerOf(f, id); b == nil || b.State != model.BrokerLive || b.Epoch == r.before.Epoch {
-		return
-	}
-	for _, p := range allPartitions(f, nil) {
-		if slices.Contains(p.Assignment.Replicas, id) && !slices.Contains(p.ISR(), id) {
-			return
-		}
-	}
-	if f.Attention != nil && f.Attention.UnderReplicated == 0 { // the election begins on what the findings call for
-		e := electionOf(d, undecided, model.Scope{})
-		e.message = span{heading, "Demo 2 of 3: broker " + itoa(id) + " has restarted; press s to step through the election"}
-		d.applyOutcome(outcome{close: 1, open: e})
-	}
+// startDemoBroker lets the controller run while the broker returns.
+func (d *dashboard) startDemoBroker() {
+	d.demo.act = brokerReturns
+	d.steps = stepQueue{}
+	d.sendCommand(model.Continue{})
+	d.sendCommand(model.StartBroker{Broker: d.demo.broker})
 }

@@ -107,7 +107,7 @@ func (b *batches) draw(a area, d *dashboard) {
 	status := b.status(d)
 	lines = append(lines, wrapText(status.st, status.text, a.w-1, 0)...)
 	a.take(len(lines) + 1).putLines(indented(" ", lines))
-	drawLeaders(a, d.frame, "before → now", b.leaders(d.frame))
+	drawLeaders(a, d.frame, beforeAndNow, b.leaders(d.frame))
 }
 
 var stopKey = key.Help{Key: "s", Desc: "stop after this batch"}

@@ -41,6 +41,12 @@ func (e *election) draw(a area, d *dashboard) {
 // head is the outcome, the risk, and the warnings that fit.
 func (e *election) head(d *dashboard, w, h int) []line {
 	risk, warnings := e.verdict(d)
+	risk = slices.Clone(risk)
+	for i := range risk {
+		if risk[i].st == good && (len(warnings) > 0 || len(risk) > 1) { // green says that nothing else does harm
+			risk[i].st = plain
+		}
+	}
 	lines := e.forecast.rescueLines(d.frame, w)
 	lines = append(lines, wrap(slices.Concat(e.forecast.outcome, risk), w, 0)...)
 	if remark := e.remark(d); remark.text != "" {
@@ -65,6 +71,10 @@ func (e *election) head(d *dashboard, w, h int) []line {
 // remark is the line below the outcome.
 func (e *election) remark(d *dashboard) span {
 	switch {
+	case e.message.text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
+		return span{heading, "Demo 2 of 3: press s to step through the preferred election"}
+	case e.message.text == "" && d.inAct(brokerIsBack):
+		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
 	case e.message.text != "" || e.forecast.run == nil:
 		return e.message
 	case d.frame.Mode == model.ObserveMode:
@@ -141,7 +151,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	e.drawGroups(a, d)
 }
 
-var effectNames = [...]string{model.ChangesUncleanly: "Will lose records", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
+var effectNames = [...]string{model.ChangesUncleanly: "Will change uncleanly", model.ChangesLeader: "Will change", model.CannotChange: "Cannot change",
 	model.ElectsAgain: "Same leader, new leader epoch", model.NotNeeded: "Already right"}
 
 // drawGroups has a title for each effect and a line for each reason, and lists the partitions of one group.
@@ -275,12 +285,19 @@ func leaderCount(broker int32, before, after int) model.LeaderCount {
 
 func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }
 
-const nowAndAfter = "now → after"
+const (
+	nowAndAfter  = "now → after"
+	beforeAndNow = "before → now"
+)
 
 // drawLeaders shows how many partitions each broker leads at two times. If not all fit, it shows those that
 // change most, and sums up the others.
 func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
-	a = a.title("Leaders per broker: "+times, false, "")
+	title := "Leaders per broker: " + times
+	if width(title)+frameWidth > a.w {
+		title = "Leaders: " + times
+	}
+	a = a.title(title, false, "")
 	shown, most := all, 1
 	if len(all) > a.h && a.h > 0 {
 		size := func(c model.LeaderCount) int { return max(leaderGain(c), -leaderGain(c)) }

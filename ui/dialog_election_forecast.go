@@ -206,9 +206,6 @@ func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 	}
 	row.to, row.detail = v.Leader, "ISR "+model.JoinIDs(v.New.ISR)
 	row.why = append(row.why, line{{faint, fmt.Sprintf("Leader epoch %d. LeaderAndIsr goes to %s.", v.New.LeaderEpoch, model.IDsOrNone(v.Recipients))}})
-	if v.Unclean {
-		row.warning = "unclean: loses records"
-	}
 	if why := objectionTo(f, r.TopicPartition, v.Leader); why != "" {
 		row.warning = "not advised: " + why
 	}

@@ -191,7 +191,6 @@ func changeRow(x *model.LeaderChange) forecastRow {
 	}
 	switch {
 	case x.Unclean:
-		row.warning = "unclean: loses records"
 		add(bad, fmt.Sprintf("Broker %d is not in sync: the records that it lacks are lost. %s", x.Leader, sentence(x.Loss)))
 	case x.Election != 0 && x.Moves():
 		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election makes it the leader.", x.Leader))

@@ -125,6 +125,8 @@ func symbolLines() (lines []line) {
 	explain(lastEdge, "━━►", "the last step, with how many took it")
 	explain(nextEdge, "══►", "the next step")
 	explain(lastEdge, "↻3 +3", "in a border: 3 took a loop, or an edge that is not drawn")
+	explain(plain, "● ○ ◌ ✗ ·", "a replica leads, is in sync, is not, is down; there is none")
+	explain(plain, "► ◇ ◆", "the next leader, the old one, the old one that is down")
 	explain(plain, "┌ │ └", "in the records: an event begins, takes a step, ends")
 	explain(plain, "» · ~", "an input, a step outside of events, something inferred")
 	explain(plain, "= ≠", "in the inspector: the znode says the same, or not")

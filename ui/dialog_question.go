@@ -5,7 +5,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// question asks before a change, and only y agrees. Without yes, it only says something.
+// question asks before a change, and only y agrees.
 type question struct {
 	name  string
 	lines []string
@@ -42,8 +42,5 @@ func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (q *question) keys(*dashboard) []key.Help {
-	if q.yes == "" {
-		return []key.Help{closeKey}
-	}
 	return []key.Help{{Key: "y", Desc: q.yes}, cancelKey}
 }

@@ -2,7 +2,7 @@ package ui
 
 import "kstate/model"
 
-// dialogStack holds the open dialogs. Each is drawn over the one before it, and the top one gets the keys.
+// dialogStack holds the open dialogs. The top one gets the keys.
 //
 // It also remembers the form (a dialog of text fields) that was just submitted. A form closes as soon as it sends
 // its command. If the cluster then refuses the command, the form opens again, so that nothing has to be typed twice.

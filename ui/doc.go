@@ -8,7 +8,7 @@
 // a key, a click or a menu does is an action (action.go).
 //
 // State with rules of its own belongs to a small type, and is used only through that type's methods: dialogStack,
-// backStack, stepQueue, noticeBoard, pauseReminder and terminalControl. To reset one, assign its zero value.
+// backStack, stepQueue, noticeBoard, pauseReminder, motion and terminalControl. To reset one, assign its zero value.
 //
 // Each list is a finder (finder.go), which filters and sorts it. layout*.go put the views on the
 // screen, and navigate.go moves between them.

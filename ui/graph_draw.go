@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -15,53 +16,52 @@ type scene struct {
 	remark  string // about the partitions
 	traffic []traffic
 	view    *model.View
-	elects  bool // the last or the next step is an election
+
+	// The members that are on their way, see motion.
+	marks    []story.EdgeCount
+	back     bool
+	progress float64 // from 0 to 1
 }
 
 // traffic is how many have taken an edge, or are about to; 0 if that is not known.
 type traffic struct {
 	graph.Edge
 	n  int
-	st style // fadedEdge, lastEdge or nextEdge
+	st style // lastEdge or nextEdge
 }
 
-// An edge is bright for a moment after it was taken, and then fades.
-const (
-	brightMillis = 2000
-	fadedMillis  = 4000
-	phasesLit    = 64 // at most
-)
+// litMillis is for how long Home lights an edge that was taken. It has no row Last to say what that was.
+const litMillis = 2000
 
-// sceneOf is what the graphs show of a story. If the screen is held, only the last phase is lit, however old it is.
-func sceneOf(w *story.Following, f *model.Frame, s *story.Story, held bool, size model.Grain) *scene {
-	out := &scene{of: s.Topic, view: f.Cluster(), Census: w.Census(f, s.Topic)}
+// shownStory is the one that the graphs show; nil if they are not on the screen. Home has the whole cluster.
+func (d *dashboard) shownStory() *story.Story {
+	switch {
+	case d.view == &d.home:
+		return &d.following.Cluster
+	case d.showsSteps():
+		return d.following.Story()
+	}
+	return nil
+}
+
+// drawGraphs draws a pair of graphs, or with nil only the counts. They light the edges of the steps that the rows Last
+// and Next name.
+func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
+	f, s := d.frame, d.shownStory()
+	out := &scene{of: s.Topic, view: f.Cluster(), Census: d.following.Census(f, s.Topic)}
 	if s.Topic == "" {
 		out.remark = partitionRemark(f.Cluster())
 	}
-	last, next := s.Around(f)
-	done := s.Phases[:s.Done(f)]
-	out.elects = held && (next.Election != nil || last.Election != nil && !next.Moves())
-	for i := len(done) - 1; i >= max(0, len(done)-phasesLit) && !held && !last.Moves(); i-- { // a write or a request has no edge
-		last = done[i]
-	}
-	if held && (size == model.TransitionGrain || size == model.IOGrain) { // the sentences name one member
-		next = s.Single(nextRecord(f))
-		if r := s.LastMember(f, &last); r != nil {
-			last = s.Single(r)
-		}
-	}
-	for i := max(0, len(done)-phasesLit); i < len(done) && !held; i++ {
-		if p := &done[i]; f.Now-p.At < fadedMillis && (p.First != last.First || f.Now-p.At >= brightMillis) {
-			out.light(p, fadedEdge)
-		}
-	}
-	if held || f.Now-last.At < brightMillis {
+	still := d.pace.isStill(f)
+	if last := d.lastPhase(s); still || d.showsSteps() || d.motion.current() != nil || f.Now-last.At < litMillis {
 		out.light(&last, lastEdge)
 	}
-	if held || f.Pace > 0 {
-		out.light(&next, nextEdge)
+	if still || f.Pace > 0 {
+		out.light(new(d.nextPhaseOf(s)), nextEdge)
 	}
-	return out
+	d.motion.apply(out)
+	d.graphs.scene, d.graphs.pair = out, pair
+	d.drawView(a, &d.graphs)
 }
 
 // partitionRemark counts the partitions that are in no state.
@@ -75,14 +75,13 @@ func partitionRemark(v *model.View) string {
 	return ""
 }
 
-// light adds the edges of a phase. What takes the same edge in the same light is added up.
+// light adds the edges of a phase, unless that is about another topic.
 func (s *scene) light(p *story.Phase, st style) {
+	if p.Aside {
+		return
+	}
 	for _, t := range p.Edges {
-		if i := slices.IndexFunc(s.traffic, func(x traffic) bool { return x.Edge == t.Edge && x.st == st }); i >= 0 {
-			s.traffic[i].n += t.N
-		} else {
-			s.traffic = append(s.traffic, traffic{t.Edge, t.N, st})
-		}
+		s.traffic = append(s.traffic, traffic{t.Edge, t.N, st})
 	}
 }
 
@@ -92,49 +91,95 @@ var strokeShapes = map[style]map[string]string{
 	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
 }
 
-// draw shows the largest graphs that fit, or only the counts. offer is told where each state and edge is.
-func (s *scene) draw(a area, offer func(graphItem, []area)) {
-	p := graph.Fitting(a.w, a.h)
+// draw shows a pair of graphs, or with nil only the counts. offer is told where each state and edge is.
+func (s *scene) draw(a area, p *graph.Pair, offer func(graphItem, []area)) {
 	if p == nil {
 		s.drawCounts(a, model.PartitionStateMachine, offer)
 		s.drawCounts(a.below(1), model.ReplicaStateMachine, offer)
 		return
 	}
-	if whole := graph.Medium().Partitions; s.elects && p.Partitions.H < whole.H && a.w >= graph.Medium().Width() { // a small one lacks its edges
-		s.drawPicture(a, whole, "Partitions", s.remark, offer)
-		s.drawCounts(a.below(whole.H), model.ReplicaStateMachine, offer)
-		return
+	s.drawPicture(a, p.Partitions, model.PartitionStateMachine, offer)
+	if at := p.ReplicasAt; p.Replicas.H > 0 {
+		s.drawPicture(a.sub(at.X, at.Y, a.w, a.h), p.Replicas, model.ReplicaStateMachine, offer)
 	}
-	s.drawPicture(a, p.Partitions, "Partitions", s.remark, offer)
-	s.drawPicture(a.below(p.Partitions.H), p.Replicas, "Replicas", "", offer)
 }
 
-func (s *scene) drawPicture(a area, p *graph.Picture, title, remark string, offer func(graphItem, []area)) {
+// titleOf names a machine, with what else is to be said of its members.
+func (s *scene) titleOf(m model.Machine) (title, remark string) {
+	if m == model.PartitionStateMachine {
+		return "Partitions", s.remark
+	}
+	return "Replicas", ""
+}
+
+func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer func(graphItem, []area)) {
+	a = a.sub(0, 0, p.W, p.H)
 	for y, row := range p.Rows {
 		for x, g := range row {
-			if g != " " {
+			if g != " " && x < a.w && y < a.h {
 				a.c.set(a.x+x, a.y+y, cell{g, faint})
 			}
 		}
 	}
-	corner := a.sub(0, 0, slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " })-1, 1)
-	if x := corner.put(0, 0, heading, title); p.H > 1 && s.of != "" {
-		corner.put(x, 0, plain, " of "+s.topicName(corner.w-x-len(" of ")))
-	} else if p.H > 1 {
-		corner.put(x+1, 0, warn, remark)
+	s.drawTitle(a, p, m)
+	widest := 0
+	for i := range p.Nodes {
+		widest = max(widest, membersPlace(a, &p.Nodes[i]).w)
 	}
 	for i := range p.Nodes {
-		s.drawNode(a, &p.Nodes[i])
+		s.drawNode(a, &p.Nodes[i], widest)
 	}
 	for _, t := range s.traffic {
 		lightEdge(a, p, t)
 	}
-	for i, t := range s.traffic { // an edge has the number of the stroke that lies on top
-		if t.n > 0 && !slices.ContainsFunc(s.traffic[i+1:], func(x traffic) bool { return x.Edge == t.Edge }) {
+	for i, t := range s.traffic { // an edge has the number of its mark, or else of the stroke that lies on top
+		marked := slices.ContainsFunc(s.marks, func(x story.EdgeCount) bool { return x.Edge == t.Edge }) && p.Edges[t.Edge] != nil
+		if t.n > 0 && !marked && !slices.ContainsFunc(s.traffic[i+1:], func(x traffic) bool { return x.Edge == t.Edge }) {
 			labelEdge(a, p, t)
 		}
 	}
+	for _, x := range s.marks {
+		s.drawMark(a, p, x)
+	}
 	offerItems(a, p, offer)
+}
+
+// drawTitle fills the upper left corner. It counts the members of the states that the picture leaves out.
+func (s *scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
+	title, remark := s.titleOf(m)
+	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
+		a.w = free - 1
+	}
+	x := a.put(0, 0, heading, title)
+	switch {
+	case p.H == 1:
+		return
+	case s.of != "":
+		a.put(x, 0, plain, " of "+s.topicName(a.w-x-len(" of ")))
+		return
+	case remark != "":
+		x = a.put(x+1, 0, warn, remark)
+	}
+	for _, state := range graph.States(m) {
+		if n, _ := s.Count(state); n > 0 && p.Node(state) == nil {
+			x = a.put(x+1, 0, lookOf(&s.Census, state).st, "+"+itoa(n)+" "+state.Short())
+		}
+	}
+}
+
+// drawMark shows how far the members on an edge have come. Its arrow leads.
+func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
+	at, head, drawn := p.Along(x.Edge, s.progress, s.back)
+	if !drawn {
+		return
+	}
+	text := rounded(x.N) + head
+	if head == "◄" {
+		text = head + rounded(x.N)
+	} else {
+		at.X -= width(text) - 1
+	}
+	a.put(max(0, min(at.X, a.w-width(text))), at.Y, moving, text)
 }
 
 func (s *scene) topicName(w int) string {
@@ -144,9 +189,9 @@ func (s *scene) topicName(w int) string {
 	return shortName(s.view, s.of, w)
 }
 
-func (s *scene) drawNode(a area, n *graph.Node) {
+func (s *scene) drawNode(a area, n *graph.Node, widest int) {
 	place := membersPlace(a, n)
-	members := membersOf(&s.Census, n.State, place.w)
+	members := membersOf(&s.Census, n.State, place.w, widest)
 	if members.st != faint {
 		a.sub(n.X, n.Y, n.W, n.H).restyle(members.st)
 	}
@@ -156,10 +201,7 @@ func (s *scene) drawNode(a area, n *graph.Node) {
 func lightEdge(a area, p *graph.Picture, t traffic) {
 	for _, at := range p.Edges[t.Edge] {
 		g := p.At(at)
-		if lit, ok := strokeShapes[t.st][g]; ok {
-			g = lit
-		}
-		a.c.set(a.x+at.X, a.y+at.Y, cell{g, t.st})
+		a.put(at.X, at.Y, t.st, cmp.Or(strokeShapes[t.st][g], g))
 	}
 }
 
@@ -200,15 +242,12 @@ const countsHeight = 2
 
 // drawCounts replaces the graph of a machine by one row, in a small terminal.
 func (s *scene) drawCounts(a area, m model.Machine, offer func(graphItem, []area)) {
-	title, remark := "Replicas", ""
-	if m == model.PartitionStateMachine {
-		title, remark = "Partitions", s.remark
-	}
+	title, remark := s.titleOf(m)
 	x := a.put(0, 0, heading, pad(title, len("Partitions")+1))
 	if !s.Known {
 		a.put(x, 0, faint, "not known")
 	}
-	for _, state := range graph.Of(m).States {
+	for _, state := range graph.States(m) {
 		if n, _ := s.Count(state); n > 0 {
 			end := a.put(x, 0, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
 			offer(graphItem{From: state}, []area{a.sub(x, 0, end-x, 1)})

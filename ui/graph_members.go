@@ -42,8 +42,9 @@ const notKnown = "-"
 // mostDots is up to how many members a graph has a dot for each.
 const mostDots = 24
 
-// membersOf says in w columns how many are in a state: with dots for few, and a bar for many.
-func membersOf(c *story.Census, s graph.State, w int) span {
+// membersOf says in w columns how many are in a state: with dots if the widest box of its picture could have
+// one for each member of the machine, and otherwise with a bar.
+func membersOf(c *story.Census, s graph.State, w, widest int) span {
 	n, total := c.Count(s)
 	look, text := lookOf(c, s), itoa(n)+" "
 	room := w - len(text)
@@ -56,7 +57,7 @@ func membersOf(c *story.Census, s graph.State, w int) span {
 		text = rounded(n)
 	case room < 1:
 		text = itoa(n)
-	case total <= mostDots:
+	case total <= mostDots && len(itoa(total)+" ")+total <= widest && n <= room:
 		text += strings.Repeat(look.dot, n)
 	default:
 		text += bar("▇", n, total, room)

@@ -56,26 +56,25 @@ func (d *dashboard) dropOutdated() {
 
 func (d *dashboard) askToDrop(c model.DropStep) { d.applyOutcome(outcome{open: newDropConsent(d, c)}) }
 
-// heldStepRows is the most that drawHeldStep takes.
+// heldStepRows is the most heldStepLines.
 const heldStepRows = 5
 
-// drawHeldStep takes the first rows of an area to say that the held step is outdated, and what it would now cost. Or it
-// says why a step was dropped, until a key is pressed.
-func (d *dashboard) drawHeldStep(a *area) {
+// heldStepLines say that the held step is outdated, and what it would now cost. Or they say why a step was dropped,
+// until a key is pressed.
+func (d *dashboard) heldStepLines(w int) []line {
 	var rows []line
 	switch f := d.frame; {
 	case f.Outdated != nil:
 		o := f.Outdated
-		rows = wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, a.w, keyGap)
+		rows = wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, w, keyGap)
 		if mustDrop(f) {
-			rows = append(rows, wrap(newTermLine(f), a.w, keyGap)...)
+			rows = append(rows, wrap(newTermLine(f), w, keyGap)...)
 		}
 	case f.Dropped != nil && f.Dropped != d.seenDrop:
 		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
-		rows = wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, a.w, keyGap)
+		rows = wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, w, keyGap)
 	}
-	rows = rows[:min(len(rows), heldStepRows)]
-	a.take(len(rows)).putLines(rows)
+	return rows[:min(len(rows), heldStepRows)]
 }
 
 // effectsNamed is how many effects of a new term are named. More are counted.

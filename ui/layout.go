@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 
 	"kstate/ui/internal/graph"
@@ -9,7 +8,8 @@ import (
 
 const (
 	minWidth, minHeight = 60, 16
-	usualHeight         = 24  // of a terminal that nobody has enlarged
+	usualWidth          = 80 // of a terminal that nobody has enlarged
+	usualHeight         = 24
 	tallest             = 100 // more rows than any screen has
 	viewHeight          = usualHeight - 4
 
@@ -35,7 +35,9 @@ func (d *dashboard) render() {
 	}
 	d.drawFooter(a.sub(0, a.h-1, a.w, 1))
 	for _, g := range d.dialogs.all() {
-		drawDialog(a, d, g)
+		if w, _ := g.size(d); w == wholeScreen || g == d.dialogs.top() { // a box on a box is hard to read
+			drawDialog(a, d, g)
+		}
 	}
 }
 
@@ -59,22 +61,42 @@ func (d *dashboard) drawFrame(a area) {
 	if hint := d.demoHint(); hint != nil {
 		a.take(1).putLine(0, hint)
 	}
-	d.drawHeldStep(&a)
-	if !d.showsSteps() || d.h > usualHeight+4 { // the Step view needs every row
-		d.drawStrip(a.take(1))
-	}
-	assumptions := assumptionLines(d.frame, a.w)
-	a.take(len(assumptions)).putLines(assumptions)
 	status := a.takeLast(1)
-	if d.frame.Past != nil {
-		d.drawTimeline(a.takeLast(1))
+	if d.showsSteps() && !d.zoomed {
+		d.drawSteppedFrame(a)
+	} else {
+		held, assumptions := d.heldStepLines(a.w), assumptionLines(d.frame, a.w)
+		a.take(len(held)).putLines(held)
+		d.drawStripIfRoom(&a)
+		a.take(len(assumptions)).putLines(assumptions)
+		if d.frame.Past != nil && !d.showsSteps() {
+			d.drawTimeline(a.takeLast(1))
+		}
+		d.drawBody(a, nil)
 	}
-	d.drawBody(a)
 	d.drawRunStatus(status)
 }
 
-// drawBody shows the view, and others around it as far as there is room.
-func (d *dashboard) drawBody(a area) {
+// drawSteppedFrame puts the rows that come and go below the graphs, so that these keep their places.
+func (d *dashboard) drawSteppedFrame(a area) {
+	remarks := d.heldStepLines(a.w)
+	if d.drawStripIfRoom(&a) {
+		remarks = append(assumptionLines(d.frame, a.w), remarks...)
+	}
+	d.drawBody(a, remarks)
+}
+
+// drawStripIfRoom leaves the health strip out where the Step view needs every row.
+func (d *dashboard) drawStripIfRoom(a *area) (drawn bool) {
+	if d.showsSteps() && d.h <= usualHeight+4 {
+		return false
+	}
+	d.drawStrip(a.take(1))
+	return true
+}
+
+// drawBody shows the view, and others around it as far as there is room. The remarks are for the Step view.
+func (d *dashboard) drawBody(a area, remarks []line) {
 	if d.frame.Progress != nil { // of half a cluster, every count and state would be wrong
 		a.put(1, 1, faint, "The cluster is shown when all of it has been read.")
 		return
@@ -84,12 +106,14 @@ func (d *dashboard) drawBody(a area) {
 		a = drawEnsemble(a, d.frame.Connection.Ensemble)
 	}
 	switch {
+	case d.zoomed && d.view == &d.graphs:
+		d.drawGraphs(a, graph.AllStates.Fitting(a.w, a.h))
 	case d.zoomed:
 		d.drawView(a, d.view)
 	case d.view == &d.home:
 		d.drawHome(a)
 	case d.showsSteps():
-		d.drawStepView(a)
+		d.drawStepView(a, remarks)
 	case d.view == &d.topics:
 		d.drawTopics(a)
 	case d.view == &d.brokers && !d.frame.Mode.Beside() && a.h >= 2*len(d.frame.Brokers)+2*listChrome+2:
@@ -119,8 +143,11 @@ func (d *dashboard) drawTopics(a area) {
 
 // graphsBeside are the largest drawings that fit, and their height; nil if there is room only for the counts.
 // A pane beside them matters more than long names.
-func graphsBeside(w, h int) (*graph.Pair, int) {
-	g := cmp.Or(graph.Fitting(w-narrowSide-1, h), graph.Fitting(w, h))
+func graphsBeside(need graph.Need, w, h int) (*graph.Pair, int) {
+	g := need.Fitting(w, h)
+	if w > usualWidth+narrowSide {
+		g = need.Fitting(w-narrowSide-1, h)
+	}
 	if g == nil {
 		return nil, countsHeight
 	}

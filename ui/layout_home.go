@@ -23,10 +23,18 @@ func (d *dashboard) drawHome(a area) {
 	if a.h > usualHeight { // there is room for many findings, and the graphs
 		rest = max(rest, graph.Tiny().Height())
 	}
-	if rest-log < graph.Tiny().Height() || welcomes(d.frame) && rest-log < graph.Small().Height() { // boxes matter more
+	if welcomes(d.frame) && rest-log < graph.Small().Height() { // boxes matter more
 		log = 0
 	}
-	g, graphs := graphsBeside(a.w, rest-log)
+	need := graph.AllStates
+	elects := queue <= 1 && graphsFor(d.following.Request(d.frame)) != graph.AllStates
+	if rest < graph.Tiny().Height() || elects && rest-log < graph.Small().Height() { // the tiny ones lack the way back to Online
+		need = graph.NoDeletion
+	}
+	if rest-log < need.Smallest().Height() {
+		log = 0
+	}
+	g, graphs := graphsBeside(need, a.w, rest-log)
 	if g == nil && rest >= countsHeight+logHeight {
 		log = logHeight
 	}
@@ -36,12 +44,12 @@ func (d *dashboard) drawHome(a area) {
 	}
 	d.drawView(a.take(findings), &d.home)
 	middle := a.take(graphs)
-	if g != nil && a.w > g.Width()+narrowSide {
+	if g != nil && a.w > max(g.Width(), usualWidth)+narrowSide {
 		var side area
 		middle, side = middle.split(g.Width() + 1)
 		d.drawBrokersAndPartitions(side)
 	}
-	d.drawView(middle, &d.graphs)
+	d.drawGraphs(middle, g)
 	d.drawView(a.take(queue), &d.deletion)
 	if a.h > 1 {
 		d.drawView(a, &d.episodes)
@@ -59,7 +67,7 @@ func (d *dashboard) queueOnHome(topics int) int {
 
 func (d *dashboard) drawWideHome(a area) {
 	left, right := a.split(graph.Large().Width() + 1)
-	d.drawView(left.take(graph.Large().Height()), &d.graphs)
+	d.drawGraphs(left.take(graph.Large().Height()), graph.Large())
 	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
 	d.drawBrokersAndPartitions(left)
 	findings := max(attentionHeight, min(d.home.height(d.frame, right.w), right.h*2/3))

@@ -1,111 +1,152 @@
 package ui
 
-import "kstate/ui/internal/graph"
+import (
+	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
+)
 
 // leastGrid is a header and three partitions.
 const leastGrid = 4
 
-// leastList is a title, one partition, and the count of the others.
-const leastList = 3
-
-// emptyQueueHeight is its title.
-const emptyQueueHeight = 1
-
 // farBelow is the number of rows between the graphs and the sentences from which they no longer read as one.
-const farBelow = 10
+const farBelow = 16
 
-// drawStepView shows an election or the deletion queue above the graphs, and below them the replicas and the steps in
-// sentences. On a tall screen the sentences come first. A wide screen lists the steps on the right.
-func (d *dashboard) drawStepView(a area) {
+// graphsFor are the graphs that a request needs; it may be nil.
+func graphsFor(r *story.Request) graph.Need {
+	if r == nil {
+		return graph.AllStates
+	}
+	switch r.Kind {
+	case story.Elects, story.MovesLeaders:
+		return graph.PartitionsOnly
+	case story.BrokerKilled, story.BrokerFails, story.BrokerShutsDown, story.BrokerStarts, story.ChangesISRs:
+		return graph.NoDeletion
+	}
+	return graph.AllStates
+}
+
+// request is the one that heads the Step view; nil if the deletion queue does, or the history shows none.
+func (d *dashboard) request() *story.Request {
+	if d.showsQueue() {
+		return nil
+	}
+	return d.following.Request(d.frame)
+}
+
+// showsQueue tells that the deletion queue heads the Step view.
+func (d *dashboard) showsQueue() bool {
 	f := d.frame
-	spare := a.h - narrationHeight - leastGrid - graph.Tiny().Height()
-	topics, details := max(1, spare/5), 1
-	if d.view == &d.deletion {
-		topics, details = max(3, a.h/3), deletionDetails
-	} else if spare > graph.Large().Height() {
-		details = deletionDetails
+	if d.view == &d.deletion || d.following.FollowsDeletion(f) {
+		return true
 	}
-	queue := d.deletion.height(f, topics, details)
-	if e := d.election(); e != nil && d.view == &d.graphs {
-		d.drawElection(&a, e, a.h-narrationHeight-countsHeight)
-		if queue == emptyQueueHeight || a.h-queue < narrationHeight+countsHeight {
-			queue = 0
-		}
+	r := d.following.Request(f)
+	return (r == nil || r.Kind == story.OtherWork) && d.deletion.count(f) > 0
+}
+
+// drawStepView shows a request or the deletion queue above the graphs, and below them the replicas and the steps in
+// sentences. A wide screen lists the steps on the right.
+//
+// The places of the graphs follow from the size of the area and the kind of the request alone, so that they hold still
+// from its first step to its last. Whatever comes and goes takes its rows from the panes below them.
+func (d *dashboard) drawStepView(a area, remarks []line) {
+	r, room := d.request(), a.h-narrationHeight
+	head, need, below := requestHeight, graphsFor(r), leastGrid
+	if d.showsQueue() {
+		head = d.queueHeight(room)
 	}
-	if queue == emptyQueueHeight && d.view == &d.graphs && f.At != nil && d.pace.isStill(f) && d.following.Topic() == "" {
-		queue = 0 // something else is being stepped
+	if need != graph.AllStates {
+		below += leastElection
 	}
-	if queue > 0 {
-		d.drawView(a.take(min(queue, a.h-narrationHeight-countsHeight)), &d.deletion)
+	g, graphs := graphsBeside(need, a.w, room-head-below)
+	if g == nil {
+		g, graphs = graphsBeside(need, a.w, min(room-head-(below-leastGrid), need.Smallest().Height())) // without the grid
+	}
+	if d.showsQueue() {
+		d.drawView(a.take(head), &d.deletion)
+	} else {
+		d.drawRequest(a.take(head), r)
 	}
 
-	room := a.h - narrationHeight
-	grid := leastGrid
-	if d.following.Topic() == "" {
-		grid = 0
-	}
-	g, graphs := graphsBeside(a.w, room-grid)
-	if g == nil {
-		g, graphs = graphsBeside(a.w, room)
-	}
-	tall := room-graphs >= farBelow
+	tall := room-head-graphs >= farBelow+below
 	if !tall {
 		d.drawNarration(a.takeLast(narrationHeight))
-		if room > graphs+grid {
-			a.takeLast(1).fill(0, 0, a.w, border, "─")
-		}
 	}
-	beside := g != nil && a.w > g.Width()+narrowSide
+	a.takeLast(len(remarks)).putLines(remarks)
+	if !tall && a.h > graphs+below+1 {
+		a.takeLast(1).fill(0, 0, a.w, border, "─")
+	}
+	beside := g != nil && a.w > max(g.Width(), usualWidth)+narrowSide
 	if beside {
 		var side area
-		a, side = a.split(g.Width() + 1)
-		d.drawStepsAndDetails(side)
+		a, side = a.split(max(g.Width(), usualWidth) + 1)
+		d.drawBesideGraphs(side, need)
 	}
-	d.drawView(a.take(graphs), &d.graphs)
+	middle := a.take(graphs)
+	if g != nil && !beside && middle.w >= 2*g.Width() {
+		d.drawLeaderBars(middle.sub(g.Width()+1, 0, middle.w, middle.h))
+		middle.w = g.Width()
+	}
+	d.drawGraphs(middle, g)
 	if tall {
 		a.take(1).fill(0, 0, a.w, border, "─")
 		d.drawNarration(a.take(narrationHeight))
 	}
-	d.drawBelowGraphs(a, beside)
+	d.drawBelowGraphs(a, r, beside)
 }
 
-// drawBelowGraphs shows the followed topic's replicas, and the steps if they are not beside the graphs.
-func (d *dashboard) drawBelowGraphs(a area, stepsBeside bool) {
+// queueHeight is that of the deletion queue, if it shares room rows with the graphs and the grid.
+func (d *dashboard) queueHeight(room int) int {
+	const topicAndStages = 3 // with the title
+	spare := room - leastGrid - graph.Tiny().Height()
+	h := topicAndStages + max(0, spare/5-1)
+	if d.view == &d.deletion {
+		h = d.deletion.height(d.frame, max(3, room/3), deletionDetails)
+	} else if spare > graph.Large().Height() {
+		h += deletionDetails - 1
+	}
+	return min(h, room-countsHeight)
+}
+
+// drawBelowGraphs shows the replicas of the followed topic or of the request, which may be nil, and its election. If
+// rows are left, the steps get them, unless they are beside the graphs.
+func (d *dashboard) drawBelowGraphs(a area, r *story.Request, stepsBeside bool) {
 	f := d.frame
+	if f.Unaware() {
+		return
+	}
+	if e := d.election(); e != nil && d.view == &d.graphs {
+		h := min(electionHeight(f, e), max(leastElection, a.h-leastGrid))
+		switch {
+		case a.h-h >= leastGrid-1:
+			d.drawElection(a.takeLast(h), e, r)
+		case r == nil || r.Kind == story.Elects || e.Stage(f) < story.Told: // only one of them fits
+			d.drawElection(a.takeLast(a.h), e, r)
+		}
+	}
 	t, inferred := d.following.States(f, d.following.Topic())
 	switch {
-	case a.h < 2 || f.Unaware():
-		return
+	case a.h < 2:
 	case t != nil && !stepsBeside && a.h > t.PartitionCount()+2+logHeight:
 		drawTopicGrid(a.take(t.PartitionCount()+2), f, t, inferred)
+		d.drawSteps(a)
 	case t != nil:
 		drawTopicGrid(a, f, t, inferred)
-		return
-	case stepsBeside && d.following.Topic() != "": // it is gone
-		return
-	case stepsBeside && a.h < leastList && f.Cluster().PartitionCount() > 1:
-		return
-	case stepsBeside && d.election() != nil && d.election().Count() > 1:
-		d.drawChoiceList(a, d.election())
-		return
-	case stepsBeside:
+	case d.following.Topic() == "" && r != nil && len(r.Partitions) > 0:
+		drawRequestGrid(a, f, r, d.election())
+	case d.following.Topic() == "" && (stepsBeside || graphsFor(r) != graph.AllStates):
 		drawWorstPartitions(a, f)
-		return
+	case !stepsBeside:
+		d.drawSteps(a)
 	}
-	d.drawSteps(a)
 }
 
-// drawStepsAndDetails lists the steps. Below them comes the next one in full, or while there is none the events.
-func (d *dashboard) drawStepsAndDetails(a area) {
-	if a.h < 2*effectsHeight+logHeight {
-		d.drawSteps(a)
-		return
+// drawBesideGraphs lists the steps. Below them are the leaders if the request moves those, or else the events.
+func (d *dashboard) drawBesideGraphs(a area, need graph.Need) {
+	switch {
+	case need != graph.AllStates && !d.frame.Unaware():
+		d.drawLeaderBars(a.takeLast(min(len(d.frame.Brokers)+1, a.h/2)))
+	case a.h >= 4*logHeight && !d.pace.isStill(d.frame):
+		d.drawView(a.takeLast(a.h*2/5), &d.episodes)
 	}
-	d.drawSteps(a.take(min(a.h*3/5, graph.Large().Height()))) // at most down to the sentences
-	f := d.frame
-	if f.At == nil || !d.pace.isStill(f) {
-		d.drawView(a, &d.episodes)
-		return
-	}
-	d.drawNextStep(a)
+	d.drawSteps(a)
 }

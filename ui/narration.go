@@ -10,69 +10,110 @@ const narrationHeight = 3
 
 func told(p *story.Phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
 
-// lastSentence says what the last step has done, or is empty.
-func (d *dashboard) lastSentence() span {
-	f, s, size := d.frame, d.following.Story(), d.stepSize
+// lastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
+// light. While they catch up with a running controller, it is the phase that they show.
+func (d *dashboard) lastPhase(s *story.Story) story.Phase {
+	f := d.frame
 	last, _ := s.Around(f)
-	if n := f.Moment() - 1; size == model.IOGrain {
-		for ; n >= f.History.First && f.History.Record(n).Step == nil && !f.Mode.Beside(); n-- { // inputs are no steps
-		}
-		if n < f.History.First {
-			return span{}
-		}
-		return d.recordSentence(f.History.Record(n), didIt)
-	}
-	if size == model.EventGrain {
-		return lastEvent(f)
+	if x := d.motion.current(); x != nil && !x.back && !d.pace.isStill(f) {
+		return x.Phase
 	}
 	if other, _ := d.following.Cluster.Around(f); f.Past == nil && d.pace.held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
 		s, last = &d.following.Cluster, other
 		last.Aside = true
 	}
-	if r := s.LastMember(f, &last); size == model.TransitionGrain && r != nil {
-		last = s.Single(r)
+	switch r := d.request(); {
+	case !d.showsSteps() && !d.pace.isStill(f):
+	case d.stepSize == model.IOGrain:
+		return s.Single(lastRecord(f))
+	case d.stepSize == model.EventGrain:
+		return d.lastEventPhase(s, last)
+	case r != nil && r.Kind != story.OtherWork && s.Topic == "" && last.Last < r.First: // it belongs to an earlier request
+		return story.Phase{}
+	case d.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
+		single := s.Single(s.LastMember(f, &last))
+		single.Aside = last.Aside
+		return single
 	}
-	if e := lastLeaderChange(f); e != nil && f.Mode.Beside() && s.Topic == "" && f.Past == nil && e.Last >= last.Last {
-		return span{plain, capitalized(episodeTitle(e))}
+	return last
+}
+
+// lastEventPhase has the edges of the event that lastEvent names, up to the last phase.
+func (d *dashboard) lastEventPhase(s *story.Story, last story.Phase) (all story.Phase) {
+	h := d.frame.History
+	event, _ := lastEvent(d.frame)
+	for _, p := range s.Between(&story.Phase{First: episodeOf(d.frame, event).First}, &last) {
+		if p.First >= h.First && h.Record(p.First).EventSeq == event.Seq {
+			all.AddEdges(p.Edges, 1)
+		}
 	}
-	if e := d.election(); e != nil && last.Last < e.EventFirst && e.Stage(f) == story.Chosen {
+	return all
+}
+
+// lastRecord is that of the last step of any size, or an empty one.
+func lastRecord(f *model.Frame) *model.Record {
+	for n := f.Moment() - 1; n >= f.History.First; n-- {
+		if r := f.History.Record(n); r.Step != nil || f.Mode.Beside() { // the controller's own inputs are no steps
+			return r
+		}
+	}
+	return &model.Record{}
+}
+
+// lastSentence says what the last step has done, or is empty.
+func (d *dashboard) lastSentence() span {
+	f := d.frame
+	switch record := lastRecord(f); {
+	case d.motion.current() != nil && !d.pace.isStill(f):
+	case d.stepSize == model.IOGrain && record.Step == nil && record.Input == nil:
+		return span{}
+	case d.stepSize == model.IOGrain:
+		return d.recordSentence(record, didIt)
+	case d.stepSize == model.EventGrain:
+		return lastEventSentence(f)
+	}
+	if last := d.lastPhase(d.following.Story()); last.Exists() {
+		return told(&last, didIt)
+	}
+	if e := d.election(); e != nil && e.Stage(f) == story.Chosen {
 		return span{plain, marked("Read the state of "+electorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
 	}
-	if !last.Exists() {
-		return span{}
-	}
-	return told(&last, didIt)
-}
-
-// lastLeaderChange is nil unless one of the last events is a change of leaders. An observer can't follow its steps.
-func lastLeaderChange(f *model.Frame) *model.Episode {
-	const searched = 8
-	all := f.History.Episodes
-	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
-		if e := all.At(i); e.Leaders() != 0 {
-			return e
-		}
-	}
-	return nil
-}
-
-// lastEvent names the event that runs, or else the one that has just ended.
-func lastEvent(f *model.Frame) span {
-	const inputsBetween = 64 // records that are looked through
-	h := f.History
-	if _, begins := f.At.(*model.Begin); f.Event != nil && !begins {
-		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, f.Event.Event))}
-	}
-	for n := f.Moment() - 1; n >= max(h.First, f.Moment()-inputsBetween); n-- {
-		if end, ok := h.Record(n).Step.(*model.End); ok {
-			return span{plain, "Finished the event: " + eventTitle(episodeOf(f, end.Event.Event))}
-		}
+	if r := d.request(); r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
+		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
 	return span{}
 }
 
+// lastEvent is the event that runs, or else the one that has just ended; zero if there is none.
+func lastEvent(f *model.Frame) (event model.QueuedEvent, runs bool) {
+	const inputsBetween = 64 // records that are looked through
+	h := f.History
+	if _, begins := f.At.(*model.Begin); f.Event != nil && !begins {
+		return *f.Event, true
+	}
+	for n := f.Moment() - 1; n >= max(h.First, f.Moment()-inputsBetween); n-- {
+		if end, ok := h.Record(n).Step.(*model.End); ok {
+			return end.Event, false
+		}
+	}
+	return event, false
+}
+
+func lastEventSentence(f *model.Frame) span {
+	switch event, runs := lastEvent(f); {
+	case event.Event == nil:
+		return span{}
+	case runs:
+		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, event))}
+	default:
+		return span{plain, "Finished the event: " + eventTitle(episodeOf(f, event))}
+	}
+}
+
 // episodeOf is that of the last event before the moment of a frame, or one without effects.
-func episodeOf(f *model.Frame, ev model.Event) *model.Episode { return episodeAt(f, f.Moment()-1, ev) }
+func episodeOf(f *model.Frame, ev model.QueuedEvent) *model.Episode {
+	return episodeAt(f, f.Moment()-1, ev.Event)
+}
 
 // episodeAt is that of the event that has a record, or one without effects.
 func episodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
@@ -92,7 +133,9 @@ func nextRecord(f *model.Frame) *model.Record {
 }
 
 // nextPhase is what → would do, by the size of a step. It does not exist if the next record is in no phase.
-func (d *dashboard) nextPhase() story.Phase {
+func (d *dashboard) nextPhase() story.Phase { return d.nextPhaseOf(d.following.Story()) }
+
+func (d *dashboard) nextPhaseOf(followed *story.Story) story.Phase {
 	r := nextRecord(d.frame)
 	if !story.InPhase(r) {
 		return story.Phase{}
@@ -104,10 +147,10 @@ func (d *dashboard) nextPhase() story.Phase {
 		}
 		return s.Single(r)
 	}
-	p := next(d.following.Story())
+	p := next(followed)
 	if !p.Exists() || p.First > d.frame.Moment() {
 		p = next(&d.following.Cluster)
-		p.Aside = d.following.Topic() != ""
+		p.Aside = followed.Topic != ""
 	}
 	return p
 }
@@ -121,6 +164,8 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 	next := d.recordSentence(nextRecord(d.frame), when)
 	if p.Exists() {
 		next = told(&p, when)
+	} else if d.beginsReorder() {
+		next.text = "Handle the event: reorder requested"
 	}
 	ending := func(long, short string) {
 		if width(next.text+long) < w {
@@ -139,10 +184,19 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 		ending(" (already written to ZooKeeper)", " (already written)")
 	case p.Election != nil && !p.Rest:
 		ending(electionDetail(p.Election), "")
-	case p.Count == 0:
+	case p.Count == 0 && !p.Exists():
 		ending(stateDetail(nextRecord(d.frame).Step), "")
+	case p.Moves() && !p.Member.Refused && d.request() != nil:
+		ending(whyWords[d.request().Kind][p.Member.To], "")
 	}
 	return next
+}
+
+// beginsReorder tells that the next step begins a reassignment with which a change of leaders only reorders replicas.
+func (d *dashboard) beginsReorder() bool {
+	begin, ok := nextRecord(d.frame).Step.(*model.Begin)
+	r := d.following.Request(d.frame)
+	return ok && begin.Event.Event.State() == model.StateAlterPartitionReassignment && r != nil && r.Kind == story.MovesLeaders
 }
 
 // stateDetail says what a step writes, if that is the state of one partition.
@@ -213,6 +267,31 @@ func fixHint(d *dashboard, topic string) line {
 	return line{{plain, "; "}, {keyName, "f"}, {plain, words}}
 }
 
+// wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
+func (d *dashboard) wayBack() string {
+	if last := d.lastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
+		return "5 lists what has happened"
+	}
+	return "← goes back through what the controller did"
+}
+
+// awaitedText says what the request on the screen needs to go on; empty if nothing.
+func (d *dashboard) awaitedText() string {
+	r := d.request()
+	if r == nil {
+		return ""
+	}
+	switch r.Awaited(d.frame) {
+	case story.Copies:
+		return "for the new replicas to catch up"
+	case story.AwaitsExit:
+		return "for the broker to stop"
+	case story.ElectsLeaders:
+		return "before the next batch"
+	}
+	return ""
+}
+
 // drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
 func (d *dashboard) drawNarration(a area) {
 	margin := width(" Last ━  ")
@@ -229,10 +308,13 @@ func (d *dashboard) drawNarration(a area) {
 	}
 	next, then, loss := d.nextSentence(doIt, a.w-margin), d.consequence(), d.loss()
 	idle := "Nothing: the controller is idle."
-	if d.frame.Mode.Beside() {
-		idle = "Not known yet. ← goes back through what the controller did."
-	} else if d.frame.OnStandby() {
-		idle = standbyText(d.frame) + "."
+	switch f := d.frame; {
+	case f.Mode.Beside():
+		idle = "Not known yet. " + d.wayBack() + "."
+	case f.OnStandby():
+		idle = standbyText(f) + "."
+	case d.awaitedText() != "":
+		idle = "Nothing yet: the controller waits " + d.awaitedText() + "."
 	}
 	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "No step yet."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))

@@ -20,10 +20,8 @@ func (d *dashboard) consequence() string {
 		return "That is written to ZooKeeper; the brokers are told in later steps"
 	case p.Election != nil && (!p.Rest || p.Count > 0):
 		return electionOutcome(f, p.Election, !p.Rest)
-	case p.Count == 0 && stateWrite(p.Effect):
-		return "The brokers are told"
 	case p.Count == 0:
-		return ""
+		return effectConsequence(f, &p)
 	}
 	return membersConsequence(f, &p)
 }
@@ -42,11 +40,6 @@ func erasesOffsets(f *model.Frame, next *story.Phase) bool {
 	return t != nil && t.PartitionCounts[model.NonExistentPartition] > 0
 }
 
-func stateWrite(s model.Step) bool {
-	call, ok := s.(*model.Call)
-	return ok && call.Writes() && model.ParsePath(call.Ops[0].Path).Kind == model.PartitionStateZnode
-}
-
 // membersConsequence is consequence for transitions, and for topics that enter or leave the deletion queue.
 func membersConsequence(f *model.Frame, p *story.Phase) string {
 	t, v, then := p.Member, f.Cluster(), wordsOf(p).then
@@ -61,12 +54,22 @@ func membersConsequence(f *model.Frame, p *story.Phase) string {
 		return "That is written to ZooKeeper, and the brokers are told"
 	case t.To.Replica == model.OfflineReplica && p.Writes && mayDropLeaders(v, p):
 		return "Leader and ISR change in ZooKeeper; " + offlineRequests(v, p)
+	case t.To.Replica == model.OfflineReplica && p.Writes && len(p.Brokers) == 1 && p.Others == 0 && isrsWritten(p) > 0:
+		return capitalized(brokersText(p.Brokers)) + " leaves " + model.Plural(isrsWritten(p), "ISR") + " in ZooKeeper; " + offlineRequests(v, p)
 	case t.To.Replica == model.OfflineReplica && p.Writes:
 		return "The ISR changes in ZooKeeper; " + offlineRequests(v, p)
 	case t.To.Replica == model.OfflineReplica:
 		return capitalized(offlineRequests(v, p))
 	}
 	return then
+}
+
+// isrsWritten is how many states the write has with which a phase begins; 0 if it begins otherwise.
+func isrsWritten(p *story.Phase) int {
+	if call, ok := p.Effect.(*model.Call); ok {
+		return len(call.Ops)
+	}
+	return 0
 }
 
 // mayDropLeaders tells that a replica which goes offline in a phase may still be the leader. That is so in a deletion,

@@ -38,7 +38,8 @@ func (d *dashboard) goTo(v view, undo func()) {
 // focus makes v the view that gets the keys, without saving the way back.
 func (d *dashboard) focus(v view) {
 	d.view, d.keys, d.zoomed = v, keysIn(v, d.commonKeys), false
-	d.graphs.onHome = v == &d.home
+	d.deletion.detailed = d.showsSteps()
+	d.noteMotion()
 }
 
 // back handles esc. It undoes one thing: the first in the switch that applies.

@@ -21,12 +21,23 @@ var (
 	deletingSign  = replicaSign{warn, "▾", "being deleted"}
 	deletedSign   = replicaSign{good, "✓", "deleted"}
 	unknownSign   = replicaSign{faint, "?", "not known"}
+	absentSign    = replicaSign{faint, "·", "no replica"}
+
+	nextLeaderSign = replicaSign{nextEdge, "►", "next leader"}
+	newLeaderSign  = replicaSign{good, "●", "new leader"}
+	oldLeaderSign  = replicaSign{warn, "◇", "old leader"}
+	deadLeaderSign = replicaSign{bad, "◆", "led, now down"}
 )
 
-// signsLegend explains the symbols.
-func signsLegend() (l line) {
-	for _, s := range []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign} {
-		l = append(l, span{s.st, " " + s.symbol}, span{faint, " " + s.word + " "})
+var usualSigns = []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
+
+// signsLegend explains as many of some symbols as fit into w columns.
+func signsLegend(signs []replicaSign, w int) (l line) {
+	for _, s := range signs {
+		w -= width(" " + s.symbol + " " + s.word + " ")
+		if w >= -1 {
+			l = append(l, span{s.st, " " + s.symbol}, span{faint, " " + s.word + " "})
+		}
 	}
 	return l
 }
@@ -35,10 +46,14 @@ func signsLegend() (l line) {
 type gridRow struct {
 	query.Partition
 	unknown bool // how far its replicas are deleted: the znodes don't show that
+
+	// The old and the next leader, which are marked if they differ; see story.Partition.Leaders.
+	from, to int32
+	elected  bool
 }
 
 func gridRowOf(f *model.Frame, p query.Partition) gridRow {
-	return gridRow{p, p.Deleting && f.Mode.Beside()}
+	return gridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside()}
 }
 
 func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
@@ -47,12 +62,16 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 	switch {
 	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
 		return deletedSign
+	case !slices.Contains(p.Assignment.Replicas, id) && r.State != model.NoReplicaState && r.State != model.NonExistentReplica && p.Reassigning:
+		return replicaSign{warn, "▾", "being removed"}
 	case !slices.Contains(p.Assignment.Replicas, id):
-		return replicaSign{faint, "·", ""}
+		return absentSign
 	case p.IsUnknown() || p.Unreadable != "":
 		return unknownSign
 	case p.Deleting && (down || r.State == model.ReplicaDeletionIneligible):
 		return replicaSign{bad, "✗", "waiting"}
+	case down && id == p.from && p.from != p.to:
+		return deadLeaderSign
 	case down:
 		return downSign
 	case p.unknown:
@@ -63,12 +82,20 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 		return replicaSign{warn, "▾", "stopped"}
 	case p.Deleting:
 		return replicaSign{plain, "▾", "online"}
-	case p.Leader() == id:
+	case p.from != p.to && id == p.to && p.elected:
+		return newLeaderSign
+	case p.from != p.to && id == p.to:
+		return nextLeaderSign
+	case p.from != p.to && id == p.from && p.elected:
+		return oldLeaderSign
+	case p.from != p.to && id == p.from, p.Leader() == id:
 		return leaderSign
 	case slices.Contains(p.ISR(), id):
 		return inSyncSign
 	case p.IsObserver(id):
 		return replicaSign{faint, "◌", "observer"}
+	case slices.Contains(p.Assignment.Adding, id):
+		return replicaSign{warn, "◌", "being added"}
 	}
 	return outOfSyncSign
 }
@@ -77,10 +104,12 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 type replicaGrid struct {
 	brokers     []model.BrokerStatus // those that fit
 	names, cell int                  // widths
+	hasWords    bool                 // beside the symbols
 	numbered    bool                 // the rows are of one topic, whose long name is not repeated
+	signs       []replicaSign        // that have been drawn
 }
 
-// wordsWidth is that of a cell with a word.
+// wordsWidth is that of a cell with a word, if there is room.
 const wordsWidth = len("broker 1001 (down)") + 1
 
 // fitGrid has as many of the brokers as fit beside names of that width, with words if all do.
@@ -90,23 +119,21 @@ func fitGrid(w, names int, brokers []model.BrokerStatus) replicaGrid {
 		g.cell = max(g.cell, len(itoa(brokers[i].ID))+1)
 	}
 	g.names = max(min(names, max(w/4, w-g.cell*len(brokers)-1)), len("PARTITION")) + 1
-	if g.names+keyGap+wordsWidth*len(brokers) <= w {
-		g.names, g.cell = g.names+keyGap, wordsWidth
+	if cell := (w - g.names - keyGap) / max(len(brokers), 1); cell >= len("broker (down)")+g.cell {
+		g.names, g.cell, g.hasWords = g.names+keyGap, min(cell, wordsWidth), true
 	}
 	g.brokers = brokers[:max(0, min((w-g.names)/g.cell, len(brokers)))]
 	return g
 }
 
-func (g *replicaGrid) hasWords() bool { return g.cell == wordsWidth }
-
 func (g *replicaGrid) drawHeader(a area) {
-	if !g.hasWords() {
+	if !g.hasWords {
 		a.fill(g.names, 0, g.cell*len(g.brokers)+1, plain, " ")
 	}
 	for i := range g.brokers {
 		b, x := &g.brokers[i], g.names+g.cell*i
 		switch st := brokerStyle(b.State); {
-		case !g.hasWords():
+		case !g.hasWords:
 			a.putRight(x+g.cell, 0, st, itoa(b.ID))
 		case st == bad:
 			a.put(x-1, 0, st, " broker "+itoa(b.ID)+" (down) ")
@@ -123,10 +150,17 @@ func (g *replicaGrid) drawRow(a area, y int, f *model.Frame, p gridRow) {
 	}
 	a.put(1, y, partitionStyle(p.Partition), name)
 	for i := range g.brokers {
-		if s, x := p.sign(f, g.brokers[i].ID), g.names+g.cell*i; g.hasWords() {
-			a.put(x, y, s.st, s.symbol+" "+s.word)
-		} else {
+		s, x := p.sign(f, g.brokers[i].ID), g.names+g.cell*i
+		switch {
+		case !g.hasWords:
 			a.put(x+g.cell-1, y, s.st, s.symbol)
+		case s == absentSign:
+			a.put(x, y, s.st, s.symbol)
+		default:
+			a.put(x, y, s.st, s.symbol+" "+s.word)
+		}
+		if !slices.Contains(g.signs, s) {
+			g.signs = append(g.signs, s)
 		}
 	}
 }

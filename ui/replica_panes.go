@@ -31,20 +31,21 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		rest = line{{faint, " " + itoa(len(g.brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
 	}
 	n := min(len(rows), a.h)
-	if n < total || rest != nil {
+	if n < total || rest != nil || !g.hasWords && a.h > 1 {
 		n = max(0, min(n, a.h-1))
 	}
 	if n == 0 && total > 0 {
 		rest = line{{faint, " no room for " + model.Plural(total, "partition") + " "}}
 	} else if n < total {
-		rest = append(line{{faint, " and " + model.Plural(total-n, "more partition") + " "}}, rest...)
+		rest = append(line{{faint, " and " + itoa(total-n) + " more "}}, rest...)
 	}
 	for y, p := range rows[:n] {
 		g.drawRow(a, y, f, p)
 		a.sub(0, y, a.w, 1).onClick(reveal(model.PartitionAsSubject(p.Name)))
 	}
-	if legend := append(rest, signsLegend()...); !g.hasWords() && width(legend.text()) <= a.w {
-		rest = legend
+	if !g.hasWords {
+		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
+		rest = append(rest, signsLegend(g.signs, a.w-width(rest.text()))...)
 	}
 	a.putLine(n, rest)
 }
@@ -58,7 +59,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	v := f.Cluster()
 	row := func(n int32) gridRow {
 		p := partitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
-		return gridRow{p, p.Deleting && f.Mode.Beside() && !inferred}
+		return gridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !inferred}
 	}
 	var blocked, others []model.TopicPartition
 	hosts, searched := map[int32]bool{}, 0

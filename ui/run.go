@@ -29,6 +29,7 @@ type Options struct {
 	Background string         // dark or light; if empty, the terminal is asked
 	ASCII      bool           // draw with ASCII characters only
 	NoMouse    bool           // leave the mouse to the terminal
+	NoMotion   bool           // the graphs show each state at once, without marks that travel
 	Zone       *time.Location // for the times on the screen; nil: local time
 
 	// ClusterFlags reach the live cluster, and are added to the commands that the dashboard suggests. Each begins
@@ -130,6 +131,7 @@ type program struct {
 
 	lastDrawn       time.Time
 	redrawScheduled bool // drawing is put off until the next redrawMsg
+	motionScheduled bool // a motionMsg will come
 }
 
 func newProgram(ctx context.Context, o Options, captured <-chan string) *program {
@@ -142,6 +144,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 	})
 	p.terminal = terminalControl{mouse: !o.NoMouse}
 	p.canvas.ascii = o.ASCII
+	p.motion.on = !o.NoMotion
 	p.canvas.theme = newTheme(o.Palette, o.Background == "light")
 	p.flags = clusterFlags(o.ClusterFlags)
 	return p
@@ -154,6 +157,7 @@ type (
 	capturedLineMsg string
 	searchDoneMsg   struct{}
 	redrawMsg       struct{}
+	motionMsg       struct{}
 )
 
 // minRedrawInterval is the shortest time between two drawings because of keys. A terminal may send
@@ -195,14 +199,26 @@ func (p *program) nextCapturedLine() tea.Msg {
 
 // Update handles a message.
 func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
+	p.motion.advance(time.Now())
+	cmd := p.handle(m)
+	if p.motion.isActive() && !p.motionScheduled { // the screen has a clock only while something moves
+		p.motionScheduled = true
+		cmd = tea.Batch(cmd, tea.Tick(minRedrawInterval, func(time.Time) tea.Msg { return motionMsg{} }))
+	}
+	return p, cmd
+}
+
+func (p *program) handle(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
+	case motionMsg:
+		p.motionScheduled, p.dirty = false, true
 	case frameMsg:
 		f := model.Frame(m)
 		p.setFrame(&f)
-		return p, p.nextFrame
+		return p.nextFrame
 	case searchDoneMsg:
 		p.setFrame(new(*p.frame)) // a list picks up its search result only when the frame pointer changes
-		return p, p.nextFrame
+		return p.nextFrame
 	case tea.BackgroundColorMsg:
 		p.canvas.theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
 	case tea.MouseClickMsg:
@@ -215,10 +231,10 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 			p.throttleRedraw()
 		}
 	case framesEndMsg:
-		return p, tea.Quit
+		return tea.Quit
 	case capturedLineMsg:
 		p.notify(model.Warn, "output: "+string(m))
-		return p, p.nextCapturedLine
+		return p.nextCapturedLine
 	case tea.WindowSizeMsg:
 		p.resize(m.Width, m.Height)
 	case tea.KeyPressMsg:
@@ -229,7 +245,7 @@ func (p *program) Update(m tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.PasteMsg:
 		p.paste(m.Content)
 	}
-	return p, p.terminal.takeRequests()
+	return p.terminal.takeRequests()
 }
 
 // throttleRedraw schedules the next redraw for later if the last one was less than minRedrawInterval ago.

@@ -109,7 +109,11 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		return a.put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
 		return a.put(x, 0, faint, new(model.ReplayEnd).String())
-	case d.showsSteps() && (f.Past != nil || f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby()):
+	case d.showsSteps() && f.Past != nil:
+		x = d.drawSizes(a, x)
+		d.drawTimeline(a.sub(x, 0, a.w-x-width(f.StopReason)-reasonGap, 1))
+		return x
+	case d.showsSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
 		return d.drawSizes(a, x)
 	case f.At != nil:
 		when := doIt

@@ -43,8 +43,8 @@ func (d *dashboard) stepThroughElection() {
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}
 	d.steps = newFastForwardQueue()
-	if d.inDemo(electionDemo) {
-		d.demo.electing = true
+	if d.inAct(brokerIsBack) {
+		d.demo.act = brokerIsElected
 	}
 }
 
@@ -64,7 +64,7 @@ var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a st
 
 func (d *dashboard) cycleStepSize() {
 	d.stepSize = stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)]
-	if !d.showsSteps() {
+	if !d.showsSteps() || d.stepSize == model.EffectGrain {
 		d.notify(model.Info, "step size: "+sizeName(d.stepSize))
 	}
 }
@@ -80,11 +80,11 @@ func cannotStepForward(d *dashboard) string {
 	if why == "" {
 		return why
 	}
-	if d.steps.hasBackSteps() || d.deletionDemoRuns() { // a step will be possible, although this frame does not show it yet
+	if d.steps.hasBackSteps() || d.demoHasSteps() { // a step will be possible, although this frame does not show it yet
 		return ""
 	}
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
-		why = "this is the present; ← goes back through what the controller did"
+		why = "this is the present; " + d.wayBack()
 	}
 	return cmp.Or(d.deletionOutcome().text(), why)
 }
@@ -122,6 +122,8 @@ func (d *dashboard) stepForward(g model.Grain) {
 	switch {
 	case d.demoIsStarting(): // a guided demo is still starting its lab
 		q.enqueue(f, g)
+	case d.inAct(brokerIsDead) && f.At == nil && !q.hasBackSteps():
+		d.startDemoBroker()
 	case q.isFastForwarding() && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
 		q.enqueue(f, g)
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
@@ -145,8 +147,8 @@ func (d *dashboard) stepForward(g model.Grain) {
 // expectsStep reports whether a controller that has no next step is about to get one.
 func (d *dashboard) expectsStep() bool {
 	waitsForZooKeeper := d.frame.Run == model.Waiting
-	demoWillPause := d.deletionDemoRuns() && d.frame.Run != model.Paused // at the first step of its deletion
-	return d.steps.hasInFlight() || waitsForZooKeeper || demoWillPause
+	demoWillPause := d.demoHasSteps() && d.frame.Run != model.Paused // at its first step
+	return d.steps.hasInFlight() || waitsForZooKeeper || demoWillPause || d.inAct(brokerDies)
 }
 
 // adoptStepSize makes g the step size if it is one of stepSizes. Some keys step by a fixed size, and the screen
@@ -160,6 +162,9 @@ func (d *dashboard) adoptStepSize(g model.Grain) {
 // runQueuedStep is called for each new frame. It takes the next queued step if the controller is ready for it.
 func (d *dashboard) runQueuedStep() {
 	d.steps.confirmBackSteps(d.frame)
+	if d.frame.At != nil && d.notices.current().text == idleNotice {
+		d.notices.dismiss()
+	}
 	if d.demoIsStarting() {
 		return
 	}
@@ -177,15 +182,21 @@ func (d *dashboard) runQueuedStep() {
 	}
 }
 
+const idleNotice = "nothing to step: the controller is idle"
+
 // notifyIdle tells the operator that there is no step to take, unless the screen says so already.
 func (d *dashboard) notifyIdle() {
-	if text := cmp.Or(d.deletionOutcome().text(), "nothing to step: the controller is idle"); text != d.notices.current().text {
+	if text := cmp.Or(d.deletionOutcome().text(), idleNotice); text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
 }
 
 // drawSizes draws the step sizes from column x on, with the current one marked, and returns the column after them.
+// It draws nothing while the size is the default.
 func (d *dashboard) drawSizes(a area, x int) int {
+	if d.stepSize == model.EffectGrain {
+		return x
+	}
 	x = a.put(a.put(x, 0, keyName, "u"), 0, faint, " step size:")
 	for _, g := range stepSizes {
 		from := x + 1
@@ -196,5 +207,5 @@ func (d *dashboard) drawSizes(a area, x int) int {
 		}
 		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) { d.stepSize = g })
 	}
-	return x
+	return x + keyGap
 }

@@ -52,6 +52,8 @@ func electionSentence(e *story.Election, when tense) string {
 	}
 	var text string
 	switch {
+	case e.Incidental:
+		return when.of("Looked", "Look") + " for a leader in sync for " + electorateText(e, e.Count()) + ", as after any reorder"
 	case elected == 0:
 		return verb + " nobody for " + electorateText(e, e.Count()) + strategyText(e)
 	case written == 0 && e.Conflicts == elected:
@@ -108,13 +110,15 @@ func restOfElection(e *story.Election) string {
 
 // electionOutcome says what comes of an election at the brokers, and before its write also in ZooKeeper.
 func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
-	told := toldText(f, e)
+	told := toldText(f)
 	switch {
+	case e.Incidental:
+		return "There is none, so nothing is written. The requested election follows"
 	case e.Elected() > 0 && whole && e.Stage(f) >= story.Written: // Kafka logs an election after its write
 		return "That is already written to ZooKeeper; " + told
 	case e.Elected() > 0 && whole:
 		return "That is written to ZooKeeper, and " + told
-	case e.Elected() > e.Unwritten || e.Recipients != nil && e.Elected() == 0:
+	case e.Elected() > e.Unwritten || e.Tells && e.Elected() == 0:
 		return capitalized(told)
 	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
 		return "Nothing is written. Without a leader, nobody can read or write"
@@ -124,16 +128,17 @@ func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
 	return "Nothing is written, and the leader stays the same"
 }
 
-// toldText names the brokers that get LeaderAndIsr. All brokers get the new metadata.
-func toldText(f *model.Frame, e *story.Election) string {
-	registered := slices.DeleteFunc(slices.Clone(e.Recipients), func(id int32) bool { return !f.Cluster().IsLiveOrShuttingDown(id) })
-	switch {
-	case len(registered) == 0, f.Mode.Beside(): // nobody sees the requests of another controller
+// toldText names the brokers that hear of a partition's new state: all get the metadata.
+// Kafka: AbstractControllerBrokerRequestBatch.addLeaderAndIsrRequestForBrokers.
+func toldText(f *model.Frame) string {
+	switch ids := f.Cluster().LiveOrShuttingDown(); {
+	case len(ids) == 0, f.Mode.Beside(): // nobody sees the requests of another controller
 		return "the brokers are told"
-	case len(registered) == 1:
-		return brokersText(registered) + " is told"
+	case len(ids) == 1:
+		return brokersText(ids) + " is told"
+	default:
+		return brokersText(ids) + " are told"
 	}
-	return brokersText(registered) + " are told"
 }
 
 // electionLoss says which records an election gives up; empty if none.
@@ -144,7 +149,7 @@ func electionLoss(f *model.Frame, e *story.Election) string {
 	case e.Count() == 1 && previewedLoss(f, e.Selected) != "":
 		return capitalized(previewedLoss(f, e.Selected))
 	case e.Count() == 1:
-		return "Records can be lost; " + toldText(f, e)
+		return "Records can be lost; " + toldText(f)
 	default:
 		return model.Plural(n, "partition") + " can lose records; the brokers are told"
 	}

@@ -3,7 +3,6 @@ package ui
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strings"
 
 	"kstate/model"
@@ -70,6 +69,21 @@ func wordsOf(p *story.Phase) phaseWords {
 	}
 }
 
+// whyWords end the sentence of the next phase, if there is room: what makes a request move something to a state.
+var whyWords = map[story.RequestKind]map[graph.State]string{
+	story.BrokerFails: {
+		graph.OfPartitions(model.OfflinePartition): ": the leader is down",
+		graph.OfReplicas(model.OfflineReplica):     ": the broker is down",
+	},
+	story.BrokerShutsDown: {graph.OfReplicas(model.OfflineReplica): ": the broker stops"},
+	story.BrokerStarts:    {graph.OfReplicas(model.OnlineReplica): ": the broker is up"},
+	story.Reassigns: {
+		graph.OfReplicas(model.NewReplica):     ", to copy the leader's log",
+		graph.OfReplicas(model.OnlineReplica):  ": the copy is complete",
+		graph.OfReplicas(model.OfflineReplica): ": not in the target",
+	},
+}
+
 // membersText names the members: one by its name, several by their number.
 func membersText(p *story.Phase) string {
 	t, moves := p.Member, p.Moves()
@@ -122,42 +136,11 @@ func phaseSentence(p *story.Phase, when tense) string {
 	return marked(text, p.Inferred)
 }
 
-// effectSentence says a phase without members: a write, some requests, or an answer.
-func effectSentence(p *story.Phase, when tense) string {
-	send, ok := p.Effect.(*model.Send)
-	switch {
-	case ok:
-	case when == doIt || p.Failure == "":
-		return stepSentence(p.Effect, when)
-	case deletesNothing(p):
-		return "Found no " + p.Effect.(*model.Call).Ops[0].Path + " to delete"
-	default:
-		return "Tried to " + lowerFirst(stepSentence(p.Effect, doIt)) + ": " + p.Failure
-	}
-	var parts []string
-	for kind, n := range p.Requests {
-		name := model.RequestKind(kind).String()
-		switch {
-		case n == 1 && model.RequestKind(kind) == send.Request.Kind():
-			parts = append(parts, name+" to broker "+itoa(send.Broker))
-		case n > 0:
-			parts = append(parts, name+" to "+model.Plural(n, "broker"))
-		}
-	}
-	return when.of("Sent ", "Send ") + strings.Join(parts, ", ")
-}
-
-// deletesNothing tells that a phase has deleted a znode that was not there, as every new controller does.
-func deletesNothing(p *story.Phase) bool {
-	call, ok := p.Effect.(*model.Call)
-	return ok && call.Ops[0].Kind == model.OpDelete && p.Failure == model.CodeNoNode.String()
-}
-
 func lowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
 
 func phaseStyle(p *story.Phase) style {
 	switch e := p.Election; {
-	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
+	case e != nil && !e.Incidental && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
 		return bad
 	case e == nil && (p.Member.Refused || p.Count == 0 && p.Failure != "" && !deletesNothing(p)):
 		return bad
@@ -215,7 +198,7 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	if len(s.Ops) == 0 {
 		return verb("Called", "Call") + " ZooKeeper"
 	}
-	op := s.Ops[max(0, slices.IndexFunc(s.Ops, func(o model.Op) bool { return o.Kind.Writes() }))]
+	op := firstWrite(s)
 	does := cmp.Or(map[model.OpKind]string{model.OpCreate: verb("Created ", "Create "), model.OpSet: verb("Wrote ", "Write "),
 		model.OpDelete: verb("Deleted ", "Delete "), model.OpChildren: verb("Listed ", "List ")}[op.Kind], "Read ")
 	if ref := model.ParsePath(op.Path); op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode {

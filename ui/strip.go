@@ -14,9 +14,8 @@ type healthCount struct {
 	st          style
 	text, short string
 	counts      func(query.Partition) bool
-	trend       string // may be empty
-	view        view   // that lists it, if it does not count partitions
-	reassures   bool   // it is shown even if it is zero, and has been
+	view        view // that lists it, if it does not count partitions
+	reassures   bool // it is shown even if it is zero
 }
 
 // healthCounts are those that the strip shows, worst first.
@@ -39,19 +38,15 @@ func (d *dashboard) healthCounts() []healthCount {
 	with := func(wanted ...model.Service) func(query.Partition) bool {
 		return func(p query.Partition) bool { return slices.Contains(wanted, p.Found.Service(p.Name)) }
 	}
-	trends := d.trends
-	if d.frame.Past != nil {
-		trends = healthTrends{}
-	}
 	calm := a.Offline+services.Refusing()+a.UnderReplicated+a.BrokersDown+a.DeletionsWaiting == 0
 	return slices.DeleteFunc([]healthCount{
-		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), trend: trends.offline.sparkline(), reassures: calm},
+		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), reassures: calm},
 		{n: services.Refusing(), st: bad, text: refusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
-		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, trend: trends.underReplicated.sparkline(), reassures: calm},
+		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, reassures: calm},
 		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
 		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
 		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not pref.", counts: query.Partitions.Find("not-preferred").Flag},
-	}, func(c healthCount) bool { return c.n == 0 && !c.reassures && c.trend == "" })
+	}, func(c healthCount) bool { return c.n == 0 && !c.reassures })
 }
 
 // alsoDeleting accounts for the rest of OfflinePartition in the graph.
@@ -129,7 +124,7 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	over := x - keyGap - a.w
 	for _, c := range counts {
-		over += len(itoa(c.n)) + 1 + len(c.text) + width(c.trend) + keyGap
+		over += len(itoa(c.n)) + 1 + len(c.text) + keyGap
 	}
 	texts := make([]string, len(counts))
 	for i, c := range slices.Backward(counts) {
@@ -139,7 +134,7 @@ func (d *dashboard) drawStrip(a area) {
 		}
 	}
 	for i, c := range d.healthCounts()[:len(counts)] {
-		text := itoa(c.n) + " " + texts[i] + c.trend
+		text := itoa(c.n) + " " + texts[i]
 		if x+width(text) > a.w && i > 0 {
 			text = ellipsis
 		}

@@ -20,13 +20,13 @@ const (
 	good
 	warn
 	bad
-	badge     // the mode in the first row
-	alarm     // the modes that can write, STALE
-	current   // the current tab
-	keyName   // a key in the footer and the help
-	lastEdge  // the last transition
-	nextEdge  // the next transition
-	fadedEdge // an earlier one
+	badge    // the mode in the first row
+	alarm    // the modes that can write, STALE
+	current  // the current tab
+	keyName  // a key in the footer and the help
+	lastEdge // the last transition
+	nextEdge // the next transition
+	moving   // the mark that travels along an edge
 	jsonName
 	jsonText
 	jsonNumber
@@ -61,7 +61,7 @@ func newTheme(palette string, light bool) *theme {
 		good: s.Foreground(c.Good), warn: s.Foreground(c.Warn), bad: bold.Foreground(c.Bad),
 		badge: bold.Reverse(true), alarm: bold.Reverse(true).Foreground(c.Bad),
 		current: bold.Reverse(true).Foreground(c.Accent), keyName: bold.Foreground(c.Accent),
-		lastEdge: bold.Foreground(c.Warn), nextEdge: bold.Foreground(c.Next), fadedEdge: s.Foreground(c.Warn),
+		lastEdge: bold.Foreground(c.Warn), nextEdge: bold.Foreground(c.Next), moving: bold.Reverse(true).Foreground(c.Warn),
 		jsonName: s.Foreground(c.Accent), jsonText: s.Foreground(c.Good), jsonNumber: s.Foreground(c.Warn), jsonWord: s.Foreground(c.Next),
 		added: s.Foreground(c.Good), removed: s.Foreground(c.Bad), field: s.Underline(true),
 	} {
@@ -73,7 +73,7 @@ func newTheme(palette string, light bool) *theme {
 // asciiOf replaces kstate's own symbols on terminals that have only ASCII.
 var asciiOf = func() map[string]string {
 	m := map[string]string{}
-	for to, from := range map[string]string{"@": "↻", "_": "▁", "-": "▱─╌◌▂▃", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▆▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "▄▅═║╗╝╔╚╞╡╥╨",
+	for to, from := range map[string]string{"@": "↻", "O": "◇", "X": "◆", "-": "▱─╌◌", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "═║╗╝╔╚╞╡╥╨",
 		">": "►→»▸", "<": "◄←", "v": "▼↓▾", "^": "▲↑", "x": "✗", "*": "●", "o": "○", ".": "·░", "~": "…"} {
 		for _, r := range from {
 			m[string(r)] = to

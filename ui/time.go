@@ -87,8 +87,12 @@ func atReplayEnd(f *model.Frame) bool {
 // drawTimeline shows where the moment is among the records, and where there was trouble. A click goes there.
 func (d *dashboard) drawTimeline(a area) {
 	p, h := d.frame.Past, d.frame.History
-	x := a.put(0, 0, faint, d.clock(h.At(0).At)+" ")
-	w := a.w - 2*x // a time at each end
+	first := d.clock(h.At(0).At) + " "
+	w := a.w - 2*len(first) // a time at each end
+	if w < len(first) {
+		return
+	}
+	x := a.put(0, 0, faint, first)
 	cell := func(record int) int { return (record - h.First) * (w - 1) / max(h.N-1, 1) }
 	at := cell(p.Record)
 	a.fill(x, 0, w, border, "─")

@@ -12,6 +12,7 @@ import (
 type deletionList struct {
 	finder[string, deletionRow]
 	following *story.Following
+	detailed  bool // the followed topic's stages matter more than other topics, as in the Step view
 }
 
 type deletionRow struct {
@@ -66,12 +67,16 @@ const deletionDetails = 3
 
 // height is what the queue needs for a title, its first topics, and some details of the followed one.
 func (l *deletionList) height(f *model.Frame, topics, details int) int {
-	departed, _ := l.following.Departed(f)
-	n := f.Cluster().TopicsToBeDeleted.Len() + len(departed)
 	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
 		details = 0
 	}
-	return 1 + min(n, topics) + details
+	return 1 + min(l.count(f), topics) + details
+}
+
+// count is how many rows it has for topics.
+func (l *deletionList) count(f *model.Frame) int {
+	departed, _ := l.following.Departed(f)
+	return f.Cluster().TopicsToBeDeleted.Len() + len(departed)
 }
 
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
@@ -95,7 +100,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		l.choose(followed)
 	}
 	details := max(0, min(deletionDetails, a.h-len(rows)-n))
-	if focused || n > 1 {
+	if focused || n > 1 && l.detailed {
 		details = max(details, min(deletionDetails, (a.h-1)/2))
 	}
 	listed := len(rows)

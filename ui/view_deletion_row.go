@@ -151,21 +151,15 @@ func fixLine(f *model.Frame, topic string) line {
 // deletionLines are the details of a deletion, the most useful first.
 func deletionLines(f *model.Frame, x *story.Deletion) []line {
 	margin := span{plain, "   "}
-	stages := line{margin}
-	for s := range story.Deleted {
-		if s > 0 {
-			stages = append(stages, span{border, " ─ "})
-		}
-		switch {
-		case s < x.Stage && x.Stage != story.Requested:
-			stages = append(stages, span{good, "✓ "}, span{plain, stageWords[s][1]})
-		case s == x.Stage:
-			stages = append(stages, span{warn, "● "}, span{strong, stageWords[s][0]})
-		default:
-			stages = append(stages, span{faint, "○ " + stageWords[s][1]})
-		}
+	at := int(x.Stage)
+	if x.Stage == story.Requested {
+		at = -1
 	}
-	lines := []line{stages}
+	var stages []line
+	for s := range int(story.Deleted) {
+		stages = append(stages, stageSpans(stageWords[s], s, at))
+	}
+	lines := []line{joinStages(stages...)}
 	if x.Stage == story.StageUnknown {
 		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has not seen its steps"}}
 	}

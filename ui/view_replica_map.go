@@ -53,5 +53,5 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 		}
 	})
 	m.drawEmpty(body, "no partitions")
-	a.putLine(a.h-1, signsLegend())
+	a.putLine(a.h-1, signsLegend(usualSigns, a.w))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
 
@@ -11,10 +12,11 @@ import (
 // the panes around it.
 type graphs struct {
 	*story.Following
-	pace     *pace
-	stepSize *model.Grain
 	selected graphItem
-	onHome   bool // there they are always those of the whole cluster
+
+	// What to draw, see dashboard.drawGraphs.
+	scene *scene
+	pair  *graph.Pair
 }
 
 func (g *graphs) keys() []binding {
@@ -55,7 +57,7 @@ func graphsEnter(d *dashboard) {
 // listsElection tells that enter lists the partitions of the election on the screen.
 func (d *dashboard) listsElection() bool {
 	e := d.election()
-	return e != nil && e.Count() > 1 && d.view == &d.graphs
+	return e != nil && e.Count() > 1 && d.view == &d.graphs && !d.offersNextDemo()
 }
 
 func noStep(d *dashboard) string {
@@ -79,16 +81,13 @@ func (g *graphs) chosen(f *model.Frame) model.Subject {
 
 // draw lets the mouse select a state or an edge at the first click, and list its members at the second.
 func (g *graphs) draw(a area, f *model.Frame, focused bool) {
-	s := g.Story()
-	if g.onHome {
-		s = &g.Cluster
-	}
-	sceneOf(g.Following, f, s, g.pace.isStill(f), *g.stepSize).draw(a, func(item graphItem, parts []area) {
+	topic := g.scene.of
+	g.scene.draw(a, g.pair, func(item graphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
 			g.selected = item
-			if s.Topic != g.Topic() {
-				g.Follow(f, s.Topic, true)
+			if topic != g.Topic() {
+				g.Follow(f, topic, true)
 			}
 		}
 		for _, part := range parts {

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/story"
@@ -13,85 +12,87 @@ import (
 // election is the one that the Step view shows, or nil.
 func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
 
-// drawElection shows how far an election is, and why each replica of the selected partition wins or is passed over.
-// It takes at most h rows of the area.
-func (d *dashboard) drawElection(a *area, e *story.Election, h int) {
-	f, c := d.frame, e.Selected
-	lines := []line{electionStages(f, e)}
-	if e.Count() > 1 {
-		lines = append(lines, outcomeCounts(f, e, a.w))
+// leastElection is a title, the choice for a partition, and three replicas.
+const leastElection = 5
+
+// electionHeight is what drawElection needs to show all.
+func electionHeight(f *model.Frame, e *story.Election) int {
+	return 1 + len(electionLines(f, e, 0, tallest))
+}
+
+// drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
+// they are those of the request, which may be nil.
+func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
+	f := d.frame
+	var stages line
+	if r == nil || r.Kind != story.Elects {
+		stages = append(electionStages(f, e, "written"), span{plain, " "})
+		stages[0].text = " "
 	}
-	lines = append(lines, choiceLine(f, e, c, a.w))
+	title := marked("Election of "+electorateText(e, e.Count())+strategyText(e), e.Inferred)
+	if ids := unreached(f); stages != nil && ids != nil && e.Stage(f) == story.Told { // there is room only for the last stage
+		stages = line{stages[0], stages[len(stages)-2], stages[0]}
+	}
+	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.w/2, a.w-frameWidth-width(stages.text()))).text()
+	a.title(title, false, "").putLines(electionLines(f, e, a.w, a.h-1))
+	a.sub(width(title)+frameWidth, 0, a.w, 1).putLine(0, stages)
+	if d.listsElection() {
+		a.onClick(open(newChoices))
+	}
+}
+
+// electionLines are at most h, unless that is too few for the choice and its winner.
+func electionLines(f *model.Frame, e *story.Election, w, h int) (lines []line) {
+	c := e.Selected
 	replicas := standings(f, c)
-	if h-1-len(lines) < len(replicas) { // the sentences below say as much as the stages
-		lines = lines[1:]
+	if e.Count() > max(1, e.Tally[model.ChangesLeader]) && h > len(replicas)+1 { // otherwise the row Next has the counts
+		lines = append(lines, outcomeCounts(f, e))
 	}
-	lines = append(lines, standingLines(replicas, h-1-len(lines), e.Inferred)...)
-	if c.Setting != "" && e.Strategy == model.OfflineStrategy && settingMatters(&c.Verdict) && len(lines) < h-1 {
+	lines = append(lines, choiceLine(f, e, c, w))
+	lines = append(lines, standingLines(replicas, h-len(lines), e.Inferred)...)
+	if c.Setting != "" && e.Strategy == model.OfflineStrategy && settingMatters(&c.Verdict) && len(lines) < h {
 		lines = append(lines, line{{faint, "   " + c.Setting}})
 	}
-	pane := a.take(1 + len(lines))
-	title := marked("Election of "+electorateText(e, e.Count())+strategyText(e), e.Inferred)
-	title = fitNames(f.Cluster(), line{{plain, title}}, pane.w-frameWidth).text()
-	pane.title(title, false, d.electionCause(e)).putLines(lines)
-	if e.Count() > 1 {
-		pane.onClick(open(newChoices))
-	}
+	return lines
 }
 
-// electionCause names the event of an election, after the time of one that is over.
-func (d *dashboard) electionCause(e *story.Election) string {
-	var parts []string
-	if e.Ended(d.frame) {
-		parts = append(parts, d.clock(e.At))
+// electionStages shows how far an election is, which is nil before it has begun. write names the second stage.
+func electionStages(f *model.Frame, e *story.Election, write string) line {
+	stage := story.Choosing
+	if e != nil {
+		stage = e.Stage(f)
 	}
-	switch e.Cause.(type) {
-	case nil:
-	case *model.OperatorElection: // its title would repeat the strategy
-		parts = append(parts, "on request")
-	default:
-		parts = append(parts, eventTitle(episodeAt(d.frame, e.EventFirst, e.Cause)))
-	}
-	return strings.Join(parts, " ")
-}
-
-func electionStages(f *model.Frame, e *story.Election) line {
-	stage := e.Stage(f)
 	done := func(text string) line { return line{{good, "✓ "}, {plain, text}} }
-	ahead := func(text string) line { return line{{faint, "○ " + text}} }
-	chosen, written, told := done("chosen"), ahead("written to ZooKeeper"), ahead("brokers told")
+	chosen, written, told := done("chosen"), line{{faint, "○ " + write}}, line{{faint, "○ brokers told"}}
 	switch {
 	case stage == story.Choosing:
 		chosen = line{{warn, "● "}, {strong, "choosing"}}
 	case e.Elected() == 0:
-		chosen, written, told = line{{bad, "✗ "}, {plain, "no candidate"}}, line{{faint, "nothing to write"}}, line{{faint, "nothing to tell"}}
+		return joinStages(line{{bad, "✗ "}, {plain, "no candidate"}}, line{{faint, "nothing to write"}})
 	case stage == story.Chosen:
 	case e.Unwritten == e.Elected():
 		written = line{{bad, "✗ not written"}}
 	case e.Unwritten > 0:
-		written = line{{warn, "● " + itoa(e.Elected()-e.Unwritten) + " of " + itoa(e.Elected()) + " written to ZooKeeper"}}
+		written = line{{warn, "● " + itoa(e.Elected()-e.Unwritten) + " of " + itoa(e.Elected()) + " " + write}}
 	default:
-		written = done("written to ZooKeeper")
+		written = done(write)
 	}
 	if stage == story.Told {
 		told = done(marked("brokers told", f.Mode.Beside()))
-		if ids := unreached(f, e); ids != nil {
-			told = line{{warn, "● no answer from " + brokersText(ids)}}
-		}
 	}
-	l := append(line{{plain, "   "}}, chosen...)
-	l = append(append(l, span{border, " ─ "}), written...)
-	return append(append(l, span{border, " ─ "}), told...)
+	if ids := unreached(f); stage == story.Told && ids != nil {
+		told = line{{warn, "● no answer from " + brokersText(ids)}}
+	}
+	return joinStages(chosen, written, told)
 }
 
-// unreached lists the recipients of an election that leave requests unanswered, because they are cut off or silent.
-func unreached(f *model.Frame, e *story.Election) (ids []int32) {
+// unreached lists the brokers that leave requests unanswered, because they are cut off or silent.
+func unreached(f *model.Frame) (ids []int32) {
 	if f.Past != nil {
 		return nil
 	}
 	for _, c := range f.Channels {
-		stuck := c.Depth > 0 && !c.Connected || c.Silent(f.Now) > 0
-		if stuck && slices.Contains(e.Recipients, c.Broker) {
+		if c.Depth > 0 && !c.Connected || c.Silent(f.Now) > 0 {
 			ids = append(ids, c.Broker)
 		}
 	}
@@ -108,8 +109,8 @@ var (
 	outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
 )
 
-// outcomeCounts counts the partitions by outcome. If there is room, it names the brokers that were chosen.
-func outcomeCounts(f *model.Frame, e *story.Election, w int) line {
+// outcomeCounts counts the partitions by outcome.
+func outcomeCounts(f *model.Frame, e *story.Election) line {
 	l := line{{plain, "   "}}
 	for _, effect := range listedOutcomes {
 		if n := e.Tally[effect]; n > 0 {
@@ -120,11 +121,7 @@ func outcomeCounts(f *model.Frame, e *story.Election, w int) line {
 			l = append(l, span{st, outcomeText(e, effect, n)}, span{plain, "   "})
 		}
 	}
-	hint := line{{keyName, "enter"}, {plain, " lists them"}}
-	if winners := "chosen: " + brokersText(e.Winners) + "   "; e.Winners != nil && width(l.text()+winners+hint.text()) <= w {
-		l = append(l, span{plain, winners})
-	}
-	return append(l, hint...)
+	return l
 }
 
 // outcomeText begins with the count, so that nobody takes that for the id of a broker.
@@ -160,32 +157,11 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 // listedOutcomes has the outcomes that need the operator first.
 var listedOutcomes = []model.ElectionEffect{model.ChangesUncleanly, model.CannotChange, model.ChangesLeader, model.ElectsAgain}
 
-// drawChoiceList lists the first partitions of an election. A click selects one.
-func (d *dashboard) drawChoiceList(a area, e *story.Election) {
-	a = a.title("Partitions of this election", false, itoa(e.Count()))
-	shown := 0
-	for _, effect := range listedOutcomes {
-		for _, c := range e.Choices[effect] {
-			if shown == a.h-1 && e.Count() > a.h {
-				a.put(3, shown, faint, "and "+itoa(e.Count()-shown)+" more")
-				return
-			}
-			row := a.sub(0, shown, a.w, 1)
-			row.putLine(0, choiceLine(d.frame, e, c, a.w))
-			if c.Elect == e.Selected.Elect {
-				row.put(1, 0, heading, "►")
-			}
-			row.onClick(func(*dashboard) { e.Selected = c })
-			shown++
-		}
-	}
-}
-
 // newChoices lists the partitions of the election by outcome. The Step view then explains the one that is chosen.
 func newChoices(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
 	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
-	m := &menu{name: "Partitions of this election", yes: "explain"}
+	m := &menu{name: "Partitions of this election", yes: "explain", looks: true}
 	if d.frame.At != nil {
 		m.items = append(m.items, menuItem{text: "the next step in full", yes: "open", do: outcome{close: 1, open: newStepDetail(d)}})
 		m.at = len(m.items)

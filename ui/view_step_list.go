@@ -2,11 +2,10 @@ package ui
 
 import (
 	"cmp"
+	"slices"
 	"sort"
-	"strings"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
 
@@ -21,8 +20,8 @@ func (d *dashboard) drawSteps(a area) {
 		of = "of this topic"
 	}
 	first := 0
-	if e := d.election(); e != nil && s.Topic == "" {
-		first, of = sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= e.EventFirst }), "since this event"
+	if r := d.request(); r != nil && r.Kind != story.OtherWork && s.Topic == "" {
+		first = sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= r.First })
 	}
 	a = a.title("Steps", false, of)
 	done, n := s.Done(f), len(s.Phases)
@@ -33,66 +32,57 @@ func (d *dashboard) drawSteps(a area) {
 	if upcoming.Exists() {
 		n++
 	}
-	top := max(first, min(done-a.h*2/3, n-a.h))
-	for i := top; i < min(n, top+a.h); i++ {
-		p, row := &upcoming, a.sub(0, i-top, a.w, 1)
-		if i < len(s.Phases) {
-			p = &s.Phases[i]
-			row.onClick(sends(model.LookAt{Record: p.First}))
-		}
-		st, when := phaseStyle(p), didIt
-		if i >= done {
-			when = doIt
-		}
-		switch {
-		case i == done-1:
-			st = lastEdge
-			row.put(1, 0, st, "━")
-		case i == done:
-			st = nextEdge
-			row.put(1, 0, st, "═")
-		case i > done:
-			st = faint
-		}
-		x := 3
-		if a.w >= timesWidth {
-			x = row.put(x, 0, faint, d.clock(cmp.Or(p.At, f.Now))+" ")
-		}
-		row.put(x, 0, st, phaseBrief(p, when, s.Topic, a.w-x))
+	if n == first {
+		a.put(3, 0, faint, "none so far")
 	}
-	if n == 0 {
-		a.put(1, 0, faint, "none that kstate has seen")
+	phase := func(i int) *story.Phase {
+		if i < len(s.Phases) {
+			return &s.Phases[i]
+		}
+		return &upcoming
+	}
+
+	// The window ends a third of its height behind the next step, or with the last one.
+	var entries [][]line
+	top := min(n, done+1+a.h/6)
+	for rows := 0; top > first; top-- {
+		entry := d.stepEntry(phase(top-1), top-1-done, a.w)
+		rows += len(entry)
+		if rows > a.h && top <= done+1 {
+			break
+		}
+		entries = append(entries, entry)
+	}
+	for i, entry := range slices.Backward(entries) {
+		rows := a.take(len(entry))
+		rows.putLines(entry)
+		if at := top + len(entries) - 1 - i; at < len(s.Phases) {
+			rows.onClick(sends(model.LookAt{Record: s.Phases[at].First}))
+		}
 	}
 }
 
-// drawNextStep says what the next step moves and why, and where in Kafka's code that happens.
-func (d *dashboard) drawNextStep(a area) {
-	f := d.frame
-	a = a.title("The next step", false, "enter shows all")
-	var lines []line
-	add := func(label, text string) {
-		const margin = len(" called by ")
-		lines = append(lines, wrap(line{{faint, pad(" "+label, margin)}, {plain, text}}, a.w, margin)...)
+// stepEntry is a phase in at most two rows. ahead is 0 for the next one, and -1 for the last.
+func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
+	const mostRows = 2
+	st, when, sign := phaseStyle(p), didIt, " "
+	switch {
+	case ahead == -1:
+		st, sign = lastEdge, "━"
+	case ahead == 0:
+		st, when, sign = nextEdge, doIt, "═"
+	case ahead > 0:
+		st, when = faint, doIt
 	}
-	if p := d.nextPhase(); p.Edges == nil {
-		add("does", d.nextSentence(doIt, 0).text)
-	} else {
-		for _, e := range p.Edges {
-			who := e.To.Noun() + "s"
-			if e.N > 0 {
-				who = model.Plural(e.N, e.To.Noun())
-			}
-			add("moves", who+" "+graph.EdgeText(e.Edge))
-		}
-		if p.Member.Reason != "" {
-			add("because", p.Member.Reason)
-		}
+	l := line{{st, " " + sign + " "}}
+	if w >= timesWidth {
+		l = append(l, span{faint, d.clock(cmp.Or(p.At, d.frame.Now)) + " "})
 	}
-	for i, name := range *cmp.Or(f.Origin, &model.Origin{}) {
-		if _, method, _ := strings.Cut(name, "."); len(" called by "+name) > a.w {
-			name = method
-		}
-		add([]string{"in Kafka", "called by", ""}[min(i, 2)], name)
+	margin := width(l.text())
+	text := line{{st, phaseBrief(p, when, d.following.Topic(), w-margin)}}
+	rows := wrap(append(l, fitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
+	if len(rows) > mostRows {
+		return []line{rows[0], append(rows[1], span{st, ellipsis})}
 	}
-	a.putLines(lines)
+	return rows
 }

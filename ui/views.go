@@ -109,7 +109,7 @@ func (d *dashboard) drawTabs(a area) {
 // drawPages says where the key of the open tab leads next.
 func (d *dashboard) drawPages(a area, t *tab) {
 	others := t.following(d)
-	if len(others) == 0 || t.index(d.view) < 0 {
+	if len(others) == 0 || t.index(d.view) < 0 || d.showsSteps() {
 		return
 	}
 	names := make([]string, len(others))

@@ -12,7 +12,7 @@ type demoEntry struct{ name, about string }
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
 		deletionDemo:   {"Step through a deletion", "the controller waits for you at each step"},
-		electionDemo:   {"Step through an election", "see who will lead, and why not the others"},
+		electionDemo:   {"Trigger a preferred election", "a broker dies, returns, and leads again"},
 		productionDemo: {"Find what is wrong", "202 topics, and one broker is down"},
 		moreExercises:  {model.Plural(len(f.Scenarios), "exercise"), "each with a goal and hints"},
 	}

@@ -34,7 +34,7 @@ func (n *Node) contains(p Point) bool {
 // Picture is a drawing of a graph, with its boxes, and for each edge the cells of its
 // stroke from the port to the arrowhead.
 type Picture struct {
-	w, H  int
+	W, H  int
 	Rows  [][]string // one glyph a cell
 	Nodes []Node
 	Edges map[Edge][]Point
@@ -59,9 +59,9 @@ var turns = map[string]map[Point]Point{
 // readPicture finds the boxes and follows the strokes between them.
 func readPicture(m model.Machine, drawing string) *Picture {
 	p := &Picture{Edges: map[Edge][]Point{}}
-	for line := range strings.SplitSeq(strings.Trim(drawing, "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(drawing, "\n"), "\n"), "\n") {
 		p.Rows = append(p.Rows, strings.Split(line, ""))
-		p.w = max(p.w, len(p.Rows[len(p.Rows)-1]))
+		p.W = max(p.W, len(p.Rows[len(p.Rows)-1]))
 	}
 	p.H = len(p.Rows)
 	for y, row := range p.Rows {
@@ -167,7 +167,7 @@ func (p *Picture) LabelPlace(e Edge, w, margin int) (at Point, ok bool) {
 	}
 	for _, q := range path {
 		for _, x := range []int{q.X + 1, q.X - w} {
-			if p.At(q) == "│" && x+w <= p.w && p.isBlank(Point{x, q.Y}, w) {
+			if p.At(q) == "│" && x+w <= p.W && p.isBlank(Point{x, q.Y}, w) {
 				return Point{x, q.Y}, true
 			}
 		}
@@ -182,4 +182,23 @@ func (p *Picture) isBlank(from Point, w int) bool {
 		}
 	}
 	return true
+}
+
+// Along is the cell at a share of an edge's way, from 0 to 1, with the arrowhead for the direction there. With back, the
+// way begins at the edge's end. ok is false if the picture lacks the edge.
+func (p *Picture) Along(e Edge, share float64, back bool) (at Point, head string, ok bool) {
+	path := slices.Clone(p.Edges[e])
+	if len(path) < 2 {
+		return at, "", false
+	}
+	if back {
+		slices.Reverse(path)
+	}
+	i := min(max(1, int(share*float64(len(path)))), len(path)-1)
+	for glyph, direction := range heads {
+		if path[i-1].plus(direction) == path[i] {
+			head = glyph
+		}
+	}
+	return path[i], head, true
 }

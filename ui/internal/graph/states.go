@@ -45,6 +45,14 @@ func Of(m model.Machine) model.Graph[State] {
 	return converted(model.ReplicaGraph, OfReplicas)
 }
 
+var statesOf = map[model.Machine][]State{
+	model.PartitionStateMachine: Of(model.PartitionStateMachine).States,
+	model.ReplicaStateMachine:   Of(model.ReplicaStateMachine).States,
+}
+
+// States are those of Of, without the work of making the graph. They must not be changed.
+func States(m model.Machine) []State { return statesOf[m] }
+
 func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Graph[State]) {
 	for i := range g.States {
 		out.States = append(out.States, of(g.States[(i+len(g.States)-1)%len(g.States)])) // Kafka numbers NonExistent last

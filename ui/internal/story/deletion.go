@@ -14,6 +14,7 @@ type deletionRecords struct {
 	first           int    // it has none before
 	requested       int    // the beginning of the event that has the first one
 	queued, deleted int    // model.Now if there is no such record
+	blocked         int    // where it first became ineligible; 0 if it has not
 	queuedAt        int64  // ms since 1970
 	retries         []int  // when it was retried, once for each event
 	retriedIn       uint64 // the event of the last
@@ -90,6 +91,8 @@ func (l *deletionLog) noteMark(s *model.Mark, r *model.Record, n int) {
 		l.queued++
 	case s.Set == model.IneligibleForDeletion && !s.On:
 		x.retry(r, n)
+	case s.Set == model.IneligibleForDeletion && x.blocked == 0:
+		x.blocked = n
 	}
 }
 

@@ -11,29 +11,25 @@ type Election struct {
 	Strategy model.Strategy // 0 if the records do not show it
 	Tally    model.ElectionTally
 	// Choices are the first ones of each effect, in the controller's order.
-	Choices    [model.NotNeeded][]Choice
-	Selected   Choice
-	Winners    []int32 // the brokers that are elected, sorted
-	Recipients []int32 // of LeaderAndIsr, also for what its batch has done before; sorted, and nil if not known
-	Unwritten  int     // leaders whose write has failed
-	Conflicts  int     // those of them whose state had changed since it was read
-	Retry      bool
+	Choices   [model.NotNeeded][]Choice
+	Selected  Choice
+	Gains     map[int32]int // how many partitions each broker leads more afterwards, or fewer
+	Tells     bool          // the brokers get requests, if only for what its batch has done before
+	Unwritten int           // leaders whose write has failed
+	Conflicts int           // those of them whose state had changed since it was read
+	Retry     bool
+	Inferred  bool
+	Partial   bool // the history had dropped its first decisions
+	// Incidental tells that it has found nobody in a reorder, which is not meant to elect anybody.
 	Incidental bool
-	Inferred   bool
-	Partial    bool        // the history had dropped its first decisions
-	At         int64       // ms since 1970
-	Cause      model.Event // nil if the records do not show it
-	EventFirst int         // the first record of its event
 
 	// Its records. Those that have not come are model.Now.
 	first, effect, write int
 	last                 int // the last effect so far
-	superseded           int // from where the controller has turned to something else
 
 	over        bool // no more records belong to it
 	outcomeOnly bool // its choices are taken from its transitions
 	reason      string
-	event       uint64
 	writes      int // operations in its write
 	pending     int // partitions of its batch that are elected, and not moved yet
 	result      *model.Result
@@ -75,9 +71,10 @@ func (e *Election) add(x *model.Elect) {
 	}
 	e.writes++
 	e.pending++
-	e.Winners = withBroker(e.Winners, x.Verdict.Leader)
-	for _, id := range x.Verdict.Recipients {
-		e.Recipients = withBroker(e.Recipients, id)
+	e.Tells, e.Incidental = true, false
+	e.Gains[x.Verdict.Leader]++
+	if x.Was != nil {
+		e.Gains[x.Was.Leader]--
 	}
 }
 
@@ -163,9 +160,6 @@ func (e *Election) Stage(f *model.Frame) ElectionStage {
 	}
 	return Written
 }
-
-// Ended tells that all its records are before the moment of a frame.
-func (e *Election) Ended(f *model.Frame) bool { return e.over && f.Moment() > max(e.first, e.last) }
 
 func (e *Election) inFlight(f *model.Frame) bool {
 	return f.Past == nil && f.At != nil && e.write >= f.History.First && e.write < f.History.End() && f.History.Record(e.write).Step == f.At

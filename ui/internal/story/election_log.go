@@ -1,7 +1,6 @@
 package story
 
 import (
-	"slices"
 	"sort"
 
 	"kstate/model"
@@ -12,19 +11,19 @@ type electionLog struct {
 	read int // how many records
 	all  []*Election
 
-	event      uint64
-	cause      model.Event // nil if its beginning was not seen
-	eventFirst int         // the first record of that event
-	reason     string      // of the last batch
-	firstLed   []int32     // brokers that the open batch tells of a partition's first leader
+	reason   string // of the last batch
+	firstLed bool   // the open batch has given a partition its first leader
 }
 
-func (l *electionLog) update(h model.HistoryView) {
+// update reads the new records. The requests have read them before.
+func (l *electionLog) update(h model.HistoryView, requests *requestLog) {
 	missed := h.First > l.read
 	for n := max(l.read, h.First); n < h.End(); n++ {
 		l.note(h, n)
-		if e := l.newest(); missed && e != nil && e.first == n {
-			e.Partial = true
+		if e := l.newest(); e != nil && e.first == n {
+			r := requests.at(n)
+			e.Partial = missed
+			e.Incidental = r != nil && r.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy && e.writes == 0
 		}
 		missed = missed && h.Record(n).Step == nil
 	}
@@ -64,17 +63,11 @@ func (l *electionLog) withEffect(n int) *Election {
 
 func (l *electionLog) note(h model.HistoryView, n int) {
 	r := h.Record(n)
-	if _, dropped := r.Input.(*model.StepDropped); dropped && l.newest() != nil {
+	if _, dropped := r.Input.(*model.StepDropped); dropped {
 		l.newest().end()
-		l.newest().superseded = min(l.newest().superseded, n)
 	}
 	if r.Step == nil || r.Aside != 0 {
 		return
-	}
-	if begin, ok := r.Step.(*model.Begin); ok { // its record is made before the event runs, and lacks that number
-		l.event, l.cause, l.eventFirst = begin.Event.Seq, begin.Event.Event, n
-	} else if r.EventSeq != l.event {
-		l.event, l.cause, l.eventFirst = r.EventSeq, nil, n
 	}
 	e := l.newest()
 	if e != nil {
@@ -83,37 +76,21 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 	switch s := r.Step.(type) {
 	case *model.Elect:
 		if e == nil || e.over || e.effect != model.Now {
-			e = l.begin(r, n, s.Verdict.Strategy)
+			e = l.begin(n, s.Verdict.Strategy)
 		}
 		e.Inferred = e.Inferred || r.Inferred
 		e.add(s)
 	case *model.OpenBatch:
-		l.reason, l.firstLed = s.Reason, nil
+		l.reason, l.firstLed = s.Reason, false
 		e.end()
 	case *model.Begin, *model.End:
-		if e != nil && beginsNews(s) {
-			e.superseded = min(e.superseded, n)
-		}
-		l.reason, l.firstLed = "", nil
+		l.reason, l.firstLed = "", false
 		e.end()
 	default:
 		if r.IsEffect() {
 			l.noteEffect(r, n)
 		}
 	}
-}
-
-// beginsNews tells that a step begins an event that outdates what an earlier election has found.
-func beginsNews(s model.Step) bool {
-	begin, ok := s.(*model.Begin)
-	if !ok {
-		return false
-	}
-	switch begin.Event.Event.(type) {
-	case *model.BrokerChange, *model.ControlledShutdownEvent, *model.OperatorElection:
-		return true
-	}
-	return false
 }
 
 // end says that no more records belong to an election, which may be nil.
@@ -124,14 +101,10 @@ func (e *Election) end() {
 }
 
 // begin adds an election. If it follows one in the same batch, it is a retry, and its requests are those of both.
-func (l *electionLog) begin(r *model.Record, n int, strategy model.Strategy) *Election {
-	e := &Election{Strategy: strategy, At: r.At, Cause: l.cause, EventFirst: l.eventFirst, Recipients: slices.Clone(l.firstLed), reason: l.reason,
-		event: r.EventSeq, first: n, effect: model.Now, write: model.Now, superseded: model.Now}
-	if r.EventSeq == 0 { // the source does not show events
-		e.EventFirst = n
-	}
+func (l *electionLog) begin(n int, strategy model.Strategy) *Election {
+	e := &Election{Strategy: strategy, Gains: map[int32]int{}, Tells: l.firstLed, reason: l.reason, first: n, effect: model.Now, write: model.Now}
 	if before := l.newest(); before != nil && !before.over && before.Conflicts > 0 {
-		e.Retry, e.Recipients, e.pending = true, slices.Clone(before.Recipients), before.pending
+		e.Retry, e.Tells, e.pending = true, true, before.pending
 	}
 	l.newest().end()
 	l.all = append(l.all, e)
@@ -147,22 +120,16 @@ func (l *electionLog) noteEffect(r *model.Record, n int) {
 	elects := moves && move.To == model.OnlinePartition
 	if elects && move.From == model.NewPartition {
 		elects = false
-		l.noteFirstLeader(move)
+		l.firstLed = true
 	}
 	if elects && (e == nil || e.over) && move.Leadership != nil { // Kafka's logs have only the outcome
-		e = l.begin(r, n, 0)
+		e = l.begin(n, 0)
 		e.outcomeOnly = true
 	}
-	if e == nil {
+	if e == nil || e.over {
 		return
 	}
-	if e.over {
-		if r.IsTransition() && (r.EventSeq != e.event || e.event == 0) {
-			e.superseded = min(e.superseded, n)
-		}
-		return
-	}
-	e.effect, e.last, e.At = min(e.effect, n), n, r.At
+	e.effect, e.last = min(e.effect, n), n
 	e.Inferred = e.Inferred || r.Inferred && r.IsTransition()
 	switch r.Step.(type) {
 	case *model.Call:
@@ -176,14 +143,5 @@ func (l *electionLog) noteEffect(r *model.Record, n int) {
 	}
 	if elects {
 		e.pending--
-	}
-}
-
-func (l *electionLog) noteFirstLeader(move *model.MovePartition) {
-	if move.Leadership == nil {
-		return
-	}
-	for _, id := range move.Leadership.ISR {
-		l.firstLed = withBroker(l.firstLed, id)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
 )
 
 // Following is what the graphs, the deletion queue and the steps tell about: the whole cluster, and in
@@ -94,7 +93,7 @@ func (w *Following) Update(f *model.Frame) {
 		w.Restart()
 	}
 	w.requests.update(f.History)
-	w.elections.update(f.History)
+	w.elections.update(f.History, &w.requests)
 	w.Cluster.update(f.History, &w.elections)
 	w.deletions.update(f.History)
 	w.Follow(f, w.Topic(), w.chosen)
@@ -106,9 +105,12 @@ func (w *Following) Update(f *model.Frame) {
 		w.Follow(f, w.deletions.newest, false)
 	case slices.Contains(w.deletions.abandoned, w.Topic()):
 		w.Follow(f, "", false)
-	case w.Topic() == "" && waiting && !w.chosen:
+	case w.Topic() == "" && waiting && !w.chosen && !w.givesWay(f, first):
 		w.Follow(f, first, false)
 	case w.isOver(f):
+		w.Follow(f, "", false)
+	}
+	if !w.chosen && w.givesWay(f, w.Topic()) {
 		w.Follow(f, "", false)
 	}
 }
@@ -126,20 +128,44 @@ func (w *Following) isOver(f *model.Frame) bool {
 	return acts && f.Run == model.Paused || w.Cluster.changed > w.own.changed && (lingered || !f.Mode.Beside())
 }
 
-// Election is the one that the Step view shows at the moment of a frame: the last one, until a later event moves
-// something or brings news. It is nil if there is none, or a deletion is followed.
-func (w *Following) Election(f *model.Frame) *Election {
-	e := w.elections.at(f.Moment())
-	if e == nil || f.Moment() >= e.superseded || w.followsDeletion(f) {
-		return nil
+// givesWay tells that the deletion of a topic is blocked, and that a later request has the controller's attention. A
+// broker's return does not count, as the deletion may go on with it.
+func (w *Following) givesWay(f *model.Frame, topic string) bool {
+	v := f.Cluster()
+	blocked := v.TopicsIneligibleForDeletion.Has(topic) || v.IsQueued(topic) && FoundAbout(f.Attention, topic).Waits != nil
+	if f.Past != nil || !blocked {
+		return false
 	}
-	if _, moves := graph.TransitionOf(f.At); beginsNews(f.At) || moves && f.Past == nil && f.Event != nil && f.Event.Seq != e.event {
-		return nil
+	r, x := w.Request(f), w.deletions.topics[topic]
+	switch {
+	case r == nil || r.Kind == OtherWork || r.Kind == BrokerStarts:
+		return false
+	case r.Kind == ChangesISRs:
+		return w.Topic() == ""
 	}
-	return e
+	return x == nil || r.First > max(x.first, x.blocked)
 }
 
-func (w *Following) followsDeletion(f *model.Frame) bool {
+// Election is the last one of the request at the moment of a frame. It is nil if there is none, or a deletion is
+// followed. Where the history shows no requests, it is that of the last or the next phase.
+func (w *Following) Election(f *model.Frame) *Election {
+	e := w.elections.at(f.Moment())
+	if e == nil || e.Incidental || w.FollowsDeletion(f) {
+		return nil
+	}
+	if r := w.Request(f); r != nil && e.first >= r.First {
+		return e
+	} else if r != nil {
+		return nil
+	}
+	if last, next := w.Cluster.Around(f); last.Election == e || next.Election == e {
+		return e
+	}
+	return nil
+}
+
+// FollowsDeletion tells that the followed topic is being deleted, or was.
+func (w *Following) FollowsDeletion(f *model.Frame) bool {
 	return w.Topic() != "" && (w.own.From > 0 || f.Cluster().IsQueued(w.Topic()))
 }
 
@@ -228,7 +254,11 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 		return x.Census
 	}
 	if t, _ := w.States(f, topic); t != nil {
-		return Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
+		c := Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
+		if topic == w.Topic() {
+			w.undoInferred(f, &w.own, &c)
+		}
+		return c
 	}
 	return Census{Known: true}
 }
@@ -239,6 +269,7 @@ func (w *Following) clusterCensus(f *model.Frame) Census {
 	if !f.Mode.Beside() {
 		return c
 	}
+	w.undoInferred(f, &w.Cluster, &c)
 	for topic := range w.deletions.topics {
 		if !f.View.IsQueued(topic) || !f.View.KnowsTopic(topic) {
 			continue
@@ -259,3 +290,25 @@ func (w *Following) clusterCensus(f *model.Frame) Census {
 	}
 	return c
 }
+
+// undoInferred takes back what the znodes of a past moment are ahead of its steps. The steps of another controller are
+// inferred after its writes were seen. The states of a deletion are worked out by States.
+func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
+	if f.Past == nil || !f.Mode.Beside() || s.seen == 0 || f.History.Record(f.Past.Record).Step == nil {
+		return
+	}
+	_, next := s.Around(f)
+	first := s.Done(f)
+	for i := first; i < min(len(s.Phases), first+mostUndone) && s.Phases[i].seen == s.Phases[first].seen; i++ {
+		p := &s.Phases[i]
+		if i == first {
+			p = &next
+		}
+		if x := w.deletions.topics[p.Member.Subject.Topic]; x == nil || p.First < x.first || p.First > x.deleted {
+			c.Undo(p.Edges)
+		}
+	}
+}
+
+// mostUndone limits the work of a frame.
+const mostUndone = 1000

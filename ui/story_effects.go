@@ -1,0 +1,152 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// This file says a phase without members: what its write changes, or what its requests tell the brokers.
+
+// effectSentence says a write, some requests, or an answer.
+func effectSentence(p *story.Phase, when tense) string {
+	switch effect := p.Effect.(type) {
+	case *model.Send:
+		return requestsSentence(effect, p.Requests, when)
+	case *model.Call:
+		switch {
+		case when == doIt || p.Failure == "":
+			return writeSentence(effect, when)
+		case deletesNothing(p):
+			return "Finished taking over as the controller"
+		}
+		return "Tried to " + lowerFirst(writeSentence(effect, doIt)) + ": " + p.Failure
+	}
+	return stepSentence(p.Effect, when)
+}
+
+// deletesNothing tells that a phase has found no request for a preferred election to remove, which is the last write
+// of every new controller.
+func deletesNothing(p *story.Phase) bool {
+	call, ok := p.Effect.(*model.Call)
+	return ok && call.Ops[0].Path == model.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode.String()
+}
+
+// znodeWords say what the controller's write of a znode is for, by tense.
+var znodeWords = map[model.ZnodeKind][2]string{
+	model.ControllerEpochZnode:          {"Began to count the controller epochs", "Begin to count the controller epochs"},
+	model.FeatureZnode:                  {"Published the cluster's features", "Publish the cluster's features"},
+	model.ProducerIDBlockZnode:          {"Reserved a block of producer ids", "Reserve a block of producer ids"},
+	model.PreferredReplicaElectionZnode: {"Cleared the request for a preferred election", "Clear any request for a preferred election"},
+	model.ReassignPartitionsZnode:       {"Updated the list of requested moves", "Update the list of requested moves"},
+	model.IsrChangeZnode:                {"Cleared the reports of changed ISRs", "Clear the reports of changed ISRs"},
+	model.LogDirEventZnode:              {"Cleared the reports of failed log directories", "Clear the reports of failed log directories"},
+}
+
+// writeSentence names the znode only if it is not known what the write changes.
+func writeSentence(call *model.Call, when tense) string {
+	op := firstWrite(call)
+	kind := model.ParsePath(op.Path).Kind
+	switch x := call.Intent; {
+	case kind == model.ControllerZnode && op.Kind == model.OpCreate:
+		return when.of("Became", "Become") + " the controller, with a new epoch"
+	case znodeWords[kind] != [2]string{}:
+		return znodeWords[kind][when]
+	case x == nil:
+	case x.Is != nil:
+		return assignmentSentence(x, when)
+	case x.RaisesEpoch:
+		return when.of("Raised", "Raise") + " the leader epoch of " + x.First.String() + ", to announce its replicas"
+	case x.ISRs != nil:
+		return isrSentence(x, len(call.Ops), when)
+	}
+	return callSentence(call, when.of)
+}
+
+func firstWrite(call *model.Call) *model.Op {
+	return &call.Ops[max(0, slices.IndexFunc(call.Ops, func(o model.Op) bool { return o.Kind.Writes() }))]
+}
+
+func assignmentSentence(x *model.Intent, when tense) string {
+	name, target := x.First.String(), model.JoinIDs(x.Is.Target())
+	added, removed := model.Without(x.Is.Replicas, x.Was.Replicas), model.Without(x.Was.Replicas, x.Is.Replicas)
+	switch {
+	case len(added) > 0 && len(x.Is.Removing) > 0:
+		return when.of("Added ", "Add ") + brokersText(added) + " to " + name + ", to replace " + brokersText(x.Is.Removing)
+	case len(added) > 0:
+		return when.of("Added ", "Add ") + brokersText(added) + " to " + name
+	case len(removed) > 0:
+		return when.of("Removed ", "Remove ") + brokersText(removed) + " from " + name + ": its replicas are " + target
+	case len(x.Is.Removing) > 0:
+		return when.of("Marked ", "Mark ") + brokersText(x.Is.Removing) + " for removal from " + name
+	case !slices.Equal(x.Was.Replicas, x.Is.Replicas):
+		return when.of("Put", "Put") + " broker " + itoa(x.Is.Replicas[0]) + " first for " + name + ": replicas " + model.JoinIDs(x.Was.Replicas) + " → " + target
+	}
+	return when.of("Recorded", "Record") + " the replicas " + target + " of " + name + " as final"
+}
+
+// isrSentence says the first change of a write of the ISRs of some partitions.
+func isrSentence(x *model.Intent, partitions int, when tense) string {
+	c := x.ISRs[0]
+	text, isrs := when.of("Took", "Take")+" broker "+itoa(c.Broker), model.Plural(c.Count, "ISR")
+	if partitions == 1 {
+		isrs = "the ISR of " + x.First.String()
+	}
+	why := ": it has caught up"
+	if c.Left {
+		text, why = text+" out of "+isrs, ": it has fallen behind"
+	} else {
+		text += " into " + isrs
+	}
+	if len(x.ISRs) > 1 {
+		return text + ", and " + isrText(x.ISRs[1:])
+	}
+	return text + why
+}
+
+// requestsSentence says what the first of some requests tells.
+func requestsSentence(first *model.Send, counts story.Requests, when tense) string {
+	text := when.of("Told ", "Tell ") + "broker " + itoa(first.Broker)
+	if n := slices.Max(counts[:]); n > 1 {
+		text = when.of("Told ", "Tell ") + model.Plural(n, "broker")
+	}
+	switch r := first.Request.(type) {
+	case *model.StopReplicaRequest:
+		return text + " to stop " + model.Plural(len(r.Entries), "replica")
+	case *model.LeaderAndIsrRequest:
+		if len(r.Entries) == 1 {
+			return text + " who leads " + r.Entries[0].TopicPartition.String()
+		}
+	case *model.UpdateMetadataRequest:
+		switch len(r.Entries) {
+		case 0:
+			return text + " which brokers are up"
+		case 1:
+			x := &r.Entries[0]
+			return text + " about " + x.TopicPartition.String() + ": replicas " + model.JoinIDs(x.Replicas) + ", ISR " + model.IDsOrNone(x.Leadership.ISR)
+		}
+		return text + " the leaders and replicas of " + model.Plural(len(r.Entries), "partition")
+	}
+	return text + " who leads"
+}
+
+// effectConsequence is consequence for a phase without members.
+func effectConsequence(f *model.Frame, p *story.Phase) string {
+	switch effect := p.Effect.(type) {
+	case *model.Send:
+		var names []string
+		for kind, n := range p.Requests {
+			if n > 0 {
+				names = append(names, model.RequestKind(kind).String())
+			}
+		}
+		return "That is sent as " + model.FirstOf(names, len(names), " and ") + "; nothing is written"
+	case *model.Call:
+		if model.ParsePath(effect.Ops[0].Path).Kind == model.PartitionStateZnode {
+			return "That is written to ZooKeeper, and " + toldText(f)
+		}
+		return "That is written to ZooKeeper"
+	}
+	return ""
+}

@@ -1,0 +1,207 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// This file is the part of the Step view that follows a request: its head, its partitions, and the leaders.
+
+// requestHeight is a title and the stages.
+const requestHeight = 2
+
+// taskWords name each stage while it is under way, and after it.
+var taskWords = [...][2]string{
+	story.Reorders:        {"reordering replicas", "replicas reordered"},
+	story.TakesOffline:    {"taking its partitions offline", "its partitions offline"},
+	story.ElectsLeaders:   {"electing leaders", "leaders elected"},
+	story.StopsReplicas:   {"taking its replicas offline", "its replicas offline"},
+	story.AwaitsExit:      {"letting it stop", "stopped"},
+	story.Announces:       {"telling the brokers", "brokers told"},
+	story.StartsReplicas:  {"setting its replicas online", "its replicas online"},
+	story.AddsReplicas:    {"adding replicas", "replicas added"},
+	story.Copies:          {"copying logs", "logs copied"},
+	story.SwitchesOver:    {"switching over", "switched over"},
+	story.RemovesReplicas: {"removing old replicas", "old replicas removed"},
+}
+
+// stageSpans are those of the stage number i, if the one under way has the number at.
+func stageSpans(words [2]string, i, at int) line {
+	switch {
+	case i < at:
+		return line{{good, "✓ "}, {plain, words[1]}}
+	case i == at:
+		return line{{warn, "● "}, {strong, words[0]}}
+	}
+	return line{{faint, "○ " + words[1]}}
+}
+
+// joinStages puts stages into one row.
+func joinStages(stages ...line) line {
+	l := line{{plain, "   "}}
+	for i, stage := range stages {
+		if i > 0 {
+			l = append(l, span{border, " ─ "})
+		}
+		l = append(l, stage...)
+	}
+	return l
+}
+
+// drawRequest names a request, which may be nil, and shows how far it is.
+func (d *dashboard) drawRequest(a area, r *story.Request) {
+	f, e := d.frame, d.election()
+	if r == nil {
+		a.title("The controller's steps", false, "")
+		return
+	}
+	info := ""
+	if r.At > 0 {
+		info = d.clock(r.At)
+	}
+	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
+		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
+	}
+	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.w-frameWidth-width(info)-keyGap)
+	a = a.title(title.text(), true, info)
+	switch {
+	case r.Kind == story.Elects:
+		a.putLine(0, electionStages(f, e, "written to ZooKeeper"))
+	case r.Tasks() != nil:
+		a.putLine(0, requestStages(r, d.following.Stage(f, r), e))
+	case r.Kind == story.BrokerKilled:
+		a.put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
+	case r.Kind == story.ChangesISRs:
+		a.put(3, 0, faint, "Leaders report which followers are in sync, and the controller records it.")
+	}
+}
+
+// requestStages shows the stage number at. e is the request's last election, or nil.
+func requestStages(r *story.Request, at int, e *story.Election) line {
+	var stages []line
+	for i, task := range r.Tasks() {
+		stage := stageSpans(taskWords[task], i, at)
+		switch {
+		case task != story.ElectsLeaders || i >= at:
+		case e == nil && r.Kind != story.MovesLeaders:
+			stage = line{{good, "✓ "}, {plain, "no election"}}
+		case e != nil && e.Count() > e.Elected()-e.Unwritten:
+			stage = line{{bad, "✗ " + itoa(e.Count()-e.Elected()+e.Unwritten) + " not elected"}}
+		}
+		stages = append(stages, stage)
+	}
+	return joinStages(stages...)
+}
+
+// requestTitle says what was requested, or what has happened to the cluster. e is the request's last election, or nil.
+func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
+	brokers := func(one, several string) string {
+		if len(r.Brokers) == 1 {
+			return brokersText(r.Brokers) + " " + one
+		}
+		return brokersText(r.Brokers) + " " + several
+	}
+	switch {
+	case r.What != "":
+		return r.What
+	case r.Kind == story.Elects:
+		return electionRequestTitle(r, e)
+	case r.Kind == story.Reassigns:
+		return reassignmentTitle(r)
+	case r.Brokers == nil:
+	case r.Kind == story.BrokerKilled:
+		return brokers("was killed", "were killed")
+	case r.Kind == story.BrokerFails:
+		return brokers("went down", "went down")
+	case r.Kind == story.BrokerShutsDown:
+		return brokers("shuts down", "shut down")
+	case r.Kind == story.BrokerStarts:
+		return brokers("came up", "came up")
+	case r.Kind == story.ChangesISRs && r.Leaves:
+		return brokers("falls out of sync", "fall out of sync")
+	case r.Kind == story.ChangesISRs:
+		return brokers("catches up", "catch up")
+	}
+	return eventTitle(episodeAt(f, r.First, r.Cause))
+}
+
+func electionRequestTitle(r *story.Request, e *story.Election) string {
+	strategy := "leader"
+	if asked, ok := r.Cause.(*model.OperatorElection); ok {
+		strategy = strategyWords[asked.Strategy]
+	} else if e != nil && e.Strategy != 0 {
+		strategy = strategyWords[e.Strategy]
+	}
+	switch r.Cause.State() {
+	case model.StateAutoLeaderBalance:
+		return strategy + " election, by the balancer"
+	case model.StateManualLeaderBalance:
+		return strategy + " election, on request"
+	}
+	return strategy + " election, because unclean elections were enabled"
+}
+
+func reassignmentTitle(r *story.Request) string {
+	switch {
+	case r.Count == 0:
+		return "reassignment"
+	case r.Count > 1 || len(r.Partitions) == 0:
+		return "reassignment of " + model.Plural(r.Count, "partition")
+	case r.Partitions[0].Target == nil:
+		return "reassignment of " + r.Partitions[0].TopicPartition.String()
+	}
+	return "move " + r.Partitions[0].TopicPartition.String() + " to " + brokersText(r.Partitions[0].Target)
+}
+
+// drawRequestGrid shows the replicas of the partitions of a request, with their old and next leaders. The partition that
+// its election explains is never left out; e may be nil.
+func drawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
+	var rows []gridRow
+	for _, p := range r.Partitions {
+		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.h {
+			row.from, row.to, row.elected = p.Leaders(f)
+			rows = append(rows, row)
+		}
+	}
+	if last := a.h - listChrome - 1; e != nil && last >= 0 && last < len(rows) {
+		selected := func(row gridRow) bool { return row.Name == e.Selected.TopicPartition }
+		if at := slices.IndexFunc(rows, selected); at > last {
+			rows[last], rows[at] = rows[at], rows[last]
+		} else if row, ok := existingRow(f, e.Selected.TopicPartition); at < 0 && ok {
+			rows[last] = row
+		}
+	}
+	drawGridPane(a, f, rows, max(r.Count, len(rows)), f.Brokers, false)
+}
+
+func existingRow(f *model.Frame, tp model.TopicPartition) (gridRow, bool) {
+	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
+		return gridRow{}, false
+	}
+	return gridRowOf(f, partitionRows.row(f, tp)), true
+}
+
+// drawLeaderBars shows what the election on the screen does to the leaders of each broker, or else only how many it has.
+func (d *dashboard) drawLeaderBars(a area) {
+	f, e := d.frame, d.election()
+	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
+		drawBrokerBars(a, f)
+		return
+	}
+	written := e.Stage(f) >= story.Written
+	counts := leadersNow(f)
+	for i, c := range counts {
+		before := c.Before
+		if written || f.Mode.Beside() { // an observer has seen the write before it has inferred the election
+			before = max(0, before-e.Gains[c.Broker])
+		}
+		counts[i] = leaderCount(c.Broker, before, max(0, before+e.Gains[c.Broker]))
+	}
+	if written {
+		drawLeaders(a, f, beforeAndNow, counts)
+	} else {
+		drawLeaders(a, f, nowAndAfter, counts)
+	}
+}
