@@ -24,7 +24,8 @@ start:
 `
 
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
-// what the rows Next and Then have said. The test reads nothing but the screen, the znodes and the requests.
+// what the rows Next and Then have said. It takes the edges that were lit as the next, which are then lit as the last,
+// and the boxes keep their places. The test reads nothing but the screen, the znodes and the records.
 func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
@@ -33,12 +34,15 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 			o, l := openScenario(t, "announced", announcedLab)
 			o.resize(200, 40)
 			o.play("4|space|~PAUSED")
-			s := &randomStepper{o, l, rand.New(rand.NewPCG(seed, 57))}
+			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 57))}
 			for i := range 7 {
+				s.first = s.frame.History.End()
+				s.places = map[string][]picture{}
 				s.operate(i)
 				for s.hasNextStep() {
 					s.step()
 				}
+				s.goBack()
 			}
 		})
 	}
@@ -48,6 +52,8 @@ type randomStepper struct {
 	*operator
 	lab    *app.Lab
 	random *rand.Rand
+	first  int                  // the first record of the operation
+	places map[string][]picture // the first ones of the operation, by story
 }
 
 func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
@@ -61,7 +67,7 @@ func (s *randomStepper) operate(round int) {
 	}
 	broker, told := s.random.Int32N(4)+1, s.frame.Notices.Seq()
 	var c model.Command
-	switch kind := s.random.IntN(9); {
+	switch kind := s.random.IntN(11); {
 	case kind < 4 && !v.IsLiveOrShuttingDown(broker):
 		s.onCommand(model.StartBroker{Broker: broker})
 	case kind < 3:
@@ -76,6 +82,10 @@ func (s *randomStepper) operate(round int) {
 		c = model.DeleteTopic{Topic: pick(s.random, topics)}
 	case kind < 7:
 		s.onCommand(model.Reassign{TopicPartition: model.TP(pick(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
+	case kind < 8:
+		s.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}})
+	case kind < 9:
+		s.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: model.Scope{Subject: topicSubject(pick(s.random, topics))}})
 	default:
 		c = model.RunElection{Strategy: pick(s.random, model.Strategies), Scope: model.Scope{Subject: topicSubject(pick(s.random, topics))}}
 	}
@@ -105,8 +115,9 @@ var (
 	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
 	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
-	saysWrite     = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)|^Remove the znodes|written to ZooKeeper|changes? in ZooKeeper|NO WAY BACK +(Records|\d+ partition)`)
-	saysRequests  = regexp.MustCompile(`^(Send|Ask) |told|brokers stop`)
+	saysWrite     = regexp.MustCompile(`^Remove the znodes|That is written to ZooKeeper|(changes?|ISRs?) in ZooKeeper|NO WAY BACK +(Records|\d+ partition)`)
+	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
+	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers stop`)
 )
 
 // step presses →, and compares what it has done with what the screen had said.
@@ -117,6 +128,11 @@ func (s *randomStepper) step() {
 		s.t.Fatalf("no row Next:\n%s", screen)
 	}
 	said := strings.TrimSpace(m[1]) + " " + strings.TrimSpace(m[2])
+	if namesZnode.MatchString(said) {
+		s.t.Fatalf("the step says which znode it writes, and not why:\n%s", screen)
+	}
+	pictures, topic := s.pictures(), s.following.Topic()
+	s.checkPlaces(pictures)
 	raced := s.race(said)
 	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
 	s.typed("right")
@@ -131,6 +147,7 @@ func (s *randomStepper) step() {
 	if why := x.unannounced(); why != "" {
 		s.t.Fatalf("%s\n%s", why, screen)
 	}
+	s.checkEdges(pictures, s.pictures(), from, topic, raced)
 	if raced && electedBroker.MatchString(said) {
 		holds(s.t, "after a conflict", s.text(), "Could not write", "in a retry")
 	}
@@ -224,17 +241,18 @@ func (x *stepEffects) unannouncedLeaders(changed []model.TopicPartition) string 
 }
 
 func (x *stepEffects) unannouncedRequests() string {
-	var led []int32
+	var told []int32
 	for _, send := range x.sent {
 		stop, stops := send.Request.(*model.StopReplicaRequest)
 		deletes := stops && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
 		switch {
 		case !saysRequests.MatchString(x.said), deletes && !strings.HasPrefix(x.said, "Ask "):
 			return send.String()
-		case send.Request.Kind() == model.LeaderAndIsrKind:
-			led = append(led, send.Broker)
 		}
+		told = append(told, send.Broker)
 	}
+	slices.Sort(told)
+	told = slices.Compact(told)
 	m := toldBrokers.FindStringSubmatch(x.said)
 	if m == nil || x.raced {
 		return ""
@@ -244,8 +262,8 @@ func (x *stepEffects) unannouncedRequests() string {
 		n, _ := strconv.Atoi(id)
 		named = append(named, int32(n))
 	}
-	if !slices.Equal(named, led) {
-		return fmt.Sprint("LeaderAndIsr went to ", led)
+	if !slices.Equal(named, told) {
+		return fmt.Sprint("requests went to ", told)
 	}
 	return ""
 }

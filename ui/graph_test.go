@@ -291,7 +291,7 @@ func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
 				c := canvas{}
 				c.reset(pair.Width(), pair.Height())
-				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.all(), func(graphItem, []area) {})
+				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.all(), pair, func(graphItem, []area) {})
 				if text := c.text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
 					t.Errorf("%d take %v:\n%s", n, x.Edge, text)
 				}
@@ -300,14 +300,15 @@ func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
 	}
 }
 
-// While the controller runs, an edge is bright for a moment, then dim, and then as before.
+// While the controller runs, Home lights an edge for a moment. The Step view does for as long as Last names its step.
 func TestAnEdgeFades(t *testing.T) {
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
-	for ago, want := range map[int64]string{0: "┝━ 2 ━►", brightMillis: "├─ 2 ─►", fadedMillis: "├─────► Offline"} {
+	for ago, want := range map[int64]string{0: "┝━ 2 ━►", litMillis: "├─────► Offline"} {
 		f := after(step, step)
 		f.Run, f.Now = model.Running, testNow+ago
 		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "\nReplicas")
 		holds(t, fmt.Sprint(ago, " ms later"), replicas, want)
+		holds(t, "the Step view", newScreen(f, 120, 36).typed("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
 	}
 }
 

@@ -35,7 +35,7 @@ var calledDown = regexp.MustCompile(`3 +(is |\()?down|orders-0 .*✗ down`)
 func TestNoPanelCallsAReturnedBrokerDown(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)
-	o.play("S|y|~OUTDATED  broker 3 is back: the step would now lose records of orders-0.*broker 3  in the ISR, and back")
+	o.play("S|y|~broker 3  in the ISR, and back.*OUTDATED  broker 3 is back: the step would now lose records of orders-0")
 	o.play("w|~Cause: the controller is paused at an outdated step")
 	if text := o.text(); strings.Contains(text, "move the controller") || strings.Contains(text, "restart broker") {
 		t.Errorf("the pause is taken for a stuck controller:\n%s", text)

@@ -7,17 +7,19 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/model"
 )
 
 // The pictures of README.md and docs/tour.md are what the screen draws.
 func TestPictures(t *testing.T) {
-	picture := func(name string, screens ...*screen) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(screens)) }
+	save := func(name string, shots ...shot) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(shots)) }
+	picture := func(name string, s *screen) { save(name, shotOf(s, 0)) }
 	production := productionStage(t)
 	outage := newScreen(production.frame(), 120, 30)
 	down := production.kill(5).run(nil)
-	down.Now += 3 * fadedMillis
+	down.Now += 12_000
 	outage.setFrame(down)
 	picture("outage", outage)
 	picture("production", outage.typed("2"))
@@ -30,18 +32,16 @@ func TestPictures(t *testing.T) {
 	home.setFrame(s.kill(3).run(nil))
 	picture("broker-down", home)
 
-	orders := ordersStage([]int32{3, 1, 2})
-	defer orders.engine.Close()
-	picture("election-step", newScreen(orders.kill(3).atElection().frame(), 80, 24).typed("4"))
+	save("election-step", electionFilm()...)
 
-	var film []*screen
+	var film []shot
 	shoot := func() {
 		f := s.frame()
 		f.Run = model.Paused
 		screen := newScreen(f, 120, 36)
 		screen.following.Follow(f, "orders", true)
 		if screen.typed("4"); f.At == nil || screen.goesOn() {
-			film = append(film, screen)
+			film = append(film, shotOf(screen, stepShown))
 		}
 	}
 	shootPhases := func() {
@@ -58,7 +58,51 @@ func TestPictures(t *testing.T) {
 	s.start(3)
 	shootPhases()
 	const poster = 4 // the loop begins in the middle, for viewers that show only its first picture
-	picture("deletion", slices.Concat(film[poster:], film[:poster])...)
+	save("deletion", slices.Concat(film[poster:], film[:poster])...)
+}
+
+// electionFilm is the story of the second demo: a broker dies and returns, and a preferred election follows.
+func electionFilm() []shot {
+	s := stageOf(func(s *stage) {
+		for id := range int32(3) {
+			s.start(id + 1)
+		}
+		s.topic("orders", []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3})
+	})
+	defer s.engine.Close()
+	screen := movingScreen(s.frame(), 80, 25, "4")
+	var film []shot
+	shoot := func() {
+		f := s.frame()
+		f.Run = model.Paused
+		screen.setFrame(f)
+		n := 0
+		screen.film(func() {
+			if n%2 == 0 {
+				film = append(film, shotOf(screen, 2*minRedrawInterval))
+			}
+			n++
+		})
+		film = append(film, shotOf(screen, stepShown))
+	}
+	shootPhases := func() {
+		s.takeUntil(func(at model.Step) bool {
+			if s.history.BeginsPhase(at) {
+				shoot()
+			}
+			return false
+		})
+		shoot()
+	}
+	s.kill(3)
+	shootPhases()
+	s.start(3).rest()
+	s.catchUp().rest()
+	shoot()
+	s.elect(model.PreferredStrategy, model.TP("orders", 0), model.TP("orders", 1))
+	shootPhases()
+	poster := slices.IndexFunc(film, func(x shot) bool { return x.lasts == stepShown && strings.Contains(x.text, "○ written") })
+	return slices.Concat(film[poster:], film[:poster])
 }
 
 // catchUp lets the leaders take all replicas into their ISRs.
@@ -81,23 +125,44 @@ func (s *stage) catchUp() *stage {
 
 const (
 	cellWidth, cellHeight = 9, 18
-	filmSeconds           = 2 // for each picture
+	stepShown             = 2500 * time.Millisecond
 	paper, pen            = "#15171c", "#d8dae0"
 )
 
-// svg draws screens of one size. If there are several, it shows them in turn.
-func svg(screens []*screen) string {
+// shot is one picture of a film.
+type shot struct {
+	canvas
+	text  string
+	lasts time.Duration
+}
+
+func shotOf(s *screen, lasts time.Duration) shot {
+	text := s.text()
+	return shot{canvas{w: s.w, h: s.h, cells: slices.Clone(s.canvas.cells), theme: s.canvas.theme}, text, lasts}
+}
+
+// svg draws pictures of one size. If there are several, it shows them in turn.
+func svg(shots []shot) string {
 	var b strings.Builder
-	w, h := (screens[0].w+2)*cellWidth, (screens[0].h+1)*cellHeight
+	w, h := (shots[0].w+2)*cellWidth, (shots[0].h+1)*cellHeight
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" font-family="'DejaVu Sans Mono',Menlo,Consolas,monospace" font-size="15">`+"\n", w, h)
-	if n := len(screens); n > 1 {
-		fmt.Fprintf(&b, "<style>#film{animation:film %ds steps(%d) infinite}@keyframes film{to{transform:translateY(-%dpx)}}</style>\n", n*filmSeconds, n, n*h)
+	if len(shots) > 1 {
+		var all, at time.Duration
+		for i := range shots {
+			all += shots[i].lasts
+		}
+		fmt.Fprintf(&b, "<style>#film{animation:film %.1fs step-end infinite}@keyframes film{", all.Seconds())
+		for i := range shots {
+			fmt.Fprintf(&b, "%.2f%%{transform:translateY(-%dpx)}", 100*at.Seconds()/all.Seconds(), i*h)
+			at += shots[i].lasts
+		}
+		b.WriteString("}</style>\n")
 	}
 	fmt.Fprintf(&b, `<rect width="100%%" height="100%%" rx="6" fill="%s"/><g id="film">`+"\n", paper)
-	for i, s := range screens {
-		s.draw()
+	for i := range shots {
+		s := &shots[i]
 		for y := range s.h {
-			svgRow(&b, s.canvas.theme, s.canvas.cells[y*s.w:(y+1)*s.w], i*h+y*cellHeight+cellHeight/2)
+			svgRow(&b, s.theme, s.cells[y*s.w:(y+1)*s.w], i*h+y*cellHeight+cellHeight/2)
 		}
 	}
 	return b.String() + "</g></svg>\n"

@@ -102,7 +102,7 @@ func TestAPickedTopicNeedsOnlyY(t *testing.T) {
 	holds(t, "before its first step", s.text(), "No step yet")
 }
 
-func TestAnIncidentShowsItsAssumptionsAndItsTrend(t *testing.T) {
+func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	stage := newStage()
 	defer stage.engine.Close()
 	stage.settings = nil
@@ -110,13 +110,10 @@ func TestAnIncidentShowsItsAssumptionsAndItsTrend(t *testing.T) {
 	f := stage.kill(3).run(nil)
 	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
 	s.setFrame(f)
-	holds(t, "Home", s.text(), "offline ▁▆", "Assuming that min.insync.replicas is 1", "press a to ask them", "127.0.0.1:9093 until 18:36:04")
+	holds(t, "Home", s.text(), "Assuming that min.insync.replicas is 1", "press a to ask them", "127.0.0.1:9093 until 18:36:04")
 	holds(t, "Topics", s.typed("2").text(), "may refuse acks=all", "press a to ask them")
-	holds(t, "Step", s.typed("4").text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
+	holds(t, "Step", newScreen(f, 120, 36).typed("4").text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
 	holds(t, "Brokers", s.typed("3").text(), "down since 18:36:04", "127.0.0.1:9093")
-	if got := (trend{0, 100}).advanced(2, 40).advanced(1, 1).sparkline(); got != " ▁▆▆▃▂" {
-		t.Errorf("a recovery is %q", got)
-	}
 }
 
 func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {

@@ -41,9 +41,9 @@ var electionCases = []struct {
 	begin func(*stage)
 	shown []string
 }{
-	{"offline", func(s *stage) { s.kill(3) }, []string{"Election of orders-0 (offline) ─ broker 3 went down",
+	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election of orders-0 (offline)", "► next leader", "◆ led, now down",
 		"broker 3  down", "► broker 1  the first replica that is up and in sync", "broker 2  in sync, but later in the order",
-		"Next ═  Elect broker 1 for orders-0 (offline): leader epoch 0 → 1, ISR 1,2.", "brokers 1 and 2 are told."}},
+		"Next ═  Elect broker 1 for orders-0 (offline): leader epoch 0 → 1, ISR 1,2.", "brokers 1, 2 and 4 are told."}},
 	{"preferred", func(s *stage) {
 		s.kill(3).rest()
 		s.start(3).rest()
@@ -57,7 +57,7 @@ var electionCases = []struct {
 		s.start(1).start(2).rest()
 		s.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
 	}, []string{"broker 3  down, although it is in the ISR", "► broker 1  the first that is up, but NOT in sync", "broker 2  not in sync either",
-		"Elect broker 1 for orders-0 (unclean)", "NO WAY BACK  Records can be lost; brokers 1 and 2 are told."}},
+		"Elect broker 1 for orders-0 (unclean)", "NO WAY BACK  Records can be lost; brokers 1, 2 and 4 are told."}},
 	{"no candidate", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.start(1).rest()
@@ -108,24 +108,24 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
 	s.kill(3)
-	holds(t, "the transition", at(online, "4"), "✓ written to ZooKeeper ─ ○ brokers told", "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1 and 2 are told.")
+	holds(t, "the transition", at(online, "4"), "✓ written ─ ○ brokers told", "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1, 2 and 4 are told.")
 	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper).")
 	holds(t, "in another view", at(online, "2"), "(already written")
 	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
-	holds(t, "the requests", at(sends, "4"), "○ brokers told", "Send LeaderAndIsr to 2 brokers, UpdateMetadata to 3 brokers", "written")
+	holds(t, "the requests", at(sends, "4"), "○ brokers told", "Tell 3 brokers who leads orders-0", "written")
 	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ brokers told") {
 		t.Errorf("the election has left nothing to write for the replica:\n%s", text)
 	}
 	s.rest()
 	s.kill(2)
-	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take the replica of orders-0 on broker 2 offline.", "The ISR changes in ZooKeeper")
+	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take the replica of orders-0 on broker 2 offline: the broker is down.", "Broker 2 leaves 1 ISR in ZooKeeper")
 	holds(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
 }
 
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
 	screen := newScreen(f, 80, 24).typed("4")
-	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "96 get a new leader", "2 have no in-sync replica up", "enter lists them",
+	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "96 get a new leader", "2 have no in-sync replica up", "enter partitions",
 		"Elect leaders for 96 partitions (offline); nobody for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
 	holds(t, "the list", screen.typed("enter").text(), "No candidate: 2", "New leader: 96", "leader 5 → 6")
@@ -136,7 +136,7 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Election of orders-0 (offline) ─ 18:36:04 broker 3 went down")
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election of orders-0 (offline)")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
 	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election of") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
@@ -147,16 +147,19 @@ func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
 	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).typed("V", "1").previewed().text(), "orders-0 stays offline", "(press 3)")
 }
 
-func TestAFollowedDeletionKeepsTheView(t *testing.T) {
+// A deletion that waits heads the view only until there is something else to step through, or if the operator asks.
+func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
 	s.kill(3).rest()
-	s.deleteTopic("clicks").rest()
-	screen := newScreen(s.kill(1).atElection().frame(), 80, 24).typed("4")
-	if text := screen.text(); strings.Contains(text, "Election of") || !strings.Contains(text, "Next ═  Elect leaders for 2 partitions") {
-		t.Errorf("while clicks is followed:\n%s", text)
-	}
-	holds(t, "after esc", screen.typed("esc").text(), "Election of 3 partitions", "Deletion queue")
+	screen := newScreen(s.deleteTopic("clicks").run(nil), 80, 24).typed("4")
+	holds(t, "at rest", screen.text(), "Deletion queue", "► clicks")
+	screen.setFrame(s.kill(1).atElection().frame())
+	holds(t, "after a death", screen.text(), "Broker 1 went down", "Election of 3 partitions")
+	screen.setFrame(s.run(nil))
+	holds(t, "at its end", screen.text(), "Broker 1 went down")
+	screen.typed("J").setFrame(s.kill(2).atElection().frame())
+	holds(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
 }
 
 // V offers each of Kafka's strategies, and s stops before the write of any.
@@ -175,7 +178,7 @@ func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
 		if got := epoch(); got != int32(i) {
 			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
 		}
-		o.play("right|~\\d on request.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
+		o.play("right|~on request ─ \\d.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
 		if got := epoch(); got != int32(i+1) {
 			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
 		}
@@ -187,7 +190,7 @@ func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
 	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
-	holds(t, "the stages", newScreen(f, 80, 24).typed("4").text(), "✓ written to ZooKeeper ─ ● no answer from broker 1\n")
+	holds(t, "the stages", newScreen(f, 80, 24).typed("4").text(), "● no answer from broker 1")
 }
 
 func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {

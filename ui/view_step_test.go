@@ -33,16 +33,20 @@ func plainLab(t *testing.T) *operator {
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("enter|" + strings.Repeat("right|", 10) + `~9 of 9 +deleted.*orders is deleted|~RUNNING  `)
-	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove the znodes of orders|.|~RUNNING|1|~► Step through an election")
+	o.play("enter|" + strings.Repeat("right|", 10) + `~9 of 9 +deleted.*orders is deleted|~\n RUNNING`)
+	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove the znodes of orders|.|~RUNNING|1|~► Trigger a preferred election")
 }
+
+// deathAndReturn plays the second demo up to its election.
+const deathAndReturn = `~Demo 2 of 3: press →.*Broker 2 went down.*Next ═  Handle|right|~Next ═  Take 3 partitions offline|` +
+	`right|~Offline.*► 3 ●●●.*► next leader.*Next ═  Elect leaders for 3|right|~● new leader.*Next ═  Take 6 replicas|` +
+	`right|~press → to start broker 2 again|right|~press V for the preferred election: broker 2 leads nothing`
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	if keys := o.play("down|enter|~leaders? will change.*No data loss|y"); keys != 3 {
-		t.Errorf("%d keys", keys)
-	}
+	o.play("~Trigger a preferred election|down|enter|" + deathAndReturn)
+	o.play("V|~press s to step|right|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
 	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }
 
@@ -52,7 +56,8 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	o := plainLab(t)
 	o.play("~enter start|enter|~Demo 1 of 3: press →.*No step yet.*Next ═  Handle.*PAUSED|left|~the deletion of orders begins here")
 	o.play(strings.Repeat("right|", 10) + "~orders is deleted")
-	o.play(`~press enter for the next demo|enter|~Demo 2 of 3.*s step|s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(preferred\)`)
+	o.play("~press enter for the next demo|enter|" + deathAndReturn)
+	o.play(`V|~Demo 2 of 3.*s step|s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(preferred\)`)
 	o.play(`right|~press enter for the next demo.*✓ brokers told|enter`)
 	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~Goal reached.*the last demo")
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
@@ -100,7 +105,7 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	}
 	o.play("right|~Next ═  Remove 3 partitions")
 	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]|right|~Removed orders-0.\n Next ═  Remove orders-1.`)
-	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*\[phase\]`)
+	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*step size: phase`)
 	o.play(".|~PAUSED|space|~RUNNING|f|y|~9 of 9 +deleted +2 retries.*orders is deleted")
 }
 

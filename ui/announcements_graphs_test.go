@@ -1,0 +1,115 @@
+package ui
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the graphs.
+
+var steppedSizes = [][2]int{{80, 24}, {120, 36}}
+
+// picture is what the graphs show at one size.
+type picture struct {
+	text  string
+	boxes string               // the places of their corners
+	edges map[graph.Edge]style // all that are drawn
+}
+
+// pictures draws the screen at each of steppedSizes.
+func (s *randomStepper) pictures() (list []picture) {
+	w, h := s.w, s.h
+	for _, size := range steppedSizes {
+		s.resize(size[0], size[1])
+		list = append(list, s.picture())
+	}
+	s.resize(w, h)
+	return list
+}
+
+func (s *screen) picture() picture {
+	p := picture{text: s.text(), edges: map[graph.Edge]style{}}
+	origin := -1
+	for i, c := range s.canvas.cells {
+		if c.text == "┌" {
+			p.boxes += fmt.Sprint(i%s.w, ",", i/s.w, " ")
+		}
+		if origin < 0 && i%s.w == 0 && c == (cell{"P", heading}) {
+			origin = i
+		}
+	}
+	pair := s.graphs.pair
+	for drawing, at := range map[*graph.Picture]graph.Point{pair.Partitions: {}, pair.Replicas: pair.ReplicasAt} {
+		for e, path := range drawing.Edges {
+			head := path[len(path)-1]
+			p.edges[e] = s.canvas.cells[origin+(at.Y+head.Y)*s.w+at.X+head.X].style
+		}
+	}
+	return p
+}
+
+// takenEdges are those of some records, as far as they are about a topic, or with "" about any.
+func takenEdges(h model.HistoryView, from int, topic string) (taken map[graph.Edge]bool, effects bool) {
+	taken = map[graph.Edge]bool{}
+	for n := from; n < h.End(); n++ {
+		effects = effects || h.Record(n).IsEffect()
+		if t, ok := graph.TransitionOf(h.Record(n).Step); ok && !t.Refused && (topic == "" || t.Subject.Topic == topic) {
+			taken[t.Edge] = true
+		}
+	}
+	return taken, effects
+}
+
+// checkEdges holds the edges that were lit before a key, and those that are after it, against the records of its step.
+func (s *randomStepper) checkEdges(before, after []picture, from int, topic string, raced bool) {
+	taken, effects := takenEdges(s.frame.History, from, topic)
+	for i := range steppedSizes {
+		for e, st := range before[i].edges {
+			if (st == nextEdge) != taken[e] && !raced {
+				s.t.Fatalf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before[i].text)
+			}
+		}
+		namesNone := strings.Contains(after[i].text, "Last ━  No step yet") || strings.Contains(after[i].text, "Last ━  Read the state")
+		if !effects && !namesNone || topic != s.following.Topic() { // Last is as it was, or is of another story
+			continue
+		}
+		for e, st := range after[i].edges {
+			if want := taken[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
+				s.t.Fatalf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, taken[e], after[i].text)
+			}
+		}
+	}
+}
+
+// checkPlaces holds that the boxes are where they were in the other pictures of their story. An operation may have
+// several: a deletion can go on after it, and an earlier operation can have late effects.
+func (s *randomStepper) checkPlaces(pictures []picture) {
+	key := fmt.Sprint(s.showsQueue(), s.following.Topic())
+	if r := s.request(); r != nil {
+		key += fmt.Sprint(r.Kind)
+	}
+	if s.places[key] == nil {
+		s.places[key] = pictures
+	}
+	for i, first := range s.places[key] {
+		if pictures[i].boxes != first.boxes {
+			s.t.Fatalf("the boxes have moved:\n%s\n%s", first.text, pictures[i].text)
+		}
+	}
+}
+
+// goBack steps back through the phases of an operation, and returns to the present.
+func (s *randomStepper) goBack() {
+	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsQueue(); n-- {
+		if s.frame.History.Record(n).BeginsPhase {
+			s.typed("left")
+			s.until("an earlier phase", func() bool { return s.frame.Moment() <= n })
+			s.checkPlaces(s.pictures())
+		}
+	}
+	s.typed(".")
+	s.until("the present", func() bool { return s.frame.Past == nil })
+}

@@ -1,0 +1,78 @@
+package ui
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// styleOf is that of the first cell of a text on the screen.
+func (s *screen) styleOf(t *testing.T, text string) style {
+	t.Helper()
+	for y, row := range strings.Split(s.text(), "\n") {
+		if before, _, found := strings.Cut(row, text); found {
+			return s.canvas.cells[y*s.w+width(before)].style
+		}
+	}
+	t.Fatalf("no %q in\n%s", text, s.text())
+	return plain
+}
+
+func TestAVerdictIsGreenOnlyWithoutAWarning(t *testing.T) {
+	s := ordersStage([]int32{3, 1, 2}, []int32{4})
+	defer s.engine.Close()
+	s.kill(3).rest()
+	s.start(3).rest()
+	if screen := newScreen(s.catchUp().run(nil), 80, 24).typed("V", "1").previewed(); screen.styleOf(t, "No data loss") != good {
+		t.Errorf("without a warning:\n%s", screen.text())
+	}
+	screen := newScreen(s.kill(4).run(nil), 80, 24).typed("V", "1").previewed()
+	if holds(t, "the warning", screen.text(), "1 partition stays offline"); screen.styleOf(t, "No data loss") == good {
+		t.Errorf("above a warning:\n%s", screen.text())
+	}
+}
+
+func TestALossIsAnnouncedOnce(t *testing.T) {
+	text := newScreen(onlyUncleanHelps(), 80, 24).typed("V", "3").previewed().text()
+	if strings.Count(text, "lose records")+strings.Count(text, "loses records") != 1 {
+		t.Errorf("%s", text)
+	}
+}
+
+func TestRemediesThatAreAlikeShowTheirDetailsOnce(t *testing.T) {
+	s := newScreen(productionFrame(t), 120, 36).typed("f")
+	if text := s.text(); strings.Count(text, "set min.insync.replicas=1") != 4 || strings.Count(text, "Side effect") != 1 {
+		t.Errorf("%s", text)
+	}
+	if text := s.typed("end").text(); strings.Count(text, "Side effect") != 2 {
+		t.Errorf("the selected one lacks its own:\n%s", text)
+	}
+}
+
+func TestEnterGoesToTheFieldThatIsMissing(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).typed("R", "'orders-0", "enter", "'2,3", "enter")
+	if text := s.text(); strings.Count(text, "esc cancel") != 1 || !strings.Contains(text, "Confirm") {
+		t.Errorf("the question does not stand alone:\n%s", text)
+	}
+	if s.typed("y"); len(s.commands) != 1 || model.JoinIDs(s.commands[0].(model.Reassign).Target) != "2,3" {
+		t.Errorf("commands: %v", s.commands)
+	}
+}
+
+func TestHomeListsAsManyDeletionsAsItHasRows(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.kill(3).rest()
+	f := s.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").run(nil)
+	if text := newScreen(f, 80, 24).text(); strings.Count(text, "waits for broker 3  ") != 3 {
+		t.Errorf("%s", text)
+	}
+}
+
+func TestAControllerOnStandbyDoesNotCallBrokersUnregistered(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "standby", "brokers 2\nstart:\n wait idle\n")
+	o.onCommand(model.RivalTakesOver{})
+	o.play("~on standby|K|~1  running.*2  running")
+}

@@ -1,0 +1,125 @@
+package ui
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+const requestsLab = "brokers 4\ntopic orders assignment 1,2,3;1,3,4\nlag 1m\nstart:\n wait idle\n"
+
+var stageUnderWay = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (?:.*● ([a-z ]+[a-z]))?`)
+
+// Each request heads the view from its first step to its last, goes through its stages in their order, and says what
+// each step changes.
+func TestEachRequestHasItsStory(t *testing.T) {
+	t.Parallel()
+	first := model.TP("orders", 0)
+	for _, c := range []struct {
+		command model.Command
+		title   string
+		stages  []string
+		says    []string
+	}{
+		{model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Scope: model.Scope{Subject: model.PartitionAsSubject(first)}},
+			"Make broker 2 the leader of orders-0", []string{"reordering replicas", "electing leaders"},
+			[]string{"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.", "► next leader", "◇ old leader", "broker 2  0 → 1  +1"}},
+		{model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, "Drain broker 1", []string{"reordering replicas", "electing leaders"},
+			[]string{"Raise the leader epoch of orders-1", "Elect leaders for 2 partitions (preferred).", "broker 1  2 → 0  -2"}},
+		{model.MoveLeaders{Goal: model.BalanceLeaders}, "Balance the leaders of all partitions", []string{"reordering replicas", "electing leaders"}, []string{"● new leader"}},
+		{model.Reassign{TopicPartition: first, Target: []int32{4, 2, 3}}, "Move orders-0 to brokers 4, 2 and 3",
+			[]string{"adding replicas", "copying logs", "switching over", "removing old replicas"},
+			[]string{"Add broker 4 to orders-0, to replace broker 1.", "Take broker 4 into the ISR of orders-0: it has caught up.", "▾ being removed",
+				"Remove broker 1 from orders-0: its replicas are 4,2,3."}},
+		{model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 1}, model.ExpireSession{Broker: 1}}}, "Broker 1 went down",
+			[]string{"taking its partitions offline", "electing leaders", "taking its replicas offline"},
+			[]string{"Take 2 partitions offline: the leader is down.", "◆ led, now down"}},
+		{model.ShutDownBroker{Broker: 3}, "Broker 3 shuts down", []string{"electing leaders", "taking its replicas offline", "letting it stop"},
+			[]string{"Tell broker 3 to stop 2 replicas.", "Broker 3 leaves 2 ISRs in ZooKeeper", "✓ no election"}},
+	} {
+		t.Run(c.title, func(t *testing.T) {
+			t.Parallel()
+			o, l := openScenario(t, "requests", requestsLab)
+			o.play("4|idle|space|~PAUSED")
+			o.onCommand(c.command)
+			s := &randomStepper{operator: o, lab: l, places: map[string][]picture{}}
+			var all strings.Builder
+			var stages []string
+			o.play("~─ " + c.title + " ─")
+			for {
+				o.until("a step or the end", func() bool {
+					return o.frame.Run == model.Paused && (o.frame.At != nil || stageUnderWay.FindStringSubmatch(o.text())[2] == "")
+				})
+				s.checkPlaces(s.pictures())
+				fmt.Fprintln(&all, o.text())
+				head := stageUnderWay.FindStringSubmatch(o.text())
+				if head[1] != c.title {
+					t.Fatalf("the head has changed:\n%s", all.String())
+				}
+				if head[2] == "" {
+					break
+				}
+				stages = append(stages, head[2])
+				position := o.frame.Position
+				o.typed("right")
+				o.until("the next pause", func() bool { return o.frame.Position > position })
+			}
+			if !slices.Equal(slices.Compact(stages), c.stages) {
+				t.Errorf("the stages were %q:\n%s", stages, all.String())
+			}
+			holds(t, c.title, all.String(), c.says...)
+		})
+	}
+}
+
+// The reorder of an offline partition makes Kafka look for a leader. That it finds none is no failure of the request.
+func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "unclean", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n"+
+		" expect eventually isr orders-0 1\n kill broker 1\n wait idle\n expect eventually leader orders-0 none\n start broker 2\n wait idle\n")
+	o.play("4|idle|space|~PAUSED")
+	o.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true, Scope: model.Scope{Subject: topicSubject("orders")}})
+	o.play("~Next ═  Handle|right|~Next ═  Put broker 2 first|right|~● reordering.*► next leader.*Next ═  Look for a leader.*The requested election follows")
+	if text := o.text(); strings.Contains(text, "no candidate") || phaseStyle(new(o.nextPhase())) == bad {
+		t.Errorf("it looks like a failure:\n%s", text)
+	}
+}
+
+func TestAKilledBrokerHeadsTheViewBeforeItsSessionExpires(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "killed", "brokers 3\ntopic orders assignment 1,2,3;1,3,2\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n")
+	o.play("4|idle|space|~PAUSED|K|'2|y|~Broker 2 was killed.*Next ═  Handle|right")
+	o.play("~Broker 2 was killed.*Next ═  Take broker 2 out of [^:]*: it has fallen behind")
+}
+
+// The znodes have the result of an election before its steps are inferred.
+func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
+	t.Parallel()
+	_, live := openScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
+		o := newOperator(t, s)
+		o.play(`~1 topic|4|~Not known yet\. 5 lists what has happened`)
+		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		live.Session().Do(model.KillBroker{Broker: 3})
+		o.play(`~Broker 3 went down.*✓ its replicas offline.*│ 1 ● +├─+► +├╮ +│ 2 ●● .*← goes back`)
+		o.play(`left|~● taking its replicas offline.*│ 1 ● +├─+► +├╮ +│ 3 ●●● `)
+		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +├╮ +│ 3 ●●● .*► next leader`)
+		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +├╮`)
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
