@@ -29,7 +29,8 @@ func dashboardFlags() flags {
 		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow for colour blindness"),
 		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
 		toggle("ascii", "draw with ASCII only; the default if TERM is vt100 or the like"),
-		toggle("no-mouse", "leave the mouse to the terminal"))
+		toggle("no-mouse", "leave the mouse to the terminal"),
+		toggle("no-motion", "show each state of the graphs at once, without marks that travel along the edges"))
 }
 
 const historyMB, replayMB = 128, 512
@@ -89,7 +90,8 @@ func show(inv *invocation, s app.Screen) error {
 func draw(ctx context.Context, inv *invocation, s app.Screen) error {
 	inv.status.Close()
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
-		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), ClusterFlags: clusterFlagsOf(inv)})
+		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), NoMotion: inv.has("no-motion"),
+		ClusterFlags: clusterFlagsOf(inv)})
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}

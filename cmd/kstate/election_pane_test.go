@@ -78,10 +78,10 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 				t.Fatalf("%s: broker %d leads before the announced step", strategy, leader)
 			}
 		})
-		p.await(testTimeout, "the reasons", holding("○ written to ZooKeeper", why))
+		p.await(testTimeout, "the reasons", holding("○ written", why))
 		screen, _ := p.capture()
 		t.Logf("%s:\n%s", strategy, screen)
-		p.follow([][]string{{"Right", "✓ written to ZooKeeper ─ ✓ brokers told"}})
+		p.follow([][]string{{"Right", "Last ━  Elected"}})
 		if leader := stateInZooKeeper(t, c, tp).Leader; leader != is {
 			t.Fatalf("%s: broker %d leads after the step", strategy, leader)
 		}

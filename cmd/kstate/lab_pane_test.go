@@ -224,7 +224,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 // Plain kstate shows a deletion at one key, and → alone takes it through every state to its end.
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
-	p, addr := openLab(t, 80, 24)
+	p, addr := openLab(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
 	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
 	p.keys("Enter")
 	p.await(testTimeout, "the deletion", holding("[4 Step]", "0 of 9", "Next ═  Handle", "PAUSED"))

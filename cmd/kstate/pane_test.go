@@ -211,6 +211,9 @@ var (
 // graphCounts reads the number of members of each state in both graphs. It returns nil if one is
 // not visible, or not known.
 func graphCounts(text string) map[string]int {
+	if m := halfGraphs.FindStringSubmatch(text); m != nil {
+		return halfCounts(m[1:])
+	}
 	above, replicas, _ := strings.Cut(text, "\nReplicas")
 	_, partitions, _ := strings.Cut(above, "\nPartitions")
 	out := map[string]int{}
@@ -222,6 +225,28 @@ func graphCounts(text string) map[string]int {
 	}
 	if slices.Contains(slices.Collect(maps.Values(out)), -1) {
 		return nil
+	}
+	return out
+}
+
+// halfGraphs are those of only Online and Offline, side by side: the rest of each title, and the four numbers.
+var halfGraphs = regexp.MustCompile(`\nPartitions(.*) Replicas(.*)\n┌─Online.*\n` + strings.Repeat(`.*?│ (\d*) .*?► (\d*) `, 2))
+
+func halfCounts(parts []string) map[string]int {
+	out := map[string]int{}
+	count := func(state, title, online, offline string) {
+		short := stateWords.Replace(state)
+		text := map[string]string{"Online": online, "Offline": offline}[short]
+		if m := regexp.MustCompile(`\+(\d+) ` + short + `\b`).FindStringSubmatch(title); m != nil {
+			text = m[1]
+		}
+		out[state], _ = strconv.Atoi(text) // an empty box has no number
+	}
+	for _, s := range model.PartitionStates {
+		count(s.String(), parts[0], parts[2], parts[3])
+	}
+	for _, s := range model.ReplicaStates {
+		count(s.String(), parts[1], parts[4], parts[5])
 	}
 	return out
 }

@@ -107,7 +107,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 		return created["plain"].ReplicationFactor == 2
 	})
 	p.quiet("RUNNING")
-	p.follow([][]string{{"4", "step size"}, {"Space", "PAUSED"}})
+	p.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	p.pauseBeforeTheDataGoes("doomed")
 	if n := logsOnDisk(c, "doomed-0"); n != 3 {
 		t.Errorf("%d logs are left before the marked step", n)
