@@ -73,3 +73,30 @@ func TestAPausedFrameDoesNotGrowWithTheElection(t *testing.T) {
 		t.Errorf("%.0f allocations for 300 partitions, and %.0f for 3,000", few, many)
 	}
 }
+
+// BenchmarkDeath100000 draws the frames of a broker's death among 100,000 partitions. Each has 3,000 new records.
+func BenchmarkDeath100000(b *testing.B) {
+	s := largeStage(100_000)
+	defer s.engine.Close()
+	var frames []*model.Frame
+	s.kill(1).takeUntil(func(model.Step) bool {
+		if s.steps%3000 == 0 {
+			f := s.bareFrame()
+			f.Run = model.Running
+			frames = append(frames, f)
+		}
+		return false
+	})
+	for _, v := range []string{"Home", "Step"} {
+		b.Run(v, func(b *testing.B) {
+			var screen *screen
+			for i := 0; b.Loop(); i++ {
+				if i%len(frames) == 0 {
+					screen = newScreen(nil, 160, 50).at(v)
+				}
+				screen.setFrame(frames[i%len(frames)])
+				screen.draw()
+			}
+		})
+	}
+}

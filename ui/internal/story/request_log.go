@@ -17,17 +17,42 @@ type requestLog struct {
 	eventFirst int               // its first record
 	joined     uint64            // the last event that is part of a request
 	moving     string            // the change of leaders under way; empty if there is none
-	inPhase    int               // transitions in the last phase
+	run        int               // how many transitions or decisions have come in a row
 }
 
 func (l *requestLog) update(h model.HistoryView) {
 	for n := max(l.read, h.First); n < h.End(); n++ {
-		l.note(h.Record(n), n)
+		rec := h.Record(n)
+		l.countInRun(rec)
+		if l.run <= runRead {
+			l.note(rec, n)
+		}
 	}
 	l.read = max(l.read, h.End())
 	for len(l.all) > 1 && l.all[1].First <= h.First {
 		l.all[0] = nil
 		l.all = l.all[1:]
+	}
+}
+
+// runRead is how many records of a run are read. They are sorted by partition, and a request keeps only the first ones.
+const runRead = 1000
+
+// countInRun lets a run of transitions or decisions tell how many partitions its request is about.
+func (l *requestLog) countInRun(rec *model.Record) {
+	switch rec.Step.(type) {
+	case *model.MovePartition, *model.MoveReplica, *model.RefusePartition, *model.Elect:
+		if !rec.BeginsPhase {
+			l.run++
+			return
+		}
+	}
+	if l.run > partitionsKept && l.newest() != nil {
+		l.newest().atLeast(l.run)
+	}
+	l.run = 0
+	if rec.IsTransition() {
+		l.run = 1
 	}
 }
 
@@ -39,7 +64,13 @@ func (l *requestLog) at(n int) *Request {
 	return nil
 }
 
-func (l *requestLog) newest() *Request { return l.at(model.Now) }
+// newest is nil if there is no request.
+func (l *requestLog) newest() *Request {
+	if len(l.all) == 0 {
+		return nil
+	}
+	return l.all[len(l.all)-1]
+}
 
 func (l *requestLog) add(r *Request) {
 	if before := l.newest(); before != nil {
@@ -75,13 +106,6 @@ func (l *requestLog) note(rec *model.Record, n int) {
 	}
 	r := l.newest()
 	r.noteStep(rec.Step, n)
-	if rec.BeginsPhase {
-		l.inPhase = 0
-	}
-	if rec.IsTransition() {
-		l.inPhase++
-		r.atLeast(l.inPhase)
-	}
 	if l.event.Event.State() != model.StateIsrChange {
 		r.lastAt = rec.At
 	}

@@ -63,10 +63,10 @@ func (s *Story) current() *Phase {
 
 // note adds a record to the current phase, and tells whether it has begun a new one for it.
 func (s *Story) note(r *model.Record, n int) (begins bool) {
-	if !InPhase(r) {
+	t, kind, isMember := memberOf(r)
+	if !isMember && !r.IsEffect() {
 		return false
 	}
-	t, kind, isMember := memberOf(r)
 	if begins = !s.begun || r.BeginsPhase || isMember && !s.current().accepts(t.Subject.Topic, kind); begins {
 		s.begun, s.listed, s.awaited = true, false, nil
 		s.unlisted = Phase{First: n, seen: s.seen}
