@@ -22,6 +22,8 @@ func (d *dashboard) drawHome(a area) {
 	rest := a.h - queue - wanted
 	if a.h > usualHeight { // there is room for many findings, and the graphs
 		rest = max(rest, graph.Tiny().Height())
+	} else if d.motion.isActive() && a.h >= 3*graph.NoDeletion.Smallest().Height() { // a burst has the most findings while it lasts
+		rest = max(rest, graph.NoDeletion.Smallest().Height())
 	}
 	if welcomes(d.frame) && rest-log < graph.Small().Height() { // boxes matter more
 		log = 0

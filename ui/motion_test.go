@@ -164,3 +164,13 @@ func TestTheScreenHasAClockOnlyWhileSomethingMoves(t *testing.T) {
 		}
 	}
 }
+
+// Before the election, a broker's death has more findings than a small screen has rows.
+func TestFindingsLeaveRoomForABurst(t *testing.T) {
+	stage := productionStage(t)
+	s := movingScreen(stage.frame(), 80, 24)
+	s.setFrame(stage.kill(5).atElection().frame())
+	if mark, _ := s.mark(); mark != "98►" {
+		t.Errorf("the mark is %q:\n%s", mark, s.text())
+	}
+}
