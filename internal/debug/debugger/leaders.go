@@ -185,11 +185,25 @@ func (s *Session) finishLeaders(run *leaderRun) {
 	if unmet := leaders.Shortfall(run.plan); unmet != "" {
 		level, text = model.Warn, text+"; "+unmet
 	}
+	if gained := gainedMeanwhile(run.plan, s.opt.Engine.View()); gained != "" && level == model.Info {
+		level, text = model.Warn, text+"; "+gained
+	}
 	whole := len(run.rollout.Misses()) == 0 && run.plan.Unmet() == nil
 	if whole && leaders.Saves(run.plan.Command) {
 		s.leaders.interrupted = false
 	}
 	s.endLeaders(level, text)
+}
+
+// gainedMeanwhile names a broker that leads more than its drain has planned, as after another broker's death.
+func gainedMeanwhile(plan *model.LeaderPlan, v *model.View) string {
+	for _, b := range plan.Brokers {
+		more := v.Leads(b.Broker) - b.After
+		if more > 0 && plan.Command.Scope == (model.Scope{}) && slices.Contains(plan.Command.Brokers, b.Broker) {
+			return fmt.Sprintf("broker %d has been given %s meanwhile", b.Broker, model.Plural(more, "other leader"))
+		}
+	}
+	return ""
 }
 
 // stopLeaders ends a move early, for the given reason.
