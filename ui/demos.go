@@ -180,6 +180,8 @@ func (d *dashboard) demoHint() line {
 		return press("→", "for each step after the death of "+broker)
 	case run.act == brokerIsDead:
 		return press("→", "to start "+broker+" again")
+	case run.act == brokerReturns && f.Run == model.Paused && f.At != nil:
+		return press("space", "to let "+broker+" catch up")
 	case run.act == brokerReturns:
 		return line{title, {strong, broker + " starts, and catches up …"}}
 	case run.act == brokerIsBack:

@@ -42,11 +42,12 @@ type passage struct {
 }
 
 const (
-	moveTime      = 500 * time.Millisecond // unless many wait
+	moveTime      = 600 * time.Millisecond // unless many wait
 	shortestMove  = 2 * minRedrawInterval
 	burstTime     = 2 * time.Second // for all that wait
 	inferenceTime = 600 * time.Millisecond
-	movesApart    = 8 // of more, those along the same edges are shown together
+	travelShare   = 0.75 // of a move; for the rest of it, they are seen in their new box
+	movesApart    = 8    // of more, those along the same edges are shown together
 )
 
 func (m *motion) isActive() bool { return len(m.moves) > 0 || m.now.Before(m.keptUntil) }
@@ -146,22 +147,30 @@ func (m *motion) apply(s *scene) {
 	if m.now.Before(m.keptUntil) {
 		s.Census = m.kept
 	}
-	for i, x := range m.moves {
-		for _, e := range x.Edges {
-			from, to := e.From, e.To
-			if x.back {
-				from, to = to, from
-			}
-			if i > 0 {
-				s.Add(from, e.N)
-			}
-			if i > 0 || from != to { // on a loop, they keep their state
-				s.Add(to, -e.N)
-			}
+	waiting := m.moves
+	if x := m.current(); x != nil {
+		waiting = waiting[1:]
+		s.progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began)) / travelShare
+		if s.progress < 1 {
+			s.marks, s.back = x.Edges, x.back
 		}
 	}
-	if x := m.current(); x != nil {
-		s.marks, s.back = x.Edges, x.back
-		s.progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began))
+	for _, e := range s.marks {
+		if e.From != e.To { // on a loop, they keep their state
+			s.Add(turned(e, s.back).To, -e.N)
+		}
 	}
+	for _, x := range waiting {
+		for _, e := range x.Edges {
+			s.Undo(turned(e, x.back))
+		}
+	}
+}
+
+// turned is an edge in the direction in which it is travelled.
+func turned(e story.EdgeCount, back bool) story.EdgeCount {
+	if back {
+		e.From, e.To = e.To, e.From
+	}
+	return e
 }

@@ -54,10 +54,13 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 		s := movingScreen(before, c.w, c.h, c.key)
 		s.setFrame(after)
 		var marks, counts, sentences []string
-		columns := map[int]bool{}
+		columns, allOffline := map[int]bool{}, false
 		took := s.film(func() {
 			mark, x := s.mark()
-			marks, columns[x] = append(marks, mark), true
+			if mark != "" {
+				marks, columns[x] = append(marks, mark), true
+			}
+			allOffline = allOffline || strings.Contains(s.text(), " 98 ▇")
 			counts = append(counts, regexp.MustCompile(`[►│] (\d+ ▇)[^│\n]*[├┝╞◄]`).FindStringSubmatch(s.text())[1])
 			sentences = append(sentences, regexp.MustCompile(`Last ━  \w+ \w+`).FindString(s.text()))
 			if c.key == "1" {
@@ -67,7 +70,7 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 		if got := slices.Compact(marks); !slices.Equal(got, []string{"98►", "◄96", "288►"}) || len(columns) < 6 || took > burstTime {
 			t.Errorf("%v: the marks %q at %d places, in %s", c, got, len(columns), took)
 		}
-		if got := slices.Compact(counts); !slices.Equal(got, []string{"494 ▇", "590 ▇"}) {
+		if got := slices.Compact(counts); !slices.Equal(got, []string{"494 ▇", "590 ▇"}) || !allOffline {
 			t.Errorf("%v: the partitions that are online: %q", c, got)
 		}
 		if got := slices.Compact(sentences); c.key == "4" && !slices.Equal(got, []string{"Last ━  Took 98", "Last ━  Elected leaders", "Last ━  Took 288"}) {
@@ -105,6 +108,9 @@ func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 	var columns []int
 	o.film(func() {
 		mark, x := o.mark()
+		if mark == "" { // it has arrived
+			return
+		}
 		columns = append(columns, x)
 		if mark != "◄1" || !strings.Contains(o.text(), "│ 2 ●● ") {
 			t.Errorf("the mark is %q:\n%s", mark, o.text())

@@ -28,7 +28,7 @@ func (d *dashboard) lastPhase(s *story.Story) story.Phase {
 		return s.Single(lastRecord(f))
 	case d.stepSize == model.EventGrain:
 		return d.lastEventPhase(s, last)
-	case r != nil && r.Kind != story.OtherWork && s.Topic == "" && last.Last < r.First: // it belongs to an earlier request
+	case r != nil && r.Kind != story.OtherWork && s.Topic == "" && last.Last < r.First && (r.Queued == 0 || last.At <= r.Queued): // it was over before the request came
 		return story.Phase{}
 	case d.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
 		single := s.Single(s.LastMember(f, &last))

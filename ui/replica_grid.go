@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/story"
 )
 
 // replicaSign is how a replica is doing, as a symbol and in a word.
@@ -45,11 +46,8 @@ func signsLegend(signs []replicaSign, w int) (l line) {
 // gridRow is a partition in a grid.
 type gridRow struct {
 	query.Partition
-	unknown bool // how far its replicas are deleted: the znodes don't show that
-
-	// The old and the next leader, which are marked if they differ; see story.Partition.Leaders.
-	from, to int32
-	elected  bool
+	unknown bool                // how far its replicas are deleted: the znodes don't show that
+	change  *story.LeaderChange // that a request makes; may be nil
 }
 
 func gridRowOf(f *model.Frame, p query.Partition) gridRow {
@@ -58,6 +56,13 @@ func gridRowOf(f *model.Frame, p query.Partition) gridRow {
 
 func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 	r, _ := p.Replica(id)
+	leader, change := p.Leader(), story.LeaderChange{From: model.NoLeader, To: model.NoLeader}
+	if p.change != nil && p.change.From != p.change.To {
+		change = *p.change
+	}
+	if p.change != nil && !p.change.Elected {
+		leader = p.change.From
+	}
 	down := r.OfflineDir || !f.IsRegistered(id) && !f.Cluster().KRaft
 	switch {
 	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
@@ -70,7 +75,7 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 		return unknownSign
 	case p.Deleting && (down || r.State == model.ReplicaDeletionIneligible):
 		return replicaSign{bad, "✗", "waiting"}
-	case down && id == p.from && p.from != p.to:
+	case down && id == change.From:
 		return deadLeaderSign
 	case down:
 		return downSign
@@ -82,13 +87,13 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 		return replicaSign{warn, "▾", "stopped"}
 	case p.Deleting:
 		return replicaSign{plain, "▾", "online"}
-	case p.from != p.to && id == p.to && p.elected:
+	case id == change.To && change.Elected:
 		return newLeaderSign
-	case p.from != p.to && id == p.to:
+	case id == change.To:
 		return nextLeaderSign
-	case p.from != p.to && id == p.from && p.elected:
+	case id == change.From && change.Elected:
 		return oldLeaderSign
-	case p.from != p.to && id == p.from, p.Leader() == id:
+	case id == leader:
 		return leaderSign
 	case slices.Contains(p.ISR(), id):
 		return inSyncSign

@@ -124,6 +124,7 @@ func (d *dashboard) stepForward(g model.Grain) {
 		q.enqueue(f, g)
 	case d.inAct(brokerIsDead) && f.At == nil && !q.hasBackSteps():
 		d.startDemoBroker()
+	case (d.inAct(brokerReturns) || d.inAct(brokerIsBack)) && (f.At == nil || f.Run != model.Paused): // a key too many must not pause it
 	case q.isFastForwarding() && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
 		q.enqueue(f, g)
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to

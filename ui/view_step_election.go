@@ -29,7 +29,10 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 		stages = append(electionStages(f, e, "written"), span{plain, " "})
 		stages[0].text = " "
 	}
-	title := marked("Election of "+electorateText(e, e.Count())+strategyText(e), e.Inferred)
+	title := marked("Election of "+electorateText(e, e.Count()), e.Inferred)
+	if e.Strategy != model.ControlledShutdownStrategy || stages == nil { // that is long, and the head says it
+		title += strategyText(e)
+	}
 	if ids := unreached(f); stages != nil && ids != nil && e.Stage(f) == story.Told { // there is room only for the last stage
 		stages = line{stages[0], stages[len(stages)-2], stages[0]}
 	}

@@ -65,7 +65,7 @@ var electionCases = []struct {
 	}, []string{"✗ no candidate", "broker 1  up, but not in sync, and an unclean election is not allowed", "broker 2  down",
 		"Elect nobody for orders-0 (offline)", "Nothing is written"}},
 	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down",
-		"► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (controlled shutdown)"}},
+		"Broker 3 shuts down", "► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (controlled shutdown)"}},
 	{"reassignment", func(s *stage) {
 		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
 		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
@@ -128,6 +128,7 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "96 get a new leader", "2 have no in-sync replica up", "enter partitions",
 		"Elect leaders for 96 partitions (offline); nobody for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
+	holds(t, "the bars", newScreen(f, 120, 36).typed("4").text(), "broker 5   98 →   0   -98")
 	holds(t, "the list", screen.typed("enter").text(), "No candidate: 2", "New leader: 96", "leader 5 → 6")
 	holds(t, "another partition", screen.typed("enter").text(), "no candidate, so nothing is written", "broker 5  down, although it is in the ISR")
 }

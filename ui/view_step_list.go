@@ -32,7 +32,9 @@ func (d *dashboard) drawSteps(a area) {
 	if upcoming.Exists() {
 		n++
 	}
-	if n == first {
+	if r := d.request(); n == first && r != nil && r.What != "" && f.Mode.Beside() {
+		a.put(3, 0, faint, "kstate sees only their results")
+	} else if n == first {
 		a.put(3, 0, faint, "none so far")
 	}
 	phase := func(i int) *story.Phase {

@@ -70,7 +70,7 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 	case r.Kind == story.Elects:
 		a.putLine(0, electionStages(f, e, "written to ZooKeeper"))
 	case r.Tasks() != nil:
-		a.putLine(0, requestStages(r, d.following.Stage(f, r), e))
+		a.putLine(0, requestStages(f, r, d.following.Stage(f, r), e))
 	case r.Kind == story.BrokerKilled:
 		a.put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
 	case r.Kind == story.ChangesISRs:
@@ -79,14 +79,18 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 }
 
 // requestStages shows the stage number at. e is the request's last election, or nil.
-func requestStages(r *story.Request, at int, e *story.Election) line {
+func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) line {
 	var stages []line
 	for i, task := range r.Tasks() {
 		stage := stageSpans(taskWords[task], i, at)
-		switch {
+		switch n, of := r.Reordered(f); {
+		case task == story.Reorders && i == at && of > 1:
+			stage = append(stage, span{plain, ": " + itoa(n) + " of " + itoa(of)})
 		case task != story.ElectsLeaders || i >= at:
 		case e == nil && r.Kind != story.MovesLeaders:
 			stage = line{{good, "✓ "}, {plain, "no election"}}
+		case r.What != "" && f.Past == nil && f.Batches != nil && f.Batches.Over && f.Batches.Level >= model.Warn:
+			stage = line{{bad, "✗ not all as planned"}, {plain, "; "}, {keyName, "N"}, {plain, " says why"}}
 		case e != nil && e.Count() > e.Elected()-e.Unwritten:
 			stage = line{{bad, "✗ " + itoa(e.Count()-e.Elected()+e.Unwritten) + " not elected"}}
 		}
@@ -161,7 +165,7 @@ func drawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 	var rows []gridRow
 	for _, p := range r.Partitions {
 		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.h {
-			row.from, row.to, row.elected = p.Leaders(f)
+			row.change = p.Leaders(f)
 			rows = append(rows, row)
 		}
 	}
@@ -196,6 +200,9 @@ func (d *dashboard) drawLeaderBars(a area) {
 		before := c.Before
 		if written || f.Mode.Beside() { // an observer has seen the write before it has inferred the election
 			before = max(0, before-e.Gains[c.Broker])
+		}
+		if !f.Cluster().IsLiveOrShuttingDown(c.Broker) { // it loses the others a step later
+			before = max(0, -e.Gains[c.Broker])
 		}
 		counts[i] = leaderCount(c.Broker, before, max(0, before+e.Gains[c.Broker]))
 	}

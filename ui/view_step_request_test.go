@@ -32,7 +32,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			"Make broker 2 the leader of orders-0", []string{"reordering replicas", "electing leaders"},
 			[]string{"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.", "► next leader", "◇ old leader", "broker 2  0 → 1  +1"}},
 		{model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, "Drain broker 1", []string{"reordering replicas", "electing leaders"},
-			[]string{"Raise the leader epoch of orders-1", "Elect leaders for 2 partitions (preferred).", "broker 1  2 → 0  -2"}},
+			[]string{"reordering replicas: 1 of 2", "Raise the leader epoch of orders-1", "Elect leaders for 2 partitions (preferred).", "broker 1  2 → 0  -2"}},
 		{model.MoveLeaders{Goal: model.BalanceLeaders}, "Balance the leaders of all partitions", []string{"reordering replicas", "electing leaders"}, []string{"● new leader"}},
 		{model.Reassign{TopicPartition: first, Target: []int32{4, 2, 3}}, "Move orders-0 to brokers 4, 2 and 3",
 			[]string{"adding replicas", "copying logs", "switching over", "removing old replicas"},
@@ -41,7 +41,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 		{model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 1}, model.ExpireSession{Broker: 1}}}, "Broker 1 went down",
 			[]string{"taking its partitions offline", "electing leaders", "taking its replicas offline"},
 			[]string{"Take 2 partitions offline: the leader is down.", "◆ led, now down"}},
-		{model.ShutDownBroker{Broker: 3}, "Broker 3 shuts down", []string{"electing leaders", "taking its replicas offline", "letting it stop"},
+		{model.ShutDownBroker{Broker: 3}, "Broker 3 shuts down", []string{"electing leaders", "letting it stop", "taking its replicas offline"},
 			[]string{"Tell broker 3 to stop 2 replicas.", "Broker 3 leaves 2 ISRs in ZooKeeper", "✓ no election"}},
 	} {
 		t.Run(c.title, func(t *testing.T) {
@@ -116,10 +116,23 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 		o.play(`~Broker 3 went down.*✓ its replicas offline.*│ 1 ● +├─+► +├╮ +│ 2 ●● .*← goes back`)
 		o.play(`left|~● taking its replicas offline.*│ 1 ● +├─+► +├╮ +│ 3 ●●● `)
 		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +├╮ +│ 3 ●●● .*► next leader`)
-		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +├╮`)
+		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +├╮.*orders-0 +○ in sync +○ in sync +◆ led`)
 		return nil
 	})
 	if err != nil {
 		t.Error(err)
 	}
+}
+
+func TestADrainGoesOnAfterADeath(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "disturbed", "brokers 4\ntopic orders assignment 1,2;4,1\nlag 1m\nstart:\n wait idle\n")
+	o.play("4|idle|space|~PAUSED")
+	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.play("~Drain broker 1.*Next ═  Handle|right|~Next ═  Put broker 2 first")
+	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 4}, model.ExpireSession{Broker: 4}}})
+	o.until("the death in the queue", func() bool { return o.frame.Registered != nil && o.frame.QueueLen > 0 })
+	o.play("right|right|right|right|~Broker 4 went down.*Last ━  Told|right|right|right")
+	o.play("~Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader|space")
+	o.play("~✗ not all as planned|N|~broker 1 has.*been given 1 other")
 }

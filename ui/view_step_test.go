@@ -40,7 +40,7 @@ func TestTheFirstScreenShowsADeletion(t *testing.T) {
 // deathAndReturn plays the second demo up to its election.
 const deathAndReturn = `~Demo 2 of 3: press →.*Broker 2 went down.*Next ═  Handle|right|~Next ═  Take 3 partitions offline|` +
 	`right|~Offline.*► 3 ●●●.*► next leader.*Next ═  Elect leaders for 3|right|~● new leader.*Next ═  Take 6 replicas|` +
-	`right|~press → to start broker 2 again|right|~press V for the preferred election: broker 2 leads nothing`
+	`right|~press → to start broker 2 again|right|right|right|~press V for the preferred election: broker 2 leads nothing`
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()

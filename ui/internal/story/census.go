@@ -38,7 +38,7 @@ func (c *Census) Add(s graph.State, n int) {
 }
 
 // Undo takes the members back along some edges.
-func (c *Census) Undo(edges []EdgeCount) {
+func (c *Census) Undo(edges ...EdgeCount) {
 	for _, e := range edges {
 		c.Add(e.From, e.N)
 		c.Add(e.To, -e.N)

@@ -1,6 +1,8 @@
 package story
 
 import (
+	"slices"
+
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
@@ -67,6 +69,10 @@ func (e *Election) add(x *model.Elect) {
 		e.Selected = c
 	}
 	if c.Effect == model.CannotChange {
+		leaderIsDown := func(y model.Candidate) bool { return x.Was != nil && y.Broker == x.Was.Leader && !y.Registered }
+		if slices.ContainsFunc(x.Verdict.Candidates, leaderIsDown) {
+			e.Gains[x.Was.Leader]--
+		}
 		return
 	}
 	e.writes++

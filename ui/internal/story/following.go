@@ -305,7 +305,7 @@ func (w *Following) undoInferred(f *model.Frame, s *Story, c *Census) {
 			p = &next
 		}
 		if x := w.deletions.topics[p.Member.Subject.Topic]; x == nil || p.First < x.first || p.First > x.deleted {
-			c.Undo(p.Edges)
+			c.Undo(p.Edges...)
 		}
 	}
 }

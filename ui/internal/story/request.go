@@ -26,6 +26,7 @@ type Request struct {
 	Kind    RequestKind
 	First   int         // its first record
 	At      int64       // of its first work, ms since 1970; 0 before that
+	Queued  int64       // when its first event was, ms since 1970
 	Cause   model.Event // its first event; nil if it begins with a remark
 	What    string      // of a change of leaders: drain broker 1
 	Brokers []int32     // that fail, stop or start, or whose ISRs change; sorted, and nil if not known yet
@@ -40,9 +41,17 @@ type Request struct {
 	end    int // the first of the next request
 	closed int // the remark that ends a change of leaders, or where a broker that shuts down is gone
 
-	lastAt int64     // of its last step
-	moves  int       // partitions whose reassignment has begun
-	spare  Partition // takes the news of a partition that is not kept
+	lastAt    int64     // of its last step
+	moves     int       // partitions whose reassignment has begun
+	reorders  []int     // the records that have reordered a partition
+	toReorder int       // how many the batches so far have asked for
+	spare     Partition // takes the news of a partition that is not kept
+}
+
+// Reordered is how many partitions a change of leaders has reordered at the moment of a frame, and how many it has asked
+// for so far.
+func (r *Request) Reordered(f *model.Frame) (n, of int) {
+	return countBefore(r.reorders, f.Moment()), r.toReorder
 }
 
 // Task is a stage of a request.
@@ -67,7 +76,7 @@ var tasksByKind = map[RequestKind][]Task{
 	MovesLeaders:    {Reorders, ElectsLeaders},
 	Reassigns:       {AddsReplicas, Copies, SwitchesOver, RemovesReplicas},
 	BrokerFails:     {TakesOffline, ElectsLeaders, StopsReplicas},
-	BrokerShutsDown: {ElectsLeaders, StopsReplicas, AwaitsExit},
+	BrokerShutsDown: {ElectsLeaders, AwaitsExit, StopsReplicas},
 	BrokerStarts:    {Announces, StartsReplicas, ElectsLeaders},
 }
 
@@ -79,23 +88,22 @@ func (r *Request) taskOf(p *Phase) Task {
 	if r.Kind == Reassigns {
 		return reassignmentTask(p)
 	}
-	send, _ := p.Effect.(*model.Send)
-	_, replies := p.Effect.(*model.Reply)
 	switch to := p.Member.To; {
+	case !p.Exists():
 	case p.Intent().Is != nil:
 		return Reorders
 	case p.Election != nil && p.Election.Incidental:
 		return noTask
 	case p.Election != nil, to.Partition == model.OnlinePartition:
 		return ElectsLeaders
+	case r.Kind == BrokerShutsDown: // its followers are stopped, and it gets its answer
+		return AwaitsExit
 	case to.Partition == model.OfflinePartition:
 		return TakesOffline
 	case to.Replica == model.OnlineReplica:
 		return StartsReplicas
-	case to.Replica == model.OfflineReplica, send != nil && send.Request.Kind() == model.StopReplicaKind:
+	case to.Replica == model.OfflineReplica:
 		return StopsReplicas
-	case replies:
-		return AwaitsExit
 	}
 	return noTask
 }
@@ -149,13 +157,16 @@ func (w *Following) Stage(f *model.Frame, r *Request) int {
 		return len(tasks)
 	case !goesOn:
 		return slices.Index(tasks, r.Awaited(f))
-	case r.Kind == BrokerShutsDown && r.closed < f.Moment(): // its replicas go offline once more
-		return slices.Index(tasks, AwaitsExit)
+	case r.Kind == BrokerShutsDown && r.closed < f.Moment():
+		return slices.Index(tasks, StopsReplicas)
 	}
 	at := slices.Index(tasks, r.taskOf(&next))
 	done := s.Done(f)
 	for i := done - 1; at < 0 && i >= max(0, done-phasesSearched) && s.Phases[i].First >= r.First; i-- {
 		at = slices.Index(tasks, r.taskOf(&s.Phases[i]))
+	}
+	if at < 0 && r.Kind == MovesLeaders && r.Cause != nil && r.Cause.State() == model.StateManualLeaderBalance { // it was interrupted
+		return slices.Index(tasks, ElectsLeaders)
 	}
 	return max(at, 0)
 }

@@ -16,7 +16,7 @@ type requestLog struct {
 	event      model.QueuedEvent // the last one that has begun
 	eventFirst int               // its first record
 	joined     uint64            // the last event that is part of a request
-	moving     string            // the change of leaders under way; empty if there is none
+	moving     *Request          // the last part of the change of leaders under way; nil if there is none
 	run        int               // how many transitions or decisions have come in a row
 }
 
@@ -76,6 +76,9 @@ func (l *requestLog) add(r *Request) {
 	if before := l.newest(); before != nil {
 		before.end = r.First
 	}
+	if r.What != "" {
+		l.moving = r
+	}
 	l.all = append(l.all, r)
 }
 
@@ -102,7 +105,9 @@ func (l *requestLog) note(rec *model.Record, n int) {
 			r.First, r.At = l.eventFirst, rec.At
 			l.add(r)
 		}
-		l.newest().noteEvent(l.event.Event, l.eventFirst)
+		if !l.isMoving() || l.moving.First == l.eventFirst { // otherwise that was done at its Begin
+			l.newest().noteEvent(l.event.Event, l.eventFirst)
+		}
 	}
 	r := l.newest()
 	r.noteStep(rec.Step, n)
@@ -126,12 +131,11 @@ func (l *requestLog) noteInput(rec *model.Record, n int) {
 	remark, _ := rec.Input.(*model.Remarked)
 	switch {
 	case remark != nil && remark.Leaders == model.Begins:
-		if l.moving == "" { // the first remark is kstate's own, which has the name
-			l.moving = remark.Text
-			l.add(&Request{Kind: MovesLeaders, What: l.moving, First: n, At: rec.At, end: model.Now, closed: model.Now})
+		if l.moving == nil { // the first remark is kstate's own, which has the name
+			l.add(&Request{Kind: MovesLeaders, What: remark.Text, First: n, At: rec.At, end: model.Now, closed: model.Now})
 		}
 	case remark != nil && remark.Leaders == model.Ends:
-		l.moving = ""
+		l.moving = nil
 		if r != nil && r.What != "" {
 			r.closed = min(r.closed, n)
 		}
@@ -143,7 +147,7 @@ func (l *requestLog) noteInput(rec *model.Record, n int) {
 }
 
 // isMoving tells that the newest request is the change of leaders under way.
-func (l *requestLog) isMoving() bool { return l.moving != "" && l.newest().What == l.moving }
+func (l *requestLog) isMoving() bool { return l.moving != nil && l.newest() == l.moving }
 
 // aftermathMillis is for how long followers that catch up belong to the request before, such as their broker's return.
 const aftermathMillis = 30_000
@@ -152,7 +156,7 @@ const aftermathMillis = 30_000
 // or its Begin.
 func (l *requestLog) begunBy(queued *model.QueuedEvent, step model.Step) *Request {
 	event := queued.Event
-	r := &Request{Cause: event, end: model.Now, closed: model.Now}
+	r := &Request{Cause: event, Queued: queued.EnqueuedAt, end: model.Now, closed: model.Now}
 	r.classify(step)
 	before := l.newest()
 	if before == nil {
@@ -165,8 +169,11 @@ func (l *requestLog) begunBy(queued *model.QueuedEvent, step model.Step) *Reques
 		switch {
 		case l.isMoving():
 			return nil
-		case l.moving != "": // something has come between two of its batches
-			r.Kind, r.What = MovesLeaders, l.moving
+		case l.moving != nil: // something has come between two of its events
+			rest := *l.moving
+			rest.Cause, rest.Queued, rest.At, rest.end = event, r.Queued, 0, model.Now
+			rest.Partitions = slices.Clone(rest.Partitions)
+			return &rest
 		case same && (catchesUp || event.State() == model.StateIsrChange):
 			return nil
 		}

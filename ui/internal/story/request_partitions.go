@@ -10,23 +10,29 @@ import (
 // Partition is one that a request is about.
 type Partition struct {
 	model.TopicPartition
-	Target   []int32 // of a reassignment; nil if not known
-	From, To int32   // the old and the next leader; model.NoLeader if not known
+	Target []int32 // of a reassignment; nil if not known
 
-	chosen, elected int // records, or model.Now
+	from, to        int32 // the old and the next leader
+	chosen, elected int   // records, or model.Now
+	knowsFrom       bool
 }
 
-// Leaders are the old and the next leader at the moment of a frame, and whether the next one leads by then. Either is
-// model.NoLeader if it is not known.
-func (p *Partition) Leaders(f *model.Frame) (from, to int32, elected bool) {
-	from, to = p.From, p.To
-	if from == model.NoLeader && p.elected >= f.Moment() {
-		from = f.Cluster().Partition(p.TopicPartition).Leader()
+// LeaderChange is the change of a partition's leader, as far as it is known at some moment.
+type LeaderChange struct {
+	From, To int32 // model.NoLeader if there is none, or none is chosen yet
+	Elected  bool
+}
+
+// Leaders is the change at the moment of a frame. The znodes of an observer may be ahead of it.
+func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
+	c := &LeaderChange{From: p.from, To: p.to, Elected: p.elected < f.Moment()}
+	if !p.knowsFrom && !c.Elected {
+		c.From = f.Cluster().Partition(p.TopicPartition).Leader()
 	}
 	if p.chosen > f.Moment() {
-		to = model.NoLeader
+		c.To = model.NoLeader
 	}
-	return from, to, p.elected < f.Moment()
+	return c
 }
 
 // noteEvent takes the partitions that an event names.
@@ -36,12 +42,13 @@ func (r *Request) noteEvent(event model.Event, n int) {
 		return
 	}
 	moves := asked.Request.Partitions
-	r.Count = max(r.Count, len(moves))
+	r.toReorder += len(moves)
+	r.Count = max(r.Count, r.toReorder)
 	for _, move := range moves[:min(len(moves), model.MembersKept)] {
 		p := r.partition(move.TopicPartition)
 		p.Target = move.Target
 		if r.Kind == MovesLeaders && len(move.Target) > 0 {
-			p.To, p.chosen = move.Target[0], n
+			p.to, p.chosen = move.Target[0], n
 		}
 	}
 }
@@ -65,7 +72,7 @@ func (r *Request) noteStep(step model.Step, n int) {
 			r.atLeast(g.Total)
 		}
 	case *model.Call:
-		r.noteIntent(s)
+		r.noteIntent(s, n)
 	case *model.Elect:
 		r.noteChoice(s, n)
 	default:
@@ -78,7 +85,7 @@ func (r *Request) noteStep(step model.Step, n int) {
 	}
 }
 
-func (r *Request) noteIntent(write *model.Call) {
+func (r *Request) noteIntent(write *model.Call, n int) {
 	x := write.Intent
 	if x == nil {
 		return
@@ -88,6 +95,9 @@ func (r *Request) noteIntent(write *model.Call) {
 		p := r.partition(x.First)
 		if x.Is != nil && p.Target == nil {
 			p.Target = x.Is.Target()
+		}
+		if r.Kind == MovesLeaders && x.Is != nil && !slices.Equal(x.Was.Replicas, x.Is.Replicas) {
+			r.reorders = append(r.reorders, n)
 		}
 		if x.Is != nil && x.Is.IsBeingReassigned() {
 			r.moves++
@@ -114,9 +124,9 @@ func (r *Request) noteChoice(x *model.Elect, n int) {
 	if x.Verdict.Leader == model.NoLeader {
 		return
 	}
-	p.To, p.chosen, p.elected = x.Verdict.Leader, min(p.chosen, n), model.Now
+	p.to, p.chosen, p.elected = x.Verdict.Leader, min(p.chosen, n), model.Now
 	if x.Was != nil {
-		p.From = x.Was.Leader
+		p.from, p.knowsFrom = x.Was.Leader, true
 	}
 }
 
@@ -130,7 +140,8 @@ func (r *Request) noteWrite(c model.ZnodeChange, n int) {
 	is, _, errIs := model.DecodePartitionState(c.Op.Path, c.Op.Data)
 	if errWas == nil && errIs == nil && was.Leader != is.Leader {
 		p := r.partition(ref.TopicPartition())
-		p.From, p.To, p.chosen, p.elected = was.Leader, is.Leader, n, n
+		p.from, p.knowsFrom = was.Leader, true
+		p.to, p.chosen, p.elected = is.Leader, n, n
 	}
 }
 
@@ -159,7 +170,7 @@ func (r *Request) partition(tp model.TopicPartition) *Partition {
 		return p
 	}
 	isInternal := func(p *Partition) bool { return model.IsInternalTopic(p.Topic) }
-	r.spare = Partition{TopicPartition: tp, From: model.NoLeader, To: model.NoLeader, chosen: model.Now, elected: model.Now}
+	r.spare = Partition{TopicPartition: tp, from: model.NoLeader, to: model.NoLeader, chosen: model.Now, elected: model.Now}
 	at := len(r.Partitions)
 	for at > 0 && isInternal(r.Partitions[at-1]) && !isInternal(&r.spare) {
 		at--
