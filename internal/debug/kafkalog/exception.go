@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+
+	"kstate/model"
 )
 
 // The reason for a warning or an error is mostly in the exception below it.
@@ -57,13 +59,63 @@ var (
 
 // exception looks in the further lines of the message, and in the other fields.
 func (f fields) exception(further string) (x exception) {
-	for line := range strings.Lines(cmp.Or(f.first(traceNames), further)) {
-		x.add(matchException(line))
-	}
+	x = exceptionIn(cmp.Or(f.first(traceNames), further))
 	if x.first == "" {
 		x.add(matchException(f.first(classNames) + ": " + f.first(reasonNames)))
 	}
+	if x.first != "" && x.root == "" && f[rootCauseName] != "" {
+		x.add(matchException("Caused by: " + f[rootCauseName]))
+	}
 	return x
+}
+
+// exceptionIn reads a stack trace.
+func exceptionIn(trace string) (x exception) {
+	for line := range strings.Lines(lineBreaks.Replace(trace)) {
+		x.add(matchException(line))
+	}
+	return x
+}
+
+// escapedBreaks are what rsyslog and log4j's layouts write to keep a stack trace on the line of its message.
+var escapedBreaks = []string{"#012", `\r\n`, `\n`, "\u2028"}
+
+var lineBreaks = strings.NewReplacer("#012", "\n", `\r\n`, "\n", `\n`, "\n", "\u2028", "\n", "#011", "\t", `\t`, "\t")
+
+// cutTrace cuts a line at the escaped line break before its stack trace. trace is empty if there is none.
+func cutTrace(line string) (message, trace string) {
+	for _, escaped := range escapedBreaks {
+		if message, trace, _ = strings.Cut(line, escaped); exceptionIn(trace).first != "" {
+			return message, trace
+		}
+	}
+	return line, ""
+}
+
+// parseWithTrace is parsePattern for a line that may have its stack trace in it.
+func parseWithTrace(line string) entry {
+	e := parsePattern(line)
+	if e.level < model.Warn {
+		return e
+	}
+	if message, trace := cutTrace(line); trace != "" {
+		e = parsePattern(message)
+		e.thrown = exceptionIn(trace)
+	}
+	return e
+}
+
+// rootCauseName is the field for the innermost of the nested causes of an exception. No layout has that name.
+const rootCauseName = "root cause"
+
+// rootCauseOf follows the objects that log4j 2 and logback nest under the name cause.
+func rootCauseOf(cause map[string]any) string {
+	for inner, ok := cause, true; ok; inner, ok = inner["cause"].(map[string]any) {
+		cause = inner
+	}
+	f := fields{}
+	f.add("", cause)
+	return f.first([]string{"name", "classname", "class", "type", "exception_class"}) + ": " + f.first([]string{"message", "exception_message"})
 }
 
 // warning is a record that waits for the next line of its origin, because an exception may come first.

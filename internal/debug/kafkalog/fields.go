@@ -73,7 +73,7 @@ func (f fields) entry() entry {
 		message = wholeWords(message)
 	}
 	level, leveled := f.level()
-	e := parsePattern(message)
+	e := parseWithTrace(message)
 	if inner, _ := parseJSON(message); len(inner) == 1 {
 		e = inner[0].entry()
 	}
@@ -213,7 +213,9 @@ func (f fields) add(prefix string, object map[string]any) {
 				f[name] = textOfBytes(v)
 			}
 		case map[string]any:
-			if strings.Count(name, ".")+1 < deepestField {
+			if strings.HasSuffix(name, ".cause") {
+				f[rootCauseName] = rootCauseOf(v)
+			} else if strings.Count(name, ".")+1 < deepestField {
 				f.add(name+".", v)
 			}
 		}

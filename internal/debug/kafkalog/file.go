@@ -154,7 +154,7 @@ func (r *fileReader) take(line string) error {
 	if f := parseLogfmt(line); f != nil {
 		return r.addAllOf(line, f.entry())
 	}
-	e := parsePattern(line)
+	e := parseWithTrace(line)
 	if r.lines.Unended && r.ends.loggerLast && !e.logged && e.time.wall != 0 {
 		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
 		return nil
