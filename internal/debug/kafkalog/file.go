@@ -58,6 +58,7 @@ type fileReader struct {
 
 	warnings   map[int64]*warning // by origin
 	lastOrigin int64
+	lastTimed  entry // gives its time and its origin to a line of the JVM
 
 	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
 	lost, unleveled       tally // of those that matter
@@ -85,7 +86,8 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		case f.Unreadable() == nil && !named:
 			l.skip(f.Name, "not text")
 		default:
-			l.doubt(Unreadable, fmt.Sprintf("%s can't be read: %v", f.Name, err))
+			l.unread = fmt.Sprintf("%s can't be read: %v", f.Name, err)
+			l.doubt(Unreadable, l.unread)
 		}
 		return nil
 	}
@@ -199,11 +201,35 @@ func looksLikeController(text string) bool {
 		strings.Contains(text, "hanged partition ") || strings.Contains(text, "hanged state of replica ")
 }
 
+// jvmPhrases begin the last words of a JVM. They are in a broker's standard output, and have no time.
+var jvmPhrases = []string{
+	"Terminating due to java.", "Aborting due to java.", "A fatal error has been detected by the Java Runtime",
+	"There is insufficient memory for the Java Runtime",
+}
+
+// asJVMError makes the last words of a JVM an error at the time of the line before. Other entries stay as they are.
+func (r *fileReader) asJVMError(e entry) entry {
+	for i := 0; i < len(jvmPhrases) && !e.leveled && r.entries > 0; i++ {
+		if at := strings.Index(e.text, jvmPhrases[i]); at >= 0 {
+			last := &r.lastTimed
+			return entry{time: last.time, outer: last.outer, origin: last.origin, level: model.Error, leveled: true, logged: true, text: e.text[at:]}
+		}
+	}
+	return e
+}
+
+// awaitsException tells whether a stack trace may follow an entry. Kafka logs some failures at INFO.
+func awaitsException(e *entry) bool {
+	return e.level >= model.Warn || strings.Contains(e.text[:min(len(e.text), longestBetween)], "Error processing")
+}
+
 func (r *fileReader) add(e entry) error {
+	e = r.asJVMError(e)
 	if r.takeException(&e) {
 		return nil
 	}
 	if e.time.wall == 0 || !e.leveled && !beginsWithSpeaker(e.text) {
+		r.log.noteUntimed(&e)
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
 			r.lost.add(r.lines.Number)
 		}
@@ -212,6 +238,7 @@ func (r *fileReader) add(e entry) error {
 		return nil
 	}
 	r.entries++
+	r.lastTimed = e
 	r.ends.loggerLast, r.ends.lastOpen = r.ends.loggerLast || e.ended, false
 	origins := len(r.origins)
 	index, o := r.originOf(e.origin)
@@ -219,8 +246,9 @@ func (r *fileReader) add(e entry) error {
 	if err := r.release(index); err != nil {
 		return err
 	}
-	o.name(e.text)
+	named := o.name(e.text)
 	at := r.timeOf(&e, &o.clock)
+	o.noteEnd(named, at)
 	o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
 	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
 	r.order.takeRun(at, len(r.origins) > origins)
@@ -246,7 +274,7 @@ func (r *fileReader) add(e entry) error {
 	if !e.time.zoned && !o.clock.shown.zoned && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
 		x.wentBack = e.time.wall
 	}
-	if e.level >= model.Warn {
+	if awaitsException(&e) {
 		r.warnings[index] = &warning{x, e.thrown}
 		return nil
 	}
@@ -317,6 +345,9 @@ func (r *fileReader) report(named bool) {
 	switch {
 	case r.filled == 0:
 		l.skip(r.name, "empty")
+		if named {
+			l.unread = r.name + " is empty"
+		}
 	case r.entries == 0 && r.collector && r.lost.count == 0:
 		l.skip(r.name, "of the garbage collector")
 	case r.entries == 0 && (named || r.lost.count > 0):

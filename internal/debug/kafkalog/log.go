@@ -60,6 +60,8 @@ type Options struct {
 type Log struct {
 	// Notes say what was skipped or guessed, where that is no reason for doubt.
 	Notes []string
+	// Untimed is the first warning or error that has no time, with its exception. It is not played.
+	Untimed Line
 
 	opt     Options
 	sorter  sorter
@@ -68,6 +70,7 @@ type Log struct {
 	origins []*origin
 	zones   zones
 	doubts  []Doubt
+	unread  string
 	skipped map[string][]string // names, by why
 }
 
@@ -99,6 +102,19 @@ func (l *Log) Close() {
 func (l *Log) doubt(kind DoubtKind, text string) {
 	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})
 }
+
+// noteUntimed takes an entry that has no time.
+func (l *Log) noteUntimed(e *entry) {
+	switch u := &l.Untimed; {
+	case u.Text == "" && e.level >= model.Warn:
+		u.Level, u.Text = e.level, strings.Clone(e.text)
+	case u.Text != "" && u.Exception == "" && l.lines == 0:
+		u.Exception = exceptionIn(e.text).String()
+	}
+}
+
+// Unread says why a file has given no line, if that is more than that it has none of Kafka's; otherwise it is empty.
+func (l *Log) Unread() string { return l.unread }
 
 func (l *Log) skip(name, why string) { l.skipped[why] = append(l.skipped[why], name) }
 

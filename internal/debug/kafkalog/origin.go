@@ -18,7 +18,8 @@ type origin struct {
 
 	clock   clock
 	spans   map[writer]*span
-	scanned map[string]bool // heads of lines that name has seen
+	scanned map[string]string // heads of lines that name has seen, with the id in each
+	ends    map[string]int64  // the time of the last line that has named each broker
 }
 
 // author is "broker 3", or "a broker" if that is not clear. The lines of ZooKeeper's client don't
@@ -36,22 +37,32 @@ var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoo
 // mostRemembered bounds each of the maps that grow with the content of a file.
 const mostRemembered = 1000
 
-// name looks for the id of the broker in a line.
-func (o *origin) name(text string) {
+// name looks for the id of the broker in a line. It is empty if there is none.
+func (o *origin) name(text string) (id string) {
 	head := text[:min(len(text), longestHead)]
 	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !registersAgain(head) {
 		head = head[:end]
 	} else if !strings.Contains(head, "broker ") {
-		return
+		return ""
 	}
-	if o.mixed || o.scanned[head] {
-		return
-	}
-	if len(o.scanned) < mostRemembered {
-		o.scanned[strings.Clone(head)] = true
+	id, known := o.scanned[head]
+	if known {
+		return id
 	}
 	if m := ownID.FindStringSubmatch(head); m != nil {
-		o.setBroker(m[1])
+		id = strings.Clone(m[1])
+		o.setBroker(id)
+	}
+	if len(o.scanned) < mostRemembered {
+		o.scanned[strings.Clone(head)] = id
+	}
+	return id
+}
+
+// noteEnd takes the time of a line, and the broker that it has named, if any.
+func (o *origin) noteEnd(id string, at int64) {
+	if id != "" && (o.ends[id] != 0 || len(o.ends) < mostRemembered) {
+		o.ends[id] = max(o.ends[id], at)
 	}
 }
 
@@ -95,7 +106,8 @@ func (r *fileReader) originOf(prefix string) (int64, *origin) {
 	if !known {
 		index = int64(len(r.log.origins))
 		r.origins[strings.Clone(name)] = index
-		r.log.origins = append(r.log.origins, &origin{file: r.file, log: logName(r.name, name), spans: map[writer]*span{}, scanned: map[string]bool{}})
+		r.log.origins = append(r.log.origins, &origin{file: r.file, log: logName(r.name, name), spans: map[writer]*span{},
+			scanned: map[string]string{}, ends: map[string]int64{}})
 	}
 	return index, r.log.origins[index]
 }

@@ -32,8 +32,14 @@ func (l *Line) Writer() Writer {
 // UnnamedWriter is the Writer of those lines in the same log that do not show a broker's id.
 func (l *Line) UnnamedWriter() Writer { return Writer{Broker: -1, Log: l.origin.log} }
 
-// LogEnds is the time of the last line in the same log, also if that line does not matter; ms since 1970.
-func (l *Line) LogEnds() int64 { return l.origin.latest }
+// LogEnds is the time of the last line in the same log, also if that line does not matter; ms since 1970. In a file
+// with the lines of several brokers, only those count that name the same one.
+func (l *Line) LogEnds() int64 {
+	if w := l.origin; w.mixed && l.Writer().Broker >= 0 {
+		return max(l.At, w.ends[strconv.Itoa(int(l.Writer().Broker))])
+	}
+	return l.origin.latest
+}
 
 // Extent is the time of the first and the last line of all logs, in ms since 1970; 0 if no line has a time.
 func (l *Log) Extent() (from, to int64) {

@@ -15,6 +15,7 @@ import (
 	"kstate/internal/debug/kafkalog"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
+	"kstate/model"
 )
 
 // Open opens a bundle or a journal.
@@ -64,7 +65,32 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 	if len(files) > 1 {
 		return nil, fmt.Errorf("%s: %w", pasts[0], ErrNotAlone)
 	}
+	if len(pasts) == 0 && c.unread == nil {
+		c.unread = whyNoLines(logs)
+	}
 	return c.source(files[0])
+}
+
+// whyNoLines is nil if nothing more is known than that the file has no line of Kafka's. An error that was copied without
+// its time can't be replayed, but it can be explained.
+func whyNoLines(logs *logsRead) error {
+	u := &logs.Untimed
+	logged := gist(u.Text) + ": " + u.Exception
+	switch kind := kindOf(logged); {
+	case logs.Unread() != "":
+		return errors.New(logs.Unread())
+	case u.Text == "":
+		return nil
+	case kind == nil || kind.course == routine:
+		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
+	default:
+		s := kind.subjectsIn(logged, unknown)
+		text := fmt.Sprintf("%s has no line with a time, so it can't be replayed. Its first problem: %s. Cause: %s", logs.name, s.fill(kind.title), s.fill(kind.cause))
+		if kind.next != "" {
+			text += ". Next: " + s.fill(kind.next)
+		}
+		return errors.New(model.Printable(text))
+	}
 }
 
 // ErrNotAlone refuses a journal or a bundle among other files.

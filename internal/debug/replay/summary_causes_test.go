@@ -27,3 +27,18 @@ func TestALayoutKeepsTheRootCause(t *testing.T) {
 		says(t, name, summaryOf(log), "broker 2 presented an expired certificate", "NotAfter")
 	}
 }
+
+func TestTheLastWordsOfTheJVMAreAnError(t *testing.T) {
+	for line, want := range map[string]string{
+		"Terminating due to java.lang.OutOfMemoryError: Java heap space":        "-Xmx",
+		"kafka-1 | Aborting due to java.lang.OutOfMemoryError: Java heap space": "-Xmx",
+		"# A fatal error has been detected by the Java Runtime Environment:":    "exited with an error",
+	} {
+		says(t, line, summaryOf(once(0, hasStarted)+once(1, noConnection)+line+"\n"), "to act on", "stopped by an error at 14:00:01", want)
+	}
+}
+
+func TestLogsThatWereJoinedHaveTheirOwnEnds(t *testing.T) {
+	log := once(0, "INFO [KafkaServer id=1] started") + once(0, hasStarted) + once(500, idleLine)
+	says(t, "cat", summaryOf(log), "broker 1 started at 14:00:00; its log ends at 14:00:00", "broker 3 started at 14:00:00; its log ends at 14:08:20")
+}

@@ -66,6 +66,9 @@ func (k *kafka) endingOf(name string, l *life) model.SummaryEntry {
 	case l.phase == stopped:
 		return model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " shut down cleanly at " + since + ", and has not started since"}
 	}
+	if k.endOf(l) < l.ends {
+		return model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " started at " + since + ", and has not stopped by " + k.clock(k.endOf(l))}
+	}
 	return model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " started at " + since + "; its log ends at " + k.clock(k.endOf(l)) + " without a shutdown"}
 }
 
