@@ -162,7 +162,7 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 		leader = "leader not logged"
 	} else if was != nil && was.Leader != is.Leader && was.Leader != unnamedLeader {
 		leader = report.LeaderChange(was.Leader, is.Leader)
-		if is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1 { // no change of the ISR was missed
+		if isUnclean(was, is) {
 			leader += " (UNCLEAN)"
 		}
 	}
@@ -179,4 +179,9 @@ func leadershipChange(was, is *model.LeaderIsrAndControllerEpoch) string {
 		text += " (a write before it is missing, so the ISR may have been different)"
 	}
 	return text
+}
+
+// isUnclean tells that a leader was not in the ISR before, and that no change of that was missed. Either may be nil.
+func isUnclean(was, is *model.LeaderIsrAndControllerEpoch) bool {
+	return was != nil && is != nil && is.Leader >= 0 && !slices.Contains(was.ISR, is.Leader) && is.PartitionEpoch == was.PartitionEpoch+1
 }

@@ -37,8 +37,11 @@ func (k *kafka) readFailure(text string) {
 	f.partition, _ = partitionIn(essence)
 	fatal := k.noteExit(essence)
 	kind := kindOf(essence)
-	if kind == nil && fatal {
+	switch {
+	case kind == nil && fatal:
 		kind = unknownExit
+	case strings.Contains(text, "Non-monotonic update of high watermark") && l.At-k.truncatedAt[fetcherKey{l.Writer(), f.partition}] < sameEvent:
+		kind = droppedRecords
 	}
 	if kind == nil || kind.course == routine {
 		k.countOther(kind, l.Level, f.what)
@@ -50,12 +53,45 @@ func (k *kafka) readFailure(text string) {
 	k.step(&model.Log{Logger: "kafka", Level: l.Level, Text: f.what})
 }
 
+// failedAtInfo is for the failures that some releases log at INFO.
+func (k *kafka) failedAtInfo(text string, _ []string) {
+	if kindOf(gist(k.line.Text)+": "+k.line.Exception) != nil {
+		k.readFailure(text)
+	}
+}
+
+// deletionRefused passes over the line without a topic, which every new controller logs if deletion is off.
+// Kafka: TopicDeletionManager.init.
+func (k *kafka) deletionRefused(text string, _ []string) {
+	if !strings.Contains(text, "Set() since") {
+		k.readFailure(text)
+	}
+}
+
+// truncated notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.4 on,
+// nothing else shows that committed records were dropped. Kafka: UnifiedLog.truncateTo, AbstractFetcherThread.truncate.
+func (k *kafka) truncated(string, []string) {
+	if tp, ok := partitionIn(k.line.Text); ok {
+		k.truncatedAt[fetcherKey{k.line.Writer(), tp}] = k.line.At
+	}
+}
+
+// noteUnclean takes two states of a partition, each of which may be nil.
+func (k *kafka) noteUnclean(tp model.TopicPartition, was, is *model.LeaderIsrAndControllerEpoch) {
+	if isUnclean(was, is) && was.PartitionEpoch != unknown {
+		k.countAbout(uncleanElection, subjects{partitions: []model.TopicPartition{tp}}, "")
+	}
+}
+
 // explain gives a failure its meaning, and counts it.
 func (k *kafka) explain(f *failure, kind *problemKind, essence string, fatal bool) {
 	writer := k.line.Writer()
 	s := kind.subjectsIn(essence, writer.Broker)
 	t := k.countAbout(kind, s, k.line.Exception)
 	t.fatal = t.fatal || fatal
+	if kind.effectOf == failedConnection {
+		t.noteConnection(essence)
+	}
 	if t.example.yieldsTo(k.line.Exception != "") {
 		t.example = quote(k.line)
 	}

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"kstate/internal/debug/kafkalog"
 	"kstate/model"
@@ -34,6 +35,9 @@ type life struct {
 	left     int64 // when it last began to stop, or failed
 	ends     int64 // the end of its log
 	warned   int64 // when it last logged a problem
+
+	starts     int   // in a row, each after a short run that no error has ended
+	firstStart int64 // of those
 
 	expired, connected, registered int64 // when that last happened to its session with ZooKeeper
 
@@ -111,6 +115,7 @@ func (k *kafka) readServerLine(text string) bool {
 	switch event {
 	case "starting":
 		k.closeRun(l)
+		k.countStart(l)
 		l.launched = k.entry.At
 		l.forced = false
 		k.enter(l, starting, "is starting")
@@ -143,6 +148,24 @@ func (k *kafka) closeRun(l *life) {
 		if t.writer == writer {
 			t.quietBefore = max(t.quietBefore, l.left-max(t.last, l.started))
 		}
+	}
+}
+
+// A broker is in a loop once so many starts have each come within shortRun of the one before.
+const (
+	startsOfALoop = 4
+	shortRun      = 5 * time.Minute
+)
+
+// countStart is called before the life has the new start. If an error has ended the run before, that is the problem.
+func (k *kafka) countStart(l *life) {
+	if l.phase == failed || millis(k.entry.At-l.launched) > shortRun || l.launched < k.p.from {
+		l.starts, l.firstStart = 0, k.entry.At
+	}
+	l.starts++
+	if l.starts >= startsOfALoop {
+		t := k.countAbout(startLoop, subjects{}, "")
+		t.lines, t.first = max(t.lines, l.starts), min(t.first, l.firstStart)
 	}
 }
 

@@ -29,6 +29,7 @@ type kafka struct {
 
 	lives           map[kafkalog.Writer]*life
 	stoppedFetchers map[fetcherKey]bool
+	truncatedAt     map[fetcherKey]int64 // ms since 1970
 	problems        problemLog
 	stateChanges    bool // some line is of state.change.logger
 
@@ -48,7 +49,7 @@ func newKafka(p *Player, confirming map[int32]bool) *kafka {
 		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
 		unreached: map[link]int64{}, reachedAt: map[link]int64{}, cutOff: map[string]bool{},
 		lives: map[kafkalog.Writer]*life{}, stoppedFetchers: map[fetcherKey]bool{}, problems: problemLog{tallies: map[tallyKey]*tally{}},
-		confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
+		truncatedAt: map[fetcherKey]int64{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
 		isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
 }
@@ -69,7 +70,11 @@ var lineRules = newTextRules([]textRule{
 	{"Not retrying deletion of topic ", expression(`^([\w.-]+)`), (*kafka).deletionPutOff},
 	{"List of topics ineligible for deletion: ", expression(`^[\w.-]`), (*kafka).remark},
 	{"Retrying delete topic for topic ", expression(`^[\w.-]`), (*kafka).remark},
-	{"since delete topic is disabled", expression(`^`), func(k *kafka, text string, _ []string) { k.readFailure(text) }},
+	{"since delete topic is disabled", expression(`^`), (*kafka).deletionRefused},
+	{"Error processing create topic request", expression(`^ \w+\(name='__`), (*kafka).failedAtInfo},
+	{"Skipping reassignment of", expression(`^`), (*kafka).failedAtInfo},
+	{"Stopping serving replicas in dir", expression(`^`), (*kafka).failedAtInfo},
+	{"] Truncating to offset ", expression(`^\d`), (*kafka).truncated},
 	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
 	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},
 	{"Shutting down broker ", expression(`^\d`), (*kafka).remark},
@@ -190,8 +195,10 @@ func (k *kafka) partitionMoved(text string, m []string) {
 	}
 	f := fieldsIn(text)
 	move.Leadership = f.leadership()
+	before := k.Leadership(tp)
 	k.step(move)
 	k.assign(tp, f.replicas())
+	k.noteUnclean(tp, before, move.Leadership)
 	switch {
 	case move.To == model.NonExistentPartition:
 		k.deleted[tp.Topic] = true
@@ -262,6 +269,7 @@ func (k *kafka) leadershipNamed(text string, m []string) {
 			k.entry.Who = "seen by " + k.entry.Who // the leader may have written it long before
 		}
 		k.step(&model.Log{Logger: "kafka", Level: model.Info, Text: tp.String() + ": " + leadershipChange(known, l)})
+		k.noteUnclean(tp, known, l)
 		k.meet(tp, l.ISR...)
 		k.PutLeadership(tp, l)
 		switch { // the transition may be in a log that is missing, or not logged at this level

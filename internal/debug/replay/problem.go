@@ -22,6 +22,7 @@ type problemKind struct {
 
 	title, cause string
 	next         string // for a problem that passes, what to do if it does not
+	recurs       string // if set, it needs action once it has come back for the same partitions; this says so
 	quoted       bool   // Kafka's own words say more than the cause, so they are shown too
 	severity     model.Severity
 
@@ -32,6 +33,10 @@ type problemKind struct {
 
 	causes   effect // problems that are its effects, if they begin at the same time
 	effectOf effect
+
+	// reword gives a cause and a next step that fit the lines of one problem better; empty if the usual ones do. It may
+	// be nil.
+	reword func(p *problem) (cause, next string)
 
 	// explain words the meaning of one line about a partition, where that says more than the title. It may be nil.
 	explain func(k *kafka, tp model.TopicPartition, logged string) string
@@ -47,7 +52,7 @@ const (
 )
 
 // effect is a set of the groups of problems that can follow from another one.
-type effect uint8
+type effect uint16
 
 const (
 	failedStorage effect = 1 << iota
@@ -57,6 +62,8 @@ const (
 	failedProcess
 	failedSession
 	failedLogin
+	failedDirectory // the broker has taken one offline
+	fullDisk
 )
 
 // outcome looks for what later lines show of a problem. The text is empty if they show nothing.
@@ -66,6 +73,8 @@ const (
 	usualPatience = 2 * time.Minute
 	// retried is for what Kafka tries again after a backoff of about a second.
 	retried = 10 * time.Second
+	// unansweredFor is for how long Kafka waits for an answer on an open connection, with a margin.
+	unansweredFor = 40 * time.Second
 	// timedOut is for what Kafka tries again after request.timeout.ms, or at a client's next request.
 	timedOut = time.Minute
 )
@@ -75,7 +84,8 @@ const restart = "restart the broker, once kstate check --if-down {id} allows it"
 
 // problemKinds are tried in their order. An exception that names a cause comes before the lines that carry it.
 var problemKinds = slices.Concat(resourceProblems, []*problemKind{interruptedWork}, startProblems, zooKeeperProblems, securityProblems,
-	electionProblems, controllerProblems, replicaProblems, connectionProblems, diskProblems, exitProblems, routineWarnings)
+	electionProblems, controllerProblems, []*problemKind{leaderlessClient},
+	replicaProblems, connectionProblems, diskProblems, exitProblems, routineWarnings)
 
 // gist leaves out the middle of a long message, which is a request or a list of partitions.
 func gist(text string) string {
@@ -91,7 +101,7 @@ func kindOf(logged string) *problemKind {
 	ofClient := isOfClient(logged)
 	for _, kind := range problemKinds {
 		if slices.ContainsFunc(kind.logged, func(phrase string) bool { return hasPhrase(logged, phrase) }) {
-			if ofClient && kind.course != routine && !slices.Contains(resourceProblems, kind) {
+			if ofClient && kind.course != routine && kind != leaderlessClient && !slices.Contains(resourceProblems, kind) {
 				return nil
 			}
 			return kind

@@ -37,7 +37,7 @@ func (k *kafka) judge(t *tally) (status, string) {
 			return over, evidence
 		}
 	}
-	if kind.every > 0 && quiet > max(kind.every, 2*millis(t.longestGap)) {
+	if kind.every > 0 && quiet > max(t.every(), 2*millis(t.longestGap)) {
 		return over, "the log goes on for " + roughly(quiet) + " without it"
 	}
 	interrupted := l.left > t.first || l.started > t.last
@@ -133,9 +133,10 @@ func registeredSince(k *kafka, t *tally) (bool, string) {
 }
 
 // reachedSince does not trust a connection after which the request has failed before: the controller logs one before
-// each retry. Kafka: RequestSendThread.brokerReady.
+// each retry. Nor does it trust one after a request got no answer, as the next may get none either.
+// Kafka: RequestSendThread.brokerReady.
 func reachedSince(k *kafka, t *tally) (bool, string) {
-	if at := k.reachedAt[link{t.writer.Broker, t.peer}]; at >= t.last && !t.relapsed {
+	if at := k.reachedAt[link{t.writer.Broker, t.peer}]; at >= t.last && !t.relapsed && !t.endsUnanswered {
 		return true, "the controller connected at " + k.clock(at)
 	}
 	return false, ""
@@ -198,9 +199,9 @@ func inSyncSince(k *kafka, t *tally) (bool, string) {
 	return false, lag + "the log does not show it back in sync"
 }
 
-// isFlapping tells whether a follower has left the same ISRs again and again, up to the last hour of the log.
+// isFlapping tells whether a problem has come back for the same partitions again and again, up to the last hour of the log.
 func (k *kafka) isFlapping(t *tally) bool {
-	return t.kind == droppedFollower && t.lines >= flaps*len(t.partitions) && k.quietAfter(t) < time.Hour
+	return t.kind.recurs != "" && t.lines >= flaps*max(1, len(t.partitions)) && k.quietAfter(t) < time.Hour
 }
 
 func toldSince(k *kafka, t *tally) (bool, string) {

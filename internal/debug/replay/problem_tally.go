@@ -36,6 +36,31 @@ type tally struct {
 	example    quotation
 	fatal      bool  // the broker has exited by it
 	behind     int64 // the largest lag of a follower, in offsets
+
+	connection
+	endsUnanswered bool // its last line is of a connection that was open
+}
+
+// connection is what the lines of failed connections show of their cause.
+type connection struct {
+	unanswered int  // lines of a connection that was open
+	loopback   bool // another broker was dialled at a loopback address
+}
+
+func (t *tally) noteConnection(logged string) {
+	t.endsUnanswered = strings.Contains(logged, "disconnected before the response was read")
+	if t.endsUnanswered {
+		t.unanswered++
+	}
+	t.loopback = t.loopback || t.peer != t.writer.Broker && (strings.Contains(logged, "127.0.0.1:") || strings.Contains(logged, " localhost:"))
+}
+
+// every is the time within which Kafka would log it again, while it lasts.
+func (t *tally) every() time.Duration {
+	if t.endsUnanswered {
+		return max(t.kind.every, unansweredFor)
+	}
+	return t.kind.every
 }
 
 // problemLog has the warnings and errors of the span that is asked for.

@@ -20,7 +20,7 @@ func TestEachPhraseFindsItsKind(t *testing.T) {
 
 func TestEachKindSaysWhatToDo(t *testing.T) {
 	placeholder := regexp.MustCompile(`{(\w*)}`)
-	told := []*problemKind{silentZooKeeper, expiredSession, uncleanStop, unknownExit, haltedDeletion, droppedFollower, staleZnodeVersion}
+	told := []*problemKind{silentZooKeeper, expiredSession, uncleanStop, unknownExit, haltedDeletion, droppedFollower, staleZnodeVersion, startLoop}
 	for _, kind := range slices.Concat(problemKinds, told) {
 		if kind.course == routine {
 			continue

@@ -232,6 +232,7 @@ var connectionProblems = []*problemKind{
 		cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
 		next:     checkPeer,
 		severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection, outcome: reachedSince,
+		reword: byConnection,
 	},
 	{
 		logged: []string{
@@ -241,14 +242,14 @@ var connectionProblems = []*problemKind{
 		title:    "{broker} could not fetch from {peer}",
 		cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
 		next:     checkPeer,
-		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection,
+		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, reword: byConnection,
 	},
 	{
 		logged:   []string{"Connection to node *could not be established", "Error connecting to node", "(channelId=*handshake is not completed"},
 		title:    "{broker} could not connect to {peer}",
 		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:     checkPeer,
-		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection,
+		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, reword: byConnection,
 	},
 	{
 		logged:   []string{"InvalidReceiveException"},
@@ -258,4 +259,16 @@ var connectionProblems = []*problemKind{
 		next:     "find the sender by the address in the line, and correct its security.protocol",
 		severity: model.SeverityWarning, every: timedOut, quoted: true,
 	},
+}
+
+// byConnection narrows the causes of a failed connection down by what its lines show.
+func byConnection(p *problem) (cause, next string) {
+	switch {
+	case p.unanswered == p.lines:
+		return "the connection was open, so the address is right: {peer} closed it, or did not answer within the timeout, as when it stops, stalls, is overloaded or is cut off",
+			"read the server.log of {peer}, and look at its load and at the network between the two; throttle a reassignment that runs"
+	case p.loopback && p.status == needsAction:
+		return "that broker is down, or its advertised address cannot be reached: it is a loopback address, which works only within the same machine or container", checkPeer
+	}
+	return "", ""
 }

@@ -23,6 +23,25 @@ var controllerMoved = &problemKind{
 	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedSession,
 }
 
+// uncleanElection is a warning only before Kafka 1.0. Later it is told from two states, see noteUnclean.
+var uncleanElection = &problemKind{
+	logged:   []string{"No broker in ISR is alive for *potential data loss"},
+	title:    "the controller elected a leader of {partitions} that was not in sync: possible DATA LOSS",
+	cause:    "no in-sync replica was up, and unclean.leader.election.enable is true, or somebody has asked for that election",
+	next:     "copy the logs of the former leader before you start it: it drops the records that the new leader lacks",
+	severity: model.SeverityError,
+}
+
+// leaderlessClient is the commonest line in a client's log.
+var leaderlessClient = &problemKind{
+	logged:   []string{"Error while fetching metadata*=LEADER_NOT_AVAILABLE"},
+	details:  regexp.MustCompile(`(?P<topic>[\w.-]+)=LEADER_NOT_AVAILABLE`),
+	title:    "a client found no leader for {topics}",
+	cause:    "that is normal while a topic is created. If it lasts, the topic has no leader, or the controller cannot reach the broker that the client has asked",
+	next:     "a client's log does not tell which: run kstate why topic {topic} --ask-brokers",
+	severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+}
+
 // electionProblems are the partitions that the controller could not give a leader. Kafka: ZkPartitionStateMachine,
 // and before 1.0 PartitionLeaderSelector.
 var electionProblems = []*problemKind{
@@ -35,13 +54,7 @@ var electionProblems = []*problemKind{
 		next:     "kstate why topic {topic} --ask-brokers shows what is left of it",
 		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
 	},
-	{
-		logged:   []string{"No broker in ISR is alive for *potential data loss"},
-		title:    "the controller elected a leader of {partitions} that was not in sync: DATA LOSS",
-		cause:    "no in-sync replica was up, and unclean.leader.election.enable is true",
-		next:     "copy the logs of the former leader before you start it: it drops the records that the new leader lacks",
-		severity: model.SeverityError,
-	},
+	uncleanElection,
 	{
 		logged: []string{"under strategy PreferredReplica", "Preferred replica *is either not alive or not in the isr",
 			"failed to complete preferred replica leader election", "Error completing preferred replica", "Error completing replica leader election (PREFERRED)"},
@@ -156,7 +169,7 @@ var controllerProblems = []*problemKind{
 	},
 	{
 		logged:   []string{"since delete topic is disabled"},
-		details:  regexp.MustCompile(`/admin/delete_topics/(?P<topic>[\w.-]+)`),
+		details:  regexp.MustCompile(`(?:/admin/delete_topics/|Removing \w*Set\()(?P<topic>[\w.-]+)`),
 		title:    "the controller dropped the request to delete {topics}",
 		cause:    "delete.topic.enable is false on that broker, as it is by default before Kafka 1.0",
 		next:     "set it to true on all brokers, which read it only at their start, and ask again",

@@ -1,9 +1,16 @@
 package replay
 
-import "kstate/model"
+import (
+	"regexp"
+
+	"kstate/model"
+)
 
 const findDiskError = "read the first exception before this in server.log: it tells a broken disk from a full one, and from a limit of the process. " +
 	"The directory stays offline until the broker is restarted"
+
+// beforeAnEmptyStart ends a next step after which a broker may start without its logs.
+const beforeAnEmptyStart = "Before it starts without its logs, ask kstate audit: where it was the last in sync, it would lead with no records"
 
 // diskProblems are those of log directories whose exception names no resource. Kafka: LogManager, LogLoader,
 // LogDirFailureChannel, ReplicaManager.handleLogDirFailure.
@@ -13,8 +20,17 @@ var diskProblems = []*problemKind{
 			"writing to checkpoint file*No such file or directory"},
 		title:    "{broker} missed a file in {dir}",
 		cause:    "something else has deleted it, such as a cleaner of /tmp or a script, or the volume was unmounted; Kafka then fails the whole directory",
-		next:     "keep log.dirs out of /tmp and away from such jobs, then start the broker",
+		next:     "mount the volume again, or move the logs out of /tmp and away from such jobs; then start the broker. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedStorage | failedProcess, quoted: true,
+	},
+	{
+		logged: []string{"Error while reading checkpoint file*Malformed line", "Error while reading checkpoint file*Unrecognized version",
+			"Error while reading checkpoint file*entries in checkpoint file"},
+		details:  regexp.MustCompile(`reading checkpoint file (?P<file>\S+?):? `),
+		title:    "{broker} found a damaged checkpoint file",
+		cause:    "{file} is incomplete or holds zeros, as after a power cut; a restart alone does not help",
+		next:     "ask kstate audit whether other replicas are in sync; then move that file out of the log directory, and start the broker, which writes it anew",
+		severity: model.SeverityError, causes: failedStorage | failedProcess,
 	},
 	{
 		logged: []string{
@@ -24,7 +40,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} shut down, because it could not go on without the failed storage",
 		cause:    "Kafka exits when all its log directories have failed; before 1.0, and during a migration, when one has",
 		next:     findDiskError,
-		severity: model.SeverityError, effectOf: failedStorage,
+		severity: model.SeverityError, effectOf: failedStorage | failedDirectory,
 	},
 	{
 		logged: []string{
@@ -34,7 +50,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} took {dir} offline",
 		cause:    "Kafka fails a log directory at the first I/O error in it; the disk need not be broken",
 		next:     findDiskError,
-		severity: model.SeverityError, effectOf: failedStorage,
+		severity: model.SeverityError, causes: failedDirectory, effectOf: failedStorage,
 	},
 	{
 		logged: []string{

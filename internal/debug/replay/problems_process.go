@@ -24,7 +24,7 @@ var resourceProblems = []*problemKind{
 		cause:  "the volume is full, or has no inodes left (df -h, df -i); the disk need not be broken",
 		next: "enlarge the volume, or free space that is not Kafka's, then start the broker; lower the retention of large topics afterwards. " +
 			"Do not delete segment files by hand",
-		severity: model.SeverityError, causes: anyFailure,
+		severity: model.SeverityError, causes: anyFailure | fullDisk,
 	},
 	{
 		logged:   []string{"Map failed", "Native memory allocation (mmap) failed"},
@@ -56,11 +56,18 @@ var resourceProblems = []*problemKind{
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
-		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle", "unsafe memory access"},
+		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
 		title:    "{broker} got an I/O error from the disk of {dir}",
-		cause:    "the disk, its file system or its mount has failed; an unsafe memory access can also mean a full disk",
+		cause:    "the disk, its file system or its mount has failed",
 		next:     "look at dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it",
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
+	},
+	{
+		logged:   []string{"unsafe memory access"},
+		title:    "{broker} could not write to an index that is mapped into memory",
+		cause:    "the volume is full, or the disk has failed",
+		next:     "look at df first, and then at dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it",
+		severity: model.SeverityError, causes: anyFailure, effectOf: fullDisk, quoted: true,
 	},
 	{
 		logged:   []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
@@ -114,7 +121,7 @@ var startProblems = []*problemKind{
 		logged:   []string{"Failed to acquire lock on file .lock"},
 		title:    "{broker} could not lock a log directory",
 		cause:    "another process uses it, most often the last run of this broker, which has not exited yet",
-		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs",
+		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
@@ -135,7 +142,7 @@ var startProblems = []*problemKind{
 		logged:   []string{"is not in the form of topic-partition"},
 		title:    "{broker} found a directory that is not a log in a log directory",
 		cause:    "Kafka takes each directory there for a partition, also lost+found or a backup",
-		next:     "move that directory out, or point log.dirs to a directory below the mount point; then start the broker",
+		next:     "move that directory out, or move all else into a directory below the mount point and set log.dirs to that; then start the broker. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedProcess | failedStorage, outcome: startedSince, quoted: true,
 	},
 	{
@@ -203,7 +210,15 @@ var uncleanStop = &problemKind{
 	cause: "the run before was killed, crashed, had too little time to stop, or had a failed log directory",
 	next: "if the recovery still runs, let it finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
 		"out-of-memory killer; a service or a pod needs enough time to stop",
-	severity: model.SeverityWarning, outcome: recoveredSince,
+	severity: model.SeverityWarning, effectOf: failedStorage, outcome: recoveredSince,
+}
+
+// startLoop is told from the starts, see kafka.countStart.
+var startLoop = &problemKind{
+	title:    "{broker} was started again and again",
+	cause:    "something outside stops it soon after each start, such as a liveness probe, the service manager, or the out-of-memory killer",
+	next:     "look at the events of the pod or the service, and at dmesg; a probe must allow for the time that the broker needs to load its logs",
+	severity: model.SeverityError, every: shortRun,
 }
 
 // interruptedWork is what a thread logs when Kafka itself stops it. It comes before the failures that it looks like.

@@ -14,7 +14,9 @@ var (
 	droppedFollower = &problemKind{
 		title:    "{peer} dropped out of the ISR of {partitions}",
 		cause:    "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
-		next:     "read the follower's server.log with kstate replay; if all followers of one leader drop out together, look at that leader first",
+		next:     "read the follower's server.log with kstate replay; if that shows nothing, it is too slow: check its network, disk and load",
+		recurs:   "it drops out again and again",
+		reword:   blameLeader,
 		severity: model.SeverityWarning, course: passes, outcome: inSyncSince,
 	}
 	staleZnodeVersion = &problemKind{
@@ -33,6 +35,15 @@ var stoppedFollower = &problemKind{
 	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers says whether the replica is still behind",
 	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage, outcome: toldSince,
 	explain: means("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
+}
+
+// droppedRecords is also told from a high watermark that falls right after a truncation, see kafka.truncated.
+var droppedRecords = &problemKind{
+	logged:   []string{"Truncating *below high watermark", "eset*fetch offset*leader*s latest offset"},
+	title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
+	cause:    "the leader had a shorter log, as after an unclean election, a crash, or a start with an empty disk",
+	next:     "kstate history partition {partition} shows the election; copy the log of any replica that has not started since",
+	severity: model.SeverityError, quoted: true,
 }
 
 // replicaProblems are those of leaders and followers. Kafka: ReplicaManager, Partition, AbstractFetcherThread,
@@ -67,18 +78,21 @@ var replicaProblems = []*problemKind{
 		next:     "copy this replica's log first: it may be the only one with these records. It starts again only if it leads, or drops them",
 		severity: model.SeverityError,
 	},
-	{
-		logged:   []string{"Truncating *below high watermark", "eset*fetch offset*leader*s latest offset"},
-		title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
-		cause:    "the leader had a shorter log, as after an unclean election, a crash, or a start with an empty disk",
-		next:     "kstate history partition {partition} shows the election; copy the log of any replica that has not started since",
-		severity: model.SeverityError, quoted: true,
-	},
+	droppedRecords,
 	{
 		logged:   []string{"eset*fetch offset*start offset", "out of range; reset offset to"},
 		title:    "{broker} began to copy {partitions} anew from the leader's first record",
-		cause:    "the replica is new, or was away for longer than the retention",
-		severity: model.SeverityInfo, course: passes,
+		cause:    "the replica is new, or the leader's retention has overtaken it",
+		next:     "check the follower's network, disk and load, or write less; a restart does not help",
+		recurs:   "that happens again and again, so it copies too slowly to keep up",
+		severity: model.SeverityWarning, course: passes,
+	},
+	{
+		logged:   []string{"ReplicaFetcher*RecordTooLargeException"},
+		title:    "{broker} refused a batch of {partitions} that the leader has accepted",
+		cause:    "its message.max.bytes is lower than the leader's",
+		next:     "set the same message.max.bytes on all brokers, then " + restart,
+		severity: model.SeverityError, causes: failedReplica,
 	},
 	{
 		logged:   []string{"greater than replica.fetch.max.bytes"},
@@ -180,4 +194,14 @@ var replicaProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	stoppedFollower,
+}
+
+// blameLeader is for several followers that one leader has dropped at once.
+func blameLeader(p *problem) (cause, next string) {
+	const atOnce = 2_000 // ms
+	if len(p.brokers) != 1 || len(p.peers) < 2 || p.last-p.first > atOnce {
+		return "", ""
+	}
+	return "they dropped out together, so probably their leader, {broker}, stalled or was cut off",
+		"look at {broker} first: its GC log, its disk and its network. Then read the followers' server.log with kstate replay"
 }

@@ -16,6 +16,7 @@ import (
 type problem struct {
 	problemKey
 	subjects
+	connection
 	lines       int
 	first, last int64
 	example     quotation
@@ -31,8 +32,11 @@ type problemKey struct {
 	exception string
 }
 
-// sameTime is how far apart a cause and its effect may be logged, in ms.
-const sameTime = 60_000
+// How far apart a cause and its effect may be logged, in ms.
+const (
+	sameTime = 60_000
+	aMoment  = 3_000 // if the effect comes first, and healthy brokers log it too
+)
 
 // explains tells whether another tally is an effect of this one.
 func (t *tally) explains(other *tally) bool {
@@ -44,6 +48,8 @@ func (t *tally) explains(other *tally) bool {
 	case t.dir != "" && other.dir != "" && t.dir != other.dir && !other.fatal:
 		return false
 	case t.kind.course == passes && other.fatal:
+		return false
+	case other.kind.course == passes && max(other.began, other.first) < t.first-aMoment: // routine, and before the fault
 		return false
 	case other.kind.every > 0: // if it outlives the cause, it has another one
 		return other.began >= t.first-sameTime && other.last <= t.last+sameTime
@@ -122,7 +128,7 @@ func (k *kafka) distinctProblems() []*problem {
 	for _, t := range causes {
 		stands, evidence := k.judge(t)
 		if k.isFlapping(t) {
-			stands, evidence = needsAction, "it drops out again and again"
+			stands, evidence = needsAction, t.kind.recurs
 		}
 		key := problemKey{t.kind, stands, t.exception}
 		p := byKey[key]
@@ -136,6 +142,8 @@ func (k *kafka) distinctProblems() []*problem {
 			p.example = t.example
 		}
 		p.lines += t.lines
+		p.unanswered += t.unanswered
+		p.loopback = p.loopback || t.loopback
 		p.current = p.current || !k.isOfEarlierRun(t)
 		p.fatal = p.fatal || t.fatal || slices.ContainsFunc(effects[t], func(effect *tally) bool { return effect.fatal })
 		if t.last >= p.last {
@@ -241,12 +249,16 @@ func (k *kafka) entryOf(p *problem) model.SummaryEntry {
 			e.Details = append(e.Details, label+": "+text) // no full stop, which would be copied with a command
 		}
 	}
-	detail("Cause", p.fill(kind.cause))
+	var cause, next string
+	if kind.reword != nil {
+		cause, next = kind.reword(p)
+	}
+	detail("Cause", p.fill(cmp.Or(cause, kind.cause)))
 	if kind.quoted {
 		detail("Kafka logged", p.example.text)
 	}
 	detail("Effects", model.FirstOf(p.effects, namesShown, "; "))
-	next := p.fill(kind.next)
+	next = p.fill(cmp.Or(next, kind.next))
 	switch {
 	case p.status == needsAction:
 		detail("Status", p.evidence)

@@ -42,3 +42,56 @@ func TestLogsThatWereJoinedHaveTheirOwnEnds(t *testing.T) {
 	log := once(0, "INFO [KafkaServer id=1] started") + once(0, hasStarted) + once(500, idleLine)
 	says(t, "cat", summaryOf(log), "broker 1 started at 14:00:00; its log ends at 14:00:00", "broker 3 started at 14:00:00; its log ends at 14:08:20")
 }
+
+// Each of these logs has one fault, which is its only problem.
+func TestOneFaultIsOneProblem(t *testing.T) {
+	const (
+		ofLog     = "[UnifiedLog partition=a-1, dir=/d] "
+		falls     = "WARN " + ofLog + "Non-monotonic update of high watermark from (offset=100) to (offset=40)"
+		led       = "INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr("
+		offline   = "WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d"
+		exits     = "ERROR Shutdown broker because all log dirs in /d have failed"
+		unsafe    = "\njava.lang.InternalError: a fault occurred in a recent unsafe memory access operation"
+		overtaken = "WARN " + fetcher + "Reset fetch offset for partition a-1 from 5 to current leader's start offset 9"
+		noOffsets = "INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='__consumer_offsets')\n" +
+			"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: 3 larger than available brokers: 1."
+	)
+	var loop string
+	for i := range 5 {
+		loop += once(60*i, "INFO starting") + once(60*i+5, hasStarted) + once(60*i+40, shuttingDown) + once(60*i+43, hasShutDown)
+	}
+	for name, c := range map[string]struct {
+		log  string
+		want []string
+	}{
+		"a truncation": {logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 40", falls), []string{"dropped records of a-1", "DATA LOSS"}},
+		"an unclean election": {logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=2)"),
+			[]string{"a-1 that was not in sync"}},
+		"no offsets topic": {during(0, 100, noOffsets), []string{"needs 3 brokers"}},
+		"a loop":           {loop, []string{"started again and again (5 times, 14:00:00 to", "probe"}},
+		"retention":        {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart does not help"}},
+		"a client":         {during(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"), []string{"kstate why topic a "}},
+		"a directory":      {logOf(offline, exits), []string{"took /d offline", "Effects: broker 3 shut down"}},
+		"a full disk": {logOf("ERROR Error while appending records to a-1 in dir /d\njava.io.IOException: No space left on device", offline, exits, "INFO starting",
+			"INFO Recovering 3 logs from /d since no clean shutdown file was found", "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup."+unsafe),
+			[]string{"out of disk space", "!remount"}},
+		"a checkpoint": {logOf("ERROR Error while reading checkpoint file /d/c\njava.io.IOException: Malformed line in checkpoint file [/d/c]", offline, exits),
+			[]string{"/d/c is incomplete", "move that file"}},
+		"a lost volume": {logOf("ERROR Error while writing to checkpoint file /d/c\njava.io.FileNotFoundException: /d/c.tmp (No such file or directory)", exits),
+			[]string{"mount the volume", "ask kstate audit"}},
+		"no answer": {during(0, 200, "WARN "+fetcher+"Error in response for fetch request"+noAnswer), []string{"the connection was open", "!advertised"}},
+		"loopback":  {during(0, 200, strings.Replace(noConnection, "k2/10.0.0.2", "/127.0.0.1", 1)), []string{"loopback"}},
+		"a leader":  {once(0, "INFO [Partition a-1 broker=3] Shrinking ISR from 3,1,2 to 3") + once(600, idleLine), []string{"look at broker 3 first"}},
+	} {
+		says(t, name, summaryOf(c.log), append([]string{"1 problem to act on"}, c.want...)...)
+	}
+	for name, log := range map[string]string{
+		"a high watermark falls by itself": once(0, "INFO "+ofLog+"Truncating to offset 40") + once(60, falls),
+		"a change of the ISR was missed":   logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=3)"),
+		"deletion is off":                  logOf(hasStarted, "INFO [Topic Deletion Manager 3] Removing Set() since delete topic is disabled"),
+		"a new replica":                    logOf(hasStarted, overtaken),
+		"a loop has ended":                 loop + once(300, "INFO starting") + once(305, hasStarted) + once(2000, idleLine),
+	} {
+		says(t, name, summaryOf(log), "nothing to act on")
+	}
+}

@@ -64,6 +64,7 @@ const (
 	idleLine     = "INFO [GroupMetadataManager brokerId=3] Removed 0 expired offsets in 0 milliseconds."
 	fetcher      = "[ReplicaFetcher replicaId=3, leaderId=2, fetcherId=0] "
 	noConnection = "WARN " + fetcher + "Connection to node 2 (k2/10.0.0.2:9092) could not be established. Broker may not be available."
+	noAnswer     = "\njava.io.IOException: Connection to 2 was disconnected before the response was read"
 	noACL        = "ERROR " + fetcher + "Error for partition a-1 at offset 0\norg.apache.kafka.common.errors.TopicAuthorizationException: Topic authorization failed."
 	otherTopicID = "WARN " + fetcher + "Received INCONSISTENT_TOPIC_ID from the leader for partition a-1. This error may be returned transiently"
 )
@@ -155,6 +156,8 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 		"offline after a leader":   {logOf(elected, offline), act},
 		"elected":                  {logOf(offline, elected), over},
 		"the controller connects":  {once(0, sendFails) + once(1, connects), over},
+		"it gets no answer":        {once(0, sendFails+noAnswer) + once(1, connects) + once(20, idleLine), open},
+		"it gets one later":        {once(0, sendFails+noAnswer) + once(1, connects) + once(60, idleLine), over},
 		"it connects in vain":      {loop, act},
 		"a fault keeps returning":  {spells, act},
 		"a client in the broker":   {once(0, idleLine) + during(0, 200, "WARN [Producer clientId=x] Connection to node 2 could not be established."), "Not explained: 201 warnings"},
