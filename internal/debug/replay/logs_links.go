@@ -59,3 +59,11 @@ func (k *kafka) reportUnreached() {
 		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning", l.controller, l.broker), nil)
 	}
 }
+
+// fetcherEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
+// Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
+func (k *kafka) fetcherEnded(_ string, m []string) {
+	if t := k.problems.tallies[tallyKey{kind: failedFetch, writer: k.line.Writer(), peer: number(m[1])}]; t != nil {
+		t.endsUnanswered = false
+	}
+}

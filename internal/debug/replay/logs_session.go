@@ -29,6 +29,7 @@ var brokerRules = newTextRules([]textRule{
 	{"Logs loading complete", expression(`^`), (*kafka).loadingDone},
 	{"Loaded ", expression(`^\d+ logs in \d`), (*kafka).loadingDone},
 	{"Removed fetcher for partitions ", expression(`^(.*)`), (*kafka).fetchersReset},
+	{"[ReplicaFetcher ", expression(`^replicaId=\d+, leaderId=(\d+), fetcherId=\d+\] Shutdown completed`), (*kafka).fetcherEnded},
 	{"[SocketServer ", expression(`^[^\]]*\] Failed authentication with `), (*kafka).countFailedLogin},
 })
 

@@ -196,6 +196,17 @@ const (
 		"and the network from here to that address"
 )
 
+var failedFetch = &problemKind{
+	logged: []string{
+		"Error in response for fetch request", "Error in fetch", "Error sending fetch request", "Error when sending leader epoch request",
+		"ReplicaFetcher*Connection to node", "ReplicaFetcher*Error connecting to node",
+	},
+	title:    "{broker} could not fetch from {peer}",
+	cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
+	next:     checkPeer,
+	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, reword: byConnection,
+}
+
 // connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
 var connectionProblems = []*problemKind{
 	{
@@ -234,16 +245,7 @@ var connectionProblems = []*problemKind{
 		severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection, outcome: reachedSince,
 		reword: byConnection,
 	},
-	{
-		logged: []string{
-			"Error in response for fetch request", "Error in fetch", "Error sending fetch request", "Error when sending leader epoch request",
-			"ReplicaFetcher*Connection to node", "ReplicaFetcher*Error connecting to node",
-		},
-		title:    "{broker} could not fetch from {peer}",
-		cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
-		next:     checkPeer,
-		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, reword: byConnection,
-	},
+	failedFetch,
 	{
 		logged:   []string{"Connection to node *could not be established", "Error connecting to node", "(channelId=*handshake is not completed"},
 		title:    "{broker} could not connect to {peer}",

@@ -202,15 +202,21 @@ func (k *kafka) summary() []model.SummaryEntry {
 	problems := k.distinctProblems()
 	endings := k.endings()
 	entries := append([]model.SummaryEntry{k.verdict(problems, endings)}, endings...)
+	unexplained := k.unexplained()
+	if len(problems) == 0 || problems[0].status != needsAction { // then the reader must not stop before these
+		entries = append(entries, k.doubts(unexplained, endings)...)
+		unexplained = nil
+	}
 	for i, p := range problems {
 		if i == 0 || p.status != problems[i-1].status {
 			entries = append(entries, model.SummaryEntry{Text: statusHeadings[p.status]})
 		}
 		entries = append(entries, k.entryOf(p))
 	}
-	return append(entries, k.leftovers(len(endings) > 0)...)
+	return slices.Concat(entries, k.leftovers(len(endings) > 0), unexplained)
 }
 
+// verdict says "nothing to act on" only if each warning is known to be harmless or over, and no broker has failed.
 func (k *kafka) verdict(problems []*problem, endings []model.SummaryEntry) model.SummaryEntry {
 	var counts [len(statusHeadings)]int
 	for _, p := range problems {
@@ -221,20 +227,44 @@ func (k *kafka) verdict(problems []*problem, endings []model.SummaryEntry) model
 	switch {
 	case counts[needsAction] > 0:
 		text = model.Plural(counts[needsAction], "problem") + " to act on"
-	case k.p.doubts > 0:
-		text += " in what could be read"
-	case u.errors+u.warnings+k.problems.failedLogins > 0:
-		text += " in what kstate can explain"
-	}
-	switch {
-	case counts[needsAction] > 0:
 	case len(endings) > 0 && endings[0].Severity != model.SeverityInfo:
-		text += ", but a broker is not serving when its log ends"
+		text = "a broker is not serving when its log ends"
 	case counts[mayPass] > 0:
-		text += ", unless what is logged at the end goes on"
+		text = model.Plural(counts[mayPass], "problem") + " not known to be over"
+	case u.errors+u.warnings+k.problems.failedLogins > 0:
+		text = "no known problem, but kstate cannot explain " + model.Plural(u.errors+u.warnings+k.problems.failedLogins, "line")
+	case k.p.doubts > 0:
+		text = "no known problem, but a part could not be read"
+	case k.justEnds():
+		text += ", if no broker has died since"
 	}
 	from := time.UnixMilli(k.extent.From).Format(time.DateTime)
 	return model.SummaryEntry{Text: fmt.Sprintf("Summary of %s to %s: %s.", from, k.clock(k.extent.To), text)}
+}
+
+// justEnds tells that the logs do not show each broker's stop. A broker that is killed logs nothing of that.
+func (k *kafka) justEnds() bool {
+	var stops bool
+	for _, l := range k.lives {
+		if l.phase == running && k.endOf(l) == l.ends {
+			return true
+		}
+		stops = stops || l.phase != noPhase
+	}
+	return !stops && k.p.to == 0
+}
+
+// doubts are what a summary without a known problem has left open, with one next step.
+func (k *kafka) doubts(unexplained, endings []model.SummaryEntry) []model.SummaryEntry {
+	switch {
+	case len(endings) > 0 && endings[0].Severity != model.SeverityInfo: // that has its own next step
+		return unexplained
+	case unexplained != nil:
+		return append(unexplained, model.SummaryEntry{Text: "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."})
+	case k.justEnds():
+		return []model.SummaryEntry{{Text: "A log also just ends if its broker is killed, or its JVM dies. If the process is gone, look in dmesg, and at its standard error and exit code."}}
+	}
+	return nil
 }
 
 func (k *kafka) entryOf(p *problem) model.SummaryEntry {
@@ -278,15 +308,10 @@ func (k *kafka) entryOf(p *problem) model.SummaryEntry {
 	return e
 }
 
-// leftovers count the warnings and errors that are no entry, and say what the logs cannot show.
+// leftovers count the harmless warnings, and say what the logs cannot show.
 func (k *kafka) leftovers(hasEndings bool) (entries []model.SummaryEntry) {
 	if n := k.problems.harmless; n > 0 {
 		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(n, "line") + " that healthy brokers log too."})
-	}
-	if n := k.problems.failedLogins; n > 0 {
-		text := fmt.Sprintf("Failed at TLS or the login: %s of clients or brokers, the last at %s. The log of the end that connects says more.",
-			model.Plural(n, "incoming connection"), k.clock(k.problems.lastFailedLogin))
-		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 	var lacking []string
 	if !hasEndings {
@@ -297,6 +322,16 @@ func (k *kafka) leftovers(hasEndings bool) (entries []model.SummaryEntry) {
 	}
 	if lacking != nil {
 		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(lacking, "; ") + "."})
+	}
+	return entries
+}
+
+// unexplained counts the lines that kstate knows no cause for.
+func (k *kafka) unexplained() (entries []model.SummaryEntry) {
+	if n := k.problems.failedLogins; n > 0 {
+		text := fmt.Sprintf("Failed at TLS or the login: %s of clients or brokers, the last at %s. The log of the end that connects says more.",
+			model.Plural(n, "incoming connection"), k.clock(k.problems.lastFailedLogin))
+		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 	u := &k.problems.unexplained
 	var counts []string

@@ -95,3 +95,21 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		says(t, name, summaryOf(log), "nothing to act on")
 	}
 }
+
+func TestAnAllClearIsEarned(t *testing.T) {
+	const never = "!nothing to act on"
+	for name, c := range map[string]struct {
+		log  string
+		want []string
+	}{
+		"a clean stop":        {logOf(hasStarted, shuttingDown, hasShutDown), []string{"nothing to act on.", "!dmesg"}},
+		"it just ends":        {logOf(hasStarted, idleLine), []string{"nothing to act on, if no broker has died since.", "dmesg"}},
+		"a rotated log ends":  {logOf(idleLine), []string{"if no broker has died since", "dmesg"}},
+		"an unknown warning":  {logOf(hasStarted, "WARN something new"), []string{never, "cannot explain 1 line", "something new", "Next: read"}},
+		"it is still loading": {logOf("INFO Loading logs."), []string{never, "not serving"}},
+		"it may go on":        {during(0, 5, noConnection), []string{never, "not known to be over"}},
+		"after what is over":  {during(0, 5, noConnection) + once(60, "ERROR something new"), []string{never, "Not explained", "Over:"}},
+	} {
+		says(t, name, summaryOf(c.log), c.want...)
+	}
+}

@@ -72,14 +72,14 @@ const (
 func TestHowALogEnds(t *testing.T) {
 	const fatal = "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup. Prepare to shutdown\njava.lang.IllegalArgumentException: no such thing"
 	for name, c := range map[string]struct{ log, want []string }{
-		"started":                    {[]string{"INFO starting", "INFO Loading logs.", "INFO Logs loading complete in 5 ms.", hasStarted, idleLine}, []string{"nothing to act on.", "broker 3 started at"}},
+		"started":                    {[]string{"INFO starting", "INFO Loading logs.", "INFO Logs loading complete in 5 ms.", hasStarted, idleLine}, []string{"nothing to act on", "broker 3 started at"}},
 		"stopped":                    {[]string{hasStarted, shuttingDown, hasShutDown, shuttingDown}, []string{"broker 3 shut down cleanly"}},
 		"0.11":                       {[]string{"INFO [Kafka Server 3], shutting down", "INFO [Kafka Server 3], shut down completed"}, []string{"broker 3 shut down cleanly"}},
 		"stopping":                   {[]string{hasStarted, shuttingDown}, []string{"ends while broker 3 is shutting down", "!cleanly"}},
 		"forced":                     {[]string{shuttingDown, "WARN [KafkaServer id=3] Proceeding to do an unclean shutdown as all the controlled shutdown attempts failed", hasShutDown}, []string{"still led partitions", "!down cleanly"}},
 		"failed":                     {[]string{"INFO starting", fatal, shuttingDown, hasShutDown}, []string{"1 problem to act on", "stopped by an error", "no such thing", "!cleanly"}},
 		"failed after another error": {[]string{noACL, fatal}, []string{"2 problems to act on", "no such thing", "ClusterAction"}},
-		"mended":                     {[]string{"INFO starting", fatal, hasShutDown, "INFO starting", hasStarted}, []string{"nothing to act on.", "broker 3 started at", "Over:", "no such thing"}},
+		"mended":                     {[]string{"INFO starting", fatal, hasShutDown, "INFO starting", hasStarted}, []string{"nothing to act on", "broker 3 started at", "Over:", "no such thing"}},
 		"recovering two directories": {[]string{"INFO KafkaConfig values:\n\tbroker.id = 7", "INFO Loading logs from log dirs ArrayBuffer(/a, /b)",
 			"INFO Recovering 8 logs from /a since no clean shutdown file was found", "INFO Recovering 4 logs from /b since no clean shutdown file was found",
 			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 completed in /a)", "INFO Completed load of Log(dir=/b/x-2) with 1 segments in 9ms (1/4 completed in /b)",
@@ -87,16 +87,16 @@ func TestHowALogEnds(t *testing.T) {
 			[]string{"broker 7 is recovering", "3 of 12 logs", "5 of 20 segments of x-3", "wait"}},
 		"recovering in 1.1": {[]string{"INFO Loading logs.", "INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"},
 			[]string{"is recovering", "1 log done"}},
-		"a first start of 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found", hasStarted}, []string{"nothing to act on."}},
+		"a first start of 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found", hasStarted}, []string{"nothing to act on"}},
 		"recovering in 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found",
 			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 loaded in /a)"}, []string{"is recovering", "2 of 8 logs"}},
 		"recovered": {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "the recovery is done", "dmesg"}},
 		"KRaft's own log": {[]string{"INFO starting", "INFO [LogLoader partition=__cluster_metadata-0, dir=/a] Recovering unflushed segment 0. 0/1 recovered for __cluster_metadata-0.", hasStarted},
-			[]string{"nothing to act on.", "!unclean"}},
+			[]string{"nothing to act on", "!unclean"}},
 		"in KRaft mode": {[]string{"INFO Loading logs.", "INFO [KafkaRaftServer nodeId=3] Kafka Server started"}, []string{"started at", "!loading"}},
 		"a new replica": {[]string{hasStarted, "INFO [Log partition=x-1, dir=/a] Completed load of log with 1 segments"}, []string{"broker 3 started", "!loading"}},
 		"two brokers":   {[]string{"INFO starting", "INFO [KafkaServer id=1] started", "INFO starting", hasStarted}, []string{"broker 1 started", "broker 3 started", "!starting"}},
-		"quiet":         {[]string{idleLine}, []string{"nothing to act on.", "Not in these logs: a broker's start", "state-change.log"}},
+		"quiet":         {[]string{idleLine}, []string{"nothing to act on", "Not in these logs: a broker's start", "state-change.log"}},
 	} {
 		says(t, name, summaryOf(logOf(c.log...)), c.want...)
 	}
@@ -123,7 +123,7 @@ func TestTheExceptionDecidesWhyADirectoryFails(t *testing.T) {
 
 func TestWhetherAProblemIsOver(t *testing.T) {
 	const (
-		act, open, over = "1 problem to act on", "unless what is logged at the end goes on", "nothing to act on."
+		act, open, over = "1 problem to act on", "1 problem not known to be over", "nothing to act on"
 		marked          = "WARN " + fetcher + "Partition a-1 marked as failed"
 		shrinks         = "INFO [Partition a-1 broker=3] Shrinking ISR from 3,2 to 3"
 		expands         = "INFO [Partition a-1 broker=3] Expanding ISR from 3 to 3,2"
@@ -170,7 +170,7 @@ func TestASummaryIsOfItsSpan(t *testing.T) {
 	log := logsOf(once(0, hasStarted) + during(10, 20, noACL) + once(200, "ERROR something new") + once(300, shuttingDown))
 	second := func(s int64) int64 { return logBegins.UnixMilli() + 1000*s }
 	says(t, "to", summaryIn(replay.Span{To: second(15)}, log), "1 problem", "has not stopped by 14:00:15", "6 times", "!something new")
-	says(t, "from", summaryIn(replay.Span{From: second(100)}, log), "in what kstate can explain", "shutting down", "1 error", "something new", "!ACL")
+	says(t, "from", summaryIn(replay.Span{From: second(100)}, log), "not serving", "shutting down", "1 error", "something new", "!ACL")
 }
 
 func TestLikeProblemsAreOneEntry(t *testing.T) {
@@ -319,7 +319,7 @@ func TestAFailedHandshakeIsOneProblem(t *testing.T) {
 func TestAListenerThatRefusesConnectionsPointsToTheOtherEnd(t *testing.T) {
 	const failed = "Failed authentication with /10.0.0.2 (SSL handshake failed)"
 	log := once(0, hasStarted) + during(1, 5, "INFO [SocketServer listenerType=ZK_BROKER, nodeId=3] "+failed) + once(6, "INFO "+fetcher+failed)
-	says(t, "the summary", summaryOf(log), "in what kstate can explain", "5 incoming connections", "the end that connects")
+	says(t, "the summary", summaryOf(log), "cannot explain 5 lines", "5 incoming connections", "the end that connects")
 }
 
 func TestOnlyTheSilenceOfARunningBrokerEndsAProblem(t *testing.T) {
