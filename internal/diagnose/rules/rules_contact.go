@@ -28,11 +28,7 @@ var contactRules = []Rule{
 				return
 			}
 			f := r.add(ofListener(id, b), "broker %d accepts connections, but does not answer", id)
-			effects := "; it leads " + model.Plural(r.view.Leads(id), "partition")
-			if r.status().ID == id {
-				effects += ", and it is the controller, so no leader or ISR can change"
-			}
-			detailed(f, "%s", effects)
+			detailed(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), r.ifController(id, ", and it is the controller, so no leader or ISR can change"))
 		}),
 		Frame: func(r *finder, f *model.Frame) {
 			for i := range f.Channels {
@@ -55,12 +51,13 @@ var contactRules = []Rule{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means: "asked: no connection can be made to the address that a registered broker advertises, it leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
+			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session ends")
 			switch {
 			case r.outOfAction(id) != ListenerUnreachable:
 			case r.stopped(id):
-				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it answered at %s before", b.Address)
+				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it answered at %s before%s", b.Address, role)
 			default:
-				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s", b.Listener, b.Err)
+				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s%s", b.Listener, b.Err, role)
 			}
 		}),
 		Root: kindAndBrokerAsRoot,
@@ -224,6 +221,14 @@ func describeBelief(b *state.Belief) string {
 		text += fmt.Sprintf(", leader epoch %d", b.Epoch)
 	}
 	return fmt.Sprintf("%s, ISR %s, replicas %s", text, model.IDsOrNone(b.ISR), model.IDsOrNone(b.Replicas))
+}
+
+// ifController is the text if a broker is the controller, and otherwise empty.
+func (c *Checker) ifController(id int32, text string) string {
+	if c.status().ID != id {
+		return ""
+	}
+	return text
 }
 
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.

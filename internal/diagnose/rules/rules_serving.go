@@ -82,6 +82,9 @@ var servingRules = []Rule{
 
 func (c *Checker) endStall(f *model.Finding) []Plan {
 	follower, leader := *f.Broker, c.view.Partition(partitionOf(f)).Leader()
+	if c.outOfAction(follower) != "" { // that is the cause, and has its own remedies
+		return nil
+	}
 	repair := repairFetching(follower, leader)
 	if limits := c.limitsInSync(partitionOf(f), follower); limits != nil {
 		return []Plan{
