@@ -24,6 +24,15 @@ func (d distance) reaches() bool {
 	return d.end >= d.leaderEnd || d.watermark != state.Unknown && d.end >= d.watermark
 }
 
+// keepsUp compares two looks. The high watermark can stand still while the leader is alone in sync, so a follower
+// that stands there, and leaves the records after it, does not fetch. Kafka: Partition.maybeIncrementLeaderHW.
+func keepsUp(first, second distance) bool {
+	if first.end == second.end && second.end < first.leaderEnd {
+		return false
+	}
+	return first.reaches() && second.reaches() && first.end <= second.leaderEnd
+}
+
 // measureFollowers asks after the leaders have answered, so that a follower that keeps up is never seen behind.
 func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	questions := map[int32][]offsetQuery{}
@@ -73,12 +82,12 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 			continue
 		}
 		changed := r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(b.id), model.BrokerIDPath(leader.id), model.ControllerPath)
-		keepsUp := first.reaches() && second.reaches() && first.end <= second.leaderEnd
+		follows := keepsUp(first, second)
 		switch {
-		case !keepsUp && first.end != second.end:
+		case !follows && first.end != second.end:
 			busy = true
 		case time.Since(time.UnixMilli(changed)) < min(leader.lagTime, maxGrace):
-		case keepsUp:
+		case follows:
 			caughtUp = append(caughtUp, tp)
 		default:
 			still = append(still, tp)
