@@ -301,3 +301,10 @@ func FuzzRead(f *testing.F) {
 		Staged(r.Snapshot)
 	})
 }
+
+func TestATopicWithoutPartitionsIsBeingCreated(t *testing.T) {
+	r := read(t, listed+`  topic "new" with 0 partitions: Broker: Leader not available (try again)`+"\n")
+	if doubts := strings.Join(r.Doubts, "\n"); !strings.Contains(doubts, "topic new: ") || !strings.Contains(doubts, "asked for its creation") {
+		t.Error(doubts)
+	}
+}
