@@ -51,6 +51,8 @@ func (t *tally) explains(other *tally) bool {
 		return false
 	case other.kind.course == passes && max(other.began, other.first) < t.first-aMoment: // routine, and before the fault
 		return false
+	case other.kind == uncleanStop && other.last < t.first: // it tells of the run before
+		return false
 	case other.kind.every > 0: // if it outlives the cause, it has another one
 		return other.began >= t.first-sameTime && other.last <= t.last+sameTime
 	}

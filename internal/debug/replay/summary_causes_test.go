@@ -113,3 +113,11 @@ func TestAnAllClearIsEarned(t *testing.T) {
 		says(t, name, summaryOf(c.log), c.want...)
 	}
 }
+
+func TestARecoveryIsNoEffectOfWhatFollowsIt(t *testing.T) {
+	log := once(1, "INFO starting (kafka.server.KafkaServer)") +
+		once(2, "INFO Recovering 2 logs from /data since no clean shutdown file was found (kafka.log.LogManager)") +
+		once(3, hasStarted+" (kafka.server.KafkaServer)") +
+		once(9, "ERROR [KafkaApi-3] Unexpected error handling request (kafka.server.KafkaApis)\njava.lang.OutOfMemoryError: Java heap space")
+	says(t, "the summary", summaryOf(log), "ran out of heap", "had to recover logs", "!Effects")
+}
