@@ -39,6 +39,9 @@ const mostRemembered = 1000
 
 // name looks for the id of the broker in a line. It is empty if there is none.
 func (o *origin) name(text string) (id string) {
+	if isAboutSegments(text) { // these are most of a server.log, and too different to be remembered
+		return ""
+	}
 	head := text[:min(len(text), longestHead)]
 	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !registersAgain(head) {
 		head = head[:end]

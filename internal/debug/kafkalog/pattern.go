@@ -196,16 +196,33 @@ var (
 	threadName = regexp.MustCompile(`^(?:main|[\w/][^\s=,]*-[^\s=,]*(?:[tT]hread|handler|scheduler|hook)[^\s=,]*|[tT]hread-\d+)$`)
 )
 
+// isLogger spares the usual names and words the expression, which would take a fifth of a replay.
 func isLogger(name string) bool {
-	switch name {
-	case "state.change.logger", "kafka.controller.KafkaController": // nearly all lines, so they are spared the expression
-		return true
+	if isMessage(name) || strings.HasSuffix(name, "Exception") {
+		return false
 	}
-	return !strings.HasSuffix(name, "Exception") && loggerName.MatchString(name)
+	return name == "state.change.logger" || isClassName(name) || loggerName.MatchString(name)
+}
+
+// isMessage tells that a word in brackets begins a message, as "Log partition=t-0" does.
+func isMessage(name string) bool { return strings.IndexByte(name, ' ') >= 0 }
+
+// isClassName is true for a name of letters alone, such as kafka.log.LogManager.
+func isClassName(name string) bool {
+	begin := 0 // of the present part
+	for i := range len(name) {
+		switch {
+		case name[i] == '.' && i > begin && !isUpper(name[begin]):
+			begin = i + 1
+		case !isLetter(name[i]), isUpper(name[i]) && !isUpper(name[begin]):
+			return false
+		}
+	}
+	return begin > 0 && begin < len(name) && isUpper(name[begin])
 }
 
 func isThread(name string) bool {
-	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-")) && threadName.MatchString(name)
+	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-") && !isMessage(name)) && threadName.MatchString(name)
 }
 
 // withoutTail drops what follows the message: a logger, a thread, a level or a time.
