@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"net"
 	"slices"
 	"strings"
 
@@ -129,7 +130,7 @@ func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) (lines 
 		lines = []string{saved + "Start it with a limit, in bytes per second:", execute + " --throttle " + sampleThrottle}
 	} else if throttle := throttleCommands(repair.Throttle(), connection); throttle != nil {
 		lines = slices.Concat([]string{saved + "Kafka's tool cannot set a throttle while a broker of a move is down, so set it yourself, in bytes per second:"},
-			throttle, []string{fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute})
+			throttle, []string{passwordNote, fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute})
 	} else {
 		lines = []string{saved + "It copies no data. Start it:", execute}
 	}
@@ -154,6 +155,9 @@ func throttleCommands(throttle admin.Throttle, connection string) (commands []st
 	return commands
 }
 
+// passwordNote is for an error whose words do not say what to do. Kafka: ConfigCommand.alterConfig.
+const passwordNote = "if the tool misses \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
+
 // toolConnection are the flags with which Kafka's tools reach the cluster.
 func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
 	if !repair.ToolAsksBrokers() {
@@ -162,11 +166,27 @@ func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) str
 		}
 		return " --zookeeper " + model.QuoteTopic(zookeeper)
 	}
-	flags := " --bootstrap-server " + model.QuoteTopic(cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap()))
-	if inv.has("command-config") {
+	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
+	flags := " --bootstrap-server " + model.QuoteTopic(servers)
+	switch {
+	case inv.has("command-config"):
 		flags += " --command-config " + model.QuoteTopic(inv.text("command-config"))
+	case isSecured(repair.Cluster.View(), strings.Split(servers, ",")): // kstate may have logged in with --properties; the tools can't
+		flags += " --command-config ..."
 	}
 	return flags
+}
+
+// isSecured tells that one of these addresses is that of a listener with TLS or a login.
+func isSecured(view *model.View, addresses []string) bool {
+	for _, b := range view.Brokers() {
+		for _, e := range b.Endpoints {
+			if e.Protocol != "PLAINTEXT" && slices.Contains(addresses, net.JoinHostPort(e.Host, fmt.Sprint(e.Port))) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func saveMoves(name string, moves []model.PartitionReassignment) error {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -61,6 +62,26 @@ func TestTheFlagsOfARepairAreChecked(t *testing.T) {
 	} {
 		if o := kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.code != exitUsage {
 			t.Errorf("%s: %+v", flags, o)
+		}
+	}
+}
+
+func TestTheCommandsForKafkasToolsSayWhatASecuredClusterNeeds(t *testing.T) {
+	healthy, err := os.ReadFile("testdata/promised/healthy.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	tree := strings.Replace(string(healthy), "/brokers/ids/3", "/brokers/ids/4", 1)
+	secured := strings.ReplaceAll(tree, `: \"PLAINTEXT\"`, `: \"SASL_SSL\"`)
+	for text, want := range map[string]bool{tree: false, secured: true} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "tree.json")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		o := kstate(t, "reassign", "--replace-broker", "3", "--tree", file, "--out", filepath.Join(dir, "plan.json"))
+		if strings.Contains(o.out, "--command-config ...") != want || !strings.Contains(o.out, "dynamic passwords") {
+			t.Errorf("secured %t: %+v", want, o)
 		}
 	}
 }
