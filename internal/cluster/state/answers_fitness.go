@@ -86,7 +86,7 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 		return unfit(Disputed, "%s", WhyDisputed)
 	case stalled && s.Holds(stall):
 		return unfit(NotFetching, "broker %d counts as in sync, but does not fetch", id)
-	case log.Unserved && p.IsOnline():
+	case log.Unserved && p.IsOnline() && slices.Contains(p.Assignment.Replicas, id): // a stray log is not served either
 		return unfit(NotServing, "broker %d does not serve its log", id)
 	}
 	return broker
