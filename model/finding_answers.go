@@ -24,6 +24,7 @@ type CopyProgress struct {
 	BytesCopied   int64  `json:"bytes_copied"`
 	RecordsBehind *int64 `json:"records_behind,omitempty"` // of the one that is furthest behind
 	SecondsLeft   *int64 `json:"seconds_left,omitempty"`   // nil if they were not seen to come closer
+	Untimed       bool   `json:"-"`                        // no estimate was made, so nothing is known of their pace
 }
 
 // String is the progress in words.
@@ -37,7 +38,7 @@ func (p *CopyProgress) String() string {
 	}
 	const minute, hour = 60, 3600
 	switch {
-	case p.SecondsLeft == nil && p.BytesCopied >= p.BytesTotal:
+	case p.Untimed, p.SecondsLeft == nil && p.BytesCopied >= p.BytesTotal:
 		return text
 	case p.SecondsLeft == nil:
 		return text + ", and not catching up at the moment"

@@ -170,8 +170,12 @@ func TestHowLongAFollowerNeeds(t *testing.T) {
 		change func(*cluster)
 		want   string
 	}{
-		"measured":                    {func(c *cluster) { c.ask(3).Logs["t"][0].Growth = 30 }, "400 B of 1.0 kB copied, 6 records behind, about 20 s left"},
-		"a leader that grows as fast": {func(c *cluster) { c.ask(3).Logs["t"][0].Growth, c.ask(1).Logs["t"][0].Growth = 30, 30 }, "not catching up at the moment"},
+		"two sizes are no estimate": {func(c *cluster) { c.ask(3).Logs["t"][0].Growth = 30 }, "400 B of 1.0 kB copied, 6 records behind"},
+		"a leader that grows as fast as the throttle": {func(c *cluster) {
+			c.set("topics/t", "follower.replication.throttled.replicas", "*")
+			c.set("brokers/3", "follower.replication.throttled.rate", "10")
+			c.ask(1).Logs["t"][0].Growth = 10
+		}, "not catching up at the moment"},
 		"throttled": {func(c *cluster) {
 			c.set("topics/t", "follower.replication.throttled.replicas", "*")
 			c.set("brokers/3", "follower.replication.throttled.rate", "10")
@@ -239,4 +243,16 @@ func TestADeletionPointsToAFailedLogDirectory(t *testing.T) {
 	c.put(model.DeleteTopicPath("t"), "")
 	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
 	says(t, text, "Deletion of t may be stuck: a log directory of broker 3", "which blocks the deletion if it holds a replica", "the failed log directory of broker 3")
+}
+
+func TestOnlyAnAssignedReplicaIsUnfitByALogThatIsNotServed(t *testing.T) {
+	c := healthy()
+	c.assign("t", 1, `"0":[1,2]`)
+	c.lead("t", 1, 1, "1,2")
+	for id, want := range map[int32]bool{2: true, 3: false} {
+		c.ask(id).Logs["t"] = []state.Log{{Bytes: 1000, End: state.Unknown, Unserved: true}}
+		if fitness := state.ClusterOf(c.Snapshot).ReplicaMayLead(model.TP("t", 0), id); (fitness.Verdict == state.No) != want {
+			t.Errorf("broker %d: %+v", id, fitness)
+		}
+	}
 }

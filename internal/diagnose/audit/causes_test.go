@@ -132,3 +132,60 @@ func TestATreeFileKeepsTheControllerThatABrokerNames(t *testing.T) {
 		t.Errorf("it is not found again: %v", err)
 	}
 }
+
+// A look may catch a slow follower in a burst, between two, or with only some of its logs moving.
+func TestEveryLookAtASlowFollowerNamesSlownessFirst(t *testing.T) {
+	behind := func(growth int64) func(*cluster) {
+		return func(c *cluster) {
+			c.lead("t", 1, 1, "1,2")
+			c.ask(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4, Growth: growth}
+		}
+	}
+	for name, change := range map[string]func(*cluster){
+		"it seems to gain":    behind(300),
+		"it does not":         behind(0),
+		"all its logs stand":  damage[rules.FollowerNotFetching],
+		"one of them stands":  damage[rules.LogNotReplicating],
+		"it is still in sync": damage[rules.HighWatermarkStuck],
+	} {
+		c := healthy()
+		c.needing("1")
+		change(c)
+		a := auditOf(t, c.Snapshot)
+		list := a.Check()
+		a.AddRemedies(list)
+		advice := rules.Advice(list)
+		if first := advice[0].Order[0]; first.Kind != model.ActionLook || !strings.Contains(first.Do, "a slow link, disk or broker") {
+			t.Errorf("%s: the first step is to %s", name, first.Do)
+		}
+		for _, r := range advice {
+			if strings.Contains(r.Do, "restart") && !strings.Contains(r.Do, "only if its server.log shows") {
+				t.Errorf("%s: %s", name, r.Do)
+			}
+		}
+	}
+}
+
+func TestAFollowerThatIsOutOfActionGetsNoRemedyForItsConnection(t *testing.T) {
+	c := healthy()
+	damage[rules.HighWatermarkStuck](c)
+	c.ask(2).Contact = state.Silent
+	a := auditOf(t, c.Snapshot)
+	list := a.Check()
+	a.AddRemedies(list)
+	for _, r := range rules.Advice(list) {
+		if strings.Contains(r.Do, "ACL") {
+			t.Errorf("%s", r.Do)
+		}
+	}
+}
+
+func TestAControllerThatRefusesConnectionsIsCalledTheController(t *testing.T) {
+	for id, want := range map[int32]bool{1: true, 2: false} {
+		c := healthy()
+		c.ask(id).Contact = state.Unreachable
+		if f := rules.First(auditOf(t, c.Snapshot).Check(), rules.ListenerUnreachable); strings.Contains(f.Text, "it is the controller") != want {
+			t.Errorf("broker %d: %s", id, f.Text)
+		}
+	}
+}

@@ -54,7 +54,7 @@ func onlyStarts(r *model.Remedy) bool {
 
 // awaited lists the brokers of a remedy that only waits for them; nil for others.
 func awaited(r *model.Remedy) []int32 {
-	if r.Kind != AwaitReplica && r.Kind != AwaitMove {
+	if r.Kind != AwaitReplica && r.Kind != AwaitMove || r.Order[0].Kind != model.ActionWait {
 		return nil
 	}
 	return r.Order[0].Brokers

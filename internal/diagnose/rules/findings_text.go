@@ -152,7 +152,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 		out.Verdict(term.Good, term.Good.Of("Nothing is wrong in ZooKeeper, or in what the brokers say."))
 	case len(list) == 0:
 		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows nothing wrong"), term.Plain.Of("; "+state.NotAsked+"."))
-	case !answers.Asked():
+	case !answers.Asked() && len(s.View().Brokers()) > 0:
 		out.Line()
 		out.Line(term.Faint.Of(sentence(state.NotAsked) + "."))
 	}

@@ -9,8 +9,20 @@ import (
 )
 
 // Progress is how far these followers have copied a partition. It is nil unless its leader and all of them have
-// told the size of their logs.
+// told the size of their logs. Only a reassignment or a throttle gives it an estimate: a slow follower gets its
+// records in bursts, and retention shrinks the leader's log, so two sizes a moment apart do not show who gains.
 func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
+	progress := c.measureProgress(tp, followers)
+	if progress == nil {
+		return nil
+	}
+	if p := c.view.Partition(tp); !p.Reassigning && c.limits(tp, p.Leader(), followers...) == nil {
+		progress.SecondsLeft, progress.Untimed = nil, true
+	}
+	return progress
+}
+
+func (c *Checker) measureProgress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	p := c.view.Partition(tp)
 	if p == nil || !p.IsOnline() || len(followers) == 0 {
 		return nil

@@ -157,7 +157,21 @@ func (c *Checker) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan
 		return cures
 	}
 	slices.Sort(waiting)
-	return slices.Concat(c.suspectLeader(tp, p), []Plan{waitFor(waiting...)}, cures)
+	return slices.Concat(c.suspectLeader(tp, p), []Plan{c.awaitFollowers(tp, waiting...)}, cures)
+}
+
+// awaitFollowers begins with a second look if the brokers show a lag that no start, reassignment or throttle explains.
+// One look cannot tell a follower that is too slow from one that catches up.
+func (c *Checker) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
+	unexplained := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
+		progress := c.Progress(tp, []int32{id})
+		return progress == nil || !progress.Untimed || progress.RecordsBehind == nil || c.justStarted(id, tp)
+	})
+	if len(unexplained) == 0 {
+		return waitFor(ids...)
+	}
+	compare := look("audit again in a minute. If the lag of %s has not shrunk, the cause is %s: relieve that, or write less", brokers(unexplained), slowness)
+	return then(compare, waitFor(ids...))
 }
 
 // laggards are the followers that stay behind without a reason that shows.
@@ -182,12 +196,18 @@ func (c *Checker) restartStalled(id int32) Plan {
 	if !c.noticesRestarts() {
 		return seeWhy(model.Subject{Kind: model.ControllerSubject})
 	}
-	return c.restart(id).adding(" if it does not catch up: it may have given up copying after an error (see its server.log)").withoutTrial()
+	return c.restartAfterError(id)
+}
+
+// restartAfterError is the only restart for a follower that is behind: any other takes it out of more ISRs for nothing.
+// Kafka: AbstractFetcherThread.markPartitionFailed.
+func (c *Checker) restartAfterError(id int32) Plan {
+	return c.restart(id).adding(" only if its server.log shows that it has given up copying after an error: a slow follower would fall further behind").withoutTrial()
 }
 
 // comesCloser tells that the brokers' answers show these followers catching up.
 func (c *Checker) comesCloser(tp model.TopicPartition, followers ...int32) bool {
-	progress := c.Progress(tp, followers)
+	progress := c.measureProgress(tp, followers)
 	return progress != nil && progress.SecondsLeft != nil
 }
 

@@ -195,7 +195,7 @@ var brokerRules = []Rule{
 			if c.isStarting(*f.Broker) {
 				return append(cures, waitFor(*f.Broker))
 			}
-			return slices.Concat(cures, c.suspectLeaderOf(*f.Broker), []Plan{waitFor(*f.Broker), c.restartStalled(*f.Broker)})
+			return slices.Concat(cures, c.suspectLeaderOf(*f.Broker), []Plan{c.awaitFollowers(c.work(*f.Broker).lagging[0], *f.Broker), c.restartStalled(*f.Broker)})
 		})},
 	},
 	{

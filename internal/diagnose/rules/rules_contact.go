@@ -159,7 +159,7 @@ func (c *Checker) reachListener(f *model.Finding) []Plan {
 		causes := "the certificate, the authentication or the connection limits of listener " + f.Listener
 		return []Plan{then(findCause(id, causes, serverLog), byHand("remove that cause: other brokers accept the same client configuration"))}
 	}
-	check := readLogs(fmt.Sprintf("check the process of broker %d: it may have died, and its server.log says why", id), serverLog)
+	check := readLogs(fmt.Sprintf("check the process of broker %d: it may have died, and its server.log may say why", id), serverLog)
 	repair := repairNetwork(fmt.Sprintf("if it runs, open the network path to broker %d, or correct %s in its advertised.listeners", id, f.Listener), id)
 	return []Plan{
 		then(check, repair),

@@ -18,8 +18,8 @@ const (
 )
 
 var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and gets no records from one leader. Its server.log says whether the network, TLS, authentication or an ACL is the cause"),
-	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. Usually its log or the leader's is damaged"),
+	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and got no records from one leader between two looks. It is slow, unless its server.log names the network, TLS, authentication or an ACL"),
+	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. It is slow, unless its server.log shows that its log or the leader's is damaged"),
 	standstillRule(ISRNotExpanding, "asked: a follower has caught up, and the leader does not add it to the ISR. Usually the leader can't reach the controller"),
 }
 
@@ -154,10 +154,10 @@ func (c *Checker) describeBlockage(b *blockage) (headline, details string) {
 	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
 	switch b.kind {
 	case FollowerNotFetching:
-		return fmt.Sprintf("%s does not fetch from broker %d", followers, b.leader), "it makes no progress with " + partitions
+		return fmt.Sprintf("%s does not fetch from broker %d, or too slowly", followers, b.leader), "it makes no progress with " + partitions
 	case LogNotReplicating:
-		return fmt.Sprintf("%s has stopped copying %s", followers, partitions),
-			fmt.Sprintf("it fetches other partitions from broker %d, so a log may be damaged on one of the two", b.leader)
+		return fmt.Sprintf("%s does not copy %s, or too slowly", followers, partitions),
+			fmt.Sprintf("it fetches other partitions from broker %d", b.leader)
 	}
 	details = fmt.Sprintf("%s %s caught up with %s", followers, byNumber(b.followers, "has", "have"), partitions)
 	if b.leader != c.status().ID {
@@ -208,44 +208,40 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 	if b.kind == ISRNotExpanding {
 		return append(plans, moveController().withoutTrial(), c.restart(b.leader).withoutTrial())
 	}
-	plans = append(plans, c.restartUnexplained(follower))
+	plans = append(plans, c.restartAfterError(follower))
 	if leaderFirst { // the followers' logs may be the only whole ones
 		return plans
 	}
 	return append(plans, replaceLogs(b))
 }
 
-func (c *Checker) restartUnexplained(follower int32) Plan {
-	return c.restart(follower).adding(" if its server.log names no cause").withoutTrial()
-}
-
 // cureLog is for a follower that fetches other partitions from the same leader, so that their connection works.
 func (c *Checker) cureLog(b *blockage) (plans []Plan) {
 	follower := b.followers[0]
 	if examine := c.suspectLeadersLog(b); examine != nil {
-		return append(examine, c.restartUnexplained(follower))
+		return append(examine, c.restartAfterError(follower))
 	}
 	causes := fmt.Sprintf("damage to its log of %s or to that on broker %d", b.partitions[0], b.leader)
 	if c.hasTopicID(b.partitions[0].Topic) {
 		causes += ", or a changed topic id"
 	}
-	find := findCause(follower, causes, serverLog)
+	find := findCause(follower, slowOr(causes), serverLog)
 	for _, elect := range c.electOthers(b) {
 		plans = append(plans, then(find, elect))
 	}
-	return append(plans, then(find, c.restart(follower)).withoutTrial(), replaceLogs(b))
+	return append(plans, then(find, c.restartAfterError(follower)), replaceLogs(b))
 }
 
 func replaceLogs(b *blockage) Plan {
 	follower := b.followers[0]
 	return startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).
-		when("if the follower's own log is damaged")
+		when("if its server.log shows that the follower's own log is damaged")
 }
 
 // repairFetching is for a follower that gets nothing from a leader.
 func repairFetching(follower, leader int32) Plan {
 	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d can fetch from the leader, broker %d", follower, leader), follower, leader)
-	return then(findCause(follower, connectionFaults, serverLog), repair)
+	return then(findCause(follower, slowOr(connectionFaults), serverLog), repair)
 }
 
 // repairISRWrites is for a leader whose changes of the ISR do not arrive.
