@@ -7,21 +7,23 @@ import (
 	"net"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Link is a proxy in front of the listener that a broker has for other brokers. It tells peers apart by the client
-// id of their first request, and can shut out single ones.
+// id of their first request, and can shut out or slow down single ones.
 type Link struct {
 	address, target string
 
 	mu      sync.Mutex
 	refused map[string]bool
+	rates   map[string]int // in bytes per second
 	peers   map[net.Conn]string
 }
 
 func startLink(t testing.TB) *Link {
 	t.Helper()
-	l := &Link{address: loopback(freePort(t)), target: loopback(freePort(t)), refused: map[string]bool{}, peers: map[net.Conn]string{}}
+	l := &Link{address: loopback(freePort(t)), target: loopback(freePort(t)), refused: map[string]bool{}, rates: map[string]int{}, peers: map[net.Conn]string{}}
 	listen(t, l.address, l.serve)
 	return l
 }
@@ -57,6 +59,30 @@ func (l *Link) CutController(id int32) { l.cut(fmt.Sprint(id)) }
 // CutFollower shuts out the fetcher of this broker.
 func (l *Link) CutFollower(id int32) { l.cut(fetcherOf(id)) }
 
+// SlowFollower limits what the fetcher of this broker gets, in bytes per second.
+func (l *Link) SlowFollower(id int32, rate int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.rates[fetcherOf(id)] = rate
+}
+
+// slowConn is a peer's connection, to which writes take as long as its rate demands.
+type slowConn struct {
+	net.Conn
+	link *Link
+	name string
+}
+
+func (c slowConn) Write(data []byte) (int, error) {
+	c.link.mu.Lock()
+	rate := c.link.rates[c.name]
+	c.link.mu.Unlock()
+	if rate > 0 {
+		time.Sleep(time.Duration(len(data)) * time.Second / time.Duration(rate))
+	}
+	return c.Conn.Write(data)
+}
+
 func fetcherOf(id int32) string { return fmt.Sprintf("broker-%d-fetcher-0", id) }
 
 func (l *Link) cut(clientID string) {
@@ -78,11 +104,12 @@ func (l *Link) Admit(id int32) {
 	delete(l.refused, fetcherOf(id))
 }
 
-// Repair lets everybody in again.
+// Repair lets everybody in again, at full speed.
 func (l *Link) Repair() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	clear(l.refused)
+	clear(l.rates)
 }
 
 func (l *Link) serve(peer net.Conn) {
@@ -104,7 +131,7 @@ func (l *Link) serve(peer net.Conn) {
 	if _, err := broker.Write(append(head, name...)); err != nil {
 		return
 	}
-	relay(peer, broker)
+	relay(slowConn{peer, l, string(name)}, broker)
 }
 
 // relay copies both ways until either side hangs up.

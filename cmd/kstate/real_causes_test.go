@@ -1,0 +1,208 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// Each incident is followed from audit to the broker's own log, whose summary must begin with what the test did.
+func TestRealIncidentsHaveTheirCauseInTheLog(t *testing.T) {
+	for _, version := range []string{"2.8.2", "3.9.2"} {
+		t.Run(version, func(t *testing.T) {
+			conf := map[string]string{}
+			x := startRealIncidents(t, version, conf)
+			x.truncation()
+			x.cutLink()
+			x.killedBroker()
+			x.damagedCheckpoint()
+			x.lackOfHeap(conf)
+			x.fullDisk()
+		})
+	}
+}
+
+// firstProblem is the beginning of a regular expression for the headline of a summary's first problem.
+const firstProblem = `^[^\n]*\n(?:[^\n]*[^:]\n)*[^\n]*:\n  - [^\n]*`
+
+// logMark is a place in a broker's log.
+type logMark struct {
+	broker int32
+	offset int
+}
+
+func (x *realIncident) logOf(id int32) []byte {
+	x.t.Helper()
+	data, err := os.ReadFile(x.c.LogPath(id))
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	return data
+}
+
+func (x *realIncident) mark(id int32) logMark {
+	return logMark{id, strings.LastIndexByte(string(x.logOf(id)), '\n') + 1}
+}
+
+// summarySince holds the summary of what a broker has logged since a mark against a regular expression.
+func (x *realIncident) summarySince(m logMark, want string) {
+	x.t.Helper()
+	file := filepath.Join(x.t.TempDir(), "server.log")
+	if err := os.WriteFile(file, x.logOf(m.broker)[m.offset:], 0o600); err != nil {
+		x.t.Fatal(err)
+	}
+	o := kstate(x.t, "replay", file)
+	_, summary, _ := strings.Cut(o.out, "\nSummary")
+	x.t.Logf("kstate replay server.log\n%s%s", summary, o.err)
+	if !regexp.MustCompile(want).MatchString(summary) || strings.Contains(summary, "nothing to act on.") {
+		x.t.Errorf("the summary does not match %q, or gives an all-clear", want)
+	}
+}
+
+// failedStart starts a broker that exits again.
+func (x *realIncident) failedStart(id int32) logMark {
+	x.t.Helper()
+	m := x.mark(id)
+	x.c.StartBroker(id)
+	x.c.WaitBrokerExit(id)
+	return m
+}
+
+// leaveBehind writes until the leader is alone in sync. With acks=all, Kafka 2.8 would not answer even then.
+func (x *realIncident) leaveBehind(topic string) {
+	x.t.Helper()
+	if err := x.produce(soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
+		x.t.Fatal(err)
+	}
+	await(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
+}
+
+// truncation elects a replica that lacks committed records, and brings back the one that has them.
+func (x *realIncident) truncation() {
+	x.c.CreateTopic("lossy", [][]int32{{3, 2}}, nil)
+	x.write("lossy", 100, 100)
+	x.c.Link(3).CutFollower(2)
+	x.leaveBehind("lossy")
+	x.c.TermBroker(3)
+	x.c.Link(3).Repair()
+	x.ch.json(exitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
+	x.write("lossy", 1, 100)
+	m := x.mark(3)
+	x.start(3)
+	x.expect("alarms")
+	x.summarySince(m, firstProblem+`dropped records of lossy-0`)
+	x.heal("lossy")
+}
+
+func (x *realIncident) cutLink() {
+	x.create("cut", []int32{2, 3})
+	m := x.mark(3)
+	x.c.Link(2).CutFollower(3)
+	x.leaveBehind("cut")
+	x.expect("follower-not-fetching broker=3")
+	x.says(exitFound, "audit", "find the cause in the server.log of broker 3")
+	x.summarySince(m, firstProblem+`could not fetch from broker 2`)
+	x.c.Link(2).Repair()
+	x.heal("cut")
+}
+
+func (x *realIncident) killedBroker() {
+	x.c.TermBroker(3)
+	m := x.mark(3)
+	x.start(3)
+	x.expect("alarms")
+	x.c.KillBroker(3)
+	x.says(exitFound, "audit", "kstate replay server.log")
+	x.summarySince(m, `killed`)
+	x.expect("broker-down broker=3")
+	x.says(exitFound, "audit", "why it stopped")
+}
+
+func (x *realIncident) damagedCheckpoint() {
+	checkpoint := filepath.Join(x.c.DataDir(3), "replication-offset-checkpoint")
+	if err := os.WriteFile(checkpoint, make([]byte, 40), 0o600); err != nil { // as after a loss of power
+		x.t.Fatal(err)
+	}
+	x.summarySince(x.failedStart(3), firstProblem+`checkpoint`)
+	if err := os.Remove(checkpoint); err != nil {
+		x.t.Fatal(err)
+	}
+	x.expect("broker-down broker=3") // it has halted, and left its session to expire
+}
+
+func (x *realIncident) lackOfHeap(conf map[string]string) {
+	const setting = "log.cleaner.dedupe.buffer.size"
+	conf[setting] = "1000000000"
+	x.summarySince(x.failedStart(3), firstProblem+`ran out of heap`)
+	delete(conf, setting)
+	x.start(3)
+}
+
+// fullDisk sends the next checkpoint to a device that is always full.
+func (x *realIncident) fullDisk() {
+	if _, err := os.Stat("/dev/full"); errors.Is(err, os.ErrNotExist) {
+		return
+	}
+	x.c.TermBroker(2)
+	m := x.mark(2)
+	x.start(2)
+	for _, disk := range x.disks {
+		await(x.t, "no checkpoint is being written", func() bool {
+			return os.Symlink("/dev/full", filepath.Join(disk, "replication-offset-checkpoint.tmp")) == nil
+		})
+	}
+	x.create("last", []int32{1, 2}, []int32{1, 2})
+	x.c.WaitBrokerExit(2)
+	x.summarySince(m, firstProblem+`ran out of disk space`)
+}
+
+// Whatever a look catches of a follower's bursts, its first remedy names slowness, and none is a plain restart.
+func TestRealIncidentsOfASlowFollower(t *testing.T) {
+	const written = 600_000 // bytes per second
+	x := startRealIncidents(t, "3.9.2", map[string]string{})
+	for _, percent := range []int{60, 33} {
+		topic := fmt.Sprint("slow", percent)
+		x.create(topic, []int32{1, 2, 3})
+		x.c.Link(1).SlowFollower(3, written*percent/100)
+		stop := x.keepWriting(topic, written)
+		await(t, "broker 3 leaves the ISR", func() bool { l, _ := x.state(topic); return len(l.ISR) == 2 })
+		for range 8 {
+			o := x.run("audit")
+			t.Logf("at %d%%:\n%s", percent, o.out)
+			_, advice, _ := strings.Cut(o.out, "Try:")
+			first, _, _ := strings.Cut(advice, " 2. ")
+			if !strings.Contains(first, "a slow link, disk or broker") || strings.Contains(o.out, " left") {
+				t.Errorf("the first step does not name slowness, or there is an estimate")
+			}
+			if strings.Count(o.out, "restart broker 3") != strings.Count(o.out, "restart broker 3 only if") {
+				t.Errorf("a restart is advised")
+			}
+		}
+		stop()
+		x.c.Link(1).Repair()
+		x.expect("alarms")
+		x.heal(topic)
+	}
+}
+
+// keepWriting produces about so many bytes in a second, until stop is called.
+func (x *realIncident) keepWriting(topic string, rate int) (stop func()) {
+	const size, perSecond = 1000, 5
+	ctx, cancel := context.WithCancel(x.t.Context())
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for tick := time.Tick(time.Second / perSecond); ctx.Err() == nil; <-tick {
+			_ = x.produce(ctx, topic, rate/size/perSecond, size, kgo.LeaderAck()) // a load; it ends with an error
+		}
+	}()
+	return func() { cancel(); <-done }
+}
