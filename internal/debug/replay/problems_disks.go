@@ -44,8 +44,9 @@ var diskProblems = []*problemKind{
 	},
 	{
 		logged: []string{
-			"Stopping serving replicas in dir", "Stopping serving logs in dir", "Stopped serving replicas in dir", "they are in the failed log directory",
-			"offline due to failure on log directory", "is already offline due to a previous IO exception", "potentially offline log directories",
+			"Stopping serving replicas in dir", "Stopping serving logs in dir", "Stopping cleaning logs in dir", "Stopped serving replicas in dir",
+			"they are in the failed log directory", "offline due to failure on log directory",
+			"is already offline due to a previous IO exception", "potentially offline log directories",
 		},
 		title:    "{broker} took {dir} offline",
 		cause:    "Kafka fails a log directory at the first I/O error in it; the disk need not be broken",
