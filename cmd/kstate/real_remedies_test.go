@@ -101,7 +101,9 @@ func proveThrottle(p *prover) {
 
 // proveSlowMove waits for a move that makes progress, and then removes the throttle that it has left behind.
 func proveSlowMove(p *prover) {
-	w := p.topic("slow", map[string]string{"follower.replication.throttled.replicas": "*"}, 1, 2)
+	w := p.topic("slow", nil, 1, 2)
+	// Brokers take the list only from a change, not from the creation.
+	p.configs("--bootstrap-server " + p.c.Bootstrap() + " --alter --entity-type topics --entity-name slow --add-config follower.replication.throttled.replicas=*")
 	produceMegabytes(p.t, p.c, w.topic, 0, 8)
 	limit := func(rate string) {
 		p.configs("--bootstrap-server " + p.c.Bootstrap() + " --alter --entity-type brokers --entity-name 3 --add-config follower.replication.throttled.rate=" + rate)
