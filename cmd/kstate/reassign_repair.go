@@ -156,7 +156,7 @@ func throttleCommands(throttle admin.Throttle, connection string) (commands []st
 }
 
 // passwordNote is for an error whose words do not say what to do. Kafka: ConfigCommand.alterConfig.
-const passwordNote = "if the tool misses \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
+const passwordNote = "if the tool asks for \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
 
 // toolConnection are the flags with which Kafka's tools reach the cluster.
 func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {

@@ -27,8 +27,8 @@ const connectionFaults = "the network connection, TLS, authentication or a missi
 const slowness = "a slow link, disk or broker"
 
 // slowOr puts the commonest cause of a follower's lag before those that leave an error in its log.
-func slowOr(errors string) string {
-	return "if it has no error, " + slowness + "; otherwise " + errors
+func slowOr(faults string) string {
+	return "if it has no error, " + slowness + "; otherwise " + faults
 }
 
 // readLogs is a look at the conclusion that kstate replay draws from a broker's logs.

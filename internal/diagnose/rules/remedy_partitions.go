@@ -170,7 +170,7 @@ func (c *Checker) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	if len(unexplained) == 0 {
 		return waitFor(ids...)
 	}
-	compare := look("audit again in a minute. If the lag of %s has not shrunk, the cause is %s: relieve that, or write less", brokers(unexplained), slowness)
+	compare := look("audit again in a minute. If the lag of %s has not shrunk, the likely cause is %s: relieve that, or write less", brokers(unexplained), slowness)
 	return then(compare, waitFor(ids...))
 }
 

@@ -195,7 +195,11 @@ var brokerRules = []Rule{
 			if c.isStarting(*f.Broker) {
 				return append(cures, waitFor(*f.Broker))
 			}
-			return slices.Concat(cures, c.suspectLeaderOf(*f.Broker), []Plan{c.awaitFollowers(c.work(*f.Broker).lagging[0], *f.Broker), c.restartStalled(*f.Broker)})
+			await := waitFor(*f.Broker)
+			if lagging := c.work(*f.Broker).lagging; len(lagging) > 0 {
+				await = c.awaitFollowers(lagging[0], *f.Broker)
+			}
+			return slices.Concat(cures, c.suspectLeaderOf(*f.Broker), []Plan{await, c.restartStalled(*f.Broker)})
 		})},
 	},
 	{
