@@ -48,6 +48,18 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	}
 }
 
+// One event may have the start of a broker and the death of another. The second still counts as live during the start.
+func TestABrokerWithoutAChannelIsNotSaidToBeTold(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "announced", announcedLab)
+	o.until("four channels", func() bool { return len(o.frame.Channels) == 4 })
+	f := *o.frame
+	f.Channels = slices.DeleteFunc(slices.Clone(f.Channels), func(c model.Channel) bool { return c.Broker == 4 })
+	if have := toldText(&f); have != "brokers 1, 2 and 3 are told" {
+		t.Error(have)
+	}
+}
+
 type randomStepper struct {
 	*operator
 	lab    *app.Lab

@@ -140,6 +140,11 @@ func (s *stage) bareFrame() *model.Frame {
 
 func (s *stage) frame() *model.Frame {
 	f := s.bareFrame()
+	for _, id := range f.Cluster().LiveOrShuttingDown() { // those of labFrame are for three brokers
+		if int(id) > len(labBrokers()) {
+			f.Channels = append(f.Channels, model.Channel{Broker: id, Connected: true})
+		}
+	}
 	if s.monitor.Look(state.SnapshotOf(s.Store.Znodes(), s.settings), f) != nil {
 		s.found = s.monitor.Try()
 	}

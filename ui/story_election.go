@@ -131,7 +131,13 @@ func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
 // toldText names the brokers that hear of a partition's new state: all get the metadata.
 // Kafka: AbstractControllerBrokerRequestBatch.addLeaderAndIsrRequestForBrokers.
 func toldText(f *model.Frame) string {
-	switch ids := f.Cluster().LiveOrShuttingDown(); {
+	ids := f.Cluster().LiveOrShuttingDown()
+	if f.Past == nil && len(f.Channels) > 0 { // a dead broker loses its channel before the brokers that came with the same event are welcomed
+		ids = slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
+			return !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Broker == id })
+		})
+	}
+	switch {
 	case len(ids) == 0, f.Mode.Beside(): // nobody sees the requests of another controller
 		return "the brokers are told"
 	case len(ids) == 1:
