@@ -267,6 +267,7 @@ type look struct {
 	overdue   map[model.TopicPartition]state.Transaction
 	commits   map[model.TopicPartition]commit   // of the groups that it coordinates
 	distances map[model.TopicPartition]distance // of its replicas that are out of sync
+	midway    foundOffsets                      // the ends of some of these logs, and of those that it leads for them, during the pause
 
 }
 

@@ -55,6 +55,16 @@ func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 	})
 }
 
+// lastChange is when a follower was last told anew what to fetch, in ms since 1970.
+func (r *round) lastChange(tp model.TopicPartition, follower, leader *broker) int64 {
+	return r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(follower.id), model.BrokerIDPath(leader.id), model.ControllerPath)
+}
+
+// hasHadTime tells that a follower should be in sync by now.
+func (r *round) hasHadTime(tp model.TopicPartition, follower, leader *broker) bool {
+	return time.Since(time.UnixMilli(r.lastChange(tp, follower, leader))) >= min(leader.lagTime, maxGrace)
+}
+
 // findStandstills compares the two looks at each follower.
 func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPartition]bool) []state.Standstill {
 	return inParallel(r.brokers, func(b *broker) (list []state.Standstill) {
@@ -63,17 +73,18 @@ func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPa
 			leader := r.view.Partition(tp).Leader()
 			byLeader[leader] = append(byLeader[leader], tp)
 		}
+		tooSlow := r.isTooSlow(b, sorted(b.look.distances)) // it may be using its link to gain on another leader
 		for _, leader := range r.brokers {
-			list = append(list, r.standstills(ctx, b, leader, byLeader[leader.id])...)
+			list = append(list, r.standstills(ctx, b, leader, byLeader[leader.id], tooSlow)...)
 		}
 		return slices.DeleteFunc(list, func(x state.Standstill) bool { return !unchanged[x.TopicPartition()] })
 	})
 }
 
 // standstills judges the partitions with which a follower is behind one leader.
-func (r *round) standstills(ctx context.Context, b, leader *broker, behind []model.TopicPartition) (list []state.Standstill) {
-	var still, caughtUp []model.TopicPartition
-	var busy bool
+func (r *round) standstills(ctx context.Context, b, leader *broker, behind []model.TopicPartition, tooSlow bool) (list []state.Standstill) {
+	var lagging, caughtUp []model.TopicPartition
+	var busy, fetches bool
 	var since int64
 	for _, tp := range behind {
 		first, measured := b.first.distances[tp]
@@ -81,17 +92,16 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 		if !measured || first.end == state.Unknown || second.end == state.Unknown {
 			continue
 		}
-		changed := r.lastWritten(model.TopicPartitionStatePath(tp), model.BrokerIDPath(b.id), model.BrokerIDPath(leader.id), model.ControllerPath)
 		follows := keepsUp(first, second)
+		busy = busy || !follows && first.end != second.end
+		fetches = fetches || first.end != second.end
 		switch {
-		case !follows && first.end != second.end:
-			busy = true
-		case time.Since(time.UnixMilli(changed)) < min(leader.lagTime, maxGrace):
+		case !r.hasHadTime(tp, b, leader):
 		case follows:
 			caughtUp = append(caughtUp, tp)
 		default:
-			still = append(still, tp)
-			since = max(since, changed)
+			lagging = append(lagging, tp)
+			since = max(since, r.lastChange(tp, b, leader))
 		}
 	}
 	add := func(kind state.StandstillKind, partitions []model.TopicPartition) {
@@ -100,12 +110,14 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 		}
 	}
 	switch {
+	case tooSlow && r.isTooSlow(b, behind):
+		add(state.FetchesNothing, lagging)
 	case busy: // a fetcher with a backlog takes its partitions in turn
-	case still == nil || r.hasFetchedSince(ctx, b, leader.id, since):
-		add(state.FetchesOthers, still)
+	case lagging == nil || fetches || r.hasFetchedSince(ctx, b, leader.id, since):
+		add(state.FetchesOthers, lagging)
 		add(state.CaughtUp, caughtUp)
 	default:
-		add(state.FetchesNothing, slices.Concat(still, caughtUp))
+		add(state.FetchesNothing, slices.Concat(lagging, caughtUp))
 	}
 	return list
 }

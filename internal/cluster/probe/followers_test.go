@@ -1,6 +1,10 @@
 package probe
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/cluster/state"
+)
 
 func TestWhenAFollowerKeepsUp(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -15,6 +19,26 @@ func TestWhenAFollowerKeepsUp(t *testing.T) {
 	} {
 		if keepsUp(test.first, test.second) != test.want {
 			t.Errorf("%s: want %t", name, test.want)
+		}
+	}
+}
+
+func TestWhoWinsARace(t *testing.T) {
+	for name, test := range map[string]struct {
+		second        distance
+		close, isLost bool
+	}{
+		"nothing is written":   {distance{end: 10, leaderEnd: 100}, false, false},
+		"it stands still":      {distance{end: 10, leaderEnd: 130}, true, false},
+		"it copies a third":    {distance{end: 20, leaderEnd: 130}, true, true},
+		"it gains a little":    {distance{end: 45, leaderEnd: 130}, true, false},
+		"it clearly gains":     {distance{end: 90, leaderEnd: 130}, false, false},
+		"its end is not known": {distance{end: state.Unknown, leaderEnd: 130}, false, false},
+	} {
+		var x race
+		x.add(distance{end: 10, leaderEnd: 100}, test.second)
+		if x.isClose() != test.close || x.isLost() != test.isLost {
+			t.Errorf("%s: %+v", name, x)
 		}
 	}
 }

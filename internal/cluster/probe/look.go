@@ -139,6 +139,7 @@ func (r *round) pause(s *suspects) time.Duration {
 // secondLook waits, and then asks about the suspects again.
 func (r *round) secondLook(ctx context.Context, s *suspects) {
 	r.Clock.Sleep(ctx, r.pause(s))
+	r.watchFollowers(ctx)
 	r.awaitNewReplicas(ctx)
 	list, topics := sorted(s.partitions), r.topicsToAskAgain()
 	r.each(func(b *broker) {

@@ -47,7 +47,7 @@ type StandstillKind string
 
 // The kinds of standstills.
 const (
-	FetchesNothing StandstillKind = "fetches-nothing" // nothing shows that it gets any record from this leader
+	FetchesNothing StandstillKind = "fetches-nothing" // no record from this leader, or fewer than are written: then its logs have a Growth
 	FetchesOthers  StandstillKind = "fetches-others"  // it gets those of other partitions
 	CaughtUp       StandstillKind = "caught-up"       // it has all committed records
 )

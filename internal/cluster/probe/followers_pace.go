@@ -1,0 +1,84 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// longPauses is for how many more pauses a follower is watched if one does not show whether it gains on its leaders.
+const longPauses = 3
+
+// race counts the records that a follower has copied between two looks, and those that its leaders were given.
+type race struct{ copied, written int64 }
+
+func (x *race) add(first, second distance) {
+	if first.end != state.Unknown && second.end != state.Unknown {
+		x.copied += second.end - first.end
+		x.written += second.leaderEnd - first.leaderEnd
+	}
+}
+
+// isClose tells that one burst more or less could change who wins.
+func (x race) isClose() bool { return x.written > 0 && x.copied < 2*x.written }
+
+func (x race) isLost() bool { return x.copied > 0 && x.copied < x.written }
+
+// trails tells that a follower is behind, and should no longer be. A reassignment has its own pace.
+func (r *round) trails(tp model.TopicPartition, follower *broker, d distance) bool {
+	p := r.view.Partition(tp)
+	leader := r.byID[p.Leader()]
+	return leader != nil && !p.Reassigning && !d.reaches() && r.hasHadTime(tp, follower, leader)
+}
+
+// watchFollowers lengthens the pause if a race is close. A slow follower gets its records in bursts, seconds apart,
+// so a short pause would show it standing still in one run, and catching up in the next.
+func (r *round) watchFollowers(ctx context.Context) {
+	wanted := map[int32]map[model.TopicPartition]bool{}
+	for _, b := range r.brokers {
+		wanted[b.id] = map[model.TopicPartition]bool{}
+	}
+	for _, b := range r.brokers {
+		for tp, d := range b.look.distances {
+			if r.trails(tp, b, d) {
+				wanted[b.id][tp] = true
+				wanted[r.view.Partition(tp).Leader()][tp] = true
+			}
+		}
+	}
+	r.each(func(b *broker) {
+		var questions []offsetQuery
+		for _, tp := range sorted(wanted[b.id]) {
+			questions = append(questions, offsetQuery{tp, latestOffset})
+		}
+		b.look.midway = b.findOffsets(ctx, questions)
+	})
+	for _, b := range r.brokers {
+		var x race
+		for tp, own := range b.look.midway {
+			first, follows := b.look.distances[tp]
+			leaders, known := r.byID[r.view.Partition(tp).Leader()].look.midway[tp]
+			if follows && known {
+				x.add(first, distance{end: own.Offset, leaderEnd: leaders.Offset})
+			}
+		}
+		if x.isClose() {
+			r.Clock.Sleep(ctx, longPauses*cmp.Or(r.Pause, defaultPause))
+			return
+		}
+	}
+}
+
+// isTooSlow tells that a follower copies some logs, and still falls further behind with them.
+func (r *round) isTooSlow(b *broker, logs []model.TopicPartition) bool {
+	var x race
+	for _, tp := range logs {
+		first, measured := b.first.distances[tp]
+		if measured && r.trails(tp, b, first) {
+			x.add(first, b.look.distances[tp])
+		}
+	}
+	return x.isLost()
+}
