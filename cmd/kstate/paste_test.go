@@ -40,7 +40,7 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 		{"why partition jobs:1", exitFound, "only broker 3 could lead it"},
 		{"why broker 3", exitFound, "It is not known whether broker 3 is up"},
 		{"why broker 7", exitUnknown, "it has 1, 2, 3"},
-		{"why topic other", exitUnknown, "The paste does not show topic other"},
+		{"why topic other", exitUnknown, "The paste shows no partition of topic other"},
 		{"why controller", exitUnknown, "It is not known who the controller is"},
 		{"why leadership", exitFound, "broker 3 is not known to be up"},
 		{"check", exitFound, "jobs-1 is offline"},

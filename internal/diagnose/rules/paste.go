@@ -238,6 +238,9 @@ func (e *explainer) ofPaste() opening {
 		return undecided("It is not known who the controller is: the paste does not show it")
 	}
 	o := undecided("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
+	if s.Kind == model.TopicSubject { // it may have the name, with an error
+		o = undecided("The paste shows no partition of topic %s", model.Printable(s.Name()))
+	}
 	if near := e.nearInPaste(s); len(near) > 0 {
 		o.words += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
 	}
