@@ -164,7 +164,7 @@ func (x *realIncident) fullDisk() {
 	x.summarySince(m, firstProblem+`ran out of disk space`)
 }
 
-// Whatever a look catches of a follower's bursts, its first remedy names slowness, and none is a plain restart.
+// Whatever a look catches of a follower's bursts, it is called slow, and no restart is advised.
 func TestRealIncidentsOfASlowFollower(t *testing.T) {
 	const written = 600_000 // bytes per second
 	x := startRealIncidents(t, "3.9.2", map[string]string{})
@@ -174,16 +174,15 @@ func TestRealIncidentsOfASlowFollower(t *testing.T) {
 		x.c.Link(1).SlowFollower(3, written*percent/100)
 		stop := x.keepWriting(topic, written)
 		await(t, "broker 3 leaves the ISR", func() bool { l, _ := x.state(topic); return len(l.ISR) == 2 })
-		for range 8 {
+		x.expect("follower-not-fetching broker=3") // once it has had replica.lag.time.max.ms
+		for range 4 {
 			o := x.run("audit")
 			t.Logf("at %d%%:\n%s", percent, o.out)
-			_, advice, _ := strings.Cut(o.out, "Try:")
-			first, _, _ := strings.Cut(advice, " 2. ")
-			if !strings.Contains(first, "a slow link, disk or broker") || strings.Contains(o.out, " left") {
-				t.Errorf("the first step does not name slowness, or there is an estimate")
+			if !strings.Contains(o.out, "broker 3 fetches too slowly from broker 1") {
+				t.Errorf("it is not called slow")
 			}
-			if strings.Count(o.out, "restart broker 3") != strings.Count(o.out, "restart broker 3 only if") {
-				t.Errorf("a restart is advised")
+			if strings.Contains(o.out, "restart") || strings.Contains(o.out, " left") {
+				t.Errorf("a restart is advised, or there is an estimate")
 			}
 		}
 		stop()

@@ -133,6 +133,25 @@ func TestATreeFileKeepsTheControllerThatABrokerNames(t *testing.T) {
 	}
 }
 
+func losingGround(c *cluster) {
+	damage[rules.FollowerNotFetching](c)
+	c.ask(3).Logs["u"][0].Growth = 200
+}
+
+func TestAFollowerThatCopiesAndFallsBehindIsCalledSlow(t *testing.T) {
+	c := healthy()
+	losingGround(c)
+	a := auditOf(t, c.Snapshot)
+	list := a.Check()
+	a.AddRemedies(list)
+	if f := rules.First(list, rules.FollowerNotFetching); f == nil || !strings.Contains(f.Text, "broker 3 fetches too slowly from broker 2") {
+		t.Errorf("found %v", f)
+	}
+	if first := rules.Advice(list)[0].Do; strings.Contains(first, "TLS") || strings.Contains(first, "restart") {
+		t.Errorf("the advice is to %s", first)
+	}
+}
+
 // A look may catch a slow follower in a burst, between two, or with only some of its logs moving.
 func TestEveryLookAtASlowFollowerNamesSlownessFirst(t *testing.T) {
 	behind := func(growth int64) func(*cluster) {
@@ -145,6 +164,7 @@ func TestEveryLookAtASlowFollowerNamesSlownessFirst(t *testing.T) {
 		"it seems to gain":    behind(300),
 		"it does not":         behind(0),
 		"all its logs stand":  damage[rules.FollowerNotFetching],
+		"it loses ground":     losingGround,
 		"one of them stands":  damage[rules.LogNotReplicating],
 		"it is still in sync": damage[rules.HighWatermarkStuck],
 	} {

@@ -18,7 +18,7 @@ const (
 )
 
 var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and got no records from one leader between two looks. It is slow, unless its server.log names the network, TLS, authentication or an ACL"),
+	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and came no closer to one leader between two looks. It is slow, unless it got no records and its server.log names the network, TLS, authentication or an ACL"),
 	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. It is slow, unless its server.log shows that its log or the leader's is damaged"),
 	standstillRule(ISRNotExpanding, "asked: a follower has caught up, and the leader does not add it to the ISR. Usually the leader can't reach the controller"),
 }
@@ -52,6 +52,7 @@ type blockage struct {
 	leader     int32
 	followers  []int32
 	partitions []model.TopicPartition
+	copies     bool // a log of the follower grows, so it is only slow
 	cures      func() []Plan
 }
 
@@ -84,6 +85,9 @@ func (c *Checker) findBlockages() blockages {
 		b = all.byRoot[root]
 		b.followers = model.Distinct(append(b.followers, seen.Follower))
 		b.partitions = append(b.partitions, seen.TopicPartition())
+		if log, _ := c.answers().Log(seen.Follower, seen.TopicPartition()); log.Growth > 0 {
+			b.copies = b.kind == FollowerNotFetching
+		}
 		all.byReplica[model.Replica{TopicPartition: seen.TopicPartition(), Broker: seen.Follower}] = b
 	}
 	for _, b := range all.list {
@@ -152,10 +156,12 @@ func (b *blockage) root() string {
 
 func (c *Checker) describeBlockage(b *blockage) (headline, details string) {
 	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
-	switch b.kind {
-	case FollowerNotFetching:
+	switch {
+	case b.copies:
+		return fmt.Sprintf("%s fetches too slowly from broker %d", followers, b.leader), "it falls further behind with " + partitions
+	case b.kind == FollowerNotFetching:
 		return fmt.Sprintf("%s does not fetch from broker %d, or too slowly", followers, b.leader), "it makes no progress with " + partitions
-	case LogNotReplicating:
+	case b.kind == LogNotReplicating:
 		return fmt.Sprintf("%s does not copy %s, or too slowly", followers, partitions),
 			fmt.Sprintf("it fetches other partitions from broker %d", b.leader)
 	}
@@ -187,6 +193,9 @@ func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
 // cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.
 func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 	follower := b.followers[0]
+	if b.copies {
+		return c.cureSlowness(b)
+	}
 	for _, raise := range c.raiseLeaderEpochs(b.partitions) {
 		plans = append(plans, then(findCause(follower, "a leader epoch below that of its log, or else "+connectionFaults, serverLog), raise))
 	}
@@ -213,6 +222,14 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 		return plans
 	}
 	return append(plans, replaceLogs(b))
+}
+
+// cureSlowness has no restart, after which the follower would be behind with all its logs.
+func (c *Checker) cureSlowness(b *blockage) []Plan {
+	follower := b.followers[0]
+	find := look("find out what slows broker %d: %s, which may also be the leader's. If none is at its limit, raise num.replica.fetchers", follower, slowness)
+	relieve := repairNetwork("relieve that, or write less", follower, b.leader)
+	return append([]Plan{then(find, relieve)}, c.electOthers(b)...)
 }
 
 // cureLog is for a follower that fetches other partitions from the same leader, so that their connection works.
