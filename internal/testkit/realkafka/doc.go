@@ -20,5 +20,5 @@
 //
 // At the end of a test, everything that it has started is killed. On Linux, the kernel
 // does that if the test binary dies first. If the test has failed, its output contains
-// the last lines of each process's log.
+// the last lines of each process's log. KSTATE_KEEP_LOGS=DIR keeps the whole logs there.
 package realkafka

@@ -123,6 +123,22 @@ func (p *process) end(t testing.TB) {
 	if t.Failed() {
 		t.Log(p.tail())
 	}
+	if dir := os.Getenv("KSTATE_KEEP_LOGS"); dir != "" {
+		if err := p.keepLog(filepath.Join(dir, t.Name())); err != nil {
+			t.Errorf("keep the log of %s: %v", p.name, err)
+		}
+	}
+}
+
+func (p *process) keepLog(dir string) error {
+	data, err := os.ReadFile(p.log)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, filepath.Base(p.log)), data, 0o644)
 }
 
 func (p *process) running() bool {
