@@ -61,13 +61,6 @@ var zooKeeperProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess | failedSession, outcome: startedSince,
 	},
 	{
-		logged:   []string{"Refusing session request*has seen zxid"},
-		title:    "ZooKeeper refused a client that has seen newer data than it has",
-		cause:    "this ZooKeeper server has lost its data, or was restored from an older copy",
-		next:     "restore ZooKeeper's data before you restart any broker",
-		severity: model.SeverityError, every: timedOut,
-	},
-	{
 		logged: []string{
 			"Session 0x*for server", "Session 0x*for sever", "Unable to read additional data from server", "Unable to resolve address",
 			"KeeperErrorCode = ConnectionLoss", "Unable to canonicalize address", "Socket error occurred: ",
@@ -160,7 +153,6 @@ var securityProblems = []*problemKind{
 	{
 		logged: []string{
 			"ReplicaFetcher*AuthorizationException", "ReplicaFetcher*AUTHORIZATION_FAILED", "not authorized to send Alter",
-			"Failed to update ISR*CLUSTER_AUTHORIZATION_FAILED",
 		},
 		title:    "{broker} lacked the ClusterAction ACL, and could not replicate",
 		cause:    "the connection works, but authorization failed: the broker's principal is not in super.users, and has no ClusterAction on the cluster",
@@ -198,7 +190,7 @@ const (
 
 var failedFetch = &problemKind{
 	logged: []string{
-		"Error in response for fetch request", "Error in fetch", "Error sending fetch request", "Error when sending leader epoch request",
+		"Error in response for fetch request", "Error in fetch", "Error when sending leader epoch request",
 		"ReplicaFetcher*Connection to node", "ReplicaFetcher*Error connecting to node",
 	},
 	title:    "{broker} could not fetch from {peer}",
@@ -231,7 +223,7 @@ var connectionProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	{
-		logged:   []string{"BrokerEndPointNotAvailableException", "have leader brokers without a matching listener"},
+		logged:   []string{"BrokerEndPointNotAvailableException"},
 		title:    "{broker} found a broker without the listener that it needs",
 		cause:    "the brokers do not all advertise the same listener names",
 		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",

@@ -23,7 +23,7 @@ var controllerMoved = &problemKind{
 	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedSession,
 }
 
-// uncleanElection is a warning only before Kafka 1.0. Later it is told from two states, see noteUnclean.
+// uncleanElection is a warning only before Kafka 1.1. Later it is told from two states, see noteUnclean.
 var uncleanElection = &problemKind{
 	logged:   []string{"No broker in ISR is alive for *potential data loss"},
 	title:    "the controller elected a leader of {partitions} that was not in sync: possible DATA LOSS",
@@ -43,7 +43,7 @@ var leaderlessClient = &problemKind{
 }
 
 // electionProblems are the partitions that the controller could not give a leader. Kafka: ZkPartitionStateMachine,
-// and before 1.0 PartitionLeaderSelector.
+// and before 1.1 PartitionLeaderSelector.
 var electionProblems = []*problemKind{
 	controllerMoved,
 	{
@@ -221,7 +221,7 @@ var controllerProblems = []*problemKind{
 		severity: model.SeverityWarning, quoted: true,
 	},
 	{
-		logged: []string{"Error processing event", "Uncaught error processing event", "Error while moving some", "Error while handling broker changes",
+		logged: []string{"Error processing event", "Uncaught error processing event", "Error while moving some",
 			"Error when processing Alter", "Error while removing broker by the controller"},
 		title:    "the controller failed in the middle of an event",
 		cause:    "the exception that Kafka logged; the rest of that event is not done, and is not tried again",

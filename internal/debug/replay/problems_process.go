@@ -183,7 +183,7 @@ var exitProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"Fatal error during KafkaServer shutdown", "Fatal error during KafkaServerStable shutdown", "error in one of the threads during LogManager shutdown"},
+		logged:   []string{"Fatal error during KafkaServer shutdown", "error in one of the threads during LogManager shutdown"},
 		title:    "{broker} failed to shut down cleanly",
 		cause:    "the exception that Kafka logged",
 		next:     "start it; it recovers its logs first, which takes longer",

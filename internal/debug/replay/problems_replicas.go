@@ -72,7 +72,7 @@ var replicaProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, explain: (*kafka).tooFewInSync,
 	},
 	{
-		logged:   []string{"Exiting because log truncation is not allowed", "Halting because log truncation is not allowed"},
+		logged:   []string{"Exiting because log truncation is not allowed"},
 		title:    "{broker} exited rather than drop records of {partitions} that the leader lacks",
 		cause:    "the leader has lost records, as after a crash or with an empty disk, and unclean leader election is off",
 		next:     "copy this replica's log first: it may be the only one with these records. It starts again only if it leads, or drops them",
