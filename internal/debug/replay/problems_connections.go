@@ -160,7 +160,7 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut,
 	},
 	{
-		logged:   []string{"Received error CLUSTER_AUTHORIZATION_FAILED"},
+		logged:   []string{"Received error *CLUSTER_AUTHORIZATION_FAILED", "Received error in LeaderAndIsr*ResponseData(errorCode=31,"},
 		title:    "{peer} refused the controller's requests: {broker} lacked the ClusterAction ACL",
 		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
 		next:     grantClusterAction + "; then kstate controller move has all state sent again",
@@ -172,6 +172,7 @@ var securityProblems = []*problemKind{
 			"apiKey=STOP_REPLICA*ClusterAuthorizationException", "apiKey=ALTER_PARTITION,*ClusterAuthorizationException",
 			"apiKey=ALTER_ISR*ClusterAuthorizationException", "apiKey=CONTROLLED_SHUTDOWN*ClusterAuthorizationException",
 			"apiKey=ALLOCATE_PRODUCER_IDS*ClusterAuthorizationException", "ontroller*ClusterAuthorizationException",
+			"api=ALTER_ISR*ClusterAuthorizationException", "api=CONTROLLED_SHUTDOWN*ClusterAuthorizationException", // before 3.0
 		},
 		title:    "{broker} refused a request of another broker that lacks the ClusterAction ACL",
 		cause:    "the sender's principal is not in super.users, and has no ClusterAction on the cluster; kafka-authorizer.log names it",

@@ -14,7 +14,7 @@ const rebalanced = 6 * time.Minute
 var controllerMoved = &problemKind{
 	logged: []string{
 		"ControllerMovedException", "Controller moved to another broker", "Controller has already moved", "elected but just resigned",
-		"since its controller epoch *is old", "from an old controller epoch", "STALE_CONTROLLER_EPOCH",
+		"since its controller epoch *is old", "from an old controller", "STALE_CONTROLLER_EPOCH",
 		"already written by another controller", "ephemeral at /controller",
 	},
 	title:    "a broker acted as the controller after another had taken over",
@@ -34,7 +34,7 @@ var uncleanElection = &problemKind{
 
 // leaderlessClient is the commonest line in a client's log.
 var leaderlessClient = &problemKind{
-	logged:   []string{"Error while fetching metadata*=LEADER_NOT_AVAILABLE"},
+	logged:   []string{"Error while fetching metadata*=LEADER_NOT_AVAILABLE", "reported a recoverable issue*=LEADER_NOT_AVAILABLE"},
 	details:  regexp.MustCompile(`(?P<topic>[\w.-]+)=LEADER_NOT_AVAILABLE`),
 	title:    "a client found no leader for {topics}",
 	cause:    "that is normal while a topic is created. If it lasts, the topic has no leader, or the controller cannot reach the broker that the client has asked",

@@ -59,6 +59,7 @@ var diskProblems = []*problemKind{
 			"Disk error while", "Error while writing to checkpoint file", "Error while reading checkpoint file", "Error while writing to highwatermark file",
 			"Failed to create or validate data directory", "error in one of the threads during logs loading", "Fail to read *under log directory",
 			"Failed to truncate ", "Error while processing data for partition", "Error flushing topic", "Error while deleting the clean shutdown file",
+			"Failed to read *meta.properties", "Error while reading meta.properties",
 		},
 		title:    "{broker} could not read or write in {dir}",
 		cause:    "the exception that Kafka logged",

@@ -57,7 +57,7 @@ var replicaProblems = []*problemKind{
 		severity: model.SeverityError, explain: refuses("its log has another topic ID, as from an earlier topic with this name"),
 	},
 	{
-		logged: []string{"INCONSISTENT_TOPIC_ID", "UNKNOWN_TOPIC_ID", "InconsistentTopicIdException", "UnknownTopicIdException", "FETCH_SESSION_TOPIC_ID_ERROR"},
+		logged: []string{"INCONSISTENT_TOPIC_ID", "UNKNOWN_TOPIC_ID", "InconsistentTopicIdException", "UnknownTopicIdException", "FetchSessionTopicIdException"},
 		title:  "{broker} could not fetch {partitions}: the leader does not have the same topic id",
 		cause: "the leader has just started, or the topic is being created or deleted. If it lasts, the topic id in ZooKeeper has changed, " +
 			"or one log is that of an earlier topic",
@@ -140,7 +140,7 @@ var replicaProblems = []*problemKind{
 		explain: means("the broker cannot follow %s: it knows no live leader"),
 	},
 	{
-		logged:   []string{"Failed to update ISR", "unexpected top-level error when handling Alter", "was sent but not included in the response"},
+		logged:   []string{"ailed to update ISR", "unexpected top-level error when handling Alter", "was sent but not included in the response"},
 		details:  regexp.MustCompile(`(?:unexpected|request:) (?P<error>[A-Z_]{4,})`),
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
 		cause:    "the controller was changing or could not write the state znode; the leader asks again",
