@@ -40,13 +40,16 @@ var zooKeeperProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"SASL configuration failed", "SASL authentication failed using login context"},
+		logged:   []string{"SASL configuration failed"},
 		title:    "{broker} connected to ZooKeeper without a login",
 		cause:    "the JAAS file has no usable Client section. That is harmless unless ZooKeeper requires a login",
 		severity: model.SeverityInfo, course: passes, causes: failedLogin,
 	},
 	{
-		logged:   []string{"ZooKeeperClient*Auth failed", "ZooKeeperClientAuthFailedException", "ZkAuthFailedException", "SASL authentication with Zookeeper Quorum member failed"},
+		logged: []string{
+			"ZooKeeperClient*Auth failed", "ZooKeeperClientAuthFailedException", "ZkAuthFailedException",
+			"SASL authentication with Zookeeper Quorum member failed", "SASL authentication failed using login context",
+		},
 		title:    "{broker} could not log in to ZooKeeper",
 		cause:    "the Client section of the JAAS file is missing, or has a wrong password, keytab or principal",
 		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false",
@@ -62,7 +65,7 @@ var zooKeeperProblems = []*problemKind{
 	},
 	{
 		logged: []string{
-			"Session 0x*for server", "Session 0x*for sever", "Unable to read additional data from server", "Unable to resolve address",
+			"Session 0x*for server", "Session 0x*for sever", "Unable to read additional data from server", "Unable to resolve address: ",
 			"KeeperErrorCode = ConnectionLoss", "Unable to canonicalize address", "Socket error occurred: ",
 		},
 		title:    "{broker} lost or could not open a connection to ZooKeeper",

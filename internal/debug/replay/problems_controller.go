@@ -15,7 +15,7 @@ var controllerMoved = &problemKind{
 	logged: []string{
 		"ControllerMovedException", "Controller moved to another broker", "Controller has already moved", "elected but just resigned",
 		"since its controller epoch *is old", "from an old controller", "STALE_CONTROLLER_EPOCH",
-		"already written by another controller", "ephemeral at /controller",
+		"already written by another controller",
 	},
 	title:    "a broker acted as the controller after another had taken over",
 	cause:    "the controller has changed, and the work of the old one is refused; the new one does it again",
@@ -176,7 +176,7 @@ var controllerProblems = []*problemKind{
 		severity: model.SeverityWarning,
 	},
 	{
-		logged:   []string{"Ignoring partition reassignment due to invalid json", "Invalid topic and partition JSON"},
+		logged:   []string{"Ignoring partition reassignment due to invalid json"},
 		title:    "the controller could not read a request in /admin",
 		cause:    "a tool has written invalid JSON; while that znode exists, it blocks the next request",
 		next:     "run kstate audit, which names the znode and how to remove it",

@@ -35,7 +35,7 @@ var diskProblems = []*problemKind{
 	{
 		logged: []string{
 			"Shutdown broker because", "Halting broker because dir", "Halting due to unrecoverable I/O error", "Disk error while replicating data",
-			"Error writing to highwatermark file",
+			"Error writing to highwatermark file", "Error deleting the log for partition",
 		},
 		title:    "{broker} shut down, because it could not go on without the failed storage",
 		cause:    "Kafka exits when all its log directories have failed; before 1.0, and during a migration, when one has",
@@ -80,7 +80,7 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityWarning, quoted: true,
 	},
 	{
-		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Error deleting the log for partition", "Failed to delete stray partition"},
+		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
 		title:    "{broker} could not delete a log",
 		cause:    "the exception that Kafka logged; the files keep their space",
 		next:     "check the owner of the directory that it names, and the volume",

@@ -29,7 +29,7 @@ var resourceProblems = []*problemKind{
 	{
 		logged:   []string{"Map failed", "Native memory allocation (mmap) failed"},
 		title:    "{broker} ran out of memory maps",
-		cause:    "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM; this is no fault of the disk or the heap",
+		cause:    "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM, or the machine has no memory left; this is no fault of the disk or the heap",
 		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
 		severity: model.SeverityError, causes: anyFailure,
 	},
@@ -239,6 +239,9 @@ var routineWarnings = []*problemKind{
 			"Not sending request *since it is offline", "Setting entity configs without any checks", "Found an orphaned index file",
 			"Connected to an old server; r-o mode", "An exception was thrown while closing send thread", "Non-monotonic update of high watermark",
 			"in-flight flag when no apparent request", "Future replica for partition *latest offset", "Cannot remove replica *leaderAndIsr is empty",
+			"ReplicaAlterLogDirsThread*leader's latest offset", // its leader is the broker's own replica
+			"ephemeral at /controller, node already exists",    // in 1.1 and 2.0, each broker that loses the election
+			"out of range; reset offset to",                    // before 1.1; the warning before it tells what has happened
 		},
 		course: routine,
 	},

@@ -39,7 +39,7 @@ var stoppedFollower = &problemKind{
 
 // droppedRecords is also told from a high watermark that falls right after a truncation, see kafka.truncated.
 var droppedRecords = &problemKind{
-	logged:   []string{"Truncating *below high watermark", "eset*fetch offset*leader*s latest offset"},
+	logged:   []string{"Truncating *below high watermark", "ReplicaFetcher*eset*fetch offset*leader*s latest offset"},
 	title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
 	cause:    "the leader had a shorter log, as after an unclean election, a crash, or a start with an empty disk",
 	next:     "kstate history partition {partition} shows the election; copy the log of any replica that has not started since",
@@ -80,7 +80,7 @@ var replicaProblems = []*problemKind{
 	},
 	droppedRecords,
 	{
-		logged:   []string{"eset*fetch offset*start offset", "out of range; reset offset to"},
+		logged:   []string{"eset*fetch offset*start offset"},
 		title:    "{broker} began to copy {partitions} anew from the leader's first record",
 		cause:    "the replica is new, or the leader's retention has overtaken it",
 		next:     "check the follower's network, disk and load, or write less; a restart does not help",

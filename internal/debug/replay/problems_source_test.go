@@ -43,3 +43,30 @@ func TestTheWordsOfEachReleaseAreKnown(t *testing.T) {
 		"meta.properties, 3.9": {"ERROR Error while reading meta.properties file /d/meta.properties" + unread, cannotRead},
 	})
 }
+
+func TestALineMeansWhatItsSourceDoes(t *testing.T) {
+	const (
+		reset      = "Reset fetch offset for partition a-1 from 9 to current leader's latest offset 5"
+		oldFetcher = "[ReplicaFetcherThread-0-2]: "
+	)
+	harmless := []string{"nothing to act on", "!cannot explain"}
+	checkSourceCases(t, map[string]sourceCase{
+		"a failed login": {"ERROR SASL authentication failed using login context 'Client'.\njavax.security.sasl.SaslException: Error in authenticating",
+			[]string{"could not log in to ZooKeeper", "!harmless unless"}},
+		"ZooKeeper's address": {"ERROR Unable to resolve address: zk:2181\njava.net.UnknownHostException: zk", []string{"a connection to ZooKeeper"}},
+		"the address of a quota": {"ERROR error processing change notification\njava.lang.IllegalArgumentException: Unable to resolve address x",
+			[]string{"!ZooKeeper"}},
+		"a lost election, 2.0": {"ERROR Error while creating ephemeral at /controller, node already exists and owner '1' does not match current session '2'",
+			append([]string{"!acted as the controller"}, harmless...)},
+		"an ISR notification, 1.0": {"ERROR Invalid topic and partition JSON in ZK. ZK notification node: /isr_change_notification/isr_change_1, JSON: x",
+			[]string{"!/admin"}},
+		"a deletion, 0.11": {"FATAL Partition [a,1] on broker 3: Error deleting the log for partition a-1\njava.io.IOException: x",
+			[]string{"shut down, because it could not go on"}},
+		"a follower":       {"WARN " + fetcher + reset, []string{"DATA LOSS"}},
+		"a future replica": {"WARN [ReplicaAlterLogDirsThread-0]: " + reset, harmless},
+		"no memory":        {"ERROR Error while loading log dir /d\njava.io.IOException: Map failed", []string{"vm.max_map_count", "no memory left"}},
+	})
+	says(t, "a shorter leader, 0.11", summaryOf(logOf(hasStarted,
+		"WARN "+oldFetcher+"Replica 3 for partition a-1 reset its fetch offset from 9 to current leader 2's latest offset 5",
+		"ERROR "+oldFetcher+"Current offset 9 for partition [a,1] out of range; reset offset to 5")), "DATA LOSS", "!anew", "!cannot explain")
+}
