@@ -68,7 +68,7 @@ func (k *kafka) deletionRefused(text string, _ []string) {
 	}
 }
 
-// truncated notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.4 on,
+// truncated notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.7 on,
 // nothing else shows that committed records were dropped. Kafka: UnifiedLog.truncateTo, AbstractFetcherThread.truncate.
 func (k *kafka) truncated(string, []string) {
 	if tp, ok := partitionIn(k.line.Text); ok {

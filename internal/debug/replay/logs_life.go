@@ -57,6 +57,7 @@ var serverLine = regexp.MustCompile(`^\[(?:Kafka ?|Broker)Server (?:id=)?-?\d+\]
 var exitPhrases = []string{
 	"Fatal error during KafkaServer", "Exiting Kafka", "Halting Kafka", "Shutdown broker because", "Halting broker because",
 	"Halting due to", "because log truncation is not allowed", "Disk error while replicating data", "Error writing to highwatermark file",
+	"Error deleting the log for partition",
 	"Terminating due to java.", "Aborting due to java.", "by the Java Runtime Environment", "for the Java Runtime Environment",
 }
 

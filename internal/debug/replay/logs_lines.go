@@ -74,6 +74,8 @@ var lineRules = newTextRules([]textRule{
 	{"Error processing create topic request", expression(`^ \w+\(name='__`), (*kafka).failedAtInfo},
 	{"Skipping reassignment of", expression(`^`), (*kafka).failedAtInfo},
 	{"Stopping serving replicas in dir", expression(`^`), (*kafka).failedAtInfo},
+	{"as the leader reported an error: ", expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*kafka).failedAtInfo},
+	{"Retrying controlled shutdown", expression(`^`), (*kafka).failedAtInfo},
 	{"] Truncating to offset ", expression(`^\d`), (*kafka).truncated},
 	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
 	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},

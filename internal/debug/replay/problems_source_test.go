@@ -70,3 +70,14 @@ func TestALineMeansWhatItsSourceDoes(t *testing.T) {
 		"WARN "+oldFetcher+"Replica 3 for partition a-1 reset its fetch offset from 9 to current leader 2's latest offset 5",
 		"ERROR "+oldFetcher+"Current offset 9 for partition [a,1] out of range; reset offset to 5")), "DATA LOSS", "!anew", "!cannot explain")
 }
+
+func TestLinesBelowAWarningAndAHalt(t *testing.T) {
+	const retrying = "INFO " + fetcher + "Retrying leaderEpoch request for partition a-1 as the leader reported an error: "
+	checkSourceCases(t, map[string]sourceCase{
+		"no ACL":           {retrying + "TOPIC_AUTHORIZATION_FAILED", []string{"lacked the ClusterAction ACL"}},
+		"a failed disk":    {retrying + "KAFKA_STORAGE_ERROR", []string{"a log directory of broker 2 has failed"}},
+		"a new leader":     {retrying + "UNKNOWN_TOPIC_OR_PARTITION", []string{"nothing to act on"}},
+		"a shutdown, 3.1":  {"INFO [KafkaServer id=3] Retrying controlled shutdown (2 retries remaining)", []string{"had to repeat the request"}},
+		"a deletion, 0.11": {"FATAL Partition [a,1] on broker 3: Error deleting the log for partition a-1", []string{"stopped by an error"}},
+	})
+}
