@@ -166,6 +166,13 @@ var replicaProblems = []*problemKind{
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut,
 	},
 	{
+		logged:   []string{"alter-partition-channel-manager*Error due to"},
+		title:    "the thread with which {broker} changes ISRs died",
+		cause:    "the exception that Kafka logged, as after the rollback of a migration; no follower joins or leaves the ISRs that it leads",
+		next:     "only a new process has that thread again: " + restart,
+		severity: model.SeverityError, outcome: startedSince, quoted: true,
+	},
+	{
 		logged:   []string{"ReplicaFetcher*Error due to"},
 		title:    "a fetcher thread of {broker} died",
 		cause:    "the exception that Kafka logged; all partitions of that thread fall behind, and it is not started again",

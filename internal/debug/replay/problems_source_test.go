@@ -81,3 +81,11 @@ func TestLinesBelowAWarningAndAHalt(t *testing.T) {
 		"a deletion, 0.11": {"FATAL Partition [a,1] on broker 3: Error deleting the log for partition a-1", []string{"stopped by an error"}},
 	})
 }
+
+func TestADeadAlterPartitionThread(t *testing.T) {
+	checkSourceCases(t, map[string]sourceCase{
+		"after a rollback": {"ERROR [zk-broker-3-to-controller-alter-partition-channel-manager]: Error due to\n" +
+			"java.lang.IllegalArgumentException: A metric named 'MetricName [name=connection-count]' already exists, can't register another one.",
+			[]string{"changes ISRs died", "already exists"}},
+	})
+}
