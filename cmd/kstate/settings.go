@@ -10,8 +10,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
-	"kstate/internal/limit"
-	"kstate/internal/userfile"
 )
 
 // settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
@@ -31,7 +29,7 @@ func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
 	if list, ok := inv.files.properties[name]; ok {
 		return list, nil
 	}
-	file, err := userfile.Parse(inv.file(name), limit.SmallFile, config.ParseProperties)
+	file, err := config.ParseProperties(inv.file(name))
 	list := []config.Process{{Values: file.Values}}
 	if err == nil && flag == "properties" {
 		list, err = file.Processes()

@@ -24,7 +24,22 @@ const GiveSettings = "Give a server.properties, or the output of env in the runn
 type Process struct {
 	Name   string // of its container; may be empty
 	Values map[string]string
+	Form   Form
+
+	// These are only for a PropertiesFile.
+	Lines    map[string]int
+	Forgiven []Forgiven
 }
+
+// Form is where settings were taken from.
+type Form int
+
+const (
+	Variables      Form = iota // of a container, whose image may add more
+	PropertiesFile             // which Kafka reads itself
+	ConfigMap                  // a manifest, with the file in it
+	BrokersLog                 // the list that a broker logs when it starts, with defaults, null and brackets
+)
 
 // IsKafka tells whether the settings are those of a broker or a KRaft controller.
 func (p Process) IsKafka() bool {
@@ -43,9 +58,24 @@ func HasSettings(values map[string]string) bool {
 	return false
 }
 
+var (
+	describedSetting = regexp.MustCompile(`(?m)=.* sensitive=(?:true|false) synonyms=\{`)
+	quotedFile       = regexp.MustCompile(`\.properties"?:\s*".*\\n`)
+)
+
 // Processes are the containers whose variables the file has, or else the one of which it has the properties.
 func (p Properties) Processes() ([]Process, error) {
-	plain := []Process{{Values: p.Values}}
+	plain := []Process{{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, Forgiven: p.Forgiven}}
+	switch {
+	case describedSetting.MatchString(p.text):
+		return nil, errors.New("it is the output of kafka-configs --describe. Give a server.properties, or let kstate ask the brokers with --bootstrap-server")
+	case !HasSettings(p.Values) && quotedFile.MatchString(p.text):
+		return nil, errors.New(`it is a manifest with the file in one quoted string. Give that file: kubectl get configmap NAME -o jsonpath='{.data.server\.properties}'`)
+	case strings.Contains(p.text, "KafkaConfig values:"):
+		plain = []Process{{Values: p.Values, Form: BrokersLog}}
+	case p.Values["apiVersion"] != "":
+		plain = []Process{{Values: p.Values, Form: ConfigMap, Lines: p.Lines}}
+	}
 	if HasSettings(p.Values) || !strings.Contains(p.text, variablePrefix) {
 		return plain, nil
 	}

@@ -4,11 +4,13 @@ import (
 	"maps"
 	"strings"
 	"testing"
+
+	"kstate/internal/userfile"
 )
 
 func brokerIn(t *testing.T, text string) (Process, error) {
 	t.Helper()
-	file, err := ParseProperties(strings.NewReader(text))
+	file, err := ParseProperties(userfile.Stream("", strings.NewReader(text)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,7 +38,7 @@ func (s *yamlSearch) visit(n *yaml.Node, name string) {
 	}
 	s.seen[n.Content[0]] = true
 	if values := settingsOf(variablesIn(n)); values != nil {
-		s.found = append(s.found, Process{name, values})
+		s.found = append(s.found, Process{Name: name, Values: values})
 		return
 	}
 	if n.Kind != yaml.MappingNode {

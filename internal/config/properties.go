@@ -10,7 +10,6 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"kstate/internal/limit"
 	"kstate/internal/userfile"
 )
 
@@ -19,14 +18,16 @@ import (
 // and \t \n \r \f \uXXXX stand for characters. If a key occurs twice, the last value
 // counts. Unlike Java, it reads the file in any encoding. Java: java.util.Properties.load.
 func ReadProperties(r io.Reader) (map[string]string, error) {
-	p, err := ParseProperties(r)
+	p, err := ParseProperties(userfile.Stream("", r))
 	return p.Values, err
 }
 
 // Properties is a properties file.
 type Properties struct {
 	Values    map[string]string
+	Lines     map[string]int // in which each value begins
 	Swallowed []Swallowed
+	Forgiven  []Forgiven
 
 	text string
 }
@@ -38,19 +39,20 @@ type Swallowed struct {
 	Name string
 }
 
-// ParseProperties is ReadProperties, and also finds the lines that are swallowed.
-func ParseProperties(r io.Reader) (Properties, error) {
-	text, err := userfile.Read(userfile.Stream("", r), limit.SmallFile)
+// ParseProperties is ReadProperties, and also finds the lines that are swallowed or forgiven.
+func ParseProperties(file userfile.Source) (Properties, error) {
+	text, saved, err := userfile.ReadAsSaved(file)
 	if err != nil {
 		return Properties{}, err
 	}
-	out := Properties{Values: map[string]string{}, text: text}
+	out := Properties{Values: map[string]string{}, Lines: map[string]int{}, Forgiven: forgivenIn(saved), text: text}
 	lines := strings.Split(text, "\n")
 	for n := 0; n < len(lines); n++ {
 		line := strings.TrimLeftFunc(lines[n], unicode.IsSpace)
 		if line == "" || line[0] == '#' || line[0] == '!' {
 			continue
 		}
+		first := n + 1
 		for continued(line) {
 			if line = line[:len(line)-1]; n+1 < len(lines) {
 				n++
@@ -69,7 +71,9 @@ func ParseProperties(r io.Reader) (Properties, error) {
 		if err != nil {
 			return Properties{}, fmt.Errorf("line %d: %w", n+1, err)
 		}
-		out.Values[strings.TrimSpace(k)] = value // a paste may have a no-break space before the =
+		k = strings.TrimSpace(k) // a paste may have a no-break space before the =
+		out.Values[k] = value
+		out.Lines[k] = first
 	}
 	return out, nil
 }

@@ -130,6 +130,20 @@ func Read(s Source, most limit.Limit) (string, error) {
 	})
 }
 
+// ReadAsSaved returns the text of a small file, and the bytes from which it was decoded.
+func ReadAsSaved(s Source) (text string, saved []byte, err error) {
+	saved, err = only(s, func(f *File) ([]byte, error) {
+		if err := f.NotText(); err != nil {
+			return nil, err
+		}
+		return io.ReadAll(&bounded{in: f, most: limit.SmallFile})
+	})
+	if err == nil {
+		text, err = Decode(saved)
+	}
+	return text, saved, err
+}
+
 // ReadFile returns the text of a small file.
 func ReadFile(name string) (string, error) { return Read(Path(name), limit.SmallFile) }
 
