@@ -217,7 +217,7 @@ func (s *carried) isReadBy(p *Process) bool {
 	if p.isController() && s.readers&byControllers != 0 {
 		return true
 	}
-	if !strings.Contains(p.Settings["process.roles"], "broker") || s.readers&byKRaftBrokers == 0 {
+	if !p.hasBrokerRole() || s.readers&byKRaftBrokers == 0 {
 		return false
 	}
 	if s.name == "default.replication.factor" || s.name == "num.partitions" { // only for the topics that it creates itself

@@ -181,7 +181,7 @@ func outcome(list []Finding) Outcome {
 		return strikes[first]
 	case has("kraft-controller-epoch-too-high"):
 		return strikes[takeover]
-	case has("no-permission"):
+	case has("no-permission"), has("setting-not-known"):
 		return Unknown
 	}
 	return GoesThrough

@@ -52,7 +52,7 @@ func (c *checker) refusedValues(p *Process) {
 		expected := s.typ.expects(value)
 		lenient := s.name == allowEveryoneSetting || s.name == superUsersSetting && !s.mattersTo(p) // only the authorizer parses these
 		if p.Secrets && known && expected != "" && !lenient {
-			c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("%s is %q, not %s", s.name, value, expected)).Setting = s.name
+			c.refused(p, s.name, "%s is %q, not %s", s.name, value, expected)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (c *checker) principalsByListener(p *Process, today []*Process) {
 
 // isMisspelled tells that a class is meant to be one of Kafka's authorizers, and is not.
 func isMisspelled(class string) bool {
-	name := strings.Trim(class, `"'`)
+	name := strings.ToLower(class)
 	ofKafka := strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "org.apache.kafka.")
 	return ofKafka && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class)
 }
@@ -148,11 +148,11 @@ func (c *checker) authorizer(p *Process, today []*Process, all []Process) {
 		}
 	case p.isZooKeeperBroker() && class == standardAuthorizer:
 		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting).at(preparation)
+	case isMisspelled(class):
+		c.refused(p, authorizerSetting, "Kafka has no class %s", class).set(authorizerSetting, fitting)
 	case p.isZooKeeperBroker():
 	case slices.Contains(zooKeeperAuthorizers, class):
 		c.add("authorizer-of-other-mode", p.Name).because(class).set(authorizerSetting, fitting)
-	case isMisspelled(class):
-		c.add("migration-settings-wrong", p.Name).because("Kafka has no class "+class).set(authorizerSetting, fitting)
 	case class != "" && !enforced && len(today) > 0:
 		c.differs(carriedNamed(authorizerSetting), p, class, "")
 	case class != "" && class != standardAuthorizer && !slices.ContainsFunc(today, func(b *Process) bool { return b.authorizer() == class }):

@@ -16,7 +16,7 @@ var (
 		protocolMapSetting+"=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"super.users=User:kafka;User:ops", "authorizer.class.name="+standardAuthorizer)
 	hybridFile     = with(common, "broker.id=1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true", "authorizer.class.name="+zooKeeperAuthorizers[0])
-	controllerFile = with(common, "process.roles=controller", "node.id=3000", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true")
+	controllerFile = with(common, "process.roles=controller", "node.id=3000", "listeners=CONTROLLER://:1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true")
 	kraftFile      = with(common, "process.roles=broker", "node.id=1")
 )
 
@@ -33,8 +33,12 @@ func compared(t *testing.T, dualWrite bool, list []Process, changes ...string) *
 	return r
 }
 
+func fileOf(name string, settings map[string]string) Process {
+	return Process{Name: name, Settings: settings, Secrets: true}
+}
+
 func files(broker, controller, kraftBroker map[string]string) []Process {
-	return []Process{{"B", broker, true}, {"C", controller, true}, {"K", kraftBroker, true}}
+	return []Process{fileOf("B", broker), fileOf("C", controller), fileOf("K", kraftBroker)}
 }
 
 func reportText(t *testing.T, r *Report) string {
@@ -105,8 +109,8 @@ func TestFilesAreCompared(t *testing.T) {
 func TestALaxFileIsFoundAmongItsLikes(t *testing.T) {
 	open := allowEveryoneSetting + "=true"
 	for want, list := range map[string][]Process{
-		"warning  B2 differs|true there, and false in B1": {{"B1", hybridFile, true}, {"B2", with(hybridFile, open), true}, {"C", with(controllerFile, open), true}},
-		"error    C2 has no authorizer":                   {{"C1", controllerFile, true}, {"C2", with(controllerFile, "node.id=3001", authorizerSetting+"="), true}},
+		"warning  B2 differs|true there, and false in B1": {fileOf("B1", hybridFile), fileOf("B2", with(hybridFile, open)), fileOf("C", with(controllerFile, open))},
+		"error    C2 has no authorizer":                   {fileOf("C1", controllerFile), fileOf("C2", with(controllerFile, "node.id=3001", authorizerSetting+"="))},
 	} {
 		inOrder(t, reportText(t, compared(t, false, list)), want)
 	}
@@ -152,7 +156,7 @@ func TestRunningBrokersServeAsTheirFile(t *testing.T) {
 	delete(running.Settings, superUsersSetting)
 	inOrder(t, reportText(t, compared(t, false, []Process{running})),
 		"must have in their own file|authorizer.class.name="+standardAuthorizer+"|num.partitions=4|Not checked: super.users|not:|min.insync")
-	inOrder(t, reportText(t, compared(t, false, []Process{running, {"C", controllerFile, true}})),
+	inOrder(t, reportText(t, compared(t, false, []Process{running, fileOf("C", controllerFile)})),
 		"Set num.partitions=4|Not checked: super.users|not:|own file|has super.users")
 }
 

@@ -18,9 +18,6 @@ var (
 // protocolMap finds listeners without a security protocol, with which a node does not start.
 // Kafka: KafkaConfig.validateValues, KafkaRaftManager.buildNetworkClient.
 func (c *checker) protocolMap(p *Process) {
-	if !p.Secrets { // a running broker has started, and reports the default map as if it were set
-		return
-	}
 	controllers := p.listenerNames("controller.listener.names")
 	if p.isZooKeeperBroker() && len(controllers) > 0 { // it uses only the first, and falls back on its name
 		controllers = without(controllers[:1], securityProtocols)
@@ -34,8 +31,7 @@ func (c *checker) protocolMap(p *Process) {
 	case slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString):
 		c.notChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
 	default:
-		f := c.add("migration-settings-wrong", p.Name).because(protocolMapSetting + " has no entry for " + strings.Join(missing, ", "))
-		f.Setting = protocolMapSetting
+		f := c.refused(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
 		f.Then = "It doesn't start."
 		f.First = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
 	}
@@ -85,7 +81,7 @@ func (c *checker) sameProtocols(list []Process) {
 	controller := &list[first]
 	for i := range list {
 		p := &list[i]
-		if !p.Secrets { // see protocolMap
+		if !p.Secrets { // it reports the default map as if it were set
 			continue
 		}
 		used := p.listenerNames("controller.listener.names")

@@ -27,7 +27,7 @@ func TestEveryListenerNeedsASecurityProtocol(t *testing.T) {
 		file := with(c.file)
 		delete(file, protocolMapSetting)
 		missing := ""
-		for _, f := range compared(t, false, []Process{{"F", with(file, strings.Fields(c.changes)...), true}}).Findings {
+		for _, f := range compared(t, false, []Process{fileOf("F", with(file, strings.Fields(c.changes)...))}).Findings {
 			if f.Setting == protocolMapSetting {
 				_, missing, _ = strings.Cut(f.Text, "no entry for ")
 			}

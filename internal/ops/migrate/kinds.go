@@ -60,7 +60,7 @@ var outcomes = []struct {
 	{Breaks, "The migration would seem to work, and break as soon as you restart the brokers."},
 	{LosesACLs, "The migration would switch access control off: users could do what no ACL allows."},
 	{DeletesTopics, "The migration would delete topics."},
-	{Unknown, "It is not known whether the migration goes through: permission was denied on some znodes."},
+	{Unknown, "It is not known whether the migration goes through: kstate could not see all that it depends on."},
 }
 
 // rule is a kind of finding. In its texts, %s is the subject.
@@ -319,6 +319,10 @@ var kinds = []rule{
 		"There are delegation tokens", "",
 		"The new controllers need the secret key with which they were made.",
 		"Give the controllers the delegation.token.secret.key of the brokers."},
+	{"setting-not-known", Warning, harmless, "file",
+		"%s lacks a setting that Kafka needs", "These lack a setting that Kafka needs: %s",
+		"The node does not start, unless its image, its start script or a template adds it.",
+		"Check the file that the node really starts with."},
 	{"no-permission", Warning, harmless, "path",
 		"Permission denied on %s", "Permission denied on these znodes: %s",
 		"The contents could not be checked.",

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,37 +12,6 @@ import (
 	"kstate/model"
 )
 
-// Process is a broker or a KRaft controller with its settings, from itself or from its
-// server.properties.
-type Process struct {
-	Name     string // for people: Broker 3, or the name of the file
-	Settings map[string]string
-	Secrets  bool // Settings is from a file, and has the secrets, too
-}
-
-// placeholder is what a template, a shell or a container fills in later.
-var placeholder = regexp.MustCompile(`\$[{(A-Z]|\{\{|<%`)
-
-// ProcessesOf takes those of a file. It fails unless it understands enough of them for a verdict.
-func ProcessesOf(file string, found []config.Process) (list []Process, err error) {
-	for _, p := range found {
-		name := file
-		if len(found) > 1 {
-			name += " (" + p.Name + ")"
-		}
-		if !p.IsKafka() {
-			return nil, fmt.Errorf("%s is not understood, so there is no verdict: it has none of zookeeper.connect, broker.id, node.id and process.roles. %s", name, config.GiveSettings)
-		}
-		for _, setting := range []string{"process.roles", "node.id", "zookeeper.metadata.migration.enable", "controller.quorum.voters", config.Protocol} {
-			if value := p.Values[setting]; placeholder.MatchString(value) || strings.ContainsAny(value, `"'`) {
-				return nil, fmt.Errorf("%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s", name, setting, model.Printable(value), config.GiveSettings)
-			}
-		}
-		list = append(list, Process{Name: name, Settings: p.Values, Secrets: true})
-	}
-	return list, nil
-}
-
 // Inputs is what the znodes don't show.
 type Inputs struct {
 	Processes  []Process
@@ -51,18 +19,6 @@ type Inputs struct {
 	TopicIDs   map[string]model.Uuid // the ids that brokers use; nil if nobody asked
 	Identities []string              // who may change znodes, as scheme:id, if the file does not say so
 }
-
-// isController tells whether it is to be a KRaft controller.
-func (p *Process) isController() bool {
-	return strings.Contains(p.Settings["process.roles"], "controller")
-}
-
-// isKRaftBroker tells whether these are the settings of a broker for after the migration.
-func (p *Process) isKRaftBroker() bool {
-	return !p.isController() && strings.TrimSpace(p.Settings["process.roles"]) != ""
-}
-
-func (p *Process) isZooKeeperBroker() bool { return !p.isController() && !p.isKRaftBroker() }
 
 // overridden are the processes with the overrides.
 func (k *Inputs) overridden() []Process {
@@ -76,46 +32,6 @@ func (k *Inputs) overridden() []Process {
 		}
 	}
 	return list
-}
-
-// id is -1 if it is not set.
-func (p *Process) id() int32 {
-	if id, ok := model.ParseID(strings.TrimSpace(cmp.Or(p.Settings["node.id"], p.Settings["broker.id"]))); ok {
-		return id
-	}
-	return -1
-}
-
-// voters are the ids in controller.quorum.voters, in order.
-func (p *Process) voters() (ids []int32) {
-	for _, voter := range listed(p.Settings["controller.quorum.voters"]) {
-		text, _, _ := strings.Cut(voter, "@")
-		if id, ok := model.ParseID(text); ok {
-			ids = append(ids, id)
-		}
-	}
-	slices.Sort(ids)
-	return ids
-}
-
-// listed splits a list as Kafka does: empty entries don't count. Kafka: CoreUtils.parseCsvList
-func listed(value string) (out []string) {
-	for entry := range strings.SplitSeq(value, ",") {
-		if entry = strings.TrimSpace(entry); entry != "" {
-			out = append(out, entry)
-		}
-	}
-	return out
-}
-
-// missing are the settings of a list that have no value.
-func (p *Process) missing(names ...string) (out []string) {
-	for _, name := range names {
-		if strings.TrimSpace(p.Settings[name]) == "" {
-			out = append(out, name)
-		}
-	}
-	return out
 }
 
 // brokerSettings are the settings of the brokers on which the rules for znodes depend. If they
@@ -154,17 +70,24 @@ func (k *Inputs) controllersListener() (b *config.Broker) {
 // processes checks the settings of all processes, one by one and against each other.
 func (c *checker) processes(list []Process) {
 	protocols := map[string]string{} // name of a broker by its protocol
+	c.secrets(list, "password.encoder.secret", "encoded-secret")
+	c.secrets(list, "delegation.token.secret.key", "delegation-tokens")
+	given := len(list)
+	list = slices.DeleteFunc(list, func(p Process) bool { return p.Secrets && !c.parses(&p) })
 	for i := range list {
 		p := &list[i]
 		c.chroot(p)
-		c.protocolMap(p)
+		if p.Secrets { // a running broker has started, and reports defaults as if they were set
+			c.required(p)
+			c.ids(p)
+			c.ownListeners(p)
+			c.protocolMap(p)
+		}
 		c.earlyBrokerRole(p)
 		if p.isController() {
 			c.kraftController(p)
 			c.controllerListener(p)
-		} else if p.isKRaftBroker() {
-			c.quorumSettings(p)
-		} else {
+		} else if p.isZooKeeperBroker() {
 			c.broker(p)
 			if v, err := model.ParseInterBrokerProtocol(strings.TrimSpace(p.Settings["inter.broker.protocol.version"])); err == nil {
 				protocols[v.String()] = p.Name
@@ -177,6 +100,10 @@ func (c *checker) processes(list []Process) {
 			c.taken[id] = true
 		}
 	}
+	if len(list) < given {
+		c.notChecked("how the files fit together, until Kafka can read each")
+		return
+	}
 	c.sameVoters(list)
 	c.sameProtocols(list)
 	c.carriedOver(list)
@@ -186,8 +113,6 @@ func (c *checker) processes(list []Process) {
 			c.add("protocols-differ", protocols[v]).because(v)
 		}
 	}
-	c.secrets(list, "password.encoder.secret", "encoded-secret")
-	c.secrets(list, "delegation.token.secret.key", "delegation-tokens")
 }
 
 func (c *checker) isBroker(id int32) bool { return c.brokers[id] || c.v.Hosts(id) > 0 }
@@ -222,35 +147,26 @@ func (c *checker) broker(p *Process) {
 	if id := p.id(); id >= 0 && (p.Settings["broker.id.generation.enable"] == "false" || reserved(p) >= int(id)) {
 		c.drop("generated-broker-id", strconv.Itoa(int(id)))
 	}
-	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) {
+	if class := p.authorizer(); class != "" && class != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, class) && !isMisspelled(class) {
 		c.add("custom-authorizer", p.Name).because(class)
 	}
-	if !isOn(p.Settings, "zookeeper.metadata.migration.enable") {
+	if !p.hasFlag() {
 		c.add("no-migration-flag", p.Name)
-		if p.Settings["controller.listener.names"] != "" {
-			c.add("migration-settings-wrong", p.Name).because("controller.listener.names is set, but zookeeper.metadata.migration.enable is not true")
+		if p.has(controllerListenersSetting) {
+			c.refused(p, controllerListenersSetting, "%s is set, but %s is not true", controllerListenersSetting, flagSetting)
 		}
-		return
 	}
-	c.quorumSettings(p)
 }
 
 // earlyBrokerRole finds a KRaft broker before its time. With the settings for ZooKeeper, the file is meant
 // for the first restart. Kafka: ClusterControlManager.registerBroker.
 func (c *checker) earlyBrokerRole(p *Process) {
 	switch {
-	case c.begun || !strings.Contains(p.Settings["process.roles"], "broker"):
-	case isOn(p.Settings, "zookeeper.metadata.migration.enable") || p.Settings["zookeeper.connect"] != "":
+	case c.begun || !p.hasBrokerRole():
+	case p.hasFlag() || p.Settings["zookeeper.connect"] != "":
 		c.add("kraft-broker-too-early", p.Name)
 	default:
 		c.add("kraft-broker-for-later", p.Name)
-	}
-}
-
-// quorumSettings checks whether a broker can find the KRaft controllers.
-func (c *checker) quorumSettings(p *Process) {
-	if missing := p.missing("controller.listener.names"); missing != nil || noQuorum(p) {
-		c.add("migration-settings-wrong", p.Name).because("controller.quorum.voters and controller.listener.names must be set")
 	}
 }
 
@@ -288,29 +204,14 @@ func reserved(p *Process) int {
 	return maxStaticID
 }
 
-func noQuorum(p *Process) bool {
-	return len(p.missing("controller.quorum.voters", "controller.quorum.bootstrap.servers")) == 2
-}
-
 // kraftController checks a controller of the new quorum.
 func (c *checker) kraftController(p *Process) {
-	missing := p.missing("zookeeper.connect", "controller.listener.names")
 	switch {
-	case isOn(p.Settings, "zookeeper.metadata.migration.enable"):
-	case c.dualWrite:
+	case p.hasFlag():
+	case c.begun:
 		c.add("controller-finalizes", p.Name)
-		missing = p.missing("controller.listener.names")
 	default:
-		missing = append(missing, "zookeeper.metadata.migration.enable=true")
-	}
-	if noQuorum(p) {
-		missing = append(missing, "controller.quorum.voters")
-	}
-	if missing != nil {
-		c.add("migration-settings-wrong", p.Name).because("missing: " + strings.Join(missing, ", "))
-	}
-	if voters := p.voters(); len(voters) > 0 && !slices.Contains(voters, p.id()) {
-		c.add("migration-settings-wrong", p.Name).because(fmt.Sprintf("its node.id is %d, and controller.quorum.voters lists only %s", p.id(), model.JoinIDs(voters)))
+		c.refused(p, flagSetting, "missing: %s=true", flagSetting)
 	}
 	if id := p.id(); c.isBroker(id) {
 		c.once("controller-id-taken", strconv.Itoa(int(id)))
@@ -322,7 +223,7 @@ func (c *checker) kraftController(p *Process) {
 // controllerListener checks that each broker has the listener on which a KRaft controller wants to reach it.
 // Kafka: ClusterControlManager.registerBroker.
 func (c *checker) controllerListener(p *Process) {
-	expected := strings.ToUpper(strings.TrimSpace(cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol], "PLAINTEXT")))
+	expected := p.interBrokerListener()
 	used := strings.ToUpper(c.s.Config().Listener())
 	if expected == used { // registrations reports a broker without it
 		return

@@ -26,7 +26,7 @@ func TestSettings(t *testing.T) {
 	broker := map[string]string{"broker.id": "1", "zookeeper.connect": "zk:2181", "log.dirs": "/a", "inter.broker.protocol.version": "3.9",
 		protocolMapSetting:                    "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"zookeeper.metadata.migration.enable": "true", "controller.quorum.voters": "3000@c:9093", "controller.listener.names": "CONTROLLER", "password.encoder.secret": "s"}
-	controller := map[string]string{"process.roles": "controller", "node.id": "3000", "zookeeper.connect": "zk:2181", "zookeeper.metadata.migration.enable": "true",
+	controller := map[string]string{"process.roles": "controller", "node.id": "3000", "listeners": "CONTROLLER://:9093", "zookeeper.connect": "zk:2181", "zookeeper.metadata.migration.enable": "true",
 		"controller.quorum.voters": "3000@c:9093", "controller.listener.names": "CONTROLLER", "password.encoder.secret": "s"}
 	later := with(map[string]string{}, "process.roles=broker", "node.id=1", "log.dirs=/a", "controller.quorum.voters=3000@c:9093", "controller.listener.names=CONTROLLER", "password.encoder.secret=s")
 	secret := "/config/brokers/1" + configData(`"listener.name.a.ssl.key.password":"x"`)
@@ -47,8 +47,8 @@ func TestSettings(t *testing.T) {
 		{"the controller is no voter", broker, with(controller, "node.id=3001"), "migration-settings-wrong C"},
 		{"the broker has other voters", with(broker, "controller.quorum.voters=3001@c:9093"), controller, "migration-settings-wrong B"},
 		{"the same voters, otherwise", with(broker, "controller.quorum.voters=3001@d:1,3000@10.0.0.1:9093"), with(controller, "controller.quorum.voters=3000@c:9093, 3001@d:1"), ""},
-		{"no flag yet", with(broker, "zookeeper.metadata.migration.enable=", "controller.listener.names="), controller, "no-migration-flag B"},
-		{"half of the settings", with(broker, "zookeeper.metadata.migration.enable="), controller, "migration-settings-wrong B,no-migration-flag B"},
+		{"no flag yet", with(broker, "zookeeper.metadata.migration.enable=false", "controller.listener.names="), controller, "no-migration-flag B"},
+		{"half of the settings", with(broker, "zookeeper.metadata.migration.enable=false"), controller, "migration-settings-wrong B,no-migration-flag B"},
 		{"no quorum", with(broker, "controller.quorum.voters="), controller, "migration-settings-wrong B"},
 		{"a custom authorizer", with(broker, "authorizer.class.name=com.example.Mine"), controller, "authorizer-missing C,custom-authorizer B"},
 		{"the controller lacks the flag", broker, with(controller, "zookeeper.metadata.migration.enable=false"), "migration-settings-wrong C"},
@@ -62,7 +62,7 @@ func TestSettings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := Check(f, Inputs{Processes: []Process{{"B", c.broker, true}, {"C", c.controller, true}}})
+			r := Check(f, Inputs{Processes: []Process{fileOf("B", c.broker), fileOf("C", c.controller)}})
 			var have []string
 			for _, f := range r.Findings {
 				have = append(have, f.Kind+" "+f.Subject)
