@@ -71,6 +71,10 @@ var carriedSettings = []carried{
 		effect: "which user a certificate stands for"},
 	{name: "sasl.kerberos.principal.to.local.rules", typ: listValue, byKafka: "DEFAULT", readers: byBoth, needs: authorizerSetting,
 		effect: "which user a Kerberos principal stands for"},
+	{name: config.SetACL, typ: boolValue, byKafka: "false", readers: byControllers,
+		effect: "whether anybody may change the znodes that it creates, also those of ACLs and SCRAM users"},
+	{name: "zookeeper.ssl.client.enable", typ: boolValue, byKafka: "false", readers: byControllers,
+		effect: "whether it connects to ZooKeeper with TLS, and with the other settings in zookeeper.ssl.*"},
 
 	{name: "default.replication.factor", typ: numberValue, byKafka: "1", readers: byBoth,
 		effect: "how many replicas a new topic gets by default"},
@@ -215,7 +219,7 @@ func (s *carried) mattersTo(p *Process) bool {
 // isReadBy tells whether a KRaft node reads the setting from its file.
 func (s *carried) isReadBy(p *Process) bool {
 	if p.isController() && s.readers&byControllers != 0 {
-		return true
+		return p.hasFlag() || !strings.HasPrefix(s.name, "zookeeper.")
 	}
 	if !p.hasBrokerRole() || s.readers&byKRaftBrokers == 0 {
 		return false

@@ -35,26 +35,31 @@ type Report struct {
 	Outcome     Outcome   `json:"outcome"`
 	Begun       bool      `json:"begun,omitempty"`      // a KRaft controller has taken over: a migration may be running, or finished
 	DualWrite   bool      `json:"dual_write,omitempty"` // the metadata is copied and kept up to date, so only the settings were checked
+	Finalized   bool      `json:"finalized,omitempty"`  // the KRaft controllers have shown that it is over, so nothing was checked
 	Findings    []Finding `json:"findings"`             // worst first
 	Controllers []int32   `json:"controller_ids"`       // ids that are free for the KRaft controllers
 	NotChecked  []string  `json:"not_checked"`          // what kstate could not look at, and how it could
+
+	untried string // the one of them that stands beside the verdict; or empty
 }
 
 // checker collects findings.
 type checker struct {
-	f         *state.Snapshot
-	s         *state.Cluster
-	v         *model.View
-	audit     *rules.Checker // finds what is also wrong without a migration
-	list      []Finding
-	deleting  map[string]bool // topics that are marked for deletion
-	orphans   map[string]bool // topics that have only settings
-	brokers   map[int32]bool  // all registrations, readable or not
-	taken     map[int32]bool  // ids that a controller can't have
-	noted     map[string]bool // see once
-	begun     bool            // see Report
-	dualWrite bool            // see Report
-	unchecked []string        // settings that could not be compared, and why
+	f                 *state.Snapshot
+	s                 *state.Cluster
+	v                 *model.View
+	audit             *rules.Checker // finds what is also wrong without a migration
+	list              []Finding
+	deleting          map[string]bool // topics that are marked for deletion
+	orphans           map[string]bool // topics that have only settings
+	brokers           map[int32]bool  // all registrations, readable or not
+	taken             map[int32]bool  // ids that a controller can't have
+	noted             map[string]bool // see once
+	begun             bool            // see Report
+	dualWrite         bool            // see Report
+	logsInToZooKeeper bool            // a controller needs that
+	secured           bool            // the nodes need logins or certificates for each other
+	unchecked         []string        // settings that could not be compared, and why
 }
 
 // Check predicts a migration from a snapshot, which must have all znodes. What else is known may be
@@ -89,9 +94,27 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	}
 	c.keepControllers()
 	r := &Report{Begun: c.begun, DualWrite: c.dualWrite, Findings: c.list, Controllers: c.freeIDs(), NotChecked: c.unchecked}
+	if r.untried = c.untried(); r.untried != "" {
+		r.NotChecked = append(r.NotChecked, r.untried)
+	}
 	r.sort()
 	r.Outcome = outcome(r.Findings)
 	return r
+}
+
+// untried is what shows only when the nodes connect, or empty.
+func (c *checker) untried() string {
+	var what []string
+	if c.secured {
+		what = append(what, "the KRaft controllers and the brokers accept each other's logins and certificates")
+	}
+	if c.logsInToZooKeeper {
+		what = append(what, "the controllers have the brokers' ZooKeeper login")
+	}
+	if what == nil {
+		return ""
+	}
+	return "whether " + strings.Join(what, ", and ")
 }
 
 // add notes a finding. The result is valid until the next call.

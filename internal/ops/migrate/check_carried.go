@@ -32,6 +32,9 @@ func (c *checker) carriedOver(list []Process) {
 				c.compare(s, p, today)
 			}
 		}
+		if p.isKRaftBroker() && p.Secrets {
+			c.sameBroker(p, list)
+		}
 		if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
 			c.add("super-users-commas", p.Name).Setting = superUsersSetting
 		}
@@ -208,6 +211,8 @@ func (c *checker) compare(s *carried, p *Process, today []*Process) {
 		c.superUsers(p, principals(value), principals(values[0]))
 	case s.name == allowEveryoneSetting && value == "true":
 		c.add("acl-default-opened", p.Name).set(s.name, values[0])
+	case s.name == config.SetACL && value != "true":
+		c.add("znodes-left-open", p.Name).set(s.name, "true")
 	default:
 		c.differs(s, p, value, values[0])
 	}

@@ -13,7 +13,7 @@ import (
 // The files of a cluster with ACLs, which agree.
 var (
 	common = with(map[string]string{}, "controller.quorum.voters=3000@a:1,3001@b:1,3002@c:1", "controller.listener.names=CONTROLLER",
-		protocolMapSetting+"=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+		protocolMapSetting+"=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
 		"super.users=User:kafka;User:ops", "authorizer.class.name="+standardAuthorizer)
 	hybridFile     = with(common, "broker.id=1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true", "authorizer.class.name="+zooKeeperAuthorizers[0])
 	controllerFile = with(common, "process.roles=controller", "node.id=3000", "listeners=CONTROLLER://:1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true")
@@ -54,14 +54,14 @@ func TestFilesAreCompared(t *testing.T) {
 	const mappingRules = "ssl.principal.mapping.rules"
 	commas := []string{"super.users=User:kafka, User:ops"}
 	sameRules := []string{mappingRules + "=RULE:^CN=(.*),OU=a$/$1/,DEFAULT"}
-	secured := []string{protocolMapSetting + "=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL"}
+	secured := []string{protocolMapSetting + "=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_SSL", "ssl.keystore.location=k"}
 	for name, c := range map[string]struct {
 		broker, controller, kraft []string
 		outcome                   Outcome
 		want                      string
 	}{
 		"all agree": {nil, nil, nil, GoesThrough, "goes through|not:|error|warning|note"},
-		"other spellings": {[]string{"num.partitions=1", "delete.topic.enable=FALSE", "log.retention.hours=1"},
+		"other spellings": {[]string{"num.partitions=1", "delete.topic.enable=FALSE", "log.retention.hours=168"},
 			[]string{"delete.topic.enable=false ", "super.users=User:ops; User:kafka;", "default.replication.factor=01"}, nil, GoesThrough, "goes through|not:|error|warning|note"},
 		"defaults for topics": {[]string{"default.replication.factor=3", "auto.create.topics.enable=false"}, nil, []string{"auto.create.topics.enable=false"}, GoesThrough,
 			"change how the cluster behaves|warning  C differs|is 1 there, and 3 on the brokers|Fix: Set default.replication.factor=3|not:|K differs"},
@@ -74,7 +74,7 @@ func TestFilesAreCompared(t *testing.T) {
 		"no super users":                {nil, []string{"super.users="}, nil, Waits, "error    C lacks the super.users|Set super.users=User:kafka;User:ops|not:|warning"},
 		"nobody has super users":        {[]string{"super.users="}, []string{"super.users="}, []string{"super.users="}, Waits, "C lacks the super.users|not:|K lacks"},
 		"a broker without super users":  {nil, nil, []string{"super.users="}, Breaks, "error    K lacks the super.users"},
-		"other super users":             {nil, []string{"super.users=User:kafka;User:c"}, nil, GoesThrough, "lacks User:ops|Set super.users=User:c;User:kafka;User:ops|note|User:c"},
+		"other super users":             {nil, []string{"super.users=User:kafka;User:c"}, nil, GoesThrough, "lacks User:ops|Set super.users=User:c;User:kafka;User:ops|B gives neither|User:c"},
 		"commas in every file":          {commas, commas, commas, Waits, "error    C lacks the super.users|commas between|semicolons|not:|Set super.users="},
 		"commas between other users":    {nil, []string{"super.users=User:kafka;User:ops;User:a,User:b"}, nil, GoesThrough, "warning  C has commas|not:|error"},
 		"commas in a certificate":       {nil, []string{"super.users=User:kafka;User:ops;User:CN=a,OU=b"}, nil, GoesThrough, "User:CN=a,OU=b|not:|commas"},
@@ -90,9 +90,9 @@ func TestFilesAreCompared(t *testing.T) {
 		"spaces between rules":          {[]string{mappingRules + "=RULE:^CN=(.*),OU=a$/$1/, DEFAULT"}, sameRules, sameRules, GoesThrough, "goes through|not:|warning"},
 		"rules of one listener": {[]string{"listener.name.plaintext." + sameRules[0]}, nil, []string{"listeners=PLAINTEXT://:1"}, GoesThrough,
 			"K differs|Set listener.name.plaintext." + mappingRules + "|not:|C differs"},
-		"the same, for all listeners": {[]string{"listener.name.plaintext." + sameRules[0]}, nil, []string{"listeners=PLAINTEXT://:1", "listener.name.plaintext." + sameRules[0]},
+		"the same, for all listeners": {[]string{"listeners=PLAINTEXT://:1", "listener.name.plaintext." + sameRules[0]}, nil, []string{"listeners=PLAINTEXT://:1", "listener.name.plaintext." + sameRules[0]},
 			GoesThrough, "goes through|not:|warning"},
-		"another protocol": {nil, secured, secured, Waits, "error    B has settings|CONTROLLER is PLAINTEXT there, and SASL_SSL in C|not:|K has"},
+		"another protocol": {nil, secured, secured, Waits, "error    B has settings|CONTROLLER is SASL_PLAINTEXT there, and SASL_SSL in C|not:|K has"},
 		"a login":          {secured, secured, secured, GoesThrough, "Not checked: whether the KRaft controllers and the brokers accept|not:|error"},
 		"a placeholder":    {nil, []string{"num.partitions=${N}"}, nil, GoesThrough, "Not checked: num.partitions in C|not:|warning"},
 	} {

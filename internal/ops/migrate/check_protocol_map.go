@@ -72,7 +72,7 @@ func (p *Process) protocolOf(listener string) string {
 }
 
 // sameProtocols checks that the files agree with a controller's on the listeners over which they talk to it, and it
-// to them. Whether their logins and certificates fit shows only when they connect.
+// to them.
 func (c *checker) sameProtocols(list []Process) {
 	first := slices.IndexFunc(list, func(p Process) bool { return p.isController() })
 	if first < 0 {
@@ -91,15 +91,11 @@ func (c *checker) sameProtocols(list []Process) {
 		}
 		for _, listener := range used {
 			own, expected := p.protocolOf(listener), controller.protocolOf(listener)
-			switch {
-			case own == "" || expected == "":
-			case own != expected:
+			if own != "" && expected != "" && own != expected {
 				f := c.add("migration-settings-wrong", p.Name).because(listener + " is " + own + " there, and " + expected + " in " + controller.Name)
 				f.Setting = protocolMapSetting
 				f.Then = "The two cannot connect to each other."
 				f.First = "Give " + listener + " the same protocol in " + protocolMapSetting + " of both."
-			case slices.Contains(securedProtocols, own):
-				c.notChecked("whether the KRaft controllers and the brokers accept each other's logins and certificates (sasl.*, ssl.*)")
 			}
 		}
 	}

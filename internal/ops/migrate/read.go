@@ -25,6 +25,9 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	if err != nil {
 		return nil, err
 	}
+	if isFinalized(ctx, f, brokers, files) {
+		return &Report{Outcome: GoesThrough, Begun: true, Finalized: true, Controllers: []int32{}, NotChecked: []string{}}, nil
+	}
 	also := Inputs{Processes: slices.Clone(files), Overrides: overrides}
 	var not []string // checked
 	if brokers == nil {
@@ -64,6 +67,15 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		}
 	}
 	return r, nil
+}
+
+// isFinalized asks only if a KRaft controller has taken over, and does not write to ZooKeeper.
+func isFinalized(ctx context.Context, f *state.Snapshot, brokers *client.Client, files []Process) bool {
+	if brokers == nil || f.Config.DualWrite {
+		return false
+	}
+	seen := Observation{Cluster: state.ClusterOf(f)}
+	return seen.Cluster.View().KRaft && askAll(ctx, brokers, &seen) == nil && StatusOf(seen).Is(Finalized)
 }
 
 // identities are those that may change Kafka's znodes, if not everybody may.

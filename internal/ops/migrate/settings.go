@@ -107,6 +107,7 @@ func (c *checker) processes(list []Process) {
 	c.sameVoters(list)
 	c.sameProtocols(list)
 	c.carriedOver(list)
+	c.links(list)
 	if len(protocols) > 1 {
 		c.list = slices.DeleteFunc(c.list, func(f Finding) bool { return f.Kind == "protocol-below-release" })
 		for _, v := range slices.Sorted(maps.Keys(protocols)) {
@@ -208,6 +209,7 @@ func reserved(p *Process) int {
 func (c *checker) kraftController(p *Process) {
 	switch {
 	case p.hasFlag():
+		c.logsInToZooKeeper = c.logsInToZooKeeper || isOn(p.Settings, config.SetACL)
 	case c.begun:
 		c.add("controller-finalizes", p.Name)
 	default:

@@ -29,7 +29,12 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 	case r.Outcome == Unknown || slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Severity == Warning }):
 		style = term.Warn
 	}
+	notChecked := r.NotChecked
 	switch {
+	case r.Finalized:
+		p.Verdict(term.Good, term.Good.Of("The migration is finalized, so there is nothing to check."))
+		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
+		return p.Flush()
 	case r.DualWrite:
 		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+r.tally()+"."))
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
@@ -37,6 +42,9 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already, and is perhaps finished."))
 		p.Line(term.Plain.Of(askStatus))
 		p.Section("This is what a new migration would run into now:")
+	case r.Outcome == GoesThrough && r.untried != "":
+		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Of(" Not checked: "+r.untried+"."))
+		notChecked = without(notChecked, []string{r.untried})
 	default:
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}
@@ -54,7 +62,7 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 	if !r.DualWrite {
 		p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
 	}
-	for i, what := range r.NotChecked {
+	for i, what := range notChecked {
 		p.Item(term.Faint.Of([...]string{"Not checked: ", "             "}[min(i, 1)]), term.Faint.Of(what))
 	}
 	if cut {
@@ -64,7 +72,13 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 }
 
 func (r *Report) outcomeText() string {
-	if r.Outcome == GoesThrough && slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Kind == "setting-differs" }) {
+	has := func(kinds ...string) bool {
+		return slices.ContainsFunc(r.Findings, func(f Finding) bool { return slices.Contains(kinds, f.Kind) })
+	}
+	switch {
+	case r.Outcome == GoesThrough && has("controller-user-refused"):
+		return "The migration would succeed only if the brokers accept the controllers' user."
+	case r.Outcome == GoesThrough && has("setting-differs", "broker-files-differ"):
 		return "The migration would succeed, but change how the cluster behaves."
 	}
 	for _, o := range outcomes {

@@ -1,0 +1,241 @@
+package migrate
+
+import (
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// link is a connection that a migration adds: of any node to a controller, or of a controller to a broker in ZooKeeper mode.
+type link struct {
+	from, to *Process
+	listener string
+}
+
+const (
+	anonymous   = "User:ANONYMOUS"
+	unknownUser = ""
+)
+
+// links checks that the nodes can talk to each other, as far as their files show it. Key stores and JAAS files are on
+// other hosts, so it does not open them.
+func (c *checker) links(list []Process) {
+	for i := range list {
+		for k := range list {
+			l := link{from: &list[i], to: &list[k]}
+			switch ofQuorum := l.from.listenerNames(controllerListenersSetting); {
+			case !l.from.Secrets || !l.to.Secrets || ofQuorum == nil:
+				continue
+			case l.to.isController() && (!l.from.isController() || len(l.to.voters()) != 1):
+				l.listener = ofQuorum[0]
+			case l.to.isZooKeeperBroker() && l.from.isController() && l.from.hasFlag():
+				l.listener = l.to.interBrokerListener()
+			default:
+				continue
+			}
+			c.link(l)
+		}
+	}
+}
+
+func (c *checker) link(l link) {
+	protocol := l.protocol(l.to)
+	if protocol == "" || protocol != l.protocol(l.from) { // see protocolMap and sameProtocols
+		return
+	}
+	c.secured = c.secured || protocol != "PLAINTEXT"
+	if l.from.partial || l.to.partial {
+		return
+	}
+	if strings.HasSuffix(protocol, "SSL") && !c.handshake(l, protocol) || strings.HasPrefix(protocol, "SASL") && !c.mechanism(l) {
+		return
+	}
+	switch user := l.user(protocol); {
+	case l.to.authorizer() != standardAuthorizer && !slices.Contains(zooKeeperAuthorizers, l.to.authorizer()):
+	case user == unknownUser:
+		c.controllersUsers(l)
+	case c.accepts(l, user):
+	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
+		c.broken(l, l.to, clientAuthSetting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is no super user").
+			set(clientAuthSetting, "required")
+	case user == anonymous && protocol == "SSL":
+		c.lacksKeyStore(l, l.from)
+	default:
+		c.broken(l, l.to, superUsersSetting, "its super.users lack "+user+", as whom "+l.from.Name+" connects to "+l.listener).First = "Add " + user + " to super.users."
+	}
+}
+
+// broken notes a link that fails because of a setting of one end. Several links may show the same slip.
+func (c *checker) broken(l link, p *Process, setting, why string) *Finding {
+	if slices.ContainsFunc(c.list, func(f Finding) bool {
+		return f.Subject == p.Name && f.Setting == setting && f.Severity == Error && (f.Kind != "nodes-cannot-talk" || f.stage == l.stage())
+	}) {
+		return &Finding{}
+	}
+	f := c.add("nodes-cannot-talk", p.Name).because(why).at(l.stage())
+	f.Setting = setting
+	if !l.to.isController() {
+		f.Then = "The new controller takes over, but the brokers never hear from it. Once one of them stops, no partition of it takes writes with acks=all."
+	}
+	return f
+}
+
+func (l link) stage() stage {
+	if !l.to.isController() || l.from.isKRaftBroker() {
+		return restarts
+	}
+	return preparation
+}
+
+// protocol is empty if it is not known.
+func (l link) protocol(p *Process) string {
+	switch {
+	case p.has(protocolMapSetting):
+		return p.protocolOf(l.listener)
+	case slices.Contains(securityProtocols, l.listener):
+		return l.listener
+	case slices.Contains(p.mappedListeners(), l.listener):
+		return "PLAINTEXT"
+	}
+	return ""
+}
+
+// own is a setting that one end has for this listener alone, or empty.
+func (l link) own(p *Process, name string) string {
+	value, _ := p.value("listener.name." + strings.ToLower(l.listener) + "." + name)
+	return value
+}
+
+// setting is what applies to this listener. Kafka: AbstractConfig.valuesWithPrefixOverride.
+func (l link) setting(p *Process, name string) string {
+	value, _ := p.value(name)
+	return cmp.Or(l.own(p, name), value)
+}
+
+// clientAuth: with SASL, only a listener's own setting counts. Kafka: ChannelBuilders.create.
+func (l link) clientAuth(protocol string) string {
+	if protocol == "SSL" {
+		return cmp.Or(l.setting(l.to, clientAuthSetting), "none")
+	}
+	return cmp.Or(l.own(l.to, clientAuthSetting), "none")
+}
+
+func (l link) hasKeyStore(p *Process) bool {
+	return slices.ContainsFunc([]string{"ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class"},
+		func(name string) bool { return l.setting(p, name) != "" })
+}
+
+// handshake is false if TLS fails. A broker serves its listener today, perhaps with a key store that is set in ZooKeeper.
+func (c *checker) handshake(l link, protocol string) bool {
+	switch {
+	case l.to.isController() && !l.hasKeyStore(l.to):
+		c.lacksKeyStore(l, l.to)
+	case l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.from):
+		c.lacksKeyStore(l, l.from)
+	default:
+		return true
+	}
+	return false
+}
+
+func (c *checker) lacksKeyStore(l link, p *Process) {
+	f := c.broken(l, p, "ssl.keystore.location", "it has no key store for "+l.listener+", where it must show a certificate")
+	f.First = "Set ssl.keystore.location and its passwords, for all listeners or with the prefix listener.name." + strings.ToLower(l.listener) + "."
+}
+
+// chosenMechanism is that with which the connecting end logs in, and the setting that says so.
+func (l link) chosenMechanism() (mechanism, setting string) {
+	setting = "sasl.mechanism.inter.broker.protocol"
+	if l.to.isController() {
+		setting = "sasl.mechanism.controller.protocol"
+	}
+	mechanism, _ = l.from.value(setting)
+	return cmp.Or(mechanism, "GSSAPI"), setting
+}
+
+// mechanism is false if the two ends do not agree on one.
+func (c *checker) mechanism(l link) bool {
+	chosen, setting := l.chosenMechanism()
+	enabled := cmp.Or(l.setting(l.to, "sasl.enabled.mechanisms"), "GSSAPI")
+	if slices.Contains(listed(enabled), chosen) || placeholder.MatchString(chosen+enabled) {
+		return true
+	}
+	f := c.broken(l, l.from, setting, setting+" is "+chosen+", and "+l.to.Name+" takes only "+enabled+" on "+l.listener)
+	f.First = "Choose a mechanism that sasl.enabled.mechanisms has there."
+	return false
+}
+
+var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
+
+// user is as whom the connecting end is known to the other.
+func (l link) user(protocol string) string {
+	builder := carriedNamed("principal.builder.class")
+	chosen, _ := l.chosenMechanism()
+	switch class, _ := builder.ofListener(l.listener, l.to); {
+	case class != builder.byKafka:
+	case protocol == "PLAINTEXT", protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
+		return anonymous
+	case protocol != "SSL" && (chosen == "PLAIN" || strings.HasPrefix(chosen, "SCRAM")):
+		if m := jaasUser.FindStringSubmatch(l.own(l.from, strings.ToLower(chosen)+".sasl.jaas.config")); m != nil {
+			return "User:" + m[1]
+		}
+	}
+	return unknownUser
+}
+
+// accepts tells whether a user may send a cluster's own requests. A controller has the ACLs only after the copy, and
+// lets only super users vote. Kafka: StandardAuthorizerData.authorize.
+func (c *checker) accepts(l link, user string) bool {
+	users, known := carriedNamed(superUsersSetting).valueIn(l.to)
+	open, _ := carriedNamed(allowEveryoneSetting).valueIn(l.to)
+	switch {
+	case !known || slices.Contains(principals(users), user):
+		return true
+	case l.to.isController() && l.from.isController():
+		return false
+	case l.to.isController() && l.from.isZooKeeperBroker() && !c.begun:
+		return open == "true"
+	}
+	return c.mayActOnCluster(user, open == "true")
+}
+
+// mayActOnCluster goes by the ACLs in ZooKeeper. It takes an entry for one host as meant for the node's.
+func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
+	var rules []security.Rule
+	for _, name := range []string{security.ClusterName, "*"} {
+		z := c.f.Znodes.Znode(model.ACLTypePath(model.LiteralPattern, "CLUSTER") + "/" + name)
+		if z.Err != "" { // see no-permission
+			return true
+		}
+		var list struct {
+			ACLs []struct{ Principal, PermissionType, Operation string }
+		}
+		_ = json.Unmarshal(z.Data, &list) // see acl-malformed
+		for _, entry := range list.ACLs {
+			operation := map[string]security.Operation{"clusteraction": security.ClusterAction, "all": security.All}[strings.ToLower(entry.Operation)]
+			rules = append(rules, security.Rule{Principal: entry.Principal, Host: "*", Operation: operation,
+				Deny: strings.EqualFold(entry.PermissionType, "deny"), Resource: security.Cluster, Name: name})
+		}
+	}
+	request := security.Request{Principal: user, Operation: security.ClusterAction, Resource: security.Cluster, Name: security.ClusterName}
+	return security.NewRules(rules, nil, openWithoutACL).Allows(request)
+}
+
+// controllersUsers is for a controller whose user the files do not show. It is one of its own super users, or the
+// controllers elect no leader, so the brokers should accept each of those.
+func (c *checker) controllersUsers(l link) {
+	users, known := carriedNamed(superUsersSetting).valueIn(l.from)
+	if !known || l.to.isController() || c.reported(l.to, superUsersSetting) {
+		return
+	}
+	refused := slices.DeleteFunc(principals(users), func(user string) bool { return c.accepts(l, user) })
+	if len(refused) > 0 {
+		c.drop("more-super-users", l.from.Name)
+		c.add("controller-user-refused", l.to.Name).because(strings.Join(refused, ", ")).Setting = superUsersSetting
+	}
+}
