@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"kstate/internal/debug/kafkalog"
@@ -40,7 +41,7 @@ func (k *kafka) readFailure(text string) {
 	switch {
 	case kind == nil && fatal:
 		kind = unknownExit
-	case strings.Contains(text, "Non-monotonic update of high watermark") && l.At-k.truncatedAt[fetcherKey{l.Writer(), f.partition}] < sameEvent:
+	case k.truncations[fetcherKey{l.Writer(), f.partition}].dropsCommitted(text, l.At):
 		kind = droppedRecords
 	}
 	if kind == nil || kind.course == routine {
@@ -70,10 +71,30 @@ func (k *kafka) deletionRefused(text string, _ []string) {
 
 // truncated notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.7 on,
 // nothing else shows that committed records were dropped. Kafka: UnifiedLog.truncateTo, AbstractFetcherThread.truncate.
-func (k *kafka) truncated(string, []string) {
-	if tp, ok := partitionIn(k.line.Text); ok {
-		k.truncatedAt[fetcherKey{k.line.Writer(), tp}] = k.line.At
+func (k *kafka) truncated(_ string, m []string) {
+	offset, err := strconv.ParseInt(m[1], 10, 64)
+	if tp, ok := partitionIn(k.line.Text); ok && err == nil {
+		k.truncations[fetcherKey{k.line.Writer(), tp}] = truncation{k.line.At, offset}
 	}
+}
+
+// truncation is when a log was cut, in ms since 1970, and to which offset.
+type truncation struct{ at, offset int64 }
+
+var fallingWatermark = regexp.MustCompile(`Non-monotonic update of high watermark from \(offset=(\d+)`)
+
+// dropsCommitted takes a later warning. After a clean election, a former leader also lowers its high watermark, to that
+// of the new leader. But then it has kept all records below it.
+func (t truncation) dropsCommitted(warning string, at int64) bool {
+	if at-t.at >= sameEvent {
+		return false
+	}
+	m := fallingWatermark.FindStringSubmatch(warning)
+	if m == nil {
+		return false
+	}
+	committed, err := strconv.ParseInt(m[1], 10, 64)
+	return err == nil && committed > t.offset
 }
 
 // noteUnclean takes two states of a partition, each of which may be nil.

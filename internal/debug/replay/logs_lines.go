@@ -29,7 +29,7 @@ type kafka struct {
 
 	lives           map[kafkalog.Writer]*life
 	stoppedFetchers map[fetcherKey]bool
-	truncatedAt     map[fetcherKey]int64 // ms since 1970
+	truncations     map[fetcherKey]truncation // the last of each log
 	problems        problemLog
 	stateChanges    bool // some line is of state.change.logger
 
@@ -49,7 +49,7 @@ func newKafka(p *Player, confirming map[int32]bool) *kafka {
 		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
 		unreached: map[link]int64{}, reachedAt: map[link]int64{}, cutOff: map[string]bool{},
 		lives: map[kafkalog.Writer]*life{}, stoppedFetchers: map[fetcherKey]bool{}, problems: problemLog{tallies: map[tallyKey]*tally{}},
-		truncatedAt: map[fetcherKey]int64{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
+		truncations: map[fetcherKey]truncation{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
 		isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
 }
@@ -76,7 +76,7 @@ var lineRules = newTextRules([]textRule{
 	{"Stopping serving replicas in dir", expression(`^`), (*kafka).failedAtInfo},
 	{"as the leader reported an error: ", expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*kafka).failedAtInfo},
 	{"Retrying controlled shutdown", expression(`^`), (*kafka).failedAtInfo},
-	{"] Truncating to offset ", expression(`^\d`), (*kafka).truncated},
+	{"] Truncating to offset ", expression(`^(\d+)`), (*kafka).truncated},
 	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
 	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},
 	{"Shutting down broker ", expression(`^\d`), (*kafka).remark},

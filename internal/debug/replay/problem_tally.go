@@ -103,7 +103,7 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 	if len(s.dirs) > 0 {
 		key.dir = s.dirs[0]
 	}
-	if kind.quoted && kind.causes&failedConnection == 0 { // a failed connection is logged with and without its exception
+	if kind.quoted && kind.causes&(failedConnection|failedStorage) == 0 { // these are logged with several exceptions, or none
 		class, _, _ := strings.Cut(exception, ":")
 		key.exception = strings.Clone(class)
 	}

@@ -43,6 +43,15 @@ func TestLogsThatWereJoinedHaveTheirOwnEnds(t *testing.T) {
 	says(t, "cat", summaryOf(log), "broker 1 started at 14:00:00; its log ends at 14:00:00", "broker 3 started at 14:00:00; its log ends at 14:08:20")
 }
 
+// A preferred election under load: the former leader drops what was not committed, and then takes the lower high
+// watermark of the new one.
+func TestATruncationToTheHighWatermarkLosesNothing(t *testing.T) {
+	const ofLog = "[UnifiedLog partition=a-1, dir=/d] "
+	log := logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 10725",
+		"WARN "+ofLog+"Non-monotonic update of high watermark from (offset=10725, segment=[0:1179720]) to (offset=10363, segment=[-1:-1])")
+	says(t, "3.9.2", summaryOf(log), "nothing to act on")
+}
+
 // Each of these logs has one fault, which is its only problem.
 func TestOneFaultIsOneProblem(t *testing.T) {
 	const (
@@ -71,7 +80,9 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		"a loop":           {loop, []string{"started again and again (5 times, 14:00:00 to", "probe"}},
 		"retention":        {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart does not help"}},
 		"a client":         {during(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"), []string{"kstate why topic a "}},
-		"a directory":      {logOf(offline, exits), []string{"took /d offline", "Effects: broker 3 shut down"}},
+		"a directory with two exceptions": {logOf("ERROR Error while writing to checkpoint file /d/x\njava.io.FileNotFoundException: /d/x.tmp (Not a directory)",
+			"ERROR Error while writing to highwatermark file in directory /d\norg.apache.kafka.common.errors.KafkaStorageException: Error"), []string{"read or write in /d", "Not a directory"}},
+		"a directory": {logOf(offline, exits), []string{"took /d offline", "Effects: broker 3 shut down"}},
 		"a full disk": {logOf("ERROR Error while appending records to a-1 in dir /d\njava.io.IOException: No space left on device", offline, exits, "INFO starting",
 			"INFO Recovering 3 logs from /d since no clean shutdown file was found", "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup."+unsafe),
 			[]string{"out of disk space", "!remount"}},

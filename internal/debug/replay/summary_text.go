@@ -72,6 +72,9 @@ func shortenedSummary(entries []model.SummaryEntry, lines int) []model.SummaryEn
 		entries = slices.Delete(entries, last, last+1)
 	}
 	note := fmt.Sprintf("The dashboard has the details of the last %s.", model.Plural(short, "problem"))
+	if short == 1 {
+		note = "The dashboard has the details of the last problem."
+	}
 	if dropped > 0 {
 		note = fmt.Sprintf("... and %d more: the dashboard has all problems, with their details.", dropped)
 	}
