@@ -3,6 +3,7 @@ package realkafka
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -37,6 +38,7 @@ type Options struct {
 	Listener   string                      // a second listener as NAME://HOST:PORT, only for a single broker
 	Links      bool                        // clients use the listener CLIENT, and brokers INTERNAL, behind a Link
 	Login      bool                        // every listener asks for a User, and ACLs are enforced; not with Listener or Links
+	ClientTLS  *tls.Config                 // if set, every listener has TLS, by the settings in BrokerConf; not with Login
 	Debuggable bool                        // for HoldController
 	// AsInProduction starts the brokers with the options and log levels of Kafka's own
 	// start script, for measurements. Otherwise they start fast and log everything.

@@ -29,8 +29,11 @@ func (u User) jaas(accepted ...User) string {
 
 // protocol is the security protocol of every listener, and the name of the brokers'.
 func (c *Cluster) protocol() string {
-	if c.opts.Login {
+	switch {
+	case c.opts.Login:
 		return "SASL_PLAINTEXT"
+	case c.opts.ClientTLS != nil:
+		return "SSL"
 	}
 	return "PLAINTEXT"
 }
@@ -62,6 +65,9 @@ func (c *Cluster) ClientOptions() []kgo.Opt {
 	options := []kgo.Opt{kgo.SeedBrokers(c.addrs()...), kgo.ClientID("kstate-test")}
 	if c.opts.Login {
 		options = append(options, kgo.SASL(plain.Auth{User: string(Operator), Pass: Operator.password()}.AsMechanism()))
+	}
+	if c.opts.ClientTLS != nil {
+		options = append(options, kgo.DialTLSConfig(c.opts.ClientTLS))
 	}
 	return options
 }

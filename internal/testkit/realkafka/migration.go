@@ -29,6 +29,10 @@ const controllerStartTimeout = 3 * time.Minute
 
 // Quorum is three KRaft controllers beside a cluster that still has a ZooKeeper.
 type Quorum struct {
+	// These apply from the next start on.
+	Conf map[string]string // settings in addition to the usual ones; they win
+	Jars *Jars
+
 	c     *Cluster
 	ports map[int32]int
 	procs map[int32]*process // the latest process of each
@@ -38,11 +42,33 @@ type Quorum struct {
 // waits until they have created /migration.
 func (c *Cluster) NewQuorum() *Quorum {
 	c.t.Helper()
-	q := &Quorum{c: c, ports: map[int32]int{}, procs: map[int32]*process{}}
+	q := c.PlanQuorum()
+	q.Format()
+	q.Start(true, q.IDs()...)
+	await(c.t, controllerStartTimeout, "the controllers to begin", slices.Collect(maps.Values(q.procs)), func() error {
+		there, _, err := c.Conn.Exists(c.Chroot + "/migration")
+		if err == nil && !there {
+			err = errors.New("there is no /migration yet")
+		}
+		return err
+	})
+	return q
+}
+
+// PlanQuorum only chooses the addresses of the controllers.
+func (c *Cluster) PlanQuorum() *Quorum {
+	q := &Quorum{Jars: c.jars, c: c, ports: map[int32]int{}, procs: map[int32]*process{}}
 	for id := int32(3001); id <= 3003; id++ {
 		q.ports[id] = freePort(c.t)
 	}
 	c.quorum = q
+	return q
+}
+
+// Format prepares the log directories of all controllers.
+func (q *Quorum) Format() {
+	c := q.c
+	c.t.Helper()
 	data, _, err := c.Conn.Get(c.Chroot + "/cluster/id")
 	var cluster struct{ ID string }
 	if err == nil {
@@ -61,15 +87,6 @@ func (c *Cluster) NewQuorum() *Quorum {
 	if err := errors.Join(failures...); err != nil {
 		c.t.Fatalf("format the controllers: %v", err)
 	}
-	q.Start(true, q.IDs()...)
-	await(c.t, controllerStartTimeout, "the controllers to begin", slices.Collect(maps.Values(q.procs)), func() error {
-		there, _, err := c.Conn.Exists(c.Chroot + "/migration")
-		if err == nil && !there {
-			err = errors.New("there is no /migration yet")
-		}
-		return err
-	})
-	return q
 }
 
 func controllerName(id int32) string { return fmt.Sprintf("controller-%d", id) }
@@ -113,6 +130,7 @@ func (q *Quorum) settings(id int32, flag bool) map[string]string {
 		})
 	}
 	q.c.addLogin(conf)
+	maps.Copy(conf, q.Conf)
 	return conf
 }
 
@@ -121,12 +139,15 @@ func (q *Quorum) settings(id int32, flag bool) map[string]string {
 func (q *Quorum) Start(flag bool, ids ...int32) {
 	q.c.t.Helper()
 	for _, id := range ids {
-		q.procs[id] = launchJava(q.c.t, q.c.jars, controllerName(id), q.c.work, "250m", "kafka.Kafka", q.settings(id, flag), false)
+		q.procs[id] = launchJava(q.c.t, q.Jars, controllerName(id), q.c.work, "250m", "kafka.Kafka", q.settings(id, flag), false)
 	}
 	for _, id := range ids {
 		await(q.c.t, controllerStartTimeout, controllerName(id), []*process{q.procs[id]}, func() error { return listens(loopback(q.ports[id])) })
 	}
 }
+
+// Runs tells whether a controller's process is there.
+func (q *Quorum) Runs(id int32) bool { return q.procs[id].running() }
 
 // Kill kills controllers (SIGKILL).
 func (q *Quorum) Kill(ids ...int32) {
@@ -153,6 +174,13 @@ func (c *Cluster) Restart(id int32, mode Mode) {
 	c.TermBroker(id)
 	c.modes[id] = mode
 	c.StartBroker(id)
+}
+
+// FileFor writes the settings that a broker would have in a mode, and returns the name of the file.
+func (c *Cluster) FileFor(id int32, mode Mode) string {
+	defer func(now Mode) { c.modes[id] = now }(c.modes[id])
+	c.modes[id] = mode
+	return WriteProperties(c.t, c.work, fmt.Sprintf("%s-%s.properties", brokerName(id), mode), c.settings(id))
 }
 
 // migrating adds the settings for the broker's mode.

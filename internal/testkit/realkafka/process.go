@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -107,7 +108,7 @@ func launchJava(t testing.TB, jars *Jars, name, work, heap, main string, conf ma
 	if err := os.WriteFile(file, []byte(properties(conf)), 0o644); err != nil {
 		t.Fatalf("start %s: write its settings: %v", name, err)
 	}
-	options = append(options, "-Xmx"+heap, "-Dlog4j.configuration=file:"+logging, "-cp", filepath.Join(jars.Dir, "*"), main, file)
+	options = append(options, "-Xmx"+heap, "-Dlog4j.configuration="+(&url.URL{Scheme: "file", Path: logging}).String(), "-cp", filepath.Join(jars.Dir, "*"), main, file)
 	cmd := exec.Command(jars.java, slices.Concat(jars.options, options)...)
 	cmd.Dir = work
 	return launch(t, name, filepath.Join(work, name+".log"), cmd)
