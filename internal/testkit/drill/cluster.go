@@ -30,6 +30,8 @@ type cluster interface {
 	busy(w *world, t tree) bool
 
 	runs(id int32) bool
+	// serverLog is the name of a file, or empty.
+	serverLog(id int32) string
 	start(id int32)
 	stop(id int32)
 	kill(id int32)

@@ -100,6 +100,8 @@ func (c *kafkaCluster) busy(w *world, t tree) bool {
 	return len(w.cuts) > 0 || len(t.deleting) > 0 || !w.brokersAgree(t)
 }
 
+func (c *kafkaCluster) serverLog(id int32) string { return c.kafka.LogPath(id) }
+
 func (c *kafkaCluster) runs(id int32) bool { return c.kafka.Runs(id) }
 func (c *kafkaCluster) start(id int32)     { c.kafka.StartBroker(id) }
 func (c *kafkaCluster) stop(id int32)      { c.kafka.StopBroker(id, 20*time.Second) }

@@ -82,6 +82,8 @@ func (c *labCluster) busy(w *world, t tree) bool {
 	})
 }
 
+func (c *labCluster) serverLog(int32) string { return "" }
+
 func (c *labCluster) runs(id int32) bool { return c.broker(id).Status().Up }
 func (c *labCluster) start(id int32)     { c.operate(model.StartBroker{Broker: id}) }
 

@@ -29,6 +29,7 @@ const (
 	SafeToStop    Oracle = "safe-to-stop"
 	KeepsRunning  Oracle = "keeps-running"
 	NoDivergence  Oracle = "no-divergence"
+	LogsFit       Oracle = "logs-fit"
 	WorkIsNoFault Oracle = "work-is-no-fault"
 	StallIsFound  Oracle = "stall-is-found"
 	StallIsEnded  Oracle = "stall-is-ended"
@@ -70,6 +71,7 @@ func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
 	r.followAdvice(first)
 	r.checkHealed()
 	r.checkWatchers(watchers)
+	r.checkLogs(p)
 	return Result{r.wrong, atRisk, r.diary.String()}
 }
 
