@@ -7,11 +7,14 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kstate/internal/testkit/drill"
 )
 
 // Each incident is followed from audit to the broker's own log, whose summary must begin with what the test did.
@@ -20,12 +23,14 @@ func TestRealIncidentsHaveTheirCauseInTheLog(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			conf := map[string]string{}
 			x := startRealIncidents(t, version, conf)
-			x.truncation()
-			x.cutLink()
-			x.killedBroker()
-			x.damagedCheckpoint()
-			x.lackOfHeap(conf)
-			x.fullDisk()
+			x.create("load", []int32{1})
+			defer x.keepWriting("load", 20_000)()
+			x.logs(x.truncation, `dropped records of lossy-0`, `elected a leader of lossy-0 that was not in sync`)
+			x.logs(x.cutLink)
+			x.logs(x.killedBroker)
+			x.logs(x.damagedCheckpoint, `broker 3 found a damaged checkpoint file`)
+			x.logs(func() { x.lackOfHeap(conf) }, `broker 3 ran out of heap`)
+			x.logs(x.fullDisk, `broker 2 ran out of disk space`)
 		})
 	}
 }
@@ -52,14 +57,47 @@ func (x *realIncident) mark(id int32) logMark {
 	return logMark{id, strings.LastIndexByte(string(x.logOf(id)), '\n') + 1}
 }
 
-// summarySince holds the summary of what a broker has logged since a mark against a regular expression.
-func (x *realIncident) summarySince(m logMark, want string) {
+func (x *realIncident) replaySince(m logMark) output {
 	x.t.Helper()
 	file := filepath.Join(x.t.TempDir(), "server.log")
 	if err := os.WriteFile(file, x.logOf(m.broker)[m.offset:], 0o600); err != nil {
 		x.t.Fatal(err)
 	}
-	o := kstate(x.t, "replay", file)
+	return kstate(x.t, "replay", file)
+}
+
+// lasting matches the problems that end by themselves, and that a slow machine can make last too long.
+var lasting = regexp.MustCompile(`could not (?:reach|fetch from|connect to) |after an unclean shutdown`)
+
+// logs plays an incident, and holds the summaries of all that the brokers log meanwhile against its causes: each is
+// among the problems to act on, and nothing else is.
+func (x *realIncident) logs(incident func(), causes ...string) {
+	x.t.Helper()
+	var marks []logMark
+	for _, id := range x.c.IDs() {
+		marks = append(marks, x.mark(id))
+	}
+	incident()
+	var claims []string
+	for _, m := range marks {
+		claims = append(claims, drill.Claims(x.replaySince(m).out)...)
+	}
+	for _, cause := range causes {
+		others := slices.DeleteFunc(slices.Clone(claims), regexp.MustCompile(cause).MatchString)
+		if len(others) == len(claims) {
+			x.t.Errorf("no log has the cause %q", cause)
+		}
+		claims = others
+	}
+	if claims = slices.DeleteFunc(claims, lasting.MatchString); len(claims) > 0 {
+		x.t.Errorf("other causes are claimed: %q", claims)
+	}
+}
+
+// summarySince holds the summary of what a broker has logged since a mark against a regular expression.
+func (x *realIncident) summarySince(m logMark, want string) {
+	x.t.Helper()
+	o := x.replaySince(m)
 	_, summary, _ := strings.Cut(o.out, "\nSummary")
 	x.t.Logf("kstate replay server.log\n%s%s", summary, o.err)
 	if !regexp.MustCompile(want).MatchString(summary) || strings.Contains(summary, "nothing to act on.") {

@@ -140,17 +140,18 @@ func (x *realIncident) start(id int32) {
 
 func TestRealIncidents(t *testing.T) {
 	x := startRealIncidents(t, "3.9.2", map[string]string{})
-	x.calm()
-	x.deafBroker()
-	x.frozenBroker()
-	x.stuckHighWatermark()
-	x.slowMove()
-	x.uncleanChoice()
-	x.failedLogDir()
-	x.lostLogDir()
-	x.wrongListener()
-	x.strayReplica() // these two move the controller
-	x.editedState()
+	const lostDir = `broker 2 could not read or write in`
+	x.logs(x.calm)
+	x.logs(x.deafBroker)
+	x.logs(x.frozenBroker)
+	x.logs(x.stuckHighWatermark)
+	x.logs(x.slowMove)
+	x.logs(x.uncleanChoice)
+	x.logs(x.failedLogDir, lostDir)
+	x.logs(x.lostLogDir, lostDir, `elected a leader of pair-0 that was not in sync`)
+	x.logs(x.wrongListener)
+	x.logs(x.strayReplica, `broker 3 refused old-0`) // these two move the controller
+	x.logs(x.editedState)
 }
 
 // Older brokers know fewer requests, and hide what they may not tell in other ways.
