@@ -182,3 +182,11 @@ func TestMigrateBack(t *testing.T) {
 	}
 	back("--yes").check(t, exitOK, "there is nothing to roll back", "")
 }
+
+// Without this, the operator learns of it when the controllers are stopped already.
+func TestADryRunOfTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
+	t.Parallel()
+	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
+	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
+	kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).check(t, exitError, "", "kstate is not authenticated")
+}

@@ -52,17 +52,35 @@ const setACLWithoutLogin = "zookeeper.set.acl in the given settings reserves new
 
 // warnOfRights warns if a list does not let kstate create children, as far as that is known.
 func (d *draft) warnOfRights(grants []zkwatch.Grant) {
-	s := &d.p.Settings
-	mayCreate := func(g zkwatch.Grant) bool {
-		return g.Scheme == "ip" || strings.Contains(g.Perms, "c") && slices.Contains(s.KnownAs, g.Scheme+":"+g.ID)
+	if why := d.p.Settings.denial(grants, "create"); why != "" {
+		d.warnOnce("%s", why)
 	}
-	switch {
-	case !protects(grants), slices.ContainsFunc(grants, mayCreate), slices.Contains(s.KnownAs, "super:"):
+}
+
+// denial says why a list does not let kstate create, write or delete. It is empty unless that is known.
+func (s *Settings) denial(grants []zkwatch.Grant, verb string) string {
+	permission := verb[:1]
+	allows := func(g zkwatch.Grant) bool {
+		return g.Scheme == "ip" || strings.Contains(g.Perms, permission) && (g.Scheme == "world" || slices.Contains(s.KnownAs, g.Scheme+":"+g.ID))
+	}
+	switch only := "only " + holders(grants, permission) + " may " + verb + " these znodes"; {
+	case len(grants) == 0, slices.ContainsFunc(grants, allows), slices.Contains(s.KnownAs, "super:"):
 	case !s.Identity:
-		d.warnOnce("only %s may create these znodes, and kstate is not authenticated. %s", writers(grants), howToLogIn(grants, false))
+		return only + ", and kstate is not authenticated. " + howToLogIn(grants, false)
 	case s.KnownAs != nil:
-		d.warnOnce("only %s may create these znodes, and ZooKeeper knows kstate as %s. %s", writers(grants), strings.Join(s.KnownAs, ", "), howToLogIn(grants, true))
+		return only + ", and ZooKeeper knows kstate as " + strings.Join(s.KnownAs, ", ") + ". " + howToLogIn(grants, true)
 	}
+	return ""
+}
+
+// LacksLogin tells that a connection is known to lack the permission to write a znode.
+func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
+	grants, _ := conn.Grants(ctx, path) // then it is not known
+	if !protects(grants) {
+		return false
+	}
+	s := Settings{Identity: conn.Identity() != "", KnownAs: conn.WhoAmI(ctx)}
+	return s.denial(grants, "write") != ""
 }
 
 // logins say how to get an identity of each scheme.
@@ -142,10 +160,10 @@ func protects(grants []zkwatch.Grant) bool {
 	return len(grants) > 0 && !slices.ContainsFunc(grants, func(g zkwatch.Grant) bool { return g.Scheme == "world" && strings.Contains(g.Perms, "c") })
 }
 
-func writers(grants []zkwatch.Grant) string {
+func holders(grants []zkwatch.Grant, permission string) string {
 	var names []string
 	for _, g := range grants {
-		if strings.Contains(g.Perms, "c") {
+		if strings.Contains(g.Perms, permission) {
 			names = append(names, g.Scheme+":"+g.ID)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // Migration is what is known of a migration to KRaft that is to be taken back.
@@ -53,6 +54,11 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		raise = false
 	} else {
 		d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
+	}
+	if _, live := p.Source.(*zkwatch.Conn); live && raise { // a failure later would leave the cluster without a controller
+		if why := p.Settings.denial(d.grants(epoch.Path), "write"); why != "" {
+			d.check("kstate may write to ZooKeeper", false, "%s", why)
+		}
 	}
 	if raise && highest >= maxEpoch {
 		d.check("the controller's epoch can be raised", false, "the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition", highest, epoch.Path, controller.Path, migration.Path)

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 const (
@@ -82,6 +83,23 @@ func TestFollowingTheWayBack(t *testing.T) {
 		change(s, c.path, c.data, 10)
 		if o := f.Look(s, time.Time{}); o.State+": "+o.Text != c.want || (o.Result == Done) != strings.HasPrefix(c.want, "done") {
 			t.Errorf("after %s: %+v, want %s", c.path, o, c.want)
+		}
+	}
+}
+
+func TestWhoMayWriteAProtectedZnode(t *testing.T) {
+	grants := []zkwatch.Grant{{Scheme: "sasl", ID: "kafka", Perms: "cdrwa"}, {Scheme: "world", ID: "anyone", Perms: "r"}}
+	for _, c := range []struct {
+		as   Settings
+		want string
+	}{
+		{Settings{}, "only sasl:kafka may write these znodes, and kstate is not authenticated"},
+		{Settings{Identity: true, KnownAs: []string{"sasl:ops"}}, "only sasl:kafka may write these znodes, and ZooKeeper knows kstate as sasl:ops"},
+		{Settings{Identity: true, KnownAs: []string{"sasl:kafka"}}, ""},
+		{Settings{Identity: true}, ""}, // an old server does not say as whom
+	} {
+		if got, _, _ := strings.Cut(c.as.denial(grants, "write"), ". "); got != c.want {
+			t.Errorf("%+v: %s", c.as, got)
 		}
 	}
 }
