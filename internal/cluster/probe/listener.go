@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -172,4 +174,18 @@ func (r *round) otherCluster(m *kmsg.MetadataResponse) string {
 		return ""
 	}
 	return fmt.Sprintf("the broker there belongs to cluster %s, and ZooKeeper to cluster %s", *m.ClusterID, id)
+}
+
+// Addresses are those at which Ask would reach the registered brokers.
+func (p *Prober) Addresses(ctx context.Context, cluster *state.Cluster) (list []string, err error) {
+	r := &round{Prober: p, cluster: cluster, view: cluster.View()}
+	listener, _, err := r.chooseListener(ctx)
+	for _, b := range r.view.Brokers() {
+		for _, e := range b.Endpoints {
+			if e.Listener == listener {
+				list = append(list, net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))))
+			}
+		}
+	}
+	return list, err
 }

@@ -80,6 +80,14 @@ func (s *Cluster) Age(at int64) (age time.Duration, known bool) {
 	return s.timing.since(s.timing.local(at))
 }
 
+// StateWrittenAt is when the state of any partition of a topic was last written; 0 if that is not known.
+func (s *Cluster) StateWrittenAt(topic string) int64 {
+	if te := s.entry(topic); te != nil {
+		return te.writtenBelow
+	}
+	return 0
+}
+
 // IsNewlyRegistered tells whether a broker has registered less than StuckAfter ago.
 func (s *Cluster) IsNewlyRegistered(id int32) bool {
 	age, known := s.Age(s.RegisteredAt(id))
