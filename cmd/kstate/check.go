@@ -12,6 +12,8 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/kafka/client"
+	"kstate/internal/ops/migrate"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -88,6 +90,9 @@ func evaluate(inv *invocation) (*checked, error) {
 	if c.IfDown, err = ifDown(inv, a); err != nil {
 		return nil, err
 	}
+	if err := c.askInDualWrite(inv, from); err != nil {
+		return nil, err
+	}
 	switch lack := c.unread.Lacks(state.AllFacts); {
 	case c.IfDown != nil:
 		c.Ignored += len(c.IfDown.Ignored)
@@ -147,6 +152,30 @@ func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
 		o.Reason += ". " + note
 	}
 	return o, nil
+}
+
+// askInDualWrite lets the brokers in ZooKeeper mode object to a stop that ZooKeeper alone allows.
+func (c *checked) askInDualWrite(inv *invocation, from source.Source) error {
+	live, _ := from.(source.Live)
+	cluster := c.result.Cluster
+	if c.IfDown == nil || !c.IfDown.Safe || live.Brokers == nil || !cluster.View().KRaft || len(cluster.View().Brokers()) == 0 {
+		return nil
+	}
+	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
+	if err != nil {
+		return source.Unknown(err)
+	}
+	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
+	if err != nil {
+		return err
+	}
+	defer brokers.Close()
+	against, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
+	if against != "" {
+		c.IfDown.Safe, c.IfDown.Reason = false, against
+	}
+	c.BrokersAsked = true
+	return err
 }
 
 // stoppingBrokers are those of --if-down and --if-down-rack.

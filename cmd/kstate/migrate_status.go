@@ -17,7 +17,9 @@ import (
 
 // milestones are what --until can wait for. A finalized migration has passed them.
 var milestones = map[string]func(*migrate.Status) bool{
-	"dual-write":  func(st *migrate.Status) bool { return st.Is(migrate.DualWrite) || st.Is(migrate.Finalized) },
+	"dual-write": func(st *migrate.Status) bool {
+		return st.Is(migrate.DualWrite) && st.NotTold == nil || st.Is(migrate.Finalized)
+	},
 	"kraft":       func(st *migrate.Status) bool { return len(st.Brokers(migrate.KRaftMode)) == len(st.Modes) },
 	"finalizable": func(st *migrate.Status) bool { return *st.Finalize.Safe || st.Is(migrate.Finalized) },
 }
@@ -26,7 +28,7 @@ func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
 		Short: "Show the phase of a migration, and whether you can finalize or roll back",
-		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated. With --bootstrap-server it also asks the KRaft controllers, with the login of --command-config.`,
+		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated. With --bootstrap-server it also asks the KRaft controllers, with the login of --command-config. Until a broker has the migration flag, their addresses come from --properties. Before it says that they do not advance, it looks again after ten seconds.`,
 		Annotations: exits{
 			exitOK:      "all is well, or --until was reached",
 			exitFound:   "a problem needs action; with --until, only an urgent one counts",
@@ -35,7 +37,7 @@ func migrateStatusCommand() *cobra.Command {
 		Example: `  kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
 		RunE: running(migrateStatus),
-	}, znodeFlags(), settingsFlags(), brokerFlags(),
+	}, znodeFlags(), repeated(settingsFlags()), brokerFlags(),
 		word("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"), jsonFlag())
 }
@@ -89,8 +91,8 @@ func statusCode(st *migrate.Status, waited bool) int {
 	return exitOK
 }
 
-// awaitStep waits until the migration has reached a step. It gives up if topics are about to be
-// deleted. Errors on the way are normal: brokers restart.
+// awaitStep waits until the migration has reached a step. It gives up at a danger that does not
+// end by itself. Errors on the way are normal: brokers restart.
 func awaitStep(inv *invocation, until string, from source.Source, brokers *client.Client) (*migrate.Status, error) {
 	ctx, cancel := inv.ctx, context.CancelFunc(func() {})
 	if limit := inv.duration("timeout", 0); limit > 0 {
@@ -107,7 +109,7 @@ func awaitStep(inv *invocation, until string, from source.Source, brokers *clien
 			return last, inv.interruptedOr(source.Unknown(source.Tag(errTimeout, fmt.Errorf("%s was not reached in time", until))))
 		case err != nil:
 			text = plainly(err)
-		case milestones[until](st) || len(st.Dangers) > 0 && st.Dangers[0] == migrate.CopySkipped:
+		case milestones[until](st) || slices.ContainsFunc(st.Dangers, migrate.Danger.Lasts):
 			return st, nil
 		default:
 			last, text = st, st.PhaseText()

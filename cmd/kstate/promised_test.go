@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -16,6 +17,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
+	"kstate/internal/ops/migrate"
 	"kstate/internal/testkit/compat"
 	"kstate/internal/testkit/labtest"
 )
@@ -122,7 +124,19 @@ func TestPromisedFields(t *testing.T) {
 	facts = append(facts, fields(t, "version --json", kstate(t, "version", "--json").out)...)
 	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
 	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
-	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t)))
+	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t), fieldsOfAMigration(t)))
+}
+
+// fieldsOfAMigration include those that only KRaft controllers, or the nodes' files, bring about.
+func fieldsOfAMigration(t *testing.T) []string {
+	var check, status strings.Builder
+	report := migrate.Report{Begun: true, DualWrite: true, Finalized: true, Findings: []migrate.Finding{{Setting: "a", Lines: []string{"a=b"}}}}
+	st := migrate.Status{NotTold: []string{"1"}, WaitsFor: []string{"1"}, Since: 1, Deletes: new(int64(1)),
+		Back: migrate.Verdict{Safe: new(false), Unknown: true, Note: "a"}, Controllers: migrate.Controllers{{Flag: new(true), Problem: "a"}}}
+	if err := errors.Join(report.WriteJSON(&check), st.WriteJSON(&status)); err != nil {
+		t.Fatal(err)
+	}
+	return slices.Concat(fields(t, "migrate check --json", check.String()), fields(t, "migrate status --json", status.String()))
 }
 
 func fieldsOfAContext(t *testing.T) []string {

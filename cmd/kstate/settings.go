@@ -144,10 +144,12 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 
 // readSettings reads --properties, and then --override, which wins.
 func readSettings(inv *invocation) (b *config.Broker, err error) {
-	if inv.has("properties") {
-		if b, err = settingsIn(inv, "properties", inv.text("properties")); err != nil {
+	for _, name := range inv.given["properties"] {
+		inFile, err := settingsIn(inv, "properties", name)
+		if err != nil {
 			return nil, err
 		}
+		b = inFile.Over(b)
 	}
 	return withOverrides(inv, b)
 }

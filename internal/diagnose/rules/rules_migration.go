@@ -15,6 +15,8 @@ const (
 	BrokerCutOff          Kind = "broker-cut-off"
 	KRaftQuorumLost       Kind = "kraft-quorum-lost"
 	KRaftFlagMissing      Kind = "controller-without-flag"
+	KRaftNotHeard         Kind = "kraft-controller-not-heard"
+	MigrationStalled      Kind = "migration-stalled"
 )
 
 var migrationRules = []Rule{
@@ -82,6 +84,14 @@ var migrationRules = []Rule{
 	{
 		Kind: KRaftFlagMissing, Severity: model.SeverityError,
 		Means: "only on the dashboard, with `--bootstrap-server`: the next failover may finalize a migration while a broker runs in ZooKeeper mode",
+	},
+	{
+		Kind: KRaftNotHeard, Severity: model.SeverityError,
+		Means: "only on the dashboard, with `--bootstrap-server`: a broker in ZooKeeper mode does not hear from the KRaft controller that has taken over",
+	},
+	{
+		Kind: MigrationStalled, Severity: model.SeverityError,
+		Means: "only on the dashboard, with `--bootstrap-server`: the KRaft controllers of a migration do not begin, or do not write to ZooKeeper",
 	},
 }
 

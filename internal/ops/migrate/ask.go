@@ -33,6 +33,7 @@ type Node struct {
 	Offset   int64             // up to where it knows the metadata log; -1 if it has none
 	Settings map[string]string // nil if it does not tell them
 	Problem  string            // why it does not
+	Hearing  Hearing           // asked only once a KRaft controller has taken over
 }
 
 // describeQuorum is a request that only nodes in KRaft mode know.

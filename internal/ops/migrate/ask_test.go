@@ -182,14 +182,14 @@ func TestAsking(t *testing.T) {
 	if s := nodes[1].Settings; len(s) != 1 || s["controller.quorum.voters"] != "3000@"+controller.address {
 		t.Errorf("settings %v", s)
 	}
-	q := AskQuorum(context.Background(), c, nodes, nil)
+	q := AskQuorum(context.Background(), c, nodes, nil, nil)
 	want := Quorum{Controllers: Controllers{{ID: 3000, Address: controller.address, Contact: Answered, Flag: new(true), Active: true}},
 		Leader: &Leader{ID: 3000, Epoch: 7, Offset: 2, Brokers: []int32{1, 2}, Copied: new(false)}}
 	if !reflect.DeepEqual(q, want) {
 		t.Fatalf("quorum %+v with leader %+v", q, q.Leader)
 	}
 	copied.Store(true)
-	if l := AskQuorum(context.Background(), c, nodes, nil).Leader; l.Copied == nil || !*l.Copied {
+	if l := AskQuorum(context.Background(), c, nodes, nil, nil).Leader; l.Copied == nil || !*l.Copied {
 		t.Errorf("copied %v, want true", l.Copied)
 	}
 }

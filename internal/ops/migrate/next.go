@@ -8,6 +8,9 @@ import (
 // Urgent tells whether the danger strikes now, or may at any moment.
 func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
 
+// Lasts tells that waiting does not help against the danger.
+func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == NotHeard }
+
 // Problems are the dangers that the operator has to act on.
 func (st *Status) Problems() []Danger { return slices.DeleteFunc(slices.Clone(st.Dangers), st.isNote) }
 
@@ -29,6 +32,15 @@ func (st *Status) Next() string {
 		return st.restoreQuorum()
 	case slices.Contains(problems, FlagMissing):
 		return st.restoreFlags()
+	case slices.Contains(problems, Stalled):
+		return stallSteps[st.stall]
+	case slices.Contains(problems, NotHeard):
+		return "stop no broker. The server.log and state-change.log of the active controller tell the causes apart. " +
+			"Correct the controllers' files, and restart them; if the brokers' files need the change, roll back first"
+	case st.silent:
+		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
+	case len(st.NotTold) > 0:
+		return "wait, and stop no broker: the controller may need a minute to reach " + naming(st.NotTold)
 	case len(problems) == 0 && !st.Known() && st.mayLackQuorum():
 		silent := st.Controllers.where(Controller.silent)
 		return "see that " + silent.String() + silent.inflect(" runs", " run") + ". If not, the quorum is lost: stop no broker until it is back"
@@ -37,12 +49,9 @@ func (st *Status) Next() string {
 	}
 	switch st.Phases[0] {
 	case NotBegun:
-		return "see whether a migration would go through: kstate migrate check"
+		return st.nextWithoutMigration()
 	case Waiting:
-		if len(st.WaitsFor) == 0 {
-			return "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
-		}
-		return "fix what it waits for. The migration continues within a minute after that"
+		return st.nextWhileWaiting()
 	case Claimed, Copying, WritingBack:
 		return "wait. If it takes more than a few minutes, read the log of the KRaft controller"
 	case DualWrite:
@@ -54,6 +63,31 @@ func (st *Status) Next() string {
 		return "switch ZooKeeper off"
 	}
 	return ""
+}
+
+// nextWithoutMigration has the last steps of a rollback, after which ZooKeeper has no trace of it.
+func (st *Status) nextWithoutMigration() string {
+	const check, deleteLogs = "see whether a migration would go through: kstate migrate check", "delete the log directories of the KRaft controllers"
+	if flagged := st.Brokers(HybridMode); len(flagged) > 0 {
+		return "restart " + naming(flagged[:1]) + " without the migration flag and the controllers' addresses, once kstate check --if-down " + flagged[0] +
+			" allows it, and no sooner than a minute after the rollback. After the last broker, " + deleteLogs
+	}
+	if st.asked {
+		return check + ". After a rollback, first " + deleteLogs
+	}
+	return check
+}
+
+func (st *Status) nextWhileWaiting() string {
+	switch {
+	case st.asked && len(st.Controllers) == 0:
+		return "before you restart a broker, see that the controllers have a leader: add --properties with a controller's file, so that kstate can ask them"
+	case len(st.Brokers(Down)) > 0:
+		return "start " + naming(st.Brokers(Down)) + ", and stop no other. If a broker does not start with the migration flag, its server.log says why"
+	case len(st.WaitsFor) == 0:
+		return "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
+	}
+	return "fix what it waits for. The migration continues within a minute after that"
 }
 
 func (st *Status) nextInDualWrite() string {
@@ -96,7 +130,7 @@ func (st *Status) restoreQuorum() string {
 	if silent := st.Controllers.where(Controller.silent); len(silent) > 0 {
 		return "start " + silent.String() + ", which " + silent.inflect("does", "do") + " not answer. Stop no broker until a controller is active"
 	}
-	return "read the logs of the controllers: they run, but elect no leader. Check the network between them, their login and super.users"
+	return "read the logs of the controllers: they run, but elect no leader. Check the network between them, their login, ssl.client.auth, and that super.users has their own users"
 }
 
 // restoreFlags is what keeps a failover from finalizing the migration.

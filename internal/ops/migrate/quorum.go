@@ -28,6 +28,7 @@ type Controller struct {
 	Problem string  `json:"problem,omitempty"` // why it did not tell everything
 
 	seesNoLeader bool
+	unready      bool // it has not read the metadata log since it started
 }
 
 func (c Controller) runs() bool      { return c.Contact != NoAnswer || c.Active }

@@ -22,10 +22,13 @@ import (
 // takes one to two seconds.
 var electionTime = 3 * time.Second
 
-// AskQuorum finds the KRaft controllers with the help of the brokers, and asks them. written is what /migration
-// says, or nil.
-func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, written *model.MigrationState) Quorum {
+// AskQuorum finds the KRaft controllers in the brokers' settings, or else in those that are given, and asks them.
+// written is what /migration says, or nil.
+func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, given map[string]string, written *model.MigrationState) Quorum {
 	known := controllersOf(nodes)
+	if len(known) == 0 {
+		known = controllersOf(map[int32]*Node{unknownID: {Settings: given}})
+	}
 	q := lookAtQuorum(ctx, c, known, written)
 	if q.Leader == nil {
 		q.askThroughBroker(ctx, c, nodes)
@@ -46,7 +49,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, wri
 // controllersOf are the controllers in the brokers' settings. Brokers may know one under different addresses:
 // then that of the first broker counts.
 func controllersOf(nodes map[int32]*Node) (all Controllers) {
-	for _, setting := range []string{"controller.quorum.voters", "controller.quorum.bootstrap.servers"} {
+	for _, setting := range []string{votersSetting, quorumBootstrapSetting} {
 		for _, broker := range slices.Sorted(maps.Keys(nodes)) {
 			for _, entry := range listed(nodes[broker].Settings[setting]) {
 				c := Controller{ID: unknownID, Address: entry}
@@ -91,7 +94,9 @@ func lookAtQuorum(ctx context.Context, c *client.Client, known Controllers, writ
 
 // seesNoLeader tells whether this look has shown that there is no leader.
 func (q *Quorum) seesNoLeader() bool {
-	return q.Leader == nil && q.Controllers.has(func(c Controller) bool { return c.seesNoLeader })
+	isReady := func(c Controller) bool { return c.runs() && !c.unready }
+	noneIsReady := q.runs() && !q.Controllers.has(isReady)
+	return q.Leader == nil && (noneIsReady || q.Controllers.has(func(c Controller) bool { return c.seesNoLeader }))
 }
 
 // ask fills in what the controller says. It returns nil unless that is the leader.
@@ -115,6 +120,10 @@ func (k *Controller) ask(ctx context.Context, c *client.Client, written *model.M
 	}
 	if err != nil {
 		k.Problem = err.Error()
+	}
+	// Until it has followed a leader, its authorizer fails for all but super users. Kafka: AuthorizerNotReadyException.
+	if refusal, ok := errors.AsType[*client.NodeError](err); ok && refusal.Code == model.ErrUnknownServerError {
+		k.unready = true
 	}
 	if leader != nil {
 		k.ID = leader.ID

@@ -299,7 +299,7 @@ func TestAskingAQuorum(t *testing.T) {
 		{[3]fakeController{{refusing, true}, {activeRefusing, false}, {refusing, true}}, false, KRaftMode},
 		{[3]fakeController{{follower, false}, {follower, true}, {active, true}}, true, KRaftMode},
 	} {
-		have, want := AskQuorum(t.Context(), clientWithLogin(t), w.serve(t), written), w.quorum()
+		have, want := AskQuorum(t.Context(), clientWithLogin(t), w.serve(t), nil, written), w.quorum()
 		if have.Leaderless != want.Leaderless || (have.Leader == nil) != (want.Leader == nil) || have.finalized() != w.finalized() {
 			t.Errorf("%+v: %+v with leader %+v", w, have, have.Leader)
 		}
@@ -318,7 +318,7 @@ func TestAskingAQuorum(t *testing.T) {
 func TestAControllerBehindTLSRuns(t *testing.T) {
 	alert := []byte{0x15, 3, 3, 0, 2, 2, 0x50}
 	nodes := map[int32]*Node{1: {Settings: map[string]string{"controller.quorum.voters": "3001@" + hangsUp(t, alert)}}}
-	q := AskQuorum(t.Context(), clientWithLogin(t), nodes, nil)
+	q := AskQuorum(t.Context(), clientWithLogin(t), nodes, nil, nil)
 	if c := q.Controllers[0]; c.Contact != Refused || c.Flag != nil || !strings.Contains(c.Problem, "TLS") {
 		t.Errorf("%+v", c)
 	}

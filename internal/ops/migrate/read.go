@@ -74,6 +74,11 @@ func isFinalized(ctx context.Context, f *state.Snapshot, brokers *client.Client,
 	if brokers == nil || f.Config.DualWrite {
 		return false
 	}
+	for _, p := range files {
+		if p.has(votersSetting) {
+			f = f.With(new(config.Broker).With(p.Name, votersSetting, p.Settings[votersSetting]))
+		}
+	}
 	seen := Observation{Cluster: state.ClusterOf(f)}
 	return seen.Cluster.View().KRaft && askAll(ctx, brokers, &seen) == nil && StatusOf(seen).Is(Finalized)
 }
@@ -95,7 +100,20 @@ func identities(ctx context.Context, live source.Live) ([]string, error) {
 // ReadStatus says how far a migration is. brokers may be nil; otherwise they are asked, and
 // with their help the KRaft controllers.
 func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client) (*Status, error) {
-	var seen Observation
+	st, err := readStatus(ctx, from, brokers, nil)
+	if err != nil || len(st.suspected) == 0 {
+		return st, err
+	}
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-time.After(confirmTime):
+	}
+	return readStatus(ctx, from, brokers, st.suspected)
+}
+
+func readStatus(ctx context.Context, from source.Source, brokers *client.Client, suspected []Danger) (*Status, error) {
+	seen := Observation{Suspected: suspected}
 	if live, ok := from.(source.Live); ok {
 		conn, err := source.Connect(ctx, live.ZooKeeper)
 		if err != nil {
@@ -105,6 +123,7 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 		if seen.Cluster, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
 			return nil, err
 		}
+		seen.LacksLogin = Traces(seen.Cluster) && admin.LacksLogin(ctx, conn, model.ControllerEpochPath)
 	} else {
 		snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 		if err != nil {
@@ -130,10 +149,15 @@ func askAll(ctx context.Context, brokers *client.Client, seen *Observation) erro
 type cues struct {
 	noTopics bool
 	written  *model.MigrationState // nil if there is no /migration, or it can't be read
+	given    map[string]string     // the settings of the operator's files
+	settled  leaderEpochs          // nil unless a KRaft controller keeps ZooKeeper up to date
 }
 
 func cuesOf(s *state.Cluster) cues {
-	c := cues{noTopics: s.View().TopicCount == 0}
+	c := cues{noTopics: s.View().TopicCount == 0, given: s.Config().Settings.Texts()}
+	if s.View().KRaft && s.Config().DualWrite {
+		c.settled = settledEpochs(s)
+	}
 	if z, ok := s.Znode(model.MigrationPath); ok {
 		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
 			c.written = &m
@@ -149,11 +173,31 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 	if seen.Nodes, err = AskBrokers(ctx, brokers); err != nil {
 		return source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
-	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.written)
+	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.given, from.written)
+	if from.settled != nil {
+		askHearing(ctx, brokers, seen.Nodes, from.settled)
+	}
 	if from.noTopics {
 		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
 	}
 	return nil
+}
+
+// AgainstAStop says why brokers may not be stopped in dual-write, or is empty. ZooKeeper does not show whether the
+// others would hear of the new leaders.
+func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client, stopping []int32) (string, error) {
+	nodes, err := AskBrokers(ctx, brokers)
+	if err != nil {
+		return "", source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+	}
+	for _, id := range stopping {
+		delete(nodes, id)
+	}
+	askHearing(ctx, brokers, nodes, settledEpochs(s))
+	if st := StatusOf(Observation{Cluster: s, Nodes: nodes}); len(st.NotTold) > 0 {
+		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
+	}
+	return "", nil
 }
 
 // PlanBack plans the way back from a migration to KRaft, or with clean only the removal of what
@@ -188,7 +232,7 @@ func SummaryByZnodes(s *state.Cluster) *model.Migration {
 const askTimeout = time.Minute
 
 // Follow is observe.Options.Migration. The brokers are asked beside the observer's loop, and only
-// while there is a migration; brokers may be nil.
+// while there is a migration, or the given settings name its controllers; brokers may be nil.
 func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *model.Migration {
 	type answer struct {
 		seen Observation
@@ -200,13 +244,14 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 	}
 	last := none
 	var asking chan answer
+	suspicions := suspicions{}
 	return func(s *state.Cluster) *model.Migration {
 		select {
 		case last = <-asking:
 			asking = nil
 		default:
 		}
-		if !Traces(s) {
+		if voters, _ := s.Config().Settings.Lookup(votersSetting); !Traces(s) && voters.Text == "" {
 			last, asking = none, nil
 		} else if asking == nil && brokers != nil {
 			asking = make(chan answer, 1)
@@ -221,6 +266,12 @@ func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *m
 			}(asking, cuesOf(s))
 		}
 		last.seen.Cluster = s
-		return Summary(last.seen, last.why)
+		if !Traces(s) && !last.seen.Quorum.runs() {
+			return nil
+		}
+		last.seen.Suspected = suspicions.since(time.Now().Add(-confirmTime))
+		st := StatusOf(last.seen)
+		suspicions.note(st.suspected, time.Now())
+		return st.summary(last.why)
 	}
 }

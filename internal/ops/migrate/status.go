@@ -46,6 +46,8 @@ const (
 	CutOff      = Danger(rules.BrokerCutOff)        // KAFKA-20960: it hears nothing of the finalized cluster
 	QuorumLost  = Danger(rules.KRaftQuorumLost)     // no KRaft controller is active
 	FlagMissing = Danger(rules.KRaftFlagMissing)    // the next failover may finalize, while brokers run in ZooKeeper mode
+	NotHeard    = Danger(rules.KRaftNotHeard)       // the next broker that stops takes its partitions with it
+	Stalled     = Danger(rules.MigrationStalled)    // the controllers do not do their part
 )
 
 // Observation is what can be seen of a migration from outside.
@@ -54,6 +56,9 @@ type Observation struct {
 	Nodes   map[int32]*Node // what the brokers say; nil if nobody asked them
 	Quorum  Quorum          // what the KRaft controllers say
 	Lost    int             // topics that brokers know although ZooKeeper has none at all
+
+	Suspected  []Danger // by a look at least confirmTime ago
+	LacksLogin bool     // kstate could not write the znodes of the way back
 }
 
 // Status is how far a migration is, and what can be done now.
@@ -65,6 +70,7 @@ type Status struct {
 	Back        Verdict         `json:"back"`
 	Dangers     []Danger        `json:"dangers"`
 	WaitsFor    []string        `json:"waits_for"`            // brokers that are not ready, while the new controllers wait
+	NotTold     []string        `json:"not_told,omitempty"`   // brokers in ZooKeeper mode that do not hear from the KRaft controller, or not yet
 	Since       int64           `json:"since,omitempty"`      // when the phase began, in ms since 1970; 0 if that is not known
 	Deletes     *int64          `json:"deletes_in,omitempty"` // seconds until topics are deleted, at least, if the copy was skipped
 	NotKnown    []string        `json:"not_known"`            // what could not be found out, and why
@@ -72,6 +78,10 @@ type Status struct {
 	highest, epoch int32 // of the controller: the highest one in a partition's state, and the present one
 	byKRaft        bool  // a KRaft controller has /controller
 	leaderless     bool  // see Quorum
+	silent         bool  // a KRaft controller has /controller, and no KRaft node answers
+	asked          bool  // the brokers were
+	stall          stall
+	suspected      []Danger // see Observation.Suspected
 }
 
 // judge has what the verdicts depend on.
@@ -99,10 +109,17 @@ func newJudge(seen Observation) *judge {
 	j.explainDoubt()
 	j.epochs()
 	j.dangers()
-	j.st.Finalize, j.st.Back = j.finalize(), j.back()
 	if j.is(Waiting) {
 		j.waitsFor()
+		j.doubtLeader()
 	}
+	j.hearing()
+	if j.st.stall = j.findStall(); j.st.stall != noStall {
+		j.suspect(Stalled)
+	}
+	j.st.asked = j.Nodes != nil
+	j.st.silent = j.byKRaft && !j.writing && len(j.st.Controllers) > 0 && !j.Quorum.runs() && len(j.brokers(KRaftMode)) == 0
+	j.st.Finalize, j.st.Back = j.finalize(), j.back()
 	// Nothing shows when the quorum was lost, or when the migration was finalized.
 	if (j.is(Waiting) || j.byKRaft) && !j.st.leaderless && !j.is(Finalized) {
 		j.st.Since = began
@@ -136,6 +153,8 @@ func (j *judge) phases() []Phase {
 	switch {
 	case j.unclear:
 		return j.unclearPhases()
+	case !j.byKRaft && m == nil && j.Quorum.runs(): // they have yet to create it
+		return []Phase{Waiting}
 	case !j.byKRaft && m == nil:
 		return []Phase{NotBegun, RolledBack}
 	case !j.byKRaft && m.KRaftMetadataOffset < 0:
@@ -339,10 +358,16 @@ func (st *Status) PhaseText() string {
 		return "the KRaft controllers have lost their quorum: none is active"
 	}
 	texts := st.phaseTexts()
-	if len(texts) > 1 {
+	switch {
+	case slices.Contains(st.Dangers, Stalled):
+		return "the migration does not advance"
+	case st.silent:
+		return "no KRaft controller answers, and ZooKeeper is no longer updated"
+	case len(st.NotTold) > 0:
+		return texts[0] + ", but " + st.notTold()
+	case len(texts) > 1:
 		return "either " + strings.Join(texts, "; or ")
-	}
-	if st.Is(Waiting) && !st.Controllers.has(Controller.runs) {
+	case st.Is(Waiting) && !st.Controllers.has(Controller.runs):
 		return texts[0] + ", if they are still running"
 	}
 	return texts[0]

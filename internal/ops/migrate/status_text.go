@@ -135,6 +135,11 @@ func (st *Status) dangerText(d Danger) string {
 		return epochAboveNow
 	case d == QuorumLost && !st.byKRaft:
 		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
+	case d == Stalled:
+		return st.stallText()
+	case d == NotHeard:
+		return "No new leader or ISR reaches " + naming(st.NotTold) + ": if any broker stops now, its partitions refuse producers. " +
+			"The controllers' user may lack super.users or ClusterAction on the brokers, or they may lack a key store, a login or a route for the inter-broker listener"
 	case d == FlagMissing:
 		flagless := st.Controllers.where(Controller.lacksFlag)
 		return "The next failover may finalize the migration, and cut off " + naming(st.Brokers(ZooKeeperMode, HybridMode)) + ": " +

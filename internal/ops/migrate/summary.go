@@ -18,7 +18,10 @@ func Summary(seen Observation, unasked string) *model.Migration {
 	if !Traces(seen.Cluster) {
 		return nil
 	}
-	st := StatusOf(seen)
+	return StatusOf(seen).summary(unasked)
+}
+
+func (st *Status) summary(unasked string) *model.Migration {
 	m := &model.Migration{Text: st.PhaseText(), Exists: !slices.Contains(st.Phases, RolledBack), Since: st.Since, Brokers: map[string][]int32{}, Dangers: []model.Finding{}}
 	for _, p := range st.Phases {
 		m.Phases = append(m.Phases, string(p))
@@ -37,7 +40,7 @@ func Summary(seen Observation, unasked string) *model.Migration {
 		m.Next = model.FirstOf(st.WaitsFor, 1, "")
 	case len(st.NotKnown) > 0:
 		m.Next = "not known: " + st.NotKnown[0]
-	case seen.Nodes == nil:
+	case !st.asked:
 		m.Next = "not known: " + unasked
 	default:
 		m.Next = cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
@@ -61,6 +64,8 @@ func (st *Status) finding(d Danger) model.Finding {
 	case d == QuorumLost:
 		f.Text = "The KRaft controllers have lost their quorum. " + f.Text
 		f.Try = []model.Remedy{{Do: st.restoreQuorum()}}
+	case d == Stalled, d == NotHeard:
+		f.Try = []model.Remedy{{Do: st.Next()}}
 	case d == FlagMissing:
 		f.Try = []model.Remedy{{Do: st.restoreFlags()}}
 	case st.isNote(d):

@@ -120,3 +120,11 @@ func (j *judge) whyNoControllers() string {
 	}
 	return "no broker has their addresses"
 }
+
+// doubtLeader is for controllers that were asked while they wait. A broker starts with the migration flag only if they
+// have a leader, so one that has done so is evidence, too.
+func (j *judge) doubtLeader() {
+	if len(j.st.Controllers) > 0 && j.Quorum.Leader == nil && !j.st.leaderless && len(j.brokers(HybridMode)) == 0 {
+		j.notKnown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
+	}
+}

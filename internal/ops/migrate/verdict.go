@@ -69,6 +69,8 @@ func (j *judge) wayBack() Verdict {
 		return verdict(false, "it is finalized: there is no way back")
 	case !j.byKRaft && !j.maybe(Waiting) && slices.Contains(j.st.Dangers, EpochAbove):
 		return Verdict{Reason: "you are back, but the controller's epoch is too low: run kstate migrate back"}
+	case !j.byKRaft && !j.maybe(Waiting) && len(j.brokers(HybridMode)) > 0:
+		return Verdict{Reason: "you are back, but the migration flag is still on " + naming(j.brokers(HybridMode))}
 	case !j.byKRaft && !j.maybe(Waiting):
 		return Verdict{Reason: "there is nothing to go back from"}
 	case j.hidden != "":
@@ -87,14 +89,29 @@ func (j *judge) wayBack() Verdict {
 		return j.backIsUnknown()
 	case len(kraft) > 0 && j.Quorum.runs() && j.Quorum.Leader == nil && !j.writing:
 		return verdict(false, "not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
+	case len(kraft) > 0 && (j.Quorum.runs() && !j.writing || len(j.st.NotTold) > 0):
+		return verdict(false, "not while brokers in ZooKeeper mode get nothing from the KRaft controller: one that is restarted so would know no partition")
 	case j.byKRaft && j.st.Controllers.has(Controller.lacksFlag):
 		return verdict(true, "but first %s: the next failover may finalize the migration", j.st.restoreFlags())
 	case len(kraft) > 0:
-		return verdict(true, "%s", j.restartInZooKeeperMode(kraft))
+		return verdict(true, "%s%s", j.hiddenFlags(), j.restartInZooKeeperMode(kraft))
 	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
 		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
 	}
+	if j.LacksLogin {
+		return verdict(true, "but only with the brokers' ZooKeeper login, which kstate lacks: give --jaas or their certificate, and ask again")
+	}
 	return verdict(true, "stop the KRaft controllers, then run kstate migrate back")
+}
+
+// hiddenFlags is the first step back for controllers that do not even tell their flag, as with a certificate that they
+// refuse; or empty.
+func (j *judge) hiddenFlags() string {
+	hiding := j.st.Controllers.where(func(c Controller) bool { return c.refuses() && c.Flag == nil && !c.Active })
+	if len(hiding) == 0 {
+		return ""
+	}
+	return "but first make sure that " + hiding.String() + hiding.inflect(" has", " have") + " the migration flag, which kstate cannot see. Then "
 }
 
 // restartInZooKeeperMode is the first step back for brokers in KRaft mode.

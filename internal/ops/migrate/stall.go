@@ -1,0 +1,148 @@
+package migrate
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"kstate/model"
+)
+
+// How long the controllers may take, without a trace in ZooKeeper.
+const (
+	// beginTime is from the last broker's start. Until then they look at least once a minute. Kafka:
+	// KRaftMigrationDriver.PollTimeSupplier.
+	beginTime = 80 * time.Second
+	// copyTime is what a partition adds to that while the metadata is copied.
+	copyTime = 3 * time.Millisecond
+	// claimTime is for a new active controller in dual-write.
+	claimTime = 20 * time.Second
+)
+
+// confirmTime lies between two looks that show the same danger. ZooKeeper is read before the nodes are asked, and
+// does not show when a controller has started or was elected, so one look can't tell a stall from a first step.
+var confirmTime = 10 * time.Second
+
+// stall is the way in which a migration does not advance.
+type stall int
+
+const (
+	noStall stall = iota
+	oldLogs
+	noZnode
+	neverBegins
+	notWriting
+	notCopying
+)
+
+// stallTexts have the possible causes, and stallSteps what tells them apart.
+var (
+	stallTexts = map[stall]string{
+		oldLogs: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
+		noZnode: "The KRaft controllers run, but have not created /migration. They may lack the brokers' ZooKeeper login (NoAuth), " +
+			"a zookeeper.connect that works, or the migration flag",
+		neverBegins: "Every broker is ready, and the migration does not begin. The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
+			"have no leader, have the log of an earlier migration, or fail to read a znode",
+		notWriting: "No KRaft controller keeps ZooKeeper up to date, or informs the brokers in ZooKeeper mode. " +
+			"The active one may lack the brokers' ZooKeeper login (NoAuth), or a route to ZooKeeper",
+		notCopying: "The copy has not advanced for longer than it takes, and the brokers have no controller meanwhile. " +
+			"The active KRaft controller may lack a permission in ZooKeeper (NoAuth), or fail at a znode",
+	}
+	stallSteps = map[stall]string{
+		oldLogs:     "stop the controllers, delete their log directories, format them again, and start them",
+		noZnode:     "find the cause in the server.log of a controller, and restart them once it is removed. If one has started without the flag, format all again",
+		neverBegins: "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
+		notWriting:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
+		notCopying:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
+	}
+)
+
+// suspect adds a danger if an earlier look has shown it too.
+func (j *judge) suspect(d Danger) {
+	j.st.suspected = append(j.st.suspected, d)
+	if slices.Contains(j.Suspected, d) {
+		j.st.Dangers = append(j.st.Dangers, d)
+	}
+}
+
+// suspicions has the time since which every look has shown each danger.
+type suspicions map[Danger]time.Time
+
+func (s suspicions) note(suspected []Danger, now time.Time) {
+	maps.DeleteFunc(s, func(d Danger, _ time.Time) bool { return !slices.Contains(suspected, d) })
+	for _, d := range suspected {
+		if s[d].IsZero() {
+			s[d] = now
+		}
+	}
+}
+
+// since lists those that have stood since some time.
+func (s suspicions) since(at time.Time) (list []Danger) {
+	for d, first := range s {
+		if !first.After(at) {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+func (j *judge) writtenAt(path string) int64 {
+	z, _ := j.Cluster.Znode(path)
+	return z.Stat.Mtime
+}
+
+// hasLasted tells that the last of some times of znodes is known to be this long ago.
+func (j *judge) hasLasted(d time.Duration, times ...int64) bool {
+	age, known := j.Cluster.Age(slices.Max(times))
+	return known && age >= d
+}
+
+// findStall needs the brokers' answers. It leaves out what another danger explains.
+func (j *judge) findStall() stall {
+	switch {
+	case j.Nodes == nil || j.unclear || j.st.leaderless || j.skipped() || slices.Contains(j.st.Dangers, LeftBehind):
+		return noStall
+	case j.is(Waiting):
+		return j.stallBeforeTheCopy()
+	case !j.byKRaft || j.writing || j.is(Finalized) || !j.Quorum.runs():
+		return noStall
+	}
+	last := max(j.writtenAt(model.ControllerPath), j.writtenAt(model.MigrationPath))
+	leader := j.Quorum.Leader
+	switch {
+	case j.maybe(Finalized) && len(j.brokers(ZooKeeperMode, HybridMode)) == 0: // then nobody needs ZooKeeper
+	case leader != nil && leader.Epoch > j.owner.KRaftEpoch && j.hasLasted(claimTime, last):
+		return notWriting
+	case !j.hasLasted(beginTime+copyTime*time.Duration(j.Cluster.View().PartitionCount()), last):
+	case j.maybe(DualWrite):
+		return notWriting
+	default:
+		return notCopying
+	}
+	return noStall
+}
+
+func (j *judge) stallBeforeTheCopy() stall {
+	times := []int64{j.writtenAt(model.MigrationPath)}
+	for _, id := range j.Cluster.View().Live() {
+		times = append(times, j.Cluster.RegisteredAt(id))
+	}
+	switch leader := j.Quorum.Leader; {
+	case leader != nil && leader.Copied != nil && *leader.Copied:
+		return oldLogs
+	case j.written == nil:
+		return noZnode
+	case len(j.st.WaitsFor) == 0 && j.hasLasted(beginTime, times...):
+		return neverBegins
+	}
+	return noStall
+}
+
+// stallText adds the causes that remain while no controller has told who is active.
+func (st *Status) stallText() string {
+	if st.stall == notWriting && slices.Contains(st.Phases, Finalized) {
+		return stallTexts[notWriting] + ". Or none is active, or the migration was finalized"
+	}
+	return stallTexts[st.stall]
+}

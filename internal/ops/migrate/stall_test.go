@@ -1,0 +1,192 @@
+package migrate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/client"
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// moment is a migration with three controllers and two brokers, whose znodes were all written some time ago.
+type moment struct {
+	owner     int32 // of /controller; 1 is a broker
+	migration string
+	age       time.Duration
+	writing   bool
+	leader    *Leader
+	modes     [2]Mode
+	hearing   Hearing
+	contact   Contact // of each controller; empty if their addresses are not known
+}
+
+const (
+	uncopied = `{"version":0,"kraft_controller_id":-1,"kraft_controller_epoch":-1,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`
+	copying  = `{"version":0,"kraft_controller_id":3001,"kraft_controller_epoch":4,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`
+	copied   = `{"version":0,"kraft_controller_id":3001,"kraft_controller_epoch":4,"kraft_metadata_offset":100,"kraft_metadata_epoch":4}`
+)
+
+var hybrids = [2]Mode{HybridMode, HybridMode}
+
+func (m moment) seen() Observation {
+	const written = 1_700_000_000_000
+	s := state.NewCluster(state.DefaultConfig())
+	put := func(path, data string) {
+		s.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Ctime: written, Mtime: written, EphemeralOwner: 1}})
+	}
+	epoch := map[bool]int{true: 4, false: -1}[m.owner > 1]
+	put("/controller", fmt.Sprintf(`{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`, m.owner, epoch))
+	put("/controller_epoch", "7")
+	if m.migration != "" {
+		put("/migration", m.migration)
+	}
+	s.SetDualWrite(m.writing)
+	s.Tick(written+m.age.Milliseconds(), state.DefaultPatience, false)
+	seen := Observation{Cluster: s, Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
+	for i, mode := range m.modes {
+		seen.Nodes[int32(i+1)] = &Node{Mode: mode, Hearing: m.hearing}
+	}
+	for id := int32(3001); id <= 3003 && m.contact != ""; id++ {
+		c := Controller{ID: id, Contact: m.contact, Active: m.leader != nil && m.leader.ID == id}
+		if m.contact == Answered {
+			c.Flag = new(true)
+		}
+		seen.Quorum.Controllers = append(seen.Quorum.Controllers, c)
+	}
+	return seen
+}
+
+func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
+	const young, old = 10 * time.Second, 100 * time.Second
+	first := &Leader{ID: 3001, Epoch: 4, Brokers: []int32{1, 2}}
+	next := &Leader{ID: 3002, Epoch: 5, Finalized: new(false)}
+	returned := &Leader{ID: 3001, Epoch: 9, Brokers: []int32{1, 2}, Copied: new(true)}
+	for name, c := range map[string]struct {
+		moment
+		danger Danger
+		want   string
+	}{
+		"all are ready":        {moment{1, uncopied, young, false, first, hybrids, 0, Answered}, "", "Next: wait"},
+		"and nothing begins":   {moment{1, uncopied, old, false, first, hybrids, 0, Answered}, Stalled, "does not advance|NoAuth|server.log"},
+		"a broker is awaited":  {moment{1, uncopied, old, false, first, [2]Mode{HybridMode, ZooKeeperMode}, 0, Answered}, "", "Waits for broker 2"},
+		"old logs":             {moment{1, uncopied, young, false, returned, hybrids, 0, Answered}, Stalled, "earlier migration|format them again"},
+		"no /migration":        {moment{1, "", young, false, first, hybrids, 0, Answered}, Stalled, "have not created /migration"},
+		"no leader is named":   {moment{1, uncopied, young, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, Refused}, "", "Not known: whether the KRaft controllers have a leader"},
+		"no address is known":  {moment{1, uncopied, young, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "Next: before you restart a broker|--properties"},
+		"the copy runs":        {moment{3001, copying, young, false, first, hybrids, 0, Answered}, "", "Next: wait"},
+		"the copy stands":      {moment{3001, copying, old, false, first, hybrids, 0, Answered}, Stalled, "The copy has not advanced"},
+		"dual-write":           {moment{3001, copied, old, true, first, hybrids, Hears, Answered}, "", "Next: restart broker 1"},
+		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, NeverHeard, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
+		"never heard":          {moment{3001, copied, old, true, first, hybrids, NeverHeard, Answered}, NotHeard, "super.users|Next: stop no broker"},
+		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, Outdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
+		"a failover":           {moment{3001, copied, young, false, next, [2]Mode{HybridMode, KRaftMode}, 0, Answered}, "", "Go back: no|Next: wait"},
+		"to one without login": {moment{3001, copied, 30 * time.Second, false, next, hybrids, 0, Answered}, Stalled, "ZooKeeper login|Next: stop no broker"},
+		"and kstate's refused": {moment{3001, copied, old, false, nil, hybrids, 0, Refused}, Stalled, "ZooKeeper login|Or none is active"},
+		"hidden flags":         {moment{3001, copied, old, true, nil, [2]Mode{KRaftMode, KRaftMode}, 0, Refused}, "", "first make sure that controllers 3002, 3003 have the migration flag"},
+		"step 3 of a rollback": {moment{3001, copied, old, false, nil, hybrids, 0, NoAnswer}, "", "No KRaft controller answers|Next: kstate migrate back, "},
+		"step 5":               {moment{1, "", old, false, nil, hybrids, 0, NoAnswer}, "", "you are back|Next: restart broker 1 without the migration flag"},
+		"step 6":               {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "delete the log directories"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			seen := c.seen()
+			firstLook := StatusOf(seen)
+			if len(firstLook.Dangers) > 0 {
+				t.Errorf("one look shows %v", firstLook.Dangers)
+			}
+			seen.Suspected = firstLook.suspected
+			st := StatusOf(seen)
+			if got := st.Problems(); c.danger == "" && len(got) > 0 || c.danger != "" && !slices.Equal(got, []Danger{c.danger}) {
+				t.Errorf("dangers %v, want %q", got, c.danger)
+			}
+			inOrder(t, textOf(t, st), c.want)
+			if c.danger != "" && st.summary("").Next != st.Next() {
+				t.Error("Home has another next step")
+			}
+		})
+	}
+}
+
+func TestTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
+	seen := moment{3001, copied, time.Hour, true, &Leader{ID: 3001, Epoch: 4}, hybrids, Hears, Answered}.seen()
+	seen.LacksLogin = true
+	if reason := StatusOf(seen).Back.Reason; !strings.Contains(reason, "--jaas") || strings.Contains(reason, "stop") {
+		t.Error(reason)
+	}
+}
+
+func TestADangerMustLastOnTheDashboard(t *testing.T) {
+	s, at := suspicions{}, time.Unix(0, 0)
+	s.note([]Danger{Stalled, NotHeard}, at)
+	s.note([]Danger{Stalled}, at.Add(time.Second))
+	s.note([]Danger{Stalled, NotHeard}, at.Add(2*time.Second))
+	if got := s.since(at.Add(time.Second)); !slices.Equal(got, []Danger{Stalled}) {
+		t.Error(got)
+	}
+}
+
+// listeningBroker knows two brokers and the partition t-0. It names these controllers in turn.
+func listeningBroker(t *testing.T, leaderEpoch int32, controllers ...int32) *fakeNode {
+	var asked atomic.Int32
+	var n *fakeNode
+	n = startNode(t, func(q kmsg.Request, r kmsg.Response) {
+		switch r := r.(type) {
+		case *kmsg.ApiVersionsResponse:
+			knows(r, kmsg.ApiVersions, kmsg.Metadata, kmsg.ListPartitionReassignments)
+			r.ZkMigrationReady = true
+		case *kmsg.MetadataResponse:
+			for id := range int32(2) {
+				b := kmsg.MetadataResponseBroker{NodeID: id + 1}
+				b.Host, b.Port = addressOf(t, n)
+				r.Brokers = append(r.Brokers, b)
+			}
+			r.ControllerID = controllers[int(asked.Add(1))%len(controllers)]
+			for _, topic := range q.(*kmsg.MetadataRequest).Topics {
+				r.Topics = append(r.Topics, kmsg.MetadataResponseTopic{Topic: topic.Topic, Partitions: []kmsg.MetadataResponseTopicPartition{{LeaderEpoch: leaderEpoch}}})
+			}
+		}
+	})
+	return n
+}
+
+func plainClient(t *testing.T, address string) *client.Client {
+	c, err := client.NewReadOnly([]string{address}, security.Channel{Protocol: security.Plaintext})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+func TestWhatABrokerShowsOfItsController(t *testing.T) {
+	for i, c := range []struct {
+		broker *fakeNode
+		want   Hearing
+	}{
+		{listeningBroker(t, 3, 1, 1, 2), Hears},
+		{listeningBroker(t, 3, 1), NeverHeard},
+		{listeningBroker(t, 3, -1), NeverHeard},
+		{listeningBroker(t, 2, 1, 2), Outdated},
+	} {
+		if got := hearingAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, leaderEpochs{"t": {0: 3}}); got != c.want {
+			t.Errorf("%d: %d, want %d", i, got, c.want)
+		}
+	}
+}
+
+func TestNoBrokerMayStopWhileAnotherDoesNotHear(t *testing.T) {
+	cluster := moment{owner: 3001, migration: copied, writing: true}.seen().Cluster
+	for want, broker := range map[string]*fakeNode{"": listeningBroker(t, 0, 1, 2), "broker 2 does not hear": listeningBroker(t, 0, 1)} {
+		got, err := AgainstAStop(t.Context(), cluster, plainClient(t, broker.address), []int32{1})
+		if err != nil || !strings.HasPrefix(got, want) || want == "" && got != "" {
+			t.Errorf("%q, %v; want %q", got, err, want)
+		}
+	}
+}
