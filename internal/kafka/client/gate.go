@@ -15,8 +15,7 @@ import (
 // it creates __consumer_offsets.
 var readingRequests = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.ListOffsets,
 	kmsg.ListGroups, kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.DescribeQuorum, kmsg.Fetch,
-	kmsg.DescribeProducers, kmsg.ListTransactions, kmsg.DescribeTransactions, kmsg.DescribeCluster, kmsg.OffsetForLeaderEpoch,
-	kmsg.ListPartitionReassignments}
+	kmsg.DescribeProducers, kmsg.ListTransactions, kmsg.DescribeTransactions, kmsg.DescribeCluster, kmsg.OffsetForLeaderEpoch}
 
 // firstHarmlessMetadata is the first version of Metadata that can name a topic without creating it.
 const firstHarmlessMetadata = 4

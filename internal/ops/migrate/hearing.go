@@ -3,6 +3,7 @@ package migrate
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -21,15 +22,16 @@ const (
 	HearingUnknown Hearing = iota
 	Hears
 	NeverHeard // since it has started
-	Outdated   // it lacks a change that ZooKeeper has had for hearingTime, or does not know the active controller
+	Behind     // it lacks a change that ZooKeeper has had for usualDelay
+	Outdated   // the same for hearingTime
 )
 
 const (
 	// hearingTime is how long a change may take to reach a broker. A request to one that has just restarted first
 	// runs into controller.socket.timeout.ms, which is 30 s.
 	hearingTime = 45 * time.Second
-	// forwardTime is how long a broker may take to get an answer from the controller.
-	forwardTime = 5 * time.Second
+	// usualDelay is how long that takes as a rule.
+	usualDelay = 2 * time.Second
 	// witnessTopics is how many of the topics that have changed last are compared.
 	witnessTopics = 5
 	// draws is how often a broker is asked for the controller. Among two brokers, chance names the same one each
@@ -40,17 +42,24 @@ const (
 // leaderEpochs are those of some topics, by partition.
 type leaderEpochs map[string]map[int32]int32
 
-// settledEpochs are from the topics that have changed last, among those of which every broker should have heard.
-func settledEpochs(s *state.Cluster) leaderEpochs {
-	var settled []*model.Topic
+// witnesses are the changes that brokers are asked about.
+type witnesses struct{ recent, settled leaderEpochs }
+
+func witnessesOf(s *state.Cluster) *witnesses {
+	return &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, hearingTime)}
+}
+
+// lastChanged takes the topics that have changed last, among those that have not for some time.
+func lastChanged(s *state.Cluster, quiet time.Duration) leaderEpochs {
+	var topics []*model.Topic
 	for t := range s.View().Topics() {
-		if age, known := s.Age(s.StateWrittenAt(t.Name)); known && age >= hearingTime {
-			settled = append(settled, t)
+		if age, known := s.Age(s.StateWrittenAt(t.Name)); known && age >= quiet {
+			topics = append(topics, t)
 		}
 	}
-	slices.SortStableFunc(settled, func(a, b *model.Topic) int { return cmp.Compare(s.StateWrittenAt(b.Name), s.StateWrittenAt(a.Name)) })
+	slices.SortStableFunc(topics, func(a, b *model.Topic) int { return cmp.Compare(s.StateWrittenAt(b.Name), s.StateWrittenAt(a.Name)) })
 	epochs := leaderEpochs{}
-	for _, t := range settled[:min(len(settled), witnessTopics)] {
+	for _, t := range topics[:min(len(topics), witnessTopics)] {
 		epochs[t.Name] = map[int32]int32{}
 		for n, p := range t.Partitions() {
 			if p.Leadership != nil {
@@ -62,11 +71,11 @@ func settledEpochs(s *state.Cluster) leaderEpochs {
 }
 
 // askHearing asks all brokers in ZooKeeper mode at once.
-func askHearing(ctx context.Context, c *client.Client, nodes map[int32]*Node, settled leaderEpochs) {
+func askHearing(ctx context.Context, c *client.Client, nodes map[int32]*Node, w *witnesses) {
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		if n.Mode == ZooKeeperMode || n.Mode == HybridMode {
-			all.Go(func() { n.Hearing = hearingAt(ctx, c, n.Address, settled) })
+			all.Go(func() { n.Hearing = hearingAt(ctx, c, n.Address, w) })
 		}
 	}
 	all.Wait()
@@ -74,7 +83,7 @@ func askHearing(ctx context.Context, c *client.Client, nodes map[int32]*Node, se
 
 // hearingAt goes by the controller that a broker names to clients. Once it has heard from a KRaft controller, that is
 // any live broker, drawn anew for each request. Kafka: KafkaApis.handleTopicMetadataRequest.
-func hearingAt(ctx context.Context, c *client.Client, address string, settled leaderEpochs) Hearing {
+func hearingAt(ctx context.Context, c *client.Client, address string, w *witnesses) Hearing {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	node, err := c.At(address)
@@ -82,48 +91,44 @@ func hearingAt(ctx context.Context, c *client.Client, address string, settled le
 		return HearingUnknown
 	}
 	defer node.Close()
-	first, err := metadataOf(settled).RequestWith(ctx, node)
+	first, err := metadataOf(w.recent, w.settled).RequestWith(ctx, node)
 	switch {
 	case err != nil:
 		return HearingUnknown
 	case first.ControllerID < 0:
 		return NeverHeard
-	case settled.areAheadOf(first):
+	case w.settled.areAheadOf(first):
 		return Outdated
+	case len(first.Brokers) < 2 && w.recent.areAheadOf(first):
+		return Behind
 	case len(first.Brokers) < 2:
 		return HearingUnknown
 	}
 	for range draws - 1 {
-		next, err := metadataOf(nil).RequestWith(ctx, node)
-		if err != nil {
+		next, err := metadataOf().RequestWith(ctx, node)
+		switch {
+		case err != nil:
 			return HearingUnknown
-		}
-		if next.ControllerID != first.ControllerID {
-			return forwards(ctx, node)
+		case next.ControllerID == first.ControllerID:
+		case w.recent.areAheadOf(first):
+			return Behind
+		default:
+			return Hears
 		}
 	}
 	return NeverHeard
 }
 
-// forwards tells whether a broker knows which controller is active now. It passes this question on to the one that it
-// has last heard from, and repeats that for as long as it is refused. Kafka: NodeToControllerRequestThread.handleResponse.
-func forwards(ctx context.Context, node *client.Node) Hearing {
-	ctx, cancel := context.WithTimeout(ctx, forwardTime)
-	defer cancel()
-	q := kmsg.NewPtrListPartitionReassignmentsRequest()
-	q.Topics = []kmsg.ListPartitionReassignmentsRequestTopic{}
-	if _, err := q.RequestWith(ctx, node); err != nil && ctx.Err() != nil {
-		return Outdated
-	}
-	return Hears
-}
-
 // metadataOf creates no topic.
-func metadataOf(topics leaderEpochs) *kmsg.MetadataRequest {
+func metadataOf(sets ...leaderEpochs) *kmsg.MetadataRequest {
 	q := kmsg.NewPtrMetadataRequest()
 	q.AllowAutoTopicCreation = false
 	q.Topics = []kmsg.MetadataRequestTopic{}
-	for name := range topics {
+	all := leaderEpochs{}
+	for _, topics := range sets {
+		maps.Copy(all, topics)
+	}
+	for name := range all {
 		q.Topics = append(q.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	return q
@@ -133,7 +138,7 @@ func metadataOf(topics leaderEpochs) *kmsg.MetadataRequest {
 // each shrinking ISR raises the epoch. Kafka: PartitionChangeBuilder.triggerLeaderEpochBumpForIsrShrinkIfNeeded.
 func (e leaderEpochs) areAheadOf(told *kmsg.MetadataResponse) bool {
 	for _, t := range told.Topics {
-		if t.Topic == nil {
+		if t.Topic == nil || e[*t.Topic] == nil {
 			continue
 		}
 		if model.KafkaError(t.ErrorCode) == model.ErrUnknownTopicOrPartition {
@@ -156,9 +161,9 @@ func (j *judge) hearing() {
 	overdue := false
 	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
-		if h := j.Nodes[id].Hearing; h == NeverHeard || h == Outdated {
+		if h := j.Nodes[id].Hearing; h != Hears && h != HearingUnknown {
 			j.st.NotTold = append(j.st.NotTold, name)
-			overdue = overdue || j.hasLasted(hearingTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
+			overdue = overdue || h != Behind && j.hasLasted(hearingTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
 		}
 	}
 	if overdue {

@@ -147,16 +147,16 @@ func askAll(ctx context.Context, brokers *client.Client, seen *Observation) erro
 
 // cues are what the questions depend on. Unlike the cluster, they can be handed to another goroutine.
 type cues struct {
-	noTopics bool
-	written  *model.MigrationState // nil if there is no /migration, or it can't be read
-	given    map[string]string     // the settings of the operator's files
-	settled  leaderEpochs          // nil unless a KRaft controller keeps ZooKeeper up to date
+	noTopics  bool
+	written   *model.MigrationState // nil if there is no /migration, or it can't be read
+	given     map[string]string     // the settings of the operator's files
+	witnesses *witnesses            // nil unless a KRaft controller keeps ZooKeeper up to date
 }
 
 func cuesOf(s *state.Cluster) cues {
 	c := cues{noTopics: s.View().TopicCount == 0, given: s.Config().Settings.Texts()}
 	if s.View().KRaft && s.Config().DualWrite {
-		c.settled = settledEpochs(s)
+		c.witnesses = witnessesOf(s)
 	}
 	if z, ok := s.Znode(model.MigrationPath); ok {
 		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
@@ -174,8 +174,8 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 		return source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
 	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.given, from.written)
-	if from.settled != nil {
-		askHearing(ctx, brokers, seen.Nodes, from.settled)
+	if from.witnesses != nil {
+		askHearing(ctx, brokers, seen.Nodes, from.witnesses)
 	}
 	if from.noTopics {
 		seen.Lost = len(AskTopicIDs(ctx, brokers, seen.Nodes))
@@ -193,7 +193,7 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	for _, id := range stopping {
 		delete(nodes, id)
 	}
-	askHearing(ctx, brokers, nodes, settledEpochs(s))
+	askHearing(ctx, brokers, nodes, witnessesOf(s))
 	if st := StatusOf(Observation{Cluster: s, Nodes: nodes}); len(st.NotTold) > 0 {
 		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
 	}

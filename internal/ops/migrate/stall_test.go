@@ -85,6 +85,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"the copy stands":      {moment{3001, copying, old, false, first, hybrids, 0, Answered}, Stalled, "The copy has not advanced"},
 		"dual-write":           {moment{3001, copied, old, true, first, hybrids, Hears, Answered}, "", "Next: restart broker 1"},
 		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, NeverHeard, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
+		"a change is late":     {moment{3001, copied, old, true, first, hybrids, Behind, Answered}, "", "Next: wait, and stop no broker"},
 		"never heard":          {moment{3001, copied, old, true, first, hybrids, NeverHeard, Answered}, NotHeard, "super.users|Next: stop no broker"},
 		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, Outdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
 		"a failover":           {moment{3001, copied, young, false, next, [2]Mode{HybridMode, KRaftMode}, 0, Answered}, "", "Go back: no|Next: wait"},
@@ -132,14 +133,14 @@ func TestADangerMustLastOnTheDashboard(t *testing.T) {
 	}
 }
 
-// listeningBroker knows two brokers and the partition t-0. It names these controllers in turn.
+// listeningBroker knows two brokers, and one partition of each topic. It names these controllers in turn.
 func listeningBroker(t *testing.T, leaderEpoch int32, controllers ...int32) *fakeNode {
 	var asked atomic.Int32
 	var n *fakeNode
 	n = startNode(t, func(q kmsg.Request, r kmsg.Response) {
 		switch r := r.(type) {
 		case *kmsg.ApiVersionsResponse:
-			knows(r, kmsg.ApiVersions, kmsg.Metadata, kmsg.ListPartitionReassignments)
+			knows(r, kmsg.ApiVersions, kmsg.Metadata)
 			r.ZkMigrationReady = true
 		case *kmsg.MetadataResponse:
 			for id := range int32(2) {
@@ -170,12 +171,13 @@ func TestWhatABrokerShowsOfItsController(t *testing.T) {
 		broker *fakeNode
 		want   Hearing
 	}{
-		{listeningBroker(t, 3, 1, 1, 2), Hears},
+		{listeningBroker(t, 4, 1, 1, 2), Hears},
+		{listeningBroker(t, 3, 1, 2), Behind},
 		{listeningBroker(t, 3, 1), NeverHeard},
 		{listeningBroker(t, 3, -1), NeverHeard},
 		{listeningBroker(t, 2, 1, 2), Outdated},
 	} {
-		if got := hearingAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, leaderEpochs{"t": {0: 3}}); got != c.want {
+		if got := hearingAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &witnesses{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}}); got != c.want {
 			t.Errorf("%d: %d, want %d", i, got, c.want)
 		}
 	}
