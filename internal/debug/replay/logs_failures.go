@@ -151,7 +151,7 @@ func means(format string) func(*kafka, model.TopicPartition, string) string {
 func (k *kafka) staysOffline(tp model.TopicPartition, _ string) string {
 	k.meet(tp)
 	k.PutPartitionState(tp, model.OfflinePartition)
-	return tp.String() + " is offline, and the controller could not elect a leader"
+	return tp.String() + " is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"
 }
 
 // refuses explains why a broker has not taken the role that the controller gave it.

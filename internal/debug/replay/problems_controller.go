@@ -213,6 +213,10 @@ var controllerProblems = []*problemKind{
 		next:     "read that broker's server.log and state-change.log; kstate audit --ask-brokers shows what it has missed",
 		severity: model.SeverityError, quoted: true,
 	},
+	{ // each time that it resumes a reassignment. Kafka: KafkaController.startNewReplicasForReassignedPartition
+		logged: []string{"to NewReplica failed*should be in the NonExistentReplica states"},
+		course: routine,
+	},
 	{
 		logged:   []string{"state change of replica *failed", "failed to change state for partition", "initiated state change for partition *failed"},
 		title:    "the controller could not change the state of {partitions}",

@@ -89,3 +89,10 @@ func TestADeadAlterPartitionThread(t *testing.T) {
 			[]string{"changes ISRs died", "already exists"}},
 	})
 }
+
+func TestAResumedReassignmentIsRoutine(t *testing.T) {
+	checkSourceCases(t, map[string]sourceCase{"3.9.2": {
+		"ERROR [Controller id=3 epoch=1] Controller 3 epoch 1 initiated state change of replica 2 for partition a-1 from OnlineReplica to NewReplica failed\n" +
+			"java.lang.IllegalStateException: Replica [Topic=a,Partition=1,Replica=2] should be in the NonExistentReplica states before moving to NewReplica state.",
+		[]string{"nothing to act on"}}})
+}
