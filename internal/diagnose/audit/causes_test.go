@@ -209,3 +209,23 @@ func TestAControllerThatRefusesConnectionsIsCalledTheController(t *testing.T) {
 		}
 	}
 }
+
+func TestWhyAPartitionListsItsFollowersStandstill(t *testing.T) {
+	c := healthy()
+	damage[rules.FollowerNotFetching](c)
+	about := rules.About(auditOf(t, c.Snapshot).Check(), model.PartitionAsSubject(model.TP("u", 0)))
+	if rules.First(about, rules.FollowerNotFetching) == nil {
+		t.Errorf("%+v", about)
+	}
+}
+
+func TestOfflinePartitionsOfSeveralBrokersAreSummed(t *testing.T) {
+	c := healthy()
+	c.Znodes.Remove(model.BrokerIDPath(2))
+	c.Znodes.Remove(model.BrokerIDPath(3))
+	c.lead("t", -1, 2, "2")
+	c.lead("u", -1, 2, "3")
+	if size := rules.Size(auditOf(t, c.Snapshot).Cluster); !strings.HasSuffix(size, ", 2 of them offline") {
+		t.Error(size)
+	}
+}

@@ -106,6 +106,8 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.ControllerReplaced: "TestAReplacedController",
 	rules.BrokerCutOff:       "migrate.TestDangers",
 	rules.KRaftQuorumLost:    "migrate.TestEveryQuorumOfThree",
+	rules.KRaftNotHeard:      "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
+	rules.MigrationStalled:   "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
 	rules.KRaftFlagMissing:   "migrate.TestEveryQuorumOfThree",
 }
 

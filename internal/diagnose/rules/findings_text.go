@@ -112,7 +112,11 @@ func Size(s *state.Cluster) string {
 	} else if s.Lacks(state.Assignments) != nil {
 		brokers = "In what can be read: " + brokers
 	}
-	return fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
+	text := fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
+	if offline := s.Health().Offline; down > 1 && offline > 0 { // below, each broker has only its share of them
+		text += fmt.Sprintf(", %d of them offline", offline)
+	}
+	return text
 }
 
 // WriteFindings writes findings as text, worst first. What follows from a cause is below it.

@@ -25,7 +25,8 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 	case model.TopicSubject:
 		return about.Topic == s.Topic || slices.Contains(f.Topics, s.Topic)
 	case model.PartitionSubject:
-		return about == s || f.Broker == nil && f.Reported != nil && slices.Contains(f.Partitions, s.Name())
+		ofItsPartitions := f.Broker == nil || f.Is(FollowerNotFetching, LogNotReplicating, ISRNotExpanding)
+		return about == s || ofItsPartitions && f.Reported != nil && slices.Contains(f.Partitions, s.Name())
 	case model.ReplicaSubject:
 		return about.Kind == model.PartitionSubject && about.Topic == s.Topic && about.Partition == s.Partition && itsBroker
 	case model.BrokerSubject:
