@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/ops/migrate"
+	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -29,8 +30,10 @@ type migration struct {
 	q *realkafka.Quorum
 	p *pane // of kstate observe
 
-	logins       map[realkafka.User]string // the files for --command-config
-	stopProducer func() (acknowledged []string)
+	logins         map[realkafka.User]string // the files for --command-config
+	mistakes       *regexp.Regexp            // matches what the brokers log of them; nil if the test makes none
+	zooKeeperLogin []string                  // flags; may be empty
+	stopProducer   func() (acknowledged []string)
 }
 
 func startMigration(t *testing.T) *migration {
@@ -58,7 +61,7 @@ func (m *migration) run(as realkafka.User, line string) output {
 	if strings.HasPrefix(line, "topics describe") { // it reads only ZooKeeper
 		flags = flags[:2]
 	}
-	code := run(ctx, append(strings.Fields(line), flags...), console{strings.NewReader(""), &out, &errs})
+	code := run(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), console{strings.NewReader(""), &out, &errs})
 	m.t.Logf("kstate %s, as %s: exit code %d\n%s%s", line, as, code, out.String(), errs.String())
 	return output{code, out.String(), errs.String()}
 }
@@ -175,6 +178,7 @@ func (m *migration) produce() {
 func (m *migration) readBack() {
 	m.t.Helper()
 	acknowledged := m.stopProducer()
+	m.checkLogs()
 	cl, err := kgo.NewClient(append(m.c.ClientOptions(), kgo.ConsumeTopics("orders"))...)
 	if err != nil {
 		m.t.Fatal(err)
@@ -192,5 +196,17 @@ func (m *migration) readBack() {
 	}
 	if lost := slices.DeleteFunc(acknowledged, func(value string) bool { return read[value] > 0 }); len(lost) > 0 {
 		m.t.Errorf("acknowledged records are lost: %v", lost)
+	}
+}
+
+// checkLogs holds that the brokers' logs blame nothing but the nodes that the test has stopped, and its mistakes.
+func (m *migration) checkLogs() {
+	m.t.Helper()
+	for _, id := range m.c.IDs() {
+		for _, claim := range drill.Claims(kstate(m.t, "replay", m.c.LogPath(id)).out) {
+			if !lasting.MatchString(claim) && (m.mistakes == nil || !m.mistakes.MatchString(claim)) {
+				m.t.Errorf("the log of broker %d: %s", id, claim)
+			}
+		}
 	}
 }

@@ -46,6 +46,7 @@ func TestRealMigration(t *testing.T) {
 		m.run(as, "migrate back --yes").check(t, exitError, "", "there is no way back")
 	}
 	m.shows(migrate.Finalized, migrate.KRaftMode)
+	m.run(broker, "migrate check").check(t, exitOK, "is finalized, so there is nothing to check", "")
 
 	m.q.Kill(first) // now one with the flag takes over, which does not undo it
 	m.await(broker, "migrate status", exitOK, `(?s)^The migration is finalized.*active, with the migration flag`)
@@ -88,6 +89,7 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	m.roll(realkafka.HybridMode, idsIn(brokers)...)
 	command := m.await(operator, "migrate status", exitOK, goBack+`stop the KRaft controllers, then run kstate (.*)`)[1]
 	m.q.Kill(m.q.IDs()...)
+	m.await(operator, "migrate status", exitUnknown, `(?s)^No KRaft controller answers.*Next: kstate migrate back, `)
 	back := m.run(operator, command+" --yes")
 	back.check(t, exitOK, "every partition has a leader", "")
 	back.check(t, exitOK, "restart each broker without zookeeper.metadata.migration.enable", "")
@@ -99,7 +101,9 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	for _, id := range m.c.IDs() { // that is what the minute is for
 		m.c.AwaitLog(id, fmt.Sprintf("UpdateMetadata request sent by controller %s epoch %s ", elected[1], elected[2]))
 	}
+	m.await(operator, "migrate status", exitOK, `Next: restart broker 1 without the migration flag`)
 	m.roll(realkafka.ZooKeeperMode, m.c.IDs()...)
+	m.await(operator, "migrate status", exitOK, `delete the log directories of the KRaft controllers`)
 	m.p.await(migrationTimeout, "no migration", func(text string) bool { return !strings.Contains(text, "Migration") })
 	m.await(operator, "migrate check", exitOK, "The migration goes through")
 
