@@ -154,6 +154,13 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
 	{
+		logged:   []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
+		title:    "the KRaft controllers refused each other's votes",
+		cause:    "until they have a leader, they let only super users in. Their own user is none, or is User:ANONYMOUS for lack of ssl.client.auth",
+		next:     "put the controllers' users into super.users; kstate migrate check --properties FILE checks the rest",
+		severity: model.SeverityError, every: retried,
+	},
+	{
 		logged: []string{
 			"ReplicaFetcher*AuthorizationException", "ReplicaFetcher*AUTHORIZATION_FAILED", "not authorized to send Alter",
 		},

@@ -213,6 +213,13 @@ var controllerProblems = []*problemKind{
 		next:     "read that broker's server.log and state-change.log; kstate audit --ask-brokers shows what it has missed",
 		severity: model.SeverityError, quoted: true,
 	},
+	{
+		logged:   []string{"indicates an active migration, but the ZK state does not"},
+		title:    "a KRaft controller has the metadata log of a migration that was rolled back",
+		cause:    "its log directory was not deleted after the rollback, so it never begins",
+		next:     "stop all KRaft controllers, delete their log directories, and format them again",
+		severity: model.SeverityError,
+	},
 	{ // each time that it resumes a reassignment. Kafka: KafkaController.startNewReplicasForReassignedPartition
 		logged: []string{"to NewReplica failed*should be in the NonExistentReplica states"},
 		course: routine,

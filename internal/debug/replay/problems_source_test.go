@@ -96,3 +96,11 @@ func TestAResumedReassignmentIsRoutine(t *testing.T) {
 			"java.lang.IllegalStateException: Replica [Topic=a,Partition=1,Replica=2] should be in the NonExistentReplica states before moving to NewReplica state.",
 		[]string{"nothing to act on"}}})
 }
+
+func TestTheLogsToWhichAStalledMigrationPoints(t *testing.T) {
+	checkSourceCases(t, map[string]sourceCase{
+		"no super user": {"ERROR [ControllerApis nodeId=3] Unexpected error handling request RequestHeader(apiKey=VOTE, apiVersion=1)\n" +
+			"org.apache.kafka.common.errors.AuthorizerNotReadyException", []string{"refused each other's votes", "super.users"}},
+		"old logs": {"ERROR [KRaftMigrationDriver id=3] KRaft controller indicates an active migration, but the ZK state does not.", []string{"format them again"}},
+	})
+}
