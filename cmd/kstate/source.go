@@ -159,11 +159,10 @@ func (inv *invocation) addDoubts(reasons ...string) { inv.unsure = append(inv.un
 // uncertain stands in for "nothing is wrong" if that is in doubt.
 // A person has just read the reason; a monitor reads only this.
 func (inv *invocation) uncertain(why string) error {
-	const text = "nothing is wrong in what can be read, but that is not certain"
 	if inv.doubted && slices.Contains(inv.unsure, why) && !inv.has("json") && !inv.has("format") {
-		return source.Unknown(errors.New(text + ", for the reason above"))
+		return source.Unknown(errors.New("no fault was found, but that is not certain, for the reason above"))
 	}
-	return source.Unknown(errors.New(text + ": " + why))
+	return source.Unknown(errors.New("nothing is wrong in what can be read, but that is not certain: " + why))
 }
 
 // snapshotOf reads the cluster that the flags name; see source.Source.
