@@ -251,14 +251,14 @@ func millisOr(text string, otherwise time.Duration) time.Duration {
 
 // look is what one broker has said at one look, as far as it is unusual.
 type look struct {
-	topics     map[string]bool                           // about which it has sent metadata
-	beliefs    map[model.TopicPartition]state.Belief     // that differ from the znodes
-	offline    map[model.TopicPartition][]int32          // replicas on brokers that are up
-	refusals   map[model.TopicPartition]model.KafkaError // of what it should lead
-	watermarks map[model.TopicPartition]int64            // that are below the end of its log
-	strays     []model.TopicPartition
-	measured   time.Time // when it gave the sizes of its logs
-	unanswered bool      // a request has got no answer at all
+	topics      map[string]bool                           // about which it has sent metadata
+	beliefs     map[model.TopicPartition]state.Belief     // that differ from the znodes
+	offline     map[model.TopicPartition][]int32          // replicas on brokers that are up
+	refusals    map[model.TopicPartition]model.KafkaError // of what it should lead
+	uncommitted map[model.TopicPartition]int64            // the ends of its logs that are above the high watermark
+	strays      []model.TopicPartition
+	measured    time.Time // when it gave the sizes of its logs
+	unanswered  bool      // a request has got no answer at all
 
 	otherController *int32 // that it names in place of the one in ZooKeeper
 
@@ -273,7 +273,7 @@ type look struct {
 
 func newLook() *look {
 	return &look{topics: map[string]bool{}, beliefs: map[model.TopicPartition]state.Belief{}, offline: map[model.TopicPartition][]int32{},
-		refusals: map[model.TopicPartition]model.KafkaError{}, watermarks: map[model.TopicPartition]int64{},
+		refusals: map[model.TopicPartition]model.KafkaError{}, uncommitted: map[model.TopicPartition]int64{},
 		leading: map[model.TopicPartition]int64{}, unstable: map[model.TopicPartition]int64{}, overdue: map[model.TopicPartition]state.Transaction{},
 		commits: map[model.TopicPartition]commit{}, distances: map[model.TopicPartition]distance{}}
 }

@@ -187,13 +187,15 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	if code, refused := leader.look.refusals[tp]; refused {
 		leader.Refusals = append(leader.Refusals, state.Refusal{Observed: decided.Observed, Code: code})
 	}
-	before, wasBehind := leader.first.watermarks[tp]
-	if now, isBehind := leader.look.watermarks[tp]; !wasBehind || !isBehind || now != before {
+	// A slow follower lets the high watermark move, but not past the records that were waiting at the first look.
+	waiting := leader.first.uncommitted[tp]
+	watermark, leads := leader.look.leading[tp]
+	if _, isBehind := leader.look.uncommitted[tp]; !leads || !isBehind || watermark >= waiting {
 		return
 	}
-	stall := state.Stall{Observed: decided.Observed, HighWatermark: before, End: leader.log(tp).End}
+	stall := state.Stall{Observed: decided.Observed, HighWatermark: watermark, End: leader.log(tp).End}
 	for _, id := range decided.ISR {
-		if f := r.byID[id]; f != nil && f != leader && f.standsAt(tp, before) {
+		if f := r.byID[id]; f != nil && f != leader && f.endsBefore(tp, waiting) {
 			stall.Followers = append(stall.Followers, id)
 		}
 	}
@@ -202,10 +204,10 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 	}
 }
 
-// standsAt tells whether a follower may be what holds a high watermark at this offset.
-func (b *broker) standsAt(tp model.TopicPartition, offset int64) bool {
+// endsBefore tells whether a follower may be what holds a high watermark below this offset.
+func (b *broker) endsBefore(tp model.TopicPartition, offset int64) bool {
 	log, found := b.FindLog(tp)
-	return b.Contact == state.Silent || b.Contact == state.Unreachable || found && (log.Unserved || log.End != state.Unknown && log.End <= offset)
+	return b.Contact == state.Silent || b.Contact == state.Unreachable || found && (log.Unserved || log.End != state.Unknown && log.End < offset)
 }
 
 func addPartition(byTopic map[string][]int32, tp model.TopicPartition) map[string][]int32 {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/model"
 )
 
 func TestWhenAFollowerKeepsUp(t *testing.T) {
@@ -39,6 +40,35 @@ func TestWhoWinsARace(t *testing.T) {
 		x.add(distance{end: 10, leaderEnd: 100}, test.second)
 		if x.isClose() != test.close || x.isLost() != test.isLost {
 			t.Errorf("%s: %+v", name, x)
+		}
+	}
+}
+
+func TestWhenAFollowerInSyncHoldsUpWrites(t *testing.T) {
+	const waiting = 100 // the end of the leader's log at the first look
+	tp := model.TP("t", 0)
+	for name, test := range map[string]struct {
+		watermark int64 // at the second look
+		want      bool
+	}{
+		"it stands still": {40, true},
+		"it is too slow":  {70, true},
+		"it keeps up":     {180, false},
+	} {
+		withLog := func(id int32, end int64) *broker {
+			b := &broker{id: id, first: newLook(), look: newLook()}
+			b.Contact = state.Answered
+			b.log(tp).End = end
+			return b
+		}
+		leader, follower := withLog(1, 200), withLog(2, test.watermark)
+		leader.first.uncommitted[tp] = waiting
+		leader.look.uncommitted[tp] = 200
+		leader.look.leading[tp] = test.watermark
+		r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
+		r.confirmLeader(leader, tp, &state.Belief{ISR: []int32{1, 2}})
+		if (len(leader.Stalls) == 1) != test.want {
+			t.Errorf("%s: %+v", name, leader.Stalls)
 		}
 	}
 }

@@ -103,7 +103,7 @@ func (r *round) firstLook(ctx context.Context, topics map[int32][]string) *suspe
 		addKeys(s.partitions, b.look.beliefs)
 		addKeys(s.partitions, b.look.offline)
 		addKeys(s.partitions, b.look.refusals)
-		addKeys(s.partitions, b.look.watermarks)
+		addKeys(s.partitions, b.look.uncommitted)
 		addKeys(s.partitions, b.look.overdue)
 		r.keepOverruns(b)
 		addKeys(s.partitions, b.look.commits)

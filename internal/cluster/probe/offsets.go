@@ -118,7 +118,7 @@ func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsRespo
 	case code == model.ErrNone:
 		b.look.leading[tp] = p.Offset
 		if p.Offset < b.log(tp).End {
-			b.look.watermarks[tp] = p.Offset
+			b.look.uncommitted[tp] = b.log(tp).End
 		}
 		if p.Offset <= b.look.unstable[tp] {
 			delete(b.look.unstable, tp)

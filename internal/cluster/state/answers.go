@@ -150,12 +150,12 @@ type Refusal struct {
 	Code model.KafkaError `json:"code"`
 }
 
-// Stall is a high watermark that stands still below the end of the leader's log.
+// Stall is a high watermark that has not passed, between two looks, the records that were waiting at the first.
 type Stall struct {
 	Observed
 	HighWatermark int64 `json:"high_watermark"`
 	End           int64 `json:"end_offset"`
-	// Followers are in sync, and their logs end at the high watermark, or they do not answer.
+	// Followers are in sync, and lack some of those records, or do not answer.
 	Followers []int32 `json:"followers"`
 }
 
