@@ -26,10 +26,11 @@ type problemKind struct {
 	quoted       bool   // Kafka's own words say more than the cause, so they are shown too
 	severity     model.Severity
 
-	course   course
-	every    time.Duration // Kafka logs it again within this time while it lasts; 0 if it logs it once
-	patience time.Duration // how long it may take to pass; 0 for usualPatience
-	outcome  outcome       // may be nil
+	eachStart bool // while it lasts, it comes again soon after each start
+	course    course
+	every     time.Duration // Kafka logs it again within this time while it lasts; 0 if it logs it once
+	patience  time.Duration // how long it may take to pass; 0 for usualPatience
+	outcome   outcome       // may be nil
 
 	causes   effect // problems that are its effects, if they begin at the same time
 	effectOf effect

@@ -23,6 +23,9 @@ const (
 // manyReturns is more than the spells that a rolling restart causes between two brokers.
 const manyReturns = 5
 
+// firstRequests is by when a broker that has started has got its replicas from the controller.
+const firstRequests = 30 * time.Second
+
 // judge also says what the status rests on, if the kind does not say it all.
 func (k *kafka) judge(t *tally) (status, string) {
 	kind, l := t.kind, k.lifeOf(t)
@@ -36,6 +39,9 @@ func (k *kafka) judge(t *tally) (status, string) {
 		if ended, evidence = kind.outcome(k, t); ended {
 			return over, evidence
 		}
+	}
+	if (t.atStart && t.fatal || kind.eachStart) && l.started > t.last && quiet >= firstRequests {
+		return over, "the broker started at " + k.clock(l.started) + ", and has run for " + roughly(quiet) + " without it"
 	}
 	if kind.every > 0 && quiet > max(t.every(), 2*millis(t.longestGap)) {
 		return over, "the log goes on for " + roughly(quiet) + " without it"
@@ -56,6 +62,8 @@ func (k *kafka) judge(t *tally) (status, string) {
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
 	case kind.every > 0 && (max(l.launched, l.started) > t.last || l.phase == stopped && l.left >= t.began):
 		return over, "it has ended with that run of the broker"
+	case kind.every > 0 && evidence == "" && lasted < kind.every:
+		return mayPass, "Kafka repeats it within " + roughly(t.every()) + " while it lasts, so it is over if the broker runs and has logged no more"
 	}
 	return mayPass, evidence
 }
@@ -191,7 +199,7 @@ func inSyncSince(k *kafka, t *tally) (bool, string) {
 	})
 	var lag string
 	if t.behind > 0 {
-		lag = "it was up to " + model.Plural(int(t.behind), "offset") + " behind, and "
+		lag = "it was up to " + model.Plural(int(t.behind), "offset") + " behind when it dropped out, and "
 	}
 	if len(left) == 0 {
 		return true, lag + "it is in sync again"

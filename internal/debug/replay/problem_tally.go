@@ -24,6 +24,8 @@ type tally struct {
 	tallyKey
 	lines       int
 	first, last int64
+	firstRun    int64 // when the process began that logged the first line; 0 if that is not known
+	atStart     bool  // its last line is from before the broker was ready
 	began       int64 // the first line since the last pause
 	longestGap  int64 // between two lines since then, in ms
 	quietBefore int64 // the longest that an earlier run of the broker went on after the last line, in ms
@@ -117,6 +119,10 @@ func (k *kafka) countAbout(kind *problemKind, s subjects, exception string) *tal
 		t.longestGap = max(t.longestGap, gap)
 		t.relapsed = t.relapsed || k.reachedAt[link{key.writer.Broker, key.peer}] >= t.last
 	}
+	if t.lines == 0 {
+		t.firstRun = k.life().launched
+	}
+	t.atStart = k.life().started < k.life().launched
 	t.lines++
 	t.last = at
 	t.quietBefore = 0

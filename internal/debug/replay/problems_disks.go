@@ -30,7 +30,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} found a damaged checkpoint file",
 		cause:    "{file} is incomplete or holds zeros, as after a power cut; a restart alone does not help",
 		next:     "ask kstate audit whether other replicas are in sync; then move that file out of the log directory, and start the broker, which writes it anew",
-		severity: model.SeverityError, causes: failedStorage | failedProcess,
+		severity: model.SeverityError, eachStart: true, causes: failedStorage | failedProcess,
 	},
 	{
 		logged: []string{

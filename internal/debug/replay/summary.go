@@ -53,6 +53,8 @@ func (t *tally) explains(other *tally) bool {
 		return false
 	case other.kind == uncleanStop && other.last < t.first: // it tells of the run before
 		return false
+	case other.kind.course == passes && other.firstRun > t.last: // routine, and of a new process
+		return false
 	case other.kind.every > 0: // if it outlives the cause, it has another one
 		return other.began >= t.first-sameTime && other.last <= t.last+sameTime
 	}

@@ -132,3 +132,16 @@ func TestARecoveryIsNoEffectOfWhatFollowsIt(t *testing.T) {
 		once(9, "ERROR [KafkaApi-3] Unexpected error handling request (kafka.server.KafkaApis)\njava.lang.OutOfMemoryError: Java heap space")
 	says(t, "the summary", summaryOf(log), "ran out of heap", "had to recover logs", "!Effects")
 }
+
+func TestAFaultOfAnEarlierStart(t *testing.T) {
+	const (
+		noHeap  = "ERROR Fatal error during KafkaServer startup. Prepare to shutdown\njava.lang.OutOfMemoryError: Java heap space"
+		damaged = "ERROR Error while reading checkpoint file /d/x\njava.io.IOException: Malformed line in checkpoint file (/d/x)"
+		fenced  = "WARN " + fetcher + "Partition a-1 marked as failed"
+	)
+	for name, first := range map[string]string{"heap": once(1, noHeap), "checkpoint": once(1, hasStarted) + once(2, damaged)} {
+		restarted := once(0, "INFO starting") + first + once(10, "INFO starting") + once(15, hasStarted) + once(20, fenced)
+		says(t, name+", just restarted", summaryOf(restarted), "To act on", "!Effects")
+		says(t, name+", later", summaryOf(restarted+once(50, idleLine)), "has run for 35 s without it", "!Effects")
+	}
+}
