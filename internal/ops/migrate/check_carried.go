@@ -265,6 +265,9 @@ func (c *checker) differs(s *carried, p *Process, value, today string) {
 	if today == "" {
 		f.First = "Remove " + s.name + ", unless you want that change."
 	}
+	if s.name == authorizerSetting {
+		f.First = "If the brokers enforce ACLs today, it is their file that lacks it. " + f.First
+	}
 }
 
 // superUsers compares two sets. The line to add keeps those of the file: the controllers may need their own.

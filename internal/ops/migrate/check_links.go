@@ -3,6 +3,7 @@ package migrate
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -237,5 +238,25 @@ func (c *checker) controllersUsers(l link) {
 	if len(refused) > 0 {
 		c.drop("more-super-users", l.from.Name)
 		c.add("controller-user-refused", l.to.Name).because(strings.Join(refused, ", ")).Setting = superUsersSetting
+	}
+}
+
+// voterPorts finds a file that looks for a controller at a port on which that does not listen. The hosts may have several names.
+func (c *checker) voterPorts(list []Process) {
+	port := func(address string) string { return address[strings.LastIndex(address, ":")+1:] }
+	for _, controller := range list {
+		endpoints := listed(controller.Settings[listenersSetting] + "," + controller.Settings[advertisedSetting])
+		if !controller.isController() || endpoints == nil || placeholder.MatchString(strings.Join(endpoints, ",")) {
+			continue
+		}
+		for i := range list {
+			p := &list[i]
+			for _, voter := range listed(p.Settings[votersSetting]) {
+				listens := slices.ContainsFunc(endpoints, func(e string) bool { return port(e) == port(voter) })
+				if strings.HasPrefix(voter, fmt.Sprint(controller.id(), "@")) && !listens && !c.reported(p, votersSetting) {
+					c.add("voter-port-differs", p.Name).because(voter + ", and " + controller.Name + " has " + endpoints[0]).Setting = votersSetting
+				}
+			}
+		}
 	}
 }

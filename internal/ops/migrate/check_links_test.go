@@ -52,7 +52,12 @@ func TestABrokersTwoFilesAreComparedWhole(t *testing.T) {
 		{"message.max.bytes=5", "", "change how|warning  K differs|message.max.bytes is not set there, and 5 in B"},
 		{"my.plugin.password=hush", "my.plugin.password=psst", "my.plugin.password is not as in B|not:|hush|psst"},
 		{"zookeeper.session.timeout.ms=1", "broker.session.timeout.ms=1", "goes through|not:|warning|error"},
-		{"", "node.id=2", "Not checked: whether K keeps"},
+		{"log.dirs=/a/", "log.dirs=/a", "goes through|not:|warning|error"},
+		{"", "log.retention.ms=604800000", "goes through|not:|warning|error"},
+		{"log.dirs=/a", "node.id=2", "Not checked: whether K keeps|not:|warning|error"},
+		{"log.retention.hours=-1", "node.id=7", "error    K changes|log.retention.hours|has no such broker"},
+		{"", "zookeeper.connect=zk:2181", "goes through|not:|error"},
+		{votersSetting + "=3000@a:2,3001@b:1,3002@c:1", "", "only if the nodes reach|B looks for a controller at another port: 3000@a:2"},
 	} {
 		inOrder(t, reportText(t, compared(t, false, files(with(hybridFile, c.old), controllerFile, with(kraftFile, c.kraft)))), c.want)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kstate/internal/config"
+	"kstate/internal/kafka/jaas"
 	"kstate/model"
 )
 
@@ -127,6 +128,15 @@ func (c *checker) parses(p *Process) bool {
 			c.refused(p, s.name, "%s is %q, not %s", s.name, value, s.expected)
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(p.Settings)) {
+		value, _ := p.value(name)
+		if !strings.HasPrefix(name, "listener.name.") || !strings.HasSuffix(name, ".sasl.jaas.config") || value == "" || placeholder.MatchString(value) {
+			continue
+		}
+		if _, err := jaas.ParseEntry(value, ""); err != nil { // its errors never quote the text
+			c.refused(p, name, "%s does not parse: %v", name, err)
+		}
+	}
 	return len(c.list) == before
 }
 
@@ -211,6 +221,8 @@ func (c *checker) ownListeners(p *Process) {
 		c.refused(p, listenersSetting, "listeners has one of %s, to which a broker only connects", controllerListenersSetting)
 	case len(without(advertised, own)) > 0:
 		c.refused(p, advertisedSetting, "%s has %s, which listeners lacks", advertisedSetting, strings.Join(without(advertised, own), ", "))
+	case strings.Contains(p.Settings[advertisedSetting], "//0.0.0.0:"):
+		c.refused(p, advertisedSetting, "%s has 0.0.0.0, at which nobody can reach it", advertisedSetting)
 	case !slices.Contains(advertised, between) && (!p.partial || p.has(config.ListenerName)):
 		c.refused(p, config.ListenerName, "the inter-broker listener is %s, and the broker has only %s", between, strings.Join(advertised, ", "))
 	}

@@ -57,6 +57,8 @@ func TestAFileIsReadAsKafkaReadsIt(t *testing.T) {
 		{hybridFile, "zookeeper.connect", "zookeeper.connect=a:1;b:1", Waits, "not HOST:PORT"},
 		{hybridFile, "", "advertised.listeners=PLAINTEXT://a:1,SSL://a:2", Waits, "has SSL, which listeners lacks"},
 		{hybridFile, "", "inter.broker.listener.name=CONTROLLER", Waits, "the broker has only PLAINTEXT"},
+		{hybridFile, "", "advertised.listeners=PLAINTEXT://0.0.0.0:1", Waits, "has 0.0.0.0"},
+		{hybridFile, "", `listener.name.a.plain.sasl.jaas.config=a.Module required password="hush"`, Waits, "line 1: listener.name.a.plain.sasl.jaas.config does not parse|not:|hush"},
 		{hybridFile, "", "log.dirs=/a # fast disk", Waits, "log.dirs is"},
 		{controllerFile, rolesSetting, "process.roles=Controller", Waits, `line 1: process.roles is "Controller"|not:|differs`},
 		{controllerFile, "listeners", "", Waits, "missing: listeners"},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,16 +21,29 @@ var recordDefaults = map[string]string{"log.dirs": "/tmp/kafka-logs", "log.clean
 
 // sameBroker compares a broker's file for KRaft mode with that for ZooKeeper mode, whole.
 func (c *checker) sameBroker(p *Process, list []Process) {
-	i := slices.IndexFunc(list, func(old Process) bool { return old.Secrets && old.isZooKeeperBroker() && old.id() == p.id() })
-	if i < 0 {
-		c.notChecked("whether " + p.Name + " keeps the other settings of its broker, such as retention. Give the file of the same broker for ZooKeeper mode too")
-		return
+	if id := p.id(); id >= 0 && !c.isBroker(id) && len(c.v.Assigned()) > 0 {
+		f := c.add("broker-files-differ", p.Name).because(fmt.Sprintf("node.id is %d, and the cluster has no such broker", id))
+		f.Setting, f.Then, f.First = "node.id", "A broker does not start on its logs with another id.", "Keep the broker's id, unless this is a new broker."
+	}
+	isOld := func(old Process) bool { return old.Secrets && old.isZooKeeperBroker() }
+	i := slices.IndexFunc(list, func(old Process) bool { return isOld(old) && old.id() == p.id() })
+	same := i >= 0
+	if !same { // another broker's file still shows how long records are kept
+		c.notChecked("whether " + p.Name + " keeps the other settings of its broker. Give the file with the same id for ZooKeeper mode too")
+		if i = slices.IndexFunc(list, isOld); i < 0 {
+			return
+		}
 	}
 	old := &list[i]
 	before, after := old.comparable(), p.comparable()
 	names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if before[name] == after[name] || c.reported(p, name) || p.isOfQuorumListener(name) {
+		switch {
+		case before[name] == after[name], c.reported(p, name), p.isOfQuorumListener(name):
+			continue
+		case isRetentionTime(name) && retention(before) == retention(after):
+			continue
+		case !same && (name == "log.dirs" || !losesRecords(name, before, after)):
 			continue
 		}
 		s := carried{name: name}
@@ -56,10 +70,12 @@ func losesRecords(name string, before, after map[string]string) bool {
 		return len(without(listed(after[name]), listed(before[name]))) > 0
 	case "log.retention.bytes":
 		return limitOf(after[name]) < limitOf(before[name])
-	case "log.retention.hours", "log.retention.minutes", "log.retention.ms":
-		return retention(after) < retention(before)
 	}
-	return false
+	return isRetentionTime(name) && retention(after) < retention(before)
+}
+
+func isRetentionTime(name string) bool {
+	return name == "log.retention.hours" || name == "log.retention.minutes" || name == "log.retention.ms"
 }
 
 // retention is in ms. Kafka: KafkaConfig.logRetentionTimeMillis.
@@ -95,7 +111,12 @@ func (p *Process) comparable() map[string]string {
 		out["log.dirs"] = dir
 	}
 	delete(out, "log.dir")
-	out["log.dirs"] = strings.Join(slices.Sorted(slices.Values(listed(out["log.dirs"]))), ",")
+	dirs := listed(out["log.dirs"])
+	for i, dir := range dirs {
+		dirs[i] = path.Clean(strings.ReplaceAll(dir, `\`, "/"))
+	}
+	slices.Sort(dirs)
+	out["log.dirs"] = strings.Join(dirs, ",")
 	return out
 }
 

@@ -68,11 +68,16 @@ func (st *Status) Next() string {
 // nextWithoutMigration has the last steps of a rollback, after which ZooKeeper has no trace of it.
 func (st *Status) nextWithoutMigration() string {
 	const check, deleteLogs = "see whether a migration would go through: kstate migrate check", "delete the log directories of the KRaft controllers"
-	if flagged := st.Brokers(HybridMode); len(flagged) > 0 {
-		return "restart " + naming(flagged[:1]) + " without the migration flag and the controllers' addresses, once kstate check --if-down " + flagged[0] +
+	const oldFile = " without the migration flag, " + votersSetting + " and " + controllerListenersSetting
+	switch flagged, down := st.Brokers(HybridMode), st.Brokers(Down); {
+	case len(flagged) > 0 && len(down) > 0:
+		return "start " + naming(down) + oldFile + ", before you restart another"
+	case len(flagged) > 0:
+		return "restart " + naming(flagged[:1]) + oldFile + ", once kstate check --if-down " + flagged[0] +
 			" allows it, and no sooner than a minute after the rollback. After the last broker, " + deleteLogs
-	}
-	if st.asked {
+	case len(st.Controllers) > 0:
+		return "if you have started the KRaft controllers, none answers: their server.log says why. If you have rolled back, " + deleteLogs
+	case st.asked:
 		return check + ". After a rollback, first " + deleteLogs
 	}
 	return check

@@ -83,7 +83,7 @@ func (c *checker) processes(list []Process) {
 			c.ownListeners(p)
 			c.protocolMap(p)
 		}
-		c.earlyBrokerRole(p)
+		c.earlyBrokerRole(p, list)
 		if p.isController() {
 			c.kraftController(p)
 			c.controllerListener(p)
@@ -105,6 +105,7 @@ func (c *checker) processes(list []Process) {
 		return
 	}
 	c.sameVoters(list)
+	c.voterPorts(list)
 	c.sameProtocols(list)
 	c.carriedOver(list)
 	c.links(list)
@@ -159,13 +160,15 @@ func (c *checker) broker(p *Process) {
 	}
 }
 
-// earlyBrokerRole finds a KRaft broker before its time. With the settings for ZooKeeper, the file is meant
-// for the first restart. Kafka: ClusterControlManager.registerBroker.
-func (c *checker) earlyBrokerRole(p *Process) {
+// earlyBrokerRole finds a KRaft broker before its time. With the flag, the file is meant for the first restart. So it is
+// with zookeeper.connect, unless another one is given for that. Kafka: ClusterControlManager.registerBroker.
+func (c *checker) earlyBrokerRole(p *Process, list []Process) {
 	switch {
 	case c.begun || !p.hasBrokerRole():
-	case p.hasFlag() || p.Settings["zookeeper.connect"] != "":
-		c.add("kraft-broker-too-early", p.Name)
+	case p.hasFlag():
+		c.add("kraft-broker-too-early", p.Name).because("with the migration flag, it seems to be for the first restart")
+	case p.has(config.ZooKeeperConnect) && (p.isController() || !slices.ContainsFunc(list, func(old Process) bool { return old.Secrets && old.isHybridBroker() })):
+		c.add("kraft-broker-too-early", p.Name).because("with zookeeper.connect, it seems to be for the first restart")
 	default:
 		c.add("kraft-broker-for-later", p.Name)
 	}

@@ -94,6 +94,9 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"hidden flags":         {moment{3001, copied, old, true, nil, [2]Mode{KRaftMode, KRaftMode}, 0, Refused}, "", "first make sure that controllers 3002, 3003 have the migration flag"},
 		"step 3 of a rollback": {moment{3001, copied, old, false, nil, hybrids, 0, NoAnswer}, "", "No KRaft controller answers|Next: kstate migrate back, "},
 		"step 5":               {moment{1, "", old, false, nil, hybrids, 0, NoAnswer}, "", "you are back|Next: restart broker 1 without the migration flag"},
+		"and a broker is down": {moment{1, "", old, false, nil, [2]Mode{Down, HybridMode}, 0, NoAnswer}, "", "Next: start broker 1 without|controller.listener.names"},
+		"step 2, halfway":      {moment{3001, copied, old, true, first, [2]Mode{Down, HybridMode}, Hears, Answered}, "", "Go back: yes, but first start broker 1"},
+		"no controller starts": {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, NoAnswer}, "", "none answers: their server.log"},
 		"step 6":               {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "delete the log directories"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -78,6 +78,8 @@ func (r *Report) outcomeText() string {
 	switch {
 	case r.Outcome == GoesThrough && has("controller-user-refused"):
 		return "The migration would succeed only if the brokers accept the controllers' user."
+	case r.Outcome == GoesThrough && has("voter-port-differs"):
+		return "The migration would succeed only if the nodes reach the controllers."
 	case r.Outcome == GoesThrough && has("setting-differs", "broker-files-differ"):
 		return "The migration would succeed, but change how the cluster behaves."
 	}

@@ -98,6 +98,9 @@ func (j *judge) wayBack() Verdict {
 	case slices.Equal(j.st.Dangers, []Danger{LeftBehind}):
 		return verdict(true, "stop all KRaft controllers, then run kstate migrate back --clean")
 	}
+	if down := j.brokers(Down); j.byKRaft && j.writing && len(down) > 0 {
+		return verdict(true, "but first start %s in ZooKeeper mode, with the migration flag", naming(down))
+	}
 	if j.LacksLogin {
 		return verdict(true, "but only with the brokers' ZooKeeper login, which kstate lacks: give --jaas or their certificate, and ask again")
 	}
