@@ -1,6 +1,13 @@
 package migrate
 
-import "testing"
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+)
 
 func TestTheNodesCanTalkToEachOther(t *testing.T) {
 	const jaas = ".plain.sasl.jaas.config=Plain required username=\"ctl\" password=\"hush\";"
@@ -25,6 +32,8 @@ func TestTheNodesCanTalkToEachOther(t *testing.T) {
 		"Kerberos by default":    {both: sasl, broker: []string{"sasl.mechanism.controller.protocol="}, outcome: Waits, want: "error    B keeps|is GSSAPI, and C takes only PLAIN"},
 		"a known user": {both: sasl, controller: []string{"listener.name.plaintext" + jaas}, outcome: Breaks,
 			want: "error    B keeps|lack User:ctl|Add User:ctl|not:|hush"},
+		"an ACL does not let a controller vote": {both: sasl, controller: []string{"listener.name.controller" + strings.Replace(jaas, "ctl", "c", 1)},
+			znodes: []string{clusterAction}, outcome: Waits, want: "error    C keeps|lack User:c,"},
 		"open znodes":      {broker: []string{"zookeeper.set.acl=true"}, outcome: LosesACLs, want: "error    C lacks zookeeper.set.acl|Set zookeeper.set.acl=true"},
 		"protected znodes": {both: []string{"zookeeper.set.acl=true"}, outcome: GoesThrough, want: "goes through|the brokers' ZooKeeper login"},
 	} {
@@ -61,4 +70,23 @@ func TestABrokersTwoFilesAreComparedWhole(t *testing.T) {
 	} {
 		inOrder(t, reportText(t, compared(t, false, files(with(hybridFile, c.old), controllerFile, with(kraftFile, c.kraft)))), c.want)
 	}
+}
+
+func TestAnImageMayAddTheKeyStore(t *testing.T) {
+	const tls = protocolMapSetting + "=PLAINTEXT:SSL,CONTROLLER:SSL"
+	controller := fileOf("C", with(controllerFile, tls))
+	controller.partial = true
+	if r := compared(t, false, []Process{fileOf("B", with(hybridFile, tls)), controller}); r.Outcome != GoesThrough || r.untried == "" {
+		t.Error(reportText(t, r))
+	}
+}
+
+func TestTheBrokersOwnListenerWinsOverAControllers(t *testing.T) {
+	f, err := state.ReadSnapshot(bytes.NewReader(changed(t)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f = f.With(new(config.Broker).With("the tree", config.ListenerName, "PLAINTEXT"))
+	controller := fileOf("C", with(controllerFile, config.ListenerName+"=CONTROLLER"))
+	inOrder(t, reportText(t, Check(f, Inputs{Processes: []Process{controller}})), "C expects an inter-broker listener|not:|lacks the inter-broker")
 }

@@ -52,7 +52,7 @@ func (m moment) seen() Observation {
 	s.Tick(written+m.age.Milliseconds(), state.DefaultPatience, false)
 	seen := Observation{Cluster: s, Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
 	for i, mode := range m.modes {
-		seen.Nodes[int32(i+1)] = &Node{Mode: mode, Hearing: m.hearing}
+		seen.Nodes[int32(i+1)] = &Node{Mode: mode, Hearing: m.hearing, Offset: 200}
 	}
 	for id := int32(3001); id <= 3003 && m.contact != ""; id++ {
 		c := Controller{ID: id, Contact: m.contact, Active: m.leader != nil && m.leader.ID == id}
@@ -91,6 +91,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"a failover":           {moment{3001, copied, young, false, next, [2]Mode{HybridMode, KRaftMode}, 0, Answered}, "", "Go back: no|Next: wait"},
 		"to one without login": {moment{3001, copied, 30 * time.Second, false, next, hybrids, 0, Answered}, Stalled, "ZooKeeper login|Next: stop no broker"},
 		"and kstate's refused": {moment{3001, copied, old, false, nil, hybrids, 0, Refused}, Stalled, "ZooKeeper login|Or none is active"},
+		"perhaps finalized":    {moment{3001, copied, old, false, nil, [2]Mode{KRaftMode, KRaftMode}, 0, Refused}, "", "Not known: what the KRaft controllers are doing"},
 		"hidden flags":         {moment{3001, copied, old, true, nil, [2]Mode{KRaftMode, KRaftMode}, 0, Refused}, "", "first make sure that controllers 3002, 3003 have the migration flag"},
 		"step 3 of a rollback": {moment{3001, copied, old, false, nil, hybrids, 0, NoAnswer}, "", "No KRaft controller answers|Next: kstate migrate back, "},
 		"step 5":               {moment{1, "", old, false, nil, hybrids, 0, NoAnswer}, "", "you are back|Next: restart broker 1 without the migration flag"},
@@ -193,5 +194,43 @@ func TestNoBrokerMayStopWhileAnotherDoesNotHear(t *testing.T) {
 		if err != nil || !strings.HasPrefix(got, want) || want == "" && got != "" {
 			t.Errorf("%q, %v; want %q", got, err, want)
 		}
+	}
+}
+
+func TestBrokersAreAskedAboutChangesThatHaveHadTime(t *testing.T) {
+	const written = 1_700_000_000_000
+	for age, want := range map[time.Duration][2]int{time.Second: {0, 0}, 10 * time.Second: {1, 0}, time.Minute: {1, 1}} {
+		s := state.NewCluster(state.DefaultConfig())
+		s.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1]}}`)})
+		s.Apply(model.Znode{Path: "/brokers/topics/t/partitions/0/state", Stat: model.Stat{Mtime: written},
+			Data: []byte(`{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":3,"isr":[1]}`)})
+		s.Tick(written+age.Milliseconds(), state.DefaultPatience, false)
+		if w := witnessesOf(s); len(w.recent) != want[0] || len(w.settled) != want[1] {
+			t.Errorf("after %v: %+v", age, w)
+		}
+	}
+}
+
+func TestABrokerThatLacksATopicIsBehind(t *testing.T) {
+	told := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("t"), ErrorCode: int16(model.ErrUnknownTopicOrPartition)}}}
+	if !(leaderEpochs{"t": {0: 0}}).areAheadOf(told) {
+		t.Error("it is not")
+	}
+}
+
+func TestControllersOfAFileThatHaveNeverHadALeader(t *testing.T) {
+	defer func(d time.Duration) { electionTime = d }(electionTime)
+	electionTime = 0
+	controller := startNode(t, func(_ kmsg.Request, r kmsg.Response) {
+		switch r := r.(type) {
+		case *kmsg.ApiVersionsResponse:
+			knows(r, kmsg.ApiVersions, kmsg.DescribeQuorum)
+		case *kmsg.DescribeQuorumResponse:
+			r.ErrorCode = int16(model.ErrUnknownServerError)
+		}
+	})
+	given := map[string]string{votersSetting: "3001@" + controller.address, quorumBootstrapSetting: controller.address}
+	if q := AskQuorum(t.Context(), plainClient(t, controller.address), nil, given, nil); !q.Leaderless || len(q.Controllers) != 1 {
+		t.Errorf("%+v", q)
 	}
 }
