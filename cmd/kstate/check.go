@@ -158,12 +158,15 @@ func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
 func (c *checked) askInDualWrite(inv *invocation, from source.Source) error {
 	live, _ := from.(source.Live)
 	cluster := c.result.Cluster
-	if c.IfDown == nil || !c.IfDown.Safe || live.Brokers == nil || !cluster.View().KRaft || len(cluster.View().Brokers()) == 0 {
+	if c.IfDown == nil || !c.IfDown.Safe || live.Brokers == nil || !cluster.View().KRaft {
 		return nil
 	}
 	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
 	if err != nil {
 		return source.Unknown(err)
+	}
+	if addresses == nil { // none is in ZooKeeper mode
+		return nil
 	}
 	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
 	if err != nil {

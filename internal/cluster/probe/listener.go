@@ -179,6 +179,9 @@ func (r *round) otherCluster(m *kmsg.MetadataResponse) string {
 // Addresses are those at which Ask would reach the registered brokers.
 func (p *Prober) Addresses(ctx context.Context, cluster *state.Cluster) (list []string, err error) {
 	r := &round{Prober: p, cluster: cluster, view: cluster.View()}
+	if r.listeners() == nil { // brokers in KRaft mode are known only from the ISRs
+		return nil, nil
+	}
 	listener, _, err := r.chooseListener(ctx)
 	for _, b := range r.view.Brokers() {
 		for _, e := range b.Endpoints {
