@@ -199,12 +199,13 @@ func (m *migration) readBack() {
 	}
 }
 
-// checkLogs holds that the brokers' logs blame nothing but the nodes that the test has stopped, and its mistakes.
+// checkLogs holds that the brokers' logs blame nothing but the test's stops, its quick restarts and its mistakes.
 func (m *migration) checkLogs() {
 	m.t.Helper()
 	for _, id := range m.c.IDs() {
 		for _, claim := range drill.Claims(kstate(m.t, "replay", m.c.LogPath(id)).out) {
-			if !lasting.MatchString(claim) && (m.mistakes == nil || !m.mistakes.MatchString(claim)) {
+			done := strings.Contains(claim, "started again and again") || m.mistakes != nil && m.mistakes.MatchString(claim)
+			if !done && !lasting.MatchString(claim) {
 				m.t.Errorf("the log of broker %d: %s", id, claim)
 			}
 		}
