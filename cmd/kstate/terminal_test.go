@@ -72,7 +72,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 	}{
 		{"audit",
 			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline", "4 of 6 brokers", "✗ broker 4 is down", "12 of events", "--limit 0 shows all"},
-			[]string{"4 of 6 brokers, 3 topics, 79 partitions\n", "error    broker 4 is down", "events-63, events-69\n", "2. start broker 5\n"}, "and: "},
+			[]string{"4 of 6 brokers, 3 topics, 79 partitions, 12 of them offline\n", "error    broker 4 is down", "events-63, events-69\n", "2. start broker 5\n"}, "and: "},
 		{"check",
 			[]string{"✗ brokers 4 and 5 are down; 12 partitions are offline"},
 			[]string{"brokers 4 and 5 are down; 12 partitions are offline; "}, "events-3"},
