@@ -19,11 +19,12 @@ import (
 type Hearing int
 
 const (
-	HearingUnknown Hearing = iota
-	Hears
-	NeverHeard // since it has started
-	Behind     // it lacks a change that ZooKeeper has had for usualDelay
-	Outdated   // the same for hearingTime
+	NotAsked   Hearing = iota
+	Unanswered         // a request for metadata has failed
+	Hears              // or it is up to date, and knows no other broker that it could name
+	NeverHeard         // since it has started
+	Behind             // it lacks a change that ZooKeeper has had for usualDelay
+	Outdated           // the same for hearingTime
 )
 
 const (
@@ -88,13 +89,13 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 	defer cancel()
 	node, err := c.At(address)
 	if err != nil {
-		return HearingUnknown
+		return Unanswered
 	}
 	defer node.Close()
 	first, err := metadataOf(w.recent, w.settled).RequestWith(ctx, node)
 	switch {
 	case err != nil:
-		return HearingUnknown
+		return Unanswered
 	case first.ControllerID < 0:
 		return NeverHeard
 	case w.settled.areAheadOf(first):
@@ -102,13 +103,13 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 	case len(first.Brokers) < 2 && w.recent.areAheadOf(first):
 		return Behind
 	case len(first.Brokers) < 2:
-		return HearingUnknown
+		return Hears
 	}
 	for range draws - 1 {
 		next, err := metadataOf().RequestWith(ctx, node)
 		switch {
 		case err != nil:
-			return HearingUnknown
+			return Unanswered
 		case next.ControllerID == first.ControllerID:
 		case w.recent.areAheadOf(first):
 			return Behind
@@ -161,7 +162,10 @@ func (j *judge) hearing() {
 	overdue := false
 	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
-		if h := j.Nodes[id].Hearing; h != Hears && h != HearingUnknown {
+		switch h := j.Nodes[id].Hearing; h {
+		case Unanswered:
+			j.notKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
+		case NeverHeard, Behind, Outdated:
 			j.st.NotTold = append(j.st.NotTold, name)
 			overdue = overdue || h != Behind && j.hasLasted(hearingTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
 		}

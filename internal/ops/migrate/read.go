@@ -197,6 +197,12 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	if st := StatusOf(Observation{Cluster: s, Nodes: nodes}); len(st.NotTold) > 0 {
 		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
 	}
+	for _, b := range s.View().Brokers() {
+		inZooKeeperMode := len(b.Endpoints) > 0
+		if n := nodes[b.ID]; inZooKeeperMode && !slices.Contains(stopping, b.ID) && (n == nil || n.Hearing != Hears) {
+			return "", source.Unknown(fmt.Errorf("cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer", b.ID))
+		}
+	}
 	return "", nil
 }
 

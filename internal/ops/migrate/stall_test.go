@@ -86,6 +86,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"dual-write":           {moment{3001, copied, old, true, first, hybrids, Hears, Answered}, "", "Next: restart broker 1"},
 		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, NeverHeard, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
 		"a change is late":     {moment{3001, copied, old, true, first, hybrids, Behind, Answered}, "", "Next: wait, and stop no broker"},
+		"no answer":            {moment{3001, copied, old, true, first, hybrids, Unanswered, Answered}, "", "Not known: whether broker 1 hears|not:|Next:"},
 		"never heard":          {moment{3001, copied, old, true, first, hybrids, NeverHeard, Answered}, NotHeard, "super.users|Next: stop no broker"},
 		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, Outdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
 		"a failover":           {moment{3001, copied, young, false, next, [2]Mode{HybridMode, KRaftMode}, 0, Answered}, "", "Go back: no|Next: wait"},
@@ -232,5 +233,18 @@ func TestControllersOfAFileThatHaveNeverHadALeader(t *testing.T) {
 	given := map[string]string{votersSetting: "3001@" + controller.address, quorumBootstrapSetting: controller.address}
 	if q := AskQuorum(t.Context(), plainClient(t, controller.address), nil, given, nil); !q.Leaderless || len(q.Controllers) != 1 {
 		t.Errorf("%+v", q)
+	}
+}
+
+func TestNoBrokerMayStopWhileAnotherDoesNotAnswer(t *testing.T) {
+	cluster := moment{owner: 3001, migration: copied, writing: true}.seen().Cluster
+	cluster.Apply(model.Znode{Path: "/brokers/ids/3", Stat: model.Stat{EphemeralOwner: 1},
+		Data: []byte(`{"version":2,"host":"h","port":1,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:1"]}`)})
+	brokers := plainClient(t, listeningBroker(t, 0, 1, 2).address)
+	if _, err := AgainstAStop(t.Context(), cluster, brokers, []int32{1}); err == nil || !strings.Contains(err.Error(), "whether broker 3 hears") {
+		t.Error(err)
+	}
+	if against, err := AgainstAStop(t.Context(), cluster, brokers, []int32{3}); against != "" || err != nil {
+		t.Errorf("the silent one itself: %q, %v", against, err)
 	}
 }

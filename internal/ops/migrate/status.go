@@ -79,7 +79,7 @@ type Status struct {
 	byKRaft        bool  // a KRaft controller has /controller
 	leaderless     bool  // see Quorum
 	silent         bool  // a KRaft controller has /controller, and no KRaft node answers
-	asked          bool  // the brokers were
+	asked          bool  // the brokers were asked
 	stall          stall
 	suspected      []Danger // see Observation.Suspected
 }

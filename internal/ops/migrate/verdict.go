@@ -90,7 +90,7 @@ func (j *judge) wayBack() Verdict {
 	case len(kraft) > 0 && j.Quorum.runs() && j.Quorum.Leader == nil && !j.writing:
 		return verdict(false, "not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
 	case len(kraft) > 0 && (j.Quorum.runs() && !j.writing || len(j.st.NotTold) > 0):
-		return verdict(false, "not while brokers in ZooKeeper mode get nothing from the KRaft controller: one that is restarted so would know no partition")
+		return verdict(false, "not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
 	case j.byKRaft && j.st.Controllers.has(Controller.lacksFlag):
 		return verdict(true, "but first %s: the next failover may finalize the migration", j.st.restoreFlags())
 	case len(kraft) > 0:
