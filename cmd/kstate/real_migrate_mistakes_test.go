@@ -16,6 +16,7 @@ import (
 	"kstate/internal/ops/migrate"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/testcert"
+	"kstate/model"
 )
 
 // An operator migrates a cluster with mutual TLS and a ZooKeeper login, and makes one mistake after the other in the
@@ -49,11 +50,17 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.alarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
 	m.allowsNoStop()
 	m.p.await(migrationTimeout, "the danger", holding("Next: stop no broker"))
-	m.mend()
 
-	// They have heard from a controller, and the next one can't connect to them.
+	// The controllers can't connect to the brokers.
 	oneKeyStore := map[string]string{"ssl.keystore.location": "", "listener.name.controller.ssl.keystore.location": m.keyStore("controller")}
 	m.checks(oneKeyStore, exitFound, "no key store for SSL")
+	m.restartControllers(oneKeyStore)
+	m.await(operator, m.statusLine(), exitOK, `Next: wait, and stop no broker`)
+	m.allowsNoStop()
+	m.alarm(`(?s)do not hear.*key store`)
+	m.mend()
+
+	// The same, after the brokers have heard from another controller.
 	before, followers := m.active()
 	m.configure(oneKeyStore)
 	m.failOverTo(before, followers)
@@ -226,15 +233,30 @@ func (m *securedMigration) createSecrets() {
 		m.t.Fatal(err)
 	}
 	m.c.CreateTopic("fresh", [][]int32{{1, 2, 3}}, nil)
-	for _, path := range []string{"/kafka-acl/Topic/fresh", "/config/users/app", "/brokers/topics/fresh/partitions/0/state", "/controller", "/migration"} {
-		var err error
-		await(m.t, path+" is there", func() bool {
-			_, err = m.c.Conn.Set(m.c.Chroot+path, nil, 1<<30) // that version never fits
-			return !errors.Is(err, zk.ErrNoNode)
-		})
-		if !errors.Is(err, zk.ErrNoAuth) {
-			m.t.Errorf("anybody may write %s: %v", path, err)
-		}
+	for _, path := range []string{"/kafka-acl/Topic/fresh", "/config/users/app", "/brokers/topics/fresh/partitions/0/state"} {
+		await(m.t, path+" is there", func() bool { return !errors.Is(m.tryToWrite(path), zk.ErrNoNode) })
+		m.isProtected(path)
+	}
+	for _, root := range model.SecureRootPaths() {
+		m.isProtected(root)
+	}
+}
+
+// tryToWrite changes nothing, because the version never fits. ZooKeeper checks the ACL first.
+func (m *securedMigration) tryToWrite(path string) error {
+	_, err := m.c.Conn.Set(m.c.Chroot+path, nil, 1<<30)
+	return err
+}
+
+// isProtected holds that a client without a login may write neither a znode nor any that it can see below it.
+func (m *securedMigration) isProtected(path string) {
+	m.t.Helper()
+	if err := m.tryToWrite(path); !errors.Is(err, zk.ErrNoAuth) && !errors.Is(err, zk.ErrNoNode) {
+		m.t.Errorf("anybody may write %s: %v", path, err)
+	}
+	children, _, _ := m.c.Conn.Children(m.c.Chroot + path) // it may be closed to readers, too
+	for _, child := range children {
+		m.isProtected(path + "/" + child)
 	}
 }
 
