@@ -90,6 +90,9 @@ func (o *operator) play(steps string) (keys int) {
 			})
 			continue
 		}
+		if step == "space" { // during a step it pauses, and after one it continues
+			o.until("the end of the step", func() bool { return !o.steps.hasInFlight() })
+		}
 		o.typed(step)
 		keys++
 	}
