@@ -63,6 +63,7 @@ type Checker struct {
 	starts               func() []Proposal
 	bootstrap            func() string            // see findBootstrap
 	subjects             map[Kind]map[string]bool // of findings; see Reached
+	cures                map[*blockage][]Plan
 	lastSettings         struct {
 		topic  string
 		data   []byte
@@ -112,6 +113,7 @@ func (c *Checker) prepared() *Checker {
 	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.protocol = sync.OnceValue(c.parseProtocol)
+	c.cures = map[*blockage][]Plan{}
 	c.subjects = map[Kind]map[string]bool{}
 	c.backlogs, c.orphanedSettings = sync.OnceValue(c.measureBacklogs), sync.OnceValue(c.findOrphanedSettings)
 	c.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })

@@ -284,10 +284,8 @@ func partitionOf(f *model.Finding) model.TopicPartition {
 	return model.TP(s.Topic, s.Partition)
 }
 
-// OfFrame lists what is wrong although the znodes don't show it: what only kstate's own controller
-// knows, what the lab has broken, and what was seen over time. A copy of the znodes has none of that,
-// so the remedies can't be tried on it.
-func (c *Checker) OfFrame(f *model.Frame) []model.Finding {
+// runFrameRules runs the checks for what the znodes don't show.
+func (c *Checker) runFrameRules(f *model.Frame) []model.Finding {
 	r := &finder{Checker: c}
 	for r.running = range all {
 		if rule := &all[r.running]; rule.Frame != nil {

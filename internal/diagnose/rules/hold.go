@@ -60,19 +60,22 @@ func findPause(r *finder, f *model.Frame) {
 	case !hasWork(f):
 	case f.Past != nil:
 		r.add(model.Finding{}, "the controller has not finished at this moment")
+	case f.Run == model.Paused && f.Outdated != nil:
+		r.add(model.Finding{}, "the controller is paused at an outdated step: %s", f.Outdated.Change)
+	case f.Run == model.Paused && f.Request != nil && f.Request.LosesRecords:
+		r.add(model.Finding{}, "the controller is paused before %s", f.Request.What)
 	case f.Run == model.Paused:
-		text, plans := waysOutOfPause(f)
-		x := r.add(model.Finding{}, "%s", text)
-		for _, p := range plans {
-			x.Try = append(x.Try, r.guarded(p))
-		}
+		r.add(model.Finding{}, "the controller is paused; space continues")
 	case f.Pace > 0:
 		r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
 	}
 }
 
-// waysOutOfPause describes a pause, and lists what ends it, the least harmful first.
-func waysOutOfPause(f *model.Frame) (text string, plans []Plan) {
+// waysOutOfPause lists what ends a pause, the least harmful first.
+func waysOutOfPause(_ *Checker, f *model.Frame, _ *model.Finding) (plans []Plan) {
+	if !isPausedWithWork(f) {
+		return nil
+	}
 	end := func(words string, act model.Command) Plan {
 		return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, screen: []model.Command{act}})
 	}
@@ -82,13 +85,13 @@ func waysOutOfPause(f *model.Frame) (text string, plans []Plan) {
 	}
 	switch o := f.Outdated; {
 	case o != nil && f.Mode == model.ControlMode:
-		return "the controller is paused at an outdated step: " + o.Change, []Plan{end("drop the outdated step", model.DropStep{})}
+		return []Plan{end("drop the outdated step", model.DropStep{})}
 	case o != nil:
-		return "the controller is paused at an outdated step: " + o.Change, append(plans, proceed.costing(model.HarmsWrites, "the step would now "+o.Cost))
+		return append(plans, proceed.costing(model.HarmsWrites, "the step would now "+o.Cost))
 	case request != nil && request.LosesRecords:
-		return "the controller is paused before " + request.What, append(plans, proceed.costing(model.LosesRecords, "the election can lose records"))
+		return append(plans, proceed.costing(model.LosesRecords, "the election can lose records"))
 	}
-	return "the controller is paused; space continues", []Plan{proceed}
+	return []Plan{proceed}
 }
 
 // BehindPause puts what waits for a paused controller below that finding: it needs no other remedy. If

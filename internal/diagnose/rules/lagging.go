@@ -22,33 +22,56 @@ const ReplicationThrottled = "replication-throttled"
 func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
 	b := c.blockageOf(tp, id)
 	if b == nil {
-		return c.evidentHindrance(tp, p, id)
+		return c.describeHindrance(tp, p, id)
 	}
 	headline, _ := c.describeBlockage(b)
-	return &model.Cause{What: string(b.kind), Subject: headline, Evidence: c.logEndEvidence(tp)}, b.cures()
+	return &model.Cause{What: string(b.kind), Subject: headline, Evidence: c.logEndEvidence(tp)}, c.curesOf(b)
 }
 
-// evidentHindrance is one that shows without watching the replica.
-func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+// evidentHindrance is the kind of a hindrance that shows without watching the replica; empty if there is none.
+func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) Kind {
 	if c.stopped(id) {
-		return &model.Cause{What: string(ListenerUnreachable), Subject: stoppedText(id)}, nil
+		return ListenerUnreachable
 	}
-	if a, cut := c.cutOff(p, id); cut {
-		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
+	if _, cut := c.cutOff(p, id); cut {
+		return AddressNotRoutable
 	}
-	if old, found := c.tooOldToCopy(p, id); found {
-		return &model.Cause{What: string(ProtocolUnsupported), Subject: c.protocolText(old)}, c.matchProtocols(old)
+	if _, found := c.tooOldToCopy(p, id); found {
+		return ProtocolUnsupported
 	}
 	if kind := c.outOfAction(id); kind != "" {
-		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why}, []Plan{seeBroker(id)}
+		return kind
 	}
 	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
+		return StrayReplica
+	}
+	if len(c.limits(tp, p.Leader(), id)) > 0 {
+		return ReplicationThrottled
+	}
+	return ""
+}
+
+// describeHindrance is hindrance for an evident one.
+func (c *Checker) describeHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	kind := c.evidentHindrance(tp, p, id)
+	switch {
+	case kind == "":
+		return nil, nil
+	case c.stopped(id):
+		return &model.Cause{What: string(kind), Subject: stoppedText(id)}, nil
+	case kind == AddressNotRoutable:
+		a, _ := c.cutOff(p, id)
+		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
+	case kind == ProtocolUnsupported:
+		old, _ := c.tooOldToCopy(p, id)
+		return &model.Cause{What: string(kind), Subject: c.protocolText(old)}, c.matchProtocols(old)
+	case kind == StrayReplica:
+		log, _ := c.answers().Log(id, tp)
 		return new(c.oldLogCause(id, tp, log)), c.removeOldLog(id, tp, log)
+	case kind != ReplicationThrottled:
+		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why}, []Plan{seeBroker(id)}
 	}
 	limits := c.limits(tp, p.Leader(), id)
-	if len(limits) == 0 {
-		return nil, nil
-	}
 	x := &model.Cause{What: ReplicationThrottled, Subject: "its replication is throttled: " + limits[0].String(), Evidence: c.limitEvidence(tp, limits)}
 	return x, []Plan{c.removeLimits(limits, id)}
 }

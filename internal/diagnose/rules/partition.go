@@ -103,7 +103,7 @@ func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) ope
 	e.Why = e.why(tp)
 	for _, word := range rootFirst {
 		if slices.Contains(e.Why, word) {
-			x := e.notOnline(tp, p, word)
+			x := e.explainNotOnline(tp, p, word)
 			x.Implied = len(e.Causes) > 0 && implied(word, p, e.Why)
 			e.Causes = append(e.Causes, x)
 		}
@@ -286,8 +286,18 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 	case state.UncleanElectionDisabled:
 		c.uncleanOff(&x, tp)
 	case state.TopicDeleting:
-		x = c.topicDeleting(tp.Topic)
-		x.Holds = true
+		x.Subject, x.Evidence = topicIsMarked, []model.Evidence{c.markerEvidence(tp.Topic)}
+	}
+	return x
+}
+
+const topicIsMarked = "its topic is marked for deletion"
+
+// explainNotOnline is notOnline with its advice.
+func (c *Checker) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
+	x := c.notOnline(tp, p, word)
+	if word == state.TopicDeleting {
+		x.Resumes = seeTopic(tp.Topic)
 	}
 	return x
 }

@@ -82,7 +82,7 @@ func (e *explainer) replicaOffline(r model.Replica) {
 	if what == "" {
 		return
 	}
-	e.Causes = append(e.Causes, e.offline(what, id))
+	e.Causes = append(e.Causes, e.explainOutage(what, id))
 }
 
 // outage is the word for why a replica is offline; empty if it is online.
@@ -114,6 +114,14 @@ func (c *Checker) offline(outage string, id int32) model.Cause {
 	case BrokerShuttingDown:
 		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
 		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))
+	}
+	return x
+}
+
+// explainOutage is offline with its advice.
+func (c *Checker) explainOutage(outage string, id int32) model.Cause {
+	x := c.offline(outage, id)
+	if outage == BrokerShuttingDown {
 		x.Resumes = c.startAgain(id)
 	}
 	return x

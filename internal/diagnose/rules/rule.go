@@ -65,6 +65,8 @@ type Rule struct {
 	// the finding has to be gone; mind that it also goes if its topic is deleted.
 	Remedies []Proposer
 	Goal     func(after *Checker, f *model.Finding) bool
+	// FrameRemedies are for the findings of the check Frame. No copy can try them.
+	FrameRemedies func(c *Checker, frame *model.Frame, f *model.Finding) []Plan
 	// BeyondCopies tells that a copy lacks what the finding is about. Its field Fix then has all its remedies, as
 	// not tested.
 	BeyondCopies bool

@@ -33,8 +33,7 @@ var contactRules = []Rule{
 		Frame: func(r *finder, f *model.Frame) {
 			for i := range f.Channels {
 				if id := f.Channels[i].Broker; f.Controller.Self && f.Channels[i].Silent(f.Now) > 0 {
-					x := r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id)
-					x.Severity, x.Try = model.SeverityWarning, r.untried(r.restart(id))
+					r.add(ofBroker(id), "broker %d is up, but does not answer the controller", id).Severity = model.SeverityWarning
 				}
 			}
 		},
@@ -46,6 +45,7 @@ var contactRules = []Rule{
 			return []Plan{then(findCause(*f.Broker, "a long garbage collection, a hanging disk, or a lack of heap or file descriptors", serverLog),
 				c.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()}
 		})},
+		FrameRemedies: func(c *Checker, _ *model.Frame, f *model.Finding) []Plan { return []Plan{c.restart(*f.Broker)} },
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,

@@ -39,12 +39,7 @@ var diskRules = []Rule{
 			}
 			for _, id := range f.View.LiveOrShuttingDown() {
 				if n := f.View.OnOfflineDirs(id); n > 0 {
-					x := detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
-					repair := r.repairLogDir(id)
-					if f.Mode == model.LabMode {
-						repair = repair.withoutLogs()
-					}
-					x.Try = r.untried(repair)
+					detailed(r.add(ofBroker(id), "a log directory of broker %d has failed", id), "; it has %s", model.Plural(n, "replica"))
 				}
 			}
 		},
@@ -57,6 +52,13 @@ var diskRules = []Rule{
 			}
 		},
 		Remedies: only(repairItsLogDir),
+		FrameRemedies: func(c *Checker, frame *model.Frame, f *model.Finding) []Plan {
+			repair := c.repairLogDir(*f.Broker)
+			if frame.Mode == model.LabMode {
+				repair = repair.withoutLogs()
+			}
+			return []Plan{repair}
+		},
 	},
 	{
 		Kind: DiskNearlyFull, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,

@@ -37,7 +37,7 @@ var migrationRules = []Rule{
 			if !r.lookup(model.MigrationPath).Exists {
 				return
 			}
-			text, _ := r.migrationState()
+			_, text := r.migrationState()
 			if f := r.add(ofZnode(model.MigrationPath), "%s", text); r.dualWrite() {
 				f.Severity = model.SeverityInfo // a migration that goes well
 			}
@@ -45,10 +45,7 @@ var migrationRules = []Rule{
 		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
 			x.Evidence = []model.Evidence{c.at(model.MigrationPath, "the state of a migration", "")}
 		},
-		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
-			_, todo := c.migrationState()
-			return todo
-		}),
+		Remedies: only(continueMigration),
 	},
 	{
 		Kind: StateEpochAbove, Severity: model.SeverityError, Needs: state.ControllerID | state.ControllerEpoch,
@@ -129,24 +126,41 @@ func HighestEpoch(v *model.View) (highest int32) {
 	return highest
 }
 
+// migrationStage is what /migration shows, as far as that decides the advice.
+type migrationStage uint8
+
+const (
+	otherStage migrationStage = iota
+	emptyMigrationZnode
+	awaitingBrokers
+)
+
 // migrationState says how far a migration to KRaft is, by its znode.
-func (c *Checker) migrationState() (text string, todo Plan) {
+func (c *Checker) migrationState() (stage migrationStage, text string) {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	switch {
 	case !ok:
-		return "/migration exists, but kstate cannot read how far the migration to KRaft is", seeMigration()
+		return otherStage, "/migration exists, but kstate cannot read how far the migration to KRaft is"
 	case len(z.Data) == 0:
-		return "/migration exists, but has no data: no migration has begun, and none can while it is there",
-			c.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
+		return emptyMigrationZnode, "/migration exists, but has no data: no migration has begun, and none can while it is there"
 	case err != nil:
 	case c.dualWrite():
-		return "/migration exists, because a migration to KRaft is under way", seeMigration()
+		return otherStage, "/migration exists, because a migration to KRaft is under way"
 	case c.leftBehind():
-		return "/migration exists, although no KRaft controller owns the cluster", seeMigration()
+		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
 	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them",
-			startByHand(c.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+		return awaitingBrokers, "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them"
 	}
-	return "/migration exists: a migration to KRaft has begun", seeMigration()
+	return otherStage, "/migration exists: a migration to KRaft has begun"
+}
+
+func continueMigration(c *Checker, _ *model.Finding) Plan {
+	switch stage, _ := c.migrationState(); stage {
+	case emptyMigrationZnode:
+		return c.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
+	case awaitingBrokers:
+		return startByHand(c.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+	}
+	return seeMigration()
 }

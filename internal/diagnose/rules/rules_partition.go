@@ -86,10 +86,11 @@ var partitionRules = []Rule{
 				f.Because = r.firstOffline(tp, p.Assignment.Replicas)
 			}
 		},
-		Frame:    checkUntoldLeaders,
-		Behind:   anyHolding,
-		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, eachPartition((*Checker).createState), eachPartition((*Checker).forceElection)},
-		Goal:     whenOnline(nil),
+		Frame:         checkUntoldLeaders,
+		FrameRemedies: func(*Checker, *model.Frame, *model.Finding) []Plan { return []Plan{moveController()} },
+		Behind:        anyHolding,
+		Remedies:      []Proposer{eachPartition((*Checker).repairState), startBrokers, eachPartition((*Checker).createState), eachPartition((*Checker).forceElection)},
+		Goal:          whenOnline(nil),
 		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
 			if !c.znodes.IsBeingCreated(partitionOf(f)) {
 				return state.TaskID{}, ""
@@ -419,7 +420,7 @@ func checkUntoldLeaders(r *finder, f *model.Frame) {
 	}
 	for tp, p := range neededPartitions(f.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
-			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp).Try = r.untried(moveController())
+			r.add(ofPartition(tp), "%s has a leader in ZooKeeper, but the controller missed that and has told no broker", tp)
 		}
 	}
 }

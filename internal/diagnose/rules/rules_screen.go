@@ -26,6 +26,7 @@ var screenRules = []Rule{
 		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) {
 			x.Subject, x.Evidence = "it has not finished its work", nil
 		},
+		FrameRemedies: waysOutOfPause,
 	},
 	{
 		Kind: ControllerReplaced, Severity: model.SeverityError,
@@ -42,8 +43,11 @@ var screenRules = []Rule{
 		Means: "only on the dashboard: in the lab, another process is the controller",
 		Frame: func(r *finder, f *model.Frame) {
 			if holder := r.status(); f.Mode == model.LabMode && !f.Controller.Self && holder.ID >= 0 && holder.ID == f.Controller.ID {
-				r.add(model.Finding{}, "another process is the controller, so the lab's own is on standby").Try = r.onScreen("stop the other controller", model.RivalLeaves{})
+				r.add(model.Finding{}, "another process is the controller, so the lab's own is on standby")
 			}
+		},
+		FrameRemedies: func(*Checker, *model.Frame, *model.Finding) []Plan {
+			return onScreen("stop the other controller", model.RivalLeaves{})
 		},
 	},
 	{
@@ -57,22 +61,17 @@ var screenRules = []Rule{
 					detailed(f, "; stopping it takes %s offline", model.Plural(drain.Sole, "partition"))
 				}
 				f.Since = drain.Since.UnixMilli()
-				restore := fmt.Sprintf("restore the leaders of broker %d when you are done", id)
-				if drain.Later != "" {
-					restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", drain.Later, id)
-				}
-				f.Try = r.onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
 			}
 		},
+		FrameRemedies: restoreDrained,
 	},
 	{
 		Kind: LabFailure, Severity: model.SeverityWarning,
 		Means: "only on the dashboard: you or a scenario have broken something in the lab",
 		Frame: func(r *finder, f *model.Frame) {
 			for _, b := range f.Brokers {
-				if b.State == model.BrokerKilled && r.view.IsLive(b.ID) {
-					x := detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller learns of it when its ZooKeeper session ends")
-					x.Try = r.untried(start(b.ID))
+				if r.wasKilled(&b) {
+					detailed(r.add(ofBroker(b.ID), "broker %d was killed", b.ID), "; the controller learns of it when its ZooKeeper session ends")
 				} else {
 					r.addBroken(&b)
 				}
@@ -84,10 +83,16 @@ var screenRules = []Rule{
 			}
 			return rootOf(ListenerUnreachable, *f.Broker) // it takes the place of that finding
 		},
+		FrameRemedies: repairLab,
 	},
 }
 
-// isKill tells that a finding is about a broker of the lab that is dead, and still registered.
+// wasKilled tells that a broker of the lab is dead, and still registered.
+func (c *Checker) wasKilled(b *model.BrokerStatus) bool {
+	return b.State == model.BrokerKilled && c.view.IsLive(b.ID)
+}
+
+// isKill tells that a finding is about such a broker.
 func isKill(f *model.Finding) bool {
 	starts := func(a model.Action) bool { return a.Kind == model.ActionStart }
 	return f.Is(LabFailure) && len(f.Try) > 0 && slices.ContainsFunc(f.Try[0].Order, starts)
@@ -95,14 +100,14 @@ func isKill(f *model.Finding) bool {
 
 // addBroken says what has been done to a broker of the lab, if anything.
 func (r *finder) addBroken(b *model.BrokerStatus) {
-	var symptoms, fixes []string
+	var symptoms []string
 	for _, c := range b.BrokenBy {
 		if symptom := model.Symptom(c); symptom != "" { // other rules see a broker that is down, or a failed disk
-			symptoms, fixes = append(symptoms, symptom), append(fixes, repairOf(b.ID, c))
+			symptoms = append(symptoms, symptom)
 		}
 	}
 	if symptoms != nil {
-		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and ")).Try = r.onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
+		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and "))
 	}
 }
 
@@ -130,12 +135,48 @@ func repairOf(id int32, c model.Command) string {
 	return fmt.Sprintf("free disk space on broker %d", id)
 }
 
-// untried is a plan for Finding.Try.
-func (c *Checker) untried(p Plan) []model.Remedy { return []model.Remedy{c.guarded(p)} }
+// repairLab has the remedy for a broker of the lab.
+func repairLab(c *Checker, frame *model.Frame, f *model.Finding) []Plan {
+	b := &frame.Brokers[slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })]
+	if c.wasKilled(b) {
+		return []Plan{start(b.ID)}
+	}
+	var fixes []string
+	for _, fault := range b.BrokenBy {
+		if model.Symptom(fault) != "" {
+			fixes = append(fixes, repairOf(b.ID, fault))
+		}
+	}
+	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
+}
 
-// onScreen is untried for what only the dashboard can do.
-func (c *Checker) onScreen(words string, act model.Command) []model.Remedy {
-	return c.untried(planOf(action{verb: model.ActionOther, words: words, screen: []model.Command{act}}))
+func restoreDrained(c *Checker, _ *model.Frame, f *model.Finding) []Plan {
+	id := *f.Broker
+	restore := fmt.Sprintf("restore the leaders of broker %d when you are done", id)
+	if later := c.facts.Drained[id].Later; later != "" {
+		restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", later, id)
+	}
+	return onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
+}
+
+// onScreen is for what only the dashboard can do.
+func onScreen(words string, act model.Command) []Plan {
+	return []Plan{planOf(action{verb: model.ActionOther, words: words, screen: []model.Command{act}})}
+}
+
+// OfFrame lists what is wrong although the znodes don't show it: what only kstate's own controller
+// knows, what the lab has broken, and what was seen over time. A copy of the znodes has none of that,
+// so the remedies can't be tried on it.
+func (c *Checker) OfFrame(frame *model.Frame) []model.Finding {
+	list := c.runFrameRules(frame)
+	for i := range list {
+		if f := &list[i]; Of(f).FrameRemedies != nil {
+			for _, p := range Of(f).FrameRemedies(c, frame, f) {
+				f.Try = append(f.Try, c.guarded(p))
+			}
+		}
+	}
+	return list
 }
 
 // MarkOfFrame says of findings that the znodes don't show them. Their remedies are those that they came with.

@@ -24,19 +24,16 @@ var servingRules = []Rule{
 			for _, refusal := range b.Refusals {
 				if tp := refusal.TopicPartition(); r.znodes.Holds(refusal.Observed) {
 					f := r.add(ofReplica(tp, id), "%s is refused by its leader, broker %d", tp, id)
-					why, _ := r.whyRefused(id, &refusal)
+					_, why := r.whyRefused(id, &refusal)
 					detailed(f, ": %s", why.Subject).Because = r.firstOutOfAction(id)
 				}
 			}
 		}),
 		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			why, _ := c.whyRefused(*f.Broker, c.refusalOf(f))
+			_, why := c.whyRefused(*f.Broker, c.refusalOf(f))
 			x.Holds, x.Evidence = true, append(why.Evidence, x.Evidence...)
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			_, plans := c.whyRefused(*f.Broker, c.refusalOf(f))
-			return plans
-		})},
+		Remedies: []Proposer{each((*Checker).endRefusal)},
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -104,30 +101,59 @@ func (c *Checker) refusalOf(f *model.Finding) *state.Refusal {
 	return &refusals[slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == partitionOf(f) })]
 }
 
-// whyRefused has the reason, the evidence and the plans for a leader that does not lead.
-func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (x model.Cause, plans []Plan) {
+// refusalReason is why a leader does not lead.
+type refusalReason uint8
+
+const (
+	requestNotApplied refusalReason = iota
+	electionNotHeard
+	outdatedISR
+	oldLog
+	failedLogDir
+	higherLeaderEpoch
+)
+
+// whyRefused has the reason, with its words and its evidence.
+func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, x model.Cause) {
 	tp := refusal.TopicPartition()
 	x.Evidence = []model.Evidence{says(id, "a consumer of %s gets %s", tp, refusal.Code)}
 	log, found := c.answers().Log(id, tp)
 	switch {
 	case c.znodes.IsStale(id):
-		x.Subject, plans = "it has not heard of its election", c.updateStale(&model.Finding{Broker: &id})
+		reason, x.Subject = electionNotHeard, "it has not heard of its election"
 	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
-		x.Subject, plans = "the controller has an outdated ISR", []Plan{moveController().withoutTrial()}
+		reason, x.Subject = outdatedISR, "the controller has an outdated ISR"
 	case found && log.Unserved:
 		old := c.oldLogCause(id, tp, log)
-		x.Subject, x.Evidence = old.Subject, append(x.Evidence, old.Evidence...)
-		plans = c.removeOldLog(id, tp, log)
+		reason, x.Subject = oldLog, old.Subject
+		x.Evidence = append(x.Evidence, old.Evidence...)
 	case refusal.Code == model.ErrKafkaStorageError:
-		x.Subject, plans = "its log directory has failed", []Plan{seeBroker(id)}
+		reason, x.Subject = failedLogDir, "its log directory has failed"
 	case refusal.Code == model.ErrFencedLeaderEpoch:
+		reason = higherLeaderEpoch
 		x.Subject = "it is at a higher leader epoch than the state znode, and ignores the controller (the znode was recreated, or restored from a backup)"
-		plans = []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
 	default:
-		x.Subject = "it has not applied the controller's request"
-		plans = []Plan{c.applyRequest(id, tp)}
+		reason, x.Subject = requestNotApplied, "it has not applied the controller's request"
 	}
-	return x, plans
+	return reason, x
+}
+
+func (c *Checker) endRefusal(f *model.Finding) []Plan {
+	id, tp := *f.Broker, partitionOf(f)
+	switch reason, _ := c.whyRefused(id, c.refusalOf(f)); reason {
+	case electionNotHeard:
+		return c.updateStale(&model.Finding{Broker: &id})
+	case outdatedISR:
+		return []Plan{moveController().withoutTrial()}
+	case oldLog:
+		log, _ := c.answers().Log(id, tp)
+		return c.removeOldLog(id, tp, log)
+	case failedLogDir:
+		return []Plan{seeBroker(id)}
+	case higherLeaderEpoch:
+		return []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
+	}
+	return []Plan{c.applyRequest(id, tp)}
 }
 
 // difference names the first thing in which the znodes and the brokers differ.

@@ -3,7 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"sync"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/term"
@@ -41,7 +40,7 @@ func standstillRule(kind Kind, means string) Rule {
 			b := c.blockages().byRoot[rootName(f)]
 			x.Evidence = c.logEndEvidence(b.partitions[0])
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan { return c.blockages().byRoot[rootName(f)].cures() })},
+		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan { return c.curesOf(c.blockages().byRoot[rootName(f)]) })},
 	}
 }
 
@@ -53,7 +52,6 @@ type blockage struct {
 	followers  []int32
 	partitions []model.TopicPartition
 	copies     bool // a log of the follower grows, so it is only slow
-	cures      func() []Plan
 }
 
 type blockages struct {
@@ -93,7 +91,6 @@ func (c *Checker) findBlockages() blockages {
 	for _, b := range all.list {
 		slices.SortFunc(b.partitions, model.TopicPartition.Compare)
 		b.partitions = slices.Compact(b.partitions)
-		b.cures = sync.OnceValue(func() []Plan { return slices.Clip(c.cureBlockage(b)) })
 	}
 	return all
 }
@@ -106,7 +103,7 @@ func (c *Checker) classifyStandstill(seen state.Standstill) *blockage {
 	}
 	p := c.view.Partition(tp)
 	leader, controller := p.Leader(), c.status().ID
-	if why, _ := c.evidentHindrance(tp, p, follower); why != nil || c.answer(follower) == nil || c.answer(leader) == nil || c.outOfAction(leader) != "" {
+	if c.evidentHindrance(tp, p, follower) != "" || c.answer(follower) == nil || c.answer(leader) == nil || c.outOfAction(leader) != "" {
 		return nil
 	}
 	switch {
@@ -188,6 +185,14 @@ func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
 		}
 	}
 	return list
+}
+
+// curesOf calls cureBlockage once for a blockage: each of its partitions asks.
+func (c *Checker) curesOf(b *blockage) []Plan {
+	if _, known := c.cures[b]; !known {
+		c.cures[b] = slices.Clip(c.cureBlockage(b))
+	}
+	return c.cures[b]
 }
 
 // cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.

@@ -64,7 +64,7 @@ func (c *Checker) markerEvidence(name string) model.Evidence {
 
 // topicDeleting is the cause that the topic of a partition is to be deleted.
 func (c *Checker) topicDeleting(name string) model.Cause {
-	return model.Cause{What: state.TopicDeleting, Subject: "its topic is marked for deletion", Evidence: []model.Evidence{c.markerEvidence(name)}, Resumes: seeTopic(name)}
+	return model.Cause{What: state.TopicDeleting, Subject: topicIsMarked, Evidence: []model.Evidence{c.markerEvidence(name)}, Resumes: seeTopic(name)}
 }
 
 func (e *explainer) topicFact(name string) {
@@ -287,7 +287,7 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 	for _, what := range []string{BrokerNotRegistered, OfflineLogDir, BrokerShuttingDown} {
 		for _, id := range slices.Sorted(maps.Keys(partitions[what])) {
 			list := partitions[what][id]
-			x := c.offline(what, id)
+			x := c.explainOutage(what, id)
 			x.What, x.Subject = string(model.OfflineReplicas), x.Subject+" and still has "+model.Plural(len(list), "replica")
 			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
 			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)

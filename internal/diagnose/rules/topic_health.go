@@ -85,7 +85,7 @@ func (c *Checker) offlineTrouble() trouble {
 			return c.withOutages(c.whyNotOnline(tp, p), tp, p)
 		},
 		explain: func(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			*x = c.notOnline(tp, p, c.rootWord(tp))
+			*x = c.explainNotOnline(tp, p, c.rootWord(tp))
 		},
 	}
 }
