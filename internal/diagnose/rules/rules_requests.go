@@ -281,23 +281,29 @@ func (c *Checker) requestedMoves() (list []model.PartitionReassignment, there bo
 	return list, true, err
 }
 
-// explainPendingElection: a request that names a partition without a leader makes the event fail, and
-// a new controller cannot start.
-func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{c.at(f.Path, "a request for a preferred election", "")}
+// neverLedInElection finds a partition of the requested election that never had a leader. That makes the event
+// fail, and a new controller cannot start.
+func (c *Checker) neverLedInElection() (model.TopicPartition, bool) {
 	list, _, _ := c.requestedElection()
 	for _, tp := range list {
 		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.knows(state.ControllerMemory)) {
-			x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-			x.Holds, x.Evidence = true, append(x.Evidence, c.stateEvidence(tp))
-			return
+			return tp, true
 		}
+	}
+	return model.TopicPartition{}, false
+}
+
+func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{c.at(f.Path, "a request for a preferred election", "")}
+	if tp, found := c.neverLedInElection(); found {
+		x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
+		x.Holds, x.Evidence = true, append(x.Evidence, c.stateEvidence(tp))
 	}
 }
 
 // endElection withdraws a request at which the next controller would fail.
 func (c *Checker) endElection(f *model.Finding) []Plan {
-	if c.causeOf(f).Holds {
+	if _, found := c.neverLedInElection(); found {
 		return c.withdrawRequest(f)
 	}
 	return []Plan{wait("wait until the controller has done it and deleted the znode")}
