@@ -13,9 +13,9 @@ func showACL(words, path string) Plan {
 
 // setACL leaves the list to a person: kstate keeps no password hashes, and does not decide who may write.
 // locked is the znode whose list is in the way. ZooKeeper: PrepRequestProcessor.pRequest2Txn.
-func (c *Checker) setACL(words, path, locked string, options ...string) Plan {
+func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	who := "ZooKeeper's super user"
-	if admins := c.facts.Snapshot.Granted(locked, "a"); admins != nil {
+	if admins := pl.facts.Snapshot.Granted(locked, "a"); admins != nil {
 		who = model.Printable(strings.Join(admins, ", ")) + " or " + who
 	}
 	set := action{verb: model.ActionOther, words: words,
@@ -27,7 +27,7 @@ func (c *Checker) setACL(words, path, locked string, options ...string) Plan {
 }
 
 // doubtfulWriters lists who alone may write the state of an offline partition, if nothing shows who the brokers are.
-func (c *Checker) doubtfulWriters(tp model.TopicPartition) []string {
+func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 	if c.view.PartitionState(tp) != model.OfflinePartition {
 		return nil
 	}
@@ -39,10 +39,10 @@ func (c *Checker) doubtfulWriters(tp model.TopicPartition) []string {
 }
 
 // openToBrokers is for the whole topic of a locked znode. The shell of Kafka before 2.4 changes only one znode at a time.
-func (c *Checker) openToBrokers(locked string) Plan {
+func (pl *planner) openToBrokers(locked string) Plan {
 	path := model.TopicPath(model.ParsePath(locked).Topic)
-	if c.mayPredate24() {
-		return c.setACL("let all brokers write "+locked, locked, locked)
+	if pl.mayPredate24() {
+		return pl.setACL("let all brokers write "+locked, locked, locked)
 	}
-	return c.setACL("let all brokers write "+path+" and the znodes below it", path, locked, "-R")
+	return pl.setACL("let all brokers write "+path+" and the znodes below it", path, locked, "-R")
 }

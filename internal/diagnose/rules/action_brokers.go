@@ -47,12 +47,12 @@ func startEmpty(ids ...int32) Plan {
 	return plan
 }
 
-func (c *Checker) restart(ids ...int32) Plan {
+func (pl *planner) restart(ids ...int32) Plan {
 	a := action{kind: RestartBroker, verb: model.ActionRestart, words: "restart " + inTurn(ids), brokers: ids, changes: onEach(ids, brokerDown, brokerUp)}
 	for _, id := range ids {
 		a.screen = append(a.screen, model.RestartBroker{Broker: id})
 	}
-	if slices.Contains(ids, c.status().ID) {
+	if slices.Contains(ids, pl.status().ID) {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 	return planOf(a)
@@ -99,17 +99,17 @@ func dropDir(id int32) Plan {
 
 // removeLogs names the directories of a topic's partitions one by one, because a pattern could match those of
 // other topics.
-func (c *Checker) removeLogs(list []model.TopicPartition) Plan {
+func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 	first, last := list[0], list[len(list)-1]
 	dirs := model.FirstOf(list, len(list), ", ")
 	if len(list) > FewLines && int(last.Partition-first.Partition) == len(list)-1 {
 		dirs = first.String() + " to " + last.String()
 	}
-	hosts := c.hosts(first.Topic)
+	hosts := pl.hosts(first.Topic)
 	a := action{kind: RemoveLogs, verb: model.ActionOther, brokers: hosts,
 		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", inTurn(hosts), dirs)}
 	for _, id := range hosts {
-		if c.view.IsLiveOrShuttingDown(id) {
+		if pl.view.IsLiveOrShuttingDown(id) {
 			a.changes = append(a.changes, model.Change{Do: brokerDown, Broker: id})
 		}
 		a.changes = append(a.changes, model.Change{Do: logsRemoved, Broker: id, Path: model.TopicPath(first.Topic)}, model.Change{Do: brokerUp, Broker: id})

@@ -150,21 +150,21 @@ func shellSplit(line string) (words []string) {
 	return words
 }
 
-func (c *Checker) bootstrapOption() []string { return option("--bootstrap-server", c.bootstrap()) }
+func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.bootstrap()) }
 
 // findBootstrap chooses a broker for commands: one that has answered, or else one that needs no login.
-func (c *Checker) findBootstrap() string {
+func (pl *planner) findBootstrap() string {
 	best, bestRank := placeholder, 0
 	offer := func(address string, rank int) {
 		if rank > bestRank {
 			best, bestRank = address, rank
 		}
 	}
-	for _, b := range c.view.Brokers() {
-		if c.unfit(b.ID) {
+	for _, b := range pl.view.Brokers() {
+		if pl.unfit(b.ID) {
 			continue
 		}
-		if said := c.answer(b.ID); said != nil && said.Contact == state.Answered && said.Address != "" {
+		if said := pl.answer(b.ID); said != nil && said.Contact == state.Answered && said.Address != "" {
 			offer(said.Address, 3)
 		}
 		for _, e := range b.Endpoints {
@@ -181,7 +181,7 @@ func (c *Checker) findBootstrap() string {
 }
 
 // unfit tells whether a broker must not be made a leader.
-func (c *Checker) unfit(id int32) bool { return c.mayLead(id).Objection() != "" }
+func (pl *planner) unfit(id int32) bool { return pl.mayLead(id).Objection() != "" }
 
 // seeWhy is for what has an explanation of its own.
 func seeWhy(s model.Subject) Plan {

@@ -14,31 +14,31 @@ func electionOf(s model.Strategy, subject model.Subject) []model.Command {
 }
 
 // electPreferred writes the znode, as its command does. That fails while an earlier request is there.
-func (c *Checker) electPreferred(tp model.TopicPartition) Plan {
+func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
 	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leader of " + tp.String(),
 		command: kstate("elect run --strategy preferred", partitionOptions(tp)),
 		screen:  electionOf(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(c.unaskedLeaders())
+		changes: []model.Change{writing(znodeCreated, model.PreferredReplicaElectionPath, request)}}).noting(pl.unaskedLeaders())
 }
 
-func (c *Checker) electAllPreferred() Plan {
+func (pl *planner) electAllPreferred() Plan {
 	return planOf(action{kind: ElectPreferred, verb: model.ActionRun, words: "elect the preferred leaders",
 		command: kstate("elect run --strategy preferred --all"),
 		screen:  electionOf(model.PreferredStrategy, model.Subject{}),
-		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(c.unaskedLeaders())
+		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(pl.unaskedLeaders())
 }
 
-func (c *Checker) balanceLeaders() Plan {
+func (pl *planner) balanceLeaders() Plan {
 	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders, which copies no data",
 		command: kstate("elect balance"),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
-		changes: []model.Change{{Do: "balance"}}}).noting(c.unaskedLeaders())
+		changes: []model.Change{{Do: "balance"}}}).noting(pl.unaskedLeaders())
 }
 
 // unaskedLeaders is the caveat of an election that takes partitions from leaders that work.
-func (c *Checker) unaskedLeaders() string {
-	if c.answers().Asked() {
+func (pl *planner) unaskedLeaders() string {
+	if pl.answers().Asked() {
 		return ""
 	}
 	return "it assumes that the new leaders hear the controller"
@@ -50,16 +50,16 @@ func uncleanRequest(list ...model.TopicPartition) model.Change {
 }
 
 // requestUnclean asks for an unclean election of the partitions that scope selects.
-func (c *Checker) requestUnclean(list []model.TopicPartition, scope []string) Plan {
+func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) Plan {
 	a := action{kind: ElectUnclean, verb: model.ActionRun, words: "run an unclean election for " + NamePartitions(list),
-		command: kstate("elect run --strategy unclean", scope, c.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
+		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
 	if len(list) == 1 {
 		a.screen = electionOf(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
 	}
-	if len(list) == 1 && c.inSyncIsUp(list[0]) { // such a request takes a replica in sync if there is one
+	if len(list) == 1 && pl.inSyncIsUp(list[0]) { // such a request takes a replica in sync if there is one
 		a.words = fmt.Sprintf("elect a leader for %s alone", list[0])
 	}
-	if !c.release().Has(model.IBP_2_4_IV0) {
+	if !pl.release().Has(model.IBP_2_4_IV0) {
 		return planOf(a).noting("before Kafka 2.4, allow unclean election for the topic instead, and move the controller")
 	}
 	return planOf(a)
@@ -67,32 +67,32 @@ func (c *Checker) requestUnclean(list []model.TopicPartition, scope []string) Pl
 
 // electUnclean gives leaders to these offline partitions, which are sorted. last tells that no others are offline
 // by then, so that a command need not name very many.
-func (c *Checker) electUnclean(list []model.TopicPartition, last bool) Plan {
+func (pl *planner) electUnclean(list []model.TopicPartition, last bool) Plan {
 	const widens = "the election also takes partitions that go offline before you run it: check its plan"
 	groups := groupByTopic(list)
-	plan := c.givingUp(list)
-	if c.mayPredate24() {
-		return then(plan, c.allowUncleanOnce(topicsOf(list)))
+	plan := pl.givingUp(list)
+	if pl.mayPredate24() {
+		return then(plan, pl.allowUncleanOnce(topicsOf(list)))
 	}
-	plan = then(plan, c.compareLogs(plan.loses))
+	plan = then(plan, pl.compareLogs(plan.loses))
 	if len(groups) > maxCommands && last {
-		return then(plan, c.requestUnclean(list, []string{"--all"})).noting(widens)
+		return then(plan, pl.requestUnclean(list, []string{"--all"})).noting(widens)
 	}
 	var steps []Plan
 	for _, same := range groups {
-		topic := c.view.Topic(same[0].Topic)
+		topic := pl.view.Topic(same[0].Topic)
 		if len(same) > maxCommands && (last || len(same) == topic.PartitionCounts[model.OfflinePartition]) {
-			steps = append(steps, c.requestUnclean(same, option("--topic", topic.Name)).noting(widens))
+			steps = append(steps, pl.requestUnclean(same, option("--topic", topic.Name)).noting(widens))
 		} else {
-			steps = append(steps, c.requestUnclean(same, partitionOptions(same...)))
+			steps = append(steps, pl.requestUnclean(same, partitionOptions(same...)))
 		}
 	}
 	return then(plan, series(steps, "run an unclean election for %s", NamePartitions(list)).triedAtOnce(uncleanRequest(list...)))
 }
 
 // compareLogs is empty unless the brokers' answers could lead to a better election.
-func (c *Checker) compareLogs(list []model.TopicPartition) Plan {
-	if c.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return c.unaskedLogs(tp) != "" }) {
+func (pl *planner) compareLogs(list []model.TopicPartition) Plan {
+	if pl.answers().Asked() || !slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return pl.unaskedLogs(tp) != "" }) {
 		return Plan{}
 	}
 	return planOf(action{verb: model.ActionLook, preparatory: true,
@@ -100,12 +100,12 @@ func (c *Checker) compareLogs(list []model.TopicPartition) Plan {
 }
 
 // givingUp is the price of an unclean election. The only replica of a partition has all that there is.
-func (c *Checker) givingUp(list []model.TopicPartition) (plan Plan) {
+func (pl *planner) givingUp(list []model.TopicPartition) (plan Plan) {
 	for _, tp := range list {
-		p := c.view.Partition(tp)
-		if !c.inSyncIsUp(tp) && len(model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))) > 1 {
+		p := pl.view.Partition(tp)
+		if !pl.inSyncIsUp(tp) && len(model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))) > 1 {
 			plan.loses = append(plan.loses, tp)
-			plan.caveat = cmp.Or(plan.caveat, c.unaskedLogs(tp))
+			plan.caveat = cmp.Or(plan.caveat, pl.unaskedLogs(tp))
 		}
 	}
 	return plan
@@ -114,22 +114,22 @@ func (c *Checker) givingUp(list []model.TopicPartition) (plan Plan) {
 // allowUncleanOnce works on every release. The request for an unclean election came with Kafka 2.4, and
 // a controller older than 2.1 does not notice the setting by itself.
 // Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
-func (c *Checker) allowUncleanOnce(topics []string) Plan {
-	topics = slices.DeleteFunc(topics, c.unclean)
-	undo := c.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
+func (pl *planner) allowUncleanOnce(topics []string) Plan {
+	topics = slices.DeleteFunc(topics, pl.unclean)
+	undo := pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "false")
 	for i := range undo.actions {
 		for j := range undo.actions[i].changes {
 			undo.actions[i].changes[j].Do = znodeSet // the znode exists by then
 		}
 	}
-	return then(c.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
+	return then(pl.configureAll(AllowUnclean, topics, model.UncleanSetting, "true"), moveController().adding(" and wait until it has elected leaders"), undo)
 }
 
 // unaskedLogs is the caveat of an unclean election that has several candidates.
-func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
-	live := c.onlineReplicas(tp)
+func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
+	live := pl.onlineReplicas(tp)
 	unknown := func(id int32) bool {
-		_, known := c.answers().LogEnd(id, tp)
+		_, known := pl.answers().LogEnd(id, tp)
 		return !known
 	}
 	if len(live) < 2 || !slices.ContainsFunc(live, unknown) {
@@ -138,52 +138,52 @@ func (c *Checker) unaskedLogs(tp model.TopicPartition) string {
 	return "it is not known which of " + brokers(live) + " has the most records"
 }
 
-func (c *Checker) onlineReplicas(tp model.TopicPartition) []int32 {
+func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
 	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
-func (c *Checker) inSyncIsUp(tp model.TopicPartition) bool {
+func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
 }
 
 // electFurthest makes an unclean election choose the longest log, or the newest if they have diverged.
 // Kafka takes the first replica that is up, whatever it has. order has that replica first, and is nil if no better one is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (c *Checker) electFurthest(tp model.TopicPartition) (plan Plan, order []int32) {
-	assigned := c.view.Assignment(tp)
-	if !c.answers().Asked() || assigned.IsBeingReassigned() || c.mayPredate24() {
+func (pl *planner) electFurthest(tp model.TopicPartition) (plan Plan, order []int32) {
+	assigned := pl.view.Assignment(tp)
+	if !pl.answers().Asked() || assigned.IsBeingReassigned() || pl.mayPredate24() {
 		return plan, nil
 	}
-	v := c.elected(tp, model.OfflineUncleanStrategy)
+	v := pl.elected(tp, model.OfflineUncleanStrategy)
 	if v == nil || !v.Unclean {
 		return plan, nil
 	}
-	furthest, known := c.znodes.Furthest(tp, v.Leader)
+	furthest, known := pl.znodes.Furthest(tp, v.Leader)
 	best, because := furthest.Best(), "it has the most records"
 	if furthest.Diverged != nil {
 		because = fmt.Sprintf("it has the newest records: the longer log of broker %d has diverged", furthest.Broker)
 	}
-	if !known || best == v.Leader || c.objection(tp, best) != "" {
+	if !known || best == v.Leader || pl.objection(tp, best) != "" {
 		return plan, nil
 	}
 	order = append([]int32{best}, model.Without(assigned.Replicas, []int32{best})...)
-	plan = c.givingUp([]model.TopicPartition{tp})
+	plan = pl.givingUp([]model.TopicPartition{tp})
 	plan.actions = []action{{kind: InOrder(ReorderReplicas, ElectUnclean), verb: model.ActionRun,
 		words:   fmt.Sprintf("make broker %d the leader of %s by an unclean election, because %s", best, tp, because),
-		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), c.bootstrapOption()),
+		command: kstate("elect run", option("--leader", fmt.Sprint(best)), partitionOptions(tp), pl.bootstrapOption()),
 		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: best, Unclean: true}},
 		changes: []model.Change{reassignRequest(tp, order), uncleanRequest(tp)}}}
 	return plan, order
 }
 
 // electBest is electUnclean, but begins with the partitions whose longest log Kafka would pass over.
-func (c *Checker) electBest(list []model.TopicPartition, last bool) Plan {
+func (pl *planner) electBest(list []model.TopicPartition, last bool) Plan {
 	var steps []Plan
 	var reordered, rest []model.TopicPartition
 	orders := map[string][]int32{}
 	for _, tp := range list {
-		furthest, order := c.electFurthest(tp)
+		furthest, order := pl.electFurthest(tp)
 		if order == nil {
 			rest = append(rest, tp)
 			continue
@@ -197,5 +197,5 @@ func (c *Checker) electBest(list []model.TopicPartition, last bool) Plan {
 	if rest == nil {
 		return plan
 	}
-	return then(plan, c.electUnclean(rest, last))
+	return then(plan, pl.electUnclean(rest, last))
 }

@@ -44,9 +44,9 @@ func findCause(id int32, causes string, files ...logFile) Plan {
 
 // findCauseAtController is findCause for the controller's requests to a broker. kstate's own controller writes no
 // such files, so then the receiver's have to do.
-func (c *Checker) findCauseAtController(receiver int32, causes string) Plan {
-	controller := c.status().ID
-	if !c.view.IsLive(controller) || c.isOwnController(controller) {
+func (pl *planner) findCauseAtController(receiver int32, causes string) Plan {
+	controller := pl.status().ID
+	if !pl.view.IsLive(controller) || pl.isOwnController(controller) {
 		return findCause(receiver, causes, serverLog, stateChangeLog)
 	}
 	return findCause(controller, causes, controllerLog, stateChangeLog)

@@ -15,10 +15,10 @@ import (
 // alterConfig changes the settings of a topic, a broker or all brokers with Kafka's tool. That goes through
 // ZooKeeper before Kafka 2.5, and through a broker from 3.0 on. In between, a topic can be changed either way.
 // Kafka: ConfigCommand.
-func (c *Checker) alterConfig(a action, path string, change ...string) Plan {
-	release := c.release()
+func (pl *planner) alterConfig(a action, path string, change ...string) Plan {
+	release := pl.release()
 	entity := []string{"brokers", "--entity-name", model.ChildName(path)}
-	byZooKeeper := c.predates24() || release.Lacks(model.IBP_2_5_IV0)
+	byZooKeeper := pl.predates24() || release.Lacks(model.IBP_2_5_IV0)
 	switch topic := model.ParsePath(path).Topic; {
 	case topic != "":
 		entity = []string{"topics", "--entity-name", topic}
@@ -31,7 +31,7 @@ func (c *Checker) alterConfig(a action, path string, change ...string) Plan {
 	if byZooKeeper {
 		return planOf(a)
 	}
-	a.command = command{configsByBroker, append(c.bootstrapOption(), a.command.args...)}
+	a.command = command{configsByBroker, append(pl.bootstrapOption(), a.command.args...)}
 	if !release.Has(model.IBP_2_5_IV0) {
 		return planOf(a).noting("before Kafka 2.5, give kafka-configs.sh --zookeeper in place of --bootstrap-server")
 	}
@@ -39,9 +39,9 @@ func (c *Checker) alterConfig(a action, path string, change ...string) Plan {
 }
 
 // changedSettings is the content of a topic's config znode after a change.
-func (c *Checker) changedSettings(topic string, removed []string, set map[string]string) []byte {
+func (pl *planner) changedSettings(topic string, removed []string, set map[string]string) []byte {
 	settings := map[string]string{}
-	maps.Copy(settings, c.topicSettings(topic))
+	maps.Copy(settings, pl.topicSettings(topic))
 	for _, key := range removed {
 		delete(settings, key)
 	}
@@ -50,80 +50,80 @@ func (c *Checker) changedSettings(topic string, removed []string, set map[string
 }
 
 // configure sets one setting of a topic. Without a broker that is up, it edits the znode.
-func (c *Checker) configure(kind model.RemedyKind, topic, key, value string) Plan {
-	path, data := model.TopicConfigPath(topic), c.changedSettings(topic, nil, map[string]string{key: value})
+func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Plan {
+	path, data := model.TopicConfigPath(topic), pl.changedSettings(topic, nil, map[string]string{key: value})
 	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
-	if len(c.view.Live()) == 0 && c.lookup(path).Err == "" && !c.pasted() && !c.view.KRaft {
-		if _, broken := c.znodes.ZnodeError(path); broken { // its other settings would be lost
+	if len(pl.view.Live()) == 0 && pl.lookup(path).Err == "" && !pl.pasted() && !pl.view.KRaft {
+		if _, broken := pl.znodes.ZnodeError(path); broken { // its other settings would be lost
 			data = nil
 		}
-		return c.write(words, path, data)
+		return pl.write(words, path, data)
 	}
-	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{c.written(path, data)}}
-	return c.alterConfig(a, path, "--add-config", key+"="+value)
+	a := action{kind: kind, words: words, screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{pl.written(path, data)}}
+	return pl.alterConfig(a, path, "--add-config", key+"="+value)
 }
 
 // unconfigure removes settings that a topic has. Kafka's tool fails at one that is not there.
-func (c *Checker) unconfigure(kind model.RemedyKind, topic string, keys ...string) Plan {
-	path, data := model.TopicConfigPath(topic), c.changedSettings(topic, keys, nil)
+func (pl *planner) unconfigure(kind model.RemedyKind, topic string, keys ...string) Plan {
+	path, data := model.TopicConfigPath(topic), pl.changedSettings(topic, keys, nil)
 	a := action{kind: kind, words: fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
 		screen: []model.Command{model.WriteZnode{Path: path, Data: data}}, changes: []model.Change{writing(znodeSet, path, data)}}
-	return c.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
+	return pl.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
 }
 
 // configureAll is configure for several topics.
-func (c *Checker) configureAll(kind model.RemedyKind, topics []string, key, value string) Plan {
+func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, value string) Plan {
 	var steps []Plan
 	for _, topic := range topics {
-		steps = append(steps, c.configure(kind, topic, key, value))
+		steps = append(steps, pl.configure(kind, topic, key, value))
 	}
 	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), model.FirstOf(topics, FewLines, ", "))
 }
 
 // disableUnclean keeps the controller from electing replicas of these topics that are not in sync. For a few topics it
 // does so even if it is only not known whether the controller would.
-func (c *Checker) disableUnclean(topics []string) Plan {
+func (pl *planner) disableUnclean(topics []string) Plan {
 	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { // correctSettings does it for these
-		return c.fatalSettings(topic).certainty == engine.Certainly && c.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
+		return pl.fatalSettings(topic).certainty == engine.Certainly && pl.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
 	})
-	if len(topics) <= FewLines && len(c.view.Live()) > 0 {
-		return c.switchUncleanOff(topics)
+	if len(topics) <= FewLines && len(pl.view.Live()) > 0 {
+		return pl.switchUncleanOff(topics)
 	}
-	return c.ruleOutUnclean(topics)
+	return pl.ruleOutUnclean(topics)
 }
 
 // switchUncleanOff leaves it to the operator whether to take that risk again.
-func (c *Checker) switchUncleanOff(topics []string) Plan {
-	plan := c.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
-	if !slices.ContainsFunc(topics, c.unclean) {
+func (pl *planner) switchUncleanOff(topics []string) Plan {
+	plan := pl.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
+	if !slices.ContainsFunc(topics, pl.unclean) {
 		return plan
 	}
 	return plan.noting("unclean election stays off: if you need it, enable it again when all replicas are in sync")
 }
 
 // ruleOutUnclean switches unclean election off where it is known to be on, and asks the operator to check the rest.
-func (c *Checker) ruleOutUnclean(topics []string) Plan {
-	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !c.unclean(topic) })
-	plan := c.switchUncleanOff(on)
-	ownSetting := func(topic string) bool { return c.topicSettings(topic)[model.UncleanSetting] != "" }
-	if len(on) > FewLines && len(c.view.Live()) == 0 && !slices.ContainsFunc(on, ownSetting) {
+func (pl *planner) ruleOutUnclean(topics []string) Plan {
+	on := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return !pl.unclean(topic) })
+	plan := pl.switchUncleanOff(on)
+	ownSetting := func(topic string) bool { return pl.topicSettings(topic)[model.UncleanSetting] != "" }
+	if len(on) > FewLines && len(pl.view.Live()) == 0 && !slices.ContainsFunc(on, ownSetting) {
 		plan = plan.noting("these topics inherit unclean election, so you can instead disable it in the configuration of every broker")
 	}
-	if unknown := slices.DeleteFunc(slices.Clone(topics), c.unclean); len(unknown) > 0 {
+	if unknown := slices.DeleteFunc(slices.Clone(topics), pl.unclean); len(unknown) > 0 {
 		plan = then(plan, planOf(action{kind: DisableUnclean, verb: model.ActionLook,
 			words:   "make sure that " + model.UncleanSetting + " is false on the brokers, or what follows can lose records (--properties tells kstate)",
-			changes: c.configureAll(DisableUnclean, unknown, model.UncleanSetting, "false").Changes()}))
+			changes: pl.configureAll(DisableUnclean, unknown, model.UncleanSetting, "false").Changes()}))
 	}
 	return plan
 }
 
 // lowerMinISR lets a topic take writes with the replicas that are in sync.
-func (c *Checker) lowerMinISR(topic string, n int) Plan {
-	return c.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).costing(model.HarmsWrites, "fewer copies then protect new records").asRetreat()
+func (pl *planner) lowerMinISR(topic string, n int) Plan {
+	return pl.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).costing(model.HarmsWrites, "fewer copies then protect new records").asRetreat()
 }
 
 // removeLimits lets followers catch up. They never do while more is produced than the limits allow.
-func (c *Checker) removeLimits(limits []limit, followers ...int32) Plan {
+func (pl *planner) removeLimits(limits []limit, followers ...int32) Plan {
 	var steps []Plan
 	for i, l := range limits {
 		if slices.ContainsFunc(limits[:i], func(other limit) bool { return other.path == l.path && other.side == l.side }) {
@@ -134,7 +134,7 @@ func (c *Checker) removeLimits(limits []limit, followers ...int32) Plan {
 			whose = "all brokers"
 		}
 		a := action{kind: RemoveThrottle, words: fmt.Sprintf("remove the %s limit of %s", l.side, whose), changes: onEach(followers, replicasCatchUp)}
-		steps = append(steps, c.alterConfig(a, l.path, "--delete-config", l.key()))
+		steps = append(steps, pl.alterConfig(a, l.path, "--delete-config", l.key()))
 	}
 	return then(steps...)
 }

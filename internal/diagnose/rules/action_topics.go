@@ -10,22 +10,22 @@ import (
 )
 
 // reassign moves a partition: by a request, or by the znode if the controller may be older than Kafka 2.4.
-func (c *Checker) reassign(kind model.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
+func (pl *planner) reassign(kind model.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
 	a := action{kind: kind, verb: model.ActionRun, words: words, screen: []model.Command{model.Reassign{TopicPartition: tp, Target: target}},
 		command: kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target)))}
-	if c.predates24() || c.mayPredate24() && !c.view.Partition(tp).Reassigning {
+	if pl.predates24() || pl.mayPredate24() && !pl.view.Partition(tp).Reassigning {
 		request := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
 		a.changes = []model.Change{writing(znodeCreated, model.ReassignPartitionsPath, request)}
 		return planOf(a)
 	}
-	a.command.args = append(a.command.args, c.bootstrapOption()...)
+	a.command.args = append(a.command.args, pl.bootstrapOption()...)
 	a.changes = []model.Change{reassignRequest(tp, target)}
 	return planOf(a)
 }
 
 // mayPredate24 tells that the brokers are old, and not known to have the requests and tools of Kafka 2.4.
-func (c *Checker) mayPredate24() bool {
-	return c.predates24() || !c.release().Has(model.IBP_2_4_IV0) && c.release().Lacks(model.IBP_3_0_IV0)
+func (pl *planner) mayPredate24() bool {
+	return pl.predates24() || !pl.release().Has(model.IBP_2_4_IV0) && pl.release().Lacks(model.IBP_3_0_IV0)
 }
 
 // reassignRequest cancels the move if there is no target.
@@ -38,25 +38,25 @@ func reassignRequests(byPartition map[string][]int32) model.Change {
 	return model.Change{Do: "reassign", Partitions: targets}
 }
 
-func (c *Checker) cancelMove(tp model.TopicPartition) Plan {
+func (pl *planner) cancelMove(tp model.TopicPartition) Plan {
 	return planOf(action{kind: CancelMove, verb: model.ActionRun,
-		words:   fmt.Sprintf("cancel the reassignment, which leaves %s on %s", tp, brokers(c.view.Assignment(tp).Origin())),
-		command: kstate("reassign --cancel", partitionOptions(tp), c.bootstrapOption()),
+		words:   fmt.Sprintf("cancel the reassignment, which leaves %s on %s", tp, brokers(pl.view.Assignment(tp).Origin())),
+		command: kstate("reassign --cancel", partitionOptions(tp), pl.bootstrapOption()),
 		screen:  []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
 		changes: []model.Change{reassignRequest(tp, nil)}}).asRetreat()
 }
 
 // cancelDeletion writes what its command writes.
-func (c *Checker) cancelDeletion(topics ...string) (plan Plan) {
+func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	a := action{kind: CancelDeletion, verb: model.ActionRun, words: "cancel the deletion of " + strings.Join(topics, " and "), command: kstate("topics delete --cancel")}
 	for _, topic := range topics {
 		a.command.args = append(a.command.args, "--topic", topic)
-		for n, p := range c.view.Topic(topic).Partitions() {
+		for n, p := range pl.view.Topic(topic).Partitions() {
 			if p.Leadership == nil {
 				continue
 			}
 			l, tp := *p.Leadership, model.TP(topic, n)
-			switch isr, begun := state.KeptISR(&l.LeaderAndIsr, p.Assignment.Replicas, c.view.Live()); {
+			switch isr, begun := state.KeptISR(&l.LeaderAndIsr, p.Assignment.Replicas, pl.view.Live()); {
 			case !begun:
 			case len(isr) == 0:
 				plan.loses = append(plan.loses, tp)
@@ -69,7 +69,7 @@ func (c *Checker) cancelDeletion(topics ...string) (plan Plan) {
 		a.changes = append(a.changes, model.Change{Do: znodeDeleted, Path: model.DeleteTopicPath(topic)})
 		a.screen = append(a.screen, model.CancelDeletion{Topic: topic})
 	}
-	if c.status().Status != model.ControllerAbsent {
+	if pl.status().Status != model.ControllerAbsent {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 	plan.actions = []action{a}
@@ -77,14 +77,14 @@ func (c *Checker) cancelDeletion(topics ...string) (plan Plan) {
 }
 
 // recreate deletes a topic as Kafka does, and creates it with the same replicas and settings.
-func (c *Checker) recreate(topic string) Plan {
+func (pl *planner) recreate(topic string) Plan {
 	assignment := model.TopicAssignment{Version: 3}
 	var replicas, configs []string
-	for n, p := range c.view.Topic(topic).Partitions() {
+	for n, p := range pl.view.Topic(topic).Partitions() {
 		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: p.Assignment.Replicas}})
 		replicas = append(replicas, strings.ReplaceAll(model.JoinIDs(p.Assignment.Replicas), ",", ":"))
 	}
-	settings := c.topicSettings(topic)
+	settings := pl.topicSettings(topic)
 	for _, key := range sorted(settings) {
 		configs = append(configs, "--config", key+"="+settings[key])
 	}

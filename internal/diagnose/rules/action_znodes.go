@@ -26,8 +26,8 @@ func writing(step, path string, data []byte) model.Change {
 }
 
 // written is the change that gives a znode new data, whether it exists or not.
-func (c *Checker) written(path string, data []byte) model.Change {
-	if c.lookup(path).Exists {
+func (pl *planner) written(path string, data []byte) model.Change {
+	if pl.lookup(path).Exists {
 		return writing(znodeSet, path, data)
 	}
 	return writing(znodeCreated, path, data)
@@ -36,11 +36,11 @@ func (c *Checker) written(path string, data []byte) model.Change {
 // versioned is a command that fails if the znode has changed since kstate read it. The shell of Kafka before 2.4
 // takes the version last, and calls deleteall rmr. Later ones run that form too, without the check, while the old
 // one fails at the new form and exits with 0. So the old form is also for a release that is not known.
-func (c *Checker) versioned(verb, path string, data ...string) command {
+func (pl *planner) versioned(verb, path string, data ...string) command {
 	args := append([]string{verb, path}, data...)
-	switch version := c.lookup(path).Version; {
+	switch version := pl.lookup(path).Version; {
 	case version == nil:
-	case !c.release().Has(model.IBP_2_4_IV0):
+	case !pl.release().Has(model.IBP_2_4_IV0):
 		args = append(args, fmt.Sprint(*version))
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
@@ -49,8 +49,8 @@ func (c *Checker) versioned(verb, path string, data ...string) command {
 }
 
 // shellCaveat is empty if the form of a versioned command is certainly right.
-func (c *Checker) shellCaveat() string {
-	if c.release().Has(model.IBP_2_4_IV0) || c.predates24() {
+func (pl *planner) shellCaveat() string {
+	if pl.release().Has(model.IBP_2_4_IV0) || pl.predates24() {
 		return ""
 	}
 	return "from Kafka 2.4 on, zookeeper-shell.sh checks the version at the end only if you give it with -v"
@@ -61,19 +61,19 @@ func saveValue(path string) Plan {
 }
 
 // write gives a znode new data. If that is nil, only the operator knows it.
-func (c *Checker) write(words, path string, data []byte) Plan {
+func (pl *planner) write(words, path string, data []byte) Plan {
 	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
 	shown := blankValue
 	if data != nil {
 		a.screen = []model.Command{model.WriteZnode{Path: path, Data: data}}
-		a.changes = []model.Change{c.written(path, data)}
+		a.changes = []model.Change{pl.written(path, data)}
 		if len(data) <= maxArgument {
 			shown = string(data)
 		}
 	}
-	plan := c.edit(a, shown)
+	plan := pl.edit(a, shown)
 	if shown == blankValue {
-		return plan.noting("replace " + blankValue + " by the znode's whole value, in single quotes").noting(c.formOf(path))
+		return plan.noting("replace " + blankValue + " by the znode's whole value, in single quotes").noting(pl.formOf(path))
 	}
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
@@ -82,12 +82,12 @@ func (c *Checker) write(words, path string, data []byte) Plan {
 }
 
 // writeWithGaps gives a znode data of which only the operator knows some parts. A copy gets the stand-in.
-func (c *Checker) writeWithGaps(words, path, shown string, standIn []byte) Plan {
-	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{c.written(path, standIn)}}
+func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan {
+	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path, changes: []model.Change{pl.written(path, standIn)}}
 	if len(shown) > maxArgument {
-		return c.write(words, path, nil)
+		return pl.write(words, path, nil)
 	}
-	plan := c.edit(a, shown)
+	plan := pl.edit(a, shown)
 	if len(shown) > maxDataShown {
 		return plan.asOneStep(words)
 	}
@@ -95,22 +95,22 @@ func (c *Checker) writeWithGaps(words, path, shown string, standIn []byte) Plan 
 }
 
 // edit gives an action the command that writes a value into its znode.
-func (c *Checker) edit(a action, value string) Plan {
-	if !c.lookup(a.path).Exists {
+func (pl *planner) edit(a action, value string) Plan {
+	if !pl.lookup(a.path).Exists {
 		a.command = command{zookeeperShell, []string{"create", a.path, value}}
 		return planOf(a)
 	}
-	a.command = c.versioned("set", a.path, value)
-	return then(saveValue(a.path), planOf(a)).noting(c.shellCaveat())
+	a.command = pl.versioned("set", a.path, value)
+	return then(saveValue(a.path), planOf(a)).noting(pl.shellCaveat())
 }
 
 // formOf shows what the value of a znode looks like; empty for an unusual one.
-func (c *Checker) formOf(path string) string {
+func (pl *planner) formOf(path string) string {
 	switch ref := model.ParsePath(path); {
 	case ref.Kind == model.PartitionStateZnode:
-		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, c.view.Epoch) +
+		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, pl.view.Epoch) +
 			", with E above the leader epoch of its brokers"
-	case ref.Kind == model.TopicZnode && c.protocol().TopicIDs():
+	case ref.Kind == model.TopicZnode && pl.protocol().TopicIDs():
 		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
 	case ref.Kind == model.TopicZnode:
 		return `a topic has the form {"version":1,"partitions":{"0":[L,F]}}`
@@ -124,24 +124,24 @@ func (c *Checker) formOf(path string) string {
 }
 
 // remove deletes znodes with all that is below them.
-func (c *Checker) remove(paths ...string) Plan {
+func (pl *planner) remove(paths ...string) Plan {
 	var steps []Plan
 	for _, path := range paths {
-		a := action{kind: EditZnode, verb: model.ActionRun, words: "delete " + path, path: path, command: c.versioned("delete", path),
+		a := action{kind: EditZnode, verb: model.ActionRun, words: "delete " + path, path: path, command: pl.versioned("delete", path),
 			changes: []model.Change{{Do: znodeDeleted, Path: path}}}
-		subtree := c.subtree(path)
+		subtree := pl.subtree(path)
 		for _, below := range slices.Backward(subtree) {
 			a.screen = append(a.screen, model.WriteZnode{Path: below, Delete: true})
 		}
 		caveat := ""
 		switch {
 		case len(subtree) <= 1:
-			caveat = c.shellCaveat()
-		case c.mayPredate24():
+			caveat = pl.shellCaveat()
+		case pl.mayPredate24():
 			a.command.args = []string{"rmr", path}
 		default:
 			a.command.args = []string{"deleteall", path}
-			if !c.release().Has(model.IBP_2_4_IV0) {
+			if !pl.release().Has(model.IBP_2_4_IV0) {
 				caveat = "before Kafka 2.4, deleteall is called rmr"
 			}
 		}
@@ -155,11 +155,11 @@ func (c *Checker) remove(paths ...string) Plan {
 }
 
 // subtree lists the paths of a znode and of all below it, parents first.
-func (c *Checker) subtree(path string) (paths []string) {
-	if c.facts.Snapshot == nil {
+func (pl *planner) subtree(path string) (paths []string) {
+	if pl.facts.Snapshot == nil {
 		return []string{path}
 	}
-	for z := range c.facts.Snapshot.Below(path) {
+	for z := range pl.facts.Snapshot.Below(path) {
 		paths = append(paths, z.Path)
 	}
 	return paths
@@ -167,14 +167,14 @@ func (c *Checker) subtree(path string) (paths []string) {
 
 // rewrite changes the assignment of a topic in its znode. That keeps its version of the format, and the fields
 // that other distributions of Kafka add.
-func (c *Checker) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment) Plan {
+func (pl *planner) rewrite(words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment) Plan {
 	path := model.TopicPath(topic)
 	var fields, changed map[string]json.RawMessage
-	if c.facts.Snapshot == nil || json.Unmarshal(c.facts.Snapshot.Znodes.Znode(path).Data, &fields) != nil {
-		return c.write(words, path, nil)
+	if pl.facts.Snapshot == nil || json.Unmarshal(pl.facts.Snapshot.Znodes.Znode(path).Data, &fields) != nil {
+		return pl.write(words, path, nil)
 	}
 	var assignment model.TopicAssignment
-	for n, p := range c.view.Topic(topic).Partitions() {
+	for n, p := range pl.view.Topic(topic).Partitions() {
 		a := *p.Assignment
 		change(n, &a)
 		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: a})
@@ -187,7 +187,7 @@ func (c *Checker) rewrite(words, topic string, change func(n int32, a *model.Rep
 		}
 	}
 	data, _ := json.Marshal(fields)
-	return c.write(words, path, data)
+	return pl.write(words, path, data)
 }
 
 func createParent(path string) Plan {

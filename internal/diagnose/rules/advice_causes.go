@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -10,39 +9,27 @@ import (
 // Remedies belong to findings. A cause in the answer of kstate why shows those of the findings behind it, and has
 // advice of its own only for what no finding is about. That is never tried, and never called a fix.
 
-// adviser words the plans that never get to the judge: those of causes, and of findings that only a frame shows.
-type adviser struct {
-	guard *Checker // it has the znodes, which a checker of a controller's memory or of a frame lacks
-	to    Target
-}
-
 // hintKey identifies a worded plan. A guard looks at the whole cluster, which is too slow to repeat for each frame.
 type hintKey struct {
 	words string
 	to    Target
 }
 
-// GuardedBy lets another checker of the same cluster guard the advice of this one.
-func (c *Checker) GuardedBy(guard *Checker, to Target) *Checker {
-	c.adviser = adviser{guard, to}
-	return c
-}
-
 // hints are plans as the advice of a cause.
-func (c *Checker) hints(plans ...Plan) (list []model.Advice) {
+func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 	for _, p := range plans {
-		if p.Kind() == MoveController && cmp.Or(c.adviser.guard, c).facts.Hold.Paused { // it is not stuck
+		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused { // it is not stuck
 			continue
 		}
-		list = append(list, model.Advice{Remedy: c.guarded(p)})
+		list = append(list, model.Advice{Remedy: adv.guarded(p)})
 	}
 	return list
 }
 
 // guarded words a plan with its precautions.
-func (c *Checker) guarded(p Plan) model.Remedy {
-	guard := cmp.Or(c.adviser.guard, c)
-	key := hintKey{p.Words(), c.adviser.to}
+func (adv *adviser) guarded(p Plan) model.Remedy {
+	guard := adv.guard
+	key := hintKey{p.Words(), adv.to}
 	if r, known := guard.worded[key]; known {
 		return r
 	}
@@ -53,7 +40,7 @@ func (c *Checker) guarded(p Plan) model.Remedy {
 	r := p.Remedy(key.to)
 	r.AllLosses = partitionNames(p.loses)
 	if p.Else != nil {
-		r.Else = new(c.guarded(*p.Else))
+		r.Else = new(adv.guarded(*p.Else))
 	}
 	if guard.worded == nil {
 		guard.worded = map[hintKey]model.Remedy{}

@@ -53,13 +53,13 @@ func (e *explainer) addFault(t *testimony, x model.Cause) {
 }
 
 // outOfActionCause is the cause that a broker is up, and of no use.
-func (c *Checker) outOfActionCause(id int32) (x model.Cause, out bool) {
-	kind := c.outOfAction(id)
+func (e *explainer) outOfActionCause(id int32) (x model.Cause, out bool) {
+	kind := e.outOfAction(id)
 	if kind == "" {
 		return x, false
 	}
-	list := c.FindingsOf(kind)
-	return c.causeOf(&list[slices.IndexFunc(list, func(f model.Finding) bool { return *f.Broker == id })]), true
+	list := e.FindingsOf(kind)
+	return e.causeOf(&list[slices.IndexFunc(list, func(f model.Finding) bool { return *f.Broker == id })]), true
 }
 
 func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {

@@ -23,15 +23,15 @@ type balancer struct {
 	paused, perhapsPaused bool
 }
 
-func (c *Checker) balancer() balancer {
+func (e *explainer) balancer() balancer {
 	cfg := engine.DefaultConfig(0)
 	b := balancer{percentage: cfg.ImbalancePercentage, seconds: int(cfg.ImbalanceCheckInterval / 1000)}
-	on, onKnown := c.given().Switch(config.AutoRebalance)
+	on, onKnown := e.given().Switch(config.AutoRebalance)
 	b.on = on || !onKnown
-	limitKnown := c.givenNumber(config.ImbalancePercentage, &b.percentage)
-	c.givenNumber(config.ImbalanceInterval, &b.seconds)
-	b.known = c.given().Complete() || onKnown && limitKnown
-	if release := c.release(); b.on && !c.status().Self && c.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
+	limitKnown := e.givenNumber(config.ImbalancePercentage, &b.percentage)
+	e.givenNumber(config.ImbalanceInterval, &b.seconds)
+	b.known = e.given().Complete() || onKnown && limitKnown
+	if release := e.release(); b.on && !e.status().Self && e.view.ReassigningCount() > 0 && !release.Has(model.IBP_3_4_IV0) {
 		b.paused = release.Lacks(model.IBP_3_4_IV0)
 		b.perhapsPaused = !b.paused
 	}
@@ -39,8 +39,8 @@ func (c *Checker) balancer() balancer {
 }
 
 // givenNumber reads one of the brokers' settings, if it is known.
-func (c *Checker) givenNumber(name string, into *int) (known bool) {
-	v, _ := c.given().Lookup(name)
+func (e *explainer) givenNumber(name string, into *int) (known bool) {
+	v, _ := e.given().Lookup(name)
 	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
 	if err == nil {
 		*into = n
@@ -64,14 +64,14 @@ func (b balancer) promise() string {
 }
 
 // pausedBalancer is the cause for a balancer that is paused, or perhaps paused.
-func (c *Checker) pausedBalancer(b balancer) model.Cause {
+func (e *explainer) pausedBalancer(b balancer) model.Cause {
 	var moves []model.TopicPartition
 	x := model.Cause{What: BalancerWaitsForMoves, Holds: b.paused}
-	for t := range c.view.Topics() {
+	for t := range e.view.Topics() {
 		for n, p := range t.Partitions() {
 			if tp := model.TP(t.Name, n); p.Reassigning {
 				if moves = append(moves, tp); len(moves) <= FewLines {
-					x.Evidence, x.BlockedBy = append(x.Evidence, c.assignmentEvidence(tp, p)), append(x.BlockedBy, "reassignment:"+tp.String())
+					x.Evidence, x.BlockedBy = append(x.Evidence, e.assignmentEvidence(tp, p)), append(x.BlockedBy, "reassignment:"+tp.String())
 				}
 			}
 		}
@@ -79,7 +79,7 @@ func (c *Checker) pausedBalancer(b balancer) model.Cause {
 	moving := fmt.Sprintf("while %s %s being reassigned", model.FirstOf(moves, FewLines, ", "), is(len(moves)))
 	x.Subject = fmt.Sprintf("automatic balancing elects nothing %s, as in every Kafka before 3.4", moving)
 	if !b.paused {
-		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing elects nothing %s, and these brokers may run any release from %s", moving, c.release())
+		x.Subject = fmt.Sprintf("before Kafka 3.4, automatic balancing elects nothing %s, and these brokers may run any release from %s", moving, e.release())
 	}
 	x.Resumes = append(advise("run the preferred election by hand", "let the reassignment finish"), seePartition(moves[0])...)
 	return x

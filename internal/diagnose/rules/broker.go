@@ -20,7 +20,7 @@ type work struct {
 	lagging                     []model.TopicPartition // available partitions for which it is not in sync
 }
 
-func (c *Checker) work(id int32) work {
+func (c *knownCluster) work(id int32) work {
 	var w work
 	for t := range c.view.Topics() {
 		w.uncounted.addTopic(c, t)
@@ -71,7 +71,7 @@ func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued
 }
 
 // holdsDeletion tells whether the deletion of a queued topic waits for a broker.
-func (c *Checker) holdsDeletion(topic string, id int32) bool {
+func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
 	if c.deletionTask(topic).Status == state.Blocked && slices.Contains(c.znodes.DeletionWaitsFor(topic), id) {
 		return true
 	}
@@ -86,9 +86,9 @@ func (c *Checker) holdsDeletion(topic string, id int32) bool {
 
 // deletingOn are the topics with replicas that a broker was told to delete, and has
 // not confirmed.
-func (c *Checker) deletingOn(id int32) []string {
+func (e *explainer) deletingOn(id int32) []string {
 	var out []string
-	for t := range c.view.Topics() {
+	for t := range e.view.Topics() {
 		for _, p := range t.Partitions() {
 			if r, ok := p.Replica(id); ok && r.State == model.ReplicaDeletionStarted {
 				out = append(out, t.Name)
@@ -159,7 +159,7 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 	return e.byCauses(words + w.uncounted.remark()).then(but)
 }
 
-func (c *Checker) registration(id int32, b *model.Broker) model.Evidence {
+func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
 	says := "registered"
 	if b != nil {
 		var endpoints []string
@@ -297,16 +297,16 @@ func (e *explainer) addNewIDs() {
 	}
 }
 
-func (c *Checker) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {
-	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return c.obstacle(tp, c.view.Partition(tp)) != state.TooFewInSync })
+func (e *explainer) withTooFewInSync(list []model.TopicPartition) []model.TopicPartition {
+	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return e.obstacle(tp, e.view.Partition(tp)) != state.TooFewInSync })
 }
 
 // brokerSilent: a broker that does not answer holds up the deletion of its replicas.
-func (c *Checker) brokerSilent(id int32, say func(model.Cause)) {
-	for i := range c.channels {
-		if ch := &c.channels[i]; ch.Broker == id && ch.Silent(c.now) > 0 {
-			x := c.silence(ch)
-			if topics := c.deletingOn(id); len(topics) > 0 {
+func (e *explainer) brokerSilent(id int32, say func(model.Cause)) {
+	for i := range e.channels {
+		if ch := &e.channels[i]; ch.Broker == id && ch.Silent(e.now) > 0 {
+			x := e.silence(ch)
+			if topics := e.deletingOn(id); len(topics) > 0 {
 				x.Subject += "; " + deletionWaits(topics)
 			}
 			say(x)
@@ -319,14 +319,14 @@ func deletionWaits(topics []string) string {
 }
 
 // someStates is the evidence for the first few of many partitions.
-func (c *Checker) someStates(list []model.TopicPartition) []model.Evidence {
+func (e *explainer) someStates(list []model.TopicPartition) []model.Evidence {
 	var out []model.Evidence
 	for _, tp := range list[:min(len(list), numbersShown)] {
-		out = append(out, c.stateEvidence(tp))
+		out = append(out, e.stateEvidence(tp))
 	}
 	return out
 }
 
-func (c *Checker) startAgain(id int32) []model.Advice {
-	return c.hints(start(id).adding(" again when it has stopped"))
+func (e *explainer) startAgain(id int32) []model.Advice {
+	return e.hints(start(id).adding(" again when it has stopped"))
 }

@@ -55,7 +55,7 @@ func (e *explainer) queueFacts() {
 
 // noEpoch: /controller_epoch has no valid number. Then nobody knows what the controller may
 // change.
-func (c *Checker) noEpoch() bool {
+func (c *knownCluster) noEpoch() bool {
 	_, ok := c.znodes.ZnodeError(model.ControllerEpochPath)
 	return ok
 }

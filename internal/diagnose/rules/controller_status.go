@@ -9,7 +9,7 @@ import (
 
 // classifyController says why no controller does what has to be done. It is empty if one does, or if
 // that is not known.
-func (c *Checker) classifyController() Kind {
+func (c *knownCluster) classifyController() Kind {
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
 		return ""
 	}
@@ -40,33 +40,33 @@ func (c *Checker) classifyController() Kind {
 }
 
 // controllerCauses says the same for the explanation of something that waits for the controller.
-func (c *Checker) controllerCauses() []model.Cause {
-	if c.knows(state.ControllerMemory) {
-		return c.otherController()
+func (e *explainer) controllerCauses() []model.Cause {
+	if e.knows(state.ControllerMemory) {
+		return e.otherController()
 	}
-	if kind := c.controllerTrouble(); kind != "" && c.applies(byKind[kind]) {
-		return []model.Cause{c.causeOf(c.firstOf(kind))}
+	if kind := e.controllerTrouble(); kind != "" && e.applies(byKind[kind]) {
+		return []model.Cause{e.causeOf(e.firstOf(kind))}
 	}
 	return nil
 }
 
 // otherController: only the memory of an active controller explains anything.
-func (c *Checker) otherController() []model.Cause {
-	st := c.status()
-	if id, ok := c.successor(st); ok {
+func (e *explainer) otherController() []model.Cause {
+	st := e.status()
+	if id, ok := e.successor(st); ok {
 		return []model.Cause{{What: string(ControllerReplaced), Subject: replacedBy(id), Holds: true,
-			Evidence: []model.Evidence{c.controllerEvidence(), c.epochEvidence()}, Resumes: advise(letItNotice)}}
+			Evidence: []model.Evidence{e.controllerEvidence(), e.epochEvidence()}, Resumes: advise(letItNotice)}}
 	}
 	if st.Self {
 		return nil
 	}
 	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
-		Evidence: []model.Evidence{c.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
+		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
 }
 
 // successor is the broker that has taken over from kstate's own controller, while that still acts as one.
 // The epoch decides: a copy of the znodes may be a moment behind, and name the one before.
-func (c *Checker) successor(own model.ControllerStatus) (id int32, ok bool) {
+func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
 	role, there := c.data(model.ControllerPath)
 	z, _ := c.data(model.ControllerEpochPath)
 	if !own.Self || !there {
@@ -93,19 +93,19 @@ var missedWithout = map[string]string{
 }
 
 // MayMoveController tells whether moving the controller needs no precaution, and has no price.
-func (c *Checker) MayMoveController() bool {
+func (adv *adviser) MayMoveController() bool {
 	plain := moveController()
-	guarded := c.WithPrecautions(plain)
+	guarded := adv.WithPrecautions(plain)
 	return len(guarded.actions) == len(plain.actions) && guarded.harm == model.Harmless && guarded.condition == ""
 }
 
 // brokerEvidence is the registration of a broker, or that there is none.
-func (c *Checker) brokerEvidence(id int32) model.Evidence {
+func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
 	return c.at(model.BrokerIDPath(id), fmt.Sprintf("broker %d is registered", id), fmt.Sprintf("broker %d is not registered", id))
 }
 
 // down says why the controller cannot reach a broker that is not live.
-func (c *Checker) down(id int32) string {
+func (c *knownCluster) down(id int32) string {
 	if c.illegible(id) {
 		return fmt.Sprintf("broker %d has a registration that cannot be read", id)
 	}
@@ -114,7 +114,7 @@ func (c *Checker) down(id int32) string {
 
 // illegible: a broker is registered, but neither kstate nor Kafka's controller can read how
 // to reach it. Older controllers perhaps can.
-func (c *Checker) illegible(id int32) bool {
+func (c *knownCluster) illegible(id int32) bool {
 	t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id))
 	return ok && !t.Refused
 }
@@ -142,7 +142,7 @@ func holder(st model.ControllerStatus) string {
 
 // controllerEvidence is who the controller is by its znode, and by memory if that
 // says otherwise.
-func (c *Checker) controllerEvidence() model.Evidence {
+func (c *knownCluster) controllerEvidence() model.Evidence {
 	st := c.status()
 	ev := c.at(model.ControllerPath, holder(st), "there is no controller")
 	z, ok := c.data(model.ControllerPath)

@@ -12,12 +12,12 @@ import (
 // What only a controller's memory shows of a deletion.
 
 // tryAgain makes the controller try a failed deletion again: it has no timer for that.
-func (c *Checker) tryAgain(brokers []int32) []model.Advice {
+func (e *explainer) tryAgain(brokers []int32) []model.Advice {
 	restart := startByHand(brokers, "restart a broker that has one of its replicas: %s", model.IDsOrNone(brokers))
-	return c.hints(restart, byHand("complete a reassignment of one of its partitions"), moveController())
+	return e.hints(restart, byHand("complete a reassignment of one of its partitions"), moveController())
 }
 
-func (c *Checker) hosts(name string) []int32 {
+func (c *knownCluster) hosts(name string) []int32 {
 	var out []int32
 	for _, p := range c.view.Topic(name).Partitions() {
 		out = append(out, p.Assignment.Replicas...)
@@ -27,42 +27,42 @@ func (c *Checker) hosts(name string) []int32 {
 }
 
 // failedReplicas has a cause for each replica that its broker failed to delete.
-func (c *Checker) failedReplicas(name string) []model.Cause {
+func (e *explainer) failedReplicas(name string) []model.Cause {
 	var out []model.Cause
-	for n, p := range c.view.Topic(name).Partitions() {
+	for n, p := range e.view.Topic(name).Partitions() {
 		for _, r := range p.Replicas {
 			if r.DeletionError != model.ErrNone && slices.Contains(p.Assignment.Replicas, r.Broker) {
-				out = append(out, c.failedReplica(model.TP(name, n), r))
+				out = append(out, e.failedReplica(model.TP(name, n), r))
 			}
 		}
 	}
 	return out
 }
 
-func (c *Checker) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
+func (e *explainer) failedReplica(tp model.TopicPartition, r model.ReplicaStatus) model.Cause {
 	rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 	x := model.Cause{What: string(model.ReplicaDeletionFailed), Subject: fmt.Sprintf("broker %d failed to delete replica %s: %s", r.Broker, rep, r.DeletionError),
 		Holds: true, BlockedBy: []string{because(r.Broker)},
-		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d answered %s", rep, r.State, r.Broker, r.DeletionError), c.brokerEvidence(r.Broker)},
-		Resumes:  c.tryAgain(c.hosts(tp.Topic))}
+		Evidence: []model.Evidence{remembers("replica %s is %s; broker %d answered %s", rep, r.State, r.Broker, r.DeletionError), e.brokerEvidence(r.Broker)},
+		Resumes:  e.tryAgain(e.hosts(tp.Topic))}
 	if r.DeletionError == model.ErrKafkaStorageError {
 		x.BlockedBy = []string{fmt.Sprintf("log-dir:%d", r.Broker)}
-		x.Resumes = c.hints(c.repairLogDir(r.Broker))
+		x.Resumes = e.hints(e.repairLogDir(r.Broker))
 	}
 	return x
 }
 
 // leftoverMark: the topic is marked as ineligible for deletion, and no cause found so
 // far is the reason.
-func (c *Checker) leftoverMark(name string, found []model.Cause) []model.Cause {
-	if !c.view.TopicsIneligibleForDeletion.Has(name) {
+func (e *explainer) leftoverMark(name string, found []model.Cause) []model.Cause {
+	if !e.view.TopicsIneligibleForDeletion.Has(name) {
 		return nil
 	}
-	reason := c.view.IneligibleReason(name)
+	reason := e.view.IneligibleReason(name)
 	if slices.ContainsFunc(found, func(x model.Cause) bool { return x.Holds && x.What == string(reason) }) {
 		return nil
 	}
-	x := model.Cause{What: string(reason), Subject: "the controller does not retry, although the cause is gone", Holds: true, Resumes: c.tryAgain(c.hosts(name)),
+	x := model.Cause{What: string(reason), Subject: "the controller does not retry, although the cause is gone", Holds: true, Resumes: e.tryAgain(e.hosts(name)),
 		Evidence: []model.Evidence{remembers("%s is in topicsIneligibleForDeletion: %s", name, reason)}}
 	if reason == "" {
 		x.What = TopicMarkedIneligible
@@ -80,22 +80,22 @@ func (c *Checker) leftoverMark(name string, found []model.Cause) []model.Cause {
 
 // stalled finds deletions that stopped without a mark: a broker refused the whole
 // request, or a state znode is gone.
-func (c *Checker) stalled(name string) []model.Cause {
-	out := c.unansweredDeletions(name)
-	for n, p := range c.view.Topic(name).Partitions() {
+func (e *explainer) stalled(name string) []model.Cause {
+	out := e.unansweredDeletions(name)
+	for n, p := range e.view.Topic(name).Partitions() {
 		tp := model.TP(name, n)
 		for _, r := range p.Replicas {
-			if r.State == model.ReplicaDeletionStarted && c.answeredAll(r.Broker) {
+			if r.State == model.ReplicaDeletionStarted && e.answeredAll(r.Broker) {
 				rep := model.Replica{TopicPartition: tp, Broker: r.Broker}
 				out = append(out, model.Cause{What: ReplicaDeletionUnanswered, Subject: fmt.Sprintf("broker %d answered, but did not confirm that it deleted replica %s", r.Broker, rep), Holds: true,
 					Evidence: []model.Evidence{remembers("replica %s is %s, though no request or event is waiting; broker %d probably refused the request because of a stale epoch", rep, r.State, r.Broker)},
-					Resumes:  c.hints(c.restart(r.Broker), moveController())})
+					Resumes:  e.hints(e.restart(r.Broker), moveController())})
 			}
 		}
-		if c.refusedOffline(name, p) && !c.lookup(model.TopicPartitionStatePath(tp)).Exists && c.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
+		if e.refusedOffline(name, p) && !e.lookup(model.TopicPartitionStatePath(tp)).Exists && e.lookup(model.TopicPartitionStatePath(tp)).Err == "" {
 			out = append(out, model.Cause{What: state.NoStateZnode, Subject: "the controller needs the state znode of " + tp.String() + ", which is gone", Holds: true,
-				Evidence: []model.Evidence{c.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
-				Resumes:  c.hints(moveController())})
+				Evidence: []model.Evidence{e.at(model.TopicPartitionStatePath(tp), "", "the controller remembers a leader, but the znode is gone"), remembers("replicas of %s: %s", tp, replicaStatesText(p))},
+				Resumes:  e.hints(moveController())})
 		}
 	}
 	return out
@@ -103,9 +103,9 @@ func (c *Checker) stalled(name string) []model.Cause {
 
 // unansweredDeletions has a cause for each silent broker that was told to delete
 // replicas of the topic: the controller waits for its answer forever.
-func (c *Checker) unansweredDeletions(name string) []model.Cause {
+func (e *explainer) unansweredDeletions(name string) []model.Cause {
 	started := map[int32]int{}
-	for _, p := range c.view.Topic(name).Partitions() {
+	for _, p := range e.view.Topic(name).Partitions() {
 		for _, r := range p.Replicas {
 			if r.State == model.ReplicaDeletionStarted {
 				started[r.Broker]++
@@ -113,10 +113,10 @@ func (c *Checker) unansweredDeletions(name string) []model.Cause {
 		}
 	}
 	var out []model.Cause
-	for i := range c.channels {
-		ch := &c.channels[i]
-		if n := started[ch.Broker]; n > 0 && ch.Silent(c.now) > 0 {
-			x := c.silence(ch)
+	for i := range e.channels {
+		ch := &e.channels[i]
+		if n := started[ch.Broker]; n > 0 && ch.Silent(e.now) > 0 {
+			x := e.silence(ch)
 			x.Subject += "; it has to delete " + model.Plural(n, "replica")
 			x.Evidence = append(x.Evidence, remembers("%s on broker %d in ReplicaDeletionStarted", model.Plural(n, "replica"), ch.Broker))
 			out = append(out, x)
@@ -126,11 +126,11 @@ func (c *Checker) unansweredDeletions(name string) []model.Cause {
 }
 
 // silence is the cause that a broker does not answer.
-func (c *Checker) silence(ch *model.Channel) model.Cause {
+func (e *explainer) silence(ch *model.Channel) model.Cause {
 	id := ch.Broker
-	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(c.now)/1000), Holds: true,
-		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), c.brokerEvidence(id)},
-		Resumes: c.hints(c.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
+	return model.Cause{What: BrokerNotAnswering, Subject: fmt.Sprintf("broker %d has not answered %s for %d s", id, ch.Head, ch.Silent(e.now)/1000), Holds: true,
+		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{unanswered(ch), e.brokerEvidence(id)},
+		Resumes: e.hints(e.restart(id).adding(" if it does not answer soon; the controller repeats the request until then"))}
 }
 
 func unanswered(ch *model.Channel) model.Evidence {
@@ -142,12 +142,12 @@ func unanswered(ch *model.Channel) model.Evidence {
 }
 
 // answeredAll: no request to the broker is waiting, and no answer is being handled.
-func (c *Checker) answeredAll(id int32) bool {
-	if c.queued > 0 {
+func (e *explainer) answeredAll(id int32) bool {
+	if e.queued > 0 {
 		return false
 	}
-	for i := range c.channels {
-		if ch := &c.channels[i]; ch.Broker == id {
+	for i := range e.channels {
+		if ch := &e.channels[i]; ch.Broker == id {
 			return ch.Connected && ch.Depth == 0
 		}
 	}
@@ -156,8 +156,8 @@ func (c *Checker) answeredAll(id int32) bool {
 
 // refusedOffline: the deletion has started, but the controller could not take the
 // replicas offline, and so deletes none.
-func (c *Checker) refusedOffline(name string, p *model.Partition) bool {
-	if !c.view.TopicsWithDeletionStarted.Has(name) || c.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || c.queued > 0 {
+func (e *explainer) refusedOffline(name string, p *model.Partition) bool {
+	if !e.view.TopicsWithDeletionStarted.Has(name) || e.view.TopicsIneligibleForDeletion.Has(name) || p.Leadership == nil || e.queued > 0 {
 		return false
 	}
 	stayed := false
@@ -248,19 +248,19 @@ func (e *explainer) memoryFacts(name string) {
 
 // droppedRequests explains a request to delete a topic that has vanished; nil if deletion is enabled.
 // Kafka: KafkaController.processTopicDeletion.
-func (c *Checker) droppedRequests(topic string) []model.Cause {
-	controller := c.status().ID
-	if c.deleteEnabled() || c.flaggedOff() || controller < 0 {
+func (e *explainer) droppedRequests(topic string) []model.Cause {
+	controller := e.status().ID
+	if e.deleteEnabled() || e.flaggedOff() || controller < 0 {
 		return nil
 	}
-	x := model.Cause{What: string(DeletionDisabled), Evidence: []model.Evidence{c.markerEvidence(topic)},
+	x := model.Cause{What: string(DeletionDisabled), Evidence: []model.Evidence{e.markerEvidence(topic)},
 		Subject: fmt.Sprintf("the controller, broker %d, drops any request to delete it: %s is false", controller, config.DeleteTopicEnable)}
-	accepting := slices.DeleteFunc(c.answers().IDs(), func(id int32) bool {
-		return !model.IsOn(c.answers().Brokers[id].Settings[config.DeleteTopicEnable])
+	accepting := slices.DeleteFunc(e.answers().IDs(), func(id int32) bool {
+		return !model.IsOn(e.answers().Brokers[id].Settings[config.DeleteTopicEnable])
 	})
 	if len(accepting) > 0 { // otherwise it is probably intended
 		x.Subject += " there, but true on " + brokers(accepting)
-		x.Resumes = c.hints(c.enableDeletion(nil).when("if the topic is to be deleted"))
+		x.Resumes = e.hints(e.enableDeletion(nil).when("if the topic is to be deleted"))
 	}
 	return []model.Cause{x}
 }

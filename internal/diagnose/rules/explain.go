@@ -24,9 +24,9 @@ func (e *UnknownError) Error() string {
 	return text
 }
 
-// explainer collects the causes and the evidence for one subject. Rules can't reach its methods.
+// explainer collects the causes and the evidence for one subject. Its methods are in the files explain_*.go.
 type explainer struct {
-	*Checker
+	*adviser
 	*model.Explanation
 }
 
@@ -51,10 +51,10 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	}
 	c.GuardedBy(witness, to)
 	witness.GuardedBy(witness, to)
-	e := &explainer{c, &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory), Problems: c.FindingsAbout(s)}}
+	e := &explainer{c.adviser, &model.Explanation{Subject: s, Kind: s.Kind.String(), Name: s.Name(), Memory: c.knows(state.ControllerMemory), Problems: c.FindingsAbout(s)}}
 	o := e.fromState()
 	if witness != c {
-		e.Checker, e.Problems = witness, witness.FindingsAbout(s)
+		e.adviser, e.Problems = witness.adviser, witness.FindingsAbout(s)
 	}
 	e.Problems = Join(e.Problems, About(ofFrame, s))
 	sortBySeverity(e.Problems)

@@ -10,9 +10,10 @@ import (
 	"kstate/model"
 )
 
-// finder runs rules, and collects their findings.
+// finder runs the checks of rules, which are in the files rules_*.go, and collects their findings. A check gets
+// nothing else, so it can't call a remedy.
 type finder struct {
-	*Checker
+	*knownCluster
 	// running is the rule's place in all. It changes for each rule and partition, and writing a pointer is slow
 	// while the garbage collector runs.
 	running int
@@ -70,11 +71,11 @@ func ofZnode(path string) model.Finding {
 }
 
 // Findings lists what is wrong with a cluster, and what is worth knowing, worst first.
-func (c *Checker) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
+func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
 // FindingsExcept is like Findings, but does not look into the topics that are known to be sound. It
 // adds those in which it finds nothing. The task counts partitions. Both may be nil.
-func (c *Checker) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
+func (c *knownCluster) FindingsExcept(sound map[string]bool, detail Detail, task *progress.Task) []model.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
 	r.summedUp = map[int32]bool{}
@@ -98,7 +99,7 @@ func (c *Checker) FindingsExcept(sound map[string]bool, detail Detail, task *pro
 }
 
 // expectedFindings is a guess, so that a long list is not copied again and again while it grows.
-func (c *Checker) expectedFindings(detail Detail) int {
+func (c *knownCluster) expectedFindings(detail Detail) int {
 	n := c.view.PreferredReplicaImbalanceCount
 	if detail == ByReplica {
 		n += c.view.ReplicaCounts[model.OfflineReplica]
@@ -116,7 +117,7 @@ func (c *Checker) expectedFindings(detail Detail) int {
 }
 
 // FindingsAbout lists the findings about a subject, and looks into no other topic than its own.
-func (c *Checker) FindingsAbout(s model.Subject) []model.Finding {
+func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 	if s.Kind == model.LeadershipSubject {
 		return About(c.Findings(), s)
 	}
@@ -129,8 +130,8 @@ func (c *Checker) FindingsAbout(s model.Subject) []model.Finding {
 
 // FindingsOf runs only these rules, one after the other, and whatever they need: the caller must know
 // what their findings mean on a cluster that KRaft has taken over, or that can't be read in full.
-func (c *Checker) FindingsOf(kinds ...Kind) []model.Finding {
-	r := &finder{Checker: c}
+func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
+	r := &finder{knownCluster: c}
 	for _, kind := range kinds {
 		r.running = slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
 		rule := &all[r.running]
@@ -154,8 +155,8 @@ func (c *Checker) FindingsOf(kinds ...Kind) []model.Finding {
 }
 
 // ofDoomed lists what would be wrong with a partition if its topic were to stay.
-func (c *Checker) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
-	r := &finder{Checker: c, evenIfDoomed: true}
+func (c *knownCluster) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.Finding {
+	r := &finder{knownCluster: c, evenIfDoomed: true}
 	for _, r.running = range c.topicChecks().ofPartition {
 		all[r.running].Partition(r, tp, p)
 	}
@@ -163,7 +164,7 @@ func (c *Checker) ofDoomed(tp model.TopicPartition, p *model.Partition) []model.
 }
 
 // applies tells whether the facts that concern every topic let a rule run at all.
-func (c *Checker) applies(rule *Rule) bool { return c.knows(rule.needs()) }
+func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
 
 // lacks says why one of these facts is not known of a subject. One that has no topic needs them of all topics.
 func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.Lack {
@@ -174,12 +175,12 @@ func lacks(known state.Coverage, s model.Subject, facts state.Facts) *state.Lack
 }
 
 // checkCluster returns a finder that has the findings about the whole cluster.
-func (c *Checker) checkCluster() *finder {
-	return &finder{Checker: c, list: slices.Clone(c.clusterFindings())}
+func (c *knownCluster) checkCluster() *finder {
+	return &finder{knownCluster: c, list: slices.Clone(c.clusterFindings())}
 }
 
-func (c *Checker) runClusterRules() []model.Finding {
-	r := &finder{Checker: c}
+func (c *knownCluster) runClusterRules() []model.Finding {
+	r := &finder{knownCluster: c}
 	for r.running = range all {
 		if rule := &all[r.running]; rule.Cluster != nil && c.applies(rule) {
 			rule.Cluster(r)
@@ -194,7 +195,7 @@ func (c *Checker) runClusterRules() []model.Finding {
 // topicChecks are the rules that look into topics, by their places in all.
 type topicChecks struct{ ofTopic, ofPartition []int }
 
-func (c *Checker) topicChecks() (out topicChecks) {
+func (c *knownCluster) topicChecks() (out topicChecks) {
 	for i := range all {
 		rule := &all[i]
 		if rule.Topic != nil && c.applies(rule) {
@@ -246,7 +247,7 @@ func (r *finder) result() []model.Finding {
 			r.judgeWork(&r.list[i])
 		}
 		if f := &r.list[i]; r.facts.Written != nil && Of(f).Since != nil {
-			f.Since = r.lastWritten(append(Of(f).Since(r.Checker, f), r.requestBehind(f)...))
+			f.Since = r.lastWritten(append(Of(f).Since(r.knownCluster, f), r.requestBehind(f)...))
 		}
 	}
 	sortBySeverity(r.list)
@@ -258,9 +259,9 @@ func sortBySeverity(list []model.Finding) {
 }
 
 // lastWritten is when the last of these znodes was written; 0 if that is not known of one.
-func (c *Checker) lastWritten(paths []string) (at int64) {
+func (r *finder) lastWritten(paths []string) (at int64) {
 	for _, path := range paths {
-		written := c.facts.Written(path)
+		written := r.facts.Written(path)
 		if written <= 0 {
 			return 0
 		}
@@ -270,10 +271,10 @@ func (c *Checker) lastWritten(paths []string) (at int64) {
 }
 
 // sinceItsZnode is Rule.Since for a finding that is all in the znode at its path.
-func sinceItsZnode(_ *Checker, f *model.Finding) []string { return []string{f.Path} }
+func sinceItsZnode(_ *knownCluster, f *model.Finding) []string { return []string{f.Path} }
 
 // sinceItsState is Rule.Since for a finding that follows from a partition's state and replicas.
-func sinceItsState(_ *Checker, f *model.Finding) []string {
+func sinceItsState(_ *knownCluster, f *model.Finding) []string {
 	tp := partitionOf(f)
 	return []string{model.TopicPartitionStatePath(tp), model.TopicPath(tp.Topic)}
 }
@@ -285,8 +286,8 @@ func partitionOf(f *model.Finding) model.TopicPartition {
 }
 
 // runFrameRules runs the checks for what the znodes don't show.
-func (c *Checker) runFrameRules(f *model.Frame) []model.Finding {
-	r := &finder{Checker: c}
+func (c *knownCluster) runFrameRules(f *model.Frame) []model.Finding {
+	r := &finder{knownCluster: c}
 	for r.running = range all {
 		if rule := &all[r.running]; rule.Frame != nil {
 			rule.Frame(r, f)
@@ -331,7 +332,7 @@ func Join(ofZnodes, ofFrame []model.Finding) []model.Finding {
 // OfTransitions lists what is wrong with a cluster that is known only from logs. They name only what has
 // changed, so there may be more.
 func OfTransitions(f *model.Frame) *model.Attention {
-	r := &finder{Checker: &Checker{input: input{view: f.View}}}
+	r := &finder{knownCluster: &knownCluster{input: input{view: f.View}}}
 	for r.running = range all {
 		if rule := &all[r.running]; rule.Logged != nil {
 			rule.Logged(r, f)

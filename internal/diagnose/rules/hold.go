@@ -34,24 +34,18 @@ func isPausedWithWork(f *model.Frame) bool {
 	return hasWork(f) && f.Past == nil && f.Run == model.Paused
 }
 
-// WithHold is With for Facts.Hold alone.
-func (c *Checker) WithHold(h Hold) *Checker {
-	c.facts.Hold = h
-	return c
-}
-
 func abandon(request string) Plan {
 	return planOf(action{kind: AbandonRequest, verb: model.ActionOther, words: "abandon " + request,
 		screen: []model.Command{model.DropStep{Abandon: true, Prevent: true}}})
 }
 
 // abandonFirst is what must come before a plan for its trial to be true.
-func (c *Checker) abandonFirst(p Plan) Plan {
+func (adv *adviser) abandonFirst(p Plan) Plan {
 	changes := slices.ContainsFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
-	if c.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
+	if adv.facts.Hold.Untried == "" || !changes || p.Has(AbandonRequest, EndPause) {
 		return Plan{}
 	}
-	return abandon(c.facts.Hold.Untried)
+	return abandon(adv.facts.Hold.Untried)
 }
 
 // findPause adds the finding about a controller that has work, and does not run freely.
@@ -72,7 +66,7 @@ func findPause(r *finder, f *model.Frame) {
 }
 
 // waysOutOfPause lists what ends a pause, the least harmful first.
-func waysOutOfPause(_ *Checker, f *model.Frame, _ *model.Finding) (plans []Plan) {
+func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan) {
 	if !isPausedWithWork(f) {
 		return nil
 	}

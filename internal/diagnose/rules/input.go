@@ -19,7 +19,7 @@ type Memory struct {
 	Peek       func(path string) model.Znode // reads a znode; nil if none can be read
 }
 
-// input is all that a checker reads. Both constructors fill the same fields; what only one of them has is a fact.
+// input is all that a Checker reads. Both its constructors fill the same fields; what only one of them has is a fact.
 type input struct {
 	view     *model.View
 	role     model.ControllerStatus
@@ -33,25 +33,6 @@ type input struct {
 	channels []model.Channel
 	now      int64
 	queued   int
-
-	adviser adviser
-	worded  map[hintKey]model.Remedy
-}
-
-// OfCluster checks what the znodes show.
-func OfCluster(s *state.Cluster) *Checker {
-	c := &Checker{}
-	c.input = input{view: s.View(), role: s.Controller(), settings: s.Settings(), known: s.Coverage(), znodes: s,
-		reader: treeReader{s, func() *keptZnodes { return c.kept() }}}
-	return c.prepared()
-}
-
-// OfMemory checks a controller's memory.
-func OfMemory(m Memory) *Checker {
-	c, s := &Checker{}, state.NewCluster(state.DefaultConfig().With(config.OfEngine(m.Config).Over(m.Settings)))
-	c.input = input{view: m.View, role: m.Controller, settings: s.Settings().ReadWith(c.content), znodes: s,
-		reader: peekReader{m.Peek, map[string]model.Znode{}}, channels: m.Channels, now: m.Now, queued: m.Queued}
-	return c.prepared()
 }
 
 // knows tells whether these facts are known, as far as they concern every topic.

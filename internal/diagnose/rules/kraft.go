@@ -13,7 +13,7 @@ import (
 // harm.
 
 // dualWrite: a KRaft controller is in charge, and keeps the znodes up to date.
-func (c *Checker) dualWrite() bool {
+func (c *knownCluster) dualWrite() bool {
 	return c.view.KRaft && c.znodes.Config().DualWrite
 }
 
@@ -71,7 +71,7 @@ func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition
 
 // leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
 // as soon as a broker that is in sync is up.
-func (c *Checker) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
+func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
 	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
 		isr := brokers(p.Leadership.ISR)

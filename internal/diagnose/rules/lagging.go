@@ -19,17 +19,17 @@ const ReplicationThrottled = "replication-throttled"
 
 // hindrance is what keeps an online replica of an online partition from catching up, and what cures that;
 // nil if nothing shows that.
-func (c *Checker) hindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
-	b := c.blockageOf(tp, id)
+func (adv *adviser) hindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	b := adv.blockageOf(tp, id)
 	if b == nil {
-		return c.describeHindrance(tp, p, id)
+		return adv.describeHindrance(tp, p, id)
 	}
-	headline, _ := c.describeBlockage(b)
-	return &model.Cause{What: string(b.kind), Subject: headline, Evidence: c.logEndEvidence(tp)}, c.curesOf(b)
+	headline, _ := adv.describeBlockage(b)
+	return &model.Cause{What: string(b.kind), Subject: headline, Evidence: adv.logEndEvidence(tp)}, adv.curesOf(b)
 }
 
 // evidentHindrance is the kind of a hindrance that shows without watching the replica; empty if there is none.
-func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) Kind {
+func (c *knownCluster) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) Kind {
 	if c.stopped(id) {
 		return ListenerUnreachable
 	}
@@ -52,33 +52,33 @@ func (c *Checker) evidentHindrance(tp model.TopicPartition, p *model.Partition, 
 }
 
 // describeHindrance is hindrance for an evident one.
-func (c *Checker) describeHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
-	kind := c.evidentHindrance(tp, p, id)
+func (adv *adviser) describeHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	kind := adv.evidentHindrance(tp, p, id)
 	switch {
 	case kind == "":
 		return nil, nil
-	case c.stopped(id):
+	case adv.stopped(id):
 		return &model.Cause{What: string(kind), Subject: stoppedText(id)}, nil
 	case kind == AddressNotRoutable:
-		a, _ := c.cutOff(p, id)
-		return new(c.addressCause(a)), []Plan{correctAddress(a.broker)}
+		a, _ := adv.cutOff(p, id)
+		return new(adv.addressCause(a)), []Plan{correctAddress(a.broker)}
 	case kind == ProtocolUnsupported:
-		old, _ := c.tooOldToCopy(p, id)
-		return &model.Cause{What: string(kind), Subject: c.protocolText(old)}, c.matchProtocols(old)
+		old, _ := adv.tooOldToCopy(p, id)
+		return &model.Cause{What: string(kind), Subject: adv.protocolText(old)}, adv.matchProtocols(old)
 	case kind == StrayReplica:
-		log, _ := c.answers().Log(id, tp)
-		return new(c.oldLogCause(id, tp, log)), c.removeOldLog(id, tp, log)
+		log, _ := adv.answers().Log(id, tp)
+		return new(adv.oldLogCause(id, tp, log)), adv.removeOldLog(id, tp, log)
 	case kind != ReplicationThrottled:
-		return &model.Cause{What: string(kind), Subject: c.mayLead(id).Why}, []Plan{seeBroker(id)}
+		return &model.Cause{What: string(kind), Subject: adv.mayLead(id).Why}, []Plan{seeBroker(id)}
 	}
-	limits := c.limits(tp, p.Leader(), id)
-	x := &model.Cause{What: ReplicationThrottled, Subject: "its replication is throttled: " + limits[0].String(), Evidence: c.limitEvidence(tp, limits)}
-	return x, []Plan{c.removeLimits(limits, id)}
+	limits := adv.limits(tp, p.Leader(), id)
+	x := &model.Cause{What: ReplicationThrottled, Subject: "its replication is throttled: " + limits[0].String(), Evidence: adv.limitEvidence(tp, limits)}
+	return x, []Plan{adv.removeLimits(limits, id)}
 }
 
 // cutOff finds the address that keeps a follower from copying: with its own it is not told whom to
 // follow, and at its leader's it can't fetch.
-func (c *Checker) cutOff(p *model.Partition, follower int32) (localAddress, bool) {
+func (c *knownCluster) cutOff(p *model.Partition, follower int32) (localAddress, bool) {
 	if a, cut := c.outOfReach(follower); cut && follower != c.status().ID {
 		return a, true
 	}
@@ -86,10 +86,10 @@ func (c *Checker) cutOff(p *model.Partition, follower int32) (localAddress, bool
 }
 
 // firstHindrance is that of the first few partitions with which a broker is behind. all tells that each has one.
-func (c *Checker) firstHindrance(id int32, lagging []model.TopicPartition) (first *model.Cause, cures []Plan, all bool) {
+func (adv *adviser) firstHindrance(id int32, lagging []model.TopicPartition) (first *model.Cause, cures []Plan, all bool) {
 	all = len(lagging) > 0
 	for _, tp := range term.First(lagging, numbersShown) {
-		why, cure := c.hindrance(tp, c.view.Partition(tp), id)
+		why, cure := adv.hindrance(tp, adv.view.Partition(tp), id)
 		if first == nil {
 			first, cures = why, cure
 		}
@@ -99,26 +99,26 @@ func (c *Checker) firstHindrance(id int32, lagging []model.TopicPartition) (firs
 }
 
 // blameHindrance adds its evidence to a cause that says that a broker is behind with these partitions.
-func (c *Checker) blameHindrance(x *model.Cause, id int32, lagging []model.TopicPartition) {
-	if first, _, _ := c.firstHindrance(id, lagging); first != nil {
+func (e *explainer) blameHindrance(x *model.Cause, id int32, lagging []model.TopicPartition) {
+	if first, _, _ := e.firstHindrance(id, lagging); first != nil {
 		x.Evidence = append(x.Evidence, first.Evidence...)
 	}
 }
 
 // hindranceRoot is the field Because of a finding about replicas that are out of sync.
-func (c *Checker) hindranceRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
+func (r *finder) hindranceRoot(tp model.TopicPartition, p *model.Partition, out []int32) string {
 	for _, id := range out {
-		if a, cut := c.cutOff(p, id); cut {
+		if a, cut := r.cutOff(p, id); cut {
 			return rootOf(AddressNotRoutable, a.broker)
 		}
-		if old, found := c.tooOldToCopy(p, id); found {
+		if old, found := r.tooOldToCopy(p, id); found {
 			return rootOf(ProtocolUnsupported, old)
 		}
-		if len(c.limits(tp, p.Leader(), id)) > 0 {
+		if len(r.limits(tp, p.Leader(), id)) > 0 {
 			return throttleRoot(tp.Topic)
 		}
 	}
-	return c.blockageOf(tp, out...).root()
+	return r.blockageOf(tp, out...).root()
 }
 
 func throttleRoot(topic string) string { return "throttle:" + topic }
@@ -160,7 +160,7 @@ func (l limit) String() string {
 // limits are those on the way from a leader to these followers, the tightest first. They apply to
 // every replica that is out of sync, not only to one that is being added.
 // Kafka: ReplicaManager.shouldLeaderThrottle, ReplicaFetcherThread.shouldFollowerThrottle.
-func (c *Checker) limits(tp model.TopicPartition, leader int32, followers ...int32) (out []limit) {
+func (c *knownCluster) limits(tp model.TopicPartition, leader int32, followers ...int32) (out []limit) {
 	if len(c.topicSettings(tp.Topic)) == 0 {
 		return nil
 	}
@@ -200,7 +200,7 @@ func listsReplica(list string, partition, broker int32) bool {
 }
 
 // limitEvidence has the rates, and then the lists that make them apply.
-func (c *Checker) limitEvidence(tp model.TopicPartition, limits []limit) (out []model.Evidence) {
+func (c *knownCluster) limitEvidence(tp model.TopicPartition, limits []limit) (out []model.Evidence) {
 	var lists []string
 	for _, l := range limits {
 		out, lists = append(out, c.at(l.path, l.String(), "")), append(lists, l.side.listKey())

@@ -34,7 +34,7 @@ func (e *explainer) leadership() opening {
 			queued++
 			continue
 		}
-		left.addTopic(e.Checker, t)
+		left.addTopic(e.knownCluster, t)
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
 			if l := p.Leader(); l >= 0 {
@@ -143,15 +143,15 @@ func (e *explainer) leadershipOpening(total, queued int, left *uncounted, skew *
 	return e.byCauses(words)
 }
 
-func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
-	row := model.BrokerBalance{Broker: id, Live: c.view.IsLive(id), Unknown: !c.view.ShowsWhoIsDown() && !c.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
+func (e *explainer) balanceOf(id int32, b *balance, leads, limit int) model.BrokerBalance {
+	row := model.BrokerBalance{Broker: id, Live: e.view.IsLive(id), Unknown: !e.view.ShowsWhoIsDown() && !e.view.IsLive(id), Leads: leads, Preferring: b.total, Elsewhere: len(b.elsewhere),
 		Elects: []string{}, CannotBe: []model.NotElectable{}}
 	if b.total > 0 {
 		row.Percent = 100 * float64(len(b.elsewhere)) / float64(b.total)
 		row.Acts = float64(len(b.elsewhere))/float64(b.total) > float64(limit)/100
 	}
 	for _, tp := range b.elsewhere {
-		if why := c.electionObstacle(tp); why != "" {
+		if why := e.electionObstacle(tp); why != "" {
 			row.CannotBe = append(row.CannotBe, model.NotElectable{Partition: tp.String(), Why: why})
 		} else if row.Acts {
 			row.Elects = append(row.Elects, tp.String())
@@ -161,19 +161,19 @@ func (c *Checker) balanceOf(id int32, b *balance, leads, limit int) model.Broker
 }
 
 // imbalance is the cause for a broker over the limit.
-func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
-	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: c.someStates(b.elsewhere),
+func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balancer) model.Cause {
+	x := model.Cause{What: LeaderImbalance, Holds: true, Evidence: e.someStates(b.elsewhere),
 		Subject: fmt.Sprintf("broker %d should lead %s (%.1f%% of its own, limit %d%%)", row.Broker, model.Plural(row.Elsewhere, "more partition"), row.Percent, auto.percentage)}
 	waiting, unopposed := map[string][]string{}, 0
 	for _, tp := range b.elsewhere {
-		if why := c.notElectable(tp); why != "" {
+		if why := e.notElectable(tp); why != "" {
 			waiting[why] = append(waiting[why], tp.String())
 		} else {
 			unopposed++
 		}
 	}
 	if promise := auto.promise(); unopposed > 0 && promise != "" {
-		x.Resumes = c.hints(wait("wait: " + promise))
+		x.Resumes = e.hints(wait("wait: " + promise))
 	}
 	for _, why := range slices.Sorted(maps.Keys(waiting)) {
 		x.Resumes = append(x.Resumes, advise("for "+model.FirstOf(waiting[why], numbersShown, ", ")+", first solve this: "+why)...)
@@ -181,7 +181,7 @@ func (c *Checker) imbalance(row *model.BrokerBalance, b *balance, auto balancer)
 	if !row.Live && !row.Unknown {
 		x.BlockedBy = []string{because(row.Broker)}
 	}
-	if c.knows(state.ControllerMemory) && !auto.on {
+	if e.knows(state.ControllerMemory) && !auto.on {
 		x.Evidence = append(x.Evidence, remembers("auto.leader.rebalance.enable is false, so leaders are never balanced automatically"))
 	}
 	return x

@@ -13,14 +13,14 @@ import (
 // state may have lost it, or belong to a topic that was created again. The znodes only suggest which, and the cure of
 // each harms the other: so every plan here begins with how to tell.
 
-func (c *Checker) leftover(tp model.TopicPartition) state.Leftover {
+func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
 	return c.znodes.Leftover(tp)
 }
 
 // findStateless lists the partitions that have logs and no state znode.
-func (c *Checker) findStateless() (list []model.TopicPartition) {
-	for tp, p := range neededPartitions(c.view) {
-		if p.Leadership == nil && p.Unreadable == "" && c.leftover(tp) != state.NoLeftover {
+func (adv *adviser) findStateless() (list []model.TopicPartition) {
+	for tp, p := range neededPartitions(adv.view) {
+		if p.Leadership == nil && p.Unreadable == "" && adv.leftover(tp) != state.NoLeftover {
 			list = append(list, tp)
 		}
 	}
@@ -28,7 +28,7 @@ func (c *Checker) findStateless() (list []model.TopicPartition) {
 }
 
 // mayBeNew tells that nothing shows that the topic of a partition has ever had a state, or the partition a log.
-func (c *Checker) mayBeNew(tp model.TopicPartition) bool {
+func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
 	hasLog := func(id int32) bool {
 		_, found := c.answers().Log(id, tp)
 		return found
@@ -40,13 +40,13 @@ func (c *Checker) mayBeNew(tp model.TopicPartition) bool {
 }
 
 // repairLeftover first rules out that there is nothing to repair.
-func (c *Checker) repairLeftover(tp model.TopicPartition) []Plan {
-	plans := c.repairByCause(tp)
-	if !c.mayBeNew(tp) {
+func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
+	plans := adv.repairByCause(tp)
+	if !adv.mayBeNew(tp) {
 		return plans
 	}
 	check := look("see whether the brokers have logs of %s (--ask-brokers). If not, controller.log says why its states were not written", tp.Topic)
-	if c.leftover(tp) == state.EarlierTopic { // its condition begins with a look at those logs anyway
+	if adv.leftover(tp) == state.EarlierTopic { // its condition begins with a look at those logs anyway
 		plans[0] = plans[0].noting("if there are no such logs, controller.log says why the states were not written")
 		return plans
 	}
@@ -54,39 +54,39 @@ func (c *Checker) repairLeftover(tp model.TopicPartition) []Plan {
 }
 
 // repairByCause begins with the likelier cause. A copy's brokers know only that one.
-func (c *Checker) repairByCause(tp model.TopicPartition) []Plan {
-	if c.leftover(tp) == state.LostState {
-		return []Plan{c.ifStatesWereLost(c.restoreStates()), c.ifSameID(c.withUnknownISR(c.writeStateBack(tp), tp), tp)}
+func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
+	if adv.leftover(tp) == state.LostState {
+		return []Plan{adv.ifStatesWereLost(adv.restoreStates()), adv.ifSameID(adv.withUnknownISR(adv.writeStateBack(tp), tp), tp)}
 	}
-	own := c.statelessOf(tp.Topic)
-	plans := []Plan{then(c.removeLogs(own), moveController())}
+	own := adv.statelessOf(tp.Topic)
+	plans := []Plan{then(adv.removeLogs(own), moveController())}
 	if !model.IsInternalTopic(tp.Topic) { // kstate does not delete those
-		plans = append(plans, then(moveController(), c.recreate(tp.Topic)))
+		plans = append(plans, then(moveController(), adv.recreate(tp.Topic)))
 	}
 	for i, plan := range plans {
-		plans[i] = firstCase(c.ifOtherID(plan, own), c.ifSameID(c.restoreStates(), own[0]).withoutTrial())
+		plans[i] = firstCase(adv.ifOtherID(plan, own), adv.ifSameID(adv.restoreStates(), own[0]).withoutTrial())
 	}
 	return plans
 }
 
-func (c *Checker) statelessOf(topic string) []model.TopicPartition {
-	return slices.DeleteFunc(slices.Clone(c.stateless()), func(tp model.TopicPartition) bool { return tp.Topic != topic })
+func (adv *adviser) statelessOf(topic string) []model.TopicPartition {
+	return slices.DeleteFunc(slices.Clone(adv.stateless()), func(tp model.TopicPartition) bool { return tp.Topic != topic })
 }
 
 // restoreStates lets the next controller give all such partitions a state.
-func (c *Checker) restoreStates() Plan {
+func (adv *adviser) restoreStates() Plan {
 	live := map[int32]bool{}
-	for _, tp := range c.stateless() {
-		for _, id := range c.liveReplicas(tp) {
+	for _, tp := range adv.stateless() {
+		for _, id := range adv.liveReplicas(tp) {
 			live[id] = true
 		}
 	}
-	return then(moveController(), c.clearEpochs(sorted(live)))
+	return then(moveController(), adv.clearEpochs(sorted(live)))
 }
 
 // withUnknownISR prices a plan that gives leaders to partitions without a state. An only replica has all that there is.
-func (c *Checker) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
-	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return len(c.view.Assignment(tp).Replicas) < 2 })
+func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
+	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return len(adv.view.Assignment(tp).Replicas) < 2 })
 	if len(list) == 0 {
 		return p
 	}
@@ -96,67 +96,67 @@ func (c *Checker) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 
 // ifStatesWereLost is for a plan that restarts the brokers of partitions without a state. Those that still serve an
 // earlier topic would stop doing so.
-func (c *Checker) ifStatesWereLost(p Plan) Plan {
-	topics := slices.DeleteFunc(topicsOf(c.stateless()), func(topic string) bool { return c.view.Topic(topic).ID.IsZero() })
+func (adv *adviser) ifStatesWereLost(p Plan) Plan {
+	topics := slices.DeleteFunc(topicsOf(adv.stateless()), func(topic string) bool { return adv.view.Topic(topic).ID.IsZero() })
 	if len(topics) == 0 {
-		return c.ifItHasLogs(p, c.stateless()...)
+		return adv.ifItHasLogs(p, adv.stateless()...)
 	}
-	own := c.statelessOf(topics[0])
-	p = c.ifSameID(p, own[0])
+	own := adv.statelessOf(topics[0])
+	p = adv.ifSameID(p, own[0])
 	if len(topics) > 1 {
 		p.condition += ", and likewise for " + model.FirstOf(topics[1:], FewLines, ", ")
 	}
-	p.Else = cmp.Or(p.Else, new(c.ifOtherID(then(c.removeLogs(own), moveController()), own).withoutTrial()))
+	p.Else = cmp.Or(p.Else, new(adv.ifOtherID(then(adv.removeLogs(own), moveController()), own).withoutTrial()))
 	return p
 }
 
-func (c *Checker) ifSameID(p Plan, tp model.TopicPartition) Plan {
-	id := c.view.Topic(tp.Topic).ID
+func (adv *adviser) ifSameID(p Plan, tp model.TopicPartition) Plan {
+	id := adv.view.Topic(tp.Topic).ID
 	if id.IsZero() { // before Kafka 2.8, brokers can't tell the topics apart either
-		return c.ifItHasLogs(p, tp)
+		return adv.ifItHasLogs(p, tp)
 	}
-	return p.when(fmt.Sprintf("if %s has the topic id %s (only the state was lost)", c.idFile(tp), id))
+	return p.when(fmt.Sprintf("if %s has the topic id %s (only the state was lost)", adv.idFile(tp), id))
 }
 
 // ifItHasLogs limits a plan for partitions without a state, unless one of them is known to have had one.
-func (c *Checker) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
-	if len(list) == 0 || slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return !c.mayBeNew(tp) }) {
+func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
+	if len(list) == 0 || slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return !adv.mayBeNew(tp) }) {
 		return p
 	}
 	return p.when("if the brokers have logs of " + model.FirstOf(topicsOf(list), FewLines, ", "))
 }
 
-func (c *Checker) ifOtherID(p Plan, list []model.TopicPartition) Plan {
-	topic := c.view.Topic(list[0].Topic)
+func (adv *adviser) ifOtherID(p Plan, list []model.TopicPartition) Plan {
+	topic := adv.view.Topic(list[0].Topic)
 	p.loses = list
 	return p.costing(model.LosesAll, "the records of the earlier topic "+topic.Name+" are lost").
-		when(fmt.Sprintf("if %s has another topic id than %s (the topic was removed by hand and created again)", c.idFile(list[0]), topic.ID))
+		when(fmt.Sprintf("if %s has another topic id than %s (the topic was removed by hand and created again)", adv.idFile(list[0]), topic.ID))
 }
 
-func (c *Checker) idFile(tp model.TopicPartition) string {
-	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(c.liveReplicas(tp)))
+func (adv *adviser) idFile(tp model.TopicPartition) string {
+	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(adv.liveReplicas(tp)))
 }
 
-func (c *Checker) liveReplicas(tp model.TopicPartition) []int32 {
+func (c *knownCluster) liveReplicas(tp model.TopicPartition) []int32 {
 	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsLive(id) })
 }
 
 // writeStateBack can't be tried: only the operator knows what the state was.
-func (c *Checker) writeStateBack(tp model.TopicPartition) Plan {
+func (adv *adviser) writeStateBack(tp model.TopicPartition) Plan {
 	above, highest := "that of its brokers", int32(state.Unknown)
-	for _, id := range c.liveReplicas(tp) {
-		if log, found := c.answers().Log(id, tp); found && log.Epoch > highest {
+	for _, id := range adv.liveReplicas(tp) {
+		if log, found := adv.answers().Log(id, tp); found && log.Epoch > highest {
 			above, highest = fmt.Sprint(log.Epoch), log.Epoch
 		}
 	}
 	var plan Plan
 	for _, parent := range []string{model.TopicPartitionsPath(tp.Topic), model.TopicPartitionPath(tp)} {
-		if len(c.subtree(parent)) == 0 {
+		if len(adv.subtree(parent)) == 0 {
 			plan = then(plan, createParent(parent))
 		}
 	}
 	path := model.TopicPartitionStatePath(tp)
-	return c.thenReread(then(plan, c.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil))).
+	return adv.thenReread(then(plan, adv.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil))).
 		noting("its brokers may still serve it: kafka-topics.sh --describe shows the leader and the ISR, and their state-change.log the leader epoch")
 }
 

@@ -62,14 +62,14 @@ var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.
 	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
 
 // why is state.Why, without what only seems so because a znode can't be read.
-func (c *Checker) why(tp model.TopicPartition) []string {
+func (c *knownCluster) why(tp model.TopicPartition) []string {
 	return slices.DeleteFunc(state.Why(c.view, tp, c.unclean), func(word string) bool {
 		return word == state.NewerControllerEpoch && c.noEpoch() || c.znodes.CannotTell(word, tp.Topic)
 	})
 }
 
 // rootWord is the word of why that explains the others. It is empty between two steps of a controller.
-func (c *Checker) rootWord(tp model.TopicPartition) string {
+func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 	why := c.why(tp)
 	if i := slices.IndexFunc(rootFirst, func(word string) bool { return slices.Contains(why, word) }); i >= 0 {
 		return rootFirst[i]
@@ -78,7 +78,7 @@ func (c *Checker) rootWord(tp model.TopicPartition) string {
 }
 
 // whyNotOnline is the root cause in a few words.
-func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
+func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
 	word := c.rootWord(tp)
 	switch word { // these can hit all partitions at once, and their evidence is dear
 	case "":
@@ -92,11 +92,11 @@ func (c *Checker) whyNotOnline(tp model.TopicPartition, p *model.Partition) stri
 }
 
 // withOutages continues the root cause of a partition if that only calls replicas offline, and does not say why.
-func (c *Checker) withOutages(cause string, tp model.TopicPartition, p *model.Partition) string {
+func (e *explainer) withOutages(cause string, tp model.TopicPartition, p *model.Partition) string {
 	if !strings.HasSuffix(cause, " offline") {
 		return cause
 	}
-	return cause + becauseOf(c.outageReasons(tp, c.returning(p)))
+	return cause + becauseOf(e.outageReasons(tp, e.returning(p)))
 }
 
 func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) opening {
@@ -142,13 +142,13 @@ func (e *explainer) unassigned(tp model.TopicPartition) opening {
 }
 
 // orphan is the cause that there is a znode at path for a partition that its topic does not list.
-func (c *Checker) orphan(tp model.TopicPartition, path string) model.Cause {
+func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
 	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
-		Evidence: []model.Evidence{c.at(path, "a znode of the partition", ""), c.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
+		Evidence: []model.Evidence{e.at(path, "a znode of the partition", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
 }
 
 // verdict is the availability and the leadership of a partition, a word each.
-func (c *Checker) verdict(p *model.Partition) (availability, leadership string) {
+func (e *explainer) verdict(p *model.Partition) (availability, leadership string) {
 	switch {
 	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
 		return unavailable, notKnown
@@ -161,19 +161,19 @@ func (c *Checker) verdict(p *model.Partition) (availability, leadership string) 
 }
 
 // candidates tells of each replica whether it could be elected now.
-func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
-	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
+func (e *explainer) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
+	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) })
 	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
-	for _, x := range c.preview(tp, model.OfflineStrategy).Verdict.Candidates {
+	for _, x := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
 		r, _ := p.Replica(x.Broker)
-		v := model.ReplicaVerdict{Broker: x.Broker, Live: c.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
+		v := model.ReplicaVerdict{Broker: x.Broker, Live: e.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
 			Leader: p.Leader() == x.Broker, Adding: slices.Contains(p.Assignment.Adding, x.Broker),
 			Removing: slices.Contains(p.Assignment.Removing, x.Broker), Observer: p.IsObserver(x.Broker), State: r.State.String()}
-		if c.knows(state.ControllerMemory) {
+		if e.knows(state.ControllerMemory) {
 			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
 		} else if !v.Live {
 			v.ShuttingDown = new(false) // it has gone
-		} else if x.OfflineDir || c.answers().Knows(x.Broker, state.AboutLeaders) {
+		} else if x.OfflineDir || e.answers().Knows(x.Broker, state.AboutLeaders) {
 			v.OfflineDir = new(x.OfflineDir)
 		}
 		if !x.Registered && !x.OfflineDir { // nobody has seen its disks
@@ -185,7 +185,7 @@ func (c *Checker) candidates(tp model.TopicPartition, p *model.Partition) []mode
 }
 
 // stateEvidence is the state znode as it was read, or as the controller remembers it.
-func (c *Checker) stateEvidence(tp model.TopicPartition) model.Evidence {
+func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 	path := model.TopicPartitionStatePath(tp)
 	p := c.view.Partition(tp)
 	if p == nil || p.Leadership == nil {
@@ -210,7 +210,7 @@ func (c *Checker) stateEvidence(tp model.TopicPartition) model.Evidence {
 	return ev
 }
 
-func (c *Checker) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
+func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
 	a := p.Assignment
 	says := fmt.Sprintf("partition %d has the replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
 	if a.IsBeingReassigned() {
@@ -221,7 +221,7 @@ func (c *Checker) assignmentEvidence(tp model.TopicPartition, p *model.Partition
 
 // epochEvidence is the controller epoch in its znode. The one in memory differs if
 // another broker has become the controller since.
-func (c *Checker) epochEvidence() model.Evidence {
+func (c *knownCluster) epochEvidence() model.Evidence {
 	ev := c.at(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "it counts as 0")
 	z, ok := c.data(model.ControllerEpochPath)
 	if !c.knows(state.ControllerMemory) || !ok {
@@ -237,12 +237,12 @@ func (c *Checker) epochEvidence() model.Evidence {
 }
 
 // preview is what an election of a partition would give.
-func (c *Checker) preview(tp model.TopicPartition, s model.Strategy) *model.PreviewResult {
+func (c *knownCluster) preview(tp model.TopicPartition, s model.Strategy) *model.PreviewResult {
 	return &engine.Preview(c.view, c.protocol(), s, []model.TopicPartition{tp}, func(topic string) (bool, error) { return c.unclean(topic), nil })[0]
 }
 
 // elected is whom an election would make the leader; nil if nobody.
-func (c *Checker) elected(tp model.TopicPartition, s model.Strategy) *model.Verdict {
+func (c *knownCluster) elected(tp model.TopicPartition, s model.Strategy) *model.Verdict {
 	if r := c.preview(tp, s); r.Verdict.New != nil {
 		return &r.Verdict
 	}
@@ -250,7 +250,7 @@ func (c *Checker) elected(tp model.TopicPartition, s model.Strategy) *model.Verd
 }
 
 // notOnline is the cause for one word of why.
-func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
+func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
 	x := model.Cause{What: word, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 	switch word {
 	case state.NoStateZnode:
@@ -294,8 +294,8 @@ func (c *Checker) notOnline(tp model.TopicPartition, p *model.Partition, word st
 const topicIsMarked = "its topic is marked for deletion"
 
 // explainNotOnline is notOnline with its advice.
-func (c *Checker) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
-	x := c.notOnline(tp, p, word)
+func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
+	x := e.notOnline(tp, p, word)
 	if word == state.TopicDeleting {
 		x.Resumes = seeTopic(tp.Topic)
 	}
@@ -303,7 +303,7 @@ func (c *Checker) explainNotOnline(tp model.TopicPartition, p *model.Partition, 
 }
 
 // lostISR says where the replicas are that could lead without losing records.
-func (c *Checker) lostISR(isr []int32) string {
+func (c *knownCluster) lostISR(isr []int32) string {
 	down := !slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown)
 	switch {
 	case slices.ContainsFunc(isr, c.illegible):
@@ -320,7 +320,7 @@ func (c *Checker) lostISR(isr []int32) string {
 
 // whyNotCreated: a controller creates the state znode when it sees the topic, and tries
 // again when a broker starts or goes away.
-func (c *Checker) whyNotCreated(tp model.TopicPartition) string {
+func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	const missing = "its state znode does not exist"
 	switch {
 	case c.view.IsQueued(tp.Topic):
@@ -340,11 +340,11 @@ func (c *Checker) whyNotCreated(tp model.TopicPartition) string {
 }
 
 // missedState tells that a controller tries to create a state znode which is there.
-func (c *Checker) missedState(tp model.TopicPartition) bool {
+func (c *knownCluster) missedState(tp model.TopicPartition) bool {
 	return c.knows(state.ControllerMemory) && c.elected(tp, model.OfflineStrategy) != nil && c.lookup(model.TopicPartitionStatePath(tp)).Exists
 }
 
-func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) notCreated(x *model.Cause, tp model.TopicPartition) {
 	x.Subject = c.whyNotCreated(tp)
 	if c.missedState(tp) {
 		x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
@@ -353,20 +353,20 @@ func (c *Checker) notCreated(x *model.Cause, tp model.TopicPartition) {
 
 // rememberedOnline: a topic was deleted behind the controller's back and created
 // again. The partition is still online in memory, so the controller elects nobody.
-func (c *Checker) rememberedOnline(tp model.TopicPartition) model.Cause {
+func (e *explainer) rememberedOnline(tp model.TopicPartition) model.Cause {
 	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back; " + earlierTopicHarm, Holds: true,
-		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)), c.stateEvidence(tp)}}
+		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)), e.stateEvidence(tp)}}
 }
 
 // offlineReplicas says why the replicas on these brokers are offline.
-func (c *Checker) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
+func (c *knownCluster) offlineReplicas(tp model.TopicPartition, list []int32) []model.Evidence {
 	_, evidence := c.outages(tp, list)
 	return evidence
 }
 
 // returning are the brokers of which one has to come back for a clean election: those
 // in sync, or any with a replica if the partition never had a leader.
-func (c *Checker) returning(p *model.Partition) []int32 {
+func (c *knownCluster) returning(p *model.Partition) []int32 {
 	var out []int32
 	for _, id := range p.Assignment.Replicas {
 		if !slices.Contains(out, id) && (p.Leadership == nil || slices.Contains(p.Leadership.ISR, id)) {
@@ -376,12 +376,12 @@ func (c *Checker) returning(p *model.Partition) []int32 {
 	return out
 }
 
-func (c *Checker) newerEpoch(x *model.Cause, p *model.Partition) {
+func (c *knownCluster) newerEpoch(x *model.Cause, p *model.Partition) {
 	x.Subject = fmt.Sprintf("its state is from controller epoch %d, and a controller of epoch %d cannot change it", p.Leadership.ControllerEpoch, c.view.Epoch)
 	x.Evidence = append(x.Evidence, c.epochEvidence())
 }
 
-func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) electable(x *model.Cause, tp model.TopicPartition) {
 	x.Subject = "a leader could be elected, but the controller has not done it"
 	x.Evidence = append(x.Evidence, c.controllerEvidence())
 	if v := c.elected(tp, model.OfflineStrategy); v != nil {
@@ -405,11 +405,11 @@ func (c *Checker) electable(x *model.Cause, tp model.TopicPartition) {
 	}
 }
 
-func (c *Checker) failingElection() (model.TopicPartition, error) {
+func (c *knownCluster) failingElection() (model.TopicPartition, error) {
 	return state.FailingElection(c.view, c.data)
 }
 
-func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	from := c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)
 	x.Subject = "its other replicas are not in sync, and unclean election is off"
 	if c.mayBeUnclean(tp.Topic) {
@@ -419,8 +419,8 @@ func (c *Checker) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 }
 
 // loss is what an unclean election would cost.
-func (c *Checker) loss(tp model.TopicPartition, p *model.Partition) string {
-	v := c.elected(tp, model.OfflineUncleanStrategy)
+func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
+	v := e.elected(tp, model.OfflineUncleanStrategy)
 	switch {
 	case v == nil:
 		return ""
@@ -445,11 +445,11 @@ func implied(word string, p *model.Partition, why []string) bool {
 }
 
 // whyUnseen is why kstate could not read the state of a partition; empty if it could.
-func (c *Checker) whyUnseen(tp model.TopicPartition, p *model.Partition) string {
+func (e *explainer) whyUnseen(tp model.TopicPartition, p *model.Partition) string {
 	if p.State != model.NoPartitionState {
 		return ""
 	}
-	if see := c.lookup(model.TopicPartitionStatePath(tp)); see.Version == nil {
+	if see := e.lookup(model.TopicPartitionStatePath(tp)); see.Version == nil {
 		return see.Err
 	}
 	return ""

@@ -26,7 +26,7 @@ type move struct {
 	addedDown []int32 // new replicas whose brokers are not up
 }
 
-func (c *Checker) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
+func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
 	m.addedDown = slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)
 	for _, id := range model.Without(p.Assignment.Target(), p.ISR()) {
 		if c.view.IsReplicaOnline(id, tp, false) {
@@ -51,19 +51,19 @@ func (c *Checker) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
 }
 
 // copiesFreely tells that a move only needs time, as far as anything shows.
-func (c *Checker) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
-	return m.stage == copying && !c.isStarved(tp, p, m.lagging) && !slices.ContainsFunc(m.lagging, func(id int32) bool {
-		_, cut := c.cutOff(p, id)
-		return cut || c.outOfAction(id) != "" || c.blockageOf(tp, id) != nil
+func (r *finder) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
+	return m.stage == copying && !r.isStarved(tp, p, m.lagging) && !slices.ContainsFunc(m.lagging, func(id int32) bool {
+		_, cut := r.cutOff(p, id)
+		return cut || r.outOfAction(id) != "" || r.blockageOf(tp, id) != nil
 	})
 }
 
-func (c *Checker) allCopyFreely(moves []model.PartitionReassignment) bool {
+func (r *finder) allCopyFreely(moves []model.PartitionReassignment) bool {
 	return !slices.ContainsFunc(moves, func(e model.PartitionReassignment) bool {
-		p := c.view.Partition(e.TopicPartition)
-		m := c.moveOf(e.TopicPartition, p)
-		finishing := m.stage == copied && c.statusOf(state.TaskID{Kind: state.FinishMove, Topic: e.Topic}) == state.InProgress
-		return !finishing && !c.copiesFreely(e.TopicPartition, p, m)
+		p := r.view.Partition(e.TopicPartition)
+		m := r.moveOf(e.TopicPartition, p)
+		finishing := m.stage == copied && r.statusOf(state.TaskID{Kind: state.FinishMove, Topic: e.Topic}) == state.InProgress
+		return !finishing && !r.copiesFreely(e.TopicPartition, p, m)
 	})
 }
 
@@ -72,15 +72,15 @@ func (c *Checker) allCopyFreely(moves []model.PartitionReassignment) bool {
 const maxMoveTrials = 500
 
 // finishMoves is the Proposer for reassignments.
-func finishMoves(c *Checker, same []*model.Finding) []Proposal {
+func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
 	partitions := 0
-	for t := range c.view.Topics() {
+	for t := range adv.view.Topics() {
 		if t.Reassigning > 0 {
 			partitions += t.PartitionCount()
 		}
 	}
-	out := eachPartition((*Checker).finishMove)(c, same)
-	if c.view.ReassigningCount()*partitions <= maxMoveTrials {
+	out := eachPartition((*adviser).finishMove)(adv, same)
+	if adv.view.ReassigningCount()*partitions <= maxMoveTrials {
 		return out
 	}
 	served := map[*model.Finding]bool{}
@@ -92,7 +92,7 @@ func finishMoves(c *Checker, same []*model.Finding) []Proposal {
 	}
 	for _, f := range same {
 		if tp := partitionOf(f); f.InProgress && !served[f] {
-			lagging := slices.Sorted(slices.Values(c.moveOf(tp, c.view.Partition(tp)).lagging))
+			lagging := slices.Sorted(slices.Values(adv.moveOf(tp, adv.view.Partition(tp)).lagging))
 			out = append(out, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutTrial()})
 		}
 	}
@@ -100,25 +100,25 @@ func finishMoves(c *Checker, same []*model.Finding) []Proposal {
 }
 
 // explainMove is Rule.Explain for every finding about a move. They all come to the same cause.
-func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 	x.What, x.Subject = string(ReassignmentInProgress), "its reassignment to "+brokers(p.Assignment.Target())
-	x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p), c.stateEvidence(tp)}
-	switch m := c.moveOf(tp, p); m.stage {
+	x.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}
+	switch m := e.moveOf(tp, p); m.stage {
 	case toNobody:
 		x.Subject = "it is being removed from all its brokers"
 	case withoutLeader:
 		x.Subject += " waits until the partition has a leader"
 	case targetsOffline:
-		blockedBy, outages := c.outages(tp, m.offline)
+		blockedBy, outages := e.outages(tp, m.offline)
 		x.What, x.BlockedBy = string(ReassignmentTargetMissing), blockedBy
 		x.Subject += " is stuck without " + brokers(m.offline)
 		x.Evidence = append(x.Evidence, outages...)
 	case copying:
 		x.Subject += " waits for " + brokers(m.lagging) + " to catch up"
-		if progress := c.Progress(tp, m.lagging); progress != nil {
+		if progress := e.Progress(tp, m.lagging); progress != nil {
 			x.Subject += " (" + progress.String() + ")"
 		}
-		if limits := c.throttle(tp, p); limits != nil {
+		if limits := e.throttle(tp, p); limits != nil {
 			x.What = string(ReassignmentThrottled)
 			x.Subject += ", and replication is throttled"
 			x.Evidence = append(x.Evidence, limits...)
@@ -130,7 +130,7 @@ func (c *Checker) explainMove(tp model.TopicPartition, p *model.Partition, x *mo
 }
 
 // throttle is the evidence that the copying of a partition to its new replicas is limited.
-func (c *Checker) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
+func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
 	limits := c.limits(tp, p.Leader(), p.Assignment.Adding...)
 	if p.Leadership == nil || len(limits) == 0 {
 		return nil

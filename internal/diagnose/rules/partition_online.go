@@ -28,10 +28,10 @@ func (e *explainer) remarks(tp model.TopicPartition, p *model.Partition) {
 }
 
 // whyBehind says what keeps the replicas of a partition out of sync.
-func (c *Checker) whyBehind(tp model.TopicPartition, p *model.Partition) (blockedBy []string, evidence []model.Evidence) {
-	blockedBy, evidence = c.outages(tp, outOfSync(p))
-	for _, id := range c.catchingUp(tp, p) {
-		if why, _ := c.hindrance(tp, p, id); why != nil {
+func (e *explainer) whyBehind(tp model.TopicPartition, p *model.Partition) (blockedBy []string, evidence []model.Evidence) {
+	blockedBy, evidence = e.outages(tp, outOfSync(p))
+	for _, id := range e.catchingUp(tp, p) {
+		if why, _ := e.hindrance(tp, p, id); why != nil {
 			blockedBy, evidence = append(blockedBy, why.BlockedBy...), append(evidence, why.Evidence...)
 		}
 	}
@@ -39,22 +39,22 @@ func (c *Checker) whyBehind(tp model.TopicPartition, p *model.Partition) (blocke
 }
 
 // outageReasons say why the replicas on these brokers are offline. Those that are online are passed over.
-func (c *Checker) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
+func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
 	var absent []int32
 	for _, id := range slices.Sorted(slices.Values(model.Distinct(ids))) {
-		switch outage := c.outage(id, tp); {
+		switch outage := e.outage(id, tp); {
 		case outage == "", id < 0:
-		case outage == BrokerNotRegistered && !c.illegible(id):
+		case outage == BrokerNotRegistered && !e.illegible(id):
 			absent = append(absent, id)
 		default:
-			reasons = append(reasons, c.offline(outage, id).Subject)
+			reasons = append(reasons, e.offline(outage, id).Subject)
 		}
 	}
 	if absent == nil {
 		return reasons
 	}
-	absence := c.absence(absent...)
-	if !c.view.ShowsWhoIsDown() {
+	absence := e.absence(absent...)
+	if !e.view.ShowsWhoIsDown() {
 		absence = "out of sync, and may be down"
 	}
 	return slices.Insert(reasons, 0, fmt.Sprintf("%s %s %s", brokers(absent), is(len(absent)), absence))
@@ -62,14 +62,14 @@ func (c *Checker) outageReasons(tp model.TopicPartition, ids []int32) (reasons [
 
 // reasonsBehind is whyBehind in words. The last reason names the replicas for which nothing shows one; explained
 // tells that there is another.
-func (c *Checker) reasonsBehind(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
-	reasons = c.outageReasons(tp, outOfSync(p))
+func (e *explainer) reasonsBehind(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
+	reasons = e.outageReasons(tp, outOfSync(p))
 	var lagging []int32
 	for _, id := range outOfSync(p) {
-		if c.outage(id, tp) != "" {
+		if e.outage(id, tp) != "" {
 			continue
 		}
-		if why, _ := c.hindrance(tp, p, id); why == nil {
+		if why, _ := e.hindrance(tp, p, id); why == nil {
 			lagging = append(lagging, id)
 		} else if !slices.Contains(reasons, why.Subject) {
 			reasons = append(reasons, why.Subject)
@@ -92,28 +92,28 @@ func becauseOf(reasons []string) string {
 }
 
 // tooFewInSync continues "it" for a partition that refuses producers with acks=all.
-func (c *Checker) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
-	reasons, _ := c.reasonsBehind(tp, p)
-	return fmt.Sprintf("has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), c.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
+func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
+	reasons, _ := e.reasonsBehind(tp, p)
+	return fmt.Sprintf("has %s in sync and needs %d", model.Plural(len(p.ISR()), "replica"), e.minISR.Effective(tp.Topic, p)) + becauseOf(reasons)
 }
 
-func (c *Checker) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-	x.Subject = "producers with acks=all are refused: it " + c.tooFewInSync(tp, p)
+func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+	x.Subject = "producers with acks=all are refused: it " + e.tooFewInSync(tp, p)
 	var outages []model.Evidence
-	x.BlockedBy, outages = c.whyBehind(tp, p)
-	x.Evidence = append([]model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}, outages...)
+	x.BlockedBy, outages = e.whyBehind(tp, p)
+	x.Evidence = append([]model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}, outages...)
 }
 
-func (c *Checker) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 	var outages []model.Evidence
-	x.BlockedBy, outages = c.whyBehind(tp, p)
-	x.Evidence = append([]model.Evidence{c.stateEvidence(tp)}, outages...)
-	reasons, explained := c.reasonsBehind(tp, p)
-	if !explained || c.obstacle(tp, p) == state.TooFewInSync { // the refusal has the reasons
+	x.BlockedBy, outages = e.whyBehind(tp, p)
+	x.Evidence = append([]model.Evidence{e.stateEvidence(tp)}, outages...)
+	reasons, explained := e.reasonsBehind(tp, p)
+	if !explained || e.obstacle(tp, p) == state.TooFewInSync { // the refusal has the reasons
 		return
 	}
 	x.Subject = "it " + someInSync(p) + becauseOf(reasons)
-	if progress := c.Progress(tp, outOfSync(p)); progress != nil {
+	if progress := e.Progress(tp, outOfSync(p)); progress != nil {
 		x.Subject += " (" + progress.String() + ")"
 	}
 }
@@ -124,45 +124,45 @@ func someInSync(p *model.Partition) string {
 	return fmt.Sprintf("has only %d of %s in sync", len(inSync), model.Plural(len(p.SyncReplicas()), "replica"))
 }
 
-func (c *Checker) explainNotPreferred(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 	head := p.Assignment.Replicas[0]
 	x.Subject = fmt.Sprintf("broker %d is preferred", head)
-	if why := c.notElectable(tp); why != "" {
+	if why := e.notElectable(tp); why != "" {
 		x.Subject += ", which cannot be elected: " + why
 		x.Resumes = advise(fmt.Sprintf("when broker %d is in sync, run a preferred election", head))
-		if c.outOfAction(head) != "" || c.flapRoot(tp, head) != "" {
-			x.Resumes = c.hints(seeBroker(head))
+		if e.outOfAction(head) != "" || e.flapRoot(tp, head) != "" {
+			x.Resumes = e.hints(seeBroker(head))
 		}
 	} else {
-		switch auto := c.balancer(); {
+		switch auto := e.balancer(); {
 		case auto.paused || auto.perhapsPaused:
-			x.Subject += "; " + c.pausedBalancer(auto).Subject
+			x.Subject += "; " + e.pausedBalancer(auto).Subject
 		case auto.on:
-			x.Resumes = c.hints(wait("wait for automatic balancing"))
+			x.Resumes = e.hints(wait("wait for automatic balancing"))
 		}
 	}
 }
 
 // notElectable says why the preferred replica cannot be elected, or should not be; empty if nothing speaks against it.
-func (c *Checker) notElectable(tp model.TopicPartition) string {
-	id := c.view.Assignment(tp).Replicas[0]
-	if c.view.KRaft && !c.view.IsLive(id) {
-		return c.electionObstacle(tp)
+func (adv *adviser) notElectable(tp model.TopicPartition) string {
+	id := adv.view.Assignment(tp).Replicas[0]
+	if adv.view.KRaft && !adv.view.IsLive(id) {
+		return adv.electionObstacle(tp)
 	}
-	if why := c.objection(tp, id); why != "" {
+	if why := adv.objection(tp, id); why != "" {
 		return why
 	}
-	if c.flapRoot(tp, id) != "" {
+	if adv.flapRoot(tp, id) != "" {
 		return fmt.Sprintf("broker %d is flapping", id)
 	}
-	return c.electionObstacle(tp)
+	return adv.electionObstacle(tp)
 }
 
 // electionObstacle says why Kafka's preferred election would not elect the preferred replica; empty if it would.
 // Kafka knows nothing of kstate's objections.
-func (c *Checker) electionObstacle(tp model.TopicPartition) string {
-	if id := c.view.Assignment(tp).Replicas[0]; c.view.KRaft && !c.view.IsLive(id) {
+func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
+	if id := adv.view.Assignment(tp).Replicas[0]; adv.view.KRaft && !adv.view.IsLive(id) {
 		return fmt.Sprintf("broker %d is not in sync", id)
 	}
-	return c.preview(tp, model.PreferredStrategy).Why
+	return adv.preview(tp, model.PreferredStrategy).Why
 }

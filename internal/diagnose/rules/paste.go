@@ -56,17 +56,17 @@ var pasteRules = []Rule{{
 	},
 }}
 
-func (c *Checker) pasted() bool { return c.znodes.Pasted() }
+func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
 
 // suspects are the brokers that are not known to be up, and that a partition misses.
-func (c *Checker) suspects() []int32 {
-	if !c.view.Unlisted || !c.pasted() {
+func (r *finder) suspects() []int32 {
+	if !r.view.Unlisted || !r.pasted() {
 		return nil
 	}
 	missed := map[int32]bool{}
-	for tp, p := range neededPartitions(c.view) {
+	for tp, p := range neededPartitions(r.view) {
 		for _, id := range missing(p) {
-			if id >= 0 && !c.topicsWithoutISRs()[tp.Topic] && !c.view.IsLive(id) {
+			if id >= 0 && !r.topicsWithoutISRs()[tp.Topic] && !r.view.IsLive(id) {
 				missed[id] = true
 			}
 		}
@@ -77,7 +77,7 @@ func (c *Checker) suspects() []int32 {
 func withoutISRsRoot(topic string) string { return string(TopicWithoutISRs) + ":" + topic }
 
 // findTopicsWithoutISRs leaves out a topic that dead brokers explain as well: old brokers hide those from an ISR.
-func (c *Checker) findTopicsWithoutISRs() map[string]bool {
+func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	if !c.pasted() {
 		return nil
 	}
@@ -98,23 +98,23 @@ func (c *Checker) findTopicsWithoutISRs() map[string]bool {
 }
 
 // offlineRoot is the field Because of an offline partition of which only the state is known.
-func (c *Checker) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
-	if c.topicsWithoutISRs()[tp.Topic] {
+func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
+	if r.topicsWithoutISRs()[tp.Topic] {
 		return withoutISRsRoot(tp.Topic)
 	}
-	return c.firstDown(missing(p))
+	return r.firstDown(missing(p))
 }
 
 // mayBeAdded tells that a broker is missed only where an old release would list a new replica: before an old one,
 // or beyond the usual number. Kafka 2.3: KafkaController.onPartitionReassignment.
-func (c *Checker) mayBeAdded(id int32) bool {
-	for tp, p := range neededPartitions(c.view) {
+func (r *finder) mayBeAdded(id int32) bool {
+	for tp, p := range neededPartitions(r.view) {
 		replicas := p.Assignment.Replicas
 		at := slices.Index(replicas, id)
 		if at < 0 {
 			continue
 		}
-		if !p.IsOnline() || !c.view.Topic(tp.Topic).ID.IsZero() || len(replicas) <= usualFactor && !overlap(replicas[at:], p.ISR()) {
+		if !p.IsOnline() || !r.view.Topic(tp.Topic).ID.IsZero() || len(replicas) <= usualFactor && !overlap(replicas[at:], p.ISR()) {
 			return false
 		}
 	}
@@ -123,7 +123,7 @@ func (c *Checker) mayBeAdded(id int32) bool {
 
 // mayBeMoving tells that a pasted partition has the usual number of replicas in sync, and others besides. Only the
 // tools that print topic ids certainly show a reassignment.
-func (c *Checker) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
+func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
 	t := c.view.Topic(tp.Topic)
 	if !c.pasted() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
 		return false
@@ -132,7 +132,7 @@ func (c *Checker) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool 
 }
 
 // countUsualReplicas has, for each topic, how many replicas its partitions probably have outside a reassignment.
-func (c *Checker) countUsualReplicas() map[string]int {
+func (c *knownCluster) countUsualReplicas() map[string]int {
 	usual := map[string]int{}
 	for t := range c.view.Topics() {
 		usual[t.Name] = usualFactor
@@ -165,45 +165,45 @@ func inPaste(format string, args ...any) model.Evidence {
 }
 
 // adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
-func (c *Checker) adviseByState(f *model.Finding) []Plan {
-	if f.Is(TopicWithoutISRs, OfflinePartition) && c.topicsWithoutISRs()[f.About().Topic] {
+func (adv *adviser) adviseByState(f *model.Finding) []Plan {
+	if f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic] {
 		return []Plan{look("give --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
 	}
 	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent, LeaderNotPreferred) {
 		return nil
 	}
 	tp := partitionOf(f)
-	p := c.view.Partition(tp)
+	p := adv.view.Partition(tp)
 	switch {
-	case f.Is(LeaderNotPreferred) && c.pasted() && slices.Contains(p.ISR(), p.Assignment.Replicas[0]):
-		return []Plan{c.electAllPreferred().withoutTrial()}
+	case f.Is(LeaderNotPreferred) && adv.pasted() && slices.Contains(p.ISR(), p.Assignment.Replicas[0]):
+		return []Plan{adv.electAllPreferred().withoutTrial()}
 	case f.Is(LeaderNotPreferred):
 		return nil
 	case f.Is(UncleanElectionImminent):
-		return append(c.regain(tp, p, missing(p)...), c.keepUncleanOff(tp.Topic).withoutTrial())
+		return append(adv.regain(tp, p, missing(p)...), adv.keepUncleanOff(tp.Topic).withoutTrial())
 	}
-	return c.regain(tp, p, missing(p)...)
+	return adv.regain(tp, p, missing(p)...)
 }
 
 // regain is lookAt for one partition, whose followers may only need time.
-func (c *Checker) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
-	list := append(c.suspectLeader(tp, p), c.lookAt(ids)...)
-	if c.mayBeMoving(tp, p) {
+func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
+	list := append(adv.suspectLeader(tp, p), adv.lookAt(ids)...)
+	if adv.mayBeMoving(tp, p) {
 		list = slices.Insert(list, 0, lookForMoves())
 	}
-	if up := model.Without(ids, c.downOf(ids)); len(up) > 0 && p.IsOnline() {
+	if up := model.Without(ids, adv.downOf(ids)); len(up) > 0 && p.IsOnline() {
 		list = append(list, waitFor(up...))
 	}
 	return list
 }
 
 // lookAt is the advice about brokers that a partition misses.
-func (c *Checker) lookAt(ids []int32) (list []Plan) {
-	if group := c.entangled(ids); len(group) > 0 {
-		list = append(list, c.startInOrder(group, c.leaderlessPartitions()).withoutTrial())
+func (adv *adviser) lookAt(ids []int32) (list []Plan) {
+	if group := adv.entangled(ids); len(group) > 0 {
+		list = append(list, adv.startInOrder(group, adv.leaderlessPartitions()).withoutTrial())
 	}
 	for _, id := range ids {
-		if c.view.IsLive(id) {
+		if adv.view.IsLive(id) {
 			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
 		}
 	}
@@ -248,7 +248,7 @@ func (e *explainer) ofPaste() opening {
 }
 
 // nearInPaste is near, but also has the brokers that are not known to be up.
-func (c *Checker) nearInPaste(s model.Subject) (names []string) {
+func (c *knownCluster) nearInPaste(s model.Subject) (names []string) {
 	if s.Kind != model.BrokerSubject {
 		return c.near(s)
 	}

@@ -14,7 +14,7 @@ import (
 // file applies its judgement to the findings.
 
 // taskOf applies Rule.Task.
-func (c *Checker) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
+func (c *knownCluster) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
 	if task := Of(f).Task; task != nil {
 		return task(c, f)
 	}
@@ -26,26 +26,28 @@ func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
-func (c *Checker) statusOf(id state.TaskID) state.TaskStatus { return c.znodes.Backlog().Status(id) }
+func (c *knownCluster) statusOf(id state.TaskID) state.TaskStatus {
+	return c.znodes.Backlog().Status(id)
+}
 
-func (c *Checker) tasks(status ...state.TaskStatus) []state.Task {
+func (c *knownCluster) tasks(status ...state.TaskStatus) []state.Task {
 	return c.znodes.Backlog().Tasks(status...)
 }
 
-func (c *Checker) workStatus(f *model.Finding) state.TaskStatus {
-	id, _ := c.taskOf(f)
-	return c.statusOf(id)
+func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
+	id, _ := adv.taskOf(f)
+	return adv.statusOf(id)
 }
 
 // judgeWork turns a finding about work in progress into a note, makes one about overdue work a warning, and puts one
 // about stuck work below the controller.
-func (c *Checker) judgeWork(f *model.Finding) {
-	id, words := c.taskOf(f)
-	switch status := c.statusOf(id); {
-	case status == state.Stuck && c.controllerTrouble() == ControllerNotDraining:
-		f.Because = rootOf(ControllerNotDraining, c.status().ID)
+func (r *finder) judgeWork(f *model.Finding) {
+	id, words := r.taskOf(f)
+	switch status := r.statusOf(id); {
+	case status == state.Stuck && r.controllerTrouble() == ControllerNotDraining:
+		f.Because = rootOf(ControllerNotDraining, r.status().ID)
 	case status == state.Overdue && words != "" && !f.Is(LeaderNotPreferred): // the finding about its election warns
-		c.markOverdue(f, c.znodes.Backlog().Task(id))
+		r.markOverdue(f, r.znodes.Backlog().Task(id))
 	case status == state.InProgress && words != "":
 		f.InProgress = true
 		f.Severity = model.SeverityInfo
@@ -59,11 +61,11 @@ func (c *Checker) judgeWork(f *model.Finding) {
 
 // requestBehind has the znode that asked for the work of a note. The work is no older than that, even if what it
 // changes is.
-func (c *Checker) requestBehind(f *model.Finding) (paths []string) {
+func (r *finder) requestBehind(f *model.Finding) (paths []string) {
 	if !f.InProgress {
 		return nil
 	}
-	switch id, words := c.taskOf(f); {
+	switch id, words := r.taskOf(f); {
 	case words == "":
 	case id.Kind == state.HandleElection:
 		return []string{model.PreferredReplicaElectionPath}
@@ -88,8 +90,8 @@ func checkStuck(r *finder) {
 }
 
 // StuckSample names a topic that a copy needs to show that the controller is stuck, if it needs any.
-func (c *Checker) StuckSample() []string {
-	for _, task := range c.tasks(state.Stuck) {
+func (adv *adviser) StuckSample() []string {
+	for _, task := range adv.tasks(state.Stuck) {
 		if task.Topic != "" && !task.AwaitsBrokers {
 			return []string{task.Topic}
 		}
@@ -97,11 +99,11 @@ func (c *Checker) StuckSample() []string {
 	return nil
 }
 
-func (c *Checker) stuckEvidence() (list []model.Evidence) {
-	stuck := c.tasks(state.Stuck)
+func (e *explainer) stuckEvidence() (list []model.Evidence) {
+	stuck := e.tasks(state.Stuck)
 	for _, t := range stuck[:min(len(stuck), FewLines)] {
 		says := fmt.Sprintf("for %v the controller has not %s, nor advanced anything else", t.Idle.Round(time.Second), t)
-		list = append(list, c.at(t.Path(), says, says))
+		list = append(list, e.at(t.Path(), says, says))
 	}
 	return list
 }
@@ -112,20 +114,20 @@ func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted fo
 
 // movingForWork adjusts a plan that moves the controller to what is known of the work behind some findings. ok is
 // false if the controller is at it.
-func (c *Checker) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
+func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
 	every := func(status state.TaskStatus) bool {
-		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return c.workStatus(f) != status })
+		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })
 	}
-	stuck := c.tasks(state.Stuck)
+	stuck := adv.tasks(state.Stuck)
 	switch {
-	case same[0].Is(LeaderNotPreferred) && c.anyFlaps(): // a new controller balances the leaders
+	case same[0].Is(LeaderNotPreferred) && adv.anyFlaps(): // a new controller balances the leaders
 		return p, false
-	case same[0].Is(LeaderNotPreferred) && c.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
+	case same[0].Is(LeaderNotPreferred) && adv.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
 		return p, false
-	case len(stuck) > 0 && c.isOwnController(c.status().ID):
-		return p.noting(cmp.Or(c.otherSuspects(stuck), mayBePaused)), true
+	case len(stuck) > 0 && adv.isOwnController(adv.status().ID):
+		return p.noting(cmp.Or(adv.otherSuspects(stuck), mayBePaused)), true
 	case len(stuck) > 0:
-		return p.noting(c.otherSuspects(stuck)), true
+		return p.noting(adv.otherSuspects(stuck)), true
 	case same[0].Is(ControllerNotDraining): // the source has no times
 		return ifItLasts(p), true
 	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
@@ -137,10 +139,10 @@ func (c *Checker) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool)
 const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
 
 // otherSuspects names what looks the same in ZooKeeper, unless one of the tasks leaves no doubt.
-func (c *Checker) otherSuspects(stuck []state.Task) (caveat string) {
+func (adv *adviser) otherSuspects(stuck []state.Task) (caveat string) {
 	for _, t := range stuck {
 		switch {
-		case c.answers().Asked(), t.AwaitsBrokers:
+		case adv.answers().Asked(), t.AwaitsBrokers:
 		case t.Kind == state.CreateTopic:
 			caveat = "if " + t.Topic + " was removed by hand and created again, this only hides that: check with --ask-brokers first"
 		default:
@@ -156,28 +158,28 @@ func awaitsController(f *model.Finding) bool {
 }
 
 // awaitController is the Proposer for such findings.
-func awaitController(c *Checker, same []*model.Finding) []Proposal {
+func awaitController(adv *adviser, same []*model.Finding) []Proposal {
 	out := []Proposal{{Plan: wait("wait until the controller has done it")}}
 	for _, f := range same[:min(len(same), maxOneByOne)] {
 		if f.Is(DeletionNotBlocked) {
-			out = append(out, Proposal{For: f, Plan: c.cancelDeletion(f.Topic).adding(", to keep what is left of it").asRetreat().withoutTrial()})
+			out = append(out, Proposal{For: f, Plan: adv.cancelDeletion(f.Topic).adding(", to keep what is left of it").asRetreat().withoutTrial()})
 		}
 	}
 	return out
 }
 
 // untimedWork is a cause for kstate why controller, if it may be stuck for all that the source shows.
-func (c *Checker) untimedWork() []model.Cause {
-	tasks := c.tasks(state.AgeUnknown)
-	if len(tasks) == 0 || c.controllerTrouble() != "" {
+func (e *explainer) untimedWork() []model.Cause {
+	tasks := e.tasks(state.AgeUnknown)
+	if len(tasks) == 0 || e.controllerTrouble() != "" {
 		return nil
 	}
 	x := model.Cause{What: workPending, Subject: "it " + state.Undone(tasks) + " yet, and it is not known since when"}
 	for _, t := range tasks[:min(len(tasks), FewLines)] {
-		x.Evidence = append(x.Evidence, c.znodeEvidence(t.Path()))
+		x.Evidence = append(x.Evidence, e.znodeEvidence(t.Path()))
 	}
-	if c.hasSuccessor() && c.harmByController() == nil {
-		x.Resumes = c.hints(ifItLasts(moveController()))
+	if e.hasSuccessor() && e.harmByController() == nil {
+		x.Resumes = e.hints(ifItLasts(moveController()))
 	}
 	if topic := tasks[0].Topic; tasks[0].Kind == state.CreateTopic { // a move may only hide what is wrong with it
 		x.Resumes = seeTopic(topic)

@@ -124,18 +124,18 @@ func withPronoun(text string, e *model.Explanation) string {
 }
 
 // causeOf is a finding with its evidence.
-func (c *Checker) causeOf(f *model.Finding) model.Cause {
+func (e *explainer) causeOf(f *model.Finding) model.Cause {
 	rule := Of(f)
-	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: c.evidenceOf(f)}
-	byState := c.pasted() || c.view.KRaft && f.Partition != "" // Explain is for a controller in ZooKeeper
+	x := model.Cause{What: f.Kind, Subject: f.Text, Evidence: e.evidenceOf(f)}
+	byState := e.pasted() || e.view.KRaft && f.Partition != "" // Explain is for a controller in ZooKeeper
 	if rule.Explain != nil && f.Try == nil && !byState && (!awaitsController(f) || f.Is(DeletionNotBlocked)) {
-		rule.Explain(c, f, &x)
+		rule.Explain(e, f, &x)
 	}
 	return x
 }
 
 // summary is one cause for findings of one kind about partitions, which have explanations of their own.
-func (c *Checker) summary(same []*model.Finding) model.Cause {
+func (e *explainer) summary(same []*model.Finding) model.Cause {
 	b := bundle{same, Of(same[0])}
 	if awaitsController(same[0]) {
 		b.rule = workInProgress
@@ -143,53 +143,53 @@ func (c *Checker) summary(same []*model.Finding) model.Cause {
 	clause := strings.TrimPrefix(b.text(numbersShown), workInProgress.Label+": ")
 	x := model.Cause{What: same[0].Kind, Subject: clause, Resumes: seePartition(partitionOf(same[0]))}
 	for _, f := range same[:min(len(same), FewLines)] {
-		x.Evidence = append(x.Evidence, c.evidenceOf(f)[0])
+		x.Evidence = append(x.Evidence, e.evidenceOf(f)[0])
 	}
 	return x
 }
 
 // evidenceOf has the znodes of a finding's subject.
-func (c *Checker) evidenceOf(f *model.Finding) []model.Evidence {
+func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
 	switch s := f.About(); {
 	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode: // it has no content
-		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
+		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
 	case f.Path != "":
-		return []model.Evidence{c.znodeEvidence(f.Path)}
+		return []model.Evidence{e.znodeEvidence(f.Path)}
 	case len(f.Topics) > 0:
 		var all []model.Evidence
 		for _, topic := range f.Topics {
-			all = append(all, c.znodeEvidence(model.TopicPath(topic)))
+			all = append(all, e.znodeEvidence(model.TopicPath(topic)))
 		}
 		return all
 	case s.Kind == model.PartitionSubject:
 		tp := model.TP(s.Topic, s.Partition)
-		if p := c.view.Partition(tp); p != nil && p.Assignment != nil {
-			return []model.Evidence{c.stateEvidence(tp), c.assignmentEvidence(tp, p)}
+		if p := e.view.Partition(tp); p != nil && p.Assignment != nil {
+			return []model.Evidence{e.stateEvidence(tp), e.assignmentEvidence(tp, p)}
 		}
-		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
+		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
 	case s.Kind == model.TopicSubject:
-		return []model.Evidence{c.znodeEvidence(model.TopicPath(s.Topic))}
+		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
 	case s.Kind == model.BrokerSubject:
-		return []model.Evidence{c.registration(s.Broker, c.view.Broker(s.Broker))}
+		return []model.Evidence{e.registration(s.Broker, e.view.Broker(s.Broker))}
 	}
-	return []model.Evidence{c.controllerEvidence()}
+	return []model.Evidence{e.controllerEvidence()}
 }
 
 // znodeEvidence says in a few words what is in any znode.
-func (c *Checker) znodeEvidence(path string) model.Evidence {
+func (e *explainer) znodeEvidence(path string) model.Evidence {
 	says := "it exists"
 	switch ref := model.ParsePath(path); ref.Kind {
 	case model.TopicZnode:
-		if t := c.view.Topic(ref.Topic); t != nil {
+		if t := e.view.Topic(ref.Topic); t != nil {
 			says = model.Plural(t.PartitionCount(), "partition")
 		}
 	case model.ConfigEntityZnode:
 		says = "the configuration of " + model.ChildName(path)
 	case model.PartitionStateZnode:
-		return c.stateEvidence(ref.TopicPartition())
+		return e.stateEvidence(ref.TopicPartition())
 	}
-	if bad, ok := c.znodes.ZnodeError(path); ok {
+	if bad, ok := e.znodes.ZnodeError(path); ok {
 		says = bad.Short()
 	}
-	return c.at(path, says, "there is no such znode")
+	return e.at(path, says, "there is no such znode")
 }

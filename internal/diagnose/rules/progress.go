@@ -11,7 +11,7 @@ import (
 // Progress is how far these followers have copied a partition. It is nil unless its leader and all of them have
 // told the size of their logs. Only a reassignment or a throttle gives it an estimate: a slow follower gets its
 // records in bursts, and retention shrinks the leader's log, so two sizes a moment apart do not show who gains.
-func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
+func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	progress := c.measureProgress(tp, followers)
 	if progress == nil {
 		return nil
@@ -22,7 +22,7 @@ func (c *Checker) Progress(tp model.TopicPartition, followers []int32) *model.Co
 	return progress
 }
 
-func (c *Checker) measureProgress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
+func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
 	p := c.view.Partition(tp)
 	if p == nil || !p.IsOnline() || len(followers) == 0 {
 		return nil
@@ -59,7 +59,7 @@ func copiedBytes(leader, follower state.Log) int64 {
 }
 
 // sizedLog is a broker's log, if its size is known. A new replica may have none yet.
-func (c *Checker) sizedLog(id int32, tp model.TopicPartition) (log state.Log, known bool) {
+func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Log, known bool) {
 	if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
 		return log, false
 	}
@@ -72,7 +72,7 @@ func (c *Checker) sizedLog(id int32, tp model.TopicPartition) (log state.Log, kn
 
 // secondsLeft is infinite if the follower does not come closer. A throttled log grows in steps, with seconds
 // between them, so there the throttle says more than two measurements do.
-func (c *Checker) secondsLeft(r model.Replica, leader, follower state.Log) float64 {
+func (c *knownCluster) secondsLeft(r model.Replica, leader, follower state.Log) float64 {
 	missing := leader.Bytes - copiedBytes(leader, follower)
 	if missing <= 0 {
 		return 0
@@ -98,7 +98,7 @@ type throttledSide struct {
 
 // shareOfThrottle is the part of a throttle that a replica gets until it is done. All replicas behind it are
 // copied at the same pace, so each takes as much as this one does, or all that it needs.
-func (c *Checker) shareOfThrottle(l limit, missing int64) float64 {
+func (c *knownCluster) shareOfThrottle(l limit, missing int64) float64 {
 	var all int64
 	for _, other := range c.backlogs()[throttledSide{l.side, l.broker}] {
 		all += min(other, missing)
@@ -107,7 +107,7 @@ func (c *Checker) shareOfThrottle(l limit, missing int64) float64 {
 }
 
 // measureBacklogs lists for each throttle how many bytes each replica behind it lacks.
-func (c *Checker) measureBacklogs() map[throttledSide][]int64 {
+func (c *knownCluster) measureBacklogs() map[throttledSide][]int64 {
 	out := map[throttledSide][]int64{}
 	for tp, p := range neededPartitions(c.view) {
 		for _, id := range c.catchingUp(tp, p) {
@@ -123,7 +123,7 @@ func (c *Checker) measureBacklogs() map[throttledSide][]int64 {
 }
 
 // catchingUp lists the replicas that are online and out of sync.
-func (c *Checker) catchingUp(tp model.TopicPartition, p *model.Partition) []int32 {
+func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) []int32 {
 	if !p.IsOnline() {
 		return nil
 	}
@@ -132,8 +132,8 @@ func (c *Checker) catchingUp(tp model.TopicPartition, p *model.Partition) []int3
 }
 
 // addProgress adds the numbers to a finding about followers that have to catch up.
-func (c *Checker) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
-	if progress := c.Progress(tp, followers); progress != nil {
+func (r *finder) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
+	if progress := r.Progress(tp, followers); progress != nil {
 		f.Reported = &model.Reported{CopyProgress: progress}
 		detailed(f, ": %s", progress)
 	}

@@ -15,7 +15,7 @@ func TestAskingWhoCatchesUpLeavesTheAssignmentAlone(t *testing.T) {
 	c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2}})
 	c.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 3, ISR: []int32{3}}})
 	c.PutPartitionState(tp, model.OnlinePartition)
-	got := (&Checker{input: input{view: c.Freeze()}}).catchingUp(tp, c.Partition(tp))
+	got := (&knownCluster{input: input{view: c.Freeze()}}).catchingUp(tp, c.Partition(tp))
 	if replicas := c.Assignment(tp).Replicas; !slices.Equal(got, []int32{2}) || !slices.Equal(replicas, []int32{1, 2}) {
 		t.Errorf("%v of %v catch up", got, replicas)
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // Proposer proposes what may help against findings of one kind, the best first. Package audit tries that.
-type Proposer func(c *Checker, same []*model.Finding) []Proposal
+type Proposer func(adv *adviser, same []*model.Finding) []Proposal
 
 // Proposal is a plan that may help.
 type Proposal struct {
@@ -28,24 +28,24 @@ const maxOneByOne = 20
 var usualRemedies = []Proposer{startBrokers, anotherController}
 
 // Proposals are all that the rule of these findings has for them. They are one group of GroupForRemedies.
-func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
+func (adv *adviser) Proposals(same []*model.Finding) (out []Proposal) {
 	rule := Of(same[0])
 	proposers := rule.Remedies
 	switch {
-	case len(c.rolledBack()) > 0 && !same[0].Is(ZooKeeperRolledBack): // they would go by znodes that are wrong
+	case len(adv.rolledBack()) > 0 && !same[0].Is(ZooKeeperRolledBack): // they would go by znodes that are wrong
 		proposers = []Proposer{fixed(seeWhy(model.Subject{Kind: model.ControllerSubject}).adding(" first: ZooKeeper has gone back in time"))}
-	case len(c.rolledBack()) == 0 && len(c.rolledForward()) > 0: // a new controller alone would stop these partitions
-		proposers = []Proposer{fixed(c.finishRollForward())}
+	case len(adv.rolledBack()) == 0 && len(adv.rolledForward()) > 0: // a new controller alone would stop these partitions
+		proposers = []Proposer{fixed(adv.finishRollForward())}
 	case awaitsController(same[0]):
 		proposers = []Proposer{awaitController}
-	case c.standstillOf(same[0]) != noStandstill:
-		return c.adviseOnStandstill(same)
-	case c.pasted(), c.view.KRaft && same[0].Partition != "":
-		proposers = []Proposer{each((*Checker).adviseByState)}
+	case adv.standstillOf(same[0]) != noStandstill:
+		return adv.adviseOnStandstill(same)
+	case adv.pasted(), adv.view.KRaft && same[0].Partition != "":
+		proposers = []Proposer{each((*adviser).adviseByState)}
 	}
 	for _, propose := range proposers {
-		for _, p := range propose(c, same) {
-			if c.view.KRaft && p.Triable() { // a copy has no KRaft controller
+		for _, p := range propose(adv, same) {
+			if adv.view.KRaft && p.Triable() { // a copy has no KRaft controller
 				if p.Kind() != EditZnode {
 					continue
 				}
@@ -61,11 +61,11 @@ func (c *Checker) Proposals(same []*model.Finding) (out []Proposal) {
 }
 
 // each makes a Proposer of a function that has plans for one finding.
-func each(plans func(c *Checker, f *model.Finding) []Plan) Proposer {
-	return func(c *Checker, same []*model.Finding) (out []Proposal) {
+func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
+	return func(adv *adviser, same []*model.Finding) (out []Proposal) {
 		served := 0
 		for _, f := range same {
-			list := plans(c, f)
+			list := plans(adv, f)
 			for _, plan := range list {
 				out = append(out, Proposal{Plan: plan, For: f, LastResort: len(same) > maxOneByOne})
 			}
@@ -79,60 +79,60 @@ func each(plans func(c *Checker, f *model.Finding) []Plan) Proposer {
 }
 
 // eachPartition is each for findings about partitions.
-func eachPartition(plans func(*Checker, model.TopicPartition, *model.Partition) []Plan) Proposer {
-	return each(func(c *Checker, f *model.Finding) []Plan {
+func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) []Plan) Proposer {
+	return each(func(adv *adviser, f *model.Finding) []Plan {
 		tp := partitionOf(f)
-		if p := c.view.Partition(tp); p != nil && p.Assignment != nil {
-			return plans(c, tp, p)
+		if p := adv.view.Partition(tp); p != nil && p.Assignment != nil {
+			return plans(adv, tp, p)
 		}
 		return nil
 	})
 }
 
 // only is Rule.Remedies for a rule with one plan for each finding.
-func only(plan func(c *Checker, f *model.Finding) Plan) []Proposer {
-	return []Proposer{each(func(c *Checker, f *model.Finding) []Plan { return []Plan{plan(c, f)} })}
+func only(plan func(adv *adviser, f *model.Finding) Plan) []Proposer {
+	return []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return []Plan{plan(adv, f)} })}
 }
 
 // fixed is a Proposer of a plan that is the same on every cluster.
 func fixed(plan Plan) Proposer {
-	return func(*Checker, []*model.Finding) []Proposal { return []Proposal{{Plan: plan}} }
+	return func(*adviser, []*model.Finding) []Proposal { return []Proposal{{Plan: plan}} }
 }
 
 // removeItsZnode is a Proposer for a znode that only has to go.
-var removeItsZnode = each(func(c *Checker, f *model.Finding) []Plan { return []Plan{c.remove(f.Path)} })
+var removeItsZnode = each(func(adv *adviser, f *model.Finding) []Plan { return []Plan{adv.remove(f.Path)} })
 
 // anotherController moves the controller, unless there would be none afterwards.
-func anotherController(c *Checker, same []*model.Finding) []Proposal {
-	if !c.hasSuccessor() || c.status().ID < 0 {
+func anotherController(adv *adviser, same []*model.Finding) []Proposal {
+	if !adv.hasSuccessor() || adv.status().ID < 0 {
 		return nil
 	}
-	if same[0].Is(ReassignmentTargetMissing) && c.predates24() { // unlike its copy, such a controller takes up the move again
+	if same[0].Is(ReassignmentTargetMissing) && adv.predates24() { // unlike its copy, such a controller takes up the move again
 		return nil
 	}
-	plan, ok := c.movingForWork(moveController(), same)
+	plan, ok := adv.movingForWork(moveController(), same)
 	if !ok {
 		return nil
 	}
 	for _, f := range same {
-		if f.Partition != "" && c.doubtfulWriters(partitionOf(f)) != nil && c.inSyncIsUp(partitionOf(f)) {
+		if f.Partition != "" && adv.doubtfulWriters(partitionOf(f)) != nil && adv.inSyncIsUp(partitionOf(f)) {
 			return nil // a copy's controller may write it; letElect opens it first
 		}
 		if f.Is(OfflinePartition) {
-			plan.caveat = cmp.Or(plan.caveat, c.hiddenLogDir(c.view.Partition(partitionOf(f))))
+			plan.caveat = cmp.Or(plan.caveat, adv.hiddenLogDir(adv.view.Partition(partitionOf(f))))
 		}
 	}
 	return []Proposal{{Plan: plan}}
 }
 
 // restartAny restarts the first broker that is up and not the controller. It doesn't matter which one it is.
-func (c *Checker) restartAny(effect string) []Plan {
-	if !c.noticesRestarts() || c.facts.Hold.Paused {
+func (adv *adviser) restartAny(effect string) []Plan {
+	if !adv.noticesRestarts() || adv.facts.Hold.Paused {
 		return nil
 	}
-	for _, id := range c.view.Live() {
-		if id != c.status().ID {
-			return []Plan{c.restart(id).adding(", %s", effect)}
+	for _, id := range adv.view.Live() {
+		if id != adv.status().ID {
+			return []Plan{adv.restart(id).adding(", %s", effect)}
 		}
 	}
 	return nil
@@ -140,10 +140,10 @@ func (c *Checker) restartAny(effect string) []Plan {
 
 // noticesRestarts is false while the controller fails at one registration, because it reads all of them together.
 // Kafka: KafkaController.processBrokerChange.
-func (c *Checker) noticesRestarts() bool { return len(c.undecodable(model.BrokerZnode)) == 0 }
+func (adv *adviser) noticesRestarts() bool { return len(adv.undecodable(model.BrokerZnode)) == 0 }
 
 // Reached tells whether this cluster meets the goal of a finding's remedies.
-func (c *Checker) Reached(f *model.Finding) bool {
+func (c *knownCluster) Reached(f *model.Finding) bool {
 	rule := Of(f)
 	if rule.Goal != nil {
 		return rule.Goal(c, f)
@@ -159,13 +159,13 @@ func (c *Checker) Reached(f *model.Finding) bool {
 }
 
 // firstOf runs only these rules on the whole cluster, and returns their first finding.
-func (c *Checker) firstOf(kinds ...Kind) *model.Finding {
+func (c *knownCluster) firstOf(kinds ...Kind) *model.Finding {
 	return First(c.FindingsOf(kinds...), kinds...)
 }
 
 // whenOnline is a Rule.Goal: the finding's partition has a leader that is up, and also is true of it.
-func whenOnline(also func(after *Checker, tp model.TopicPartition, p *model.Partition) bool) func(*Checker, *model.Finding) bool {
-	return func(after *Checker, f *model.Finding) bool {
+func whenOnline(also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool) func(*knownCluster, *model.Finding) bool {
+	return func(after *knownCluster, f *model.Finding) bool {
 		tp := partitionOf(f)
 		p := after.view.Partition(tp)
 		return p != nil && p.Assignment != nil && p.Leadership != nil && p.State == model.OnlinePartition && (also == nil || also(after, tp, p))
@@ -173,4 +173,4 @@ func whenOnline(also func(after *Checker, tp model.TopicPartition, p *model.Part
 }
 
 // znodeGone is a Rule.Goal.
-func znodeGone(after *Checker, f *model.Finding) bool { return !after.lookup(f.Path).Exists }
+func znodeGone(after *knownCluster, f *model.Finding) bool { return !after.lookup(f.Path).Exists }

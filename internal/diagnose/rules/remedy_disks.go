@@ -10,30 +10,30 @@ import (
 
 // repairLogDir is what to do about a failed log directory. A broker that comes back without it still counts as
 // in sync where it was the last one. It then leads with an empty log, and the other replicas cut theirs to nothing.
-func (c *Checker) repairLogDir(id int32) Plan {
+func (adv *adviser) repairLogDir(id int32) Plan {
 	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
 	repair := func(how string) Plan {
-		return then(find, repairDir(id, how), c.restart(id)).noting("if the broker has only run out of space or open files, the directory is intact: give it more")
+		return then(find, repairDir(id, how), adv.restart(id)).noting("if the broker has only run out of space or open files, the directory is intact: give it more")
 	}
 	kept := repair("repair").when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
-	if lack := c.known.Unread().Lacks(state.States); lack != nil {
+	if lack := adv.known.Unread().Lacks(state.States); lack != nil {
 		return kept.noting("do not restart it without that data, which may be the last in-sync copy: " + lack.Error())
 	}
-	last := c.lastInSyncOnFailedDir(id)
+	last := adv.lastInSyncOnFailedDir(id)
 	if last == nil {
 		return repair("repair or replace")
 	}
-	return firstCase(kept, c.giveUpLogDir(id, last).when("if its data is lost", factsAbout(model.FactDirLost, id)...))
+	return firstCase(kept, adv.giveUpLogDir(id, last).when("if its data is lost", factsAbout(model.FactDirLost, id)...))
 }
 
-func repairItsLogDir(c *Checker, f *model.Finding) Plan { return c.repairLogDir(*f.Broker) }
+func repairItsLogDir(adv *adviser, f *model.Finding) Plan { return adv.repairLogDir(*f.Broker) }
 
 // lastInSyncOnFailedDir lists the partitions of which other brokers have records too, but none in sync. If it is not
 // known which replicas were in the directory, any may have been.
-func (c *Checker) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
-	for tp, p := range neededPartitions(c.view) {
-		other := slices.ContainsFunc(p.ISR(), func(o int32) bool { return o != id && c.view.IsReplicaOnline(o, tp, false) })
-		failed := c.view.OnOfflineDir(id, tp) || c.view.OnOfflineDirs(id) == 0
+func (adv *adviser) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
+	for tp, p := range neededPartitions(adv.view) {
+		other := slices.ContainsFunc(p.ISR(), func(o int32) bool { return o != id && adv.view.IsReplicaOnline(o, tp, false) })
+		failed := adv.view.OnOfflineDir(id, tp) || adv.view.OnOfflineDirs(id) == 0
 		if slices.Contains(p.ISR(), id) && !other && failed && len(model.Distinct(p.Assignment.Replicas)) > 1 {
 			list = append(list, tp)
 		}
@@ -42,24 +42,24 @@ func (c *Checker) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) 
 }
 
 // giveUpLogDir elects other leaders first.
-func (c *Checker) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
+func (adv *adviser) giveUpLogDir(id int32, last []model.TopicPartition) Plan {
 	names := NamePartitions(last)
 	first := byHand("bring other replicas of %s up, and run an unclean election for those without a leader", names)
 	if !slices.ContainsFunc(last, func(tp model.TopicPartition) bool {
-		return !c.view.OnOfflineDir(id, tp) || len(c.onlineReplicas(tp)) == 0
+		return !adv.view.OnOfflineDir(id, tp) || len(adv.onlineReplicas(tp)) == 0
 	}) {
-		first = c.electBest(last, len(last) == c.view.OfflinePartitionCount)
+		first = adv.electBest(last, len(last) == adv.view.OfflinePartitionCount)
 	}
 	first.loses = last
-	return then(first, dropDir(id), c.restart(id)).
+	return then(first, dropDir(id), adv.restart(id)).
 		costing(model.LosesRecords, fmt.Sprintf("records of %s that only broker %d had are lost", names, id)).
 		noting(fmt.Sprintf("keep this order: if restarted first, broker %d leads with an empty log, and ALL records are lost", id))
 }
 
 // hiddenLogDir is for an offline partition that a broker seems able to lead. If the controller itself has taken its
 // leader away, the usual reason is a failed log directory. It is empty if that is known not to be so.
-func (c *Checker) hiddenLogDir(p *model.Partition) string {
-	if c.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), c.view.IsLive) {
+func (adv *adviser) hiddenLogDir(p *model.Partition) string {
+	if adv.answers().Asked() || p.Leadership == nil || p.Leader() != model.NoLeader || !slices.ContainsFunc(p.ISR(), adv.view.IsLive) {
 		return ""
 	}
 	return "that does not help if a log directory has failed, which only the brokers show (--ask-brokers)"

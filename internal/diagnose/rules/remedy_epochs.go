@@ -18,45 +18,45 @@ const safeLeaderEpoch = 1_000_000
 const stateFollowsWithin = 10 * time.Second
 
 // mayHaveLowEpoch tells that the state of a partition was created long after its assignment. A tree file does not show that.
-func (c *Checker) mayHaveLowEpoch(tp model.TopicPartition) bool {
-	l := c.view.Leadership(tp)
-	if l == nil || l.LeaderEpoch >= safeLeaderEpoch || c.facts.Snapshot == nil || c.znodes.IsDisputed(tp) {
+func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
+	l := adv.view.Leadership(tp)
+	if l == nil || l.LeaderEpoch >= safeLeaderEpoch || adv.facts.Snapshot == nil || adv.znodes.IsDisputed(tp) {
 		return false
 	}
-	assigned := c.facts.Snapshot.Znodes.Znode(model.TopicPath(tp.Topic)).Stat.Mtime
-	created := c.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Ctime
+	assigned := adv.facts.Snapshot.Znodes.Znode(model.TopicPath(tp.Topic)).Stat.Mtime
+	created := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Ctime
 	return assigned > 0 && created-assigned > stateFollowsWithin.Milliseconds()
 }
 
 // raiseLeaderEpochs keeps the leaders and the ISRs. It is not tried, because a copy's followers have no such logs.
-func (c *Checker) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
-	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return !c.mayHaveLowEpoch(tp) })
+func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
+	list = slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return !adv.mayHaveLowEpoch(tp) })
 	if len(list) == 0 {
 		return nil
 	}
 	const words = "raise the leader epoch of %s"
 	var steps []Plan
 	for _, tp := range list {
-		l := *c.view.Leadership(tp)
+		l := *adv.view.Leadership(tp)
 		l.LeaderEpoch = safeLeaderEpoch
-		steps = append(steps, c.write(fmt.Sprintf(words, tp), model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
+		steps = append(steps, adv.write(fmt.Sprintf(words, tp), model.TopicPartitionStatePath(tp), model.EncodePartitionState(l)))
 	}
-	plan := c.thenReread(series(steps, words, NamePartitions(list)))
+	plan := adv.thenReread(series(steps, words, NamePartitions(list)))
 	return []Plan{plan.noting("the state znode seems to have been created again, and followers cannot fetch while their logs have a higher leader epoch").withoutTrial()}
 }
 
 // raiseLowEpochs is a Proposer for partitions whose followers stay behind. It has one plan for all of them.
-func raiseLowEpochs(c *Checker, same []*model.Finding) (out []Proposal) {
+func raiseLowEpochs(adv *adviser, same []*model.Finding) (out []Proposal) {
 	var stuck []*model.Finding
 	var list []model.TopicPartition
 	for _, f := range same {
 		tp := partitionOf(f)
-		if len(c.laggards(tp, c.view.Partition(tp))) > 0 && c.mayHaveLowEpoch(tp) {
+		if len(adv.laggards(tp, adv.view.Partition(tp))) > 0 && adv.mayHaveLowEpoch(tp) {
 			stuck = append(stuck, f)
 			list = append(list, tp)
 		}
 	}
-	for _, plan := range c.raiseLeaderEpochs(list) {
+	for _, plan := range adv.raiseLeaderEpochs(list) {
 		for _, f := range stuck {
 			out = append(out, Proposal{Plan: plan, For: f})
 		}

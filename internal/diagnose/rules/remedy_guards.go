@@ -13,33 +13,33 @@ import (
 // has seen the harm on a copy, and keeps it if that is less then. Each returns the plan unchanged if it can't help.
 
 // CancelFirst keeps topics whose deletion would go on.
-func (c *Checker) CancelFirst(p Plan, topics []string) Plan {
-	if len(topics) == 0 || !c.hasSuccessor() {
+func (adv *adviser) CancelFirst(p Plan, topics []string) Plan {
+	if len(topics) == 0 || !adv.hasSuccessor() {
 		return p
 	}
-	return then(c.cancelDeletion(topics...), p)
+	return then(adv.cancelDeletion(topics...), p)
 }
 
 // DisableUncleanFirst prevents unclean elections that nobody has asked for.
-func (c *Checker) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
-	return then(c.disableUnclean(c.toProtect(p, exposed)), p)
+func (adv *adviser) DisableUncleanFirst(p Plan, exposed []model.TopicPartition) Plan {
+	return then(adv.disableUnclean(adv.toProtect(p, exposed)), p)
 }
 
 // toProtect lists the topics in which an unclean election may happen that the plan does not intend.
-func (c *Checker) toProtect(p Plan, exposed []model.TopicPartition) []string {
+func (adv *adviser) toProtect(p Plan, exposed []model.TopicPartition) []string {
 	intended := map[model.TopicPartition]bool{}
 	for _, tp := range p.loses {
 		intended[tp] = true
 	}
 	topics := topicsOf(slices.DeleteFunc(slices.Clone(exposed), func(tp model.TopicPartition) bool { return intended[tp] }))
-	return slices.DeleteFunc(topics, func(topic string) bool { return !c.mayBeUnclean(topic) })
+	return slices.DeleteFunc(topics, func(topic string) bool { return !adv.mayBeUnclean(topic) })
 }
 
 // CatchUpFirst brings the replicas of partitions back in sync, where they take writes now.
-func (c *Checker) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
+func (adv *adviser) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 	behind := map[int32]bool{}
 	for _, tp := range list {
-		if partition := c.view.Partition(tp); partition != nil && partition.Assignment != nil && partition.IsOnline() {
+		if partition := adv.view.Partition(tp); partition != nil && partition.Assignment != nil && partition.IsOnline() {
 			for _, id := range model.Without(outOfSync(partition), partition.Assignment.Adding) {
 				behind[id] = true
 			}
@@ -48,38 +48,38 @@ func (c *Checker) CatchUpFirst(p Plan, list []model.TopicPartition) Plan {
 	if p.Has(StartBroker, StartEmptyBroker) {
 		return p
 	}
-	if up := model.Without(sorted(behind), c.downOf(sorted(behind))); len(up) > 0 {
+	if up := model.Without(sorted(behind), adv.downOf(sorted(behind))); len(up) > 0 {
 		p = then(awaitSync(AwaitReplica, up...), p)
 	}
-	if down := c.entangled(sorted(behind)); len(down) > 0 {
-		p = then(c.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are")), p)
+	if down := adv.entangled(sorted(behind)); len(down) > 0 {
+		p = then(adv.bringBack(down).adding(" and wait until %s in sync", byNumber(down, "it is", "they are")), p)
 	}
 	return p
 }
 
 // RestartAfter makes brokers forget the leader epochs that they have in memory.
-func (c *Checker) RestartAfter(p Plan, ids []int32) Plan {
+func (adv *adviser) RestartAfter(p Plan, ids []int32) Plan {
 	if len(ids) == 0 || p.Has(RestartBroker) {
 		return p
 	}
-	return c.ifStatesWereLost(then(p, c.clearEpochs(ids)))
+	return adv.ifStatesWereLost(then(p, adv.clearEpochs(ids)))
 }
 
-func (c *Checker) clearEpochs(ids []int32) Plan {
-	plan := c.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch")
-	return c.withUnknownISR(plan, c.stateless()...).
+func (adv *adviser) clearEpochs(ids []int32) Plan {
+	plan := adv.restart(slices.Compact(slices.Sorted(slices.Values(ids)))...).adding(", to clear the old leader epoch")
+	return adv.withUnknownISR(plan, adv.stateless()...).
 		noting("if followers then stay out of sync, kstate audit has the commands that raise the leader epoch")
 }
 
 // WithPrerequisites puts before a plan what a real cluster needs for it, and a copy does not: no broker
 // starts until the settings that stop it are gone.
-func (c *Checker) WithPrerequisites(p Plan) Plan {
+func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	if !p.StartsBrokers() {
 		return p
 	}
 	var steps []Plan
-	for _, f := range c.stoppingBrokers() {
-		steps = append(steps, c.removeFatalSettings(&f))
+	for _, f := range adv.stoppingBrokers() {
+		steps = append(steps, adv.removeFatalSettings(&f))
 	}
 	first := then(steps...)
 	if len(steps) > FewLines {
@@ -90,9 +90,9 @@ func (c *Checker) WithPrerequisites(p Plan) Plan {
 
 // WithFirstAid puts before a plan what only the brokers' answers or a held step call for, and no copy would miss.
 // A look at the logs stays the first step: it changes nothing, and names the cause.
-func (c *Checker) WithFirstAid(p Plan) Plan {
+func (adv *adviser) WithFirstAid(p Plan) Plan {
 	diagnosis, cure := p.splitAfterLogs()
-	return then(diagnosis, c.abandonFirst(p), c.saveLastCopies(p), c.stopZombies(p), c.recallForeigners(p), cure)
+	return then(diagnosis, adv.abandonFirst(p), adv.saveLastCopies(p), adv.stopZombies(p), adv.recallForeigners(p), cure)
 }
 
 // Postponed stands in for a case whose plan has failed on a copy, so that the conditions still cover every case.
@@ -107,8 +107,8 @@ func Postponed(p Plan) Plan {
 
 // PrerequisiteTopics are those whose settings WithPrerequisites may change. A copy needs them, or no plan
 // that starts a broker could be followed on it.
-func (c *Checker) PrerequisiteTopics() (topics []string) {
-	for _, f := range c.stoppingBrokers() {
+func (adv *adviser) PrerequisiteTopics() (topics []string) {
+	for _, f := range adv.stoppingBrokers() {
 		topics = append(topics, f.Topic)
 	}
 	return topics
@@ -118,25 +118,25 @@ func (c *Checker) PrerequisiteTopics() (topics []string) {
 var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
 // EndsController tells whether a plan takes the role from the present controller.
-func (c *Checker) EndsController(p Plan) bool {
-	return slices.ContainsFunc(p.Changes(), func(s model.Change) bool { return s.EndsController(c.status().ID) })
+func (adv *adviser) EndsController(p Plan) bool {
+	return slices.ContainsFunc(p.Changes(), func(s model.Change) bool { return s.EndsController(adv.status().ID) })
 }
 
 // Forbids says why a plan must not be advised on this cluster, although a copy of a few topics would
 // carry it out well. It is nil if nothing speaks against it.
-func (c *Checker) Forbids(p Plan) error {
-	ends := c.EndsController(p)
-	answer := c.answer(c.status().ID)
+func (adv *adviser) Forbids(p Plan) error {
+	ends := adv.EndsController(p)
+	answer := adv.answer(adv.status().ID)
 	switch {
 	case !ends && answer != nil && answer.Contact == state.Silent:
 		return errors.New("the controller does not answer, unlike its copy")
-	case ends && c.harmByController() != nil:
-		return fmt.Errorf("another controller would do harm: %s", c.harmByController().Text)
-	case p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode) && (c.EpochMissing() || c.status().Status == model.ControllerPersistent):
+	case ends && adv.harmByController() != nil:
+		return fmt.Errorf("another controller would do harm: %s", adv.harmByController().Text)
+	case p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode) && (adv.EpochMissing() || adv.status().Status == model.ControllerPersistent):
 		return errors.New("kstate refuses to move such a controller")
 	}
 	return nil
 }
 
 // hasSuccessor tells whether another controller could start.
-func (c *Checker) hasSuccessor() bool { return len(c.facts.StartupBlockers) == 0 }
+func (adv *adviser) hasSuccessor() bool { return len(adv.facts.StartupBlockers) == 0 }

@@ -10,7 +10,7 @@ import (
 // and no request tells it. Kafka: ReplicaManager.maybeUpdateMetadataCache.
 
 // ignoredByAll lists the brokers that have answered, if each of them names another controller than ZooKeeper.
-func (c *Checker) ignoredByAll() (ids []int32) {
+func (c *knownCluster) ignoredByAll() (ids []int32) {
 	for _, id := range c.answers().IDs() {
 		if _, other := c.znodes.OtherController(id); other {
 			ids = append(ids, id)
@@ -25,7 +25,7 @@ func (c *Checker) ignoredByAll() (ids []int32) {
 }
 
 // staleRoot is the broker of the finding that says that this one does not hear from the controller.
-func (c *Checker) staleRoot(id int32) int32 {
+func (c *knownCluster) staleRoot(id int32) int32 {
 	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
 	switch {
 	case !slices.Contains(all, id):
@@ -37,18 +37,18 @@ func (c *Checker) staleRoot(id int32) int32 {
 }
 
 // epochIsTooLow tells that there is a finding about the controller epoch.
-func (c *Checker) epochIsTooLow() bool {
-	return c.EpochMissing() || !c.noEpoch() && HighestEpoch(c.view) > c.view.Epoch
+func (adv *adviser) epochIsTooLow() bool {
+	return adv.EpochMissing() || !adv.noEpoch() && HighestEpoch(adv.view) > adv.view.Epoch
 }
 
 // epochWasReset tells that /controller_epoch is younger than a state that a controller has written.
-func (c *Checker) epochWasReset() bool {
-	if c.facts.Snapshot == nil {
+func (adv *adviser) epochWasReset() bool {
+	if adv.facts.Snapshot == nil {
 		return false
 	}
-	created := func(path string) int64 { return c.facts.Snapshot.Znodes.Znode(path).Stat.Czxid }
+	created := func(path string) int64 { return adv.facts.Snapshot.Znodes.Znode(path).Stat.Czxid }
 	epoch := created(model.ControllerEpochPath)
-	for t := range c.view.Topics() {
+	for t := range adv.view.Topics() {
 		if first := created(model.TopicPartitionsPath(t.Name)); first > 0 && first < epoch {
 			return true
 		}
@@ -57,14 +57,14 @@ func (c *Checker) epochWasReset() bool {
 }
 
 // makeControllerHeard is for a controller whose requests have no effect on any broker. A move gains only one epoch.
-func (c *Checker) makeControllerHeard() []Plan {
-	if c.epochIsTooLow() {
-		return []Plan{c.raiseEpoch()}
+func (adv *adviser) makeControllerHeard() []Plan {
+	if adv.epochIsTooLow() {
+		return []Plan{adv.raiseEpoch()}
 	}
 	const causes = "it has not sent its requests, the brokers remember a higher controller epoch, or they refuse its login or its ACL"
-	move := then(c.findCauseAtController(c.anyAnswering(), causes), moveController())
-	if c.epochWasReset() {
-		return []Plan{c.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and created again, so the brokers may remember a higher epoch"), move}
+	move := then(adv.findCauseAtController(adv.anyAnswering(), causes), moveController())
+	if adv.epochWasReset() {
+		return []Plan{adv.raiseEpoch().noting(model.ControllerEpochPath + " was deleted and created again, so the brokers may remember a higher epoch"), move}
 	}
-	return []Plan{move, c.raiseEpoch().when("if the brokers answer STALE_CONTROLLER_EPOCH, or a move does not help")}
+	return []Plan{move, adv.raiseEpoch().when("if the brokers answer STALE_CONTROLLER_EPOCH, or a move does not help")}
 }

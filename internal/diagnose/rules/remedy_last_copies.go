@@ -11,7 +11,7 @@ import (
 // their last copy. Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 
 // findLastCopies lists the replicas that may have records which their leader has lost.
-func (c *Checker) findLastCopies() map[model.TopicPartition][]int32 {
+func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	holders := map[model.TopicPartition][]int32{}
 	add := func(tp model.TopicPartition, candidates []int32) {
 		for _, id := range candidates {
@@ -51,7 +51,7 @@ func (c *Checker) findLastCopies() map[model.TopicPartition][]int32 {
 }
 
 // withLongerLog lists the replicas that are seen to have more records than a leader that does not lead yet.
-func (c *Checker) withLongerLog(tp model.TopicPartition, leader int32) (ids []int32) {
+func (c *knownCluster) withLongerLog(tp model.TopicPartition, leader int32) (ids []int32) {
 	own, known := c.znodes.LogEnd(leader, tp)
 	for _, id := range c.view.Assignment(tp).Replicas {
 		if end, seen := c.znodes.LogEnd(id, tp); known && seen && end > own {
@@ -62,15 +62,15 @@ func (c *Checker) withLongerLog(tp model.TopicPartition, leader int32) (ids []in
 }
 
 // salvage is what is left to do about records that a leader has lost.
-func (c *Checker) salvage(f *model.Finding) Plan {
-	if holders := c.lastCopies()[partitionOf(f)]; holders != nil {
-		return c.saveLogs(holders)
+func (adv *adviser) salvage(f *model.Finding) Plan {
+	if holders := adv.lastCopies()[partitionOf(f)]; holders != nil {
+		return adv.saveLogs(holders)
 	}
 	return look("find out which records the producers have to send again: Kafka does not bring them back")
 }
 
 // mayKeepOldLog is false for a replica that is seen to be empty, or to follow the leader.
-func (c *Checker) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
+func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 	if end, known := c.znodes.LogEnd(id, tp); known && end == 0 {
 		return false
 	}
@@ -79,10 +79,10 @@ func (c *Checker) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
 }
 
 // saveLogs is empty if none of these brokers may have a last copy.
-func (c *Checker) saveLogs(ids []int32) Plan {
+func (adv *adviser) saveLogs(ids []int32) Plan {
 	var list []model.TopicPartition
 	holders := map[int32]bool{}
-	for tp, own := range c.lastCopies() {
+	for tp, own := range adv.lastCopies() {
 		if overlap(own, ids) {
 			list = append(list, tp)
 		}
@@ -104,12 +104,12 @@ func (c *Checker) saveLogs(ids []int32) Plan {
 }
 
 // saveLastCopies is what a plan needs first if it lets such a replica fetch again.
-func (c *Checker) saveLastCopies(p Plan) Plan {
+func (adv *adviser) saveLastCopies(p Plan) Plan {
 	ids := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork, model.ActionOther)
 	if ids != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) { // the cure of a follower that is up may be on another broker
-		ids = append(ids, c.view.Live()...)
+		ids = append(ids, adv.view.Live()...)
 	}
-	save := c.saveLogs(ids)
+	save := adv.saveLogs(ids)
 	if save.actions != nil && p.StartsBrokers() { // only the lab's dashboard does that, and it has no files to save
 		save.actions[0].screen = []model.Command{}
 	}

@@ -9,21 +9,21 @@ import (
 
 // WithPrecautions guards a plan that no copy has tried against the harm that the cluster's state lets one foresee.
 // All such advice passes it, whether it is for a finding or a cause, and from the znodes, a paste or a controller's memory.
-func (c *Checker) WithPrecautions(p Plan) Plan {
-	if !p.StartsBrokers() && c.stoppedBy(p) == nil && !c.replacesController(p) {
+func (adv *adviser) WithPrecautions(p Plan) Plan {
+	if !p.StartsBrokers() && adv.stoppedBy(p) == nil && !adv.replacesController(p) {
 		return p
 	}
-	p = c.WithCostOfStops(c.afterHarmlessStarts(p))
-	p = c.keepingInternalTopics(p)
-	p = c.withoutUncleanElections(p)
-	p = then(c.beforeNextController(p), p)
-	return c.WithPrerequisites(c.unlessEmpty(p))
+	p = adv.WithCostOfStops(adv.afterHarmlessStarts(p))
+	p = adv.keepingInternalTopics(p)
+	p = adv.withoutUncleanElections(p)
+	p = then(adv.beforeNextController(p), p)
+	return adv.WithPrerequisites(adv.unlessEmpty(p))
 }
 
 // stoppedBy lists the brokers that are up, and that a plan stops, if only for a while.
-func (c *Checker) stoppedBy(p Plan) (ids []int32) {
+func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
 	for _, id := range p.Brokers(model.ActionStop, model.ActionRestart, model.ActionOther) {
-		if c.view.IsLiveOrShuttingDown(id) || c.illegible(id) {
+		if adv.view.IsLiveOrShuttingDown(id) || adv.illegible(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -31,37 +31,37 @@ func (c *Checker) stoppedBy(p Plan) (ids []int32) {
 }
 
 // replacesController is EndsController, also for the actions that no copy can carry out.
-func (c *Checker) replacesController(p Plan) bool {
-	return !c.view.KRaft && (c.EndsController(p) || slices.Contains(c.stoppedBy(p), c.status().ID))
+func (adv *adviser) replacesController(p Plan) bool {
+	return !adv.view.KRaft && (adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.status().ID))
 }
 
 // keepingInternalTopics cancels the deletion of Kafka's own topics, which a start or a new controller resumes.
-func (c *Checker) keepingInternalTopics(p Plan) Plan {
+func (adv *adviser) keepingInternalTopics(p Plan) Plan {
 	doomed := slices.DeleteFunc(sorted(internalTopics), func(topic string) bool {
-		return !c.view.IsQueued(topic) || !c.view.KnowsTopic(topic)
+		return !adv.view.IsQueued(topic) || !adv.view.KnowsTopic(topic)
 	})
 	switch {
-	case len(doomed) == 0 || !c.deleteEnabled() || c.view.KRaft:
+	case len(doomed) == 0 || !adv.deleteEnabled() || adv.view.KRaft:
 		return p
-	case c.pasted():
-		return then(byHand("%s (give --zookeeper to see how)", c.cancelDeletion(doomed...).Words()), p)
+	case adv.pasted():
+		return then(byHand("%s (give --zookeeper to see how)", adv.cancelDeletion(doomed...).Words()), p)
 	}
-	return then(c.cancelDeletion(doomed...), p)
+	return then(adv.cancelDeletion(doomed...), p)
 }
 
 // beforeNextController is what has to be repaired before a plan may replace the controller; empty if nothing.
-func (c *Checker) beforeNextController(p Plan) Plan {
-	if !c.replacesController(p) {
+func (adv *adviser) beforeNextController(p Plan) Plan {
+	if !adv.replacesController(p) {
 		return Plan{}
 	}
-	for _, blocker := range c.facts.StartupBlockers {
+	for _, blocker := range adv.facts.StartupBlockers {
 		ref := model.ParsePath(blocker.Path)
-		registersAgain := ref.Kind == model.BrokerZnode && slices.Contains(c.stoppedBy(p), ref.Broker)
+		registersAgain := ref.Kind == model.BrokerZnode && slices.Contains(adv.stoppedBy(p), ref.Broker)
 		if !p.edits(blocker.Path) && !registersAgain {
 			return byHand("no other broker can become the controller now, so fix that first (see kstate why controller)")
 		}
 	}
-	switch f := c.harmByController(); {
+	switch f := adv.harmByController(); {
 	case f == nil:
 		return Plan{}
 	case f.Is(ZooKeeperRolledBack):
@@ -72,27 +72,27 @@ func (c *Checker) beforeNextController(p Plan) Plan {
 }
 
 // withoutUncleanElections rules out those that a plan would cause and does not intend.
-func (c *Checker) withoutUncleanElections(p Plan) Plan {
-	exposed := c.exposedByStarts(p)
-	stopped := c.stoppedBy(p)
-	if stopped != nil || c.replacesController(p) {
-		exposed = append(exposed, c.exposedByStops(stopped)...)
+func (adv *adviser) withoutUncleanElections(p Plan) Plan {
+	exposed := adv.exposedByStarts(p)
+	stopped := adv.stoppedBy(p)
+	if stopped != nil || adv.replacesController(p) {
+		exposed = append(exposed, adv.exposedByStops(stopped)...)
 	}
 	slices.SortFunc(exposed, model.TopicPartition.Compare)
-	protected := uncleanDisabledBy(c.WithPrerequisites(p))
-	topics := slices.DeleteFunc(c.toProtect(p, exposed), func(topic string) bool { return protected[topic] })
-	return then(c.ruleOutUnclean(topics), p)
+	protected := uncleanDisabledBy(adv.WithPrerequisites(p))
+	topics := slices.DeleteFunc(adv.toProtect(p, exposed), func(topic string) bool { return protected[topic] })
+	return then(adv.ruleOutUnclean(topics), p)
 }
 
 // exposedByStarts lists the partitions for which a plan starts a rival before a broker that was in sync.
-func (c *Checker) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
+func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
-	for _, x := range c.leaderlessPartitions() {
+	for _, x := range adv.leaderlessPartitions() {
 		for i := 0; i < len(starts) && !x.overdue; i++ {
 			ids := starts[i].brokers
 			startsHolder := overlap(ids, x.holders)
 			// The controller looks for leaders whenever any broker starts, also one that it has never seen.
-			if overlap(ids, x.rivals) || !startsHolder && len(c.onlineReplicas(x.TopicPartition)) > 0 {
+			if overlap(ids, x.rivals) || !startsHolder && len(adv.onlineReplicas(x.TopicPartition)) > 0 {
 				exposed = append(exposed, x.TopicPartition)
 				break
 			}
@@ -118,9 +118,9 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 
 // exposedByStops lists the partitions that have no replica in sync while one of these brokers is down, or already
 // now, and one out of sync that could be elected.
-func (c *Checker) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
-	for tp, p := range neededPartitions(c.view) {
-		online := func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) }
+func (adv *adviser) exposedByStops(stopped []int32) (exposed []model.TopicPartition) {
+	for tp, p := range neededPartitions(adv.view) {
+		online := func(id int32) bool { return adv.view.IsReplicaOnline(id, tp, false) }
 		first := slices.IndexFunc(p.ISR(), online)
 		if p.Leadership == nil || first >= 0 && (!slices.Contains(stopped, p.ISR()[first]) || slices.ContainsFunc(p.ISR()[first+1:], online)) {
 			continue
@@ -133,19 +133,19 @@ func (c *Checker) exposedByStops(stopped []int32) (exposed []model.TopicPartitio
 }
 
 // unlessEmpty limits the start of brokers that were last in sync, unless the plan has a case for their disks.
-func (c *Checker) unlessEmpty(p Plan) Plan {
-	holders := slices.DeleteFunc(c.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
+func (adv *adviser) unlessEmpty(p Plan) Plan {
+	holders := slices.DeleteFunc(adv.downOf(p.Brokers(model.ActionStart, model.ActionOther)), func(id int32) bool {
 		considered := slices.ContainsFunc(p.facts, func(f model.Condition) bool { return f.Broker != nil && *f.Broker == id })
-		return considered || c.illegible(id) || !c.holdsLastCopy(id)
+		return considered || adv.illegible(id) || !adv.holdsLastCopy(id)
 	})
 	if len(holders) == 0 {
 		return p
 	}
 	first := "kstate audit says what must come first"
 	switch {
-	case c.pasted():
+	case adv.pasted():
 		first = "give --zookeeper to see what must come first"
-	case c.view.KRaft:
+	case adv.view.KRaft:
 		first = "elect other leaders first (kafka-leader-election.sh)"
 	}
 	postpone := look("do not start it yet, or the other replicas delete their records: %s", first)

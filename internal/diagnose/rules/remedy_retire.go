@@ -19,30 +19,30 @@ const lastStaticID = 1000
 
 // retirable are the brokers that are down, or nil if kstate can't plan without them. They share one plan, because
 // a reassignment waits for every replica that stays.
-func (c *Checker) retirable() []int32 {
-	down := c.downBrokers()
-	runs := func(id int32) bool { return c.runsUnregistered(id) || id == c.status().ID }
-	hasRun := func(id int32) bool { return c.onlyTargetOf(id) == nil } // ifNeverRan is for the others
+func (adv *adviser) retirable() []int32 {
+	down := adv.downBrokers()
+	runs := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.status().ID }
+	hasRun := func(id int32) bool { return adv.onlyTargetOf(id) == nil } // ifNeverRan is for the others
 	switch {
-	case c.pasted(), c.view.KRaft, c.known.Unread().Lacks(state.LiveBrokers|state.States|state.Deletions) != nil:
+	case adv.pasted(), adv.view.KRaft, adv.known.Unread().Lacks(state.LiveBrokers|state.States|state.Deletions) != nil:
 		return nil
-	case c.fitBrokers() == 0, slices.ContainsFunc(down, runs), !slices.ContainsFunc(down, hasRun):
+	case adv.fitBrokers() == 0, slices.ContainsFunc(down, runs), !slices.ContainsFunc(down, hasRun):
 		return nil
 	}
 	return down
 }
 
-func (c *Checker) fitBrokers() int {
-	return len(slices.DeleteFunc(slices.Clone(c.view.Live()), c.unfit))
+func (adv *adviser) fitBrokers() int {
+	return len(slices.DeleteFunc(slices.Clone(adv.view.Live()), adv.unfit))
 }
 
 // isOwnController finds kstate's: no other is active without being a broker.
-func (c *Checker) isOwnController(id int32) bool {
+func (c *knownCluster) isOwnController(id int32) bool {
 	return c.status().Status == model.ControllerActive && c.status().ID == id && !c.view.IsLiveOrShuttingDown(id)
 }
 
-func (c *Checker) awaitOwnController(f *model.Finding) []Plan {
-	if !c.isOwnController(*f.Broker) {
+func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
+	if !adv.isOwnController(*f.Broker) {
 		return nil
 	}
 	return []Plan{wait(fmt.Sprintf("%d is kstate's own controller: let it continue, and it moves these replicas", *f.Broker)).
@@ -68,15 +68,15 @@ type retirement struct {
 	moving  bool                   // one is being reassigned already
 }
 
-func (c *Checker) retirementOf(gone []int32) *retirement {
+func (adv *adviser) retirementOf(gone []int32) *retirement {
 	r := &retirement{gone: gone}
-	remaining := c.fitBrokers()
-	for t := range c.view.Topics() {
+	remaining := adv.fitBrokers()
+	for t := range adv.view.Topics() {
 		for n, p := range t.Partitions() {
 			switch tp := model.TP(t.Name, n); {
 			case !overlap(p.Assignment.Replicas, gone):
-			case !c.view.IsQueued(t.Name):
-				r.add(tp, p, c.needsUnclean(tp), remaining)
+			case !adv.view.IsQueued(t.Name):
+				r.add(tp, p, adv.needsUnclean(tp), remaining)
 			case !model.IsInternalTopic(t.Name): // the deletion of Kafka's own is nobody's goal
 				r.edited = append(r.edited, tp)
 			}
@@ -109,20 +109,20 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 }
 
 // retireBrokers is a Proposer. Its plan is not tried: a copy has only some topics, and kstate reassign tests the moves.
-func retireBrokers(c *Checker, _ []*model.Finding) []Proposal {
-	gone := c.retirable()
+func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
+	gone := adv.retirable()
 	if gone == nil {
 		return nil
 	}
-	r := c.retirementOf(gone)
+	r := adv.retirementOf(gone)
 	if r.edited == nil && r.moved == nil {
 		return nil
 	}
-	plan := then(ruleOutStart(gone), r.priceOfEmptied(), c.editOut(gone, topicsOf(r.edited)...))
+	plan := then(ruleOutStart(gone), r.priceOfEmptied(), adv.editOut(gone, topicsOf(r.edited)...))
 	if r.unclean != nil {
-		plan = then(plan, c.electBest(r.unclean, len(r.unclean) == c.view.OfflinePartitionCount))
+		plan = then(plan, adv.electBest(r.unclean, len(r.unclean) == adv.view.OfflinePartitionCount))
 	}
-	plan = then(plan, c.replaceBrokers(r), c.priceOfShort(r.short))
+	plan = then(plan, adv.replaceBrokers(r), adv.priceOfShort(r.short))
 	if len(gone) > 1 {
 		plan = plan.noting("if one of them will come back, bring it back first, and ask again")
 	}
@@ -151,15 +151,15 @@ func (r *retirement) priceOfEmptied() Plan {
 	return plan.costing(model.LosesRecords, "the newest records of "+NamePartitions(cut)+" are lost")
 }
 
-func (c *Checker) priceOfShort(short []model.TopicPartition) Plan {
+func (adv *adviser) priceOfShort(short []model.TopicPartition) Plan {
 	if short == nil {
 		return Plan{}
 	}
-	remaining := c.fitBrokers()
+	remaining := adv.fitBrokers()
 	plan := Plan{}.costing(model.HarmsWrites, fmt.Sprintf("too few brokers remain, so the replication factor of %s falls to %d, unless you add a broker first",
 		NamePartitions(short), remaining))
 	for _, tp := range short {
-		if minISR, _ := c.minISR.Setting(tp.Topic, c.view.Partition(tp).Leader()); minISR > remaining {
+		if minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader()); minISR > remaining {
 			return plan.costing(model.HarmsWrites, "that is below min.insync.replicas of "+tp.Topic)
 		}
 	}
@@ -168,29 +168,29 @@ func (c *Checker) priceOfShort(short []model.TopicPartition) Plan {
 
 // editOut takes brokers out of the znodes of topics: from all partitions of one that is being deleted, and otherwise
 // from those that have no other replica.
-func (c *Checker) editOut(gone []int32, topics ...string) Plan {
+func (adv *adviser) editOut(gone []int32, topics ...string) Plan {
 	if len(topics) == 0 {
 		return Plan{}
 	}
 	var stranded []model.TopicPartition
 	for _, topic := range topics {
-		for n, p := range c.view.Topic(topic).Partitions() {
+		for n, p := range adv.view.Topic(topic).Partitions() {
 			if isOnlyOn(p, gone) {
 				stranded = append(stranded, model.TP(topic, n))
 			}
 		}
 	}
-	placed := placement.Anew(c.view, stranded, c.unfit)
+	placed := placement.Anew(adv.view, stranded, adv.unfit)
 	var edits []Plan
 	for _, topic := range topics {
 		words := fmt.Sprintf("write other brokers into %s for the partitions that have no replica left", model.TopicPath(topic))
-		if c.view.IsQueued(topic) {
+		if adv.view.IsQueued(topic) {
 			words = fmt.Sprintf("remove %s from %s", brokers(gone), model.TopicPath(topic))
 		}
-		edits = append(edits, c.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+		edits = append(edits, adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas, anew := placed[model.TP(topic, n)]; anew {
 				*a = model.ReplicaAssignment{Replicas: replicas}
-			} else if c.view.IsQueued(topic) {
+			} else if adv.view.IsQueued(topic) {
 				*a = model.ReplicaAssignment{Replicas: model.Without(a.Replicas, gone)}
 			}
 		}))
@@ -198,7 +198,7 @@ func (c *Checker) editOut(gone []int32, topics ...string) Plan {
 	return then(series(edits, "take %s out of the znodes of %d topics", brokers(gone), len(topics)), moveController())
 }
 
-func (c *Checker) replaceBrokers(r *retirement) (plan Plan) {
+func (adv *adviser) replaceBrokers(r *retirement) (plan Plan) {
 	if r.moved == nil {
 		return plan
 	}
@@ -206,10 +206,10 @@ func (c *Checker) replaceBrokers(r *retirement) (plan Plan) {
 	if r.short != nil {
 		args = append(args, "--allow-fewer-replicas")
 	}
-	if r.moving && c.predates24() {
-		plan = c.abandonMoves()
-	} else if c.view.ReassigningCount() > 0 && !c.predates24() { // only a request can replace a move, or join others
-		args = append(args, c.bootstrapOption()...)
+	if r.moving && adv.predates24() {
+		plan = adv.abandonMoves()
+	} else if adv.view.ReassigningCount() > 0 && !adv.predates24() { // only a request can replace a move, or join others
+		args = append(args, adv.bootstrapOption()...)
 	}
 	words := "reassign " + byNumber(r.gone, "its", "their") + " replicas"
 	if len(r.short) < len(r.moved) {
@@ -231,7 +231,7 @@ func briefRetirement(r *model.Remedy, broker int32) string {
 }
 
 // MentionRetirement shortens it to one line behind all other advice, unless the explanation is about a broker.
-func (c *Checker) MentionRetirement(e *model.Explanation) {
+func (adv *adviser) MentionRetirement(e *model.Explanation) {
 	if e.Subject.Kind == model.BrokerSubject {
 		return
 	}
@@ -244,7 +244,7 @@ func (c *Checker) MentionRetirement(e *model.Explanation) {
 		}
 		full := x.Resumes[at].Remedy
 		x.Resumes = slices.DeleteFunc(x.Resumes, isRetirement)
-		down := c.downBrokers()
+		down := adv.downBrokers()
 		awaited := slices.IndexFunc(down, func(id int32) bool { return slices.Contains(x.BlockedBy, because(id)) })
 		if !mentioned && awaited >= 0 {
 			brief := byHand("%s", briefRetirement(&full, down[awaited])).asRetreat()
@@ -256,20 +256,20 @@ func (c *Checker) MentionRetirement(e *model.Explanation) {
 
 // takeOverID gives a new broker the id of one that is down. It exits at its start unless both files agree.
 // Kafka: KafkaServer.getOrGenerateBrokerId.
-func (c *Checker) takeOverID(newcomer, old int32) Plan {
+func (adv *adviser) takeOverID(newcomer, old int32) Plan {
 	files := "server.properties, and in meta.properties in each of its log.dirs"
 	if old > lastStaticID {
 		files = "meta.properties in each of its log.dirs, and no broker.id in server.properties"
 	}
-	plan := then(stop(newcomer), byHand("set broker.id=%d in %s", old, files), c.replaceDisks([]int32{old}, []int32{old}))
+	plan := then(stop(newcomer), byHand("set broker.id=%d in %s", old, files), adv.replaceDisks([]int32{old}, []int32{old}))
 	return plan.when(fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, old))
 }
 
 // replacedBroker is a Proposer for a broker that is down, while one with a generated id has come since.
-func replacedBroker(c *Checker, same []*model.Finding) (out []Proposal) {
-	for _, id := range c.idleBrokers() {
-		if down := c.downBefore(id); id > lastStaticID && len(down) == 1 && len(same) == 1 && *same[0].Broker == down[0] {
-			out = append(out, Proposal{Plan: c.takeOverID(id, down[0])})
+func replacedBroker(adv *adviser, same []*model.Finding) (out []Proposal) {
+	for _, id := range adv.idleBrokers() {
+		if down := adv.downBefore(id); id > lastStaticID && len(down) == 1 && len(same) == 1 && *same[0].Broker == down[0] {
+			out = append(out, Proposal{Plan: adv.takeOverID(id, down[0])})
 		}
 	}
 	return out

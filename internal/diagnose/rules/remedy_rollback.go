@@ -12,20 +12,20 @@ import (
 
 // fenceController keeps the controller from writing until it is moved, so that it does not act on half a repair.
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
-func (c *Checker) fenceController() Plan {
-	epoch := model.EncodeControllerEpoch(c.view.Epoch + electionsSinceBackup)
-	return c.write("raise the controller epoch: no leader is elected from now until another controller takes over", model.ControllerEpochPath, epoch)
+func (adv *adviser) fenceController() Plan {
+	epoch := model.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
+	return adv.write("raise the controller epoch: no leader is elected from now until another controller takes over", model.ControllerEpochPath, epoch)
 }
 
 // createMissingTopics needs a fenced controller, which would otherwise give the partitions new states.
-func (c *Checker) createMissingTopics() Plan {
-	topics := c.missingTopics()
+func (adv *adviser) createMissingTopics() Plan {
+	topics := adv.missingTopics()
 	if len(topics) == 0 {
 		return Plan{}
 	}
 	var steps []Plan
 	for _, topic := range topics {
-		steps = append(steps, c.createZnodesOf(topic)...)
+		steps = append(steps, adv.createZnodesOf(topic)...)
 	}
 	return series(steps, "create the znodes of %s again", model.FirstOf(topics, FewLines, ", ")).
 		noting("take the configuration, the topic id, the replicas, the leaders and the ISRs from kafka-topics.sh --describe or the brokers' logs").
@@ -33,14 +33,14 @@ func (c *Checker) createMissingTopics() Plan {
 }
 
 // createZnodesOf has the partitions of which a broker has named a log.
-func (c *Checker) createZnodesOf(topic string) (steps []Plan) {
-	create := func(path string) Plan { return c.write("create "+path, path, nil) }
-	if !c.lookup(model.TopicConfigPath(topic)).Exists {
+func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
+	create := func(path string) Plan { return adv.write("create "+path, path, nil) }
+	if !adv.lookup(model.TopicConfigPath(topic)).Exists {
 		steps = append(steps, create(model.TopicConfigPath(topic)))
 	}
 	steps = append(steps, create(model.TopicPath(topic)), createParent(model.TopicPartitionsPath(topic)))
 	numbers := map[int32]bool{0: true}
-	for _, b := range c.answers().Brokers {
+	for _, b := range adv.answers().Brokers {
 		for _, log := range b.Logs[topic] {
 			numbers[log.Partition] = true
 		}
@@ -54,26 +54,26 @@ func (c *Checker) createZnodesOf(topic string) (steps []Plan) {
 
 // rollForward brings the znodes up to what the brokers know. The old ISRs may name replicas that lack records, so it is
 // not enough to restart all brokers.
-func (c *Checker) rollForward(*model.Finding) Plan {
+func (adv *adviser) rollForward(*model.Finding) Plan {
 	plan := look("leave all brokers and the controller running: only their memory has the current state")
 	var states []Plan
-	for _, told := range c.toRollForward() {
-		if c.isCredible(&told) {
-			states = append(states, c.writeBelief(&told))
+	for _, told := range adv.toRollForward() {
+		if adv.isCredible(&told) {
+			states = append(states, adv.writeBelief(&told))
 		} else {
-			states = append(states, c.writeLargestLog(&told))
+			states = append(states, adv.writeLargestLog(&told))
 		}
 	}
-	plan = then(plan, series(states, "write the leader and the ISR that the brokers have into the state znodes of %d partitions", len(states)), c.writeMovedReplicas())
-	return then(plan, c.fenceController(), c.createMissingTopics(), auditAgain().adding(", and follow its advice at once")).
+	plan = then(plan, series(states, "write the leader and the ISR that the brokers have into the state znodes of %d partitions", len(states)), adv.writeMovedReplicas())
+	return then(plan, adv.fenceController(), adv.createMissingTopics(), auditAgain().adding(", and follow its advice at once")).
 		noting("a state that the controller has changed since the restore has the ISR of the backup: compare its logs with kstate why partition")
 }
 
 // toRollForward adds the partitions of which only the ISR has changed since the backup, which raises no leader epoch.
-func (c *Checker) toRollForward() []state.Belief {
-	list := slices.Clone(c.rolledBack())
-	for _, told := range c.znodes.Disputes() {
-		if !told.Missing && told.Epoch == c.view.Leadership(told.TopicPartition()).LeaderEpoch && c.isCredible(&told) {
+func (adv *adviser) toRollForward() []state.Belief {
+	list := slices.Clone(adv.rolledBack())
+	for _, told := range adv.znodes.Disputes() {
+		if !told.Missing && told.Epoch == adv.view.Leadership(told.TopicPartition()).LeaderEpoch && adv.isCredible(&told) {
 			list = append(list, told)
 		}
 	}
@@ -82,10 +82,10 @@ func (c *Checker) toRollForward() []state.Belief {
 
 // rolledForward lists the partitions whose znodes are repaired, while the brokers remember a higher version of them.
 // Brokers don't tell that version, but it is at least their leader epoch, less what a remedy has added to that.
-func (c *Checker) rolledForward() (list []model.TopicPartition) {
-	for _, told := range c.znodes.Disputes() {
-		l := c.view.Leadership(told.TopicPartition())
-		restored := l.PartitionEpoch < told.Epoch%safeLeaderEpoch || c.view.Epoch-l.ControllerEpoch >= electionsSinceBackup
+func (adv *adviser) rolledForward() (list []model.TopicPartition) {
+	for _, told := range adv.znodes.Disputes() {
+		l := adv.view.Leadership(told.TopicPartition())
+		restored := l.PartitionEpoch < told.Epoch%safeLeaderEpoch || adv.view.Epoch-l.ControllerEpoch >= electionsSinceBackup
 		if l.LeaderEpoch > told.Epoch && restored {
 			list = append(list, told.TopicPartition())
 		}
@@ -95,14 +95,14 @@ func (c *Checker) rolledForward() (list []model.TopicPartition) {
 
 // finishRollForward restarts the brokers, because they skip a state with a lower version, and no command sets that.
 // Kafka: Partition.makeLeader.
-func (c *Checker) finishRollForward() Plan {
-	restart := c.restart(c.view.Live()...).adding(" without waiting for them to be in sync, so that they accept the restored znodes")
+func (adv *adviser) finishRollForward() Plan {
+	restart := adv.restart(adv.view.Live()...).adding(" without waiting for them to be in sync, so that they accept the restored znodes")
 	plan := then(moveController(), restart).withoutTrial()
-	if list := c.rolledForward(); list != nil {
+	if list := adv.rolledForward(); list != nil {
 		plan = plan.costing(model.HarmsWrites, "unavailable until their brokers have restarted: "+NamePartitions(list))
 	}
-	if len(c.missingTopics()) > 0 {
-		plan = then(c.fenceController(), c.createMissingTopics(), plan).
+	if len(adv.missingTopics()) > 0 {
+		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
 			costing(model.HarmsWrites, "the restored topics are unavailable until their brokers have restarted")
 	}
 	return plan
@@ -112,21 +112,21 @@ func (c *Checker) finishRollForward() Plan {
 const electionsSinceBackup = 100_000
 
 // writeLargestLog is for a partition of which nobody knows any more who was in sync.
-func (c *Checker) writeLargestLog(told *state.Belief) Plan {
+func (adv *adviser) writeLargestLog(told *state.Belief) Plan {
 	tp := told.TopicPartition()
 	path := model.TopicPartitionStatePath(tp)
 	leader, largest := model.NoLeader, int64(state.Unknown)
 	for _, id := range told.Replicas {
-		if log, found := c.answers().Log(id, tp); found && log.Bytes > largest {
+		if log, found := adv.answers().Log(id, tp); found && log.Bytes > largest {
 			leader, largest = id, log.Bytes
 		}
 	}
-	plan := c.write("write the replica with the most records as the leader and the ISR, with a higher leader epoch, into "+path, path, nil)
+	plan := adv.write("write the replica with the most records as the leader and the ISR, with a higher leader epoch, into "+path, path, nil)
 	if leader != model.NoLeader {
-		l := *c.view.Leadership(tp)
+		l := *adv.view.Leadership(tp)
 		l.Leader, l.ISR = leader, []int32{leader}
 		l.LeaderEpoch += safeLeaderEpoch
-		plan = c.write(fmt.Sprintf("write broker %d, which has the largest log that kstate sees, as the leader into %s", leader, path), path, model.EncodePartitionState(l))
+		plan = adv.write(fmt.Sprintf("write broker %d, which has the largest log that kstate sees, as the leader into %s", leader, path), path, model.EncodePartitionState(l))
 	}
 	if len(told.Replicas) > 1 {
 		plan.loses = []model.TopicPartition{tp}
@@ -135,10 +135,10 @@ func (c *Checker) writeLargestLog(told *state.Belief) Plan {
 }
 
 // writeMovedReplicas is for the partitions that were reassigned after the backup.
-func (c *Checker) writeMovedReplicas() Plan {
+func (adv *adviser) writeMovedReplicas() Plan {
 	moved := map[string]map[int32][]int32{}
-	for _, told := range c.toRollForward() {
-		if slices.Equal(told.Replicas, c.view.Assignment(told.TopicPartition()).Replicas) {
+	for _, told := range adv.toRollForward() {
+		if slices.Equal(told.Replicas, adv.view.Assignment(told.TopicPartition()).Replicas) {
 			continue
 		}
 		if moved[told.Topic] == nil {
@@ -148,7 +148,7 @@ func (c *Checker) writeMovedReplicas() Plan {
 	}
 	var steps []Plan
 	for _, topic := range sorted(moved) {
-		steps = append(steps, c.rewrite("write the replicas that the brokers have into "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
+		steps = append(steps, adv.rewrite("write the replicas that the brokers have into "+model.TopicPath(topic), topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas := moved[topic][n]; replicas != nil {
 				*a = model.ReplicaAssignment{Replicas: replicas}
 			}

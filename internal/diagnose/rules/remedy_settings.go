@@ -15,35 +15,35 @@ import (
 // records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
 
 // correctionOf says in words how to make these settings of a topic valid.
-func (c *Checker) correctionOf(topic string, broken []string) string {
+func (c *knownCluster) correctionOf(topic string, broken []string) string {
 	return fmt.Sprintf("correct %s in %s", strings.Join(broken, " and "), model.TopicConfigPath(topic))
 }
 
 // correctSettings edits the znode, because a broker would fail at broken settings. These may be all that has
 // prevented an unclean election so far.
-func (c *Checker) correctSettings(topic string, broken []string) Plan {
-	path, words, fixed := model.TopicConfigPath(topic), c.correctionOf(topic, broken), map[string]string{}
-	if t := c.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (c.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
+func (adv *adviser) correctSettings(topic string, broken []string) Plan {
+	path, words, fixed := model.TopicConfigPath(topic), adv.correctionOf(topic, broken), map[string]string{}
+	if t := adv.view.Topic(topic); t != nil && t.PartitionCounts[model.OfflinePartition] > 0 && (adv.mayBeUnclean(topic) || slices.Contains(broken, model.UncleanSetting)) {
 		fixed[model.UncleanSetting] = "false"
 		broken = slices.DeleteFunc(slices.Clone(broken), func(key string) bool { return key == model.UncleanSetting })
 		if len(broken) == 0 {
-			return c.write("set "+model.UncleanSetting+"=false in "+path, path, c.changedSettings(topic, nil, fixed))
+			return adv.write("set "+model.UncleanSetting+"=false in "+path, path, adv.changedSettings(topic, nil, fixed))
 		}
-		words = c.correctionOf(topic, broken) + ", and set " + model.UncleanSetting + "=false there"
+		words = adv.correctionOf(topic, broken) + ", and set " + model.UncleanSetting + "=false there"
 	}
-	standIn := c.changedSettings(topic, broken, fixed) // to a copy, any valid value is as good as the default
-	return c.writeWithGaps(words, path, c.settingsWithGaps(topic, broken, fixed), standIn).
+	standIn := adv.changedSettings(topic, broken, fixed) // to a copy, any valid value is as good as the default
+	return adv.writeWithGaps(words, path, adv.settingsWithGaps(topic, broken, fixed), standIn).
 		noting("replace " + blankValue + " by the value that was meant, in single quotes").
 		noting("do not remove a setting: brokers would take their default at the next start, and may delete or refuse records")
 }
 
 // settingsWithGaps is changedSettings with a gap for the value of each of these keys.
-func (c *Checker) settingsWithGaps(topic string, keys []string, set map[string]string) string {
+func (adv *adviser) settingsWithGaps(topic string, keys []string, set map[string]string) string {
 	set = maps.Clone(set)
 	for _, key := range keys {
 		set[key] = ""
 	}
-	data := c.changedSettings(topic, nil, set)
+	data := adv.changedSettings(topic, nil, set)
 	for _, key := range keys {
 		data = bytes.Replace(data, fmt.Appendf(nil, `"%s":""`, key), fmt.Appendf(nil, `"%s":"%s"`, key, gap), 1)
 	}

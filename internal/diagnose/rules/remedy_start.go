@@ -21,28 +21,28 @@ type leaderless struct {
 	rivals []int32
 }
 
-func (c *Checker) findLeaderless() []leaderless {
-	list := make([]leaderless, 0, c.view.OfflinePartitionCount)
-	down := c.downBrokers()
-	for t := range c.view.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || c.view.IsQueued(t.Name) {
+func (adv *adviser) findLeaderless() []leaderless {
+	list := make([]leaderless, 0, adv.view.OfflinePartitionCount)
+	down := adv.downBrokers()
+	for t := range adv.view.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || adv.view.IsQueued(t.Name) {
 			continue
 		}
-		unclean := c.mayBeUnclean(t.Name)
+		unclean := adv.mayBeUnclean(t.Name)
 		for n, p := range t.Partitions() {
 			if p.Leadership == nil || p.State != model.OfflinePartition {
 				continue
 			}
 			tp := model.TP(t.Name, n)
-			x := leaderless{TopicPartition: tp, replicas: p.Assignment.Replicas, holders: c.downOf(c.returning(p)), overdue: c.inSyncIsUp(tp)}
+			x := leaderless{TopicPartition: tp, replicas: p.Assignment.Replicas, holders: adv.downOf(adv.returning(p)), overdue: adv.inSyncIsUp(tp)}
 			switch {
 			case !unclean || x.overdue || len(x.replicas) < 2:
-			case len(c.onlineReplicas(tp)) > 0: // the controller looks for leaders whenever any broker starts
+			case len(adv.onlineReplicas(tp)) > 0: // the controller looks for leaders whenever any broker starts
 				x.rivals = model.Without(down, x.holders)
-			case !c.view.ShowsWhoIsDown() && len(x.holders) < len(x.replicas): // one of the others may be up
+			case !adv.view.ShowsWhoIsDown() && len(x.holders) < len(x.replicas): // one of the others may be up
 				x.rivals = model.Without(down, x.holders)
 			default:
-				x.rivals = c.downOf(model.Without(x.replicas, x.holders))
+				x.rivals = adv.downOf(model.Without(x.replicas, x.holders))
 			}
 			list = append(list, x)
 		}
@@ -51,13 +51,13 @@ func (c *Checker) findLeaderless() []leaderless {
 }
 
 // mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
-func (c *Checker) mayBeUnclean(topic string) bool {
+func (c *knownCluster) mayBeUnclean(topic string) bool {
 	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
 	return model.IsOn(setting.Value) || setting.Lack != nil
 }
 
 // downOf is sorted.
-func (c *Checker) downOf(ids []int32) []int32 {
+func (c *knownCluster) downOf(ids []int32) []int32 {
 	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
 	slices.Sort(down)
 	return down
@@ -69,19 +69,19 @@ func overlap(a, b []int32) bool {
 
 // entangled adds the brokers that are down and share an offline partition with these, or have to start before or
 // after them. Only one plan for all of them can be safe.
-func (c *Checker) entangled(ids []int32) []int32 {
-	group := c.downOf(ids)
+func (adv *adviser) entangled(ids []int32) []int32 {
+	group := adv.downOf(ids)
 	for size := 0; size < len(group); {
 		size = len(group)
-		lacks := func(id int32) bool { return !slices.Contains(group, id) && !c.view.IsLiveOrShuttingDown(id) }
-		for _, x := range c.leaderlessPartitions() {
+		lacks := func(id int32) bool { return !slices.Contains(group, id) && !adv.view.IsLiveOrShuttingDown(id) }
+		for _, x := range adv.leaderlessPartitions() {
 			linked := overlap(x.replicas, group) || overlap(x.rivals, group)
 			if linked && len(x.holders) > 0 && (slices.ContainsFunc(x.replicas, lacks) || slices.ContainsFunc(x.rivals, lacks)) {
-				group = c.downOf(slices.Concat(group, x.replicas, x.rivals))
+				group = adv.downOf(slices.Concat(group, x.replicas, x.rivals))
 			}
 		}
 	}
-	return slices.DeleteFunc(group, c.illegible)
+	return slices.DeleteFunc(group, adv.illegible)
 }
 
 // startOrder divides brokers into stages, so that a holder of each partition is up before any of its rivals.
@@ -117,13 +117,13 @@ func startOrder(ids []int32, waiting []leaderless) (stages [][]int32, exposed []
 }
 
 // startInOrder starts brokers that have their data.
-func (c *Checker) startInOrder(ids []int32, waiting []leaderless) Plan {
+func (adv *adviser) startInOrder(ids []int32, waiting []leaderless) Plan {
 	stages, exposed := startOrder(ids, waiting)
-	plan := c.disableUnclean(topicsOf(exposed))
+	plan := adv.disableUnclean(topicsOf(exposed))
 	for i, stage := range stages {
 		plan = then(plan, start(stage...))
 		pronoun, and := byNumber(stage, "it is", "they are"), " and"
-		if !c.view.ShowsWhoIsDown() {
+		if !adv.view.ShowsWhoIsDown() {
 			plan = plan.adding(" if %s down", pronoun)
 			and = ", and"
 		}
@@ -138,11 +138,11 @@ func (c *Checker) startInOrder(ids []int32, waiting []leaderless) Plan {
 }
 
 // bringBack starts a group of entangled brokers, with a case for each way in which their disks may be lost.
-func (c *Checker) bringBack(group []int32) Plan {
-	plan := c.startInOrder(group, c.leaderlessPartitions())
-	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !c.holdsLastCopy(id) })
+func (adv *adviser) bringBack(group []int32) Plan {
+	plan := adv.startInOrder(group, adv.leaderlessPartitions())
+	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !adv.holdsLastCopy(id) })
 	if len(holders) == 0 {
-		plan.Else = c.ifNeverRan(group)
+		plan.Else = adv.ifNeverRan(group)
 		if slices.Contains(group, lastStaticID) {
 			plan = plan.noting(fmt.Sprintf("only if you have a broker %d: kstate control takes that id, too", lastStaticID))
 		}
@@ -152,29 +152,29 @@ func (c *Checker) bringBack(group []int32) Plan {
 	if len(holders) == len(group) {
 		plan.trailing = byNumber(group, "if it still has its data", "if they still have their data")
 	}
-	group = slices.DeleteFunc(slices.Clone(group), c.canStayDown)
+	group = slices.DeleteFunc(slices.Clone(group), adv.canStayDown)
 	cases := []Plan{plan}
 	switch len(holders) {
 	case 1:
 	case 2:
 		first, second := holders[:1], holders[1:]
-		cases = append(cases, ifDisks(c.replaceDisks(group, first), second, first), ifDisks(c.replaceDisks(group, second), first, second))
+		cases = append(cases, ifDisks(adv.replaceDisks(group, first), second, first), ifDisks(adv.replaceDisks(group, second), first, second))
 	default:
-		cases = append(cases, c.startSurvivors(holders)...)
+		cases = append(cases, adv.startSurvivors(holders)...)
 	}
-	return firstCase(append(cases, ifDisks(c.replaceDisks(group, holders), nil, holders))...)
+	return firstCase(append(cases, ifDisks(adv.replaceDisks(group, holders), nil, holders))...)
 }
 
 // canStayDown tells that a broker may never have run, and that no offline partition needs it. No recovery waits for it.
-func (c *Checker) canStayDown(id int32) bool {
+func (adv *adviser) canStayDown(id int32) bool {
 	needs := func(x leaderless) bool { return slices.Contains(x.replicas, id) }
-	return c.onlyTargetOf(id) != nil && !slices.ContainsFunc(c.leaderlessPartitions(), needs)
+	return adv.onlyTargetOf(id) != nil && !slices.ContainsFunc(adv.leaderlessPartitions(), needs)
 }
 
 // holdsLastCopy tells that a broker would lead with whatever is on its disk. If that is empty, the other replicas
 // cut their logs to nothing.
-func (c *Checker) holdsLastCopy(id int32) bool {
-	return slices.ContainsFunc(c.leaderlessPartitions(), func(x leaderless) bool { return len(x.replicas) > 1 && slices.Contains(x.holders, id) })
+func (adv *adviser) holdsLastCopy(id int32) bool {
+	return slices.ContainsFunc(adv.leaderlessPartitions(), func(x leaderless) bool { return len(x.replicas) > 1 && slices.Contains(x.holders, id) })
 }
 
 func ifDisks(p Plan, kept, lost []int32) Plan {
@@ -190,15 +190,15 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 
 // startSurvivors covers the cases in which some of many disks are lost, without listing them all: whoever has its
 // data starts, and the next audit has fewer cases. People get one sentence for that, and programs a case for each broker.
-func (c *Checker) startSurvivors(holders []int32) []Plan {
+func (adv *adviser) startSurvivors(holders []int32) []Plan {
 	var exposed []model.TopicPartition
-	for _, x := range c.leaderlessPartitions() {
+	for _, x := range adv.leaderlessPartitions() {
 		if overlap(x.rivals, holders) {
 			exposed = append(exposed, x.TopicPartition)
 		}
 	}
-	guard := c.disableUnclean(topicsOf(exposed))
-	cases := []Plan{then(c.saveLastCopies(start(holders...)), guard, startByHand(nil, "start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
+	guard := adv.disableUnclean(topicsOf(exposed))
+	cases := []Plan{then(adv.saveLastCopies(start(holders...)), guard, startByHand(nil, "start only those that still have their data"), auditAgain()).when("if some of them have lost their disks")}
 	if guard.hasSeries() { // it is too long to repeat in each case, and the next audit no longer needs it
 		return append(cases, then(guard, auditAgain(), Plan{implied: true}).withoutTrial())
 	}
@@ -213,23 +213,23 @@ func (c *Checker) startSurvivors(holders []int32) []Plan {
 func auditAgain() Plan { return look("run kstate audit again, with --ask-brokers") }
 
 // replaceDisks brings back a group of which some have lost their disks. Those start last, when other replicas lead.
-func (c *Checker) replaceDisks(group, lost []int32) Plan {
+func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 	kept := model.Without(group, lost)
 	var waiting []leaderless
 	var unclean, emptied, exposed []model.TopicPartition
 	overdue, last := false, true
-	later := len(c.view.Live()) == 0 // no broker has an address yet at which to ask for an election
-	for _, x := range c.leaderlessPartitions() {
+	later := len(adv.view.Live()) == 0 // no broker has an address yet at which to ask for an election
+	for _, x := range adv.leaderlessPartitions() {
 		switch {
 		case x.overdue:
 			overdue = overdue || overlap(x.holders, lost)
-			if overlap(x.holders, lost) && c.doubtfulWriters(x.TopicPartition) != nil { // unlike its copy, no controller may elect
+			if overlap(x.holders, lost) && adv.doubtfulWriters(x.TopicPartition) != nil { // unlike its copy, no controller may elect
 				return Postponed(startEmpty(lost...))
 			}
 		case overlap(x.holders, kept):
 			// A starting controller shrinks an ISR that is all down to one replica, which may be the lost one.
 			// Kafka: ReplicaStateMachine.startup.
-			if len(c.view.Live()) == 0 && overlap(x.holders, lost) {
+			if len(adv.view.Live()) == 0 && overlap(x.holders, lost) {
 				x.rivals = model.Without(kept, x.holders)
 			}
 			waiting = append(waiting, x)
@@ -238,7 +238,7 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 			if overlap(x.rivals, group) {
 				exposed = append(exposed, x.TopicPartition)
 			}
-		case overlap(x.replicas, kept) || len(c.onlineReplicas(x.TopicPartition)) > 0:
+		case overlap(x.replicas, kept) || len(adv.onlineReplicas(x.TopicPartition)) > 0:
 			unclean = append(unclean, x.TopicPartition)
 			later = later || overlap(x.replicas, kept) && len(model.Without(x.replicas, lost)) > 1 // their logs can be compared only when they are up
 		default:
@@ -246,52 +246,52 @@ func (c *Checker) replaceDisks(group, lost []int32) Plan {
 		}
 	}
 	if unclean != nil && later {
-		return then(c.startInOrder(kept, c.leaderlessPartitions()), auditAgain().adding(", before you start %s", brokers(lost)))
+		return then(adv.startInOrder(kept, adv.leaderlessPartitions()), auditAgain().adding(", before you start %s", brokers(lost)))
 	}
-	plan := then(Plan{loses: emptied}, c.disableUnclean(topicsOf(exposed)))
+	plan := then(Plan{loses: emptied}, adv.disableUnclean(topicsOf(exposed)))
 	switch {
 	case len(kept) > 0:
-		plan = then(plan, c.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(kept, "it is", "they are"))
+		plan = then(plan, adv.startInOrder(kept, waiting)).adding(" and wait until %s up", byNumber(kept, "it is", "they are"))
 	case overdue:
 		plan = then(plan, moveController())
 	}
-	return then(plan, c.electBest(unclean, last), startEmpty(lost...))
+	return then(plan, adv.electBest(unclean, last), startEmpty(lost...))
 }
 
 // startBrokers is a Proposer. A few brokers may have failed for reasons of their own, so it also proposes each
 // group alone. Many have one remedy.
-func startBrokers(c *Checker, _ []*model.Finding) []Proposal { return c.starts() }
+func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.starts() }
 
-func (c *Checker) proposeStarts() (out []Proposal) {
-	down := slices.DeleteFunc(c.downBrokers(), c.isOwnController)
+func (adv *adviser) proposeStarts() (out []Proposal) {
+	down := slices.DeleteFunc(adv.downBrokers(), adv.isOwnController)
 	for left := down; len(left) > 0 && len(down) <= FewLines; {
-		group := c.entangled(left[:1])
-		out = append(out, Proposal{Plan: c.bringBack(group)})
+		group := adv.entangled(left[:1])
+		out = append(out, Proposal{Plan: adv.bringBack(group)})
 		left = model.Without(left, group)
 	}
 	if len(down) > 0 && len(out) != 1 {
-		out = append(out, Proposal{Plan: c.bringBack(down), LastResort: true})
+		out = append(out, Proposal{Plan: adv.bringBack(down), LastResort: true})
 	}
 	return out
 }
 
 // gatherReplicas is a Proposer for partitions of which no replica is in sync. Any may have the most records, so all
 // should be up before one is elected. That alone gives no leader, so no copy can confirm it.
-func gatherReplicas(c *Checker, same []*model.Finding) (out []Proposal) {
+func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 	var down []int32
 	incomplete := map[model.TopicPartition]bool{}
-	for _, x := range c.leaderlessPartitions() {
+	for _, x := range adv.leaderlessPartitions() {
 		if len(x.holders) > 0 || x.overdue || len(x.replicas) < 2 {
 			continue
 		}
-		absent := slices.DeleteFunc(c.downOf(x.replicas), c.illegible)
+		absent := slices.DeleteFunc(adv.downOf(x.replicas), adv.illegible)
 		incomplete[x.TopicPartition] = len(absent) > 0
 		down = append(down, model.Without(absent, down)...)
 	}
 	if len(down) == 0 {
 		return nil
 	}
-	plan := then(c.bringBack(c.entangled(down)), auditAgain().adding(", to elect the replica with the most records")).withoutTrial()
+	plan := then(adv.bringBack(adv.entangled(down)), auditAgain().adding(", to elect the replica with the most records")).withoutTrial()
 	for _, f := range same {
 		if incomplete[partitionOf(f)] {
 			out = append(out, Proposal{Plan: plan, For: f})
@@ -302,8 +302,8 @@ func gatherReplicas(c *Checker, same []*model.Finding) (out []Proposal) {
 
 // startItself is startBrokers for the findings that brokers are down. Those get their remedy even if no copy can
 // be made, because the ISRs prove its order.
-func startItself(c *Checker, same []*model.Finding) (out []Proposal) {
-	for _, p := range c.starts() {
+func startItself(adv *adviser, same []*model.Finding) (out []Proposal) {
+	for _, p := range adv.starts() {
 		for _, f := range same {
 			if slices.Contains(p.Brokers(model.ActionStart), *f.Broker) {
 				p.For, p.Proven = f, true

@@ -45,13 +45,13 @@ func (d *downtime) doubts() []string {
 func (d *downtime) clauses() []string { return append(d.costs(), d.doubts()...) }
 
 // downtimeOf counts the brokers that a plan waits for as in sync.
-func (c *Checker) downtimeOf(p Plan) (d downtime) {
-	stopped, awaited := c.stoppedBy(p), p.Brokers(model.ActionWait)
-	for tp, partition := range neededPartitions(c.view) {
+func (adv *adviser) downtimeOf(p Plan) (d downtime) {
+	stopped, awaited := adv.stoppedBy(p), p.Brokers(model.ActionWait)
+	for tp, partition := range neededPartitions(adv.view) {
 		if !partition.IsOnline() || !overlap(partition.ISR(), stopped) {
 			continue
 		}
-		inSync := slices.DeleteFunc(slices.Clone(partition.ISR()), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
+		inSync := slices.DeleteFunc(slices.Clone(partition.ISR()), func(id int32) bool { return !adv.view.IsReplicaOnline(id, tp, false) })
 		for _, id := range outOfSync(partition) {
 			if slices.Contains(awaited, id) {
 				inSync = append(inSync, id)
@@ -64,9 +64,9 @@ func (c *Checker) downtimeOf(p Plan) (d downtime) {
 		switch left := slices.Delete(inSync, i, i+1); {
 		case len(left) == 0:
 			d.offline = append(d.offline, tp)
-		case c.obstacle(tp, partition) != state.NoObstacle: // nothing gets worse
+		case adv.obstacle(tp, partition) != state.NoObstacle: // nothing gets worse
 		default:
-			d.note(tp, c.minISR.TakesWritesWith(c.view, tp, left), len(left))
+			d.note(tp, adv.minISR.TakesWritesWith(adv.view, tp, left), len(left))
 		}
 	}
 	return d
@@ -83,18 +83,18 @@ func (d *downtime) note(tp model.TopicPartition, w state.Writable, inSync int) {
 
 // WithCostOfStops names what clients meet while the brokers that a plan stops are down. A trial on a copy shows only
 // what is left at its end.
-func (c *Checker) WithCostOfStops(p Plan) Plan {
-	if c.stoppedBy(p) == nil {
+func (adv *adviser) WithCostOfStops(p Plan) Plan {
+	if adv.stoppedBy(p) == nil {
 		return p
 	}
-	d := c.downtimeOf(p)
+	d := adv.downtimeOf(p)
 	for _, cost := range d.costs() {
 		p = p.costing(model.HarmsWrites, cost)
 	}
 	for _, doubt := range d.doubts() {
 		p = p.noting(doubt)
 	}
-	if id, objection := c.objectionToStop(p); objection != "" && p.harm == model.Harmless {
+	if id, objection := adv.objectionToStop(p); objection != "" && p.harm == model.Harmless {
 		headline, _, _ := strings.Cut(objection, ": ")
 		headline, _, _ = strings.Cut(headline, ". ")
 		return p.costing(model.HarmsWrites, fmt.Sprintf("writes may fail until broker %d is back (kstate check --if-down %[1]d refuses: %s)", id, headline))
@@ -103,17 +103,17 @@ func (c *Checker) WithCostOfStops(p Plan) Plan {
 }
 
 // ClusterFindings are those that need no look into each topic. Don't change them.
-func (c *Checker) ClusterFindings() []model.Finding { return c.clusterFindings() }
+func (c *knownCluster) ClusterFindings() []model.Finding { return c.clusterFindings() }
 
 // objectionToStop is Facts.ObjectionToStop for a plan that begins with a stop. After any other change, the objection
 // may no longer hold.
-func (c *Checker) objectionToStop(p Plan) (id int32, objection string) {
+func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	first := slices.IndexFunc(p.actions, func(a action) bool { return !a.onlyLooks() })
-	if first < 0 || c.facts.ObjectionToStop == nil {
+	if first < 0 || adv.facts.ObjectionToStop == nil {
 		return 0, ""
 	}
-	for _, id := range c.stoppedBy(planOf(p.actions[first])) {
-		if objection := c.facts.ObjectionToStop(id); objection != "" {
+	for _, id := range adv.stoppedBy(planOf(p.actions[first])) {
+		if objection := adv.facts.ObjectionToStop(id); objection != "" {
 			return id, objection
 		}
 	}
@@ -121,24 +121,24 @@ func (c *Checker) objectionToStop(p Plan) (id int32, objection string) {
 }
 
 // afterHarmlessStarts first brings back the brokers that are down, if clients then suffer less from a plan's stops.
-func (c *Checker) afterHarmlessStarts(p Plan) Plan {
-	if !c.canWaitForStarts(p) {
+func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
+	if !adv.canWaitForStarts(p) {
 		return p
 	}
-	now := c.downtimeOf(p)
+	now := adv.downtimeOf(p)
 	var absent []int32
 	for _, tp := range now.partitions() {
-		absent = append(absent, model.Without(c.downOf(c.view.Assignment(tp).Origin()), absent)...)
+		absent = append(absent, model.Without(adv.downOf(adv.view.Assignment(tp).Origin()), absent)...)
 	}
-	group := c.entangled(slices.DeleteFunc(absent, c.isOwnController))
+	group := adv.entangled(slices.DeleteFunc(absent, adv.isOwnController))
 	if len(group) == 0 {
 		return p
 	}
-	if slices.ContainsFunc(group, c.holdsLastCopy) { // that start has a case for each disk
+	if slices.ContainsFunc(group, adv.holdsLastCopy) { // that start has a case for each disk
 		return p.noting(fmt.Sprintf("if you can, bring back %s first, as kstate why broker %d says", brokers(group), group[0]))
 	}
-	guarded := then(c.startInOrder(group, c.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
-	later := c.downtimeOf(guarded)
+	guarded := then(adv.startInOrder(group, adv.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
+	later := adv.downtimeOf(guarded)
 	if slices.Equal(later.clauses(), now.clauses()) {
 		return p
 	}
@@ -151,12 +151,12 @@ func (c *Checker) afterHarmlessStarts(p Plan) Plan {
 }
 
 // canWaitForStarts is false if a stop is urgent, or if no broker would catch up before it.
-func (c *Checker) canWaitForStarts(p Plan) bool {
-	stopped := c.stoppedBy(p)
-	if stopped == nil || !c.view.ShowsWhoIsDown() || p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {
+func (adv *adviser) canWaitForStarts(p Plan) bool {
+	stopped := adv.stoppedBy(p)
+	if stopped == nil || !adv.view.ShowsWhoIsDown() || p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {
 		return false
 	}
 	return !slices.ContainsFunc(stopped, func(id int32) bool {
-		return c.unfit(id) || c.facts.ObjectionToStop != nil && c.facts.ObjectionToStop(id) != ""
+		return adv.unfit(id) || adv.facts.ObjectionToStop != nil && adv.facts.ObjectionToStop(id) != ""
 	})
 }

@@ -13,33 +13,33 @@ import (
 // Kafka: ReplicaManager.hasConsistentTopicId.
 
 // hasTopicID is false where a topic id cannot be the cause of a refusal.
-func (c *Checker) hasTopicID(topic string) bool { return c.view.Topic(topic).ID != model.Uuid{} }
+func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic).ID != model.Uuid{} }
 
 // compareTopicIDs is the look that tells an old log from a changed id.
-func (c *Checker) compareTopicIDs(tp model.TopicPartition) Plan {
+func (adv *adviser) compareTopicIDs(tp model.TopicPartition) Plan {
 	return look("compare the topic id in ZooKeeper, %s, with %s/partition.metadata on %s",
-		c.view.Topic(tp.Topic).ID, tp, brokers(slices.Sorted(slices.Values(c.view.Assignment(tp).Replicas))))
+		adv.view.Topic(tp.Topic).ID, tp, brokers(slices.Sorted(slices.Values(adv.view.Assignment(tp).Replicas))))
 }
 
 // orRestoreTopicID adds the case that ZooKeeper is wrong, and the logs are right.
-func (c *Checker) orRestoreTopicID(p Plan, topic string) Plan {
-	restore := c.thenReread(c.restoreTopicID(topic)).withoutTrial()
+func (adv *adviser) orRestoreTopicID(p Plan, topic string) Plan {
+	restore := adv.thenReread(adv.restoreTopicID(topic)).withoutTrial()
 	p.Else = new(restore.when("if all replicas have the same other topic id, and their records are wanted"))
 	return p
 }
 
 // applyRequest is for a leader that has got the controller's request, and has not acted on it.
-func (c *Checker) applyRequest(id int32, tp model.TopicPartition) Plan {
-	if !c.hasTopicID(tp.Topic) {
-		return then(findCause(id, "an outdated epoch, or an error with its log", stateChangeLog), c.restart(id)).withoutTrial()
+func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
+	if !adv.hasTopicID(tp.Topic) {
+		return then(findCause(id, "an outdated epoch, or an error with its log", stateChangeLog), adv.restart(id)).withoutTrial()
 	}
 	plan := then(findCause(id, "a changed topic id, an outdated epoch, or an error with its log", stateChangeLog),
-		c.compareTopicIDs(tp), c.restart(id).adding(" if the ids are the same"))
-	return c.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
+		adv.compareTopicIDs(tp), adv.restart(id).adding(" if the ids are the same"))
+	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
 }
 
 // oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
-func (c *Checker) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
+func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
 	x := model.Cause{What: string(StrayReplica), Subject: "its log may be that of an earlier topic with this name",
 		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))}}
 	if c.hasTopicID(tp.Topic) {
@@ -49,14 +49,14 @@ func (c *Checker) oldLogCause(id int32, tp model.TopicPartition, log state.Log) 
 }
 
 // removeOldLog has the plans for such a log.
-func (c *Checker) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
-	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, c.logPath(id, tp, log))
+func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
+	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, adv.logPath(id, tp, log))
 	recreate := byHand("delete it, which removes the old log too, and create it again").
 		when(fmt.Sprintf("if %s was created again, and the new topic has no records yet", tp.Topic)).asRetreat()
-	if !c.hasTopicID(tp.Topic) {
+	if !adv.hasTopicID(tp.Topic) {
 		return []Plan{then(findCause(id, "an old log, or an error when it was loaded", stateChangeLog), move), recreate}
 	}
-	plan := then(findCause(id, "an old log, or a changed topic id", stateChangeLog), c.compareTopicIDs(tp),
+	plan := then(findCause(id, "an old log, or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
 		move.adding(", if that log is of an earlier topic"))
-	return []Plan{c.orRestoreTopicID(plan, tp.Topic), recreate}
+	return []Plan{adv.orRestoreTopicID(plan, tp.Topic), recreate}
 }

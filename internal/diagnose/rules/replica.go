@@ -86,7 +86,7 @@ func (e *explainer) replicaOffline(r model.Replica) {
 }
 
 // outage is the word for why a replica is offline; empty if it is online.
-func (c *Checker) outage(id int32, tp model.TopicPartition) string {
+func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id):
 		return BrokerNotRegistered
@@ -100,7 +100,7 @@ func (c *Checker) outage(id int32, tp model.TopicPartition) string {
 
 // offline is the cause for an outage of replicas on a broker. Its last piece of evidence
 // shows the outage itself.
-func (c *Checker) offline(outage string, id int32) model.Cause {
+func (c *knownCluster) offline(outage string, id int32) model.Cause {
 	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
 		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
 	switch outage {
@@ -119,17 +119,17 @@ func (c *Checker) offline(outage string, id int32) model.Cause {
 }
 
 // explainOutage is offline with its advice.
-func (c *Checker) explainOutage(outage string, id int32) model.Cause {
-	x := c.offline(outage, id)
+func (e *explainer) explainOutage(outage string, id int32) model.Cause {
+	x := e.offline(outage, id)
 	if outage == BrokerShuttingDown {
-		x.Resumes = c.startAgain(id)
+		x.Resumes = e.startAgain(id)
 	}
 	return x
 }
 
 // outages are what blocks the replicas on these brokers. Those
 // that are online are passed over.
-func (c *Checker) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
+func (c *knownCluster) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
 	for i, id := range list {
 		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {
 			x := c.offline(what, id)
@@ -174,16 +174,16 @@ func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {
 }
 
 // observerEvidence is the znode that gives a topic observers.
-func (c *Checker) observerEvidence(topic string) model.Evidence {
-	if c.topicSettings(topic)[state.PlacementSetting] == "" {
-		return c.at(model.TopicPath(topic), "it lists observers", "")
+func (e *explainer) observerEvidence(topic string) model.Evidence {
+	if e.topicSettings(topic)[state.PlacementSetting] == "" {
+		return e.at(model.TopicPath(topic), "it lists observers", "")
 	}
-	return c.at(model.TopicConfigPath(topic), state.PlacementSetting+" asks for observers", "")
+	return e.at(model.TopicConfigPath(topic), state.PlacementSetting+" asks for observers", "")
 }
 
 // copies finds a partition of this leader for which the broker is in sync.
-func (c *Checker) copies(broker, leader int32) (model.TopicPartition, bool) {
-	for t := range c.view.Topics() {
+func (e *explainer) copies(broker, leader int32) (model.TopicPartition, bool) {
+	for t := range e.view.Topics() {
 		for n, p := range t.Partitions() {
 			if p.Leader() == leader && p.State == model.OnlinePartition && broker != leader && slices.Contains(p.Leadership.ISR, broker) {
 				return model.TP(t.Name, n), true

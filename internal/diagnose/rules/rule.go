@@ -41,32 +41,32 @@ type Rule struct {
 	// Root names a finding that others follow from, as their field Because does.
 	Root func(f *model.Finding) string
 	// Since lists the znodes that alone make up a finding. It is there since the last of them was written.
-	Since func(c *Checker, f *model.Finding) (paths []string)
+	Since func(c *knownCluster, f *model.Finding) (paths []string)
 
 	// Task is the step of the controller that would end a finding, or the zero value; state.Backlog judges it. While
 	// that is in progress, the finding is a note with the text inProgress. That is empty for what clients meet now,
 	// which is reported at any age.
-	Task func(c *Checker, f *model.Finding) (id state.TaskID, inProgress string)
+	Task func(c *knownCluster, f *model.Finding) (id state.TaskID, inProgress string)
 	// ManyInProgress is Many for such notes. Kinds with the same words are counted together.
 	ManyInProgress string
 	// MayBeTorn tells that a finding may come only from znodes that kept changing, and so were read at different
 	// times. It is then left out.
-	MayBeTorn func(c *Checker, f *model.Finding) bool
+	MayBeTorn func(c *knownCluster, f *model.Finding) bool
 
 	// Advice is a last remedy that has only words, and needs a person.
 	Advice string
 	// Explain improves the cause that kstate why shows for a finding. It gets one with the finding's
 	// text, and its znode as evidence. Without a Subject, the cause is left out.
-	Explain func(c *Checker, f *model.Finding, x *model.Cause)
+	Explain func(e *explainer, f *model.Finding, x *model.Cause)
 	// Behind recognises a more exact cause in the answer of kstate why, which then stands for the finding.
 	Behind func(x *model.Cause) bool
 
 	// Remedies may help. Each that a copy can try is shown only if the Goal is reached there. Without a goal,
 	// the finding has to be gone; mind that it also goes if its topic is deleted.
 	Remedies []Proposer
-	Goal     func(after *Checker, f *model.Finding) bool
+	Goal     func(after *knownCluster, f *model.Finding) bool
 	// FrameRemedies are for the findings of the check Frame. No copy can try them.
-	FrameRemedies func(c *Checker, frame *model.Frame, f *model.Finding) []Plan
+	FrameRemedies func(adv *adviser, frame *model.Frame, f *model.Finding) []Plan
 	// BeyondCopies tells that a copy lacks what the finding is about. Its field Fix then has all its remedies, as
 	// not tested.
 	BeyondCopies bool

@@ -72,7 +72,7 @@ var accessRules = []Rule{
 }
 
 // isEmpty finds znodes without a cluster.
-func (c *Checker) isEmpty() bool {
+func (c *knownCluster) isEmpty() bool {
 	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
 }
 
@@ -83,7 +83,7 @@ type uncounted struct {
 	refused bool // some of it may be in order
 }
 
-func (u *uncounted) addTopic(c *Checker, t *model.Topic) {
+func (u *uncounted) addTopic(c *knownCluster, t *model.Topic) {
 	if t.Unreadable != "" {
 		u.topics++
 		u.refused = u.refused || c.lookup(model.TopicPath(t.Name)).Version == nil

@@ -30,12 +30,12 @@ var addressRules = []Rule{
 			}
 		},
 		Root:  kindAndBrokerAsRoot,
-		Since: func(_ *Checker, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			*x = c.addressCause(c.localAddresses()[*f.Broker])
+		Since: func(_ *knownCluster, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			*x = e.addressCause(e.localAddresses()[*f.Broker])
 			x.Holds = f.Severity == model.SeverityError
 		},
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
 			return correctAddress(*f.Broker)
 		}),
 	},
@@ -61,7 +61,7 @@ func (a localAddress) String() string {
 // IsLocalHost is state.IsLocalHost.
 func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 
-func (c *Checker) findLocalAddresses() map[int32]localAddress {
+func (c *knownCluster) findLocalAddresses() map[int32]localAddress {
 	found := map[int32]localAddress{}
 	for id, a := range state.LocalAddresses(c.view, c.interBrokerListener()) {
 		found[id] = localAddress{id, a.Endpoint, a.InterBroker}
@@ -70,35 +70,35 @@ func (c *Checker) findLocalAddresses() map[int32]localAddress {
 }
 
 // seemsReached tells that a broker's address has done no harm so far: the brokers may share a machine.
-func (c *Checker) seemsReached(id int32) bool {
-	for topic := range c.view.TopicsToBeDeleted.All() {
-		if slices.Contains(c.hosts(topic), id) {
+func (r *finder) seemsReached(id int32) bool {
+	for topic := range r.view.TopicsToBeDeleted.All() {
+		if slices.Contains(r.hosts(topic), id) {
 			return false
 		}
 	}
-	return c.replication().synced[id] && c.replication().behind[id] == 0
+	return r.replication().synced[id] && r.replication().behind[id] == 0
 }
 
 // interBrokerListener may be a guess.
-func (c *Checker) interBrokerListener() string {
+func (c *knownCluster) interBrokerListener() string {
 	return c.znodes.Config().Listener()
 }
 
 // outOfReach tells whether the other brokers can't connect to this one, by its address.
-func (c *Checker) outOfReach(id int32) (localAddress, bool) {
+func (c *knownCluster) outOfReach(id int32) (localAddress, bool) {
 	a := c.localAddresses()[id]
 	return a, a.interBroker
 }
 
-func (c *Checker) addressCause(a localAddress) model.Cause {
+func (adv *adviser) addressCause(a localAddress) model.Cause {
 	return model.Cause{What: string(AddressNotRoutable), Subject: a.String(), Holds: true, BlockedBy: []string{because(a.broker)},
-		Evidence: []model.Evidence{c.registration(a.broker, c.view.Broker(a.broker))},
-		Resumes:  c.hints(correctAddress(a.broker))}
+		Evidence: []model.Evidence{adv.registration(a.broker, adv.view.Broker(a.broker))},
+		Resumes:  adv.hints(correctAddress(a.broker))}
 }
 
 // unreachableHosts are the addresses of the brokers with a replica of a topic that the controller
 // can't tell to delete it. The controller does reach its own broker.
-func (c *Checker) unreachableHosts(topic string) (out []localAddress) {
+func (c *knownCluster) unreachableHosts(topic string) (out []localAddress) {
 	if len(c.localAddresses()) == 0 {
 		return nil
 	}
@@ -111,9 +111,9 @@ func (c *Checker) unreachableHosts(topic string) (out []localAddress) {
 }
 
 // unreachableReplicas has a cause for each of the unreachableHosts.
-func (c *Checker) unreachableReplicas(topic string) (out []model.Cause) {
-	for _, a := range c.unreachableHosts(topic) {
-		x := c.addressCause(a)
+func (e *explainer) unreachableReplicas(topic string) (out []model.Cause) {
+	for _, a := range e.unreachableHosts(topic) {
+		x := e.addressCause(a)
 		x.Subject += ", so the controller cannot tell it to delete its replicas; another controller could not reach it either"
 		out = append(out, x)
 	}

@@ -23,10 +23,10 @@ var bounceRules = []Rule{
 			}
 		}),
 		Root: kindAndBrokerAsRoot, Explain: holding, BeyondCopies: true,
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			id := *f.Broker
 			plan := stop(id).adding(" before anything else")
-			if controller := c.status().ID; controller >= 0 && controller != id {
+			if controller := adv.status().ID; controller >= 0 && controller != id {
 				// A restart of the controller's broker could leave the empty one as the last in an ISR.
 				plan = then(plan, moveController())
 			}
@@ -36,18 +36,18 @@ var bounceRules = []Rule{
 }
 
 // ledWithoutLog lists the partitions that a broker should lead and has no log of, while a follower in sync has records.
-func (c *Checker) ledWithoutLog(id int32, b *state.BrokerAnswer) (list []model.TopicPartition) {
-	if b.HasFailedDir() || !c.answers().Knows(id, state.AboutLogs) {
+func (r *finder) ledWithoutLog(id int32, b *state.BrokerAnswer) (list []model.TopicPartition) {
+	if b.HasFailedDir() || !r.answers().Knows(id, state.AboutLogs) {
 		return nil
 	}
 	for _, refusal := range b.Refusals {
 		tp := refusal.TopicPartition()
 		hasRecords := func(follower int32) bool {
-			log, _ := c.answers().Log(follower, tp)
+			log, _ := r.answers().Log(follower, tp)
 			return log.Bytes > 0 && !log.Unserved
 		}
 		_, found := b.FindLog(tp)
-		if !found && c.znodes.Holds(refusal.Observed) && slices.ContainsFunc(c.view.Partition(tp).ISR(), hasRecords) {
+		if !found && r.znodes.Holds(refusal.Observed) && slices.ContainsFunc(r.view.Partition(tp).ISR(), hasRecords) {
 			list = append(list, tp)
 		}
 	}

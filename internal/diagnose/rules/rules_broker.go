@@ -52,8 +52,8 @@ var brokerRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot, Behind: anyHolding,
-		Remedies: []Proposer{startItself, each((*Checker).awaitOwnController), replacedBroker, retireBrokers},
-		Goal:     func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
+		Remedies: []Proposer{startItself, each((*adviser).awaitOwnController), replacedBroker, retireBrokers},
+		Goal:     func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 	{
 		Kind: BrokerZnodeUnparsable, Severity: model.SeverityError, Needs: state.Znodes,
@@ -65,12 +65,12 @@ var brokerRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot, Since: sinceItsZnode,
-		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) {
+		Explain: func(_ *explainer, _ *model.Finding, x *model.Cause) {
 			x.Subject = "its registration cannot be read, and no other broker can become the controller while it is there"
 			x.Holds = true
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			return []Plan{correctRegistration(*f.Broker), c.remove(f.Path)}
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
+			return []Plan{correctRegistration(*f.Broker), adv.remove(f.Path)}
 		})},
 	},
 	{
@@ -97,8 +97,8 @@ var brokerRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return then(stop(*f.Broker), c.remove(f.Path), start(*f.Broker))
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			return then(stop(*f.Broker), adv.remove(f.Path), start(*f.Broker))
 		}),
 	},
 	{
@@ -120,10 +120,10 @@ var brokerRules = []Rule{
 			}
 		},
 		Advice: "give each of them its own address (advertised.listeners)",
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds, x.Evidence = f.Text+", so requests for one reach the other", true, nil
 			for _, id := range f.Brokers {
-				x.Evidence = append(x.Evidence, c.registration(id, c.view.Broker(id)))
+				x.Evidence = append(x.Evidence, e.registration(id, e.view.Broker(id)))
 			}
 		},
 	},
@@ -147,7 +147,7 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
 			return startByHand([]int32{*f.Broker}, "add the listener to server.properties of broker %d, and restart it", *f.Broker)
 		}),
 	},
@@ -163,8 +163,8 @@ var brokerRules = []Rule{
 		Remedies: []Proposer{fixed(then(
 			readLogs("look for one common cause in the server.log of a follower: "+connectionFaults+" between all brokers", serverLog),
 			byHand("if it names none, compare topic_id in ZooKeeper with partition.metadata in the log directories: the topics may be younger than the brokers' data")))},
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{c.at(model.TopicsPath, "in each partition, the leader alone is in sync", "")}
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.at(model.TopicsPath, "in each partition, the leader alone is in sync", "")}
 		},
 	},
 	{
@@ -182,24 +182,24 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is not in sync with any other broker", true
-			x.Evidence = append(x.Evidence, c.someStates(c.work(*f.Broker).lagging)...)
-			c.blameHindrance(x, *f.Broker, c.work(*f.Broker).lagging)
+			x.Evidence = append(x.Evidence, e.someStates(e.work(*f.Broker).lagging)...)
+			e.blameHindrance(x, *f.Broker, e.work(*f.Broker).lagging)
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			_, cures, all := c.firstHindrance(*f.Broker, c.work(*f.Broker).lagging)
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
+			_, cures, all := adv.firstHindrance(*f.Broker, adv.work(*f.Broker).lagging)
 			if all {
 				return cures
 			}
-			if c.isStarting(*f.Broker) {
+			if adv.isStarting(*f.Broker) {
 				return append(cures, waitFor(*f.Broker))
 			}
 			await := waitFor(*f.Broker)
-			if lagging := c.work(*f.Broker).lagging; len(lagging) > 0 {
-				await = c.awaitFollowers(lagging[0], *f.Broker)
+			if lagging := adv.work(*f.Broker).lagging; len(lagging) > 0 {
+				await = adv.awaitFollowers(lagging[0], *f.Broker)
 			}
-			return slices.Concat(cures, c.suspectLeaderOf(*f.Broker), []Plan{await, c.restartStalled(*f.Broker)})
+			return slices.Concat(cures, adv.suspectLeaderOf(*f.Broker), []Plan{await, adv.restartStalled(*f.Broker)})
 		})},
 	},
 	{
@@ -213,9 +213,9 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			if down := c.downBefore(*f.Broker); len(down) == 1 {
-				return []Plan{c.takeOverID(*f.Broker, down[0])}
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
+			if down := adv.downBefore(*f.Broker); len(down) == 1 {
+				return []Plan{adv.takeOverID(*f.Broker, down[0])}
 			}
 			return nil
 		})},
@@ -244,7 +244,7 @@ var brokerRules = []Rule{
 				}
 			}
 		},
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
 			return startByHand([]int32{*f.Broker}, "set broker.rack for broker %d, and restart it", *f.Broker)
 		}),
 	},
@@ -258,9 +258,9 @@ var brokerRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Subject = "it reported a failed log directory; which replicas were on it is not known"
-			x.Evidence = []model.Evidence{c.at(f.Path, "an unread notification", "")}
+			x.Evidence = []model.Evidence{e.at(f.Path, "an unread notification", "")}
 		},
 		Remedies: only(repairItsLogDir),
 	},
@@ -275,7 +275,7 @@ func brokerAsRoot(f *model.Finding) string { return because(*f.Broker) }
 const replicationRoot = "replication"
 
 // firstDown names the first of these brokers that is down, for the field Because; empty if none is.
-func (c *Checker) firstDown(ids []int32) string {
+func (c *knownCluster) firstDown(ids []int32) string {
 	if c.view.KRaft {
 		return "" // nobody knows
 	}
@@ -289,7 +289,7 @@ func (c *Checker) firstDown(ids []int32) string {
 
 // firstOffline is firstDown for the replicas of a partition. These may also be in a failed log directory, or on a
 // broker that is up and of no use.
-func (c *Checker) firstOffline(tp model.TopicPartition, ids []int32) string {
+func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string {
 	if root := c.firstDown(ids); root != "" {
 		return root
 	}
@@ -301,19 +301,19 @@ func (c *Checker) firstOffline(tp model.TopicPartition, ids []int32) string {
 
 // Unregistered lists the ids that have replicas and no znode below /brokers/ids. A broker in KRaft mode
 // may be up all the same.
-func (c *Checker) Unregistered() []int32 {
+func (c *knownCluster) Unregistered() []int32 {
 	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.znodes.IsRegistered(id) || c.illegible(id) })
 }
 
 // downBrokers have replicas, and no registration.
-func (c *Checker) downBrokers() []int32 {
+func (c *knownCluster) downBrokers() []int32 {
 	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
 }
 
 // downBefore lists the brokers that are down, and may have been when another one registered: only these can
 // have come back under its id. The controller rewrites a broker's partitions when it goes down, so
 // the oldest of their states tells when that was at the earliest.
-func (c *Checker) downBefore(newcomer int32) []int32 {
+func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
 	if len(down) == 0 || c.facts.Created == nil {
 		return down
@@ -338,7 +338,7 @@ func listedAsUp(p *model.Partition, id int32) bool {
 }
 
 // idleBrokers are up and have no replicas, although there are topics.
-func (c *Checker) idleBrokers() []int32 {
+func (c *knownCluster) idleBrokers() []int32 {
 	return slices.DeleteFunc(model.BrokerIDs(c.view.Brokers()), func(id int32) bool { return c.view.Hosts(id) > 0 || c.view.TopicCount == 0 })
 }
 
@@ -349,7 +349,7 @@ type replicationSeen struct {
 	nobodyInSync bool
 }
 
-func (c *Checker) measureReplication() *replicationSeen {
+func (c *knownCluster) measureReplication() *replicationSeen {
 	seen := &replicationSeen{synced: map[int32]bool{}, behind: map[int32]int{}}
 	outOfAction := map[int32]bool{}
 	for _, id := range c.view.Live() {

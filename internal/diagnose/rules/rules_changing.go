@@ -21,22 +21,22 @@ var changingRules = []Rule{
 }
 
 // mayBeTorn applies Rule.MayBeTorn.
-func (c *Checker) mayBeTorn(f *model.Finding) bool {
+func (r *finder) mayBeTorn(f *model.Finding) bool {
 	torn := Of(f).MayBeTorn
-	return torn != nil && torn(c, f)
+	return torn != nil && torn(r.knownCluster, f)
 }
 
 // tornWithItsTopic is Rule.MayBeTorn for a finding without a known cause, if its topic as a whole kept changing.
-func tornWithItsTopic(c *Checker, f *model.Finding) bool {
+func tornWithItsTopic(c *knownCluster, f *model.Finding) bool {
 	return f.Because == "" && c.znodes.Changing().Topic(f.About().Topic)
 }
 
 // tornWithItsPartition is Rule.MayBeTorn for a finding whose partition kept changing.
-func tornWithItsPartition(c *Checker, f *model.Finding) bool {
+func tornWithItsPartition(c *knownCluster, f *model.Finding) bool {
 	return c.znodes.Changing().Partition(partitionOf(f))
 }
 
 // tornUnlessExplained is tornWithItsPartition for a finding without a known cause.
-func tornUnlessExplained(c *Checker, f *model.Finding) bool {
+func tornUnlessExplained(c *knownCluster, f *model.Finding) bool {
 	return f.Because == "" && tornWithItsPartition(c, f)
 }

@@ -22,14 +22,14 @@ var comebackRules = []Rule{
 				r.add(model.Finding{Topic: t.Name}, "%s", c)
 			}
 		},
-		Since: func(_ *Checker, f *model.Finding) []string { return []string{model.TopicPath(f.Topic)} },
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			back, _ := c.znodes.Comeback(f.Topic)
-			x.Evidence = []model.Evidence{c.at(model.TopicPath(f.Topic), fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x", back.New.Czxid, back.Old.Czxid), "")}
+		Since: func(_ *knownCluster, f *model.Finding) []string { return []string{model.TopicPath(f.Topic)} },
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			back, _ := e.znodes.Comeback(f.Topic)
+			x.Evidence = []model.Evidence{e.at(model.TopicPath(f.Topic), fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x", back.New.Czxid, back.Old.Czxid), "")}
 		},
-		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
 			plan := byHand("stop its producers and consumers, and delete it again: with %s, a client that asks for a topic creates it", config.AutoCreateTopics)
-			if on, known := c.given().Switch(config.AutoCreateTopics); known && !on {
+			if on, known := adv.given().Switch(config.AutoCreateTopics); known && !on {
 				plan = byHand("find the program that does (%s is false), stop that, and delete the topic again", config.AutoCreateTopics)
 			}
 			return plan.when("if nobody meant to create it")
@@ -61,8 +61,8 @@ func (e *explainer) noteCreation(name string) (afterword string) {
 }
 
 // whoRecreates continues "if you deleted it".
-func (c *Checker) whoRecreates() string {
-	switch on, known := c.given().Switch(config.AutoCreateTopics); {
+func (e *explainer) whoRecreates() string {
+	switch on, known := e.given().Switch(config.AutoCreateTopics); {
 	case !known:
 		return "it has come back: with " + config.AutoCreateTopics + ", any client that uses it creates it, so stop those first"
 	case on:

@@ -38,14 +38,14 @@ var contactRules = []Rule{
 			}
 		},
 		Root: kindAndBrokerAsRoot,
-		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
+		Explain: ofItsAnswer(func(_ *explainer, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "%s at %s", b.Err, b.Address))
 		}),
-		Remedies: []Proposer{each((*Checker).awaitStart), each(func(c *Checker, f *model.Finding) []Plan {
+		Remedies: []Proposer{each((*adviser).awaitStart), each(func(adv *adviser, f *model.Finding) []Plan {
 			return []Plan{then(findCause(*f.Broker, "a long garbage collection, a hanging disk, or a lack of heap or file descriptors", serverLog),
-				c.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()}
+				adv.restart(*f.Broker).adding(" if it stays silent, by force if need be")).withoutTrial()}
 		})},
-		FrameRemedies: func(c *Checker, _ *model.Frame, f *model.Finding) []Plan { return []Plan{c.restart(*f.Broker)} },
+		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan { return []Plan{adv.restart(*f.Broker)} },
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
@@ -61,10 +61,10 @@ var contactRules = []Rule{
 			}
 		}),
 		Root: kindAndBrokerAsRoot,
-		Explain: ofItsAnswer(func(_ *Checker, id int32, b *state.BrokerAnswer, x *model.Cause) {
+		Explain: ofItsAnswer(func(_ *explainer, id int32, b *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(id, "no connection to %s: %s", b.Address, b.Err))
 		}),
-		Remedies: []Proposer{each((*Checker).awaitStart), each((*Checker).reachListener)},
+		Remedies: []Proposer{each((*adviser).awaitStart), each((*adviser).reachListener)},
 	},
 	{
 		Kind: BrokerMetadataStale, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers,
@@ -77,17 +77,17 @@ var contactRules = []Rule{
 			}
 			return kindAndBrokerAsRoot(f)
 		},
-		Explain: ofItsAnswer(func(c *Checker, id int32, _ *state.BrokerAnswer, x *model.Cause) {
+		Explain: ofItsAnswer(func(e *explainer, id int32, _ *state.BrokerAnswer, x *model.Cause) {
 			x.Holds, x.Evidence = true, nil
-			if named, other := c.znodes.OtherController(id); other {
-				x.Evidence = append(x.Evidence, says(id, "the controller is broker %d", named), c.controllerEvidence())
+			if named, other := e.znodes.OtherController(id); other {
+				x.Evidence = append(x.Evidence, says(id, "the controller is broker %d", named), e.controllerEvidence())
 			}
-			stale := c.znodes.StaleOn(id)
+			stale := e.znodes.StaleOn(id)
 			for i := range stale[:min(len(stale), FewLines)] {
-				x.Evidence = append(x.Evidence, says(id, "%s", describeBelief(&stale[i])), c.stateEvidence(stale[i].TopicPartition()))
+				x.Evidence = append(x.Evidence, says(id, "%s", describeBelief(&stale[i])), e.stateEvidence(stale[i].TopicPartition()))
 			}
 		}),
-		Remedies: []Proposer{each((*Checker).updateStale)},
+		Remedies: []Proposer{each((*adviser).updateStale)},
 	},
 }
 
@@ -122,40 +122,40 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 }
 
 // isStale leaves out a broker that only lacks the news of a controller which is known not to work, or is held.
-func (c *Checker) isStale(id int32) bool {
+func (c *knownCluster) isStale(id int32) bool {
 	if _, other := c.znodes.OtherController(id); other && c.znodes.StaleOn(id) == nil {
 		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
 	}
 	return c.znodes.IsStale(id)
 }
 
-func (c *Checker) updateStale(f *model.Finding) (plans []Plan) {
-	controller, id := c.status().ID, *f.Broker
+func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
+	controller, id := adv.status().ID, *f.Broker
 	switch {
-	case c.outruns(controller, id):
-		return c.matchProtocols(id)
-	case c.ignoredByAll() != nil:
-		for _, p := range c.makeControllerHeard() {
+	case adv.outruns(controller, id):
+		return adv.matchProtocols(id)
+	case adv.ignoredByAll() != nil:
+		for _, p := range adv.makeControllerHeard() {
 			plans = append(plans, p.withoutTrial()) // a copy's brokers remember no epoch
 		}
 		return plans
-	case c.epochIsTooLow() || c.epochWasReset(): // brokers that have restarted since accept any epoch
-		plans = append(plans, then(c.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), c.raiseEpoch()).withoutTrial())
+	case adv.epochIsTooLow() || adv.epochWasReset(): // brokers that have restarted since accept any epoch
+		plans = append(plans, then(adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), adv.raiseEpoch()).withoutTrial())
 	}
 	repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
 	return append(plans,
-		then(c.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
+		then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
 		stop(id).adding(" if that takes long, so that other replicas lead").asRetreat())
 }
 
 // reachListener begins with the process: a broker that has crashed stays registered until its session ends.
-func (c *Checker) reachListener(f *model.Finding) []Plan {
+func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	id := *f.Broker
 	switch {
-	case c.stopped(id):
+	case adv.stopped(id):
 		check := byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", id, f.Address)
 		return []Plan{then(check, readLogs("see in its server.log why it has stopped", serverLog))}
-	case c.answer(id).Contact == state.Rejected:
+	case adv.answer(id).Contact == state.Rejected:
 		causes := "the certificate, the authentication or the connection limits of listener " + f.Listener
 		return []Plan{then(findCause(id, causes, serverLog), byHand("remove that cause: other brokers accept the same client configuration"))}
 	}
@@ -168,12 +168,12 @@ func (c *Checker) reachListener(f *model.Finding) []Plan {
 }
 
 // answers is what the brokers have said. A controller's memory has nothing of it.
-func (c *Checker) answers() state.BrokerAnswers {
+func (c *knownCluster) answers() state.BrokerAnswers {
 	return c.znodes.BrokerAnswers()
 }
 
 // answer is state.Cluster.Answer.
-func (c *Checker) answer(id int32) *state.BrokerAnswer {
+func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
 	return c.znodes.Answer(id)
 }
 
@@ -189,15 +189,15 @@ func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*fi
 }
 
 // ofItsAnswer makes a Rule.Explain of a function that needs the answer of the finding's broker.
-func ofItsAnswer(explain func(c *Checker, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*Checker, *model.Finding, *model.Cause) {
-	return func(c *Checker, f *model.Finding, x *model.Cause) {
-		if b := c.answer(*f.Broker); b != nil {
-			explain(c, *f.Broker, b, x)
+func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
+	return func(e *explainer, f *model.Finding, x *model.Cause) {
+		if b := e.answer(*f.Broker); b != nil {
+			explain(e, *f.Broker, b, x)
 		}
 	}
 }
 
-func (c *Checker) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
+func (c *knownCluster) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
 func stoppedText(id int32) string {
 	return fmt.Sprintf("broker %d has stopped answering, and is probably dead", id)
@@ -224,15 +224,15 @@ func describeBelief(b *state.Belief) string {
 }
 
 // ifController is the text if a broker is the controller, and otherwise empty.
-func (c *Checker) ifController(id int32, text string) string {
-	if c.status().ID != id {
+func (r *finder) ifController(id int32, text string) string {
+	if r.status().ID != id {
 		return ""
 	}
 	return text
 }
 
 // outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
-func (c *Checker) outOfAction(id int32) Kind {
+func (c *knownCluster) outOfAction(id int32) Kind {
 	switch c.mayLead(id).Defect {
 	case state.NotAnswering:
 		return BrokerSilent
@@ -249,17 +249,17 @@ func (c *Checker) outOfAction(id int32) Kind {
 }
 
 // mayLead is state.Cluster.MayLead.
-func (c *Checker) mayLead(id int32) state.Fitness {
+func (c *knownCluster) mayLead(id int32) state.Fitness {
 	return c.znodes.MayLead(id)
 }
 
 // objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
-func (c *Checker) objection(tp model.TopicPartition, id int32) string {
+func (c *knownCluster) objection(tp model.TopicPartition, id int32) string {
 	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }
 
 // firstOutOfAction names the first of these brokers that is up and of no use, for the field Because.
-func (c *Checker) firstOutOfAction(ids ...int32) string {
+func (c *knownCluster) firstOutOfAction(ids ...int32) string {
 	for _, id := range ids {
 		switch kind := c.outOfAction(id); kind {
 		case "":

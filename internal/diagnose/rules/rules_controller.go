@@ -38,7 +38,7 @@ var controllerRules = []Rule{
 			}
 		},
 		Explain:  holding,
-		Remedies: []Proposer{(*Checker).startController},
+		Remedies: []Proposer{(*adviser).startController},
 	},
 	{
 		Kind: ControllerNotRegistered, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.ControllerID,
@@ -52,16 +52,16 @@ var controllerRules = []Rule{
 				r.add(ofBroker(id), "the controller, broker %d, is not registered", id)
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, append(x.Evidence, c.brokerEvidence(*f.Broker))
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence = true, append(x.Evidence, e.brokerEvidence(*f.Broker))
 		},
-		Remedies: []Proposer{startBrokers, anotherController, each(func(c *Checker, f *model.Finding) []Plan {
-			if c.illegible(*f.Broker) {
+		Remedies: []Proposer{startBrokers, anotherController, each(func(adv *adviser, f *model.Finding) []Plan {
+			if adv.illegible(*f.Broker) {
 				return []Plan{correctRegistration(*f.Broker)}
 			}
 			return nil
 		})},
-		MayBeTorn: func(c *Checker, _ *model.Finding) bool { return c.znodes.Changing().Members() },
+		MayBeTorn: func(c *knownCluster, _ *model.Finding) bool { return c.znodes.Changing().Members() },
 	},
 	{
 		Kind: ControllerZnodePersistent, Severity: model.SeverityError, Needs: state.Znodes,
@@ -105,17 +105,17 @@ var controllerRules = []Rule{
 		Means:   "the next step of some work is certainly the controller's, and the controller has advanced nothing for 90 seconds. Without times: more work waits than a working controller would leave",
 		Cluster: checkStuck,
 		Root:    kindAndBrokerAsRoot,
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
 			x.Holds = true
-			if stuck := c.stuckEvidence(); stuck != nil {
+			if stuck := e.stuckEvidence(); stuck != nil {
 				x.Evidence = append(x.Evidence, stuck...)
 				return
 			}
-			if n := c.children(model.IsrChangeNotificationPath); n > 0 {
-				x.Evidence = append(x.Evidence, c.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
+			if n := e.children(model.IsrChangeNotificationPath); n > 0 {
+				x.Evidence = append(x.Evidence, e.at(model.IsrChangeNotificationPath, model.Plural(n, "unread notification"), ""))
 			}
-			if c.lookup(model.PreferredReplicaElectionPath).Exists {
-				x.Evidence = append(x.Evidence, c.at(model.PreferredReplicaElectionPath, "a request for a preferred election", ""))
+			if e.lookup(model.PreferredReplicaElectionPath).Exists {
+				x.Evidence = append(x.Evidence, e.at(model.PreferredReplicaElectionPath, "a request for a preferred election", ""))
 			}
 		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
@@ -130,11 +130,11 @@ var controllerRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			role, _ := c.data(model.ControllerPath)
-			z, _ := c.data(f.Path)
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			role, _ := e.data(model.ControllerPath)
+			z, _ := e.data(f.Path)
 			x.Holds = true
-			x.Evidence = []model.Evidence{c.at(f.Path, fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)", z.Stat.Czxid, role.Stat.Czxid), "")}
+			x.Evidence = []model.Evidence{e.at(f.Path, fmt.Sprintf("created by transaction 0x%x, after the controller took over (0x%x)", z.Stat.Czxid, role.Stat.Czxid), "")}
 		},
 		Remedies: []Proposer{anotherController}, Goal: newControllerWorks,
 	},
@@ -163,8 +163,8 @@ var controllerRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = !c.dualWrite(), []model.Evidence{c.controllerEvidence()}
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence = !e.dualWrite(), []model.Evidence{e.controllerEvidence()}
 		},
 		Remedies: []Proposer{fixed(seeMigration())},
 	},
@@ -176,8 +176,8 @@ var controllerRules = []Rule{
 				r.add(ofZnode(model.ControllerEpochPath), "/controller_epoch is missing: the next controller begins again at epoch 1, and cannot change partitions of a later epoch")
 			}
 		},
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Holds, x.Evidence = true, []model.Evidence{c.epochEvidence()}
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
+			x.Holds, x.Evidence = true, []model.Evidence{e.epochEvidence()}
 		},
 		Remedies: []Proposer{raiseToHighestEpoch},
 	},
@@ -192,11 +192,11 @@ var controllerRules = []Rule{
 				}
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			i := slices.IndexFunc(c.facts.StartupBlockers, func(b state.ZnodeError) bool { return b.Path == f.Path })
-			*x = c.blockerCause(&c.facts.StartupBlockers[i])
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			i := slices.IndexFunc(e.facts.StartupBlockers, func(b state.ZnodeError) bool { return b.Path == f.Path })
+			*x = e.blockerCause(&e.facts.StartupBlockers[i])
 		},
-		Remedies: []Proposer{each((*Checker).unblock), correctBlockers},
+		Remedies: []Proposer{each((*adviser).unblock), correctBlockers},
 	},
 	{
 		Kind: ISRNotificationsPending, Severity: model.SeverityWarning, Needs: state.Znodes,
@@ -208,52 +208,52 @@ var controllerRules = []Rule{
 		},
 		Behind:   causeWords(string(ControllerNotDraining)),
 		Remedies: usualRemedies,
-		Goal: func(after *Checker, f *model.Finding) bool {
+		Goal: func(after *knownCluster, f *model.Finding) bool {
 			return f.Count >= state.ManyNotifications && after.children(f.Path) == 0
 		}, // a few go by themselves
-		Task: func(*Checker, *model.Finding) (state.TaskID, string) {
+		Task: func(*knownCluster, *model.Finding) (state.TaskID, string) {
 			return state.TaskID{Kind: state.ReadISRChanges}, "changes of in-sync replicas are being announced"
 		},
 	},
 }
 
 // EpochMissing tells whether /controller_epoch is known not to exist.
-func (c *Checker) EpochMissing() bool {
+func (c *knownCluster) EpochMissing() bool {
 	see := c.lookup(model.ControllerEpochPath)
 	return !see.Exists && see.Err == ""
 }
 
-func showControllerZnode(c *Checker, _ *model.Finding, x *model.Cause) {
-	x.Holds, x.Evidence = true, []model.Evidence{c.controllerEvidence()}
+func showControllerZnode(e *explainer, _ *model.Finding, x *model.Cause) {
+	x.Holds, x.Evidence = true, []model.Evidence{e.controllerEvidence()}
 }
 
 // newControllerWorks is a Rule.Goal.
-func newControllerWorks(after *Checker, f *model.Finding) bool {
+func newControllerWorks(after *knownCluster, f *model.Finding) bool {
 	return after.controllerTrouble() != KindOf(f)
 }
 
 // holding is Rule.Explain for a finding that is enough to make its subject unavailable.
-func holding(_ *Checker, _ *model.Finding, x *model.Cause) { x.Holds = true }
+func holding(_ *explainer, _ *model.Finding, x *model.Cause) { x.Holds = true }
 
 // startController is a Proposer. A broker tries to become the controller when it starts.
-func (c *Checker) startController([]*model.Finding) []Proposal {
-	out := slices.Clone(c.starts())
-	for _, restart := range c.restartAny("which then becomes the controller") {
+func (adv *adviser) startController([]*model.Finding) []Proposal {
+	out := slices.Clone(adv.starts())
+	for _, restart := range adv.restartAny("which then becomes the controller") {
 		out = append(out, Proposal{Plan: restart, LastResort: true})
 	}
 	if out == nil {
-		return []Proposal{{Plan: c.startFirstBroker()}}
+		return []Proposal{{Plan: adv.startFirstBroker()}}
 	}
 	return out
 }
 
 // startFirstBroker allows for brokers that refuse this ZooKeeper. One creates the cluster id, compares it with its
 // own, and exits before any election. Kafka: KafkaServer.startup.
-func (c *Checker) startFirstBroker() Plan {
+func (adv *adviser) startFirstBroker() Plan {
 	plan := startByHand(nil, "start a broker")
-	z, _ := c.znodes.Znode(model.ClusterIDPath)
+	z, _ := adv.znodes.Znode(model.ClusterIDPath)
 	id, err := model.DecodeClusterID(z.Path, z.Data)
-	if err != nil || !c.isEmpty() || c.lookup(model.ControllerEpochPath).Exists {
+	if err != nil || !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
 		return plan
 	}
 	restore := then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id),

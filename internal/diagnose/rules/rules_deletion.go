@@ -54,11 +54,13 @@ var deletionRules = []Rule{
 			}
 		},
 		Since: sinceRequested, Behind: anyHolding,
-		Goal: func(after *Checker, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
+		Goal: func(after *knownCluster, f *model.Finding) bool { // a copy ignores the flag, and its brokers answer at any address
 			return deletionSettled(after, f) && !after.flaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 		},
-		Remedies: []Proposer{startBrokers, anotherController, each((*Checker).unblockDeletion)},
-		Task:     func(_ *Checker, f *model.Finding) (state.TaskID, string) { return topicTask(state.DeleteTopic, f), "" },
+		Remedies: []Proposer{startBrokers, anotherController, each((*adviser).unblockDeletion)},
+		Task: func(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
+			return topicTask(state.DeleteTopic, f), ""
+		},
 	},
 	{
 		Kind: DeletionNotBlocked, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
@@ -70,24 +72,24 @@ var deletionRules = []Rule{
 			}
 		}),
 		Since: sinceRequested,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{c.markerEvidence(f.Topic)}
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
 			switch {
 			case f.InProgress:
 				x.Subject = "nothing in ZooKeeper blocks it"
-			case c.workStatus(f) == state.Overdue:
-				x.Subject = c.whyOverdue(c.deletionTask(f.Topic))
-			case c.workStatus(f) == state.AgeUnknown && c.controllerTrouble() == "":
+			case e.workStatus(f) == state.Overdue:
+				x.Subject = e.whyOverdue(e.deletionTask(f.Topic))
+			case e.workStatus(f) == state.AgeUnknown && e.controllerTrouble() == "":
 				x.Subject = "it is not known how long it has waited for the controller"
 			default:
 				x.Subject = "" // the answer says so
 			}
 		},
-		Remedies: []Proposer{func(c *Checker, same []*model.Finding) []Proposal {
-			if !slices.ContainsFunc(same, func(f *model.Finding) bool { return c.workStatus(f) != state.NotPending }) {
+		Remedies: []Proposer{func(adv *adviser, same []*model.Finding) []Proposal {
+			if !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != state.NotPending }) {
 				return nil
 			}
-			return anotherController(c, same)
+			return anotherController(adv, same)
 		}},
 		Task: awaitsDeletion, ManyInProgress: "topics are being deleted",
 	},
@@ -100,7 +102,7 @@ var deletionRules = []Rule{
 			}
 		}),
 		Since: sinceRequested, Behind: causeWords(string(model.DeleteTopicDisabled)),
-		Remedies: only((*Checker).enableDeletion),
+		Remedies: only((*adviser).enableDeletion),
 	},
 	{
 		Kind: StaleDeleteMarker, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.TopicNames | state.Deletions,
@@ -112,7 +114,7 @@ var deletionRules = []Rule{
 				}
 			}
 		},
-		Explain:  func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.staleMarkerCause(f.Topic) },
+		Explain:  func(e *explainer, f *model.Finding, x *model.Cause) { *x = e.staleMarkerCause(f.Topic) },
 		Remedies: usualRemedies, Goal: znodeGone,
 		Task: awaitsDeletion, ManyInProgress: "topics are being deleted",
 		MayBeTorn: tornWithItsTopic,
@@ -127,24 +129,24 @@ var deletionRules = []Rule{
 				}
 			}
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "the controller cannot remove the request to delete it, which has children", true
-			x.Evidence = []model.Evidence{c.at(f.Path, model.Plural(c.children(f.Path), "znode")+" below it", "")}
-			for _, z := range c.kept().below[f.Path] {
-				x.Evidence = append(x.Evidence, c.at(z.Path, "it must be deleted first", ""))
+			x.Evidence = []model.Evidence{e.at(f.Path, model.Plural(e.children(f.Path), "znode")+" below it", "")}
+			for _, z := range e.kept().below[f.Path] {
+				x.Evidence = append(x.Evidence, e.at(z.Path, "it must be deleted first", ""))
 			}
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			var below []string
-			for _, z := range c.kept().below[f.Path] {
+			for _, z := range adv.kept().below[f.Path] {
 				below = append(below, z.Path)
 			}
-			return c.remove(below...)
+			return adv.remove(below...)
 		}),
 	},
 }
 
-func (c *Checker) deletionTask(topic string) state.Task {
+func (c *knownCluster) deletionTask(topic string) state.Task {
 	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
 }
 
@@ -243,11 +245,11 @@ func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
 
 // MarkerHasChildren tells whether there are znodes below the request to delete a topic. Kafka does not
 // delete these, so it can't remove the request.
-func (c *Checker) MarkerHasChildren(topic string) bool {
+func (c *knownCluster) MarkerHasChildren(topic string) bool {
 	return c.children(model.DeleteTopicPath(topic)) > 0
 }
 
-func sinceRequested(_ *Checker, f *model.Finding) []string {
+func sinceRequested(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.DeleteTopicPath(f.Topic)}
 }
 
@@ -287,6 +289,6 @@ func failedDir(t *model.Topic) int32 {
 }
 
 // awaitsDeletion is a Rule.Task.
-func awaitsDeletion(_ *Checker, f *model.Finding) (state.TaskID, string) {
+func awaitsDeletion(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
 	return topicTask(state.DeleteTopic, f), f.Topic + " is being deleted"
 }

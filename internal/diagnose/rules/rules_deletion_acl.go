@@ -21,13 +21,13 @@ var deletionACLRules = []Rule{
 				}
 			}
 		},
-		Explain:  func(c *Checker, _ *model.Finding, x *model.Cause) { *x = c.markerAccessCauses()[0] },
-		Remedies: only(func(c *Checker, _ *model.Finding) Plan { return c.openMarkers() }),
+		Explain:  func(e *explainer, _ *model.Finding, x *model.Cause) { *x = e.markerAccessCauses()[0] },
+		Remedies: only(func(adv *adviser, _ *model.Finding) Plan { return adv.openMarkers() }),
 	},
 }
 
 // markerAccess says what the brokers may not do below /admin/delete_topics; empty if they may do all.
-func (c *Checker) markerAccess() (text string, sure bool) {
+func (c *knownCluster) markerAccess() (text string, sure bool) {
 	m := c.znodes.MarkerAccess()
 	switch {
 	case m.NoCreate && m.NoDelete:
@@ -46,22 +46,22 @@ func (c *Checker) markerAccess() (text string, sure bool) {
 }
 
 // markerAccessCauses is markerAccess for the explanation of a topic.
-func (c *Checker) markerAccessCauses() []model.Cause {
-	text, sure := c.markerAccess()
+func (e *explainer) markerAccessCauses() []model.Cause {
+	text, sure := e.markerAccess()
 	if text == "" {
 		return nil
 	}
-	m, owners := c.znodes.MarkerAccess(), "only ZooKeeper's super user"
+	m, owners := e.znodes.MarkerAccess(), "only ZooKeeper's super user"
 	if m.Owners != nil {
 		owners = "only " + model.Printable(strings.Join(m.Owners, ", "))
 	}
 	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
-		Evidence: []model.Evidence{c.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
-		Resumes:  c.hints(c.openMarkers())}}
+		Evidence: []model.Evidence{e.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
+		Resumes:  e.hints(e.openMarkers())}}
 }
 
-func (c *Checker) openMarkers() Plan {
+func (adv *adviser) openMarkers() Plan {
 	return then(showACL("read the access control list of "+model.TopicsPath, model.TopicsPath),
-		c.setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
+		adv.setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
 		moveController().adding(" if a deletion is waiting"))
 }

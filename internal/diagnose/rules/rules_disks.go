@@ -45,15 +45,15 @@ var diskRules = []Rule{
 		},
 		Root:   func(f *model.Finding) string { return logDirRoot(*f.Broker) },
 		Behind: causeWords(string(LogDirFailureNotified)),
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Holds = true
 			if f.Reported != nil {
-				x.Evidence = append(x.Evidence, c.logDirEvidence(*f.Broker))
+				x.Evidence = append(x.Evidence, e.logDirEvidence(*f.Broker))
 			}
 		},
 		Remedies: only(repairItsLogDir),
-		FrameRemedies: func(c *Checker, frame *model.Frame, f *model.Finding) []Plan {
-			repair := c.repairLogDir(*f.Broker)
+		FrameRemedies: func(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
+			repair := adv.repairLogDir(*f.Broker)
 			if frame.Mode == model.LabMode {
 				repair = repair.withoutLogs()
 			}
@@ -74,8 +74,8 @@ var diskRules = []Rule{
 				}
 			}
 		}),
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, c.largestTopics(*f.Broker, f.Dir))}
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{says(*f.Broker, "the largest topics in %s: %s", f.Dir, e.largestTopics(*f.Broker, f.Dir))}
 		},
 		Advice: "enlarge the disk, lower the retention of its largest topics, or reassign partitions to other brokers. A directory that fills up fails, and its replicas go offline",
 	},
@@ -91,12 +91,12 @@ var diskRules = []Rule{
 				}
 			}
 		}),
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			id, tp := *f.Broker, partitionOf(f)
-			log, _ := c.answers().Log(id, tp)
-			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, c.describeLog(id, log)))
+			log, _ := e.answers().Log(id, tp)
+			x.Evidence = append(x.Evidence, says(id, "it has a log of %s: %s", tp, e.describeLog(id, log)))
 		},
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
 			return startByHand([]int32{*f.Broker}, "stop broker %d, remove %s, and start it again", *f.Broker, path.Join(f.Dir, f.Partition)).when("if nobody needs its records")
 		}),
 	},
@@ -138,7 +138,7 @@ func checkLogDirs(r *finder, id int32) {
 func logDirRoot(broker int32) string { return fmt.Sprintf("log-dir:%d", broker) }
 
 // logDirEvidence shows that a broker has a failed log directory.
-func (c *Checker) logDirEvidence(id int32) model.Evidence {
+func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
 	b := c.answer(id)
 	if b == nil {
 		return remembers("broker %d reported a failed log directory", id)
@@ -169,12 +169,12 @@ func dirOf(b *state.BrokerAnswer, log state.Log) string {
 }
 
 // logPath is the folder of a log on its broker.
-func (c *Checker) logPath(id int32, tp model.TopicPartition, log state.Log) string {
-	return path.Join(dirOf(c.answer(id), log), tp.String())
+func (adv *adviser) logPath(id int32, tp model.TopicPartition, log state.Log) string {
+	return path.Join(dirOf(adv.answer(id), log), tp.String())
 }
 
 // describeLog has what is known of a log's size, place and end.
-func (c *Checker) describeLog(id int32, log state.Log) string {
+func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	var parts []string
 	if log.Bytes != state.Unknown {
 		parts = append(parts, model.ByteSize(log.Bytes)+" in "+dirOf(c.answer(id), log))
@@ -185,8 +185,8 @@ func (c *Checker) describeLog(id int32, log state.Log) string {
 	return strings.Join(parts, ", ")
 }
 
-func (c *Checker) largestTopics(id int32, dir string) string {
-	b, sizes := c.answer(id), map[string]int64{}
+func (e *explainer) largestTopics(id int32, dir string) string {
+	b, sizes := e.answer(id), map[string]int64{}
 	for topic, logs := range b.Logs {
 		for _, log := range logs {
 			if dirOf(b, log) == dir {
@@ -203,7 +203,7 @@ func (c *Checker) largestTopics(id int32, dir string) string {
 }
 
 // logsOnDisk lists the logs of a topic that the brokers have named.
-func (c *Checker) logsOnDisk(topic string) (list []model.LogOnDisk) {
+func (c *knownCluster) logsOnDisk(topic string) (list []model.LogOnDisk) {
 	for _, id := range c.answers().IDs() {
 		b := c.answer(id)
 		if b == nil {
@@ -219,9 +219,9 @@ func (c *Checker) logsOnDisk(topic string) (list []model.LogOnDisk) {
 }
 
 // addLogsOnDisk tells of a topic that is being deleted what is left of it on the brokers that are up.
-func (c *Checker) addLogsOnDisk(f *model.Finding) {
-	list := c.logsOnDisk(f.Topic)
-	if list == nil || c.askedBeforeDeletion(f.Topic) {
+func (r *finder) addLogsOnDisk(f *model.Finding) {
+	list := r.logsOnDisk(f.Topic)
+	if list == nil || r.askedBeforeDeletion(f.Topic) {
 		return
 	}
 	var ids []int32
@@ -234,7 +234,7 @@ func (c *Checker) addLogsOnDisk(f *model.Finding) {
 }
 
 // askedBeforeDeletion tells that the answers are too old to show what a deletion has left. The dashboard keeps them for a while.
-func (c *Checker) askedBeforeDeletion(topic string) bool {
+func (c *knownCluster) askedBeforeDeletion(topic string) bool {
 	if c.facts.Snapshot == nil || c.answers().At == 0 {
 		return false
 	}

@@ -85,9 +85,9 @@ var internalRules = []Rule{
 			}
 		}),
 		Since: sinceRequested,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Subject, x.Holds = "it is one of Kafka's own topics: if it is deleted, "+IfDeleted(f.Topic), true
-			x.Evidence = []model.Evidence{c.markerEvidence(f.Topic)}
+			x.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
 		},
 		Remedies: []Proposer{cancelDeletions, startBrokers}, Goal: deletionSettled,
 	},
@@ -108,25 +108,25 @@ var internalRules = []Rule{
 			}
 			f.Because = r.firstDown(slices.Concat(p.ISR(), p.Assignment.Replicas))
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			tp := model.TP(f.Topic, c.withoutCoordinator(f.Topic)[0])
-			p := c.view.Partition(tp)
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			tp := model.TP(f.Topic, e.withoutCoordinator(f.Topic)[0])
+			p := e.view.Partition(tp)
 			missing := outOfSync(p)
 			if p.State != model.OnlinePartition {
-				missing = c.returning(p)
+				missing = e.returning(p)
 			}
-			x.Holds, x.Evidence = true, []model.Evidence{c.stateEvidence(tp)}
-			if down, _ := c.outages(tp, missing); down == nil {
+			x.Holds, x.Evidence = true, []model.Evidence{e.stateEvidence(tp)}
+			if down, _ := e.outages(tp, missing); down == nil {
 				x.Resumes = seePartition(tp)
 			}
 		},
-		Goal: func(after *Checker, f *model.Finding) bool {
+		Goal: func(after *knownCluster, f *model.Finding) bool {
 			return after.view.KnowsTopic(f.Topic) && after.withoutCoordinator(f.Topic) == nil
 		},
-		Remedies: []Proposer{startBrokers, anotherController, each(func(c *Checker, f *model.Finding) []Plan {
-			tp := model.TP(f.Topic, c.withoutCoordinator(f.Topic)[0])
-			if p := c.view.Partition(tp); p.IsOnline() {
-				return append(c.letCatchUp(tp, p), c.meetMinISR(tp, p)...)
+		Remedies: []Proposer{startBrokers, anotherController, each(func(adv *adviser, f *model.Finding) []Plan {
+			tp := model.TP(f.Topic, adv.withoutCoordinator(f.Topic)[0])
+			if p := adv.view.Partition(tp); p.IsOnline() {
+				return append(adv.letCatchUp(tp, p), adv.meetMinISR(tp, p)...)
 			}
 			return nil
 		})},
@@ -152,8 +152,8 @@ var internalRules = []Rule{
 			}
 		},
 		Explain:  holding,
-		Remedies: []Proposer{startBrokers, each((*Checker).letCreate)},
-		Goal: func(after *Checker, f *model.Finding) bool {
+		Remedies: []Proposer{startBrokers, each((*adviser).letCreate)},
+		Goal: func(after *knownCluster, f *model.Finding) bool {
 			need, _ := after.internalFactor(f.Topic)
 			return len(after.view.Live()) >= need
 		},
@@ -177,9 +177,9 @@ var internalRules = []Rule{
 				}
 			}
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			plan := c.addReplicas(f.Topic, min(usualFactor, len(c.view.Live())+len(c.downBrokers())))
-			if len(c.downBrokers()) > 0 {
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			plan := adv.addReplicas(f.Topic, min(usualFactor, len(adv.view.Live())+len(adv.downBrokers())))
+			if len(adv.downBrokers()) > 0 {
 				plan = then(wait("wait until all brokers are up"), plan)
 			}
 			return plan.withoutTrial().noting("the brokers' setting counts only when the topic is created")
@@ -188,7 +188,7 @@ var internalRules = []Rule{
 }
 
 // withoutCoordinator lists the partitions of one of Kafka's own topics that take no writes.
-func (c *Checker) withoutCoordinator(topic string) (list []int32) {
+func (c *knownCluster) withoutCoordinator(topic string) (list []int32) {
 	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
 		return nil
 	}
@@ -201,22 +201,22 @@ func (c *Checker) withoutCoordinator(topic string) (list []int32) {
 }
 
 // coordinatorCause says who suffers if a partition is offline. It is nil unless the topic is one of Kafka's own.
-func (c *Checker) coordinatorCause(tp model.TopicPartition) []model.Cause {
+func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
 	own, internal := internalTopics[tp.Topic]
 	if !internal {
 		return nil
 	}
-	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{c.stateEvidence(tp)},
+	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{e.stateEvidence(tp)},
 		Subject: fmt.Sprintf("the %ss whose ids fall on this partition have no coordinator and %s", own.client, own.stalled)}}
 }
 
-func (c *Checker) isAbsent(topic string) bool {
-	see := c.lookup(model.TopicPath(topic))
-	return !see.Exists && see.Err == "" && !c.view.KnowsTopic(topic)
+func (r *finder) isAbsent(topic string) bool {
+	see := r.lookup(model.TopicPath(topic))
+	return !see.Exists && see.Err == "" && !r.view.KnowsTopic(topic)
 }
 
 // internalFactor is the number of replicas with which the brokers create one of Kafka's own topics.
-func (c *Checker) internalFactor(topic string) (n int, known bool) {
+func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
 	v, given := c.given().Lookup(internalTopics[topic].factor)
 	if !given {
 		return defaultInternalFactor, c.given().Complete()
@@ -225,13 +225,13 @@ func (c *Checker) internalFactor(topic string) (n int, known bool) {
 	return n, err == nil
 }
 
-func (c *Checker) letCreate(f *model.Finding) []Plan {
+func (adv *adviser) letCreate(f *model.Finding) []Plan {
 	if f.Because != "" { // the cluster has enough brokers
 		return nil
 	}
 	return []Plan{
 		startByHand(nil, "start more brokers"),
-		startByHand(c.view.Live(), "set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(c.view.Live())).asRetreat(),
+		startByHand(adv.view.Live(), "set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(adv.view.Live())).asRetreat(),
 	}
 }
 
@@ -250,19 +250,19 @@ func (e *explainer) absentInternal(name string) opening {
 }
 
 // deletionSettled is a Rule.Goal: the topic is gone or, if it is one of Kafka's own, it is kept.
-func deletionSettled(after *Checker, f *model.Finding) bool {
+func deletionSettled(after *knownCluster, f *model.Finding) bool {
 	if model.IsInternalTopic(f.Topic) {
 		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)
 	}
 	return !after.view.KnowsTopic(f.Topic)
 }
 
-func cancelDeletions(c *Checker, same []*model.Finding) (out []Proposal) {
-	if !c.hasSuccessor() {
+func cancelDeletions(adv *adviser, same []*model.Finding) (out []Proposal) {
+	if !adv.hasSuccessor() {
 		return nil
 	}
 	for _, f := range same {
-		out = append(out, Proposal{Plan: c.cancelDeletion(f.Topic)})
+		out = append(out, Proposal{Plan: adv.cancelDeletion(f.Topic)})
 	}
 	return out
 }

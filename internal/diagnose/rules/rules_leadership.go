@@ -31,14 +31,14 @@ var leadershipRules = []Rule{
 			}
 			detailed(r.add(model.Finding{}, "the preferred replicas are uneven"), ": %s; %s", r.skewText(), helps)
 		},
-		Goal:     func(after *Checker, _ *model.Finding) bool { return !after.skew().Reordering },
-		Remedies: []Proposer{each((*Checker).evenOut)},
+		Goal:     func(after *knownCluster, _ *model.Finding) bool { return !after.skew().Reordering },
+		Remedies: []Proposer{each((*adviser).evenOut)},
 	},
 }
 
 // skewExtremes are the brokers that another order takes the most from, and gives the most to. If there is no
 // better order, they are those with the most and the fewest.
-func (c *Checker) skewExtremes() (most, fewest model.BrokerLeaders) {
+func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
 	byExcess := func(a, b model.BrokerLeaders) int {
 		if c.skew().Reordering {
 			return cmp.Compare(a.Before-a.After, b.Before-b.After)
@@ -48,19 +48,19 @@ func (c *Checker) skewExtremes() (most, fewest model.BrokerLeaders) {
 	return slices.MaxFunc(c.skew().Brokers, byExcess), slices.MinFunc(c.skew().Brokers, byExcess)
 }
 
-func (c *Checker) skewText() string {
+func (c *knownCluster) skewText() string {
 	most, fewest := c.skewExtremes()
 	return fmt.Sprintf("broker %d is first for %s, and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }
 
-func (c *Checker) evenOut(*model.Finding) []Plan {
-	if c.anyFlaps() {
+func (adv *adviser) evenOut(*model.Finding) []Plan {
+	if adv.anyFlaps() {
 		return nil
 	}
-	if drained := leaders.LookDrained(c.view); drained != nil {
-		return []Plan{restoreOrder(drained), c.balanceLeaders().when("if you have not drained " + brokers(drained))}
+	if drained := leaders.LookDrained(adv.view); drained != nil {
+		return []Plan{restoreOrder(drained), adv.balanceLeaders().when("if you have not drained " + brokers(drained))}
 	}
-	return []Plan{c.balanceLeaders()}
+	return []Plan{adv.balanceLeaders()}
 }
 
 // restoreOrder can't be tried: only its file has the order.
@@ -70,13 +70,13 @@ func restoreOrder(drained []int32) Plan {
 
 // SkewSample lists a few topics that make the preferred replicas uneven, for a copy; none if they are even. A copy
 // takes as long for a reorder as a controller does, so large topics are not among them.
-func (c *Checker) SkewSample() (topics []string) {
+func (adv *adviser) SkewSample() (topics []string) {
 	const enough, tooLarge = 200, 1000 // partitions
-	if !c.skew().Reordering {
+	if !adv.skew().Reordering {
 		return nil
 	}
 	left := enough
-	for t := range c.topicsPreferring() {
+	for t := range adv.topicsPreferring() {
 		if left > 0 && t.PartitionCount() < tooLarge {
 			topics, left = append(topics, t.Name), left-t.PartitionCount()
 		}
@@ -85,11 +85,11 @@ func (c *Checker) SkewSample() (topics []string) {
 }
 
 // topicsPreferring yields the topics of which the broker with too many is first in some list.
-func (c *Checker) topicsPreferring() iter.Seq[*model.Topic] {
-	most, _ := c.skewExtremes()
+func (adv *adviser) topicsPreferring() iter.Seq[*model.Topic] {
+	most, _ := adv.skewExtremes()
 	return func(yield func(*model.Topic) bool) {
-		for t := range c.view.Topics() {
-			if c.firstIn(t, most.Broker) > 0 && !c.view.IsQueued(t.Name) && !yield(t) {
+		for t := range adv.view.Topics() {
+			if adv.firstIn(t, most.Broker) > 0 && !adv.view.IsQueued(t.Name) && !yield(t) {
 				return
 			}
 		}
@@ -97,7 +97,7 @@ func (c *Checker) topicsPreferring() iter.Seq[*model.Topic] {
 }
 
 // firstIn counts the partitions of a topic that prefer a broker.
-func (c *Checker) firstIn(t *model.Topic, broker int32) (n int) {
+func (adv *adviser) firstIn(t *model.Topic, broker int32) (n int) {
 	for _, p := range t.Partitions() {
 		if replicas := p.Assignment.Replicas; len(replicas) > 0 && replicas[0] == broker {
 			n++
@@ -107,20 +107,20 @@ func (c *Checker) firstIn(t *model.Topic, broker int32) (n int) {
 }
 
 // skewCause is why the leaders would be uneven although each were the preferred one; nil if they would not.
-func (c *Checker) skewCause() *model.Cause {
-	skew := c.skew()
-	if c.view.KRaft || c.pasted() || !skew.Reordering && !skew.Placement {
+func (e *explainer) skewCause() *model.Cause {
+	skew := e.skew()
+	if e.view.KRaft || e.pasted() || !skew.Reordering && !skew.Placement {
 		return nil
 	}
-	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + c.skewText()}
-	most, fewest := c.skewExtremes()
+	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + e.skewText()}
+	most, fewest := e.skewExtremes()
 	if !skew.Reordering {
-		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+c.skewText()
+		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+e.skewText()
 		x.Resumes = advise(fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
 	}
-	for t := range c.topicsPreferring() {
-		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, c.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
-		if x.Evidence = append(x.Evidence, c.at(model.TopicPath(t.Name), says, "")); len(x.Evidence) == FewLines {
+	for t := range e.topicsPreferring() {
+		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		if x.Evidence = append(x.Evidence, e.at(model.TopicPath(t.Name), says, "")); len(x.Evidence) == FewLines {
 			break
 		}
 	}

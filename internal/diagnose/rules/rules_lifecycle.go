@@ -21,11 +21,11 @@ var lifecycleRules = []Rule{
 		Kind: BrokerStopping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means:   "asked: a registered broker is shutting down, or may be: its replicas are offline, and nothing shows a failed disk. An error if it still leads and no longer answers",
 		Cluster: eachAnswer(checkShutdown), Root: kindAndBrokerAsRoot, BeyondCopies: true,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
 			x.Holds = true
-			x.Evidence = append(x.Evidence, says(c.anyAnswering(), "broker %d is registered, and has offline replicas", *f.Broker))
+			x.Evidence = append(x.Evidence, says(e.anyAnswering(), "broker %d is registered, and has offline replicas", *f.Broker))
 		},
-		Remedies: []Proposer{each((*Checker).finishShutdown)},
+		Remedies: []Proposer{each((*adviser).finishShutdown)},
 	},
 	{
 		Kind: BrokerFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
@@ -41,7 +41,7 @@ var lifecycleRules = []Rule{
 			}
 		},
 		Root: kindAndBrokerAsRoot,
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
 			return then(findCause(*f.Broker, "expired ZooKeeper sessions, long garbage collections or crashes", serverLog),
 				byHand("remove that cause; give it no leaders until it stays"))
 		}),
@@ -50,7 +50,7 @@ var lifecycleRules = []Rule{
 		Kind: ReplicaFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
 		Means:   "only on the dashboard: replicas of a broker have dropped out of the ISR three times or more within ten minutes",
 		Cluster: checkISRExits, Root: kindAndBrokerAsRoot,
-		Remedies: only((*Checker).steadyReplicas),
+		Remedies: only((*adviser).steadyReplicas),
 	},
 }
 
@@ -75,7 +75,7 @@ func checkShutdown(r *finder, id int32, b *state.BrokerAnswer) {
 
 // cannotHandOver lists the partitions for which the controller refuses a broker's shutdown.
 // Kafka: KafkaController.doControlledShutdown.
-func (c *Checker) cannotHandOver(id int32) (list []model.TopicPartition) {
+func (c *knownCluster) cannotHandOver(id int32) (list []model.TopicPartition) {
 	for tp, p := range neededPartitions(c.view) {
 		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
 			list = append(list, tp)
@@ -84,17 +84,17 @@ func (c *Checker) cannotHandOver(id int32) (list []model.TopicPartition) {
 	return list
 }
 
-func (c *Checker) finishShutdown(f *model.Finding) []Plan {
+func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
 	id := *f.Broker
 	waiting := planOf(action{verb: model.ActionWait, words: fmt.Sprintf("wait until broker %d has stopped, and start it again", id), startsByHand: true})
-	if kept := c.cannotHandOver(id); kept != nil {
+	if kept := adv.cannotHandOver(id); kept != nil {
 		waiting = waiting.noting("it stops after controlled.shutdown.max.retries; unless a follower has caught up by then, that takes " +
 			NamePartitions(kept) + " offline")
 	}
 	progress := readLogs(fmt.Sprintf("see in the server.log of broker %d how far it has come", id), serverLog)
-	force := c.restart(id).adding(" by force if that shows no progress; it then has to recover its logs")
+	force := adv.restart(id).adding(" by force if that shows no progress; it then has to recover its logs")
 	plans := []Plan{waiting, then(progress, force).withoutTrial()}
-	if c.znodes.ShuttingDown(id) == state.Undecided {
+	if adv.znodes.ShuttingDown(id) == state.Undecided {
 		find := findCause(id, "a failed log directory, or another fatal error", serverLog)
 		plans = append(plans, then(find, byHand("remove that cause first")).when("if nobody has stopped it"))
 	}
@@ -102,7 +102,7 @@ func (c *Checker) finishShutdown(f *model.Finding) []Plan {
 }
 
 // flappingReplicas has the partitions whose ISR each broker keeps leaving, unless the broker itself flaps.
-func (c *Checker) flappingReplicas() map[int32][]model.TopicPartition {
+func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
 	flaps := c.znodes.Flaps()
 	partitions := map[int32][]model.TopicPartition{}
 	for replica := range flaps.ISRExits {
@@ -119,7 +119,7 @@ func (c *Checker) flappingReplicas() map[int32][]model.TopicPartition {
 
 // droppedBy is the one leader of all partitions with which a broker flaps, and the other brokers that flap only
 // there. It is model.NoLeader if there is no such leader.
-func (c *Checker) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
+func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
 	leader = c.sharedLeader(flapping[follower])
 	if leader == model.NoLeader || leader == follower { // it has been elected since
 		return model.NoLeader, nil
@@ -150,9 +150,9 @@ func checkISRExits(r *finder) {
 	}
 }
 
-func (c *Checker) steadyReplicas(f *model.Finding) Plan {
+func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
 	const caution = "do not elect these replicas until they stay in sync"
-	switch leader, others := c.droppedBy(*f.Broker, c.flappingReplicas()); {
+	switch leader, others := adv.droppedBy(*f.Broker, adv.flappingReplicas()); {
 	case len(others) > 0:
 		return then(examineLeader(leader), byHand("remove that cause; "+caution))
 	case leader != model.NoLeader:
@@ -162,7 +162,7 @@ func (c *Checker) steadyReplicas(f *model.Finding) Plan {
 }
 
 // flapRoot names the finding that a replica or its broker flaps, for the field Because; empty if neither does.
-func (c *Checker) flapRoot(tp model.TopicPartition, id int32) string {
+func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	switch flaps := c.znodes.Flaps(); {
 	case flaps.Registrations[id] > 0:
 		return rootOf(BrokerFlapping, id)
@@ -173,40 +173,40 @@ func (c *Checker) flapRoot(tp model.TopicPartition, id int32) string {
 }
 
 // anyFlaps tells that a change of all leaders might elect what flaps.
-func (c *Checker) anyFlaps() bool {
-	flaps := c.znodes.Flaps()
+func (adv *adviser) anyFlaps() bool {
+	flaps := adv.znodes.Flaps()
 	return len(flaps.Registrations)+len(flaps.ISRExits) > 0
 }
 
 // justStarted tells that a broker has registered a moment ago, and has not dropped out of a partition's ISR since.
-func (c *Checker) justStarted(id int32, tp model.TopicPartition) bool {
+func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 	return c.facts.Written != nil && c.facts.Written(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id) &&
 		c.znodes.IsNewlyRegistered(id)
 }
 
 // isStarting tells that a broker has just started, and is not in sync with any other yet.
-func (c *Checker) isStarting(id int32) bool {
+func (c *knownCluster) isStarting(id int32) bool {
 	return c.znodes.IsNewlyRegistered(id) && !c.replication().synced[id] &&
 		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
 }
 
 // awaitStart is for a broker that does not answer. It registers before it handles requests.
 // Kafka: KafkaServer.startup.
-func (c *Checker) awaitStart(f *model.Finding) []Plan {
-	if !c.isStarting(*f.Broker) {
+func (adv *adviser) awaitStart(f *model.Finding) []Plan {
+	if !adv.isStarting(*f.Broker) {
 		return nil
 	}
 	return []Plan{wait(fmt.Sprintf("wait a minute: broker %d has only just registered, and may still be starting", *f.Broker))}
 }
 
 // registeredSince continues "registered"; it is empty if the source has no times.
-func (c *Checker) registeredSince(id int32) string {
-	z, _ := c.data(model.BrokerIDPath(id))
+func (e *explainer) registeredSince(id int32) string {
+	z, _ := e.data(model.BrokerIDPath(id))
 	if z.Stat.Ctime <= 0 {
 		return ""
 	}
 	text := " since " + time.UnixMilli(z.Stat.Ctime).Format(time.DateTime)
-	if age, known := c.znodes.Age(z.Stat.Ctime); known && age < time.Hour {
+	if age, known := e.znodes.Age(z.Stat.Ctime); known && age < time.Hour {
 		text += fmt.Sprintf(" (%v ago)", age.Round(time.Second))
 	}
 	return text

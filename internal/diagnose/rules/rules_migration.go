@@ -42,8 +42,8 @@ var migrationRules = []Rule{
 				f.Severity = model.SeverityInfo // a migration that goes well
 			}
 		},
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{c.at(model.MigrationPath, "the state of a migration", "")}
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.at(model.MigrationPath, "the state of a migration", "")}
 		},
 		Remedies: only(continueMigration),
 	},
@@ -59,8 +59,8 @@ var migrationRules = []Rule{
 				r.add(f, "the controller can't change some partitions since a migration was rolled back (KAFKA-20488)")
 			}
 		},
-		Remedies: []Proposer{each(func(c *Checker, _ *model.Finding) []Plan {
-			if c.dualWrite() { // nothing is wrong yet, and the remedy would be the rollback
+		Remedies: []Proposer{each(func(adv *adviser, _ *model.Finding) []Plan {
+			if adv.dualWrite() { // nothing is wrong yet, and the remedy would be the rollback
 				return nil
 			}
 			return []Plan{migrateBack("raise the controller's epoch")}
@@ -93,7 +93,7 @@ var migrationRules = []Rule{
 }
 
 // leftBehind: /migration says that metadata was copied, and no KRaft controller owns the cluster.
-func (c *Checker) leftBehind() bool {
+func (c *knownCluster) leftBehind() bool {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	status := c.status().Status
@@ -136,7 +136,7 @@ const (
 )
 
 // migrationState says how far a migration to KRaft is, by its znode.
-func (c *Checker) migrationState() (stage migrationStage, text string) {
+func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 	z, ok := c.data(model.MigrationPath)
 	m, err := model.DecodeMigration(z.Path, z.Data)
 	switch {
@@ -155,12 +155,12 @@ func (c *Checker) migrationState() (stage migrationStage, text string) {
 	return otherStage, "/migration exists: a migration to KRaft has begun"
 }
 
-func continueMigration(c *Checker, _ *model.Finding) Plan {
-	switch stage, _ := c.migrationState(); stage {
+func continueMigration(adv *adviser, _ *model.Finding) Plan {
+	switch stage, _ := adv.migrationState(); stage {
 	case emptyMigrationZnode:
-		return c.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
+		return adv.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
 	case awaitingBrokers:
-		return startByHand(c.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+		return startByHand(adv.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
 	return seeMigration()
 }

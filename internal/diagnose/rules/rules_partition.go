@@ -51,23 +51,23 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Since: func(c *Checker, f *model.Finding) []string {
+		Since: func(c *knownCluster, f *model.Finding) []string {
 			if c.view.Partition(partitionOf(f)).Leader() != model.NoLeader {
 				return nil // a broker that goes leaves no time
 			}
 			return sinceItsState(c, f)
 		},
 		Behind:   anyHolding,
-		Remedies: []Proposer{eachPartition((*Checker).repairState), startBrokers, anotherController, gatherReplicas, electUncleanly, eachPartition((*Checker).forceElection)},
+		Remedies: []Proposer{eachPartition((*adviser).repairState), startBrokers, anotherController, gatherReplicas, electUncleanly, eachPartition((*adviser).forceElection)},
 		Goal:     whenOnline(nil),
-		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			tp := partitionOf(f)
 			if leader := c.view.Partition(tp).Leader(); c.inSyncIsUp(tp) && leader >= 0 {
 				return state.TaskID{Kind: state.ReplaceBroker, Broker: leader}, ""
 			}
 			return state.TaskID{}, ""
 		},
-		MayBeTorn: func(c *Checker, f *model.Finding) bool {
+		MayBeTorn: func(c *knownCluster, f *model.Finding) bool {
 			tp := partitionOf(f)
 			p := c.view.Partition(tp)
 			certain := !slices.ContainsFunc(p.ISR(), c.view.IsLive) || p.Leader() == model.NoLeader && !c.znodes.Changing().Topic(tp.Topic)
@@ -87,11 +87,11 @@ var partitionRules = []Rule{
 			}
 		},
 		Frame:         checkUntoldLeaders,
-		FrameRemedies: func(*Checker, *model.Frame, *model.Finding) []Plan { return []Plan{moveController()} },
+		FrameRemedies: func(*adviser, *model.Frame, *model.Finding) []Plan { return []Plan{moveController()} },
 		Behind:        anyHolding,
-		Remedies:      []Proposer{eachPartition((*Checker).repairState), startBrokers, eachPartition((*Checker).createState), eachPartition((*Checker).forceElection)},
+		Remedies:      []Proposer{eachPartition((*adviser).repairState), startBrokers, eachPartition((*adviser).createState), eachPartition((*adviser).forceElection)},
 		Goal:          whenOnline(nil),
-		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			if !c.znodes.IsBeingCreated(partitionOf(f)) {
 				return state.TaskID{}, ""
 			}
@@ -115,12 +115,12 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			x.Subject, x.Holds = "the next election loses records"+c.loss(tp, p), true
-			x.Evidence = []model.Evidence{c.stateEvidence(tp), c.settingEvidence(tp.Topic, c.status().ID, model.UncleanSetting)}
+		Explain: ofItsPartition(func(e *explainer, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			x.Subject, x.Holds = "the next election loses records"+e.loss(tp, p), true
+			x.Evidence = []model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, e.status().ID, model.UncleanSetting)}
 		}),
-		Remedies: []Proposer{startBrokers, each(func(c *Checker, f *model.Finding) []Plan {
-			return []Plan{c.keepUncleanOff(partitionOf(f).Topic)}
+		Remedies: []Proposer{startBrokers, each(func(adv *adviser, f *model.Finding) []Plan {
+			return []Plan{adv.keepUncleanOff(partitionOf(f).Topic)}
 		})},
 	},
 	{
@@ -132,7 +132,7 @@ var partitionRules = []Rule{
 				r.add(ofZnode(model.TopicPartitionStatePath(tp)), "the controller cannot change %s: its state is from controller epoch %d, and /controller_epoch is %d", tp, p.Leadership.ControllerEpoch, r.view.Epoch)
 			}
 		},
-		Explain:   ofItsPartition(func(c *Checker, _ model.TopicPartition, p *model.Partition, x *model.Cause) { c.newerEpoch(x, p) }),
+		Explain:   ofItsPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, x *model.Cause) { e.newerEpoch(x, p) }),
 		Behind:    causeWords(state.NewerControllerEpoch),
 		Remedies:  []Proposer{raiseToHighestEpoch},
 		MayBeTorn: tornWithItsPartition,
@@ -149,7 +149,7 @@ var partitionRules = []Rule{
 				f.Because = cmp.Or(r.firstOffline(tp, outOfSync(p)), r.blockageOf(tp, outOfSync(p)...).root())
 			}
 		},
-		Since: func(c *Checker, f *model.Finding) []string {
+		Since: func(c *knownCluster, f *model.Finding) []string {
 			tp := partitionOf(f)
 			setting := c.settings.Find(config.MinISR, tp.Topic, c.view.Partition(tp).Leader()).Path
 			if setting == "" {
@@ -157,12 +157,12 @@ var partitionRules = []Rule{
 			}
 			return append(sinceItsState(c, f), setting)
 		},
-		Explain: ofItsPartition((*Checker).explainUnderMinISR),
-		Goal: whenOnline(func(after *Checker, tp model.TopicPartition, p *model.Partition) bool {
+		Explain: ofItsPartition((*explainer).explainUnderMinISR),
+		Goal: whenOnline(func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool {
 			return after.obstacle(tp, p) != state.TooFewInSync
 		}),
-		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), raiseLowEpochs,
-			eachPartition((*Checker).restartLaggards), eachPartition((*Checker).meetMinISR)},
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*adviser).letCatchUp), raiseLowEpochs,
+			eachPartition((*adviser).restartLaggards), eachPartition((*adviser).meetMinISR)},
 		MayBeTorn: tornWithItsTopic,
 	},
 	{
@@ -191,13 +191,13 @@ var partitionRules = []Rule{
 			}
 		},
 		Since:   sinceItsState,
-		Explain: ofItsPartition((*Checker).explainUnderReplicated),
-		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
+		Explain: ofItsPartition((*explainer).explainUnderReplicated),
+		Goal: whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
 			return !p.IsUnderReplicated()
 		}),
-		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).letCatchUp), raiseLowEpochs,
-			eachPartition((*Checker).restartLaggards)},
-		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*adviser).letCatchUp), raiseLowEpochs,
+			eachPartition((*adviser).restartLaggards)},
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			// The controller takes the old replicas out of the ISR before it ends a move.
 			tp := partitionOf(f)
 			p := c.view.Partition(tp)
@@ -225,7 +225,7 @@ var partitionRules = []Rule{
 				}
 			}
 		},
-		Remedies: []Proposer{eachPartition((*Checker).meetMinISR)},
+		Remedies: []Proposer{eachPartition((*adviser).meetMinISR)},
 	},
 	{
 		Kind: LeaderRecovering, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -239,7 +239,7 @@ var partitionRules = []Rule{
 			}
 		},
 		Since:    sinceItsState,
-		Remedies: only((*Checker).salvage),
+		Remedies: only((*adviser).salvage),
 	},
 	{
 		Kind: LeaderNotInISR, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
@@ -260,7 +260,7 @@ var partitionRules = []Rule{
 			}
 		},
 		Since:     sinceItsState,
-		Goal:      whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
+		Goal:      whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool { return len(p.ISR()) > 0 }),
 		Remedies:  []Proposer{startBrokers, anotherController, gatherReplicas, electUncleanly},
 		MayBeTorn: tornWithItsTopic,
 	},
@@ -275,7 +275,7 @@ var partitionRules = []Rule{
 			}
 		},
 		Remedies: usualRemedies,
-		Goal: whenOnline(func(after *Checker, _ model.TopicPartition, p *model.Partition) bool {
+		Goal: whenOnline(func(after *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
 			return !slices.ContainsFunc(p.ISR(), func(id int32) bool { return !after.view.IsLive(id) })
 		}),
 		MayBeTorn: tornWithItsPartition,
@@ -301,7 +301,7 @@ var partitionRules = []Rule{
 			}
 		},
 		Since:    sinceItsZnode,
-		Remedies: []Proposer{eachPartition((*Checker).repairState)},
+		Remedies: []Proposer{eachPartition((*adviser).repairState)},
 	},
 	{
 		Kind: ReplicaOnMissingBroker, Severity: model.SeverityWarning, Needs: state.LiveBrokers,
@@ -324,7 +324,7 @@ var partitionRules = []Rule{
 				r.add(ofPartition(tp), "%s has no replicas", tp)
 			}
 		},
-		Remedies: []Proposer{eachPartition((*Checker).repairState)},
+		Remedies: []Proposer{eachPartition((*adviser).repairState)},
 	},
 	{
 		Kind: InvalidReplicaID, Severity: model.SeverityError, Needs: state.Znodes | state.ZooKeeperMode,
@@ -359,12 +359,12 @@ var partitionRules = []Rule{
 				r.add(ofPartition(tp), "%s is led by broker %d, not by its preferred broker %d", tp, p.Leader(), replicas[0]).Because = cmp.Or(r.firstOffline(tp, replicas[:1]), r.flapRoot(tp, replicas[0]))
 			}
 		},
-		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainNotPreferred),
-		Remedies: []Proposer{startBrokers, electAllPreferred, eachPartition((*Checker).restorePreferred), anotherController},
-		Goal: whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool {
+		Since: sinceItsState, Explain: ofItsPartition((*explainer).explainNotPreferred),
+		Remedies: []Proposer{startBrokers, electAllPreferred, eachPartition((*adviser).restorePreferred), anotherController},
+		Goal: whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool {
 			return p.Leader() == p.Assignment.Replicas[0] || model.HasPreferredLeader(p.Assignment, p.Leadership)
 		}),
-		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			if f.Because != "" || !c.electing()[partitionOf(f)] {
 				return state.TaskID{}, ""
 			}
@@ -376,15 +376,15 @@ var partitionRules = []Rule{
 }
 
 // keepUncleanOff prevents an unclean election that the next event would bring.
-func (c *Checker) keepUncleanOff(topic string) Plan {
-	return c.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
+func (adv *adviser) keepUncleanOff(topic string) Plan {
+	return adv.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
 }
 
 // ofItsPartition makes a Rule.Explain of a function that needs the finding's partition.
-func ofItsPartition(explain func(*Checker, model.TopicPartition, *model.Partition, *model.Cause)) func(*Checker, *model.Finding, *model.Cause) {
-	return func(c *Checker, f *model.Finding, x *model.Cause) {
+func ofItsPartition(explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
+	return func(e *explainer, f *model.Finding, x *model.Cause) {
 		tp := partitionOf(f)
-		explain(c, tp, c.view.Partition(tp), x)
+		explain(e, tp, e.view.Partition(tp), x)
 	}
 }
 
@@ -396,19 +396,19 @@ func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.
 }
 
 // obstacle is what keeps a partition from taking writes with acks=all.
-func (c *Checker) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
+func (c *knownCluster) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
 	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
 }
 
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
 
 // lastLeaderOffline is the field Because of a finding about an offline partition.
-func (c *Checker) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) string {
-	return c.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
+func (r *finder) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) string {
+	return r.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
 }
 
 // fromLaterEpoch tells whether the controller may not change a partition's state.
-func (c *Checker) fromLaterEpoch(p *model.Partition) bool {
+func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
 	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.noEpoch()
 }
 

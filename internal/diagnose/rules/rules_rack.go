@@ -29,21 +29,21 @@ var rackRules = []Rule{
 				r.add(ofPartition(tp), "%s has %d of its %d replicas in rack %s, and refuses producers with acks=all without it", tp, crowd, all, model.Printable(rack))
 			}
 		},
-		Explain: ofItsPartition(func(c *Checker, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			x.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
+		Explain: ofItsPartition(func(e *explainer, tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.assignmentEvidence(tp, p)}
 			for _, id := range model.Distinct(p.Assignment.Target()) {
-				x.Evidence = append(x.Evidence, c.at(model.BrokerIDPath(id), "rack "+model.Printable(c.view.Broker(id).Rack), ""))
+				x.Evidence = append(x.Evidence, e.at(model.BrokerIDPath(id), "rack "+model.Printable(e.view.Broker(id).Rack), ""))
 			}
 		}),
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			rack, _ := c.crowdedRack(c.view.Partition(partitionOf(f)))
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			rack, _ := adv.crowdedRack(adv.view.Partition(partitionOf(f)))
 			return byHand("reassign a replica from rack %s to a broker in another rack (kstate reassign)", model.Printable(rack))
 		}),
 	},
 }
 
 // countRacks counts those of the brokers that are up.
-func (c *Checker) countRacks() int {
+func (c *knownCluster) countRacks() int {
 	var racks []string
 	for _, b := range c.view.Brokers() {
 		if b.Rack != "" && !slices.Contains(racks, b.Rack) {
@@ -55,7 +55,7 @@ func (c *Checker) countRacks() int {
 
 // crowdedRack is the rack with the most replicas of a partition, once a move has ended. crowd is 0
 // unless that has several, and the racks of all are known.
-func (c *Checker) crowdedRack(p *model.Partition) (rack string, crowd int) {
+func (c *knownCluster) crowdedRack(p *model.Partition) (rack string, crowd int) {
 	if c.rackCount() < 2 {
 		return "", 0
 	}

@@ -34,7 +34,7 @@ var recordRules = []Rule{
 			}
 		},
 		Explain:  ofItsPartition(explainByLogEnds),
-		Remedies: []Proposer{each((*Checker).settleOverrun)}, BeyondCopies: true,
+		Remedies: []Proposer{each((*adviser).settleOverrun)}, BeyondCopies: true,
 	},
 	{
 		Kind: LeaderStartedEmpty, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -49,7 +49,7 @@ var recordRules = []Rule{
 			}
 		},
 		Explain:      ofItsPartition(explainByLogEnds),
-		Remedies:     only((*Checker).salvage),
+		Remedies:     only((*adviser).salvage),
 		BeyondCopies: true,
 	},
 	{
@@ -87,7 +87,7 @@ var recordRules = []Rule{
 			}
 		},
 		Explain:  ofItsPartition(explainByLogEnds),
-		Remedies: only((*Checker).abortTransaction), BeyondCopies: true,
+		Remedies: only((*adviser).abortTransaction), BeyondCopies: true,
 	},
 }
 
@@ -95,8 +95,8 @@ func ofLoss(tp model.TopicPartition) model.Finding {
 	return model.Finding{Partition: tp.String(), Past: true}
 }
 
-func explainByLogEnds(c *Checker, tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
-	x.Evidence = c.logEndEvidence(tp)
+func explainByLogEnds(e *explainer, tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
+	x.Evidence = e.logEndEvidence(tp)
 }
 
 func (r *finder) addLoss(l *state.Loss, now int64, what, details string) {
@@ -108,8 +108,8 @@ func (r *finder) addLoss(l *state.Loss, now int64, what, details string) {
 	}
 }
 
-func (c *Checker) whoMayHave(tp model.TopicPartition) string {
-	holders := c.lastCopies()[tp]
+func (r *finder) whoMayHave(tp model.TopicPartition) string {
+	holders := r.lastCopies()[tp]
 	if len(holders) == 0 {
 		return ""
 	}
@@ -147,23 +147,23 @@ func (r *finder) addOverrun(o *state.Overrun) {
 }
 
 // leaderMayHaveChanged also counts a restart.
-func (c *Checker) leaderMayHaveChanged(tp model.TopicPartition) bool {
+func (c *knownCluster) leaderMayHaveChanged(tp model.TopicPartition) bool {
 	return c.view.Leadership(tp).LeaderEpoch > 0
 }
 
 // signOfLoss is empty if only the committed offset suggests that a partition has lost records.
-func (c *Checker) signOfLoss(o *state.Overrun) string {
+func (r *finder) signOfLoss(o *state.Overrun) string {
 	tp := o.TopicPartition()
 	switch {
-	case slices.Contains(c.answers().Symptoms.EmptyStarts, o.Observed):
+	case slices.Contains(r.answers().Symptoms.EmptyStarts, o.Observed):
 		return "its leader has no records from before its restart"
-	case c.view.Leadership(tp).Recovery == model.Recovering:
+	case r.view.Leadership(tp).Recovery == model.Recovering:
 		return "it has had an unclean election"
-	case slices.ContainsFunc(c.facts.Losses, func(l state.Loss) bool { return l.TopicPartition == tp }):
+	case slices.ContainsFunc(r.facts.Losses, func(l state.Loss) bool { return l.TopicPartition == tp }):
 		return "kstate has seen a leader take over that was behind"
 	}
-	for _, id := range outOfSync(c.view.Partition(tp)) {
-		if end, known := c.znodes.LogEnd(id, tp); known && end >= o.Committed {
+	for _, id := range outOfSync(r.view.Partition(tp)) {
+		if end, known := r.znodes.LogEnd(id, tp); known && end >= o.Committed {
 			return fmt.Sprintf("the log of broker %d reaches that far", id)
 		}
 	}
@@ -171,12 +171,12 @@ func (c *Checker) signOfLoss(o *state.Overrun) string {
 }
 
 // settleOverrun needs a person, who decides whether the group reads records twice or skips some.
-func (c *Checker) settleOverrun(f *model.Finding) []Plan {
-	tp, list := partitionOf(f), c.answers().Symptoms.Overruns
+func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
+	tp, list := partitionOf(f), adv.answers().Symptoms.Overruns
 	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
-	group, save := model.Printable(o.Group), c.saveLogs(c.lastCopies()[tp])
+	group, save := model.Printable(o.Group), adv.saveLogs(adv.lastCopies()[tp])
 	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset of %s", group, tp),
-		command: command{consumerGroups, append(c.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
+		command: command{consumerGroups, append(adv.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
 			"--reset-offsets", "--to-earliest", "--execute")}}
 	return []Plan{
 		then(save, byHand("let group %s consume: it then applies its auto.offset.reset", group)).
@@ -185,11 +185,11 @@ func (c *Checker) settleOverrun(f *model.Finding) []Plan {
 	}
 }
 
-func (c *Checker) abortTransaction(f *model.Finding) Plan {
-	tp, list := partitionOf(f), c.answers().Symptoms.Hanging
+func (adv *adviser) abortTransaction(f *model.Finding) Plan {
+	tp, list := partitionOf(f), adv.answers().Symptoms.Hanging
 	t := list[slices.IndexFunc(list, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
 	tool := func(verb string, more ...string) command {
-		return command{transactions, slices.Concat(c.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
+		return command{transactions, slices.Concat(adv.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
 	}
 	// An ACL that denies kstate single transactional ids hides their transactions without a trace.
 	confirm := action{verb: model.ActionLook, words: "confirm it as a user who may describe all transactional ids", command: tool("find-hanging"), preparatory: true}

@@ -37,10 +37,10 @@ var requestRules = []Rule{
 				r.add(ofZnode(model.PreferredReplicaElectionPath), "a preferred election of %s is pending, and blocks any other", model.Plural(len(list), "partition")).Reported = naming(list)
 			}
 		},
-		Since: sinceItsZnode, Explain: (*Checker).explainPendingElection,
+		Since: sinceItsZnode, Explain: (*explainer).explainPendingElection,
 		Goal:     znodeGone,
-		Remedies: []Proposer{anotherController, each((*Checker).endElection)},
-		Task: func(c *Checker, _ *model.Finding) (state.TaskID, string) {
+		Remedies: []Proposer{anotherController, each((*adviser).endElection)},
+		Task: func(c *knownCluster, _ *model.Finding) (state.TaskID, string) {
 			list, _, _ := c.requestedElection()
 			return state.TaskID{Kind: state.HandleElection}, "a preferred election of " + model.Plural(len(list), "partition") + " is running"
 		},
@@ -55,7 +55,7 @@ var requestRules = []Rule{
 		},
 		Since:    sinceItsZnode,
 		Goal:     znodeGone,
-		Remedies: []Proposer{anotherController, each((*Checker).withdrawRequest)},
+		Remedies: []Proposer{anotherController, each((*adviser).withdrawRequest)},
 	},
 	{
 		Kind: ReassignmentThrottled, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -71,7 +71,7 @@ var requestRules = []Rule{
 				r.add(ofPartition(tp), "the copying of %s is throttled: %s", tp, limits[0].Says).InProgress = r.copiesFreely(tp, p, m)
 			}
 		}),
-		Explain:        ofItsPartition((*Checker).explainMove),
+		Explain:        ofItsPartition((*explainer).explainMove),
 		Remedies:       []Proposer{finishMoves},
 		ManyInProgress: "reassignments are throttled",
 	},
@@ -95,7 +95,7 @@ var requestRules = []Rule{
 				r.addProgress(f, tp, m.lagging)
 			}
 		}),
-		Since: sinceAssigned, Explain: ofItsPartition((*Checker).explainMove),
+		Since: sinceAssigned, Explain: ofItsPartition((*explainer).explainMove),
 		Remedies: []Proposer{startBrokers, finishMoves}, Goal: moveEnded,
 		ManyInProgress: beingReassigned,
 	},
@@ -107,8 +107,8 @@ var requestRules = []Rule{
 				r.add(ofReplica(tp, id), "%s cannot be reassigned to broker %d, which is %s", tp, id, r.absence(id)).Because = because(id)
 			}
 		}),
-		Explain:  ofItsPartition((*Checker).explainMove),
-		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*Checker).finishMove)}, Goal: moveEnded,
+		Explain:  ofItsPartition((*explainer).explainMove),
+		Remedies: []Proposer{startBrokers, anotherController, eachPartition((*adviser).finishMove)}, Goal: moveEnded,
 	},
 	{
 		Kind: ReassignmentCompleteInISR, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -118,7 +118,7 @@ var requestRules = []Rule{
 				r.add(ofPartition(tp), "%s has been reassigned to %s, and the controller has not noticed", tp, brokers(p.Assignment.Target()))
 			}
 		}),
-		Since: sinceItsState, Explain: ofItsPartition((*Checker).explainMove),
+		Since: sinceItsState, Explain: ofItsPartition((*explainer).explainMove),
 		Remedies: []Proposer{anotherController}, Goal: moveEnded,
 		Task: awaitsEndOfMove, ManyInProgress: beingReassigned,
 		MayBeTorn: tornWithItsPartition,
@@ -146,7 +146,7 @@ var requestRules = []Rule{
 		},
 		Since:  sinceItsZnode,
 		Advice: "wait until the controller has finished and deleted the znode. Do not overwrite it: the controller reads it only when it is created",
-		Task: func(*Checker, *model.Finding) (state.TaskID, string) {
+		Task: func(*knownCluster, *model.Finding) (state.TaskID, string) {
 			return state.TaskID{Kind: state.HandleMoves}, moveRequestHandled
 		},
 	},
@@ -159,11 +159,11 @@ var requestRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			_, _, err := c.requestedMoves()
-			x.Evidence = []model.Evidence{c.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			_, _, err := e.requestedMoves()
+			x.Evidence = []model.Evidence{e.at(f.Path, state.NewZnodeError(f.Path, err).Short(), "")}
 		},
-		Remedies: []Proposer{each((*Checker).withdrawRequest)},
+		Remedies: []Proposer{each((*adviser).withdrawRequest)},
 	},
 	{
 		Kind: ReassignmentEntryStale, Severity: model.SeverityWarning, Needs: state.TopicNames | state.Assignments | state.States,
@@ -185,7 +185,7 @@ var requestRules = []Rule{
 		},
 		Explain:  showRequestedMoves,
 		Remedies: []Proposer{dropStaleEntries},
-		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			if c.isObsoleteEntry(partitionOf(f)) {
 				return topicTask(state.DropMoves, f), moveRequestHandled
 			}
@@ -217,40 +217,40 @@ func eachMove(check func(*finder, model.TopicPartition, *model.Partition, move))
 	}
 }
 
-var moveEnded = whenOnline(func(_ *Checker, _ model.TopicPartition, p *model.Partition) bool { return !p.Reassigning })
+var moveEnded = whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *model.Partition) bool { return !p.Reassigning })
 
 // awaitsEndOfMove is a Rule.Task.
-func awaitsEndOfMove(_ *Checker, f *model.Finding) (state.TaskID, string) {
+func awaitsEndOfMove(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
 	return topicTask(state.FinishMove, f), "the reassignment of " + f.Partition + " is being finished"
 }
 
-func sinceAssigned(_ *Checker, f *model.Finding) []string {
+func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.TopicPath(partitionOf(f).Topic)}
 }
 
-func showRequestedMoves(c *Checker, _ *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{c.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
+func showRequestedMoves(e *explainer, _ *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
 }
 
 // isObsoleteEntry tells that the partition which an entry of /admin/reassign_partitions was meant for is gone.
-func (c *Checker) isObsoleteEntry(tp model.TopicPartition) bool {
+func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
 	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
 }
 
 // dropStaleEntries is a Proposer. A new controller reads the request again, and removes the entries that it rejects.
-func dropStaleEntries(c *Checker, same []*model.Finding) []Proposal {
-	list, _, _ := c.requestedMoves()
+func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
+	list, _, _ := adv.requestedMoves()
 	switch {
-	case !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool { return c.znodes.OutlivedByMoveRequest(e.TopicPartition) }):
-		return anotherController(c, same)
-	case c.predates24() && c.view.ReassigningCount() > 0:
-		return []Proposal{{Plan: c.abandonMoves()}}
+	case !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool { return adv.znodes.OutlivedByMoveRequest(e.TopicPartition) }):
+		return anotherController(adv, same)
+	case adv.predates24() && adv.view.ReassigningCount() > 0:
+		return []Proposal{{Plan: adv.abandonMoves()}}
 	}
-	return []Proposal{{Plan: c.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
+	return []Proposal{{Plan: adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
 }
 
 // requestedElection reads /admin/preferred_replica_election.
-func (c *Checker) requestedElection() (list []model.TopicPartition, there bool, err error) {
+func (c *knownCluster) requestedElection() (list []model.TopicPartition, there bool, err error) {
 	z, there := c.data(model.PreferredReplicaElectionPath)
 	if !there {
 		return nil, false, nil
@@ -262,7 +262,7 @@ func (c *Checker) requestedElection() (list []model.TopicPartition, there bool, 
 }
 
 // findElecting has the partitions of the requested election.
-func (c *Checker) findElecting() map[model.TopicPartition]bool {
+func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
 	list, _, _ := c.requestedElection()
 	electing := make(map[model.TopicPartition]bool, len(list))
 	for _, tp := range list {
@@ -272,7 +272,7 @@ func (c *Checker) findElecting() map[model.TopicPartition]bool {
 }
 
 // requestedMoves reads /admin/reassign_partitions.
-func (c *Checker) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
+func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
 	z, there := c.data(model.ReassignPartitionsPath)
 	if !there {
 		return nil, false, nil
@@ -283,28 +283,28 @@ func (c *Checker) requestedMoves() (list []model.PartitionReassignment, there bo
 
 // neverLedInElection finds a partition of the requested election that never had a leader. That makes the event
 // fail, and a new controller cannot start.
-func (c *Checker) neverLedInElection() (model.TopicPartition, bool) {
-	list, _, _ := c.requestedElection()
+func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
+	list, _, _ := adv.requestedElection()
 	for _, tp := range list {
-		if p := c.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(c.view.IsQueued(tp.Topic) && c.knows(state.ControllerMemory)) {
+		if p := adv.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)) {
 			return tp, true
 		}
 	}
 	return model.TopicPartition{}, false
 }
 
-func (c *Checker) explainPendingElection(f *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{c.at(f.Path, "a request for a preferred election", "")}
-	if tp, found := c.neverLedInElection(); found {
+func (e *explainer) explainPendingElection(f *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{e.at(f.Path, "a request for a preferred election", "")}
+	if tp, found := e.neverLedInElection(); found {
 		x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-		x.Holds, x.Evidence = true, append(x.Evidence, c.stateEvidence(tp))
+		x.Holds, x.Evidence = true, append(x.Evidence, e.stateEvidence(tp))
 	}
 }
 
 // endElection withdraws a request at which the next controller would fail.
-func (c *Checker) endElection(f *model.Finding) []Plan {
-	if _, found := c.neverLedInElection(); found {
-		return c.withdrawRequest(f)
+func (adv *adviser) endElection(f *model.Finding) []Plan {
+	if _, found := adv.neverLedInElection(); found {
+		return adv.withdrawRequest(f)
 	}
 	return []Plan{wait("wait until the controller has done it and deleted the znode")}
 }

@@ -23,7 +23,7 @@ var screenRules = []Rule{
 		Means: "only on the dashboard: kstate's own controller is paused or slowed down, and something waits for it",
 		Frame: findPause,
 		Root:  func(*model.Finding) string { return string(ControllerPaused) },
-		Explain: func(_ *Checker, _ *model.Finding, x *model.Cause) {
+		Explain: func(_ *explainer, _ *model.Finding, x *model.Cause) {
 			x.Subject, x.Evidence = "it has not finished its work", nil
 		},
 		FrameRemedies: waysOutOfPause,
@@ -46,7 +46,7 @@ var screenRules = []Rule{
 				r.add(model.Finding{}, "another process is the controller, so the lab's own is on standby")
 			}
 		},
-		FrameRemedies: func(*Checker, *model.Frame, *model.Finding) []Plan {
+		FrameRemedies: func(*adviser, *model.Frame, *model.Finding) []Plan {
 			return onScreen("stop the other controller", model.RivalLeaves{})
 		},
 	},
@@ -88,7 +88,7 @@ var screenRules = []Rule{
 }
 
 // wasKilled tells that a broker of the lab is dead, and still registered.
-func (c *Checker) wasKilled(b *model.BrokerStatus) bool {
+func (c *knownCluster) wasKilled(b *model.BrokerStatus) bool {
 	return b.State == model.BrokerKilled && c.view.IsLive(b.ID)
 }
 
@@ -136,9 +136,9 @@ func repairOf(id int32, c model.Command) string {
 }
 
 // repairLab has the remedy for a broker of the lab.
-func repairLab(c *Checker, frame *model.Frame, f *model.Finding) []Plan {
+func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
 	b := &frame.Brokers[slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })]
-	if c.wasKilled(b) {
+	if adv.wasKilled(b) {
 		return []Plan{start(b.ID)}
 	}
 	var fixes []string
@@ -150,10 +150,10 @@ func repairLab(c *Checker, frame *model.Frame, f *model.Finding) []Plan {
 	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
 }
 
-func restoreDrained(c *Checker, _ *model.Frame, f *model.Finding) []Plan {
+func restoreDrained(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
 	id := *f.Broker
 	restore := fmt.Sprintf("restore the leaders of broker %d when you are done", id)
-	if later := c.facts.Drained[id].Later; later != "" {
+	if later := adv.facts.Drained[id].Later; later != "" {
 		restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", later, id)
 	}
 	return onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
@@ -162,21 +162,6 @@ func restoreDrained(c *Checker, _ *model.Frame, f *model.Finding) []Plan {
 // onScreen is for what only the dashboard can do.
 func onScreen(words string, act model.Command) []Plan {
 	return []Plan{planOf(action{verb: model.ActionOther, words: words, screen: []model.Command{act}})}
-}
-
-// OfFrame lists what is wrong although the znodes don't show it: what only kstate's own controller
-// knows, what the lab has broken, and what was seen over time. A copy of the znodes has none of that,
-// so the remedies can't be tried on it.
-func (c *Checker) OfFrame(frame *model.Frame) []model.Finding {
-	list := c.runFrameRules(frame)
-	for i := range list {
-		if f := &list[i]; Of(f).FrameRemedies != nil {
-			for _, p := range Of(f).FrameRemedies(c, frame, f) {
-				f.Try = append(f.Try, c.guarded(p))
-			}
-		}
-	}
-	return list
 }
 
 // MarkOfFrame says of findings that the znodes don't show them. Their remedies are those that they came with.

@@ -29,11 +29,11 @@ var servingRules = []Rule{
 				}
 			}
 		}),
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			_, why := c.whyRefused(*f.Broker, c.refusalOf(f))
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			_, why := e.whyRefused(*f.Broker, e.refusalOf(f))
 			x.Holds, x.Evidence = true, append(why.Evidence, x.Evidence...)
 		},
-		Remedies: []Proposer{each((*Checker).endRefusal)},
+		Remedies: []Proposer{each((*adviser).endRefusal)},
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -50,8 +50,8 @@ var servingRules = []Rule{
 				}
 			}
 		},
-		Explain:  ofItsPartition((*Checker).explainDispute),
-		Remedies: []Proposer{eachPartition((*Checker).settleDispute)},
+		Explain:  ofItsPartition((*explainer).explainDispute),
+		Remedies: []Proposer{eachPartition((*adviser).settleDispute)},
 	},
 	{
 		Kind: HighWatermarkStuck, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
@@ -72,21 +72,21 @@ var servingRules = []Rule{
 				}
 			}
 		}),
-		Explain:  (*Checker).explainStall,
-		Remedies: []Proposer{each((*Checker).endStall)},
+		Explain:  (*explainer).explainStall,
+		Remedies: []Proposer{each((*adviser).endStall)},
 	},
 }
 
-func (c *Checker) endStall(f *model.Finding) []Plan {
-	follower, leader := *f.Broker, c.view.Partition(partitionOf(f)).Leader()
-	if c.outOfAction(follower) != "" { // that is the cause, and has its own remedies
+func (adv *adviser) endStall(f *model.Finding) []Plan {
+	follower, leader := *f.Broker, adv.view.Partition(partitionOf(f)).Leader()
+	if adv.outOfAction(follower) != "" { // that is the cause, and has its own remedies
 		return nil
 	}
 	repair := repairFetching(follower, leader)
-	if limits := c.limitsInSync(partitionOf(f), follower); limits != nil {
+	if limits := adv.limitsInSync(partitionOf(f), follower); limits != nil {
 		return []Plan{
 			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),
-			c.removeLimits(limits, follower).withoutTrial(),
+			adv.removeLimits(limits, follower).withoutTrial(),
 			repair.when("if that does not help"),
 		}
 	}
@@ -96,8 +96,8 @@ func (c *Checker) endStall(f *model.Finding) []Plan {
 	}
 }
 
-func (c *Checker) refusalOf(f *model.Finding) *state.Refusal {
-	refusals := c.answer(*f.Broker).Refusals
+func (adv *adviser) refusalOf(f *model.Finding) *state.Refusal {
+	refusals := adv.answer(*f.Broker).Refusals
 	return &refusals[slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == partitionOf(f) })]
 }
 
@@ -114,7 +114,7 @@ const (
 )
 
 // whyRefused has the reason, with its words and its evidence.
-func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, x model.Cause) {
+func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, x model.Cause) {
 	tp := refusal.TopicPartition()
 	x.Evidence = []model.Evidence{says(id, "a consumer of %s gets %s", tp, refusal.Code)}
 	log, found := c.answers().Log(id, tp)
@@ -138,22 +138,22 @@ func (c *Checker) whyRefused(id int32, refusal *state.Refusal) (reason refusalRe
 	return reason, x
 }
 
-func (c *Checker) endRefusal(f *model.Finding) []Plan {
+func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 	id, tp := *f.Broker, partitionOf(f)
-	switch reason, _ := c.whyRefused(id, c.refusalOf(f)); reason {
+	switch reason, _ := adv.whyRefused(id, adv.refusalOf(f)); reason {
 	case electionNotHeard:
-		return c.updateStale(&model.Finding{Broker: &id})
+		return adv.updateStale(&model.Finding{Broker: &id})
 	case outdatedISR:
 		return []Plan{moveController().withoutTrial()}
 	case oldLog:
-		log, _ := c.answers().Log(id, tp)
-		return c.removeOldLog(id, tp, log)
+		log, _ := adv.answers().Log(id, tp)
+		return adv.removeOldLog(id, tp, log)
 	case failedLogDir:
 		return []Plan{seeBroker(id)}
 	case higherLeaderEpoch:
-		return []Plan{c.restart(c.liveReplicas(tp)...).withoutTrial()}
+		return []Plan{adv.restart(adv.liveReplicas(tp)...).withoutTrial()}
 	}
-	return []Plan{c.applyRequest(id, tp)}
+	return []Plan{adv.applyRequest(id, tp)}
 }
 
 // difference names the first thing in which the znodes and the brokers differ.
@@ -174,66 +174,66 @@ func difference(p *model.Partition, told *state.Belief) string {
 	return both("the ISR", model.IDsOrNone(p.ISR()), model.IDsOrNone(told.ISR))
 }
 
-func (c *Checker) disputeOf(tp model.TopicPartition) *state.Belief {
+func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.Belief {
 	disputes := c.znodes.Disputes()
 	return &disputes[slices.IndexFunc(disputes, func(b state.Belief) bool { return b.TopicPartition() == tp })]
 }
 
-func (c *Checker) explainDispute(tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
-	told := c.disputeOf(tp)
+func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
+	told := e.disputeOf(tp)
 	x.Holds = told.Leader == model.NoLeader
-	x.Evidence = append(x.Evidence, says(c.status().ID, "%s", describeBelief(told)))
-	if c.outOfAction(c.status().ID) != "" {
-		x.Evidence[len(x.Evidence)-1] = says(c.anyAnswering(), "%s", describeBelief(told))
+	x.Evidence = append(x.Evidence, says(e.status().ID, "%s", describeBelief(told)))
+	if e.outOfAction(e.status().ID) != "" {
+		x.Evidence[len(x.Evidence)-1] = says(e.anyAnswering(), "%s", describeBelief(told))
 	}
 }
 
 // settleDispute lets a new controller tell the brokers what the znodes have. That is only good if they accept it,
 // and if the leader in the znode has all records.
-func (c *Checker) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
-	told, l := c.disputeOf(tp), *p.Leadership
+func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
+	told, l := adv.disputeOf(tp), *p.Leadership
 	if told.Missing {
-		return c.makeControllerHeard()
+		return adv.makeControllerHeard()
 	}
 	retell := moveController()
-	if c.epochIsTooLow() {
-		retell = c.raiseEpoch()
+	if adv.epochIsTooLow() {
+		retell = adv.raiseEpoch()
 	}
 	sameLeader := l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
 	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
-	if !c.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
+	if !adv.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
 		return []Plan{retell}
 	}
-	return []Plan{then(c.writeBelief(told), retell)}
+	return []Plan{then(adv.writeBelief(told), retell)}
 }
 
 // writeBelief raises the leader epoch, so that the brokers accept the state from the next controller.
-func (c *Checker) writeBelief(told *state.Belief) Plan {
+func (adv *adviser) writeBelief(told *state.Belief) Plan {
 	tp := told.TopicPartition()
-	l := *c.view.Leadership(tp)
+	l := *adv.view.Leadership(tp)
 	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
 	path := model.TopicPartitionStatePath(tp)
 	data := model.EncodePartitionState(l)
-	return c.write("write the leader and the ISR that the brokers have into "+path, path, data)
+	return adv.write("write the leader and the ISR that the brokers have into "+path, path, data)
 }
 
 // anyAnswering is the first broker that has answered.
-func (c *Checker) anyAnswering() int32 {
+func (c *knownCluster) anyAnswering() int32 {
 	ids := c.answers().IDs()
 	return ids[max(0, slices.IndexFunc(ids, func(id int32) bool { return c.answers().Brokers[id].Contact == state.Answered }))]
 }
 
-func (c *Checker) explainStall(f *model.Finding, x *model.Cause) {
+func (e *explainer) explainStall(f *model.Finding, x *model.Cause) {
 	tp, follower := partitionOf(f), *f.Broker
-	for _, leader := range c.answers().IDs() {
-		for _, stall := range c.answers().Brokers[leader].Stalls {
+	for _, leader := range e.answers().IDs() {
+		for _, stall := range e.answers().Brokers[leader].Stalls {
 			if stall.TopicPartition() == tp {
 				x.Evidence = append(x.Evidence, says(leader, "its log ends at offset %d, and the high watermark stays at %d", stall.End, stall.HighWatermark))
 			}
 		}
 	}
-	if end, known := c.znodes.LogEnd(follower, tp); known {
+	if end, known := e.znodes.LogEnd(follower, tp); known {
 		x.Evidence = append(x.Evidence, says(follower, "its log ends at offset %d", end))
 	}
 	x.Holds = true

@@ -35,8 +35,8 @@ var settingRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.removeInvalidSettings(f.Topic)
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			return adv.removeInvalidSettings(f.Topic)
 		}),
 	},
 	{
@@ -56,7 +56,7 @@ var settingRules = []Rule{
 			}
 		},
 		Since:    sinceItsZnode,
-		Remedies: only((*Checker).removeFatalSettings),
+		Remedies: only((*adviser).removeFatalSettings),
 	},
 	{
 		Kind: SettingMayStopBrokers, Severity: model.SeverityInfo, Needs: state.Znodes | state.LiveBrokers,
@@ -86,8 +86,8 @@ var settingRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.write("write the configuration into "+f.Path+" again", f.Path, nil)
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			return adv.write("write the configuration into "+f.Path+" again", f.Path, nil)
 		}),
 	},
 	{
@@ -98,13 +98,13 @@ var settingRules = []Rule{
 				r.add(ofZnode(model.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
 			}
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			if slices.Contains(c.missingTopics(), f.Topic) { // without its configuration, it would get the default retention
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			if slices.Contains(adv.missingTopics(), f.Topic) { // without its configuration, it would get the default retention
 				return look("keep the configuration of %s, because the brokers still serve that topic", f.Topic)
 			}
-			return c.remove(f.Path).when("if the topic is not just being created")
+			return adv.remove(f.Path).when("if the topic is not just being created")
 		}),
-		Task: func(c *Checker, f *model.Finding) (state.TaskID, string) {
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
 			if c.view.IsQueued(f.Topic) {
 				return awaitsDeletion(c, f)
 			}
@@ -133,15 +133,15 @@ var settingRules = []Rule{
 			}
 			return throttleRoot(f.Topic)
 		},
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{c.znodeEvidence(model.TopicConfigPath(f.Topic))}
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.znodeEvidence(model.TopicConfigPath(f.Topic))}
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
 			if f.InProgress {
 				return wait("when all partitions have moved, remove the throttle with kafka-reassign-partitions --verify")
 			}
-			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return c.topicSettings(f.Topic)[key] == "" })
-			return c.unconfigure(RemoveThrottle, f.Topic, keys...)
+			keys := slices.DeleteFunc([]string{leaderSide.listKey(), followerSide.listKey()}, func(key string) bool { return adv.topicSettings(f.Topic)[key] == "" })
+			return adv.unconfigure(RemoveThrottle, f.Topic, keys...)
 		}),
 		ManyInProgress: "topics stay throttled until the others have moved",
 	},
@@ -157,7 +157,7 @@ var settingRules = []Rule{
 }
 
 // findOrphanedSettings lists the topics that have settings, and do not exist.
-func (c *Checker) findOrphanedSettings() (topics []string) {
+func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	for topic := range c.znodes.SettingsWithoutTopic() {
 		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
 			topics = append(topics, topic)
@@ -173,7 +173,7 @@ type fatalSettings struct {
 	certainty engine.Certainty
 }
 
-func (c *Checker) fatalSettings(topic string) (out fatalSettings) {
+func (c *knownCluster) fatalSettings(topic string) (out fatalSettings) {
 	settings := c.topicSettings(topic)
 	if len(settings) == 0 {
 		return out
@@ -188,9 +188,9 @@ func (c *Checker) fatalSettings(topic string) (out fatalSettings) {
 
 // fatalLeftovers is fatalSettings for a topic that does not exist. Brokers read its settings from
 // Kafka 3.6 on. Kafka: LogManager.updateTopicConfig.
-func (c *Checker) fatalLeftovers(topic string) fatalSettings {
-	fatal := c.fatalSettings(topic)
-	switch release := c.release(); {
+func (r *finder) fatalLeftovers(topic string) fatalSettings {
+	fatal := r.fatalSettings(topic)
+	switch release := r.release(); {
 	case release.Lacks(model.IBP_3_6_IV0):
 		return fatalSettings{}
 	case !release.Has(model.IBP_3_6_IV0):
@@ -206,12 +206,12 @@ func (f fatalSettings) names() (names []string) {
 	return names
 }
 
-func (c *Checker) removeFatalSettings(f *model.Finding) Plan {
-	if !c.lookup(model.TopicPath(f.Topic)).Exists && !slices.Contains(c.missingTopics(), f.Topic) {
-		return c.remove(f.Path)
+func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
+	if !adv.lookup(model.TopicPath(f.Topic)).Exists && !slices.Contains(adv.missingTopics(), f.Topic) {
+		return adv.remove(f.Path)
 	}
-	names := c.fatalSettings(f.Topic).names()
-	plan := c.correctSettings(f.Topic, names)
+	names := adv.fatalSettings(f.Topic).names()
+	plan := adv.correctSettings(f.Topic, names)
 	if slices.Contains(names, "remote.storage.enable") { // records in the remote tier would be out of reach
 		return plan.when("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
 	}
@@ -219,21 +219,21 @@ func (c *Checker) removeFatalSettings(f *model.Finding) Plan {
 }
 
 // removeInvalidSettings removes those at which the controller fails.
-func (c *Checker) removeInvalidSettings(topic string) Plan {
-	path, settings := model.TopicConfigPath(topic), c.topicSettings(topic)
+func (adv *adviser) removeInvalidSettings(topic string) Plan {
+	path, settings := model.TopicConfigPath(topic), adv.topicSettings(topic)
 	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {
 		_, err := engine.UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: settings[key]})})
 		return err == nil
 	})
 	if len(invalid) == 0 {
-		return c.write("write the configuration into "+path+" again", path, nil)
+		return adv.write("write the configuration into "+path+" again", path, nil)
 	}
-	return c.correctSettings(topic, invalid)
+	return adv.correctSettings(topic, invalid)
 }
 
 // warnIfABrokerIsDown makes a warning of a finding that may be the reason for that.
-func (c *Checker) warnIfABrokerIsDown(f *model.Finding) {
-	if c.firstDown(c.view.Assigned()) != "" {
+func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
+	if r.firstDown(r.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning
 	}
 }

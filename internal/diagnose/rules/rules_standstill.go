@@ -36,11 +36,11 @@ func standstillRule(kind Kind, means string) Rule {
 			}
 		},
 		Root: func(f *model.Finding) string { return blockageRoot(kind, f.Brokers) },
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			b := c.blockages().byRoot[rootName(f)]
-			x.Evidence = c.logEndEvidence(b.partitions[0])
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			b := e.blockages().byRoot[rootName(f)]
+			x.Evidence = e.logEndEvidence(b.partitions[0])
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan { return c.curesOf(c.blockages().byRoot[rootName(f)]) })},
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan { return adv.curesOf(adv.blockages().byRoot[rootName(f)]) })},
 	}
 }
 
@@ -68,7 +68,7 @@ func blockageRoot(kind Kind, ends []int32) string {
 	return fmt.Sprintf("%s:%d:%d", kind, ends[1], ends[0])
 }
 
-func (c *Checker) findBlockages() blockages {
+func (c *knownCluster) findBlockages() blockages {
 	all := blockages{byRoot: map[string]*blockage{}, byReplica: map[model.Replica]*blockage{}}
 	for _, seen := range c.answers().Symptoms.Standstills {
 		b := c.classifyStandstill(seen)
@@ -96,7 +96,7 @@ func (c *Checker) findBlockages() blockages {
 }
 
 // classifyStandstill is nil if it is over, or if something else explains it.
-func (c *Checker) classifyStandstill(seen state.Standstill) *blockage {
+func (c *knownCluster) classifyStandstill(seen state.Standstill) *blockage {
 	tp, follower := seen.TopicPartition(), seen.Follower
 	if !c.znodes.Holds(seen.Observed) || c.znodes.IsDisputed(tp) {
 		return nil
@@ -124,7 +124,7 @@ func (c *Checker) classifyStandstill(seen state.Standstill) *blockage {
 }
 
 // blockageOf is nil unless one of these followers stands still.
-func (c *Checker) blockageOf(tp model.TopicPartition, followers ...int32) *blockage {
+func (c *knownCluster) blockageOf(tp model.TopicPartition, followers ...int32) *blockage {
 	for _, id := range followers {
 		if b := c.blockages().byReplica[model.Replica{TopicPartition: tp, Broker: id}]; b != nil {
 			return b
@@ -134,7 +134,7 @@ func (c *Checker) blockageOf(tp model.TopicPartition, followers ...int32) *block
 }
 
 // firstBlockage is nil unless a broker stands still with some partition.
-func (c *Checker) firstBlockage(follower int32) *blockage {
+func (c *knownCluster) firstBlockage(follower int32) *blockage {
 	for _, b := range c.blockages().list {
 		if slices.Contains(b.followers, follower) {
 			return b
@@ -151,7 +151,7 @@ func (b *blockage) root() string {
 	return blockageRoot(b.kind, b.ends)
 }
 
-func (c *Checker) describeBlockage(b *blockage) (headline, details string) {
+func (c *knownCluster) describeBlockage(b *blockage) (headline, details string) {
 	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
 	switch {
 	case b.copies:
@@ -170,17 +170,17 @@ func (c *Checker) describeBlockage(b *blockage) (headline, details string) {
 }
 
 // isrWriter is where a leader sends a new ISR. Kafka: AlterPartitionManager.
-func (c *Checker) isrWriter() string {
+func (c *knownCluster) isrWriter() string {
 	if c.protocol().AlterPartition() {
 		return fmt.Sprintf("the controller (broker %d)", c.status().ID)
 	}
 	return "ZooKeeper"
 }
 
-func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
-	list := []model.Evidence{c.stateEvidence(tp)}
-	for _, id := range c.view.Assignment(tp).Replicas {
-		if end, known := c.znodes.LogEnd(id, tp); known {
+func (adv *adviser) logEndEvidence(tp model.TopicPartition) []model.Evidence {
+	list := []model.Evidence{adv.stateEvidence(tp)}
+	for _, id := range adv.view.Assignment(tp).Replicas {
+		if end, known := adv.znodes.LogEnd(id, tp); known {
 			list = append(list, says(id, "its log of %s ends at offset %d", tp, end))
 		}
 	}
@@ -188,29 +188,29 @@ func (c *Checker) logEndEvidence(tp model.TopicPartition) []model.Evidence {
 }
 
 // curesOf calls cureBlockage once for a blockage: each of its partitions asks.
-func (c *Checker) curesOf(b *blockage) []Plan {
-	if _, known := c.cures[b]; !known {
-		c.cures[b] = slices.Clip(c.cureBlockage(b))
+func (adv *adviser) curesOf(b *blockage) []Plan {
+	if _, known := adv.cures[b]; !known {
+		adv.cures[b] = slices.Clip(adv.cureBlockage(b))
 	}
-	return c.cures[b]
+	return adv.cures[b]
 }
 
 // cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.
-func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
+func (adv *adviser) cureBlockage(b *blockage) (plans []Plan) {
 	follower := b.followers[0]
 	if b.copies {
-		return c.cureSlowness(b)
+		return adv.cureSlowness(b)
 	}
-	for _, raise := range c.raiseLeaderEpochs(b.partitions) {
+	for _, raise := range adv.raiseLeaderEpochs(b.partitions) {
 		plans = append(plans, then(findCause(follower, "a leader epoch below that of its log, or else "+connectionFaults, serverLog), raise))
 	}
 	if b.kind == LogNotReplicating {
-		return append(plans, c.cureLog(b)...)
+		return append(plans, adv.cureLog(b)...)
 	}
-	if b.kind == ISRNotExpanding && b.leader != c.status().ID {
-		plans = append(plans, c.repairISRWrites(b))
+	if b.kind == ISRNotExpanding && b.leader != adv.status().ID {
+		plans = append(plans, adv.repairISRWrites(b))
 	}
-	leaderFirst := b.kind == FollowerNotFetching && c.desertedLeaders()[b.leader] && c.firstBlockage(b.leader) == nil
+	leaderFirst := b.kind == FollowerNotFetching && adv.desertedLeaders()[b.leader] && adv.firstBlockage(b.leader) == nil
 	for _, id := range b.followers { // without writes, a follower that is cut off also looks as if it had caught up
 		repair := repairFetching(id, b.leader)
 		if leaderFirst {
@@ -218,11 +218,11 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 		}
 		plans = append(plans, repair)
 	}
-	plans = append(plans, c.electOthers(b)...)
+	plans = append(plans, adv.electOthers(b)...)
 	if b.kind == ISRNotExpanding {
-		return append(plans, moveController().withoutTrial(), c.restart(b.leader).withoutTrial())
+		return append(plans, moveController().withoutTrial(), adv.restart(b.leader).withoutTrial())
 	}
-	plans = append(plans, c.restartAfterError(follower))
+	plans = append(plans, adv.restartAfterError(follower))
 	if leaderFirst { // the followers' logs may be the only whole ones
 		return plans
 	}
@@ -230,28 +230,28 @@ func (c *Checker) cureBlockage(b *blockage) (plans []Plan) {
 }
 
 // cureSlowness has no restart, after which the follower would be behind with all its logs.
-func (c *Checker) cureSlowness(b *blockage) []Plan {
+func (adv *adviser) cureSlowness(b *blockage) []Plan {
 	follower := b.followers[0]
 	find := look("find out what slows broker %d: %s, which may also be the leader's. If none is at its limit, raise num.replica.fetchers", follower, slowness)
 	relieve := repairNetwork("relieve that, or write less", follower, b.leader)
-	return append([]Plan{then(find, relieve)}, c.electOthers(b)...)
+	return append([]Plan{then(find, relieve)}, adv.electOthers(b)...)
 }
 
 // cureLog is for a follower that fetches other partitions from the same leader, so that their connection works.
-func (c *Checker) cureLog(b *blockage) (plans []Plan) {
+func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
 	follower := b.followers[0]
-	if examine := c.suspectLeadersLog(b); examine != nil {
-		return append(examine, c.restartAfterError(follower))
+	if examine := adv.suspectLeadersLog(b); examine != nil {
+		return append(examine, adv.restartAfterError(follower))
 	}
 	causes := fmt.Sprintf("damage to its log of %s or to that on broker %d", b.partitions[0], b.leader)
-	if c.hasTopicID(b.partitions[0].Topic) {
+	if adv.hasTopicID(b.partitions[0].Topic) {
 		causes += ", or a changed topic id"
 	}
 	find := findCause(follower, slowOr(causes), serverLog)
-	for _, elect := range c.electOthers(b) {
+	for _, elect := range adv.electOthers(b) {
 		plans = append(plans, then(find, elect))
 	}
-	return append(plans, then(find, c.restartAfterError(follower)), replaceLogs(b))
+	return append(plans, then(find, adv.restartAfterError(follower)), replaceLogs(b))
 }
 
 func replaceLogs(b *blockage) Plan {
@@ -267,23 +267,23 @@ func repairFetching(follower, leader int32) Plan {
 }
 
 // repairISRWrites is for a leader whose changes of the ISR do not arrive.
-func (c *Checker) repairISRWrites(b *blockage) Plan {
+func (adv *adviser) repairISRWrites(b *blockage) Plan {
 	causes := connectionFaults
-	if !c.protocol().AlterPartition() {
+	if !adv.protocol().AlterPartition() {
 		causes = "the network, its ZooKeeper session, or the version or the ACL of the state znode"
 	}
-	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d reaches %s", b.leader, c.isrWriter()), b.ends...)
+	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d reaches %s", b.leader, adv.isrWriter()), b.ends...)
 	return then(findCause(b.leader, causes, serverLog), repair)
 }
 
 // electOthers gives the first partitions of a blockage to replicas in sync that have no such trouble.
-func (c *Checker) electOthers(b *blockage) []Plan {
+func (adv *adviser) electOthers(b *blockage) []Plan {
 	var steps []Plan
 	for _, tp := range term.First(b.partitions, maxCommands) {
-		p := c.view.Partition(tp)
+		p := adv.view.Partition(tp)
 		i := slices.IndexFunc(p.ISR(), func(id int32) bool {
-			troubled := slices.ContainsFunc(c.blockages().list, func(other *blockage) bool { return other.leader == id })
-			return !troubled && c.flapRoot(tp, id) == "" && c.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
+			troubled := slices.ContainsFunc(adv.blockages().list, func(other *blockage) bool { return other.leader == id })
+			return !troubled && adv.flapRoot(tp, id) == "" && adv.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
 		})
 		if i >= 0 && !p.Reassigning {
 			steps = append(steps, electInSync(tp, p.ISR()[i]))

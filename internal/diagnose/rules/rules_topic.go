@@ -34,11 +34,11 @@ var topicRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			*x = c.unparsable(f.Topic, c.unreadableTopic(f.Topic))
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			*x = e.unparsable(f.Topic, e.unreadableTopic(f.Topic))
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.repairTopic(f.Topic)
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			return adv.repairTopic(f.Topic)
 		}),
 	},
 	{
@@ -61,11 +61,11 @@ var topicRules = []Rule{
 				r.add(model.Finding{Topic: t.Name}, "%s has no partitions", t.Name)
 			}
 		},
-		Remedies: []Proposer{each(func(c *Checker, f *model.Finding) []Plan {
-			if c.view.IsQueued(f.Topic) {
+		Remedies: []Proposer{each(func(adv *adviser, f *model.Finding) []Plan {
+			if adv.view.IsQueued(f.Topic) {
 				return nil
 			}
-			return []Plan{byHand("delete the topic %s (kstate topics delete)", f.Topic), c.repairTopic(f.Topic)}
+			return []Plan{byHand("delete the topic %s (kstate topics delete)", f.Topic), adv.repairTopic(f.Topic)}
 		})},
 	},
 	{
@@ -103,8 +103,8 @@ var topicRules = []Rule{
 				}
 			}
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) Plan {
-			return c.restoreTopicID(f.Topic)
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			return adv.restoreTopicID(f.Topic)
 		}),
 	},
 	{
@@ -115,9 +115,9 @@ var topicRules = []Rule{
 				r.add(model.Finding{Topics: names}, "these topics have the same id: %s", strings.Join(names, ", "))
 			}
 		},
-		Remedies: only(func(c *Checker, f *model.Finding) (plan Plan) {
+		Remedies: only(func(adv *adviser, f *model.Finding) (plan Plan) {
 			for _, topic := range term.First(f.Topics, FewLines) {
-				plan = then(plan, c.restoreTopicID(topic))
+				plan = then(plan, adv.restoreTopicID(topic))
 			}
 			return plan
 		}),
@@ -159,8 +159,8 @@ var topicRules = []Rule{
 				r.add(ofZnode(model.TopicPartitionPath(tp)), "there is a znode for %s, which the topic does not have", tp)
 			}
 		},
-		Explain:   func(c *Checker, f *model.Finding, x *model.Cause) { *x = c.orphan(partitionOf(f), f.Path) },
-		Remedies:  []Proposer{each((*Checker).settleOrphan)},
+		Explain:   func(e *explainer, f *model.Finding, x *model.Cause) { *x = e.orphan(partitionOf(f), f.Path) },
+		Remedies:  []Proposer{each((*adviser).settleOrphan)},
 		MayBeTorn: tornWithItsPartition,
 	},
 }
@@ -191,7 +191,7 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 }
 
 // TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.
-func (c *Checker) TopicsWithoutID() (names []string, others bool) {
+func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
 	for t := range c.view.Topics() {
 		switch {
 		case t.Unreadable != "":

@@ -24,10 +24,10 @@ var vendorRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Explain: func(c *Checker, f *model.Finding, x *model.Cause) {
-			x.Evidence = []model.Evidence{c.registration(*f.Broker, c.view.Broker(*f.Broker))}
+		Explain: func(e *explainer, f *model.Finding, x *model.Cause) {
+			x.Evidence = []model.Evidence{e.registration(*f.Broker, e.view.Broker(*f.Broker))}
 		},
-		Remedies: only(func(_ *Checker, f *model.Finding) Plan {
+		Remedies: only(func(_ *adviser, f *model.Finding) Plan {
 			return startByHand([]int32{*f.Broker}, "before you upgrade to another release, restart broker %d with a protocol of Apache Kafka in its listeners, such as SASL_PLAINTEXT", *f.Broker)
 		}),
 	},
@@ -40,22 +40,22 @@ var vendorRules = []Rule{
 			}
 		},
 		Since: sinceItsZnode,
-		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
-			return c.raiseFlag().withoutTrial()
+		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
+			return adv.raiseFlag().withoutTrial()
 		}),
 	},
 }
 
-func (c *Checker) raiseFlag() Plan {
-	return c.write("write true into "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
+func (adv *adviser) raiseFlag() Plan {
+	return adv.write("write true into "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
 }
 
 // flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
-func (c *Checker) flaggedOff() bool {
+func (c *knownCluster) flaggedOff() bool {
 	on, name := c.znodes.DeletionSwitch()
 	return !on && name == model.TopicDeletionFlagPath
 }
 
-func (c *Checker) flagEvidence() model.Evidence {
-	return c.at(model.TopicDeletionFlagPath, "false: LinkedIn's Kafka drops requests to delete topics, whatever server.properties says", "")
+func (e *explainer) flagEvidence() model.Evidence {
+	return e.at(model.TopicDeletionFlagPath, "false: LinkedIn's Kafka drops requests to delete topics, whatever server.properties says", "")
 }

@@ -29,13 +29,13 @@ var witnessRules = []Rule{
 			}
 		},
 		Root: func(*model.Finding) string { return rollbackRoot },
-		Explain: func(c *Checker, _ *model.Finding, x *model.Cause) {
+		Explain: func(e *explainer, _ *model.Finding, x *model.Cause) {
 			x.Holds, x.Evidence = true, nil
-			for _, told := range term.First(c.rolledBack(), FewLines) {
-				x.Evidence = append(x.Evidence, says(c.anyAnswering(), "%s", describeBelief(&told)), c.stateEvidence(told.TopicPartition()))
+			for _, told := range term.First(e.rolledBack(), FewLines) {
+				x.Evidence = append(x.Evidence, says(e.anyAnswering(), "%s", describeBelief(&told)), e.stateEvidence(told.TopicPartition()))
 			}
 		},
-		Remedies: only((*Checker).rollForward), BeyondCopies: true,
+		Remedies: only((*adviser).rollForward), BeyondCopies: true,
 	},
 	{
 		Kind: TopicOnlyOnBrokers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.TopicNames,
@@ -46,8 +46,8 @@ var witnessRules = []Rule{
 				detailed(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
 			}
 		},
-		Remedies: only(func(c *Checker, _ *model.Finding) Plan {
-			return c.finishRollForward().noting("a broker that restarts before the znodes exist stops serving the topic; if nobody needs the topic, delete it afterwards")
+		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
+			return adv.finishRollForward().noting("a broker that restarts before the znodes exist stops serving the topic; if nobody needs the topic, delete it afterwards")
 		}),
 		BeyondCopies: true,
 	},
@@ -68,11 +68,11 @@ var witnessRules = []Rule{
 			}
 		},
 		Root: brokerAsRoot,
-		Explain: func(_ *Checker, f *model.Finding, x *model.Cause) {
+		Explain: func(_ *explainer, f *model.Finding, x *model.Cause) {
 			x.Holds, x.Evidence = true, append(x.Evidence, says(*f.Broker, "it answers at %s", f.Address))
 		},
 		Remedies: []Proposer{startItself}, BeyondCopies: true, // see stopZombies
-		Goal: func(after *Checker, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
+		Goal: func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
 	},
 }
 
@@ -85,7 +85,7 @@ func partitionsOfBeliefs(beliefs []state.Belief) (list []model.TopicPartition) {
 
 // findRolledBack is sorted. Once the controller has changed a restored state, the brokers report that instead of their
 // higher epoch. It still shows if its ISR has a replica that a reassignment has deleted since the backup.
-func (c *Checker) findRolledBack() []state.Belief {
+func (c *knownCluster) findRolledBack() []state.Belief {
 	list := c.znodes.AheadOfZnodes()
 	for _, told := range c.znodes.Disputes() {
 		l := c.view.Leadership(told.TopicPartition())
@@ -98,10 +98,12 @@ func (c *Checker) findRolledBack() []state.Belief {
 }
 
 // isCredible is false for a leader and an ISR that the controller has derived from a restored state.
-func (c *Checker) isCredible(told *state.Belief) bool { return !c.hasDeletedReplica(told, told.ISR) }
+func (c *knownCluster) isCredible(told *state.Belief) bool {
+	return !c.hasDeletedReplica(told, told.ISR)
+}
 
 // hasDeletedReplica tells that one of these brokers is no replica to the controller, and is not seen to have a log.
-func (c *Checker) hasDeletedReplica(told *state.Belief, ids []int32) bool {
+func (c *knownCluster) hasDeletedReplica(told *state.Belief, ids []int32) bool {
 	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
 		_, found := c.answers().Log(id, told.TopicPartition())
 		return !found
@@ -109,34 +111,34 @@ func (c *Checker) hasDeletedReplica(told *state.Belief, ids []int32) bool {
 }
 
 // ifRolledBack is the field Because of what follows from that.
-func (c *Checker) ifRolledBack() string {
-	if len(c.rolledBack()) == 0 {
+func (r *finder) ifRolledBack() string {
+	if len(r.rolledBack()) == 0 {
 		return ""
 	}
 	return rollbackRoot
 }
 
 // servedAnyway tells that the brokers have a leader from a later epoch than the znode's.
-func (c *Checker) servedAnyway(tp model.TopicPartition) bool {
+func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
 	ahead := c.rolledBack()
 	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.Belief, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })
 	return found && ahead[i].Leader != model.NoLeader && c.isCredible(&ahead[i])
 }
 
-func (c *Checker) missingTopics() []string {
+func (c *knownCluster) missingTopics() []string {
 	return slices.DeleteFunc(slices.Clone(c.answers().Symptoms.MissingTopics), c.view.KnowsTopic)
 }
 
 // mayBeServed tells that a log which the znodes don't assign may be in use all the same.
-func (c *Checker) mayBeServed(tp model.TopicPartition, log state.Log) bool {
-	orphan := c.facts.Snapshot != nil && c.view.Partition(tp) == nil && c.facts.Snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil
-	return orphan || slices.Contains(c.answers().Symptoms.MissingTopics, tp.Topic) || len(c.rolledBack()) > 0 && !log.Unserved
+func (r *finder) mayBeServed(tp model.TopicPartition, log state.Log) bool {
+	orphan := r.facts.Snapshot != nil && r.view.Partition(tp) == nil && r.facts.Snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil
+	return orphan || slices.Contains(r.answers().Symptoms.MissingTopics, tp.Topic) || len(r.rolledBack()) > 0 && !log.Unserved
 }
 
-func (c *Checker) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
+func (c *knownCluster) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
 
 // absence is what brokers without a registration are.
-func (c *Checker) absence(ids ...int32) string {
+func (c *knownCluster) absence(ids ...int32) string {
 	if slices.ContainsFunc(ids, c.runsUnregistered) {
 		return "not registered"
 	}
@@ -147,9 +149,9 @@ func (c *Checker) absence(ids ...int32) string {
 }
 
 // stopZombies is what a plan needs first if it starts brokers that are running. To a copy they are down already.
-func (c *Checker) stopZombies(p Plan) (first Plan) {
+func (adv *adviser) stopZombies(p Plan) (first Plan) {
 	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
-		if c.isZombie(id) {
+		if adv.isZombie(id) {
 			find := findCause(id, "the network to ZooKeeper, its login there, or long garbage collections", serverLog)
 			first = then(first, stop(id), find, repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)).
 				noting("where another broker leads by now, it drops what it has accepted with acks=1 since")

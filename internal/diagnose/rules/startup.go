@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-func (c *Checker) blockerText(t *state.ZnodeError) string {
+func (c *knownCluster) blockerText(t *state.ZnodeError) string {
 	at := "broker can become the controller: each fails at " + cmp.Or(t.Path, "this: "+t.Err)
 	if c.status().Status != model.ControllerActive {
 		return "no " + at
@@ -17,10 +17,10 @@ func (c *Checker) blockerText(t *state.ZnodeError) string {
 }
 
 // blockersIn has a cause for each znode of a topic that would keep every controller from starting.
-func (c *Checker) blockersIn(topic string) (out []model.Cause) {
-	for i := range c.facts.StartupBlockers {
-		if blocker := &c.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
-			out = append(out, c.blockerCause(blocker))
+func (e *explainer) blockersIn(topic string) (out []model.Cause) {
+	for i := range e.facts.StartupBlockers {
+		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
+			out = append(out, e.blockerCause(blocker))
 		}
 	}
 	return out
@@ -37,73 +37,73 @@ func (e *explainer) warnOfLastController() {
 	e.Causes = append(e.Causes, x)
 }
 
-func (c *Checker) blockerCause(t *state.ZnodeError) model.Cause {
-	x := model.Cause{What: string(ControllerCannotStart), Subject: c.blockerText(t), Holds: true}
+func (e *explainer) blockerCause(t *state.ZnodeError) model.Cause {
+	x := model.Cause{What: string(ControllerCannotStart), Subject: e.blockerText(t), Holds: true}
 	if t.Path != "" {
-		x.Evidence = []model.Evidence{c.at(t.Path, t.Short(), "")}
+		x.Evidence = []model.Evidence{e.at(t.Path, t.Short(), "")}
 	}
 	return x
 }
 
 // unblock is what may let a controller start again.
-func (c *Checker) unblock(f *model.Finding) (plans []Plan) {
+func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
 	ref := model.ParsePath(f.Path)
 	switch ref.Kind {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-		return c.withdrawRequest(f)
+		return adv.withdrawRequest(f)
 	case model.BrokerZnode:
 		return []Plan{correctRegistration(ref.Broker)}
 	case model.TopicZnode, model.PartitionStateZnode:
-		plans = c.unblockTopic(ref.Topic)
+		plans = adv.unblockTopic(ref.Topic)
 	}
 	if ref.Kind != model.PartitionStateZnode {
 		return plans
 	}
 	tp := ref.TopicPartition()
-	if len(c.facts.StartupBlockers) > 1 { // the controller must stay until all are repaired
-		return append(plans, c.removeState(tp))
+	if len(adv.facts.StartupBlockers) > 1 { // the controller must stay until all are repaired
+		return append(plans, adv.removeState(tp))
 	}
-	return append(plans, c.writeStateBack(tp), c.thenReread(c.removeState(tp)))
+	return append(plans, adv.writeStateBack(tp), adv.thenReread(adv.removeState(tp)))
 }
 
 // withdrawRequest deletes the request for an election or a reassignment. The controller renews its watch only when it
 // deletes that znode itself, so it would miss all later requests. Kafka: PreferredReplicaElectionHandler,
 // PartitionReassignmentHandler.
-func (c *Checker) withdrawRequest(f *model.Finding) []Plan {
-	plan := c.remove(f.Path)
-	if c.status().Status != model.ControllerActive {
+func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
+	plan := adv.remove(f.Path)
+	if adv.status().Status != model.ControllerActive {
 		return []Plan{plan}
 	}
 	whole := then(plan, moveController().adding(", or it misses the next request"))
-	if c.beforeNextController(whole).actions != nil {
+	if adv.beforeNextController(whole).actions != nil {
 		return []Plan{plan.noting("the controller misses further requests there until you move it: fix the other findings first")}
 	}
 	return []Plan{whole}
 }
 
 // correctBlockers is a Proposer for the znodes that nothing else repairs without a loss.
-func correctBlockers(c *Checker, same []*model.Finding) (out []Proposal) {
+func correctBlockers(adv *adviser, same []*model.Finding) (out []Proposal) {
 	for _, f := range same {
-		byHand := slices.ContainsFunc(c.unblock(f), func(p Plan) bool { return !p.Triable() })
+		byHand := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
 		if f.Path != "" && !byHand {
-			out = append(out, Proposal{Plan: c.write("correct "+f.Path, f.Path, nil), For: f, LastResort: true})
+			out = append(out, Proposal{Plan: adv.write("correct "+f.Path, f.Path, nil), For: f, LastResort: true})
 		}
 	}
 	return out
 }
 
-func (c *Checker) unblockTopic(name string) (plans []Plan) {
-	if c.unreadableTopic(name) != "" {
-		plans = append(plans, c.repairTopic(name))
+func (adv *adviser) unblockTopic(name string) (plans []Plan) {
+	if adv.unreadableTopic(name) != "" {
+		plans = append(plans, adv.repairTopic(name))
 	}
-	if t := c.view.Topic(name); t != nil && t.Reassigning > 0 {
-		plans = append(plans, c.withoutAnyMove(name))
+	if t := adv.view.Topic(name); t != nil && t.Reassigning > 0 {
+		plans = append(plans, adv.withoutAnyMove(name))
 	}
-	if c.view.IsQueued(name) && c.deleteEnabled() {
+	if adv.view.IsQueued(name) && adv.deleteEnabled() {
 		rest := slices.DeleteFunc([]string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)},
-			func(path string) bool { return !c.lookup(path).Exists })
+			func(path string) bool { return !adv.lookup(path).Exists })
 		control := action{verb: model.ActionOther, words: "let kstate be the controller, which can skip it", command: kstate("control --fix half-deleted-topics")}
-		plans = append(plans, c.remove(rest...), planOf(control))
+		plans = append(plans, adv.remove(rest...), planOf(control))
 	}
 	return plans
 }

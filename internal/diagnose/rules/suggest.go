@@ -10,7 +10,7 @@ import (
 const nearShown = 5
 
 // near lists names that exist and that the operator may have meant.
-func (c *Checker) near(s model.Subject) []string {
+func (c *knownCluster) near(s model.Subject) []string {
 	switch s.Kind {
 	case model.TopicSubject:
 		return spell.Near(s.Topic, c.topicNames())
@@ -46,7 +46,7 @@ func partitionsOf(t *model.Topic) []string {
 }
 
 // topicNames include those that have only a request to delete them.
-func (c *Checker) topicNames() []string {
+func (c *knownCluster) topicNames() []string {
 	names := c.view.TopicsToBeDeleted.Slice()
 	for t := range c.view.Topics() {
 		names = append(names, t.Name)

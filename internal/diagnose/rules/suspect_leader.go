@@ -14,7 +14,7 @@ const leaderFaults = "a damaged log, slow disks, long garbage collections, or a 
 
 // findDesertedLeaders has the leaders that have lost all followers wherever they have lost one, if these are several,
 // and are behind no other leader.
-func (c *Checker) findDesertedLeaders() map[int32]bool {
+func (c *knownCluster) findDesertedLeaders() map[int32]bool {
 	followersOf, leadersOf, keepsSome := map[int32][]int32{}, map[int32][]int32{}, map[int32]bool{}
 	for tp, p := range neededPartitions(c.view) {
 		if !p.IsUnderReplicated() {
@@ -39,33 +39,33 @@ func (c *Checker) findDesertedLeaders() map[int32]bool {
 
 // suspectLeader has a plan if nothing explains why the followers of a partition stay behind, and its leader has lost
 // all followers: those of this partition, which are in sync elsewhere, or those of several.
-func (c *Checker) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
+func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
 	if len(p.ISR()) > 1 {
 		return nil
 	}
-	behind := c.laggards(tp, p)
-	syncedNowhere := func(id int32) bool { return !c.replication().synced[id] }
+	behind := adv.laggards(tp, p)
+	syncedNowhere := func(id int32) bool { return !adv.replication().synced[id] }
 	allOfPartition := len(behind) > 1 && !slices.ContainsFunc(behind, syncedNowhere)
-	if len(behind) == 0 || !allOfPartition && !c.desertedLeaders()[p.Leader()] {
+	if len(behind) == 0 || !allOfPartition && !adv.desertedLeaders()[p.Leader()] {
 		return nil
 	}
 	return []Plan{then(examineLeader(p.Leader()), wait("remove any such cause, and let its followers catch up"))}
 }
 
 // suspectLeaderOf is suspectLeader for the first partition with which a broker is behind.
-func (c *Checker) suspectLeaderOf(follower int32) []Plan {
-	if lagging := c.work(follower).lagging; len(lagging) > 0 {
-		return c.suspectLeader(lagging[0], c.view.Partition(lagging[0]))
+func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
+	if lagging := adv.work(follower).lagging; len(lagging) > 0 {
+		return adv.suspectLeader(lagging[0], adv.view.Partition(lagging[0]))
 	}
 	return nil
 }
 
 // suspectLeadersLog has a plan if all followers of a partition have stopped copying it. A leader sends its records
 // unchecked, so only the followers log the damage.
-func (c *Checker) suspectLeadersLog(b *blockage) []Plan {
+func (adv *adviser) suspectLeadersLog(b *blockage) []Plan {
 	for _, tp := range b.partitions {
-		followers := model.Without(c.view.Assignment(tp).Replicas, []int32{b.leader})
-		copies := func(id int32) bool { return c.blockageOf(tp, id) == nil }
+		followers := model.Without(adv.view.Assignment(tp).Replicas, []int32{b.leader})
+		copies := func(id int32) bool { return adv.blockageOf(tp, id) == nil }
 		if len(followers) < 2 || slices.ContainsFunc(followers, copies) {
 			continue
 		}
@@ -81,7 +81,7 @@ func examineLeader(id int32) Plan {
 }
 
 // sharedLeader is the leader of all these partitions, or model.NoLeader if they have several.
-func (c *Checker) sharedLeader(list []model.TopicPartition) int32 {
+func (c *knownCluster) sharedLeader(list []model.TopicPartition) int32 {
 	leader := c.view.Partition(list[0]).Leader()
 	if slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return c.view.Partition(tp).Leader() != leader }) {
 		return model.NoLeader

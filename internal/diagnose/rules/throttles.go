@@ -8,7 +8,7 @@ import (
 )
 
 // Throttle says what would limit the copying of a partition to these brokers; empty if nothing would.
-func (c *Checker) Throttle(tp model.TopicPartition, followers []int32) string {
+func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) string {
 	p := c.view.Partition(tp)
 	if p == nil {
 		return ""
@@ -20,7 +20,7 @@ func (c *Checker) Throttle(tp model.TopicPartition, followers []int32) string {
 }
 
 // HasThrottle tells whether a topic lists throttled replicas. The rates are settings of the brokers.
-func (c *Checker) HasThrottle(topic string) bool {
+func (c *knownCluster) HasThrottle(topic string) bool {
 	settings := c.topicSettings(topic)
 	return len(settings) > 0 && settings[leaderSide.listKey()]+settings[followerSide.listKey()] != ""
 }
@@ -28,7 +28,7 @@ func (c *Checker) HasThrottle(topic string) bool {
 // limitsInSync are those that can hold up a member of the ISR. A follower throttles itself until it has seen that it
 // has no lag, which it forgets at each new leader epoch, as at the end of a move.
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
-func (c *Checker) limitsInSync(tp model.TopicPartition, follower int32) (own []limit) {
+func (c *knownCluster) limitsInSync(tp model.TopicPartition, follower int32) (own []limit) {
 	for _, l := range c.limits(tp, c.view.Partition(tp).Leader(), follower) {
 		if l.side == followerSide {
 			own = append(own, l)
@@ -54,20 +54,20 @@ const samePlanWithin = 10 * time.Second
 
 // awaitsRestOfPlan tells that a topic was throttled together with one that is still moving, and that this slows none
 // of its replicas. Kafka: ReassignPartitionsCommand.verifyAssignment removes no throttle before all moves are done.
-func (c *Checker) awaitsRestOfPlan(t *model.Topic) bool {
+func (r *finder) awaitsRestOfPlan(t *model.Topic) bool {
 	for _, p := range t.Partitions() {
 		if p.IsUnderReplicated() {
 			return false
 		}
 	}
-	at := c.configuredAt(t.Name)
-	running := c.runningThrottles()
+	at := r.configuredAt(t.Name)
+	running := r.runningThrottles()
 	i, _ := slices.BinarySearch(running, at-samePlanWithin.Milliseconds())
 	return at > 0 && i < len(running) && running[i] <= at+samePlanWithin.Milliseconds()
 }
 
 // findRunningThrottles has configuredAt of each throttled topic that is being reassigned, in ascending order.
-func (c *Checker) findRunningThrottles() (times []int64) {
+func (c *knownCluster) findRunningThrottles() (times []int64) {
 	for t := range c.view.Topics() {
 		if t.Reassigning > 0 && c.HasThrottle(t.Name) {
 			times = append(times, c.configuredAt(t.Name))
@@ -78,7 +78,7 @@ func (c *Checker) findRunningThrottles() (times []int64) {
 }
 
 // configuredAt is Facts.Written for a topic's settings.
-func (c *Checker) configuredAt(topic string) int64 {
+func (c *knownCluster) configuredAt(topic string) int64 {
 	if c.facts.Written == nil {
 		return 0
 	}

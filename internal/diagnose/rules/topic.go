@@ -52,7 +52,7 @@ func (e *explainer) topic(name string) opening {
 }
 
 // markerEvidence is the request to delete a topic, or that there is none.
-func (c *Checker) markerEvidence(name string) model.Evidence {
+func (c *knownCluster) markerEvidence(name string) model.Evidence {
 	missing := "no deletion is pending"
 	if c.view.IsQueued(name) {
 		missing = "the request is gone, but the controller still deletes the topic"
@@ -63,8 +63,8 @@ func (c *Checker) markerEvidence(name string) model.Evidence {
 }
 
 // topicDeleting is the cause that the topic of a partition is to be deleted.
-func (c *Checker) topicDeleting(name string) model.Cause {
-	return model.Cause{What: state.TopicDeleting, Subject: topicIsMarked, Evidence: []model.Evidence{c.markerEvidence(name)}, Resumes: seeTopic(name)}
+func (e *explainer) topicDeleting(name string) model.Cause {
+	return model.Cause{What: state.TopicDeleting, Subject: topicIsMarked, Evidence: []model.Evidence{e.markerEvidence(name)}, Resumes: seeTopic(name)}
 }
 
 func (e *explainer) topicFact(name string) {
@@ -78,15 +78,15 @@ func (e *explainer) topicFact(name string) {
 	e.addBackground(e.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
 }
 
-func (c *Checker) unreadableTopic(name string) string {
-	if t := c.view.Topic(name); t != nil {
+func (adv *adviser) unreadableTopic(name string) string {
+	if t := adv.view.Topic(name); t != nil {
 		return t.Unreadable
 	}
 	return ""
 }
 
 // unreadable is what is wrong with a znode, without its path. why is what the view says of it.
-func (c *Checker) unreadable(path, why string) string {
+func (c *knownCluster) unreadable(path, why string) string {
 	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
 		return bad.Short()
 	}
@@ -100,35 +100,35 @@ func (e *explainer) brokenTopic(name, why string) opening {
 	return unwell("%s is broken: %s", name, e.Causes[0].Subject)
 }
 
-func (c *Checker) unparsable(name, why string) model.Cause {
+func (e *explainer) unparsable(name, why string) model.Cause {
 	path := model.TopicPath(name)
 	x := model.Cause{What: string(TopicZnodeUnparsable), Subject: "its partitions cannot be read from " + path, Holds: true,
-		Evidence: []model.Evidence{c.at(path, c.unreadable(path, why), "")}}
-	if c.hasMalformedID(name) {
+		Evidence: []model.Evidence{e.at(path, e.unreadable(path, why), "")}}
+	if e.hasMalformedID(name) {
 		x.Subject += ", because its topic_id is malformed"
 	}
 	return x
 }
 
-func (c *Checker) hasMalformedID(topic string) bool {
-	bad, _ := c.znodes.ZnodeError(model.TopicPath(topic))
+func (adv *adviser) hasMalformedID(topic string) bool {
+	bad, _ := adv.znodes.ZnodeError(model.TopicPath(topic))
 	return bad.Field == "topic_id"
 }
 
 const idOnDisk = "the file partition.metadata of each replica"
 
 // restoreTopicID: brokers refuse to serve a topic under any other id.
-func (c *Checker) restoreTopicID(topic string) Plan {
+func (adv *adviser) restoreTopicID(topic string) Plan {
 	path := model.TopicPath(topic)
-	return c.write("write "+path+" again, with its topic_id: brokers have that in "+idOnDisk, path, nil)
+	return adv.write("write "+path+" again, with its topic_id: brokers have that in "+idOnDisk, path, nil)
 }
 
-func (c *Checker) repairTopic(topic string) Plan {
-	if c.hasMalformedID(topic) {
-		return c.restoreTopicID(topic)
+func (adv *adviser) repairTopic(topic string) Plan {
+	if adv.hasMalformedID(topic) {
+		return adv.restoreTopicID(topic)
 	}
 	path := model.TopicPath(topic)
-	return c.write("write "+path+" again, with the replicas of each partition, and with the topic_id that "+idOnDisk+" has, if there is one", path, nil)
+	return adv.write("write "+path+" again, with the replicas of each partition, and with the topic_id that "+idOnDisk+" has, if there is one", path, nil)
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
@@ -147,10 +147,10 @@ func (e *explainer) staleMarker(name string) opening {
 	return unwell("%s is gone", name).then(but)
 }
 
-func (c *Checker) staleMarkerCause(name string) model.Cause {
+func (e *explainer) staleMarkerCause(name string) model.Cause {
 	return model.Cause{What: string(StaleDeleteMarker), Subject: "the request to delete it was left behind", Holds: true,
-		Evidence: []model.Evidence{c.markerEvidence(name), c.at(model.TopicPath(name), "", "there is no such topic")},
-		Resumes:  c.hints(wait("wait until another topic is deleted; the controller then drops this request too"))}
+		Evidence: []model.Evidence{e.markerEvidence(name), e.at(model.TopicPath(name), "", "there is no such topic")},
+		Resumes:  e.hints(wait("wait until another topic is deleted; the controller then drops this request too"))}
 }
 
 // deletion explains a topic that is to be deleted.
@@ -193,20 +193,20 @@ func (e *explainer) deletion(name string) opening {
 }
 
 // slowDeleters has a cause for each broker that is up, and for which the deletion waits or may wait by its answers.
-func (c *Checker) slowDeleters(name string) (causes []model.Cause) {
-	for _, id := range c.znodes.DeletionWaitsFor(name) {
-		x, outOfAction := c.outOfActionCause(id)
+func (e *explainer) slowDeleters(name string) (causes []model.Cause) {
+	for _, id := range e.znodes.DeletionWaitsFor(name) {
+		x, outOfAction := e.outOfActionCause(id)
 		switch {
-		case c.deletionTask(name).Status == state.Blocked:
+		case e.deletionTask(name).Status == state.Blocked:
 			x = model.Cause{What: ReplicaDeletionUnanswered, Holds: true, BlockedBy: []string{because(id)},
 				Subject:  fmt.Sprintf("broker %d has not deleted its logs", id),
 				Evidence: []model.Evidence{says(id, "it still lists logs of %s", name)}}
-		case c.answer(id).HasFailedDir():
-			x = model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{c.logDirEvidence(id)},
+		case e.answer(id).HasFailedDir():
+			x = model.Cause{What: OfflineLogDir, BlockedBy: []string{logDirRoot(id)}, Evidence: []model.Evidence{e.logDirEvidence(id)},
 				Subject: fmt.Sprintf("a log directory of broker %d has failed, which blocks the deletion if it holds a replica", id)}
 		case !outOfAction:
-			x = model.Cause{What: WaitsForBroker, Subject: c.mayLead(id).Why, Evidence: []model.Evidence{c.brokerEvidence(id)},
-				Resumes: c.hints(seeBroker(id))}
+			x = model.Cause{What: WaitsForBroker, Subject: e.mayLead(id).Why, Evidence: []model.Evidence{e.brokerEvidence(id)},
+				Resumes: e.hints(seeBroker(id))}
 		}
 		causes = append(causes, x)
 	}
@@ -260,37 +260,37 @@ func (e *explainer) deletionState(name string) string {
 	return deletionQueued
 }
 
-func (c *Checker) disabled(name string) model.Cause {
+func (e *explainer) disabled(name string) model.Cause {
 	x := model.Cause{What: string(model.DeleteTopicDisabled), Subject: "delete.topic.enable is false", Holds: true,
-		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{c.markerEvidence(name)}}
-	if c.flaggedOff() {
-		x.Subject, x.Evidence = model.TopicDeletionFlagPath+" is false", append(x.Evidence, c.flagEvidence())
+		BlockedBy: []string{"config:delete.topic.enable"}, Evidence: []model.Evidence{e.markerEvidence(name)}}
+	if e.flaggedOff() {
+		x.Subject, x.Evidence = model.TopicDeletionFlagPath+" is false", append(x.Evidence, e.flagEvidence())
 	}
 	return x
 }
 
 // absentReplicas has a cause for each broker that cannot delete its replicas now.
-func (c *Checker) absentReplicas(name string) []model.Cause {
-	if c.view.KRaft {
+func (e *explainer) absentReplicas(name string) []model.Cause {
+	if e.view.KRaft {
 		return nil // nobody knows
 	}
 	partitions := map[string]map[int32][]int32{BrokerNotRegistered: {}, OfflineLogDir: {}, BrokerShuttingDown: {}}
-	for n, p := range c.view.Topic(name).Partitions() {
+	for n, p := range e.view.Topic(name).Partitions() {
 		for i, id := range p.Assignment.Replicas {
-			if what := c.outage(id, model.TP(name, n)); what != "" && !slices.Contains(p.Assignment.Replicas[:i], id) {
+			if what := e.outage(id, model.TP(name, n)); what != "" && !slices.Contains(p.Assignment.Replicas[:i], id) {
 				partitions[what][id] = append(partitions[what][id], n)
 			}
 		}
 	}
 	var out []model.Cause
-	keep := c.hints(c.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
+	keep := e.hints(e.cancelDeletion(name).adding(", to keep what is left of it").asRetreat())
 	for _, what := range []string{BrokerNotRegistered, OfflineLogDir, BrokerShuttingDown} {
 		for _, id := range slices.Sorted(maps.Keys(partitions[what])) {
 			list := partitions[what][id]
-			x := c.explainOutage(what, id)
+			x := e.explainOutage(what, id)
 			x.What, x.Subject = string(model.OfflineReplicas), x.Subject+" and still has "+model.Plural(len(list), "replica")
-			x.Evidence = append(x.Evidence, c.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
-			x.Evidence = append(x.Evidence, c.replicaStates(name, id, list)...)
+			x.Evidence = append(x.Evidence, e.at(model.TopicPath(name), fmt.Sprintf("broker %d has a replica of %s %s", id, partitionsWord(list), model.FirstOf(list, numbersShown, ",")), ""))
+			x.Evidence = append(x.Evidence, e.replicaStates(name, id, list)...)
 			if what == BrokerNotRegistered && !model.IsInternalTopic(name) { // its deletion is nobody's goal
 				x.Resumes = keep
 			}
@@ -301,32 +301,32 @@ func (c *Checker) absentReplicas(name string) []model.Cause {
 }
 
 // replicaStates is what the controller remembers of replicas on a broker.
-func (c *Checker) replicaStates(name string, id int32, list []int32) []model.Evidence {
-	if !c.knows(state.ControllerMemory) {
+func (e *explainer) replicaStates(name string, id int32, list []int32) []model.Evidence {
+	if !e.knows(state.ControllerMemory) {
 		return nil
 	}
 	var out []model.Evidence
 	for _, n := range list[:min(len(list), numbersShown)] {
 		r := model.Replica{TopicPartition: model.TP(name, n), Broker: id}
-		out = append(out, remembers("replica %s is %s", r, c.view.ReplicaState(r)))
+		out = append(out, remembers("replica %s is %s", r, e.view.ReplicaState(r)))
 	}
 	return out
 }
 
 // moves has a cause for each partition that is being reassigned. Only a controller
 // that took over after the deletion was requested waits for them.
-func (c *Checker) moves(name string) []model.Cause {
+func (e *explainer) moves(name string) []model.Cause {
 	var out []model.Cause
-	for n, p := range c.view.Topic(name).Partitions() {
+	for n, p := range e.view.Topic(name).Partitions() {
 		if !p.Reassigning {
 			continue
 		}
 		tp := model.TP(name, n)
 		a := p.Assignment
 		x := model.Cause{What: string(model.ReassignmentInProgress), Subject: tp.String() + " is being reassigned",
-			Holds:     !c.knows(state.ControllerMemory) || c.view.IneligibleReason(name) == model.ReassignmentInProgress,
+			Holds:     !e.knows(state.ControllerMemory) || e.view.IneligibleReason(name) == model.ReassignmentInProgress,
 			BlockedBy: []string{"reassignment:" + tp.String()},
-			Evidence:  []model.Evidence{c.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
+			Evidence:  []model.Evidence{e.at(model.TopicPath(name), fmt.Sprintf("partition %d: adding %s, removing %s", n, model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing)), "")}}
 		if !x.Holds {
 			x.BlockedBy = nil
 			x.Evidence = append(x.Evidence, remembers("the deletion does not wait for the reassignment"))
@@ -337,9 +337,9 @@ func (c *Checker) moves(name string) []model.Cause {
 }
 
 // halfDeleted: state znodes of a topic that is to be deleted are gone, or never were.
-func (c *Checker) halfDeleted(name string) []model.Cause {
+func (e *explainer) halfDeleted(name string) []model.Cause {
 	var gone []int32
-	for n, p := range c.view.Topic(name).Partitions() {
+	for n, p := range e.view.Topic(name).Partitions() {
 		if p.Leadership != nil || p.Unreadable != "" {
 			continue
 		}
@@ -349,23 +349,23 @@ func (c *Checker) halfDeleted(name string) []model.Cause {
 		return nil
 	}
 	return []model.Cause{{What: state.NoStateZnode, Subject: "half deleted, or never created: " + partitionsWord(gone) + " " + model.FirstOf(gone, numbersShown, ","),
-		Evidence: []model.Evidence{c.stateEvidence(model.TP(name, gone[0]))}}}
+		Evidence: []model.Evidence{e.stateEvidence(model.TP(name, gone[0]))}}}
 }
 
 // dirNotices: a broker that has replicas of the topic reported a failed log
 // directory, and the controller has not read that yet.
-func (c *Checker) dirNotices(name string) []model.Cause {
+func (e *explainer) dirNotices(name string) []model.Cause {
 	hosts := map[int32]bool{}
-	for _, p := range c.view.Topic(name).Partitions() {
+	for _, p := range e.view.Topic(name).Partitions() {
 		for _, id := range p.Assignment.Replicas {
 			hosts[id] = true
 		}
 	}
 	var out []model.Cause
-	for _, n := range c.dirFailures() {
+	for _, n := range e.dirFailures() {
 		if hosts[n.broker] {
 			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
-				Evidence: []model.Evidence{c.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")}})
+				Evidence: []model.Evidence{e.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")}})
 		}
 	}
 	return out
@@ -377,7 +377,7 @@ type dirFailure struct {
 	broker int32
 }
 
-func (c *Checker) dirFailures() []dirFailure {
+func (c *knownCluster) dirFailures() []dirFailure {
 	var out []dirFailure
 	for _, z := range c.znodesOf(model.LogDirEventZnode) {
 		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {

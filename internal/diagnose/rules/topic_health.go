@@ -75,42 +75,42 @@ type trouble struct {
 	explain func(model.TopicPartition, *model.Partition, *model.Cause)
 }
 
-func (c *Checker) offlineTrouble() trouble {
+func (e *explainer) offlineTrouble() trouble {
 	return trouble{
 		kind: OfflinePartition, one: "%s is offline: %s", several: "%s are offline, each because %s", rest: "%s are offline",
 		reason: func(tp model.TopicPartition, p *model.Partition) string {
-			if c.knownByState() {
-				return c.leaderless(tp, p).Subject
+			if e.knownByState() {
+				return e.leaderless(tp, p).Subject
 			}
-			return c.withOutages(c.whyNotOnline(tp, p), tp, p)
+			return e.withOutages(e.whyNotOnline(tp, p), tp, p)
 		},
 		explain: func(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
-			*x = c.explainNotOnline(tp, p, c.rootWord(tp))
+			*x = e.explainNotOnline(tp, p, e.rootWord(tp))
 		},
 	}
 }
 
 // knownByState tells that only the states of partitions are known, and not what a controller in ZooKeeper makes of them.
-func (c *Checker) knownByState() bool { return c.pasted() || c.view.KRaft }
+func (e *explainer) knownByState() bool { return e.pasted() || e.view.KRaft }
 
-func (c *Checker) refusalTrouble() trouble {
+func (e *explainer) refusalTrouble() trouble {
 	return trouble{
 		kind: UnderMinISR, one: "%s refuses producers with acks=all: it %s", several: "%s refuse producers with acks=all: each %s",
-		rest: "%s refuse producers with acks=all", reason: c.tooFewInSync, explain: c.explainUnderMinISR,
+		rest: "%s refuse producers with acks=all", reason: e.tooFewInSync, explain: e.explainUnderMinISR,
 	}
 }
 
-func (c *Checker) replicationTrouble() trouble {
+func (e *explainer) replicationTrouble() trouble {
 	return trouble{
 		kind: UnderReplicated, one: "%s is under-replicated%s", several: "%s are under-replicated%s", rest: "%s are under-replicated",
 		reason: func(tp model.TopicPartition, p *model.Partition) string {
-			reasons, _ := c.reasonsBehind(tp, p)
-			if c.mayBeMoving(tp, p) {
+			reasons, _ := e.reasonsBehind(tp, p)
+			if e.mayBeMoving(tp, p) {
 				return becauseOf(reasons) + ". With more replicas than usual, that may be a reassignment"
 			}
 			return becauseOf(reasons)
 		},
-		explain: c.explainUnderReplicated,
+		explain: e.explainUnderReplicated,
 	}
 }
 
@@ -151,9 +151,9 @@ func (e *explainer) partitionCauses(same []*model.Finding) []model.Cause {
 }
 
 // allRefuse tells that each of these partitions has too few replicas in sync for producers with acks=all.
-func (c *Checker) allRefuse(t *model.Topic, numbers []int32) bool {
+func (e *explainer) allRefuse(t *model.Topic, numbers []int32) bool {
 	return !slices.ContainsFunc(numbers, func(n int32) bool {
-		return c.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync
+		return e.obstacle(model.TP(t.Name, n), t.Partition(n)) != state.TooFewInSync
 	})
 }
 
@@ -164,14 +164,14 @@ type sharedReason struct {
 }
 
 // causesByReason has a cause for each of the commonest reasons of these partitions, and one for all the rest.
-func (c *Checker) causesByReason(t *model.Topic, numbers []int32, what trouble) (causes []model.Cause) {
+func (e *explainer) causesByReason(t *model.Topic, numbers []int32, what trouble) (causes []model.Cause) {
 	groups := groupByReason(t, numbers, what)
 	shown := len(groups)
 	if shown > FewLines+1 {
 		shown = FewLines
 	}
 	for _, g := range groups[:shown] {
-		x := c.causeOfPartitions(t, g.numbers, what)
+		x := e.causeOfPartitions(t, g.numbers, what)
 		x.Subject = fmt.Sprintf(byNumber(g.numbers, what.one, what.several), someOf(t, g.numbers), g.reason)
 		causes = append(causes, x)
 	}
@@ -183,7 +183,7 @@ func (c *Checker) causesByReason(t *model.Topic, numbers []int32, what trouble) 
 		return causes
 	}
 	slices.Sort(rest)
-	x := c.causeOfPartitions(t, rest, what)
+	x := e.causeOfPartitions(t, rest, what)
 	x.Subject = fmt.Sprintf(what.rest, someOf(t, rest)) + fmt.Sprintf(" for %d other reasons", len(groups)-shown)
 	x.BlockedBy, x.Resumes = nil, seePartition(model.TP(t.Name, rest[0]))
 	return append(causes, x)
@@ -205,15 +205,15 @@ func groupByReason(t *model.Topic, numbers []int32, what trouble) (groups []shar
 }
 
 // causeOfPartitions lacks its sentence.
-func (c *Checker) causeOfPartitions(t *model.Topic, numbers []int32, what trouble) (x model.Cause) {
-	if first := model.TP(t.Name, numbers[0]); c.knownByState() {
-		x.Evidence = []model.Evidence{c.stateEvidence(first)}
+func (e *explainer) causeOfPartitions(t *model.Topic, numbers []int32, what trouble) (x model.Cause) {
+	if first := model.TP(t.Name, numbers[0]); e.knownByState() {
+		x.Evidence = []model.Evidence{e.stateEvidence(first)}
 	} else {
 		what.explain(first, t.Partition(first.Partition), &x)
 	}
 	x.What, x.Partitions, x.Holds = string(what.kind), numbers, what.kind == OfflinePartition
 	for _, n := range term.First(numbers, FewLines)[1:] {
-		x.Evidence = append(x.Evidence, c.stateEvidence(model.TP(t.Name, n)))
+		x.Evidence = append(x.Evidence, e.stateEvidence(model.TP(t.Name, n)))
 	}
 	return x
 }

@@ -9,11 +9,11 @@ import (
 )
 
 // lookup tells whether a znode exists, and its version.
-func (c *Checker) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
+func (c *knownCluster) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
 // at is the znode at path as evidence: what it says, or what it means that it is
 // missing.
-func (c *Checker) at(path, says, missing string) model.Evidence {
+func (c *knownCluster) at(path, says, missing string) model.Evidence {
 	if c.pasted() {
 		return inPaste("%s", says)
 	}
@@ -34,7 +34,7 @@ func remembers(format string, args ...any) model.Evidence {
 }
 
 // settingEvidence says which value of a setting counts for a topic, and where it comes from.
-func (c *Checker) settingEvidence(topic string, broker int32, key string) model.Evidence {
+func (c *knownCluster) settingEvidence(topic string, broker int32, key string) model.Evidence {
 	s := c.settings.Find(key, topic, broker)
 	says := fmt.Sprintf("%s is not set here; it is %s (from %s)", key, s.Value, s.Source)
 	switch {
@@ -49,7 +49,7 @@ func (c *Checker) settingEvidence(topic string, broker int32, key string) model.
 }
 
 // data is a znode with its content; false if it is missing or cannot be read.
-func (c *Checker) data(path string) (model.Znode, bool) {
+func (c *knownCluster) data(path string) (model.Znode, bool) {
 	z, ok := c.reader.Znode(path)
 	if !ok || z.Err != "" {
 		return model.Znode{Path: path}, false // kstate's error must not pass for one of the controller
@@ -58,7 +58,7 @@ func (c *Checker) data(path string) (model.Znode, bool) {
 }
 
 // children counts the znodes directly below a path; -1 if that is not known.
-func (c *Checker) children(path string) int {
+func (c *knownCluster) children(path string) int {
 	if c.lookup(path).Err != "" {
 		return -1
 	}
@@ -66,7 +66,7 @@ func (c *Checker) children(path string) int {
 }
 
 // content is the data of a znode, or nil.
-func (c *Checker) content(path string) []byte {
+func (c *knownCluster) content(path string) []byte {
 	z, _ := c.data(path)
 	return z.Data
 }
@@ -79,7 +79,7 @@ type keptZnodes struct {
 	errors []state.ZnodeError        // of all znodes
 }
 
-func (c *Checker) indexZnodes() *keptZnodes {
+func (c *knownCluster) indexZnodes() *keptZnodes {
 	k := &keptZnodes{byKind: map[model.ZnodeKind][]*model.Znode{}, below: map[string][]*model.Znode{}}
 	for _, z := range c.znodes.Znodes() {
 		kind, parent := model.ParsePath(z.Path).Kind, model.ParentPath(z.Path)
@@ -89,10 +89,10 @@ func (c *Checker) indexZnodes() *keptZnodes {
 	return k
 }
 
-func (c *Checker) znodesOf(kind model.ZnodeKind) []*model.Znode { return c.kept().byKind[kind] }
+func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode { return c.kept().byKind[kind] }
 
 // undecodable lists the znodes of a kind that were read, and whose content is broken.
-func (c *Checker) undecodable(kind model.ZnodeKind) (out []state.ZnodeError) {
+func (c *knownCluster) undecodable(kind model.ZnodeKind) (out []state.ZnodeError) {
 	for _, bad := range c.kept().errors {
 		if !bad.Refused && model.ParsePath(bad.Path).Kind == kind {
 			out = append(out, bad)
@@ -103,6 +103,6 @@ func (c *Checker) undecodable(kind model.ZnodeKind) (out []state.ZnodeError) {
 
 // listTopics lists the topics by name, also those that have only a request to delete them. A
 // controller's memory has none.
-func (c *Checker) listTopics() []state.TopicStatus {
+func (c *knownCluster) listTopics() []state.TopicStatus {
 	return slices.AppendSeq(make([]state.TopicStatus, 0, c.view.TopicCount), c.znodes.Topics())
 }

@@ -1,0 +1,49 @@
+package rules
+
+import (
+	"sync"
+
+	"kstate/model"
+)
+
+// planner turns what an operator does in one step into a Plan, with the command that suits this cluster.
+// Its methods are in the files action_*.go.
+type planner struct {
+	*knownCluster
+	bootstrap func() string // see findBootstrap
+}
+
+// Bootstrap is the address of a broker, for a suggested command.
+func (pl *planner) Bootstrap() string { return pl.bootstrap() }
+
+// adviser proposes remedies for findings, and puts precautions before them. Its methods are in the files
+// remedy_*.go and advice_*.go.
+type adviser struct {
+	*planner
+
+	// Some plans never get to the judge: those of causes, and of findings that only a frame shows. guard adds their
+	// precautions, since it has the znodes, which a checker of a controller's memory or of a frame lacks.
+	guard  *adviser
+	to     Target
+	worded map[hintKey]model.Remedy
+
+	// What several remedies need is worked out once, when the first one asks.
+	harmByController     func() *model.Finding
+	stoppingBrokers      func() []model.Finding
+	leaderlessPartitions func() []leaderless
+	stateless            func() []model.TopicPartition
+	starts               func() []Proposal
+	cures                map[*blockage][]Plan
+}
+
+func newAdviser(c *knownCluster) *adviser {
+	adv := &adviser{planner: &planner{knownCluster: c}, cures: map[*blockage][]Plan{}}
+	adv.guard = adv
+	adv.bootstrap = sync.OnceValue(adv.findBootstrap)
+	adv.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
+	adv.stoppingBrokers = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
+	adv.leaderlessPartitions = sync.OnceValue(adv.findLeaderless)
+	adv.stateless = sync.OnceValue(adv.findStateless)
+	adv.starts = sync.OnceValue(adv.proposeStarts)
+	return adv
+}
