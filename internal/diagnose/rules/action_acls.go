@@ -26,18 +26,6 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 		noting("replace " + blankACL + " by a list such as sasl:kafka:cdrwa,world:anyone:r")
 }
 
-// doubtfulWriters lists who alone may write the state of an offline partition, if nothing shows who the brokers are.
-func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
-	if c.view.PartitionState(tp) != model.OfflinePartition {
-		return nil
-	}
-	writers := c.facts.Snapshot.Granted(model.TopicPartitionStatePath(tp), "w")
-	if writers == nil || slices.Contains(writers, "world:anyone") || c.facts.Snapshot.ACLs() != nil {
-		return nil
-	}
-	return writers
-}
-
 // openToBrokers is for the whole topic of a locked znode. The shell of Kafka before 2.4 changes only one znode at a time.
 func (pl *planner) openToBrokers(locked string) Plan {
 	path := model.TopicPath(model.ParsePath(locked).Topic)

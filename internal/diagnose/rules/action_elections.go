@@ -138,15 +138,6 @@ func (pl *planner) unaskedLogs(tp model.TopicPartition) string {
 	return "it is not known which of " + brokers(live) + " has the most records"
 }
 
-func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
-	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
-}
-
-// inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
-func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
-	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
-}
-
 // electFurthest makes an unclean election choose the longest log, or the newest if they have diverged.
 // Kafka takes the first replica that is up, whatever it has. order has that replica first, and is nil if no better one is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.

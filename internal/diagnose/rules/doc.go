@@ -7,6 +7,9 @@
 // (a znode with its version and content, or what a broker has said) and with the way to fix it. What the data does not show is listed as
 // not known, never guessed.
 //
+// Each job has a type, and files with one prefix: knownCluster (known_), finder (rules_), planner (action_), adviser
+// (remedy_, advice_) and explainer (explain_). The files findings_*.go put findings into words.
+//
 // The package never elects: it asks engine.Preview who would be elected. And it only proposes remedies:
 // package audit tries them, and asks for a Safeguard if they do harm. TestedKinds lists those that are
 // proven on real brokers.

@@ -8,9 +8,6 @@ import (
 	"kstate/model"
 )
 
-// workInProgress stands for the rule of the one bundle that has all findings with InProgress.
-var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
-
 // progressNote sums up work in progress. word has the text of each sort of work.
 func progressNote(list []*model.Finding, word func(bundle) string) string {
 	var sorts []bundle

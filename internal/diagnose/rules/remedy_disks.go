@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"path"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -63,4 +64,9 @@ func (adv *adviser) hiddenLogDir(p *model.Partition) string {
 		return ""
 	}
 	return "that does not help if a log directory has failed, which only the brokers show (--ask-brokers)"
+}
+
+// logPath is the folder of a log on its broker.
+func (adv *adviser) logPath(id int32, tp model.TopicPartition, log state.Log) string {
+	return path.Join(dirOf(adv.answer(id), log), tp.String())
 }

@@ -1,40 +1,9 @@
 package rules
 
-import (
-	"slices"
-
-	"kstate/model"
-)
+import "kstate/model"
 
 // Brokers ignore a controller whose epoch is below the highest that they have heard. No znode need show that epoch,
 // and no request tells it. Kafka: ReplicaManager.maybeUpdateMetadataCache.
-
-// ignoredByAll lists the brokers that have answered, if each of them names another controller than ZooKeeper.
-func (c *knownCluster) ignoredByAll() (ids []int32) {
-	for _, id := range c.answers().IDs() {
-		if _, other := c.znodes.OtherController(id); other {
-			ids = append(ids, id)
-		} else if c.answer(id) != nil && c.answers().HasAnswered(id) {
-			return nil
-		}
-	}
-	if !slices.Contains(ids, c.status().ID) && len(ids) < 2 { // one broker alone may be cut off
-		return nil
-	}
-	return ids
-}
-
-// staleRoot is the broker of the finding that says that this one does not hear from the controller.
-func (c *knownCluster) staleRoot(id int32) int32 {
-	all := slices.DeleteFunc(c.ignoredByAll(), func(id int32) bool { return !c.isStale(id) })
-	switch {
-	case !slices.Contains(all, id):
-		return id
-	case slices.Contains(all, c.status().ID):
-		return c.status().ID
-	}
-	return all[0]
-}
 
 // epochIsTooLow tells that there is a finding about the controller epoch.
 func (adv *adviser) epochIsTooLow() bool {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -49,25 +50,6 @@ func (adv *adviser) letCopy(tp model.TopicPartition, p *model.Partition, lagging
 		return []Plan{waiting.withoutTrial()}
 	}
 	return []Plan{waiting}
-}
-
-// isStarved tells that the brokers show a move which its throttle keeps from ever ending.
-func (r *finder) isStarved(tp model.TopicPartition, p *model.Partition, lagging []int32) bool {
-	return r.Progress(tp, lagging) != nil && len(r.limits(tp, p.Leader(), lagging...)) > 0 && !r.mayEndThrottled(tp, lagging)
-}
-
-// mayEndThrottled tells that nothing speaks against the throttle of a move: the copying comes closer to its end, or
-// on a live cluster the move is young or the brokers were not asked how it goes.
-func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
-	progress := c.Progress(tp, lagging)
-	switch {
-	case progress != nil && (progress.SecondsLeft != nil || progress.BytesCopied == progress.BytesTotal):
-		return true
-	case c.facts.Written == nil:
-		return false
-	}
-	age, known := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
-	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
 }
 
 // replaceMove takes replicas that the partition has now for the targets that are offline, those in sync
@@ -127,22 +109,6 @@ func (adv *adviser) withoutMoves(topic, which string, chosen func(partition int3
 			a.Adding, a.Removing = nil, nil
 		}
 	})
-}
-
-// onlyTargetOf lists the moves to a broker that is down, if nothing else shows that it has ever run.
-func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
-	if c.view.Hosts(id) > c.view.ReassigningCount() {
-		return nil
-	}
-	for tp, p := range neededPartitions(c.view) {
-		if p.Reassigning && slices.Contains(p.Assignment.Adding, id) && !slices.Contains(p.ISR(), id) {
-			moves = append(moves, tp)
-		}
-	}
-	if len(moves) < c.view.Hosts(id) {
-		return nil
-	}
-	return moves
 }
 
 // ifNeverRan is the way out of a reassignment that names some of these brokers by mistake; nil if all have run.
@@ -214,4 +180,68 @@ func (adv *adviser) enableDeletion(*model.Finding) Plan {
 	}
 	controller := slices.DeleteFunc([]int32{adv.status().ID}, func(id int32) bool { return !adv.view.IsLive(id) })
 	return startByHand(controller, "set delete.topic.enable=true in server.properties of the controller, restart it, and delete the topic again")
+}
+
+// maxMoveTrials bounds the moves in progress, times the partitions of their topics, for which remedies are tried.
+// Each trial is a takeover of all these partitions, and only shows that a move ends once it has been copied.
+const maxMoveTrials = 500
+
+// finishMoves is the Proposer for reassignments.
+func finishMoves(adv *adviser, same []*model.Finding) []Proposal {
+	partitions := 0
+	for t := range adv.view.Topics() {
+		if t.Reassigning > 0 {
+			partitions += t.PartitionCount()
+		}
+	}
+	out := eachPartition((*adviser).finishMove)(adv, same)
+	if adv.view.ReassigningCount()*partitions <= maxMoveTrials {
+		return out
+	}
+	served := map[*model.Finding]bool{}
+	for i := range out {
+		if p := &out[i]; p.For.InProgress {
+			served[p.For] = true
+			p.Plan = p.withoutTrial()
+		}
+	}
+	for _, f := range same {
+		if tp := partitionOf(f); f.InProgress && !served[f] {
+			lagging := slices.Sorted(slices.Values(adv.moveOf(tp, adv.view.Partition(tp)).lagging))
+			out = append(out, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutTrial()})
+		}
+	}
+	return out
+}
+
+// dropStaleEntries is a Proposer. A new controller reads the request again, and removes the entries that it rejects.
+func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
+	list, _, _ := adv.requestedMoves()
+	switch {
+	case !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool { return adv.znodes.OutlivedByMoveRequest(e.TopicPartition) }):
+		return anotherController(adv, same)
+	case adv.predates24() && adv.view.ReassigningCount() > 0:
+		return []Proposal{{Plan: adv.abandonMoves()}}
+	}
+	return []Proposal{{Plan: adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
+}
+
+// neverLedInElection finds a partition of the requested election that never had a leader. That makes the event
+// fail, and a new controller cannot start.
+func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
+	list, _, _ := adv.requestedElection()
+	for _, tp := range list {
+		if p := adv.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)) {
+			return tp, true
+		}
+	}
+	return model.TopicPartition{}, false
+}
+
+// endElection withdraws a request at which the next controller would fail.
+func (adv *adviser) endElection(f *model.Finding) []Plan {
+	if _, found := adv.neverLedInElection(); found {
+		return adv.withdrawRequest(f)
+	}
+	return []Plan{wait("wait until the controller has done it and deleted the znode")}
 }

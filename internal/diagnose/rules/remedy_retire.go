@@ -36,11 +36,6 @@ func (adv *adviser) fitBrokers() int {
 	return len(slices.DeleteFunc(slices.Clone(adv.view.Live()), adv.unfit))
 }
 
-// isOwnController finds kstate's: no other is active without being a broker.
-func (c *knownCluster) isOwnController(id int32) bool {
-	return c.status().Status == model.ControllerActive && c.status().ID == id && !c.view.IsLiveOrShuttingDown(id)
-}
-
 func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
 	if !adv.isOwnController(*f.Broker) {
 		return nil

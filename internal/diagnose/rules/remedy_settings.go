@@ -5,19 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
 // Only the operator knows what an invalid value of a topic's setting should have been. Removing it is no way out: a
 // running broker keeps the last valid value, takes its default at the next start, and may then delete or refuse
 // records long after the repair. Kafka: LogManager.fetchTopicConfigOverrides.
-
-// correctionOf says in words how to make these settings of a topic valid.
-func (c *knownCluster) correctionOf(topic string, broken []string) string {
-	return fmt.Sprintf("correct %s in %s", strings.Join(broken, " and "), model.TopicConfigPath(topic))
-}
 
 // correctSettings edits the znode, because a broker would fail at broken settings. These may be all that has
 // prevented an unclean election so far.
@@ -48,4 +43,33 @@ func (adv *adviser) settingsWithGaps(topic string, keys []string, set map[string
 		data = bytes.Replace(data, fmt.Appendf(nil, `"%s":""`, key), fmt.Appendf(nil, `"%s":"%s"`, key, gap), 1)
 	}
 	return string(data)
+}
+
+func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
+	if !adv.lookup(model.TopicPath(f.Topic)).Exists && !slices.Contains(adv.missingTopics(), f.Topic) {
+		return adv.remove(f.Path)
+	}
+	names := adv.fatalSettings(f.Topic).names()
+	plan := adv.correctSettings(f.Topic, names)
+	if slices.Contains(names, "remote.storage.enable") { // records in the remote tier would be out of reach
+		return plan.when("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
+	}
+	return plan
+}
+
+// removeInvalidSettings removes those at which the controller fails.
+func (adv *adviser) removeInvalidSettings(topic string) Plan {
+	path, settings := model.TopicConfigPath(topic), adv.topicSettings(topic)
+	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {
+		_, err := engine.UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: settings[key]})})
+		return err == nil
+	})
+	if len(invalid) == 0 {
+		return adv.write("write the configuration into "+path+" again", path, nil)
+	}
+	return adv.correctSettings(topic, invalid)
+}
+
+func (adv *adviser) raiseFlag() Plan {
+	return adv.write("write true into "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
 }

@@ -50,19 +50,6 @@ func (adv *adviser) findLeaderless() []leaderless {
 	return list
 }
 
-// mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
-func (c *knownCluster) mayBeUnclean(topic string) bool {
-	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
-	return model.IsOn(setting.Value) || setting.Lack != nil
-}
-
-// downOf is sorted.
-func (c *knownCluster) downOf(ids []int32) []int32 {
-	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
-	slices.Sort(down)
-	return down
-}
-
 func overlap(a, b []int32) bool {
 	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
 }

@@ -102,9 +102,6 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	return p
 }
 
-// ClusterFindings are those that need no look into each topic. Don't change them.
-func (c *knownCluster) ClusterFindings() []model.Finding { return c.clusterFindings() }
-
 // objectionToStop is Facts.ObjectionToStop for a plan that begins with a stop. After any other change, the objection
 // may no longer hold.
 func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {

@@ -12,9 +12,6 @@ import (
 // earlier topic with that name, or the id in ZooKeeper has changed. No request shows the id on a broker's disk.
 // Kafka: ReplicaManager.hasConsistentTopicId.
 
-// hasTopicID is false where a topic id cannot be the cause of a refusal.
-func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic).ID != model.Uuid{} }
-
 // compareTopicIDs is the look that tells an old log from a changed id.
 func (adv *adviser) compareTopicIDs(tp model.TopicPartition) Plan {
 	return look("compare the topic id in ZooKeeper, %s, with %s/partition.metadata on %s",
@@ -36,16 +33,6 @@ func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 	plan := then(findCause(id, "a changed topic id, an outdated epoch, or an error with its log", stateChangeLog),
 		adv.compareTopicIDs(tp), adv.restart(id).adding(" if the ids are the same"))
 	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
-}
-
-// oldLogCause is for a broker that has a log of one of its partitions, and does not serve it.
-func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
-	x := model.Cause{What: string(StrayReplica), Subject: "its log may be that of an earlier topic with this name",
-		Evidence: []model.Evidence{says(id, "it does not serve its log: %s", c.describeLog(id, log))}}
-	if c.hasTopicID(tp.Topic) {
-		x.Subject = "its log is of an earlier topic with this name, or the topic id in ZooKeeper has changed"
-	}
-	return x
 }
 
 // removeOldLog has the plans for such a log.

@@ -71,11 +71,6 @@ var accessRules = []Rule{
 	},
 }
 
-// isEmpty finds znodes without a cluster.
-func (c *knownCluster) isEmpty() bool {
-	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
-}
-
 // uncounted is what a count over the cluster has to leave out.
 type uncounted struct {
 	topics  int  // whose own znodes cannot be read

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -35,38 +34,4 @@ var comebackRules = []Rule{
 			return plan.when("if nobody meant to create it")
 		}),
 	},
-}
-
-// youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
-const youngTopic = 10 * time.Minute
-
-// noteCreation gives all that the znodes of one moment show to somebody who has deleted a topic, and finds it there.
-// The result ends the answer about a young topic, and is empty for others.
-func (e *explainer) noteCreation(name string) (afterword string) {
-	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil {
-		return ""
-	}
-	at := e.facts.Created(model.TopicPath(name))
-	if at <= 0 {
-		return ""
-	}
-	created := "created " + time.UnixMilli(at).Format(time.DateTime)
-	age, known := e.znodes.Age(at)
-	if !known || age > youngTopic {
-		e.addBackground(e.at(model.TopicPath(name), created+"; if you deleted it before that, "+e.whoRecreates(), ""))
-		return ""
-	}
-	e.addBackground(e.at(model.TopicPath(name), created, ""))
-	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s", age.Round(time.Second), e.whoRecreates())
-}
-
-// whoRecreates continues "if you deleted it".
-func (e *explainer) whoRecreates() string {
-	switch on, known := e.given().Switch(config.AutoCreateTopics); {
-	case !known:
-		return "it has come back: with " + config.AutoCreateTopics + ", any client that uses it creates it, so stop those first"
-	case on:
-		return "a client has probably created it again (" + config.AutoCreateTopics + " is true): stop its clients first"
-	}
-	return "a program has created it again (" + config.AutoCreateTopics + " is false): stop that first"
 }

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -121,62 +120,6 @@ func checkStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	}
 }
 
-// isStale leaves out a broker that only lacks the news of a controller which is known not to work, or is held.
-func (c *knownCluster) isStale(id int32) bool {
-	if _, other := c.znodes.OtherController(id); other && c.znodes.StaleOn(id) == nil {
-		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
-	}
-	return c.znodes.IsStale(id)
-}
-
-func (adv *adviser) updateStale(f *model.Finding) (plans []Plan) {
-	controller, id := adv.status().ID, *f.Broker
-	switch {
-	case adv.outruns(controller, id):
-		return adv.matchProtocols(id)
-	case adv.ignoredByAll() != nil:
-		for _, p := range adv.makeControllerHeard() {
-			plans = append(plans, p.withoutTrial()) // a copy's brokers remember no epoch
-		}
-		return plans
-	case adv.epochIsTooLow() || adv.epochWasReset(): // brokers that have restarted since accept any epoch
-		plans = append(plans, then(adv.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults), adv.raiseEpoch()).withoutTrial())
-	}
-	repair := repairNetwork(fmt.Sprintf("remove that cause, so that the controller (broker %d) reaches broker %d, which then catches up by itself", controller, id), controller, id)
-	return append(plans,
-		then(adv.findCauseAtController(id, connectionFaults), repair).noting("until then, run no election towards it"),
-		stop(id).adding(" if that takes long, so that other replicas lead").asRetreat())
-}
-
-// reachListener begins with the process: a broker that has crashed stays registered until its session ends.
-func (adv *adviser) reachListener(f *model.Finding) []Plan {
-	id := *f.Broker
-	switch {
-	case adv.stopped(id):
-		check := byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", id, f.Address)
-		return []Plan{then(check, readLogs("see in its server.log why it has stopped", serverLog))}
-	case adv.answer(id).Contact == state.Rejected:
-		causes := "the certificate, the authentication or the connection limits of listener " + f.Listener
-		return []Plan{then(findCause(id, causes, serverLog), byHand("remove that cause: other brokers accept the same client configuration"))}
-	}
-	check := readLogs(fmt.Sprintf("check the process of broker %d: it may have died, and its server.log may say why", id), serverLog)
-	repair := repairNetwork(fmt.Sprintf("if it runs, open the network path to broker %d, or correct %s in its advertised.listeners", id, f.Listener), id)
-	return []Plan{
-		then(check, repair),
-		wait(fmt.Sprintf("if broker %d has just died, wait until its ZooKeeper session ends; the controller then elects other leaders", id)),
-	}
-}
-
-// answers is what the brokers have said. A controller's memory has nothing of it.
-func (c *knownCluster) answers() state.BrokerAnswers {
-	return c.znodes.BrokerAnswers()
-}
-
-// answer is state.Cluster.Answer.
-func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
-	return c.znodes.Answer(id)
-}
-
 // eachAnswer makes a Rule.Cluster of a check of each broker that was asked, and has not restarted since.
 func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*finder) {
 	return func(r *finder) {
@@ -187,17 +130,6 @@ func eachAnswer(check func(r *finder, id int32, b *state.BrokerAnswer)) func(*fi
 		}
 	}
 }
-
-// ofItsAnswer makes a Rule.Explain of a function that needs the answer of the finding's broker.
-func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
-	return func(e *explainer, f *model.Finding, x *model.Cause) {
-		if b := e.answer(*f.Broker); b != nil {
-			explain(e, *f.Broker, b, x)
-		}
-	}
-}
-
-func (c *knownCluster) stopped(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
 func stoppedText(id int32) string {
 	return fmt.Sprintf("broker %d has stopped answering, and is probably dead", id)
@@ -229,45 +161,4 @@ func (r *finder) ifController(id int32, text string) string {
 		return ""
 	}
 	return text
-}
-
-// outOfAction is the kind of the finding that a broker is up, and of no use. It is empty if there is none.
-func (c *knownCluster) outOfAction(id int32) Kind {
-	switch c.mayLead(id).Defect {
-	case state.NotAnswering:
-		return BrokerSilent
-	case state.NotConnecting:
-		return ListenerUnreachable
-	case state.Stopping:
-		return BrokerStopping
-	case state.StaleMetadata:
-		if c.isStale(id) {
-			return BrokerMetadataStale
-		}
-	}
-	return ""
-}
-
-// mayLead is state.Cluster.MayLead.
-func (c *knownCluster) mayLead(id int32) state.Fitness {
-	return c.znodes.MayLead(id)
-}
-
-// objection says why a replica must not be made the leader; see state.Cluster.ReplicaMayLead.
-func (c *knownCluster) objection(tp model.TopicPartition, id int32) string {
-	return c.znodes.ReplicaMayLead(tp, id).Objection()
-}
-
-// firstOutOfAction names the first of these brokers that is up and of no use, for the field Because.
-func (c *knownCluster) firstOutOfAction(ids ...int32) string {
-	for _, id := range ids {
-		switch kind := c.outOfAction(id); kind {
-		case "":
-		case BrokerMetadataStale:
-			return rootOf(kind, c.staleRoot(id))
-		default:
-			return rootOf(kind, id)
-		}
-	}
-	return ""
 }

@@ -217,48 +217,7 @@ var controllerRules = []Rule{
 	},
 }
 
-// EpochMissing tells whether /controller_epoch is known not to exist.
-func (c *knownCluster) EpochMissing() bool {
-	see := c.lookup(model.ControllerEpochPath)
-	return !see.Exists && see.Err == ""
-}
-
-func showControllerZnode(e *explainer, _ *model.Finding, x *model.Cause) {
-	x.Holds, x.Evidence = true, []model.Evidence{e.controllerEvidence()}
-}
-
 // newControllerWorks is a Rule.Goal.
 func newControllerWorks(after *knownCluster, f *model.Finding) bool {
 	return after.controllerTrouble() != KindOf(f)
-}
-
-// holding is Rule.Explain for a finding that is enough to make its subject unavailable.
-func holding(_ *explainer, _ *model.Finding, x *model.Cause) { x.Holds = true }
-
-// startController is a Proposer. A broker tries to become the controller when it starts.
-func (adv *adviser) startController([]*model.Finding) []Proposal {
-	out := slices.Clone(adv.starts())
-	for _, restart := range adv.restartAny("which then becomes the controller") {
-		out = append(out, Proposal{Plan: restart, LastResort: true})
-	}
-	if out == nil {
-		return []Proposal{{Plan: adv.startFirstBroker()}}
-	}
-	return out
-}
-
-// startFirstBroker allows for brokers that refuse this ZooKeeper. One creates the cluster id, compares it with its
-// own, and exits before any election. Kafka: KafkaServer.startup.
-func (adv *adviser) startFirstBroker() Plan {
-	plan := startByHand(nil, "start a broker")
-	z, _ := adv.znodes.Znode(model.ClusterIDPath)
-	id, err := model.DecodeClusterID(z.Path, z.Data)
-	if err != nil || !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
-		return plan
-	}
-	restore := then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id),
-		byHand("correct zookeeper.connect, or restore ZooKeeper's data")).
-		noting("a broker has been here, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one").
-		noting("do not delete meta.properties: the brokers would start without their topics")
-	return firstCase(restore.when("if the brokers have data"), plan.when("if the cluster is new"))
 }

@@ -146,10 +146,6 @@ var deletionRules = []Rule{
 	},
 }
 
-func (c *knownCluster) deletionTask(topic string) state.Task {
-	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
-}
-
 // addRunningDeletion is for a deletion that nothing in ZooKeeper blocks.
 func (r *finder) addRunningDeletion(name string) *model.Finding {
 	f := model.Finding{Topic: name}
@@ -241,12 +237,6 @@ func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
 		}
 	}
 	return out
-}
-
-// MarkerHasChildren tells whether there are znodes below the request to delete a topic. Kafka does not
-// delete these, so it can't remove the request.
-func (c *knownCluster) MarkerHasChildren(topic string) bool {
-	return c.children(model.DeleteTopicPath(topic)) > 0
 }
 
 func sinceRequested(_ *knownCluster, f *model.Finding) []string {

@@ -1,11 +1,9 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -137,82 +135,12 @@ func checkLogDirs(r *finder, id int32) {
 // logDirRoot names the finding that a broker has a failed log directory, for the field Because.
 func logDirRoot(broker int32) string { return fmt.Sprintf("log-dir:%d", broker) }
 
-// logDirEvidence shows that a broker has a failed log directory.
-func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
-	b := c.answer(id)
-	if b == nil {
-		return remembers("broker %d reported a failed log directory", id)
-	}
-	if i := slices.IndexFunc(b.Dirs, func(d state.LogDir) bool { return d.Failed }); i >= 0 {
-		return says(id, "its log directory %s has failed", b.Dirs[i].Path)
-	}
-	return says(c.anyAnswering(), "broker %d is up, and has offline replicas", id)
-}
-
 func percentFree(dir state.LogDir) float64 { return 100 * float64(dir.Usable) / float64(dir.Total) }
 
 func listPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
 	for _, topic := range sorted(byTopic) {
 		for _, n := range byTopic[topic] {
 			list = append(list, model.TP(topic, n))
-		}
-	}
-	return list
-}
-
-// dirOf is the directory of a log; empty if that is not known.
-func dirOf(b *state.BrokerAnswer, log state.Log) string {
-	if log.Dir == state.Unknown {
-		return ""
-	}
-	return b.Dirs[log.Dir].Path
-}
-
-// logPath is the folder of a log on its broker.
-func (adv *adviser) logPath(id int32, tp model.TopicPartition, log state.Log) string {
-	return path.Join(dirOf(adv.answer(id), log), tp.String())
-}
-
-// describeLog has what is known of a log's size, place and end.
-func (c *knownCluster) describeLog(id int32, log state.Log) string {
-	var parts []string
-	if log.Bytes != state.Unknown {
-		parts = append(parts, model.ByteSize(log.Bytes)+" in "+dirOf(c.answer(id), log))
-	}
-	if log.End != state.Unknown {
-		parts = append(parts, fmt.Sprintf("ending at offset %d", log.End))
-	}
-	return strings.Join(parts, ", ")
-}
-
-func (e *explainer) largestTopics(id int32, dir string) string {
-	b, sizes := e.answer(id), map[string]int64{}
-	for topic, logs := range b.Logs {
-		for _, log := range logs {
-			if dirOf(b, log) == dir {
-				sizes[topic] += log.Bytes
-			}
-		}
-	}
-	topics := sorted(sizes)
-	slices.SortStableFunc(topics, func(x, y string) int { return cmp.Compare(sizes[y], sizes[x]) })
-	for i, topic := range topics {
-		topics[i] = topic + " " + model.ByteSize(sizes[topic])
-	}
-	return cmp.Or(model.FirstOf(topics, FewLines, ", "), "none")
-}
-
-// logsOnDisk lists the logs of a topic that the brokers have named.
-func (c *knownCluster) logsOnDisk(topic string) (list []model.LogOnDisk) {
-	for _, id := range c.answers().IDs() {
-		b := c.answer(id)
-		if b == nil {
-			continue
-		}
-		for _, log := range b.Logs[topic] {
-			if log.Dir != state.Unknown {
-				list = append(list, model.LogOnDisk{Partition: model.TP(topic, log.Partition).String(), Broker: id, Dir: dirOf(b, log), Bytes: log.Bytes})
-			}
 		}
 	}
 	return list
@@ -231,12 +159,4 @@ func (r *finder) addLogsOnDisk(f *model.Finding) {
 	}
 	f.Reported = &model.Reported{OnDisk: list}
 	detailed(f, "; %s (%s) %s still on %s", model.Plural(len(list), "log"), model.ByteSize(bytes), is(len(list)), brokers(slices.Compact(ids)))
-}
-
-// askedBeforeDeletion tells that the answers are too old to show what a deletion has left. The dashboard keeps them for a while.
-func (c *knownCluster) askedBeforeDeletion(topic string) bool {
-	if c.facts.Snapshot == nil || c.answers().At == 0 {
-		return false
-	}
-	return c.answers().At < c.facts.Snapshot.Znodes.Znode(model.DeleteTopicPath(topic)).Stat.Mtime
 }

@@ -3,11 +3,8 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -19,35 +16,6 @@ const (
 	CoordinatorUnavailable     Kind = "coordinator-unavailable"
 )
 
-// internalTopic is what one of Kafka's own topics means to its clients. The hash of a client's id chooses a
-// partition, whose leader is its coordinator.
-type internalTopic struct {
-	client   string // in the singular
-	factor   string // the setting for its number of replicas
-	stalled  string // what clients do without a coordinator
-	deleted  string // what follows from its deletion
-	damaged  string // what follows if it loses records
-	optional bool   // many clusters never need it
-}
-
-var internalTopics = map[string]internalTopic{
-	model.GroupMetadataTopic: {
-		client: "consumer group", factor: config.OffsetsFactor,
-		stalled: "stall, whatever topic they read",
-		deleted: "every consumer group loses its committed offsets",
-		damaged: "consumer groups lose committed offsets",
-	},
-	model.TransactionStateTopic: {
-		client: "transactional producer", factor: config.TransactionsFactor, optional: true,
-		stalled: "cannot begin or end a transaction, which also holds up consumers with read_committed",
-		deleted: "open transactions never end, and hold up consumers with read_committed",
-		damaged: "transactions may hang",
-	},
-}
-
-// defaultInternalFactor is Kafka's default for both topics.
-const defaultInternalFactor = 3
-
 // IfDeleted says what follows from the deletion of one of Kafka's own topics. It is empty for others.
 func IfDeleted(topic string) string { return internalTopics[topic].deleted }
 
@@ -58,14 +26,6 @@ func IfDamaged(topic string) string { return internalTopics[topic].damaged }
 func IfUnwritable(t *model.Topic, n int) string {
 	own := internalTopics[t.Name]
 	return fmt.Sprintf("%s then have no working coordinator and %s", own.share(n, t), own.stalled)
-}
-
-// share names the clients that belong to n partitions of the topic.
-func (own internalTopic) share(n int, t *model.Topic) string {
-	if n == t.PartitionCount() {
-		return "all " + own.client + "s"
-	}
-	return fmt.Sprintf("about %d%% of the %ss", max(100*n/t.PartitionCount(), 1), own.client)
 }
 
 // usualFactor is the replication factor of most topics, and the default for Kafka's own.
@@ -187,66 +147,9 @@ var internalRules = []Rule{
 	},
 }
 
-// withoutCoordinator lists the partitions of one of Kafka's own topics that take no writes.
-func (c *knownCluster) withoutCoordinator(topic string) (list []int32) {
-	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
-		return nil
-	}
-	for n, p := range c.view.Topic(topic).Partitions() {
-		if o := c.obstacle(model.TP(topic, n), p); o == state.Leaderless || o == state.TooFewInSync { // the others have findings of their own
-			list = append(list, n)
-		}
-	}
-	return list
-}
-
-// coordinatorCause says who suffers if a partition is offline. It is nil unless the topic is one of Kafka's own.
-func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
-	own, internal := internalTopics[tp.Topic]
-	if !internal {
-		return nil
-	}
-	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{e.stateEvidence(tp)},
-		Subject: fmt.Sprintf("the %ss whose ids fall on this partition have no coordinator and %s", own.client, own.stalled)}}
-}
-
 func (r *finder) isAbsent(topic string) bool {
 	see := r.lookup(model.TopicPath(topic))
 	return !see.Exists && see.Err == "" && !r.view.KnowsTopic(topic)
-}
-
-// internalFactor is the number of replicas with which the brokers create one of Kafka's own topics.
-func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
-	v, given := c.given().Lookup(internalTopics[topic].factor)
-	if !given {
-		return defaultInternalFactor, c.given().Complete()
-	}
-	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
-	return n, err == nil
-}
-
-func (adv *adviser) letCreate(f *model.Finding) []Plan {
-	if f.Because != "" { // the cluster has enough brokers
-		return nil
-	}
-	return []Plan{
-		startByHand(nil, "start more brokers"),
-		startByHand(adv.view.Live(), "set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(adv.view.Live())).asRetreat(),
-	}
-}
-
-// absentInternal explains one of Kafka's own topics that does not exist.
-// Kafka: DefaultAutoTopicCreationManager.creatableTopic.
-func (e *explainer) absentInternal(name string) opening {
-	own, up := internalTopics[name], len(e.view.Live())
-	e.State = NotDeleting
-	words := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
-	e.topicFact(name)
-	if need, known := e.internalFactor(name); !known && up < need {
-		e.NotKnown = append(e.NotKnown, own.factor+": give --properties, or --override "+own.factor+"=N")
-		return undecided("%s, but not if %s is above %d, the number of brokers that are up. Its default is %d; then no %s can start", words, own.factor, up, need, own.client)
-	}
-	return well("%s", words)
 }
 
 // deletionSettled is a Rule.Goal: the topic is gone or, if it is one of Kafka's own, it is kept.
@@ -255,14 +158,4 @@ func deletionSettled(after *knownCluster, f *model.Finding) bool {
 		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)
 	}
 	return !after.view.KnowsTopic(f.Topic)
-}
-
-func cancelDeletions(adv *adviser, same []*model.Finding) (out []Proposal) {
-	if !adv.hasSuccessor() {
-		return nil
-	}
-	for _, f := range same {
-		out = append(out, Proposal{Plan: adv.cancelDeletion(f.Topic)})
-	}
-	return out
 }

@@ -2,8 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -73,62 +71,6 @@ func checkShutdown(r *finder, id int32, b *state.BrokerAnswer) {
 	}
 }
 
-// cannotHandOver lists the partitions for which the controller refuses a broker's shutdown.
-// Kafka: KafkaController.doControlledShutdown.
-func (c *knownCluster) cannotHandOver(id int32) (list []model.TopicPartition) {
-	for tp, p := range neededPartitions(c.view) {
-		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
-			list = append(list, tp)
-		}
-	}
-	return list
-}
-
-func (adv *adviser) finishShutdown(f *model.Finding) []Plan {
-	id := *f.Broker
-	waiting := planOf(action{verb: model.ActionWait, words: fmt.Sprintf("wait until broker %d has stopped, and start it again", id), startsByHand: true})
-	if kept := adv.cannotHandOver(id); kept != nil {
-		waiting = waiting.noting("it stops after controlled.shutdown.max.retries; unless a follower has caught up by then, that takes " +
-			NamePartitions(kept) + " offline")
-	}
-	progress := readLogs(fmt.Sprintf("see in the server.log of broker %d how far it has come", id), serverLog)
-	force := adv.restart(id).adding(" by force if that shows no progress; it then has to recover its logs")
-	plans := []Plan{waiting, then(progress, force).withoutTrial()}
-	if adv.znodes.ShuttingDown(id) == state.Undecided {
-		find := findCause(id, "a failed log directory, or another fatal error", serverLog)
-		plans = append(plans, then(find, byHand("remove that cause first")).when("if nobody has stopped it"))
-	}
-	return plans
-}
-
-// flappingReplicas has the partitions whose ISR each broker keeps leaving, unless the broker itself flaps.
-func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
-	flaps := c.znodes.Flaps()
-	partitions := map[int32][]model.TopicPartition{}
-	for replica := range flaps.ISRExits {
-		id := replica.Broker
-		if flaps.Registrations[id] == 0 && slices.Contains(c.view.Assignment(replica.TopicPartition).Replicas, id) {
-			partitions[id] = append(partitions[id], replica.TopicPartition)
-		}
-	}
-	for _, list := range partitions {
-		slices.SortFunc(list, model.TopicPartition.Compare)
-	}
-	return partitions
-}
-
-// droppedBy is the one leader of all partitions with which a broker flaps, and the other brokers that flap only
-// there. It is model.NoLeader if there is no such leader.
-func (c *knownCluster) droppedBy(follower int32, flapping map[int32][]model.TopicPartition) (leader int32, others []int32) {
-	leader = c.sharedLeader(flapping[follower])
-	if leader == model.NoLeader || leader == follower { // it has been elected since
-		return model.NoLeader, nil
-	}
-	return leader, slices.DeleteFunc(sorted(flapping), func(id int32) bool {
-		return id == follower || id == leader || c.sharedLeader(flapping[id]) != leader
-	})
-}
-
 func checkISRExits(r *finder) {
 	flapping := r.flappingReplicas()
 	for _, id := range sorted(flapping) {
@@ -148,66 +90,4 @@ func checkISRExits(r *finder) {
 			detailed(r.add(subject, "broker %d keeps dropping out of the ISR", id), " of %s: %s", NamePartitions(list), how)
 		}
 	}
-}
-
-func (adv *adviser) steadyReplicas(f *model.Finding) Plan {
-	const caution = "do not elect these replicas until they stay in sync"
-	switch leader, others := adv.droppedBy(*f.Broker, adv.flappingReplicas()); {
-	case len(others) > 0:
-		return then(examineLeader(leader), byHand("remove that cause; "+caution))
-	case leader != model.NoLeader:
-		return byHand("check the disks of broker %d, its network, and the load of the leader, broker %d; "+caution, *f.Broker, leader)
-	}
-	return byHand("check its disks, its network and the load of its leaders; " + caution)
-}
-
-// flapRoot names the finding that a replica or its broker flaps, for the field Because; empty if neither does.
-func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
-	switch flaps := c.znodes.Flaps(); {
-	case flaps.Registrations[id] > 0:
-		return rootOf(BrokerFlapping, id)
-	case flaps.ISRExits[model.Replica{TopicPartition: tp, Broker: id}] > 0:
-		return rootOf(ReplicaFlapping, id)
-	}
-	return ""
-}
-
-// anyFlaps tells that a change of all leaders might elect what flaps.
-func (adv *adviser) anyFlaps() bool {
-	flaps := adv.znodes.Flaps()
-	return len(flaps.Registrations)+len(flaps.ISRExits) > 0
-}
-
-// justStarted tells that a broker has registered a moment ago, and has not dropped out of a partition's ISR since.
-func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
-	return c.facts.Written != nil && c.facts.Written(model.TopicPartitionStatePath(tp)) < c.znodes.RegisteredAt(id) &&
-		c.znodes.IsNewlyRegistered(id)
-}
-
-// isStarting tells that a broker has just started, and is not in sync with any other yet.
-func (c *knownCluster) isStarting(id int32) bool {
-	return c.znodes.IsNewlyRegistered(id) && !c.replication().synced[id] &&
-		slices.ContainsFunc(c.work(id).lagging, func(tp model.TopicPartition) bool { return c.justStarted(id, tp) })
-}
-
-// awaitStart is for a broker that does not answer. It registers before it handles requests.
-// Kafka: KafkaServer.startup.
-func (adv *adviser) awaitStart(f *model.Finding) []Plan {
-	if !adv.isStarting(*f.Broker) {
-		return nil
-	}
-	return []Plan{wait(fmt.Sprintf("wait a minute: broker %d has only just registered, and may still be starting", *f.Broker))}
-}
-
-// registeredSince continues "registered"; it is empty if the source has no times.
-func (e *explainer) registeredSince(id int32) string {
-	z, _ := e.data(model.BrokerIDPath(id))
-	if z.Stat.Ctime <= 0 {
-		return ""
-	}
-	text := " since " + time.UnixMilli(z.Stat.Ctime).Format(time.DateTime)
-	if age, known := e.znodes.Age(z.Stat.Ctime); known && age < time.Hour {
-		text += fmt.Sprintf(" (%v ago)", age.Round(time.Second))
-	}
-	return text
 }

@@ -92,14 +92,6 @@ var migrationRules = []Rule{
 	},
 }
 
-// leftBehind: /migration says that metadata was copied, and no KRaft controller owns the cluster.
-func (c *knownCluster) leftBehind() bool {
-	z, ok := c.data(model.MigrationPath)
-	m, err := model.DecodeMigration(z.Path, z.Data)
-	status := c.status().Status
-	return ok && err == nil && SkipsCopy(&m) && status != model.ControllerKRaft && status != model.ControllerUnparsable
-}
-
 // SkipsCopy tells whether new KRaft controllers that find this in /migration copy nothing. Up to
 // offset 0, they copy the metadata.
 func SkipsCopy(m *model.MigrationState) bool { return m.KRaftMetadataOffset > 0 }
@@ -124,43 +116,4 @@ func HighestEpoch(v *model.View) (highest int32) {
 		}
 	}
 	return highest
-}
-
-// migrationStage is what /migration shows, as far as that decides the advice.
-type migrationStage uint8
-
-const (
-	otherStage migrationStage = iota
-	emptyMigrationZnode
-	awaitingBrokers
-)
-
-// migrationState says how far a migration to KRaft is, by its znode.
-func (c *knownCluster) migrationState() (stage migrationStage, text string) {
-	z, ok := c.data(model.MigrationPath)
-	m, err := model.DecodeMigration(z.Path, z.Data)
-	switch {
-	case !ok:
-		return otherStage, "/migration exists, but kstate cannot read how far the migration to KRaft is"
-	case len(z.Data) == 0:
-		return emptyMigrationZnode, "/migration exists, but has no data: no migration has begun, and none can while it is there"
-	case err != nil:
-	case c.dualWrite():
-		return otherStage, "/migration exists, because a migration to KRaft is under way"
-	case c.leftBehind():
-		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
-	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
-		return awaitingBrokers, "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them"
-	}
-	return otherStage, "/migration exists: a migration to KRaft has begun"
-}
-
-func continueMigration(adv *adviser, _ *model.Finding) Plan {
-	switch stage, _ := adv.migrationState(); stage {
-	case emptyMigrationZnode:
-		return adv.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
-	case awaitingBrokers:
-		return startByHand(adv.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
-	}
-	return seeMigration()
 }

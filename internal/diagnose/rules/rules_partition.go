@@ -375,19 +375,6 @@ var partitionRules = []Rule{
 	},
 }
 
-// keepUncleanOff prevents an unclean election that the next event would bring.
-func (adv *adviser) keepUncleanOff(topic string) Plan {
-	return adv.disableUnclean([]string{topic}).adding(" before any other broker starts or stops, and before the controller changes")
-}
-
-// ofItsPartition makes a Rule.Explain of a function that needs the finding's partition.
-func ofItsPartition(explain func(*explainer, model.TopicPartition, *model.Partition, *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
-	return func(e *explainer, f *model.Finding, x *model.Cause) {
-		tp := partitionOf(f)
-		explain(e, tp, e.view.Partition(tp), x)
-	}
-}
-
 // isNeeded tells whether a partition is in this state, and its topic is not being deleted. Between two
 // steps of a controller, a partition may be online or offline without a leader in its memory: no
 // rule judges that.
@@ -395,21 +382,11 @@ func (r *finder) isNeeded(tp model.TopicPartition, p *model.Partition, in model.
 	return p.State == in && (p.Leadership != nil || in == model.NewPartition) && (r.evenIfDoomed || !r.view.IsQueued(tp.Topic))
 }
 
-// obstacle is what keeps a partition from taking writes with acks=all.
-func (c *knownCluster) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
-	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
-}
-
 func outOfSync(p *model.Partition) []int32 { return model.Without(p.SyncReplicas(), p.ISR()) }
 
 // lastLeaderOffline is the field Because of a finding about an offline partition.
 func (r *finder) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) string {
 	return r.firstOffline(tp, append([]int32{p.Leader()}, p.ISR()...))
-}
-
-// fromLaterEpoch tells whether the controller may not change a partition's state.
-func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
-	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.noEpoch()
 }
 
 // checkUntoldLeaders finds partitions whose first leader was written without kstate's controller

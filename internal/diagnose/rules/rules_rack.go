@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"slices"
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -40,41 +38,4 @@ var rackRules = []Rule{
 			return byHand("reassign a replica from rack %s to a broker in another rack (kstate reassign)", model.Printable(rack))
 		}),
 	},
-}
-
-// countRacks counts those of the brokers that are up.
-func (c *knownCluster) countRacks() int {
-	var racks []string
-	for _, b := range c.view.Brokers() {
-		if b.Rack != "" && !slices.Contains(racks, b.Rack) {
-			racks = append(racks, b.Rack)
-		}
-	}
-	return len(racks)
-}
-
-// crowdedRack is the rack with the most replicas of a partition, once a move has ended. crowd is 0
-// unless that has several, and the racks of all are known.
-func (c *knownCluster) crowdedRack(p *model.Partition) (rack string, crowd int) {
-	if c.rackCount() < 2 {
-		return "", 0
-	}
-	racks := make([]string, 0, 8)
-	for _, id := range p.Assignment.Target() {
-		b := c.view.Broker(id)
-		if b == nil || b.Rack == "" {
-			return "", 0
-		}
-		racks = append(racks, b.Rack)
-		n := 0
-		for _, other := range racks {
-			if other == b.Rack {
-				n++
-			}
-		}
-		if n > max(crowd, 1) {
-			rack, crowd = b.Rack, n
-		}
-	}
-	return rack, crowd
 }

@@ -95,10 +95,6 @@ func ofLoss(tp model.TopicPartition) model.Finding {
 	return model.Finding{Partition: tp.String(), Past: true}
 }
 
-func explainByLogEnds(e *explainer, tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
-	x.Evidence = e.logEndEvidence(tp)
-}
-
 func (r *finder) addLoss(l *state.Loss, now int64, what, details string) {
 	tp := l.TopicPartition
 	f := detailed(r.add(ofLoss(tp), "%s %s", tp, what), ": %s%s", details, r.whoMayHave(tp))
@@ -146,11 +142,6 @@ func (r *finder) addOverrun(o *state.Overrun) {
 	detailed(f, ": %d, and the log ends at %d. Either %s", o.Committed, o.End, causes)
 }
 
-// leaderMayHaveChanged also counts a restart.
-func (c *knownCluster) leaderMayHaveChanged(tp model.TopicPartition) bool {
-	return c.view.Leadership(tp).LeaderEpoch > 0
-}
-
 // signOfLoss is empty if only the committed offset suggests that a partition has lost records.
 func (r *finder) signOfLoss(o *state.Overrun) string {
 	tp := o.TopicPartition()
@@ -168,32 +159,4 @@ func (r *finder) signOfLoss(o *state.Overrun) string {
 		}
 	}
 	return ""
-}
-
-// settleOverrun needs a person, who decides whether the group reads records twice or skips some.
-func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
-	tp, list := partitionOf(f), adv.answers().Symptoms.Overruns
-	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
-	group, save := model.Printable(o.Group), adv.saveLogs(adv.lastCopies()[tp])
-	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset of %s", group, tp),
-		command: command{consumerGroups, append(adv.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
-			"--reset-offsets", "--to-earliest", "--execute")}}
-	return []Plan{
-		then(save, byHand("let group %s consume: it then applies its auto.offset.reset", group)).
-			noting("with latest, or if the log reaches the committed offset first, the group skips the records up to there"),
-		then(save, planOf(reset)).noting("the group then reads the whole partition again, unless you give --to-datetime instead"),
-	}
-}
-
-func (adv *adviser) abortTransaction(f *model.Finding) Plan {
-	tp, list := partitionOf(f), adv.answers().Symptoms.Hanging
-	t := list[slices.IndexFunc(list, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
-	tool := func(verb string, more ...string) command {
-		return command{transactions, slices.Concat(adv.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
-	}
-	// An ACL that denies kstate single transactional ids hides their transactions without a trace.
-	confirm := action{verb: model.ActionLook, words: "confirm it as a user who may describe all transactional ids", command: tool("find-hanging"), preparatory: true}
-	abort := action{verb: model.ActionRun, words: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", t.Start, tp),
-		command: tool("abort", "--start-offset", fmt.Sprint(t.Start))}
-	return then(planOf(confirm), planOf(abort)).noting("consumers with read_committed never get the records of that transaction")
 }

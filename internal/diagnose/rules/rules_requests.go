@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -228,83 +227,24 @@ func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
 	return []string{model.TopicPath(partitionOf(f).Topic)}
 }
 
-func showRequestedMoves(e *explainer, _ *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
+// copiesFreely tells that a move only needs time, as far as anything shows.
+func (r *finder) copiesFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
+	return m.stage == copying && !r.isStarved(tp, p, m.lagging) && !slices.ContainsFunc(m.lagging, func(id int32) bool {
+		_, cut := r.cutOff(p, id)
+		return cut || r.outOfAction(id) != "" || r.blockageOf(tp, id) != nil
+	})
 }
 
-// isObsoleteEntry tells that the partition which an entry of /admin/reassign_partitions was meant for is gone.
-func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
-	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
+func (r *finder) allCopyFreely(moves []model.PartitionReassignment) bool {
+	return !slices.ContainsFunc(moves, func(e model.PartitionReassignment) bool {
+		p := r.view.Partition(e.TopicPartition)
+		m := r.moveOf(e.TopicPartition, p)
+		finishing := m.stage == copied && r.statusOf(state.TaskID{Kind: state.FinishMove, Topic: e.Topic}) == state.InProgress
+		return !finishing && !r.copiesFreely(e.TopicPartition, p, m)
+	})
 }
 
-// dropStaleEntries is a Proposer. A new controller reads the request again, and removes the entries that it rejects.
-func dropStaleEntries(adv *adviser, same []*model.Finding) []Proposal {
-	list, _, _ := adv.requestedMoves()
-	switch {
-	case !slices.ContainsFunc(list, func(e model.PartitionReassignment) bool { return adv.znodes.OutlivedByMoveRequest(e.TopicPartition) }):
-		return anotherController(adv, same)
-	case adv.predates24() && adv.view.ReassigningCount() > 0:
-		return []Proposal{{Plan: adv.abandonMoves()}}
-	}
-	return []Proposal{{Plan: adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})[0]}}
-}
-
-// requestedElection reads /admin/preferred_replica_election.
-func (c *knownCluster) requestedElection() (list []model.TopicPartition, there bool, err error) {
-	z, there := c.data(model.PreferredReplicaElectionPath)
-	if !there {
-		return nil, false, nil
-	}
-	if list, err = model.DecodePreferredReplicaElection(z.Path, z.Data); err == nil {
-		err = model.WhyNotJSON(z.Path, z.Data)
-	}
-	return list, true, err
-}
-
-// findElecting has the partitions of the requested election.
-func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
-	list, _, _ := c.requestedElection()
-	electing := make(map[model.TopicPartition]bool, len(list))
-	for _, tp := range list {
-		electing[tp] = true
-	}
-	return electing
-}
-
-// requestedMoves reads /admin/reassign_partitions.
-func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
-	z, there := c.data(model.ReassignPartitionsPath)
-	if !there {
-		return nil, false, nil
-	}
-	list, err = model.DecodeReassignPartitions(z.Path, z.Data)
-	return list, true, err
-}
-
-// neverLedInElection finds a partition of the requested election that never had a leader. That makes the event
-// fail, and a new controller cannot start.
-func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
-	list, _, _ := adv.requestedElection()
-	for _, tp := range list {
-		if p := adv.view.Partition(tp); p != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 && p.Leadership == nil && !p.IsUnseen() && !(adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)) {
-			return tp, true
-		}
-	}
-	return model.TopicPartition{}, false
-}
-
-func (e *explainer) explainPendingElection(f *model.Finding, x *model.Cause) {
-	x.Evidence = []model.Evidence{e.at(f.Path, "a request for a preferred election", "")}
-	if tp, found := e.neverLedInElection(); found {
-		x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-		x.Holds, x.Evidence = true, append(x.Evidence, e.stateEvidence(tp))
-	}
-}
-
-// endElection withdraws a request at which the next controller would fail.
-func (adv *adviser) endElection(f *model.Finding) []Plan {
-	if _, found := adv.neverLedInElection(); found {
-		return adv.withdrawRequest(f)
-	}
-	return []Plan{wait("wait until the controller has done it and deleted the znode")}
+// isStarved tells that the brokers show a move which its throttle keeps from ever ending.
+func (r *finder) isStarved(tp model.TopicPartition, p *model.Partition, lagging []int32) bool {
+	return r.Progress(tp, lagging) != nil && len(r.limits(tp, p.Leader(), lagging...)) > 0 && !r.mayEndThrottled(tp, lagging)
 }

@@ -87,11 +87,6 @@ var screenRules = []Rule{
 	},
 }
 
-// wasKilled tells that a broker of the lab is dead, and still registered.
-func (c *knownCluster) wasKilled(b *model.BrokerStatus) bool {
-	return b.State == model.BrokerKilled && c.view.IsLive(b.ID)
-}
-
 // isKill tells that a finding is about such a broker.
 func isKill(f *model.Finding) bool {
 	starts := func(a model.Action) bool { return a.Kind == model.ActionStart }
@@ -109,54 +104,6 @@ func (r *finder) addBroken(b *model.BrokerStatus) {
 	if symptoms != nil {
 		r.add(ofBroker(b.ID), "broker %d %s", b.ID, strings.Join(symptoms, " and "))
 	}
-}
-
-// repairs are what an operator would do about a real broker that behaves like this.
-var repairs = map[model.Behavior]string{
-	model.Silent:        "get broker %d to answer the controller again",
-	model.Refusing:      "open the port of broker %d again",
-	model.Lagging:       "get broker %d to replicate again",
-	model.Frozen:        "unfreeze broker %d",
-	model.Misadvertised: "correct advertised.listeners of broker %d",
-	model.Denying:       "give clients their ACLs on broker %d",
-}
-
-// repairOf undoes a command that has broken a broker of the lab.
-func repairOf(id int32, c model.Command) string {
-	switch c := c.(type) {
-	case model.SetBehavior:
-		return fmt.Sprintf(repairs[c.Behavior], id)
-	case model.CutBroker:
-		if c.From == model.ZooKeeperSide {
-			return fmt.Sprintf("reconnect broker %d to ZooKeeper", id)
-		}
-		return fmt.Sprintf("reconnect broker %d to the controller", id)
-	}
-	return fmt.Sprintf("free disk space on broker %d", id)
-}
-
-// repairLab has the remedy for a broker of the lab.
-func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
-	b := &frame.Brokers[slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })]
-	if adv.wasKilled(b) {
-		return []Plan{start(b.ID)}
-	}
-	var fixes []string
-	for _, fault := range b.BrokenBy {
-		if model.Symptom(fault) != "" {
-			fixes = append(fixes, repairOf(b.ID, fault))
-		}
-	}
-	return onScreen(strings.Join(fixes, ", and "), model.HealBroker{Broker: b.ID})
-}
-
-func restoreDrained(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
-	id := *f.Broker
-	restore := fmt.Sprintf("restore the leaders of broker %d when you are done", id)
-	if later := adv.facts.Drained[id].Later; later != "" {
-		restore = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", later, id)
-	}
-	return onScreen(restore, model.MoveLeaders{Goal: model.RestoreLeaders})
 }
 
 // onScreen is for what only the dashboard can do.
@@ -195,3 +142,20 @@ func ShareRemedies(list, ofFrame []model.Finding) {
 func rootOf(kind Kind, broker int32) string { return fmt.Sprintf("%s:%d", kind, broker) }
 
 func kindAndBrokerAsRoot(f *model.Finding) string { return rootOf(KindOf(f), *f.Broker) }
+
+// findPause adds the finding about a controller that has work, and does not run freely.
+func findPause(r *finder, f *model.Frame) {
+	switch {
+	case !hasWork(f):
+	case f.Past != nil:
+		r.add(model.Finding{}, "the controller has not finished at this moment")
+	case f.Run == model.Paused && f.Outdated != nil:
+		r.add(model.Finding{}, "the controller is paused at an outdated step: %s", f.Outdated.Change)
+	case f.Run == model.Paused && f.Request != nil && f.Request.LosesRecords:
+		r.add(model.Finding{}, "the controller is paused before %s", f.Request.What)
+	case f.Run == model.Paused:
+		r.add(model.Finding{}, "the controller is paused; space continues")
+	case f.Pace > 0:
+		r.add(model.Finding{}, "the controller runs in slow motion; + speeds it up")
+	}
+}

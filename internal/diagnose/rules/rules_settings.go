@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
@@ -156,36 +157,6 @@ var settingRules = []Rule{
 	},
 }
 
-// findOrphanedSettings lists the topics that have settings, and do not exist.
-func (c *knownCluster) findOrphanedSettings() (topics []string) {
-	for topic := range c.znodes.SettingsWithoutTopic() {
-		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
-			topics = append(topics, topic)
-		}
-	}
-	return topics
-}
-
-// fatalSettings are those stored settings of a topic that most certainly keep brokers from starting.
-// Brokers that run go on, so nobody notices before the next restart.
-type fatalSettings struct {
-	problems  []engine.TopicConfigProblem
-	certainty engine.Certainty
-}
-
-func (c *knownCluster) fatalSettings(topic string) (out fatalSettings) {
-	settings := c.topicSettings(topic)
-	if len(settings) == 0 {
-		return out
-	}
-	out.problems = engine.TopicConfigProblems(settings, c.traits())
-	for _, p := range out.problems {
-		out.certainty = max(out.certainty, p.StopsBrokers)
-	}
-	out.problems = slices.DeleteFunc(out.problems, func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < out.certainty })
-	return out
-}
-
 // fatalLeftovers is fatalSettings for a topic that does not exist. Brokers read its settings from
 // Kafka 3.6 on. Kafka: LogManager.updateTopicConfig.
 func (r *finder) fatalLeftovers(topic string) fatalSettings {
@@ -199,41 +170,38 @@ func (r *finder) fatalLeftovers(topic string) fatalSettings {
 	return fatal
 }
 
-func (f fatalSettings) names() (names []string) {
-	for _, p := range f.problems {
-		names = append(names, p.Setting)
-	}
-	return names
-}
-
-func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
-	if !adv.lookup(model.TopicPath(f.Topic)).Exists && !slices.Contains(adv.missingTopics(), f.Topic) {
-		return adv.remove(f.Path)
-	}
-	names := adv.fatalSettings(f.Topic).names()
-	plan := adv.correctSettings(f.Topic, names)
-	if slices.Contains(names, "remote.storage.enable") { // records in the remote tier would be out of reach
-		return plan.when("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
-	}
-	return plan
-}
-
-// removeInvalidSettings removes those at which the controller fails.
-func (adv *adviser) removeInvalidSettings(topic string) Plan {
-	path, settings := model.TopicConfigPath(topic), adv.topicSettings(topic)
-	invalid := slices.DeleteFunc(sorted(settings), func(key string) bool {
-		_, err := engine.UncleanAllowed(nil, model.Znode{Data: model.EncodeConfig(map[string]string{key: settings[key]})})
-		return err == nil
-	})
-	if len(invalid) == 0 {
-		return adv.write("write the configuration into "+path+" again", path, nil)
-	}
-	return adv.correctSettings(topic, invalid)
-}
-
 // warnIfABrokerIsDown makes a warning of a finding that may be the reason for that.
 func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
 	if r.firstDown(r.view.Assigned()) != "" {
 		f.Severity = model.SeverityWarning
 	}
+}
+
+func checkLeftoverThrottle(r *finder, t *model.Topic) {
+	switch {
+	case t.Reassigning > 0 || !r.HasThrottle(t.Name):
+	case r.awaitsRestOfPlan(t):
+		f := r.add(model.Finding{Topic: t.Name}, "%s stays throttled until the other topics have moved", t.Name)
+		f.InProgress = true
+		f.Severity = model.SeverityInfo
+	default:
+		r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
+	}
+}
+
+// samePlanWithin bounds the time between the throttles of one plan's topics, which are set in one request.
+const samePlanWithin = 10 * time.Second
+
+// awaitsRestOfPlan tells that a topic was throttled together with one that is still moving, and that this slows none
+// of its replicas. Kafka: ReassignPartitionsCommand.verifyAssignment removes no throttle before all moves are done.
+func (r *finder) awaitsRestOfPlan(t *model.Topic) bool {
+	for _, p := range t.Partitions() {
+		if p.IsUnderReplicated() {
+			return false
+		}
+	}
+	at := r.configuredAt(t.Name)
+	running := r.runningThrottles()
+	i, _ := slices.BinarySearch(running, at-samePlanWithin.Milliseconds())
+	return at > 0 && i < len(running) && running[i] <= at+samePlanWithin.Milliseconds()
 }

@@ -189,17 +189,3 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 	}
 	r.add(model.Finding{Topic: t.Name, Reported: naming(fewest)}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
 }
-
-// TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.
-func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
-	for t := range c.view.Topics() {
-		switch {
-		case t.Unreadable != "":
-		case t.ID.IsZero():
-			names = append(names, t.Name)
-		default:
-			others = true
-		}
-	}
-	return names, others
-}

@@ -45,17 +45,3 @@ var vendorRules = []Rule{
 		}),
 	},
 }
-
-func (adv *adviser) raiseFlag() Plan {
-	return adv.write("write true into "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
-}
-
-// flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
-func (c *knownCluster) flaggedOff() bool {
-	on, name := c.znodes.DeletionSwitch()
-	return !on && name == model.TopicDeletionFlagPath
-}
-
-func (e *explainer) flagEvidence() model.Evidence {
-	return e.at(model.TopicDeletionFlagPath, "false: LinkedIn's Kafka drops requests to delete topics, whatever server.properties says", "")
-}

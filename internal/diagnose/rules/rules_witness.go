@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -83,33 +82,6 @@ func partitionsOfBeliefs(beliefs []state.Belief) (list []model.TopicPartition) {
 	return list
 }
 
-// findRolledBack is sorted. Once the controller has changed a restored state, the brokers report that instead of their
-// higher epoch. It still shows if its ISR has a replica that a reassignment has deleted since the backup.
-func (c *knownCluster) findRolledBack() []state.Belief {
-	list := c.znodes.AheadOfZnodes()
-	for _, told := range c.znodes.Disputes() {
-		l := c.view.Leadership(told.TopicPartition())
-		if told.Epoch <= l.LeaderEpoch && c.hasDeletedReplica(&told, l.ISR) && !c.isCredible(&told) {
-			list = append(list, told)
-		}
-	}
-	slices.SortFunc(list, func(a, b state.Belief) int { return a.TopicPartition().Compare(b.TopicPartition()) })
-	return list
-}
-
-// isCredible is false for a leader and an ISR that the controller has derived from a restored state.
-func (c *knownCluster) isCredible(told *state.Belief) bool {
-	return !c.hasDeletedReplica(told, told.ISR)
-}
-
-// hasDeletedReplica tells that one of these brokers is no replica to the controller, and is not seen to have a log.
-func (c *knownCluster) hasDeletedReplica(told *state.Belief, ids []int32) bool {
-	return slices.ContainsFunc(model.Without(ids, told.Replicas), func(id int32) bool {
-		_, found := c.answers().Log(id, told.TopicPartition())
-		return !found
-	})
-}
-
 // ifRolledBack is the field Because of what follows from that.
 func (r *finder) ifRolledBack() string {
 	if len(r.rolledBack()) == 0 {
@@ -118,44 +90,8 @@ func (r *finder) ifRolledBack() string {
 	return rollbackRoot
 }
 
-// servedAnyway tells that the brokers have a leader from a later epoch than the znode's.
-func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
-	ahead := c.rolledBack()
-	i, found := slices.BinarySearchFunc(ahead, tp, func(b state.Belief, tp model.TopicPartition) int { return b.TopicPartition().Compare(tp) })
-	return found && ahead[i].Leader != model.NoLeader && c.isCredible(&ahead[i])
-}
-
-func (c *knownCluster) missingTopics() []string {
-	return slices.DeleteFunc(slices.Clone(c.answers().Symptoms.MissingTopics), c.view.KnowsTopic)
-}
-
 // mayBeServed tells that a log which the znodes don't assign may be in use all the same.
 func (r *finder) mayBeServed(tp model.TopicPartition, log state.Log) bool {
 	orphan := r.facts.Snapshot != nil && r.view.Partition(tp) == nil && r.facts.Snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil
 	return orphan || slices.Contains(r.answers().Symptoms.MissingTopics, tp.Topic) || len(r.rolledBack()) > 0 && !log.Unserved
-}
-
-func (c *knownCluster) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
-
-// absence is what brokers without a registration are.
-func (c *knownCluster) absence(ids ...int32) string {
-	if slices.ContainsFunc(ids, c.runsUnregistered) {
-		return "not registered"
-	}
-	if slices.ContainsFunc(ids, c.illegible) {
-		return "registered in a form that cannot be read"
-	}
-	return "down"
-}
-
-// stopZombies is what a plan needs first if it starts brokers that are running. To a copy they are down already.
-func (adv *adviser) stopZombies(p Plan) (first Plan) {
-	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
-		if adv.isZombie(id) {
-			find := findCause(id, "the network to ZooKeeper, its login there, or long garbage collections", serverLog)
-			first = then(first, stop(id), find, repairNetwork(fmt.Sprintf("make sure that broker %d can reach ZooKeeper", id), id)).
-				noting("where another broker leads by now, it drops what it has accepted with acks=1 since")
-		}
-	}
-	return first
 }

@@ -51,17 +51,6 @@ func (e *explainer) topic(name string) opening {
 	return e.deletion(name)
 }
 
-// markerEvidence is the request to delete a topic, or that there is none.
-func (c *knownCluster) markerEvidence(name string) model.Evidence {
-	missing := "no deletion is pending"
-	if c.view.IsQueued(name) {
-		missing = "the request is gone, but the controller still deletes the topic"
-	} else if !c.deleteEnabled() {
-		missing = "if there was a request, the controller has removed it"
-	}
-	return c.at(model.DeleteTopicPath(name), "the request to delete the topic", missing)
-}
-
 // topicDeleting is the cause that the topic of a partition is to be deleted.
 func (e *explainer) topicDeleting(name string) model.Cause {
 	return model.Cause{What: state.TopicDeleting, Subject: topicIsMarked, Evidence: []model.Evidence{e.markerEvidence(name)}, Resumes: seeTopic(name)}
@@ -76,21 +65,6 @@ func (e *explainer) topicFact(name string) {
 		n = t.PartitionCount()
 	}
 	e.addBackground(e.at(model.TopicPath(name), model.Plural(n, "partition"), "there is no such topic"))
-}
-
-func (adv *adviser) unreadableTopic(name string) string {
-	if t := adv.view.Topic(name); t != nil {
-		return t.Unreadable
-	}
-	return ""
-}
-
-// unreadable is what is wrong with a znode, without its path. why is what the view says of it.
-func (c *knownCluster) unreadable(path, why string) string {
-	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
-		return bad.Short()
-	}
-	return model.Printable(why)
 }
 
 // brokenTopic answers for a topic whose znode cannot be decoded, and for its partitions.
@@ -108,27 +82,6 @@ func (e *explainer) unparsable(name, why string) model.Cause {
 		x.Subject += ", because its topic_id is malformed"
 	}
 	return x
-}
-
-func (adv *adviser) hasMalformedID(topic string) bool {
-	bad, _ := adv.znodes.ZnodeError(model.TopicPath(topic))
-	return bad.Field == "topic_id"
-}
-
-const idOnDisk = "the file partition.metadata of each replica"
-
-// restoreTopicID: brokers refuse to serve a topic under any other id.
-func (adv *adviser) restoreTopicID(topic string) Plan {
-	path := model.TopicPath(topic)
-	return adv.write("write "+path+" again, with its topic_id: brokers have that in "+idOnDisk, path, nil)
-}
-
-func (adv *adviser) repairTopic(topic string) Plan {
-	if adv.hasMalformedID(topic) {
-		return adv.restoreTopicID(topic)
-	}
-	path := model.TopicPath(topic)
-	return adv.write("write "+path+" again, with the replicas of each partition, and with the topic_id that "+idOnDisk+" has, if there is one", path, nil)
 }
 
 // staleMarker: the topic is gone, but the request to delete it is still there.
@@ -366,22 +319,6 @@ func (e *explainer) dirNotices(name string) []model.Cause {
 		if hosts[n.broker] {
 			out = append(out, model.Cause{What: string(LogDirFailureNotified), Subject: fmt.Sprintf("broker %d reported a failed log directory, perhaps with a replica of the topic", n.broker),
 				Evidence: []model.Evidence{e.at(n.path, fmt.Sprintf("an unread notification of broker %d", n.broker), "")}})
-		}
-	}
-	return out
-}
-
-// dirFailure is an unread notification that a log directory has failed.
-type dirFailure struct {
-	path   string
-	broker int32
-}
-
-func (c *knownCluster) dirFailures() []dirFailure {
-	var out []dirFailure
-	for _, z := range c.znodesOf(model.LogDirEventZnode) {
-		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
-			out = append(out, dirFailure{z.Path, id})
 		}
 	}
 	return out

@@ -3,7 +3,9 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -105,4 +107,57 @@ func (c *knownCluster) undecodable(kind model.ZnodeKind) (out []state.ZnodeError
 // controller's memory has none.
 func (c *knownCluster) listTopics() []state.TopicStatus {
 	return slices.AppendSeq(make([]state.TopicStatus, 0, c.view.TopicCount), c.znodes.Topics())
+}
+
+// correctionOf says in words how to make these settings of a topic valid.
+func (c *knownCluster) correctionOf(topic string, broken []string) string {
+	return fmt.Sprintf("correct %s in %s", strings.Join(broken, " and "), model.TopicConfigPath(topic))
+}
+
+// isEmpty finds znodes without a cluster.
+func (c *knownCluster) isEmpty() bool {
+	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
+}
+
+// findOrphanedSettings lists the topics that have settings, and do not exist.
+func (c *knownCluster) findOrphanedSettings() (topics []string) {
+	for topic := range c.znodes.SettingsWithoutTopic() {
+		if see := c.lookup(model.TopicPath(topic)); !see.Exists && see.Err == "" {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
+// fatalSettings are those stored settings of a topic that most certainly keep brokers from starting.
+// Brokers that run go on, so nobody notices before the next restart.
+type fatalSettings struct {
+	problems  []engine.TopicConfigProblem
+	certainty engine.Certainty
+}
+
+func (c *knownCluster) fatalSettings(topic string) (out fatalSettings) {
+	settings := c.topicSettings(topic)
+	if len(settings) == 0 {
+		return out
+	}
+	out.problems = engine.TopicConfigProblems(settings, c.traits())
+	for _, p := range out.problems {
+		out.certainty = max(out.certainty, p.StopsBrokers)
+	}
+	out.problems = slices.DeleteFunc(out.problems, func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < out.certainty })
+	return out
+}
+
+func (f fatalSettings) names() (names []string) {
+	for _, p := range f.problems {
+		names = append(names, p.Setting)
+	}
+	return names
+}
+
+// flaggedOff tells whether LinkedIn's znode switches deletions off. kstate's own controller ignores it.
+func (c *knownCluster) flaggedOff() bool {
+	on, name := c.znodes.DeletionSwitch()
+	return !on && name == model.TopicDeletionFlagPath
 }

@@ -143,26 +143,39 @@ func (e *explainer) explainNotPreferred(tp model.TopicPartition, p *model.Partit
 	}
 }
 
-// notElectable says why the preferred replica cannot be elected, or should not be; empty if nothing speaks against it.
-func (adv *adviser) notElectable(tp model.TopicPartition) string {
-	id := adv.view.Assignment(tp).Replicas[0]
-	if adv.view.KRaft && !adv.view.IsLive(id) {
-		return adv.electionObstacle(tp)
+// blameHindrance adds its evidence to a cause that says that a broker is behind with these partitions.
+func (e *explainer) blameHindrance(x *model.Cause, id int32, lagging []model.TopicPartition) {
+	if first, _, _ := e.firstHindrance(id, lagging); first != nil {
+		x.Evidence = append(x.Evidence, first.Evidence...)
 	}
-	if why := adv.objection(tp, id); why != "" {
-		return why
-	}
-	if adv.flapRoot(tp, id) != "" {
-		return fmt.Sprintf("broker %d is flapping", id)
-	}
-	return adv.electionObstacle(tp)
 }
 
-// electionObstacle says why Kafka's preferred election would not elect the preferred replica; empty if it would.
-// Kafka knows nothing of kstate's objections.
-func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
-	if id := adv.view.Assignment(tp).Replicas[0]; adv.view.KRaft && !adv.view.IsLive(id) {
-		return fmt.Sprintf("broker %d is not in sync", id)
+// explainMove is Rule.Explain for every finding about a move. They all come to the same cause.
+func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
+	x.What, x.Subject = string(ReassignmentInProgress), "its reassignment to "+brokers(p.Assignment.Target())
+	x.Evidence = []model.Evidence{e.assignmentEvidence(tp, p), e.stateEvidence(tp)}
+	switch m := e.moveOf(tp, p); m.stage {
+	case toNobody:
+		x.Subject = "it is being removed from all its brokers"
+	case withoutLeader:
+		x.Subject += " waits until the partition has a leader"
+	case targetsOffline:
+		blockedBy, outages := e.outages(tp, m.offline)
+		x.What, x.BlockedBy = string(ReassignmentTargetMissing), blockedBy
+		x.Subject += " is stuck without " + brokers(m.offline)
+		x.Evidence = append(x.Evidence, outages...)
+	case copying:
+		x.Subject += " waits for " + brokers(m.lagging) + " to catch up"
+		if progress := e.Progress(tp, m.lagging); progress != nil {
+			x.Subject += " (" + progress.String() + ")"
+		}
+		if limits := e.throttle(tp, p); limits != nil {
+			x.What = string(ReassignmentThrottled)
+			x.Subject += ", and replication is throttled"
+			x.Evidence = append(x.Evidence, limits...)
+		}
+	case copied:
+		x.What = string(ReassignmentCompleteInISR)
+		x.Subject = "the controller has not noticed that " + x.Subject + " is done"
 	}
-	return adv.preview(tp, model.PreferredStrategy).Why
 }

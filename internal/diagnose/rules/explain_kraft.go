@@ -12,11 +12,6 @@ import (
 // controller in ZooKeeper: they take brokers in KRaft mode for dead, and their advice would do
 // harm.
 
-// dualWrite: a KRaft controller is in charge, and keeps the znodes up to date.
-func (c *knownCluster) dualWrite() bool {
-	return c.view.KRaft && c.znodes.Config().DualWrite
-}
-
 // underKRaft explains a subject of such a cluster. It returns noSuchSubject if the usual rules apply.
 func (e *explainer) underKRaft() opening {
 	if !e.dualWrite() && e.znodes.Outdated() == "" {
@@ -67,17 +62,6 @@ func (e *explainer) partitionByState(tp model.TopicPartition, p *model.Partition
 		return unwell("%s is offline: %s", tp, x.Subject)
 	}
 	return well("%s is online, led by broker %d", tp, p.Leader())
-}
-
-// leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
-// as soon as a broker that is in sync is up.
-func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
-	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
-	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		isr := brokers(p.Leadership.ISR)
-		x.Subject = "it has no leader, and only " + isr + " could lead it without losing records"
-	}
-	return x
 }
 
 // replicaByState does the same for a replica.

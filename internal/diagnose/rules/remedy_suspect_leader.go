@@ -12,31 +12,6 @@ import (
 // leaderFaults are why a leader loses all its followers.
 const leaderFaults = "a damaged log, slow disks, long garbage collections, or a listener that its followers cannot use"
 
-// findDesertedLeaders has the leaders that have lost all followers wherever they have lost one, if these are several,
-// and are behind no other leader.
-func (c *knownCluster) findDesertedLeaders() map[int32]bool {
-	followersOf, leadersOf, keepsSome := map[int32][]int32{}, map[int32][]int32{}, map[int32]bool{}
-	for tp, p := range neededPartitions(c.view) {
-		if !p.IsUnderReplicated() {
-			continue
-		}
-		leader := p.Leader()
-		for _, id := range model.Without(c.catchingUp(tp, p), p.Assignment.Adding) {
-			keepsSome[leader] = keepsSome[leader] || len(p.ISR()) > 1
-			if !slices.Contains(followersOf[leader], id) {
-				followersOf[leader] = append(followersOf[leader], id)
-				leadersOf[id] = append(leadersOf[id], leader)
-			}
-		}
-	}
-	deserted := map[int32]bool{}
-	behindOthers := func(follower int32) bool { return len(leadersOf[follower]) > 1 }
-	for leader, followers := range followersOf {
-		deserted[leader] = len(followers) > 1 && !keepsSome[leader] && !slices.ContainsFunc(followers, behindOthers)
-	}
-	return deserted
-}
-
 // suspectLeader has a plan if nothing explains why the followers of a partition stay behind, and its leader has lost
 // all followers: those of this partition, which are in sync elsewhere, or those of several.
 func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
@@ -78,13 +53,4 @@ func (adv *adviser) suspectLeadersLog(b *blockage) []Plan {
 
 func examineLeader(id int32) Plan {
 	return readLogs(fmt.Sprintf("examine the leader, broker %d, which all these followers have lost: its server.log may show %s", id, leaderFaults), serverLog)
-}
-
-// sharedLeader is the leader of all these partitions, or model.NoLeader if they have several.
-func (c *knownCluster) sharedLeader(list []model.TopicPartition) int32 {
-	leader := c.view.Partition(list[0]).Leader()
-	if slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return c.view.Partition(tp).Leader() != leader }) {
-		return model.NoLeader
-	}
-	return leader
 }

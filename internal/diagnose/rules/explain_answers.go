@@ -1,7 +1,10 @@
 package rules
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -175,4 +178,81 @@ func (e *explainer) addBrokerFacts(id int32) {
 			e.Facts = append(e.Facts, says(id, "%s has %s of %s free", dir.Path, model.ByteSize(dir.Usable), model.ByteSize(dir.Total)))
 		}
 	}
+}
+
+// unreachableReplicas has a cause for each of the unreachableHosts.
+func (e *explainer) unreachableReplicas(topic string) (out []model.Cause) {
+	for _, a := range e.unreachableHosts(topic) {
+		x := e.addressCause(a)
+		x.Subject += ", so the controller cannot tell it to delete its replicas; another controller could not reach it either"
+		out = append(out, x)
+	}
+	return out
+}
+
+// ofItsAnswer makes a Rule.Explain of a function that needs the answer of the finding's broker.
+func ofItsAnswer(explain func(e *explainer, id int32, b *state.BrokerAnswer, x *model.Cause)) func(*explainer, *model.Finding, *model.Cause) {
+	return func(e *explainer, f *model.Finding, x *model.Cause) {
+		if b := e.answer(*f.Broker); b != nil {
+			explain(e, *f.Broker, b, x)
+		}
+	}
+}
+
+func (e *explainer) largestTopics(id int32, dir string) string {
+	b, sizes := e.answer(id), map[string]int64{}
+	for topic, logs := range b.Logs {
+		for _, log := range logs {
+			if dirOf(b, log) == dir {
+				sizes[topic] += log.Bytes
+			}
+		}
+	}
+	topics := sorted(sizes)
+	slices.SortStableFunc(topics, func(x, y string) int { return cmp.Compare(sizes[y], sizes[x]) })
+	for i, topic := range topics {
+		topics[i] = topic + " " + model.ByteSize(sizes[topic])
+	}
+	return cmp.Or(model.FirstOf(topics, FewLines, ", "), "none")
+}
+
+// registeredSince continues "registered"; it is empty if the source has no times.
+func (e *explainer) registeredSince(id int32) string {
+	z, _ := e.data(model.BrokerIDPath(id))
+	if z.Stat.Ctime <= 0 {
+		return ""
+	}
+	text := " since " + time.UnixMilli(z.Stat.Ctime).Format(time.DateTime)
+	if age, known := e.znodes.Age(z.Stat.Ctime); known && age < time.Hour {
+		text += fmt.Sprintf(" (%v ago)", age.Round(time.Second))
+	}
+	return text
+}
+
+func explainByLogEnds(e *explainer, tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
+	x.Evidence = e.logEndEvidence(tp)
+}
+
+func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, x *model.Cause) {
+	told := e.disputeOf(tp)
+	x.Holds = told.Leader == model.NoLeader
+	x.Evidence = append(x.Evidence, says(e.status().ID, "%s", describeBelief(told)))
+	if e.outOfAction(e.status().ID) != "" {
+		x.Evidence[len(x.Evidence)-1] = says(e.anyAnswering(), "%s", describeBelief(told))
+	}
+}
+
+func (e *explainer) explainStall(f *model.Finding, x *model.Cause) {
+	tp, follower := partitionOf(f), *f.Broker
+	for _, leader := range e.answers().IDs() {
+		for _, stall := range e.answers().Brokers[leader].Stalls {
+			if stall.TopicPartition() == tp {
+				x.Evidence = append(x.Evidence, says(leader, "its log ends at offset %d, and the high watermark stays at %d", stall.End, stall.HighWatermark))
+			}
+		}
+	}
+	if end, known := e.znodes.LogEnd(follower, tp); known {
+		x.Evidence = append(x.Evidence, says(follower, "its log ends at offset %d", end))
+	}
+	x.Holds = true
 }

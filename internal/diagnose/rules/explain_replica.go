@@ -85,39 +85,6 @@ func (e *explainer) replicaOffline(r model.Replica) {
 	e.Causes = append(e.Causes, e.explainOutage(what, id))
 }
 
-// outage is the word for why a replica is offline; empty if it is online.
-func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
-	switch {
-	case !c.view.IsLiveOrShuttingDown(id):
-		return BrokerNotRegistered
-	case c.view.OnOfflineDir(id, tp):
-		return OfflineLogDir
-	case !c.view.IsLive(id):
-		return BrokerShuttingDown
-	}
-	return ""
-}
-
-// offline is the cause for an outage of replicas on a broker. Its last piece of evidence
-// shows the outage itself.
-func (c *knownCluster) offline(outage string, id int32) model.Cause {
-	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
-		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
-	switch outage {
-	case BrokerNotRegistered:
-		if c.illegible(id) {
-			x.Evidence = []model.Evidence{c.registration(id, nil)}
-		}
-	case OfflineLogDir:
-		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{logDirRoot(id)}
-		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
-	case BrokerShuttingDown:
-		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
-		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))
-	}
-	return x
-}
-
 // explainOutage is offline with its advice.
 func (e *explainer) explainOutage(outage string, id int32) model.Cause {
 	x := e.offline(outage, id)
@@ -125,18 +92,6 @@ func (e *explainer) explainOutage(outage string, id int32) model.Cause {
 		x.Resumes = e.startAgain(id)
 	}
 	return x
-}
-
-// outages are what blocks the replicas on these brokers. Those
-// that are online are passed over.
-func (c *knownCluster) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
-	for i, id := range list {
-		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {
-			x := c.offline(what, id)
-			blockedBy, evidence = append(blockedBy, x.BlockedBy...), append(evidence, x.Evidence[len(x.Evidence)-1])
-		}
-	}
-	return blockedBy, evidence
 }
 
 func (e *explainer) replicaOutOfSync(r model.Replica, p *model.Partition) {

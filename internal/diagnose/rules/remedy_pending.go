@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -58,31 +59,6 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (out [][]*model.Find
 	return out
 }
 
-// markOverdue makes a finding at least a warning, and names the possible causes.
-func (r *finder) markOverdue(f *model.Finding, task state.Task) {
-	if f.Severity == model.SeverityInfo {
-		f.Severity = model.SeverityWarning
-	}
-	if f.Headline == "" {
-		detailed(f, ": %s", r.whyOverdue(task))
-	} else {
-		f.Text += "; " + r.whyOverdue(task)
-	}
-}
-
-func (c *knownCluster) whyOverdue(task state.Task) string {
-	if !task.AwaitsBrokers {
-		return "the controller does other work, so it is either far behind or has missed this"
-	}
-	suspects := ""
-	seen := c.replication()
-	inNoISR := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool { return seen.synced[id] || seen.behind[id] == 0 })
-	if len(inNoISR) > 0 {
-		suspects = fmt.Sprintf(" (%s %s in sync with no other)", brokers(inNoISR), is(len(inNoISR)))
-	}
-	return "it has begun, and waits either for a broker that does not delete its replicas" + suspects + ", or for the controller"
-}
-
 // adviseOnStandstill has the proposals for findings of one kind of standstill.
 func (adv *adviser) adviseOnStandstill(same []*model.Finding) (out []Proposal) {
 	switch adv.standstillOf(same[0]) {
@@ -127,26 +103,72 @@ func (adv *adviser) moveUnlessBehind() Plan {
 	return then(Plan{condition: "if the controller is not just behind (its metric EventQueueSize is near 0)"}, moveController())
 }
 
-// standstillCauses has a cause for kstate why controller for the first task that is overdue, and the first request that
-// is left over.
-func (e *explainer) standstillCauses() (causes []model.Cause) {
-	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
-		task := overdue[0]
-		x := model.Cause{What: workPending, Evidence: []model.Evidence{e.znodeEvidence(task.Path())}}
-		if task.AwaitsBrokers {
-			x.Subject = fmt.Sprintf("the deletion of %s is overdue: %s", model.Printable(task.Topic), e.whyOverdue(task))
-			x.Resumes = e.hints(e.findDeleter()...)
-		} else {
-			x.Subject = "it " + state.Undone(overdue[:1]) + ", which is overdue: " + e.whyOverdue(task)
-			x.Resumes = e.hints(e.moveUnlessBehind())
+func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
+	id, _ := adv.taskOf(f)
+	return adv.statusOf(id)
+}
+
+// StuckSample names a topic that a copy needs to show that the controller is stuck, if it needs any.
+func (adv *adviser) StuckSample() []string {
+	for _, task := range adv.tasks(state.Stuck) {
+		if task.Topic != "" && !task.AwaitsBrokers {
+			return []string{task.Topic}
 		}
-		causes = append(causes, x)
 	}
-	if left := e.tasks(state.LeftOver); len(left) > 0 {
-		task := left[0]
-		causes = append(causes, model.Cause{What: workPending, Resumes: seeTopic(task.Topic),
-			Subject:  fmt.Sprintf("an old request about %s was left behind, and waiting does not remove it", model.Printable(task.Topic)),
-			Evidence: []model.Evidence{e.znodeEvidence(task.Path())}})
+	return nil
+}
+
+// ifItLasts is for a remedy against work of unknown age. It has no facts for programs, because it does no harm if the
+// work is young.
+func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
+
+// movingForWork adjusts a plan that moves the controller to what is known of the work behind some findings. ok is
+// false if the controller is at it.
+func (adv *adviser) movingForWork(p Plan, same []*model.Finding) (_ Plan, ok bool) {
+	every := func(status state.TaskStatus) bool {
+		return !slices.ContainsFunc(same, func(f *model.Finding) bool { return adv.workStatus(f) != status })
 	}
-	return causes
+	stuck := adv.tasks(state.Stuck)
+	switch {
+	case same[0].Is(LeaderNotPreferred) && adv.anyFlaps(): // a new controller balances the leaders
+		return p, false
+	case same[0].Is(LeaderNotPreferred) && adv.statusOf(state.TaskID{Kind: state.HandleElection}) == state.InProgress:
+		return p, false
+	case len(stuck) > 0 && adv.isOwnController(adv.status().ID):
+		return p.noting(cmp.Or(adv.otherSuspects(stuck), mayBePaused)), true
+	case len(stuck) > 0:
+		return p.noting(adv.otherSuspects(stuck)), true
+	case same[0].Is(ControllerNotDraining): // the source has no times
+		return ifItLasts(p), true
+	case every(state.AgeUnknown) && !same[0].Is(OfflinePartition):
+		return ifItLasts(p), true
+	}
+	return p, !every(state.InProgress)
+}
+
+const mayBePaused = "the controller is kstate; if it is only paused, let it continue instead"
+
+// otherSuspects names what looks the same in ZooKeeper, unless one of the tasks leaves no doubt.
+func (adv *adviser) otherSuspects(stuck []state.Task) (caveat string) {
+	for _, t := range stuck {
+		switch {
+		case adv.answers().Asked(), t.AwaitsBrokers:
+		case t.Kind == state.CreateTopic:
+			caveat = "if " + t.Topic + " was removed by hand and created again, this only hides that: check with --ask-brokers first"
+		default:
+			return ""
+		}
+	}
+	return caveat
+}
+
+// awaitController is the Proposer for such findings.
+func awaitController(adv *adviser, same []*model.Finding) []Proposal {
+	out := []Proposal{{Plan: wait("wait until the controller has done it")}}
+	for _, f := range same[:min(len(same), maxOneByOne)] {
+		if f.Is(DeletionNotBlocked) {
+			out = append(out, Proposal{For: f, Plan: adv.cancelDeletion(f.Topic).adding(", to keep what is left of it").asRetreat().withoutTrial()})
+		}
+	}
+	return out
 }

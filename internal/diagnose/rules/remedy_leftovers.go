@@ -13,10 +13,6 @@ import (
 // state may have lost it, or belong to a topic that was created again. The znodes only suggest which, and the cure of
 // each harms the other: so every plan here begins with how to tell.
 
-func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
-	return c.znodes.Leftover(tp)
-}
-
 // findStateless lists the partitions that have logs and no state znode.
 func (adv *adviser) findStateless() (list []model.TopicPartition) {
 	for tp, p := range neededPartitions(adv.view) {
@@ -25,18 +21,6 @@ func (adv *adviser) findStateless() (list []model.TopicPartition) {
 		}
 	}
 	return list
-}
-
-// mayBeNew tells that nothing shows that the topic of a partition has ever had a state, or the partition a log.
-func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
-	hasLog := func(id int32) bool {
-		_, found := c.answers().Log(id, tp)
-		return found
-	}
-	if c.facts.Snapshot == nil || c.facts.Snapshot.Znodes.Find(model.TopicPartitionsPath(tp.Topic)) != nil {
-		return false
-	}
-	return !slices.ContainsFunc(c.liveReplicas(tp), hasLog)
 }
 
 // repairLeftover first rules out that there is nothing to repair.
@@ -135,10 +119,6 @@ func (adv *adviser) ifOtherID(p Plan, list []model.TopicPartition) Plan {
 
 func (adv *adviser) idFile(tp model.TopicPartition) string {
 	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(adv.liveReplicas(tp)))
-}
-
-func (c *knownCluster) liveReplicas(tp model.TopicPartition) []int32 {
-	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsLive(id) })
 }
 
 // writeStateBack can't be tried: only the operator knows what the state was.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"math"
 	"slices"
 
@@ -131,10 +132,31 @@ func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) [
 	return slices.DeleteFunc(outOfSync, func(id int32) bool { return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false) })
 }
 
-// addProgress adds the numbers to a finding about followers that have to catch up.
-func (r *finder) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
-	if progress := r.Progress(tp, followers); progress != nil {
-		f.Reported = &model.Reported{CopyProgress: progress}
-		detailed(f, ": %s", progress)
+// taskOf applies Rule.Task.
+func (c *knownCluster) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
+	if task := Of(f).Task; task != nil {
+		return task(c, f)
 	}
+	return state.TaskID{}, ""
+}
+
+func (c *knownCluster) statusOf(id state.TaskID) state.TaskStatus {
+	return c.znodes.Backlog().Status(id)
+}
+
+func (c *knownCluster) tasks(status ...state.TaskStatus) []state.Task {
+	return c.znodes.Backlog().Tasks(status...)
+}
+
+func (c *knownCluster) whyOverdue(task state.Task) string {
+	if !task.AwaitsBrokers {
+		return "the controller does other work, so it is either far behind or has missed this"
+	}
+	suspects := ""
+	seen := c.replication()
+	inNoISR := slices.DeleteFunc(c.hosts(task.Topic), func(id int32) bool { return seen.synced[id] || seen.behind[id] == 0 })
+	if len(inNoISR) > 0 {
+		suspects = fmt.Sprintf(" (%s %s in sync with no other)", brokers(inNoISR), is(len(inNoISR)))
+	}
+	return "it has begun, and waits either for a broker that does not delete its replicas" + suspects + ", or for the controller"
 }

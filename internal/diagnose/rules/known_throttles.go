@@ -2,7 +2,6 @@ package rules
 
 import (
 	"slices"
-	"time"
 
 	"kstate/model"
 )
@@ -35,35 +34,6 @@ func (c *knownCluster) limitsInSync(tp model.TopicPartition, follower int32) (ow
 		}
 	}
 	return own
-}
-
-func checkLeftoverThrottle(r *finder, t *model.Topic) {
-	switch {
-	case t.Reassigning > 0 || !r.HasThrottle(t.Name):
-	case r.awaitsRestOfPlan(t):
-		f := r.add(model.Finding{Topic: t.Name}, "%s stays throttled until the other topics have moved", t.Name)
-		f.InProgress = true
-		f.Severity = model.SeverityInfo
-	default:
-		r.add(model.Finding{Topic: t.Name}, "the replication of %s is throttled, although it is not being reassigned", t.Name)
-	}
-}
-
-// samePlanWithin bounds the time between the throttles of one plan's topics, which are set in one request.
-const samePlanWithin = 10 * time.Second
-
-// awaitsRestOfPlan tells that a topic was throttled together with one that is still moving, and that this slows none
-// of its replicas. Kafka: ReassignPartitionsCommand.verifyAssignment removes no throttle before all moves are done.
-func (r *finder) awaitsRestOfPlan(t *model.Topic) bool {
-	for _, p := range t.Partitions() {
-		if p.IsUnderReplicated() {
-			return false
-		}
-	}
-	at := r.configuredAt(t.Name)
-	running := r.runningThrottles()
-	i, _ := slices.BinarySearch(running, at-samePlanWithin.Milliseconds())
-	return at > 0 && i < len(running) && running[i] <= at+samePlanWithin.Milliseconds()
 }
 
 // findRunningThrottles has configuredAt of each throttled topic that is being reassigned, in ascending order.

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -15,15 +16,6 @@ import (
 func (e *explainer) tryAgain(brokers []int32) []model.Advice {
 	restart := startByHand(brokers, "restart a broker that has one of its replicas: %s", model.IDsOrNone(brokers))
 	return e.hints(restart, byHand("complete a reassignment of one of its partitions"), moveController())
-}
-
-func (c *knownCluster) hosts(name string) []int32 {
-	var out []int32
-	for _, p := range c.view.Topic(name).Partitions() {
-		out = append(out, p.Assignment.Replicas...)
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
 }
 
 // failedReplicas has a cause for each replica that its broker failed to delete.
@@ -263,4 +255,23 @@ func (e *explainer) droppedRequests(topic string) []model.Cause {
 		x.Resumes = e.hints(e.enableDeletion(nil).when("if the topic is to be deleted"))
 	}
 	return []model.Cause{x}
+}
+
+// markerAccessCauses is markerAccess for the explanation of a topic.
+func (e *explainer) markerAccessCauses() []model.Cause {
+	text, sure := e.markerAccess()
+	if text == "" {
+		return nil
+	}
+	m, owners := e.znodes.MarkerAccess(), "only ZooKeeper's super user"
+	if m.Owners != nil {
+		owners = "only " + model.Printable(strings.Join(m.Owners, ", "))
+	}
+	return []model.Cause{{What: string(DeleteTopicsNotWritable), Subject: text, Holds: sure && m.NoDelete,
+		Evidence: []model.Evidence{e.at(model.DeleteTopicsPath, "its access control list lets "+owners+" do that", "")},
+		Resumes:  e.hints(e.openMarkers())}}
+}
+
+func (e *explainer) flagEvidence() model.Evidence {
+	return e.at(model.TopicDeletionFlagPath, "false: LinkedIn's Kafka drops requests to delete topics, whatever server.properties says", "")
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 
 	"kstate/internal/cluster/state"
@@ -39,31 +40,6 @@ func (c *knownCluster) classifyController() Kind {
 	return ""
 }
 
-// controllerCauses says the same for the explanation of something that waits for the controller.
-func (e *explainer) controllerCauses() []model.Cause {
-	if e.knows(state.ControllerMemory) {
-		return e.otherController()
-	}
-	if kind := e.controllerTrouble(); kind != "" && e.applies(byKind[kind]) {
-		return []model.Cause{e.causeOf(e.firstOf(kind))}
-	}
-	return nil
-}
-
-// otherController: only the memory of an active controller explains anything.
-func (e *explainer) otherController() []model.Cause {
-	st := e.status()
-	if id, ok := e.successor(st); ok {
-		return []model.Cause{{What: string(ControllerReplaced), Subject: replacedBy(id), Holds: true,
-			Evidence: []model.Evidence{e.controllerEvidence(), e.epochEvidence()}, Resumes: advise(letItNotice)}}
-	}
-	if st.Self {
-		return nil
-	}
-	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
-		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
-}
-
 // successor is the broker that has taken over from kstate's own controller, while that still acts as one.
 // The epoch decides: a copy of the znodes may be a moment behind, and name the one before.
 func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
@@ -77,12 +53,6 @@ func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool)
 	return id, present && err == nil && epochErr == nil && id != own.ID && epoch > own.Epoch
 }
 
-func replacedBy(id int32) string {
-	return fmt.Sprintf("broker %d has taken over; this controller does not know yet", id)
-}
-
-const letItNotice = "let the controller continue: ZooKeeper refuses its next write, and it resigns"
-
 // missedWithout says what a controller does not notice if it has lost its watch on a znode.
 var missedWithout = map[string]string{
 	model.DeleteTopicsPath:            "requests to delete topics",
@@ -90,13 +60,6 @@ var missedWithout = map[string]string{
 	model.BrokerIDsPath:               "brokers that start or stop",
 	model.IsrChangeNotificationPath:   "changes of in-sync replicas",
 	model.LogDirEventNotificationPath: "failed log directories",
-}
-
-// MayMoveController tells whether moving the controller needs no precaution, and has no price.
-func (adv *adviser) MayMoveController() bool {
-	plain := moveController()
-	guarded := adv.WithPrecautions(plain)
-	return len(guarded.actions) == len(plain.actions) && guarded.harm == model.Harmless && guarded.condition == ""
 }
 
 // brokerEvidence is the registration of a broker, or that there is none.
@@ -156,4 +119,78 @@ func (c *knownCluster) controllerEvidence() model.Evidence {
 		ev.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, holder(st))
 	}
 	return ev
+}
+
+// noEpoch: /controller_epoch has no valid number. Then nobody knows what the controller may
+// change.
+func (c *knownCluster) noEpoch() bool {
+	_, ok := c.znodes.ZnodeError(model.ControllerEpochPath)
+	return ok
+}
+
+// dualWrite: a KRaft controller is in charge, and keeps the znodes up to date.
+func (c *knownCluster) dualWrite() bool {
+	return c.view.KRaft && c.znodes.Config().DualWrite
+}
+
+// leaderless is the cause that a controller of which nothing more is known finds no leader for a partition. It elects one
+// as soon as a broker that is in sync is up.
+func (c *knownCluster) leaderless(tp model.TopicPartition, p *model.Partition) model.Cause {
+	x := model.Cause{What: state.LeaderNone, Subject: "it has no leader", Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
+	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
+		isr := brokers(p.Leadership.ISR)
+		x.Subject = "it has no leader, and only " + isr + " could lead it without losing records"
+	}
+	return x
+}
+
+// EpochMissing tells whether /controller_epoch is known not to exist.
+func (c *knownCluster) EpochMissing() bool {
+	see := c.lookup(model.ControllerEpochPath)
+	return !see.Exists && see.Err == ""
+}
+
+// leftBehind: /migration says that metadata was copied, and no KRaft controller owns the cluster.
+func (c *knownCluster) leftBehind() bool {
+	z, ok := c.data(model.MigrationPath)
+	m, err := model.DecodeMigration(z.Path, z.Data)
+	status := c.status().Status
+	return ok && err == nil && SkipsCopy(&m) && status != model.ControllerKRaft && status != model.ControllerUnparsable
+}
+
+// migrationStage is what /migration shows, as far as that decides the advice.
+type migrationStage uint8
+
+const (
+	otherStage migrationStage = iota
+	emptyMigrationZnode
+	awaitingBrokers
+)
+
+// migrationState says how far a migration to KRaft is, by its znode.
+func (c *knownCluster) migrationState() (stage migrationStage, text string) {
+	z, ok := c.data(model.MigrationPath)
+	m, err := model.DecodeMigration(z.Path, z.Data)
+	switch {
+	case !ok:
+		return otherStage, "/migration exists, but kstate cannot read how far the migration to KRaft is"
+	case len(z.Data) == 0:
+		return emptyMigrationZnode, "/migration exists, but has no data: no migration has begun, and none can while it is there"
+	case err != nil:
+	case c.dualWrite():
+		return otherStage, "/migration exists, because a migration to KRaft is under way"
+	case c.leftBehind():
+		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
+	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
+		return awaitingBrokers, "/migration exists, but has only -1: KRaft controllers are running, but none has taken over. They wait until every broker has registered with them"
+	}
+	return otherStage, "/migration exists: a migration to KRaft has begun"
+}
+
+func (c *knownCluster) blockerText(t *state.ZnodeError) string {
+	at := "broker can become the controller: each fails at " + cmp.Or(t.Path, "this: "+t.Err)
+	if c.status().Status != model.ControllerActive {
+		return "no " + at
+	}
+	return "no other " + at + ". If the current controller works, don't restart it until you have fixed that"
 }

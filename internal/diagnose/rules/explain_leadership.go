@@ -186,3 +186,39 @@ func (e *explainer) imbalance(row *model.BrokerBalance, b *balance, auto balance
 	}
 	return x
 }
+
+// ReplicasUneven is the word for a cause: no order of the replicas gives each broker its share of the leaders.
+const ReplicasUneven = "replicas-uneven"
+
+// skewCause is why the leaders would be uneven although each were the preferred one; nil if they would not.
+func (e *explainer) skewCause() *model.Cause {
+	skew := e.skew()
+	if e.view.KRaft || e.pasted() || !skew.Reordering && !skew.Placement {
+		return nil
+	}
+	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + e.skewText()}
+	most, fewest := e.skewExtremes()
+	if !skew.Reordering {
+		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+e.skewText()
+		x.Resumes = advise(fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
+	}
+	for t := range e.topicsPreferring() {
+		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
+		if x.Evidence = append(x.Evidence, e.at(model.TopicPath(t.Name), says, "")); len(x.Evidence) == FewLines {
+			break
+		}
+	}
+	return x
+}
+
+func showRequestedMoves(e *explainer, _ *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{e.at(model.ReassignPartitionsPath, "a request for reassignments", "")}
+}
+
+func (e *explainer) explainPendingElection(f *model.Finding, x *model.Cause) {
+	x.Evidence = []model.Evidence{e.at(f.Path, "a request for a preferred election", "")}
+	if tp, found := e.neverLedInElection(); found {
+		x.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
+		x.Holds, x.Evidence = true, append(x.Evidence, e.stateEvidence(tp))
+	}
+}

@@ -9,81 +9,6 @@ import (
 	"kstate/model"
 )
 
-// work is what one broker has to do with, in the whole cluster.
-type work struct {
-	hosts, leads, inSync, alone int // partitions; alone: it is the whole ISR
-	observes                    int // partitions of which it is an observer
-	uncounted                   uncounted
-	waiting                     []string               // topics whose deletion waits for it
-	moves                       []model.TopicPartition // reassignments that add it and wait
-	offline                     []model.TopicPartition // unavailable partitions that it could lead
-	lagging                     []model.TopicPartition // available partitions for which it is not in sync
-}
-
-func (c *knownCluster) work(id int32) work {
-	var w work
-	for t := range c.view.Topics() {
-		w.uncounted.addTopic(c, t)
-		hosts := false
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			if p.Leader() == id {
-				w.leads++
-			}
-			if !slices.Contains(p.Assignment.Replicas, id) {
-				continue
-			}
-			hosts = true
-			if w.uncounted.addState(p) {
-				w.hosts++
-				continue
-			}
-			w.add(tp, p, id, c.view.IsQueued(t.Name))
-		}
-		if hosts && c.view.IsQueued(t.Name) && c.deleteEnabled() && c.holdsDeletion(t.Name, id) {
-			w.waiting = append(w.waiting, t.Name)
-		}
-	}
-	return w
-}
-
-func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued bool) {
-	w.hosts++
-	in := p.Leadership != nil && slices.Contains(p.Leadership.ISR, id)
-	switch {
-	case in && len(p.Leadership.ISR) == 1:
-		w.alone++
-	case in:
-		w.inSync++
-	case p.IsObserver(id):
-		w.observes++
-	}
-	if p.Reassigning && !in && slices.Contains(p.Assignment.Target(), id) {
-		w.moves = append(w.moves, tp)
-	}
-	switch {
-	case queued:
-	case p.State != model.OnlinePartition && (in || p.Leadership == nil && p.Unreadable == ""):
-		w.offline = append(w.offline, tp)
-	case p.State == model.OnlinePartition && !in && !p.IsObserver(id):
-		w.lagging = append(w.lagging, tp)
-	}
-}
-
-// holdsDeletion tells whether the deletion of a queued topic waits for a broker.
-func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
-	if c.deletionTask(topic).Status == state.Blocked && slices.Contains(c.znodes.DeletionWaitsFor(topic), id) {
-		return true
-	}
-	for n, p := range c.view.Topic(topic).Partitions() {
-		r, _ := p.Replica(id)
-		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {
-			return true
-		}
-	}
-	return false
-}
-
 // deletingOn are the topics with replicas that a broker was told to delete, and has
 // not confirmed.
 func (e *explainer) deletingOn(id int32) []string {
@@ -157,27 +82,6 @@ func (e *explainer) brokerOpening(id int32, w *work) opening {
 		words += fmt.Sprintf("; it is an observer of %d", w.observes)
 	}
 	return e.byCauses(words + w.uncounted.remark()).then(but)
-}
-
-func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
-	says := "registered"
-	if b != nil {
-		var endpoints []string
-		for i := range b.Endpoints {
-			endpoints = append(endpoints, b.Endpoints[i].String())
-		}
-		says = fmt.Sprintf("registered, broker epoch %d", b.Epoch)
-		if endpoints != nil {
-			says += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
-		}
-	}
-	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
-	if b == nil || c.illegible(id) {
-		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
-			ev.Says = t.Short()
-		}
-	}
-	return ev
 }
 
 func (e *explainer) brokerCauses(id int32, b *model.Broker, w *work) {

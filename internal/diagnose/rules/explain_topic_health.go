@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/term"
 	"kstate/model"
 )
@@ -227,4 +229,62 @@ func someOf(t *model.Topic, numbers []int32) string {
 		return fmt.Sprintf("%d of %[1]d partitions of %s", len(numbers), t.Name)
 	}
 	return fmt.Sprintf("%d of %d partitions of %s (%s)", len(numbers), t.PartitionCount(), t.Name, model.FirstOf(numbers, numbersShown, ","))
+}
+
+// youngTopic is the age up to which a topic's creation may be news to whoever asks about it.
+const youngTopic = 10 * time.Minute
+
+// noteCreation gives all that the znodes of one moment show to somebody who has deleted a topic, and finds it there.
+// The result ends the answer about a young topic, and is empty for others.
+func (e *explainer) noteCreation(name string) (afterword string) {
+	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil {
+		return ""
+	}
+	at := e.facts.Created(model.TopicPath(name))
+	if at <= 0 {
+		return ""
+	}
+	created := "created " + time.UnixMilli(at).Format(time.DateTime)
+	age, known := e.znodes.Age(at)
+	if !known || age > youngTopic {
+		e.addBackground(e.at(model.TopicPath(name), created+"; if you deleted it before that, "+e.whoRecreates(), ""))
+		return ""
+	}
+	e.addBackground(e.at(model.TopicPath(name), created, ""))
+	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s", age.Round(time.Second), e.whoRecreates())
+}
+
+// whoRecreates continues "if you deleted it".
+func (e *explainer) whoRecreates() string {
+	switch on, known := e.given().Switch(config.AutoCreateTopics); {
+	case !known:
+		return "it has come back: with " + config.AutoCreateTopics + ", any client that uses it creates it, so stop those first"
+	case on:
+		return "a client has probably created it again (" + config.AutoCreateTopics + " is true): stop its clients first"
+	}
+	return "a program has created it again (" + config.AutoCreateTopics + " is false): stop that first"
+}
+
+// coordinatorCause says who suffers if a partition is offline. It is nil unless the topic is one of Kafka's own.
+func (e *explainer) coordinatorCause(tp model.TopicPartition) []model.Cause {
+	own, internal := internalTopics[tp.Topic]
+	if !internal {
+		return nil
+	}
+	return []model.Cause{{What: string(CoordinatorUnavailable), Evidence: []model.Evidence{e.stateEvidence(tp)},
+		Subject: fmt.Sprintf("the %ss whose ids fall on this partition have no coordinator and %s", own.client, own.stalled)}}
+}
+
+// absentInternal explains one of Kafka's own topics that does not exist.
+// Kafka: DefaultAutoTopicCreationManager.creatableTopic.
+func (e *explainer) absentInternal(name string) opening {
+	own, up := internalTopics[name], len(e.view.Live())
+	e.State = NotDeleting
+	words := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, own.client)
+	e.topicFact(name)
+	if need, known := e.internalFactor(name); !known && up < need {
+		e.NotKnown = append(e.NotKnown, own.factor+": give --properties, or --override "+own.factor+"=N")
+		return undecided("%s, but not if %s is above %d, the number of brokers that are up. Its default is %d; then no %s can start", words, own.factor, up, need, own.client)
+	}
+	return well("%s", words)
 }

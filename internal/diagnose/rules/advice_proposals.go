@@ -142,27 +142,6 @@ func (adv *adviser) restartAny(effect string) []Plan {
 // Kafka: KafkaController.processBrokerChange.
 func (adv *adviser) noticesRestarts() bool { return len(adv.undecodable(model.BrokerZnode)) == 0 }
 
-// Reached tells whether this cluster meets the goal of a finding's remedies.
-func (c *knownCluster) Reached(f *model.Finding) bool {
-	rule := Of(f)
-	if rule.Goal != nil {
-		return rule.Goal(c, f)
-	}
-	identity := func(f *model.Finding) string { return subjectOf(f) + " " + f.Path }
-	if c.subjects[rule.Kind] == nil {
-		c.subjects[rule.Kind] = map[string]bool{}
-		for _, other := range c.FindingsOf(rule.Kind) {
-			c.subjects[rule.Kind][identity(&other)] = true
-		}
-	}
-	return !c.subjects[rule.Kind][identity(f)]
-}
-
-// firstOf runs only these rules on the whole cluster, and returns their first finding.
-func (c *knownCluster) firstOf(kinds ...Kind) *model.Finding {
-	return First(c.FindingsOf(kinds...), kinds...)
-}
-
 // whenOnline is a Rule.Goal: the finding's partition has a leader that is up, and also is true of it.
 func whenOnline(also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool) func(*knownCluster, *model.Finding) bool {
 	return func(after *knownCluster, f *model.Finding) bool {

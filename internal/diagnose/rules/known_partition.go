@@ -10,53 +10,6 @@ import (
 	"kstate/model"
 )
 
-// Words of availability and leadership.
-const (
-	available    = "available"
-	unavailable  = "unavailable"
-	preferred    = "preferred"
-	notPreferred = "not-preferred"
-	noLeader     = "none"
-	notKnown     = "unknown"
-)
-
-// partition explains why a partition is unavailable, or what else is wrong with it.
-func (e *explainer) partition(tp model.TopicPartition) opening {
-	p := e.view.Partition(tp)
-	if p == nil || p.Assignment == nil {
-		return e.unassigned(tp)
-	}
-	e.State = state.PartitionStateName(p)
-	e.Availability, e.Leadership = e.verdict(p)
-	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
-	e.addBackground(e.epochEvidence(), e.controllerEvidence())
-	if why := e.whyUnseen(tp, p); why != "" {
-		e.Availability, e.Leadership = notKnown, notKnown
-		return undecided("It is not known whether %s is online: %s", tp, why)
-	}
-	e.Replicas = e.candidates(tp, p)
-	if p.State != model.OnlinePartition && len(e.why(tp)) == 0 { // a takeover or a new topic, between two steps
-		e.Availability, e.Leadership = notKnown, notKnown
-		return undecided("It is not known yet whether %s is online: the controller has not decided its state", tp)
-	}
-	if !e.knows(state.ControllerMemory) {
-		e.NotKnown = append(e.NotKnown, "whether a broker is shutting down: ZooKeeper does not show that")
-		e.unlessAsked("whether its brokers serve it, and whether a replica is on a failed log directory")
-		if p.State == model.NewPartition {
-			e.NotKnown = append(e.NotKnown, "whether the controller still tries to create the state znode: it does not if it remembers the partition as online")
-		}
-	}
-	if e.Availability != available {
-		return e.unavailable(tp, p)
-	}
-	e.remarks(tp, p)
-	for _, x := range e.blockersIn(tp.Topic) {
-		x.Holds = false // here: the partition itself is available
-		e.Causes = append(e.Causes, x)
-	}
-	return well("%s is online, led by broker %d", tp, p.Leader())
-}
-
 // rootFirst sorts the words of why: first what explains the others.
 var rootFirst = []string{state.TopicDeleting, state.StateZnodeUnparsable, state.AssignmentEmpty, state.NewerControllerEpoch, state.ElectableNow, state.NoLiveIsrMember,
 	state.IsrEmpty, state.LiveIsrNotAssigned, state.NoLiveReplica, state.NoStateZnode, state.UncleanElectionDisabled, state.LeaderNone, state.LeaderNotLive}
@@ -89,99 +42,6 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition)
 		return c.lostISR(p.Leadership.ISR)
 	}
 	return c.notOnline(tp, p, word).Subject
-}
-
-// withOutages continues the root cause of a partition if that only calls replicas offline, and does not say why.
-func (e *explainer) withOutages(cause string, tp model.TopicPartition, p *model.Partition) string {
-	if !strings.HasSuffix(cause, " offline") {
-		return cause
-	}
-	return cause + becauseOf(e.outageReasons(tp, e.returning(p)))
-}
-
-func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) opening {
-	e.Why = e.why(tp)
-	for _, word := range rootFirst {
-		if slices.Contains(e.Why, word) {
-			x := e.explainNotOnline(tp, p, word)
-			x.Implied = len(e.Causes) > 0 && implied(word, p, e.Why)
-			e.Causes = append(e.Causes, x)
-		}
-	}
-	if p.State == model.OnlinePartition { // but without a leader, or it would be available
-		e.Why = append(e.Why, state.NoStateZnode)
-		e.Causes = append(e.Causes, e.rememberedOnline(tp))
-	}
-	if f := First(e.Problems, UncleanElectionImminent); f != nil {
-		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(f))
-	}
-	e.Causes = slices.Concat(e.Causes, e.coordinatorCause(tp), e.controllerCauses())
-	e.Causes[0].Subject = e.withOutages(e.Causes[0].Subject, tp, p)
-	if p.State == model.NewPartition {
-		return unwell("%s has no leader: %s", tp, e.Causes[0].Subject)
-	}
-	return unwell("%s is offline: %s", tp, e.Causes[0].Subject)
-}
-
-// unassigned explains a partition that its topic does not list.
-func (e *explainer) unassigned(tp model.TopicPartition) opening {
-	if why := e.unreadableTopic(tp.Topic); why != "" {
-		e.State, e.Availability, e.Leadership = notKnown, notKnown, notKnown
-		return e.brokenTopic(tp.Topic, why)
-	}
-	path := model.TopicPartitionStatePath(tp)
-	if lack := e.znodes.LackAt(path); lack != nil {
-		return e.unread(lack)
-	}
-	if !e.znodes.Lookup(path).Exists {
-		return noSuchSubject
-	}
-	e.State, e.Availability, e.Leadership = "orphan", unavailable, noLeader
-	e.Causes = append(e.Causes, e.orphan(tp, path))
-	return unwell("%s has a znode, but no broker serves it: %s", tp, e.Causes[0].Subject)
-}
-
-// orphan is the cause that there is a znode at path for a partition that its topic does not list.
-func (e *explainer) orphan(tp model.TopicPartition, path string) model.Cause {
-	return model.Cause{What: string(OrphanPartitionZnode), Subject: "its topic does not list it", Holds: true,
-		Evidence: []model.Evidence{e.at(path, "a znode of the partition", ""), e.at(model.TopicPath(tp.Topic), "does not list the partition", "there is no such topic")}}
-}
-
-// verdict is the availability and the leadership of a partition, a word each.
-func (e *explainer) verdict(p *model.Partition) (availability, leadership string) {
-	switch {
-	case p.State != model.OnlinePartition && p.Leadership == nil && p.Unreadable != "":
-		return unavailable, notKnown
-	case p.State != model.OnlinePartition || p.Leadership == nil:
-		return unavailable, noLeader
-	case len(p.Assignment.Replicas) > 0 && model.HasPreferredLeader(p.Assignment, p.Leadership):
-		return available, preferred
-	}
-	return available, notPreferred
-}
-
-// candidates tells of each replica whether it could be elected now.
-func (e *explainer) candidates(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
-	inSync := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) })
-	out := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
-	for _, x := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
-		r, _ := p.Replica(x.Broker)
-		v := model.ReplicaVerdict{Broker: x.Broker, Live: e.view.IsLive(x.Broker), InISR: x.InISR && p.Leadership != nil, Clean: x.Electable(), Unclean: x.Online && !inSync,
-			Leader: p.Leader() == x.Broker, Adding: slices.Contains(p.Assignment.Adding, x.Broker),
-			Removing: slices.Contains(p.Assignment.Removing, x.Broker), Observer: p.IsObserver(x.Broker), State: r.State.String()}
-		if e.knows(state.ControllerMemory) {
-			v.ShuttingDown, v.OfflineDir = new(x.ShuttingDown), new(x.OfflineDir)
-		} else if !v.Live {
-			v.ShuttingDown = new(false) // it has gone
-		} else if x.OfflineDir || e.answers().Knows(x.Broker, state.AboutLeaders) {
-			v.OfflineDir = new(x.OfflineDir)
-		}
-		if !x.Registered && !x.OfflineDir { // nobody has seen its disks
-			v.OfflineDir = nil
-		}
-		out = append(out, v)
-	}
-	return out
 }
 
 // stateEvidence is the state znode as it was read, or as the controller remembers it.
@@ -293,15 +153,6 @@ func (c *knownCluster) notOnline(tp model.TopicPartition, p *model.Partition, wo
 
 const topicIsMarked = "its topic is marked for deletion"
 
-// explainNotOnline is notOnline with its advice.
-func (e *explainer) explainNotOnline(tp model.TopicPartition, p *model.Partition, word string) model.Cause {
-	x := e.notOnline(tp, p, word)
-	if word == state.TopicDeleting {
-		x.Resumes = seeTopic(tp.Topic)
-	}
-	return x
-}
-
 // lostISR says where the replicas are that could lead without losing records.
 func (c *knownCluster) lostISR(isr []int32) string {
 	down := !slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown)
@@ -349,13 +200,6 @@ func (c *knownCluster) notCreated(x *model.Cause, tp model.TopicPartition) {
 	if c.missedState(tp) {
 		x.Evidence = append(x.Evidence, remembers("partition %s is %s, without a leader", tp, c.view.PartitionState(tp)))
 	}
-}
-
-// rememberedOnline: a topic was deleted behind the controller's back and created
-// again. The partition is still online in memory, so the controller elects nobody.
-func (e *explainer) rememberedOnline(tp model.TopicPartition) model.Cause {
-	return model.Cause{What: state.NoStateZnode, Subject: "the controller still remembers it as online, from an earlier topic of this name that was deleted behind its back; " + earlierTopicHarm, Holds: true,
-		Evidence: []model.Evidence{remembers("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)), e.stateEvidence(tp)}}
 }
 
 // offlineReplicas says why the replicas on these brokers are offline.
@@ -418,39 +262,44 @@ func (c *knownCluster) uncleanOff(x *model.Cause, tp model.TopicPartition) {
 	x.Evidence = append(x.Evidence, from)
 }
 
-// loss is what an unclean election would cost.
-func (e *explainer) loss(tp model.TopicPartition, p *model.Partition) string {
-	v := e.elected(tp, model.OfflineUncleanStrategy)
-	switch {
-	case v == nil:
-		return ""
-	case len(p.Leadership.ISR) == 0:
-		return fmt.Sprintf(": broker %d would lead, and records that it does not have are lost", v.Leader)
+// doubtfulWriters lists who alone may write the state of an offline partition, if nothing shows who the brokers are.
+func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
+	if c.view.PartitionState(tp) != model.OfflinePartition {
+		return nil
 	}
-	return fmt.Sprintf(": broker %d would lead, and records that are only on %s are lost", v.Leader, brokers(p.Leadership.ISR))
+	writers := c.facts.Snapshot.Granted(model.TopicPartitionStatePath(tp), "w")
+	if writers == nil || slices.Contains(writers, "world:anyone") || c.facts.Snapshot.ACLs() != nil {
+		return nil
+	}
+	return writers
 }
 
-// implied tells that a word of why adds nothing to those before it in rootFirst.
-func implied(word string, p *model.Partition, why []string) bool {
-	isrDown := slices.Contains(why, state.NoLiveIsrMember)
-	switch word {
-	case state.LeaderNone:
-		return true
-	case state.LeaderNotLive:
-		return isrDown && slices.Contains(p.ISR(), p.Leader())
-	case state.NoLiveReplica:
-		return isrDown && len(model.Without(p.Assignment.Replicas, p.ISR())) == 0
-	}
-	return false
+func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
+	return c.znodes.Leftover(tp)
 }
 
-// whyUnseen is why kstate could not read the state of a partition; empty if it could.
-func (e *explainer) whyUnseen(tp model.TopicPartition, p *model.Partition) string {
-	if p.State != model.NoPartitionState {
-		return ""
+// mayBeNew tells that nothing shows that the topic of a partition has ever had a state, or the partition a log.
+func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
+	hasLog := func(id int32) bool {
+		_, found := c.answers().Log(id, tp)
+		return found
 	}
-	if see := e.lookup(model.TopicPartitionStatePath(tp)); see.Version == nil {
-		return see.Err
+	if c.facts.Snapshot == nil || c.facts.Snapshot.Znodes.Find(model.TopicPartitionsPath(tp.Topic)) != nil {
+		return false
 	}
-	return ""
+	return !slices.ContainsFunc(c.liveReplicas(tp), hasLog)
+}
+
+func (c *knownCluster) liveReplicas(tp model.TopicPartition) []int32 {
+	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsLive(id) })
+}
+
+// obstacle is what keeps a partition from taking writes with acks=all.
+func (c *knownCluster) obstacle(tp model.TopicPartition, p *model.Partition) state.Obstacle {
+	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
+}
+
+// fromLaterEpoch tells whether the controller may not change a partition's state.
+func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
+	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.noEpoch()
 }

@@ -1,49 +1,10 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
-
-func (c *knownCluster) blockerText(t *state.ZnodeError) string {
-	at := "broker can become the controller: each fails at " + cmp.Or(t.Path, "this: "+t.Err)
-	if c.status().Status != model.ControllerActive {
-		return "no " + at
-	}
-	return "no other " + at + ". If the current controller works, don't restart it until you have fixed that"
-}
-
-// blockersIn has a cause for each znode of a topic that would keep every controller from starting.
-func (e *explainer) blockersIn(topic string) (out []model.Cause) {
-	for i := range e.facts.StartupBlockers {
-		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
-			out = append(out, e.blockerCause(blocker))
-		}
-	}
-	return out
-}
-
-// warnOfLastController: much advice restarts a broker, and any of them may be the controller.
-func (e *explainer) warnOfLastController() {
-	warned := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(ControllerCannotStart) })
-	if e.hasSuccessor() || warned || len(e.Causes) == 0 || Kind(e.Causes[0].What) == NoPermission {
-		return
-	}
-	x := e.blockerCause(&e.facts.StartupBlockers[0])
-	x.Holds = false // here: it is about another subject
-	e.Causes = append(e.Causes, x)
-}
-
-func (e *explainer) blockerCause(t *state.ZnodeError) model.Cause {
-	x := model.Cause{What: string(ControllerCannotStart), Subject: e.blockerText(t), Holds: true}
-	if t.Path != "" {
-		x.Evidence = []model.Evidence{e.at(t.Path, t.Short(), "")}
-	}
-	return x
-}
 
 // unblock is what may let a controller start again.
 func (adv *adviser) unblock(f *model.Finding) (plans []Plan) {
@@ -106,4 +67,49 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 		plans = append(plans, adv.remove(rest...), planOf(control))
 	}
 	return plans
+}
+
+// MayMoveController tells whether moving the controller needs no precaution, and has no price.
+func (adv *adviser) MayMoveController() bool {
+	plain := moveController()
+	guarded := adv.WithPrecautions(plain)
+	return len(guarded.actions) == len(plain.actions) && guarded.harm == model.Harmless && guarded.condition == ""
+}
+
+// startController is a Proposer. A broker tries to become the controller when it starts.
+func (adv *adviser) startController([]*model.Finding) []Proposal {
+	out := slices.Clone(adv.starts())
+	for _, restart := range adv.restartAny("which then becomes the controller") {
+		out = append(out, Proposal{Plan: restart, LastResort: true})
+	}
+	if out == nil {
+		return []Proposal{{Plan: adv.startFirstBroker()}}
+	}
+	return out
+}
+
+// startFirstBroker allows for brokers that refuse this ZooKeeper. One creates the cluster id, compares it with its
+// own, and exits before any election. Kafka: KafkaServer.startup.
+func (adv *adviser) startFirstBroker() Plan {
+	plan := startByHand(nil, "start a broker")
+	z, _ := adv.znodes.Znode(model.ClusterIDPath)
+	id, err := model.DecodeClusterID(z.Path, z.Data)
+	if err != nil || !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
+		return plan
+	}
+	restore := then(look("compare cluster.id in their meta.properties with %s: they exit if it differs", id),
+		byHand("correct zookeeper.connect, or restore ZooKeeper's data")).
+		noting("a broker has been here, but none became the controller, so this ZooKeeper may have lost its data or be the wrong one").
+		noting("do not delete meta.properties: the brokers would start without their topics")
+	return firstCase(restore.when("if the brokers have data"), plan.when("if the cluster is new"))
+}
+
+func continueMigration(adv *adviser, _ *model.Finding) Plan {
+	switch stage, _ := adv.migrationState(); stage {
+	case emptyMigrationZnode:
+		return adv.remove(model.MigrationPath).adding(" before you begin a migration to KRaft").noting("kstate migrate check says what else is in the way")
+	case awaitingBrokers:
+		return startByHand(adv.view.Live(), "restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
+	}
+	return seeMigration()
 }

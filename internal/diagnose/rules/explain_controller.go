@@ -1,0 +1,260 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// controller explains who the controller is, and what waits for it.
+func (e *explainer) controller() opening {
+	st := e.status()
+	e.State = string(st.Status)
+	e.Facts = append(e.Facts, e.controllerEvidence(), e.epochEvidence())
+	if st.ID >= 0 && !e.view.KRaft && !st.Self { // kstate's own controller needs no registration
+		e.Facts = append(e.Facts, e.brokerEvidence(st.ID))
+	}
+	trouble := e.controllerCauses()
+	e.Causes = append(e.Causes, trouble...)
+	e.addCauses(ControllerCannotStart, ControllerEpochMissing)
+	e.laterEpochs()
+	e.addCauses()
+	if len(e.Causes) == 0 && e.known.Lacks(state.AllFacts) == nil {
+		e.Causes = append(e.standstillCauses(), e.untimedWork()...)
+	}
+	e.pendingFacts()
+	e.queueFacts()
+	_, inDoubt := e.znodes.Backlog().ControllerInDoubt()
+	switch {
+	case st.Status == model.ControllerUnknown:
+		return undecided("It is not known who the controller is")
+	case len(trouble) > 0:
+		return e.byCauses(sentence(trouble[0].Subject))
+	case st.ID < 0:
+		return e.byCauses(sentence(holder(st))).then(and)
+	case inDoubt && !e.held():
+		return undecided("%s", sentence(holder(st))).then(but)
+	}
+	return e.byCauses(sentence(holder(st))).then(but)
+}
+
+// queueFacts lists what the controller has yet to do or to hear.
+func (e *explainer) queueFacts() {
+	if !e.knows(state.ControllerMemory) {
+		e.NotKnown = append(e.NotKnown, "what the controller remembers, and which events it has queued")
+		return
+	}
+	e.Facts = append(e.Facts, remembers("%s in the queue or running", model.Plural(e.queued, "event")))
+	for i := range e.channels {
+		if ch := &e.channels[i]; ch.Depth > 0 {
+			e.Facts = append(e.Facts, unanswered(ch))
+		}
+	}
+}
+
+// laterEpochs sums up the partitions that the controller may not change.
+func (e *explainer) laterEpochs() {
+	var newer []model.TopicPartition
+	for t := range e.view.Topics() {
+		for n, p := range t.Partitions() {
+			if e.fromLaterEpoch(p) {
+				newer = append(newer, model.TP(t.Name, n))
+			}
+		}
+	}
+	if len(newer) > 0 {
+		e.Causes = append(e.Causes, model.Cause{What: string(StateFromNewerEpoch), Subject: fmt.Sprintf("it cannot change %s of a later controller epoch: %s", model.Plural(len(newer), "partition"), model.FirstOf(newer, numbersShown, ", ")), Holds: true,
+			Evidence: append([]model.Evidence{e.epochEvidence()}, e.someStates(newer)...)})
+	}
+}
+
+// pendingFacts lists the work in ZooKeeper that waits for the controller.
+func (e *explainer) pendingFacts() {
+	var moving []model.TopicPartition
+	for t := range e.view.Topics() {
+		if t.Reassigning == 0 {
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if p.Reassigning {
+				moving = append(moving, model.TP(t.Name, n))
+			}
+		}
+	}
+	if len(moving) > 0 {
+		e.Facts = append(e.Facts, e.at(model.TopicPath(moving[0].Topic), fmt.Sprintf("%s running: %s", model.Plural(len(moving), "reassignment"), model.FirstOf(moving, numbersShown, ", ")), ""))
+	}
+	if n := e.children(model.DeleteTopicsPath); n > 0 {
+		e.Facts = append(e.Facts, e.at(model.DeleteTopicsPath, model.Plural(n, "topic")+" to be deleted", ""))
+	}
+	for _, x := range []struct{ path, what string }{{model.IsrChangeNotificationPath, "unread notification"},
+		{model.LogDirEventNotificationPath, "unread notification"}, {model.ConfigChangesPath, "config change"}} {
+		if n := e.children(x.path); n > 0 {
+			e.Facts = append(e.Facts, e.at(x.path, model.Plural(n, x.what), ""))
+		}
+	}
+}
+
+// controllerCauses says the same for the explanation of something that waits for the controller.
+func (e *explainer) controllerCauses() []model.Cause {
+	if e.knows(state.ControllerMemory) {
+		return e.otherController()
+	}
+	if kind := e.controllerTrouble(); kind != "" && e.applies(byKind[kind]) {
+		return []model.Cause{e.causeOf(e.firstOf(kind))}
+	}
+	return nil
+}
+
+// otherController: only the memory of an active controller explains anything.
+func (e *explainer) otherController() []model.Cause {
+	st := e.status()
+	if id, ok := e.successor(st); ok {
+		return []model.Cause{{What: string(ControllerReplaced), Subject: replacedBy(id), Holds: true,
+			Evidence: []model.Evidence{e.controllerEvidence(), e.epochEvidence()}, Resumes: advise(letItNotice)}}
+	}
+	if st.Self {
+		return nil
+	}
+	return []model.Cause{{What: string(NoController), Subject: holder(st) + "; kstate knows nothing until it takes over", Holds: true,
+		Evidence: []model.Evidence{e.at(model.ControllerPath, holder(st), "there is no controller")}, Resumes: advise("restart kstate control with --take-over")}}
+}
+
+func replacedBy(id int32) string {
+	return fmt.Sprintf("broker %d has taken over; this controller does not know yet", id)
+}
+
+const letItNotice = "let the controller continue: ZooKeeper refuses its next write, and it resigns"
+
+func (e *explainer) stuckEvidence() (list []model.Evidence) {
+	stuck := e.tasks(state.Stuck)
+	for _, t := range stuck[:min(len(stuck), FewLines)] {
+		says := fmt.Sprintf("for %v the controller has not %s, nor advanced anything else", t.Idle.Round(time.Second), t)
+		list = append(list, e.at(t.Path(), says, says))
+	}
+	return list
+}
+
+// untimedWork is a cause for kstate why controller, if it may be stuck for all that the source shows.
+func (e *explainer) untimedWork() []model.Cause {
+	tasks := e.tasks(state.AgeUnknown)
+	if len(tasks) == 0 || e.controllerTrouble() != "" {
+		return nil
+	}
+	x := model.Cause{What: workPending, Subject: "it " + state.Undone(tasks) + " yet, and it is not known since when"}
+	for _, t := range tasks[:min(len(tasks), FewLines)] {
+		x.Evidence = append(x.Evidence, e.znodeEvidence(t.Path()))
+	}
+	if e.hasSuccessor() && e.harmByController() == nil {
+		x.Resumes = e.hints(ifItLasts(moveController()))
+	}
+	if topic := tasks[0].Topic; tasks[0].Kind == state.CreateTopic { // a move may only hide what is wrong with it
+		x.Resumes = seeTopic(topic)
+	}
+	return []model.Cause{x}
+}
+
+// workPending is the word for that cause.
+const workPending = "work-pending"
+
+// inFlux opens the answer about a topic or partition that is being created or kept changing, unless clients meet an
+// error there. It is noSuchSubject for any other.
+func (e *explainer) inFlux() opening {
+	s := e.Subject
+	if s.Topic == "" || len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError {
+		return noSuchSubject
+	}
+	changing := e.znodes.Changing().Only(func(ref model.ZnodeRef) bool {
+		return ref.Topic == s.Topic && (s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition)
+	})
+	switch created := First(e.Problems, PartitionNotInitialized); {
+	case changing != nil && !changing.Members():
+		e.State = notKnown
+		return undecided("%s; ask again", changing)
+	case created == nil || !created.InProgress:
+		return noSuchSubject
+	case s.Kind == model.TopicSubject:
+		e.State = NotDeleting
+		return well("%s has new partitions, which are about to get their leaders", s.Topic).then("")
+	}
+	e.State = model.NewPartition.String()
+	e.Availability = unavailable
+	e.Leadership = noLeader
+	return well("%s is new, and is about to get a leader", s.Name()).then("")
+}
+
+func (e *explainer) waitsForStuckController() bool {
+	root := rootOf(ControllerNotDraining, e.status().ID)
+	return slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Because == root })
+}
+
+// addStuckController names the controller first if the subject waits for it.
+func (e *explainer) addStuckController() {
+	named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return Kind(x.What) == ControllerNotDraining })
+	if e.waitsForStuckController() && !named {
+		e.Causes = append(e.controllerCauses(), e.Causes...)
+	}
+}
+
+// standstillCauses has a cause for kstate why controller for the first task that is overdue, and the first request that
+// is left over.
+func (e *explainer) standstillCauses() (causes []model.Cause) {
+	if overdue := e.tasks(state.Overdue); len(overdue) > 0 {
+		task := overdue[0]
+		x := model.Cause{What: workPending, Evidence: []model.Evidence{e.znodeEvidence(task.Path())}}
+		if task.AwaitsBrokers {
+			x.Subject = fmt.Sprintf("the deletion of %s is overdue: %s", model.Printable(task.Topic), e.whyOverdue(task))
+			x.Resumes = e.hints(e.findDeleter()...)
+		} else {
+			x.Subject = "it " + state.Undone(overdue[:1]) + ", which is overdue: " + e.whyOverdue(task)
+			x.Resumes = e.hints(e.moveUnlessBehind())
+		}
+		causes = append(causes, x)
+	}
+	if left := e.tasks(state.LeftOver); len(left) > 0 {
+		task := left[0]
+		causes = append(causes, model.Cause{What: workPending, Resumes: seeTopic(task.Topic),
+			Subject:  fmt.Sprintf("an old request about %s was left behind, and waiting does not remove it", model.Printable(task.Topic)),
+			Evidence: []model.Evidence{e.znodeEvidence(task.Path())}})
+	}
+	return causes
+}
+
+func showControllerZnode(e *explainer, _ *model.Finding, x *model.Cause) {
+	x.Holds, x.Evidence = true, []model.Evidence{e.controllerEvidence()}
+}
+
+// holding is Rule.Explain for a finding that is enough to make its subject unavailable.
+func holding(_ *explainer, _ *model.Finding, x *model.Cause) { x.Holds = true }
+
+// blockersIn has a cause for each znode of a topic that would keep every controller from starting.
+func (e *explainer) blockersIn(topic string) (out []model.Cause) {
+	for i := range e.facts.StartupBlockers {
+		if blocker := &e.facts.StartupBlockers[i]; model.ParsePath(blocker.Path).Topic == topic {
+			out = append(out, e.blockerCause(blocker))
+		}
+	}
+	return out
+}
+
+// warnOfLastController: much advice restarts a broker, and any of them may be the controller.
+func (e *explainer) warnOfLastController() {
+	warned := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(ControllerCannotStart) })
+	if e.hasSuccessor() || warned || len(e.Causes) == 0 || Kind(e.Causes[0].What) == NoPermission {
+		return
+	}
+	x := e.blockerCause(&e.facts.StartupBlockers[0])
+	x.Holds = false // here: it is about another subject
+	e.Causes = append(e.Causes, x)
+}
+
+func (e *explainer) blockerCause(t *state.ZnodeError) model.Cause {
+	x := model.Cause{What: string(ControllerCannotStart), Subject: e.blockerText(t), Holds: true}
+	if t.Path != "" {
+		x.Evidence = []model.Evidence{e.at(t.Path, t.Short(), "")}
+	}
+	return x
+}

@@ -1,0 +1,96 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// ofPaste explains a subject by a paste.
+func (e *explainer) ofPaste() opening {
+	e.State, e.NotKnown = notKnown, e.znodes.NotKnown()
+	s := e.Subject
+	tp := model.TP(s.Topic, s.Partition)
+	p := e.view.Partition(tp)
+	switch {
+	case s.Kind == model.PartitionSubject && p != nil:
+		return e.partitionByState(tp, p)
+	case s.Kind == model.ReplicaSubject && p != nil && slices.Contains(p.Assignment.Replicas, s.Broker):
+		return e.replicaByState(tp, p)
+	case s.Kind == model.TopicSubject && e.view.KnowsTopic(s.Topic):
+		return e.topicOfPaste(e.view.Topic(s.Topic))
+	case s.Kind == model.BrokerSubject && (e.view.Hosts(s.Broker) > 0 || e.view.IsLive(s.Broker)):
+		return e.brokerOfPaste(s.Broker)
+	case s.Kind == model.LeadershipSubject && e.znodes.Config().Paste.Partitions:
+		o := e.leadership()
+		o.words = "By the topics in the paste: " + o.words
+		return o
+	case s.Kind == model.LeadershipSubject:
+		return undecided("It is not known how leaders are spread: the paste has only some partitions")
+	case s.Kind == model.ControllerSubject && e.status().ID >= 0:
+		e.State = string(e.status().Status)
+		return well("The paste names broker %d as the controller", e.status().ID)
+	case s.Kind == model.ControllerSubject:
+		return undecided("It is not known who the controller is: the paste does not show it")
+	}
+	o := undecided("The paste does not show %s %s", s.Kind, model.Printable(s.Name()))
+	if s.Kind == model.TopicSubject { // it may have the name, with an error
+		o = undecided("The paste shows no partition of topic %s", model.Printable(s.Name()))
+	}
+	if near := e.nearInPaste(s); len(near) > 0 {
+		o.words += "; it has " + model.Printable(model.FirstOf(near, nearShown, ", "))
+	}
+	return o
+}
+
+func (e *explainer) topicOfPaste(t *model.Topic) opening {
+	if e.view.IsQueued(t.Name) {
+		e.State = deletionQueued
+		o := undecided("%s is marked for deletion. The paste does not show what that waits for", t.Name)
+		if absent := slices.DeleteFunc(slices.Clone(e.view.Assigned()), func(id int32) bool { return e.view.IsLive(id) || !hasReplicaOn(t, id) }); len(absent) > 0 {
+			o.words += fmt.Sprintf("; it needs %s, which %s not known to be up", brokers(absent), is(len(absent)))
+		}
+		return o
+	}
+	return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).then(and)
+}
+
+func hasReplicaOn(t *model.Topic, id int32) bool {
+	for _, p := range t.Partitions() {
+		if slices.Contains(p.Assignment.Replicas, id) {
+			return true
+		}
+	}
+	return false
+}
+
+func (e *explainer) brokerOfPaste(id int32) opening {
+	w, st := e.work(id), e.view.BrokerStatus(id).State
+	e.State = string(st)
+	var o opening
+	switch {
+	case st == model.BrokerDead:
+		o = unwell("Broker %d is down: the list of brokers lacks it", id)
+	case st == model.BrokerUnknown:
+		o = undecided("It is not known whether broker %d is up: no partition with a leader has it in sync", id)
+	case e.view.Unlisted:
+		o = well("Broker %d seems to be up", id)
+	default:
+		o = well("Broker %d is up", id)
+	}
+	o.words += fmt.Sprintf(". In the paste it has %s and leads %d", model.Plural(w.hosts, "replica"), w.leads)
+	cause := func(kind Kind, list []model.TopicPartition, format string) {
+		if len(list) > 0 {
+			e.Causes = append(e.Causes, model.Cause{What: string(kind), Holds: true, Evidence: e.someStates(list), Resumes: e.hints(e.lookAt([]int32{id})...),
+				Subject: fmt.Sprintf(format, model.Plural(len(list), "partition"), model.FirstOf(list, numbersShown, ", "))})
+		}
+	}
+	cause(OfflinePartition, w.offline, "it was last in sync for %s without a leader: %s")
+	cause(UnderReplicated, w.lagging, "it is not in sync for %s: %s")
+	if len(w.offline) > 0 {
+		o.well = state.No
+	}
+	return o
+}

@@ -1,0 +1,95 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// The same znodes mean work or damage, depending on how long they have stood. state.Backlog decides that, and this
+// file applies its judgement to the findings.
+
+// topicTask names a task for the topic that a finding is about.
+func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
+	return state.TaskID{Kind: kind, Topic: f.About().Topic}
+}
+
+// judgeWork turns a finding about work in progress into a note, makes one about overdue work a warning, and puts one
+// about stuck work below the controller.
+func (r *finder) judgeWork(f *model.Finding) {
+	id, words := r.taskOf(f)
+	switch status := r.statusOf(id); {
+	case status == state.Stuck && r.controllerTrouble() == ControllerNotDraining:
+		f.Because = rootOf(ControllerNotDraining, r.status().ID)
+	case status == state.Overdue && words != "" && !f.Is(LeaderNotPreferred): // the finding about its election warns
+		r.markOverdue(f, r.znodes.Backlog().Task(id))
+	case status == state.InProgress && words != "":
+		f.InProgress = true
+		f.Severity = model.SeverityInfo
+		f.Because = ""
+		if !f.Is(DeletionNotBlocked) { // its own words say so, and what is left on the disks
+			f.Text = words
+			f.Headline = ""
+		}
+	}
+}
+
+// requestBehind has the znode that asked for the work of a note. The work is no older than that, even if what it
+// changes is.
+func (r *finder) requestBehind(f *model.Finding) (paths []string) {
+	if !f.InProgress {
+		return nil
+	}
+	switch id, words := r.taskOf(f); {
+	case words == "":
+	case id.Kind == state.HandleElection:
+		return []string{model.PreferredReplicaElectionPath}
+	case id.Kind == state.DeleteTopic:
+		return []string{model.DeleteTopicPath(id.Topic)}
+	}
+	return nil
+}
+
+// checkStuck blames the controller.
+func checkStuck(r *finder) {
+	if r.controllerTrouble() != ControllerNotDraining {
+		return
+	}
+	id := r.status().ID
+	f := r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
+	if stuck := r.tasks(state.Stuck); len(stuck) > 0 {
+		detailed(f, ": it %s", state.Undone(stuck))
+		longest := slices.MaxFunc(stuck, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
+		f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
+	}
+}
+
+// awaitsController tells that a finding ends with a step which the controller is about to take.
+func awaitsController(f *model.Finding) bool {
+	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
+}
+
+// workInProgress stands for the rule of the one bundle that has all findings with InProgress.
+var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
+
+// markOverdue makes a finding at least a warning, and names the possible causes.
+func (r *finder) markOverdue(f *model.Finding, task state.Task) {
+	if f.Severity == model.SeverityInfo {
+		f.Severity = model.SeverityWarning
+	}
+	if f.Headline == "" {
+		detailed(f, ": %s", r.whyOverdue(task))
+	} else {
+		f.Text += "; " + r.whyOverdue(task)
+	}
+}
+
+// addProgress adds the numbers to a finding about followers that have to catch up.
+func (r *finder) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
+	if progress := r.Progress(tp, followers); progress != nil {
+		f.Reported = &model.Reported{CopyProgress: progress}
+		detailed(f, ": %s", progress)
+	}
+}

@@ -1,0 +1,284 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// work is what one broker has to do with, in the whole cluster.
+type work struct {
+	hosts, leads, inSync, alone int // partitions; alone: it is the whole ISR
+	observes                    int // partitions of which it is an observer
+	uncounted                   uncounted
+	waiting                     []string               // topics whose deletion waits for it
+	moves                       []model.TopicPartition // reassignments that add it and wait
+	offline                     []model.TopicPartition // unavailable partitions that it could lead
+	lagging                     []model.TopicPartition // available partitions for which it is not in sync
+}
+
+func (c *knownCluster) work(id int32) work {
+	var w work
+	for t := range c.view.Topics() {
+		w.uncounted.addTopic(c, t)
+		hosts := false
+		for n, p := range t.Partitions() {
+			tp := model.TP(t.Name, n)
+			if p.Leader() == id {
+				w.leads++
+			}
+			if !slices.Contains(p.Assignment.Replicas, id) {
+				continue
+			}
+			hosts = true
+			if w.uncounted.addState(p) {
+				w.hosts++
+				continue
+			}
+			w.add(tp, p, id, c.view.IsQueued(t.Name))
+		}
+		if hosts && c.view.IsQueued(t.Name) && c.deleteEnabled() && c.holdsDeletion(t.Name, id) {
+			w.waiting = append(w.waiting, t.Name)
+		}
+	}
+	return w
+}
+
+func (w *work) add(tp model.TopicPartition, p *model.Partition, id int32, queued bool) {
+	w.hosts++
+	in := p.Leadership != nil && slices.Contains(p.Leadership.ISR, id)
+	switch {
+	case in && len(p.Leadership.ISR) == 1:
+		w.alone++
+	case in:
+		w.inSync++
+	case p.IsObserver(id):
+		w.observes++
+	}
+	if p.Reassigning && !in && slices.Contains(p.Assignment.Target(), id) {
+		w.moves = append(w.moves, tp)
+	}
+	switch {
+	case queued:
+	case p.State != model.OnlinePartition && (in || p.Leadership == nil && p.Unreadable == ""):
+		w.offline = append(w.offline, tp)
+	case p.State == model.OnlinePartition && !in && !p.IsObserver(id):
+		w.lagging = append(w.lagging, tp)
+	}
+}
+
+// holdsDeletion tells whether the deletion of a queued topic waits for a broker.
+func (c *knownCluster) holdsDeletion(topic string, id int32) bool {
+	if c.deletionTask(topic).Status == state.Blocked && slices.Contains(c.znodes.DeletionWaitsFor(topic), id) {
+		return true
+	}
+	for n, p := range c.view.Topic(topic).Partitions() {
+		r, _ := p.Replica(id)
+		if slices.Contains(p.Assignment.Replicas, id) && (!c.view.IsReplicaOnline(id, model.TP(topic, n), false) || r.DeletionError != model.ErrNone) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *knownCluster) registration(id int32, b *model.Broker) model.Evidence {
+	says := "registered"
+	if b != nil {
+		var endpoints []string
+		for i := range b.Endpoints {
+			endpoints = append(endpoints, b.Endpoints[i].String())
+		}
+		says = fmt.Sprintf("registered, broker epoch %d", b.Epoch)
+		if endpoints != nil {
+			says += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
+		}
+	}
+	ev := c.at(model.BrokerIDPath(id), says, fmt.Sprintf("broker %d is not registered", id))
+	if b == nil || c.illegible(id) {
+		if t, ok := c.znodes.ZnodeError(model.BrokerIDPath(id)); ok {
+			ev.Says = t.Short()
+		}
+	}
+	return ev
+}
+
+// runsElsewhere is empty unless a broker without a registration has answered for another cluster.
+func (c *knownCluster) runsElsewhere(id int32) string {
+	for _, x := range c.answers().Symptoms.Foreigners {
+		if x.Broker == id && !c.view.IsLiveOrShuttingDown(id) {
+			return fmt.Sprintf("broker %d runs at %s, but in another cluster (%s): its zookeeper.connect has other servers or another chroot",
+				id, x.Address, x.ClusterID)
+		}
+	}
+	return ""
+}
+
+func (c *knownCluster) runsUnregistered(id int32) bool {
+	return c.isZombie(id) || c.runsElsewhere(id) != ""
+}
+
+// isOwnController finds kstate's: no other is active without being a broker.
+func (c *knownCluster) isOwnController(id int32) bool {
+	return c.status().Status == model.ControllerActive && c.status().ID == id && !c.view.IsLiveOrShuttingDown(id)
+}
+
+// because names the finding that a broker is down, for the field Because.
+func because(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
+
+// replicationRoot names the finding that all brokers are out of sync.
+const replicationRoot = "replication"
+
+// firstDown names the first of these brokers that is down, for the field Because; empty if none is.
+func (c *knownCluster) firstDown(ids []int32) string {
+	if c.view.KRaft {
+		return "" // nobody knows
+	}
+	for _, id := range ids {
+		if id >= 0 && !c.view.IsLiveOrShuttingDown(id) {
+			return because(id)
+		}
+	}
+	return ""
+}
+
+// firstOffline is firstDown for the replicas of a partition. These may also be in a failed log directory, or on a
+// broker that is up and of no use.
+func (c *knownCluster) firstOffline(tp model.TopicPartition, ids []int32) string {
+	if root := c.firstDown(ids); root != "" {
+		return root
+	}
+	if i := slices.IndexFunc(ids, func(id int32) bool { return c.view.OnOfflineDir(id, tp) }); i >= 0 {
+		return logDirRoot(ids[i])
+	}
+	return c.firstOutOfAction(ids...)
+}
+
+// Unregistered lists the ids that have replicas and no znode below /brokers/ids. A broker in KRaft mode
+// may be up all the same.
+func (c *knownCluster) Unregistered() []int32 {
+	return slices.DeleteFunc(slices.Clone(c.view.Assigned()), func(id int32) bool { return c.znodes.IsRegistered(id) || c.illegible(id) })
+}
+
+// downBrokers have replicas, and no registration.
+func (c *knownCluster) downBrokers() []int32 {
+	return slices.DeleteFunc(c.Unregistered(), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
+}
+
+// downBefore lists the brokers that are down, and may have been when another one registered: only these can
+// have come back under its id. The controller rewrites a broker's partitions when it goes down, so
+// the oldest of their states tells when that was at the earliest.
+func (c *knownCluster) downBefore(newcomer int32) []int32 {
+	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
+	if len(down) == 0 || c.facts.Created == nil {
+		return down
+	}
+	registered, earlier := c.facts.Created(model.BrokerIDPath(newcomer)), map[int32]bool{}
+	if registered <= 0 {
+		return down
+	}
+	for tp, p := range neededPartitions(c.view) {
+		for _, id := range p.Assignment.Replicas {
+			if slices.Contains(down, id) && !earlier[id] && !listedAsUp(p, id) {
+				earlier[id] = c.facts.Written(model.TopicPartitionStatePath(tp)) <= registered
+			}
+		}
+	}
+	return slices.DeleteFunc(down, func(id int32) bool { return !earlier[id] })
+}
+
+// listedAsUp tells that the controller has yet to rewrite a partition for a broker that has gone.
+func listedAsUp(p *model.Partition, id int32) bool {
+	return p.Leader() != model.NoLeader && slices.Contains(p.ISR(), id)
+}
+
+// idleBrokers are up and have no replicas, although there are topics.
+func (c *knownCluster) idleBrokers() []int32 {
+	return slices.DeleteFunc(model.BrokerIDs(c.view.Brokers()), func(id int32) bool { return c.view.Hosts(id) > 0 || c.view.TopicCount == 0 })
+}
+
+// replicationSeen is how well the brokers copy from each other, by the partitions that are online.
+type replicationSeen struct {
+	synced       map[int32]bool // with any other broker
+	behind       map[int32]int  // replicas that are not in sync, although their directory and both brokers work
+	nobodyInSync bool
+}
+
+func (c *knownCluster) measureReplication() *replicationSeen {
+	seen := &replicationSeen{synced: map[int32]bool{}, behind: map[int32]int{}}
+	outOfAction := map[int32]bool{}
+	for _, id := range c.view.Live() {
+		outOfAction[id] = c.outOfAction(id) != ""
+	}
+	for tp, p := range neededPartitions(c.view) {
+		if p.Leadership == nil || p.State != model.OnlinePartition {
+			continue
+		}
+		if isr := p.Leadership.ISR; len(isr) > 1 {
+			for _, id := range isr {
+				seen.synced[id] = true
+			}
+		}
+		for _, id := range p.SyncReplicas() {
+			if !slices.Contains(p.Leadership.ISR, id) && !outOfAction[id] && !outOfAction[p.Leader()] && !c.view.OnOfflineDir(id, tp) {
+				seen.behind[id]++
+			}
+		}
+	}
+	live := c.view.Live()
+	seen.nobodyInSync = !c.view.KRaft && !c.pasted() && len(seen.synced) == 0 && len(live) > 1 && !slices.ContainsFunc(live, func(id int32) bool { return seen.behind[id] == 0 })
+	return seen
+}
+
+// root is the field Because of a finding about a replica that is behind.
+func (s *replicationSeen) root() string {
+	if s.nobodyInSync {
+		return replicationRoot
+	}
+	return ""
+}
+
+// countRacks counts those of the brokers that are up.
+func (c *knownCluster) countRacks() int {
+	var racks []string
+	for _, b := range c.view.Brokers() {
+		if b.Rack != "" && !slices.Contains(racks, b.Rack) {
+			racks = append(racks, b.Rack)
+		}
+	}
+	return len(racks)
+}
+
+// crowdedRack is the rack with the most replicas of a partition, once a move has ended. crowd is 0
+// unless that has several, and the racks of all are known.
+func (c *knownCluster) crowdedRack(p *model.Partition) (rack string, crowd int) {
+	if c.rackCount() < 2 {
+		return "", 0
+	}
+	racks := make([]string, 0, 8)
+	for _, id := range p.Assignment.Target() {
+		b := c.view.Broker(id)
+		if b == nil || b.Rack == "" {
+			return "", 0
+		}
+		racks = append(racks, b.Rack)
+		n := 0
+		for _, other := range racks {
+			if other == b.Rack {
+				n++
+			}
+		}
+		if n > max(crowd, 1) {
+			rack, crowd = b.Rack, n
+		}
+	}
+	return rack, crowd
+}
+
+// wasKilled tells that a broker of the lab is dead, and still registered.
+func (c *knownCluster) wasKilled(b *model.BrokerStatus) bool {
+	return b.State == model.BrokerKilled && c.view.IsLive(b.ID)
+}

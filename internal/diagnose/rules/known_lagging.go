@@ -1,0 +1,303 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Why a replica is out of sync although its broker is up, as far as other znodes or the brokers show it.
+
+// ReplicationThrottled is the word for a cause: a limit slows a replica that is out of sync.
+const ReplicationThrottled = "replication-throttled"
+
+// evidentHindrance is the kind of a hindrance that shows without watching the replica; empty if there is none.
+func (c *knownCluster) evidentHindrance(tp model.TopicPartition, p *model.Partition, id int32) Kind {
+	if c.stopped(id) {
+		return ListenerUnreachable
+	}
+	if _, cut := c.cutOff(p, id); cut {
+		return AddressNotRoutable
+	}
+	if _, found := c.tooOldToCopy(p, id); found {
+		return ProtocolUnsupported
+	}
+	if kind := c.outOfAction(id); kind != "" {
+		return kind
+	}
+	if log, _ := c.answers().Log(id, tp); log.Unserved && c.answer(id) != nil {
+		return StrayReplica
+	}
+	if len(c.limits(tp, p.Leader(), id)) > 0 {
+		return ReplicationThrottled
+	}
+	return ""
+}
+
+// cutOff finds the address that keeps a follower from copying: with its own it is not told whom to
+// follow, and at its leader's it can't fetch.
+func (c *knownCluster) cutOff(p *model.Partition, follower int32) (localAddress, bool) {
+	if a, cut := c.outOfReach(follower); cut && follower != c.status().ID {
+		return a, true
+	}
+	return c.outOfReach(p.Leader())
+}
+
+// limit is a rate that applies to the copying of a partition. Kafka: ReplicationQuotaManager.
+type limit struct {
+	side   throttleSide
+	broker int32
+	rate   int64 // bytes a second
+	path   string
+	// doubtful is a rate for all brokers, if they may be too old to honour one.
+	doubtful bool
+}
+
+// throttleSide is the first word of the settings of a throttle.
+type throttleSide string
+
+const (
+	leaderSide   throttleSide = "leader"
+	followerSide throttleSide = "follower"
+)
+
+func (s throttleSide) listKey() string { return string(s) + ".replication.throttled.replicas" }
+
+func (l limit) key() string { return string(l.side) + ".replication.throttled.rate" }
+
+func (l limit) String() string {
+	verb := "copies"
+	if l.side == leaderSide {
+		verb = "sends"
+	}
+	text := fmt.Sprintf("broker %d %s at most %d bytes a second (%s)", l.broker, verb, l.rate, l.key())
+	if l.doubtful {
+		text += ", if it honours a rate for all brokers, as Kafka does from 3.9 on"
+	}
+	return text
+}
+
+// limits are those on the way from a leader to these followers, the tightest first. They apply to
+// every replica that is out of sync, not only to one that is being added.
+// Kafka: ReplicaManager.shouldLeaderThrottle, ReplicaFetcherThread.shouldFollowerThrottle.
+func (c *knownCluster) limits(tp model.TopicPartition, leader int32, followers ...int32) (out []limit) {
+	if len(c.topicSettings(tp.Topic)) == 0 {
+		return nil
+	}
+	look := func(side throttleSide, broker int32) {
+		if !listsReplica(c.topicSettings(tp.Topic)[side.listKey()], tp.Partition, broker) {
+			return
+		}
+		l := limit{side: side, broker: broker}
+		setting := c.settings.Find(l.key(), "", broker)
+		rate, err := strconv.ParseInt(strings.TrimSpace(setting.Value), 10, 64)
+		if path := setting.Path; path != "" && err == nil && rate < math.MaxInt64 { // which stands for no limit
+			l.rate, l.path = rate, path
+			l.doubtful = path == model.BrokerDefaultConfigPath() && !c.release().Has(model.IBP_3_9_IV0)
+			out = append(out, l)
+		}
+	}
+	look(leaderSide, leader)
+	for _, id := range followers {
+		look(followerSide, id)
+	}
+	slices.SortStableFunc(out, func(a, b limit) int { return cmp.Compare(a.rate, b.rate) })
+	return out
+}
+
+// listsReplica reads a list of throttled replicas, such as 0:1,1:2 or *.
+func listsReplica(list string, partition, broker int32) bool {
+	if list == "" {
+		return false
+	}
+	wanted := fmt.Sprintf("%d:%d", partition, broker)
+	for entry := range strings.SplitSeq(list, ",") {
+		if entry = strings.TrimSpace(entry); entry == "*" || entry == wanted {
+			return true
+		}
+	}
+	return false
+}
+
+// limitEvidence has the rates, and then the lists that make them apply.
+func (c *knownCluster) limitEvidence(tp model.TopicPartition, limits []limit) (out []model.Evidence) {
+	var lists []string
+	for _, l := range limits {
+		out, lists = append(out, c.at(l.path, l.String(), "")), append(lists, l.side.listKey())
+	}
+	slices.Sort(lists)
+	return append(out, c.at(model.TopicConfigPath(tp.Topic), tp.String()+" is in "+strings.Join(slices.Compact(lists), " and "), ""))
+}
+
+// blockage is one reason for which followers of one leader stay out of sync.
+type blockage struct {
+	kind       Kind
+	ends       []int32 // of the connection; the first opens it
+	leader     int32
+	followers  []int32
+	partitions []model.TopicPartition
+	copies     bool // a log of the follower grows, so it is only slow
+}
+
+type blockages struct {
+	list      []*blockage
+	byRoot    map[string]*blockage
+	byReplica map[model.Replica]*blockage
+}
+
+// blockageRoot ends in the broker that the finding is about, as all roots do.
+func blockageRoot(kind Kind, ends []int32) string {
+	if kind == ISRNotExpanding {
+		return rootOf(kind, ends[0])
+	}
+	return fmt.Sprintf("%s:%d:%d", kind, ends[1], ends[0])
+}
+
+func (c *knownCluster) findBlockages() blockages {
+	all := blockages{byRoot: map[string]*blockage{}, byReplica: map[model.Replica]*blockage{}}
+	for _, seen := range c.answers().Symptoms.Standstills {
+		b := c.classifyStandstill(seen)
+		if b == nil {
+			continue
+		}
+		root := blockageRoot(b.kind, b.ends)
+		if all.byRoot[root] == nil {
+			all.byRoot[root] = b
+			all.list = append(all.list, b)
+		}
+		b = all.byRoot[root]
+		b.followers = model.Distinct(append(b.followers, seen.Follower))
+		b.partitions = append(b.partitions, seen.TopicPartition())
+		if log, _ := c.answers().Log(seen.Follower, seen.TopicPartition()); log.Growth > 0 {
+			b.copies = b.kind == FollowerNotFetching
+		}
+		all.byReplica[model.Replica{TopicPartition: seen.TopicPartition(), Broker: seen.Follower}] = b
+	}
+	for _, b := range all.list {
+		slices.SortFunc(b.partitions, model.TopicPartition.Compare)
+		b.partitions = slices.Compact(b.partitions)
+	}
+	return all
+}
+
+// classifyStandstill is nil if it is over, or if something else explains it.
+func (c *knownCluster) classifyStandstill(seen state.Standstill) *blockage {
+	tp, follower := seen.TopicPartition(), seen.Follower
+	if !c.znodes.Holds(seen.Observed) || c.znodes.IsDisputed(tp) {
+		return nil
+	}
+	p := c.view.Partition(tp)
+	leader, controller := p.Leader(), c.status().ID
+	if c.evidentHindrance(tp, p, follower) != "" || c.answer(follower) == nil || c.answer(leader) == nil || c.outOfAction(leader) != "" {
+		return nil
+	}
+	switch {
+	case c.HasThrottle(tp.Topic) && c.znodes.Lacks(state.BrokerSettings) != nil, c.znodes.LacksOf(tp.Topic, state.TopicSettings) != nil:
+		return nil // it may be throttled
+	case seen.Kind == state.FetchesOthers:
+		return &blockage{kind: LogNotReplicating, ends: []int32{follower, leader}, leader: leader}
+	case seen.Kind != state.CaughtUp:
+		return &blockage{kind: FollowerNotFetching, ends: []int32{follower, leader}, leader: leader}
+	case c.controllerTrouble() != "" || c.outOfAction(controller) != "":
+		return nil
+	case slices.ContainsFunc(c.tasks(state.InProgress), func(t state.Task) bool { return !t.AwaitsBrokers }):
+		return nil // the leader's request waits behind that work
+	case leader == controller || !c.view.IsLive(controller) || !c.protocol().AlterPartition():
+		return &blockage{kind: ISRNotExpanding, ends: []int32{leader}, leader: leader}
+	}
+	return &blockage{kind: ISRNotExpanding, ends: []int32{leader, controller}, leader: leader}
+}
+
+// blockageOf is nil unless one of these followers stands still.
+func (c *knownCluster) blockageOf(tp model.TopicPartition, followers ...int32) *blockage {
+	for _, id := range followers {
+		if b := c.blockages().byReplica[model.Replica{TopicPartition: tp, Broker: id}]; b != nil {
+			return b
+		}
+	}
+	return nil
+}
+
+// firstBlockage is nil unless a broker stands still with some partition.
+func (c *knownCluster) firstBlockage(follower int32) *blockage {
+	for _, b := range c.blockages().list {
+		if slices.Contains(b.followers, follower) {
+			return b
+		}
+	}
+	return nil
+}
+
+// root is the field Because of what follows from it; empty for nil.
+func (b *blockage) root() string {
+	if b == nil {
+		return ""
+	}
+	return blockageRoot(b.kind, b.ends)
+}
+
+func (c *knownCluster) describeBlockage(b *blockage) (headline, details string) {
+	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
+	switch {
+	case b.copies:
+		return fmt.Sprintf("%s fetches too slowly from broker %d", followers, b.leader), "it falls further behind with " + partitions
+	case b.kind == FollowerNotFetching:
+		return fmt.Sprintf("%s does not fetch from broker %d, or too slowly", followers, b.leader), "it makes no progress with " + partitions
+	case b.kind == LogNotReplicating:
+		return fmt.Sprintf("%s does not copy %s, or too slowly", followers, partitions),
+			fmt.Sprintf("it fetches other partitions from broker %d", b.leader)
+	}
+	details = fmt.Sprintf("%s %s caught up with %s", followers, byNumber(b.followers, "has", "have"), partitions)
+	if b.leader != c.status().ID {
+		details += ", so the leader may be cut off from " + c.isrWriter()
+	}
+	return fmt.Sprintf("broker %d does not add %s to the ISR", b.leader, followers), details
+}
+
+// isrWriter is where a leader sends a new ISR. Kafka: AlterPartitionManager.
+func (c *knownCluster) isrWriter() string {
+	if c.protocol().AlterPartition() {
+		return fmt.Sprintf("the controller (broker %d)", c.status().ID)
+	}
+	return "ZooKeeper"
+}
+
+// findDesertedLeaders has the leaders that have lost all followers wherever they have lost one, if these are several,
+// and are behind no other leader.
+func (c *knownCluster) findDesertedLeaders() map[int32]bool {
+	followersOf, leadersOf, keepsSome := map[int32][]int32{}, map[int32][]int32{}, map[int32]bool{}
+	for tp, p := range neededPartitions(c.view) {
+		if !p.IsUnderReplicated() {
+			continue
+		}
+		leader := p.Leader()
+		for _, id := range model.Without(c.catchingUp(tp, p), p.Assignment.Adding) {
+			keepsSome[leader] = keepsSome[leader] || len(p.ISR()) > 1
+			if !slices.Contains(followersOf[leader], id) {
+				followersOf[leader] = append(followersOf[leader], id)
+				leadersOf[id] = append(leadersOf[id], leader)
+			}
+		}
+	}
+	deserted := map[int32]bool{}
+	behindOthers := func(follower int32) bool { return len(leadersOf[follower]) > 1 }
+	for leader, followers := range followersOf {
+		deserted[leader] = len(followers) > 1 && !keepsSome[leader] && !slices.ContainsFunc(followers, behindOthers)
+	}
+	return deserted
+}
+
+// sharedLeader is the leader of all these partitions, or model.NoLeader if they have several.
+func (c *knownCluster) sharedLeader(list []model.TopicPartition) int32 {
+	leader := c.view.Partition(list[0]).Leader()
+	if slices.ContainsFunc(list, func(tp model.TopicPartition) bool { return c.view.Partition(tp).Leader() != leader }) {
+		return model.NoLeader
+	}
+	return leader
+}

@@ -1,0 +1,126 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// moveStage is what a move waits for.
+type moveStage uint8
+
+const (
+	toNobody       moveStage = iota // its target has no replicas
+	withoutLeader                   // nobody can copy the partition
+	targetsOffline                  // see move.offline
+	copying                         // see move.lagging
+	copied                          // only the controller has to notice
+)
+
+// move is how far the reassignment of a partition is.
+type move struct {
+	stage     moveStage
+	offline   []int32 // targets that are not in sync, and offline
+	lagging   []int32 // targets that are not in sync, and online
+	addedDown []int32 // new replicas whose brokers are not up
+}
+
+func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
+	m.addedDown = slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)
+	for _, id := range model.Without(p.Assignment.Target(), p.ISR()) {
+		if c.view.IsReplicaOnline(id, tp, false) {
+			m.lagging = append(m.lagging, id)
+		} else {
+			m.offline = append(m.offline, id)
+		}
+	}
+	switch {
+	case len(p.Assignment.Target()) == 0:
+		m.stage = toNobody
+	case p.State != model.OnlinePartition || p.Leadership == nil:
+		m.stage = withoutLeader
+	case len(m.offline) > 0:
+		m.stage = targetsOffline
+	case len(m.lagging) > 0:
+		m.stage = copying
+	default:
+		m.stage = copied
+	}
+	return m
+}
+
+// throttle is the evidence that the copying of a partition to its new replicas is limited.
+func (c *knownCluster) throttle(tp model.TopicPartition, p *model.Partition) []model.Evidence {
+	limits := c.limits(tp, p.Leader(), p.Assignment.Adding...)
+	if p.Leadership == nil || len(limits) == 0 {
+		return nil
+	}
+	return c.limitEvidence(tp, limits)
+}
+
+// mayEndThrottled tells that nothing speaks against the throttle of a move: the copying comes closer to its end, or
+// on a live cluster the move is young or the brokers were not asked how it goes.
+func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
+	progress := c.Progress(tp, lagging)
+	switch {
+	case progress != nil && (progress.SecondsLeft != nil || progress.BytesCopied == progress.BytesTotal):
+		return true
+	case c.facts.Written == nil:
+		return false
+	}
+	age, known := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
+	return known && (age < c.znodes.Timing().StuckAfter || progress == nil)
+}
+
+// onlyTargetOf lists the moves to a broker that is down, if nothing else shows that it has ever run.
+func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
+	if c.view.Hosts(id) > c.view.ReassigningCount() {
+		return nil
+	}
+	for tp, p := range neededPartitions(c.view) {
+		if p.Reassigning && slices.Contains(p.Assignment.Adding, id) && !slices.Contains(p.ISR(), id) {
+			moves = append(moves, tp)
+		}
+	}
+	if len(moves) < c.view.Hosts(id) {
+		return nil
+	}
+	return moves
+}
+
+// isObsoleteEntry tells that the partition which an entry of /admin/reassign_partitions was meant for is gone.
+func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
+	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
+}
+
+// requestedElection reads /admin/preferred_replica_election.
+func (c *knownCluster) requestedElection() (list []model.TopicPartition, there bool, err error) {
+	z, there := c.data(model.PreferredReplicaElectionPath)
+	if !there {
+		return nil, false, nil
+	}
+	if list, err = model.DecodePreferredReplicaElection(z.Path, z.Data); err == nil {
+		err = model.WhyNotJSON(z.Path, z.Data)
+	}
+	return list, true, err
+}
+
+// findElecting has the partitions of the requested election.
+func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
+	list, _, _ := c.requestedElection()
+	electing := make(map[model.TopicPartition]bool, len(list))
+	for _, tp := range list {
+		electing[tp] = true
+	}
+	return electing
+}
+
+// requestedMoves reads /admin/reassign_partitions.
+func (c *knownCluster) requestedMoves() (list []model.PartitionReassignment, there bool, err error) {
+	z, there := c.data(model.ReassignPartitionsPath)
+	if !there {
+		return nil, false, nil
+	}
+	list, err = model.DecodeReassignPartitions(z.Path, z.Data)
+	return list, true, err
+}

@@ -1,0 +1,75 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
+	return slices.DeleteFunc(model.Distinct(c.view.Assignment(tp).Replicas), func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
+}
+
+// inSyncIsUp tells that a replica could lead without a loss. An unclean election is then never advised.
+func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(c.returning(c.view.Partition(tp)), func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
+}
+
+// mayBeUnclean tells that unclean election is on for a topic, or that this is not known.
+func (c *knownCluster) mayBeUnclean(topic string) bool {
+	setting := c.znodes.Setting(model.UncleanSetting, topic, c.status().ID)
+	return model.IsOn(setting.Value) || setting.Lack != nil
+}
+
+// downOf is sorted.
+func (c *knownCluster) downOf(ids []int32) []int32 {
+	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 || c.view.IsLiveOrShuttingDown(id) })
+	slices.Sort(down)
+	return down
+}
+
+// outage is the word for why a replica is offline; empty if it is online.
+func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
+	switch {
+	case !c.view.IsLiveOrShuttingDown(id):
+		return BrokerNotRegistered
+	case c.view.OnOfflineDir(id, tp):
+		return OfflineLogDir
+	case !c.view.IsLive(id):
+		return BrokerShuttingDown
+	}
+	return ""
+}
+
+// offline is the cause for an outage of replicas on a broker. Its last piece of evidence
+// shows the outage itself.
+func (c *knownCluster) offline(outage string, id int32) model.Cause {
+	x := model.Cause{What: outage, Subject: c.down(id), Holds: true,
+		BlockedBy: []string{because(id)}, Evidence: []model.Evidence{c.brokerEvidence(id)}}
+	switch outage {
+	case BrokerNotRegistered:
+		if c.illegible(id) {
+			x.Evidence = []model.Evidence{c.registration(id, nil)}
+		}
+	case OfflineLogDir:
+		x.Subject, x.BlockedBy = fmt.Sprintf("broker %d has a failed log directory", id), []string{logDirRoot(id)}
+		x.Evidence = append(x.Evidence, c.logDirEvidence(id))
+	case BrokerShuttingDown:
+		x.Subject = fmt.Sprintf("broker %d is shutting down", id)
+		x.Evidence = append(x.Evidence, remembers("broker %d asked for a controlled shutdown", id))
+	}
+	return x
+}
+
+// outages are what blocks the replicas on these brokers. Those
+// that are online are passed over.
+func (c *knownCluster) outages(tp model.TopicPartition, list []int32) (blockedBy []string, evidence []model.Evidence) {
+	for i, id := range list {
+		if what := c.outage(id, tp); what != "" && !slices.Contains(list[:i], id) {
+			x := c.offline(what, id)
+			blockedBy, evidence = append(blockedBy, x.BlockedBy...), append(evidence, x.Evidence[len(x.Evidence)-1])
+		}
+	}
+	return blockedBy, evidence
+}

@@ -1,0 +1,233 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+func (c *knownCluster) hosts(name string) []int32 {
+	var out []int32
+	for _, p := range c.view.Topic(name).Partitions() {
+		out = append(out, p.Assignment.Replicas...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
+
+// findTopicsWithoutISRs leaves out a topic that dead brokers explain as well: old brokers hide those from an ISR.
+func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
+	if !c.pasted() {
+		return nil
+	}
+	topics := map[string]bool{}
+	for t := range c.view.Topics() {
+		bare := t.PartitionCount() > 0 && !c.view.IsQueued(t.Name)
+		for _, p := range t.Partitions() {
+			bare = bare && p.Leader() == model.NoLeader && len(p.ISR()) == 0
+		}
+		if !bare {
+			continue
+		}
+		if absent := c.downOf(c.hosts(t.Name)); len(absent) == 0 || len(absent) > 1 && c.view.Unlisted {
+			topics[t.Name] = true
+		}
+	}
+	return topics
+}
+
+// mayBeMoving tells that a pasted partition has the usual number of replicas in sync, and others besides. Only the
+// tools that print topic ids certainly show a reassignment.
+func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
+	t := c.view.Topic(tp.Topic)
+	if !c.pasted() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
+		return false
+	}
+	return len(p.ISR()) >= c.usualReplicas()[t.Name]
+}
+
+// countUsualReplicas has, for each topic, how many replicas its partitions probably have outside a reassignment.
+func (c *knownCluster) countUsualReplicas() map[string]int {
+	usual := map[string]int{}
+	for t := range c.view.Topics() {
+		usual[t.Name] = usualFactor
+		for _, p := range t.Partitions() {
+			usual[t.Name] = min(usual[t.Name], len(p.Assignment.Replicas))
+		}
+	}
+	return usual
+}
+
+// nearInPaste is near, but also has the brokers that are not known to be up.
+func (c *knownCluster) nearInPaste(s model.Subject) (names []string) {
+	if s.Kind != model.BrokerSubject {
+		return c.near(s)
+	}
+	for _, b := range c.znodes.Brokers() {
+		names = append(names, fmt.Sprint(b.ID))
+	}
+	return names
+}
+
+func (c *knownCluster) deletionTask(topic string) state.Task {
+	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
+}
+
+// MarkerHasChildren tells whether there are znodes below the request to delete a topic. Kafka does not
+// delete these, so it can't remove the request.
+func (c *knownCluster) MarkerHasChildren(topic string) bool {
+	return c.children(model.DeleteTopicPath(topic)) > 0
+}
+
+// markerAccess says what the brokers may not do below /admin/delete_topics; empty if they may do all.
+func (c *knownCluster) markerAccess() (text string, sure bool) {
+	m := c.znodes.MarkerAccess()
+	switch {
+	case m.NoCreate && m.NoDelete:
+		text = "they cannot request or finish the deletion of a topic"
+	case m.NoCreate:
+		text = "they cannot request the deletion of a topic"
+	case m.NoDelete:
+		text = "the controller cannot finish the deletion of a topic"
+	default:
+		return "", false
+	}
+	if m.Sure {
+		return "the brokers have no permission to write " + model.DeleteTopicsPath + ", so " + text, true
+	}
+	return "only " + model.Printable(strings.Join(m.Owners, ", ")) + " may write " + model.DeleteTopicsPath + "; unless the brokers authenticate as that identity, " + text, false
+}
+
+// internalTopic is what one of Kafka's own topics means to its clients. The hash of a client's id chooses a
+// partition, whose leader is its coordinator.
+type internalTopic struct {
+	client   string // in the singular
+	factor   string // the setting for its number of replicas
+	stalled  string // what clients do without a coordinator
+	deleted  string // what follows from its deletion
+	damaged  string // what follows if it loses records
+	optional bool   // many clusters never need it
+}
+
+var internalTopics = map[string]internalTopic{
+	model.GroupMetadataTopic: {
+		client: "consumer group", factor: config.OffsetsFactor,
+		stalled: "stall, whatever topic they read",
+		deleted: "every consumer group loses its committed offsets",
+		damaged: "consumer groups lose committed offsets",
+	},
+	model.TransactionStateTopic: {
+		client: "transactional producer", factor: config.TransactionsFactor, optional: true,
+		stalled: "cannot begin or end a transaction, which also holds up consumers with read_committed",
+		deleted: "open transactions never end, and hold up consumers with read_committed",
+		damaged: "transactions may hang",
+	},
+}
+
+// defaultInternalFactor is Kafka's default for both topics.
+const defaultInternalFactor = 3
+
+// share names the clients that belong to n partitions of the topic.
+func (own internalTopic) share(n int, t *model.Topic) string {
+	if n == t.PartitionCount() {
+		return "all " + own.client + "s"
+	}
+	return fmt.Sprintf("about %d%% of the %ss", max(100*n/t.PartitionCount(), 1), own.client)
+}
+
+// withoutCoordinator lists the partitions of one of Kafka's own topics that take no writes.
+func (c *knownCluster) withoutCoordinator(topic string) (list []int32) {
+	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
+		return nil
+	}
+	for n, p := range c.view.Topic(topic).Partitions() {
+		if o := c.obstacle(model.TP(topic, n), p); o == state.Leaderless || o == state.TooFewInSync { // the others have findings of their own
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// internalFactor is the number of replicas with which the brokers create one of Kafka's own topics.
+func (c *knownCluster) internalFactor(topic string) (n int, known bool) {
+	v, given := c.given().Lookup(internalTopics[topic].factor)
+	if !given {
+		return defaultInternalFactor, c.given().Complete()
+	}
+	n, err := strconv.Atoi(strings.TrimSpace(v.Text))
+	return n, err == nil
+}
+
+// skewExtremes are the brokers that another order takes the most from, and gives the most to. If there is no
+// better order, they are those with the most and the fewest.
+func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
+	byExcess := func(a, b model.BrokerLeaders) int {
+		if c.skew().Reordering {
+			return cmp.Compare(a.Before-a.After, b.Before-b.After)
+		}
+		return cmp.Compare(a.Before, b.Before)
+	}
+	return slices.MaxFunc(c.skew().Brokers, byExcess), slices.MinFunc(c.skew().Brokers, byExcess)
+}
+
+func (c *knownCluster) skewText() string {
+	most, fewest := c.skewExtremes()
+	return fmt.Sprintf("broker %d is first for %s, and broker %d for %d", most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+}
+
+// TopicsWithoutID lists the topics whose znodes can be read and have no id, by name. others tells that some have one.
+func (c *knownCluster) TopicsWithoutID() (names []string, others bool) {
+	for t := range c.view.Topics() {
+		switch {
+		case t.Unreadable != "":
+		case t.ID.IsZero():
+			names = append(names, t.Name)
+		default:
+			others = true
+		}
+	}
+	return names, others
+}
+
+// markerEvidence is the request to delete a topic, or that there is none.
+func (c *knownCluster) markerEvidence(name string) model.Evidence {
+	missing := "no deletion is pending"
+	if c.view.IsQueued(name) {
+		missing = "the request is gone, but the controller still deletes the topic"
+	} else if !c.deleteEnabled() {
+		missing = "if there was a request, the controller has removed it"
+	}
+	return c.at(model.DeleteTopicPath(name), "the request to delete the topic", missing)
+}
+
+// unreadable is what is wrong with a znode, without its path. why is what the view says of it.
+func (c *knownCluster) unreadable(path, why string) string {
+	if bad, ok := c.znodes.ZnodeError(path); ok && !bad.Refused {
+		return bad.Short()
+	}
+	return model.Printable(why)
+}
+
+// dirFailure is an unread notification that a log directory has failed.
+type dirFailure struct {
+	path   string
+	broker int32
+}
+
+func (c *knownCluster) dirFailures() []dirFailure {
+	var out []dirFailure
+	for _, z := range c.znodesOf(model.LogDirEventZnode) {
+		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
+			out = append(out, dirFailure{z.Path, id})
+		}
+	}
+	return out
+}

@@ -1,0 +1,186 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// hindrance is what keeps an online replica of an online partition from catching up, and what cures that;
+// nil if nothing shows that.
+func (adv *adviser) hindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	b := adv.blockageOf(tp, id)
+	if b == nil {
+		return adv.describeHindrance(tp, p, id)
+	}
+	headline, _ := adv.describeBlockage(b)
+	return &model.Cause{What: string(b.kind), Subject: headline, Evidence: adv.logEndEvidence(tp)}, adv.curesOf(b)
+}
+
+// describeHindrance is hindrance for an evident one.
+func (adv *adviser) describeHindrance(tp model.TopicPartition, p *model.Partition, id int32) (*model.Cause, []Plan) {
+	kind := adv.evidentHindrance(tp, p, id)
+	switch {
+	case kind == "":
+		return nil, nil
+	case adv.stopped(id):
+		return &model.Cause{What: string(kind), Subject: stoppedText(id)}, nil
+	case kind == AddressNotRoutable:
+		a, _ := adv.cutOff(p, id)
+		return new(adv.addressCause(a)), []Plan{correctAddress(a.broker)}
+	case kind == ProtocolUnsupported:
+		old, _ := adv.tooOldToCopy(p, id)
+		return &model.Cause{What: string(kind), Subject: adv.protocolText(old)}, adv.matchProtocols(old)
+	case kind == StrayReplica:
+		log, _ := adv.answers().Log(id, tp)
+		return new(adv.oldLogCause(id, tp, log)), adv.removeOldLog(id, tp, log)
+	case kind != ReplicationThrottled:
+		return &model.Cause{What: string(kind), Subject: adv.mayLead(id).Why}, []Plan{seeBroker(id)}
+	}
+	limits := adv.limits(tp, p.Leader(), id)
+	x := &model.Cause{What: ReplicationThrottled, Subject: "its replication is throttled: " + limits[0].String(), Evidence: adv.limitEvidence(tp, limits)}
+	return x, []Plan{adv.removeLimits(limits, id)}
+}
+
+// firstHindrance is that of the first few partitions with which a broker is behind. all tells that each has one.
+func (adv *adviser) firstHindrance(id int32, lagging []model.TopicPartition) (first *model.Cause, cures []Plan, all bool) {
+	all = len(lagging) > 0
+	for _, tp := range term.First(lagging, numbersShown) {
+		why, cure := adv.hindrance(tp, adv.view.Partition(tp), id)
+		if first == nil {
+			first, cures = why, cure
+		}
+		all = all && why != nil
+	}
+	return first, cures, all
+}
+
+func (adv *adviser) logEndEvidence(tp model.TopicPartition) []model.Evidence {
+	list := []model.Evidence{adv.stateEvidence(tp)}
+	for _, id := range adv.view.Assignment(tp).Replicas {
+		if end, known := adv.znodes.LogEnd(id, tp); known {
+			list = append(list, says(id, "its log of %s ends at offset %d", tp, end))
+		}
+	}
+	return list
+}
+
+// curesOf calls cureBlockage once for a blockage: each of its partitions asks.
+func (adv *adviser) curesOf(b *blockage) []Plan {
+	if _, known := adv.cures[b]; !known {
+		adv.cures[b] = slices.Clip(adv.cureBlockage(b))
+	}
+	return adv.cures[b]
+}
+
+// cureBlockage has the likeliest cure first. None is tried: on a copy, every follower catches up.
+func (adv *adviser) cureBlockage(b *blockage) (plans []Plan) {
+	follower := b.followers[0]
+	if b.copies {
+		return adv.cureSlowness(b)
+	}
+	for _, raise := range adv.raiseLeaderEpochs(b.partitions) {
+		plans = append(plans, then(findCause(follower, "a leader epoch below that of its log, or else "+connectionFaults, serverLog), raise))
+	}
+	if b.kind == LogNotReplicating {
+		return append(plans, adv.cureLog(b)...)
+	}
+	if b.kind == ISRNotExpanding && b.leader != adv.status().ID {
+		plans = append(plans, adv.repairISRWrites(b))
+	}
+	leaderFirst := b.kind == FollowerNotFetching && adv.desertedLeaders()[b.leader] && adv.firstBlockage(b.leader) == nil
+	for _, id := range b.followers { // without writes, a follower that is cut off also looks as if it had caught up
+		repair := repairFetching(id, b.leader)
+		if leaderFirst {
+			repair = then(examineLeader(b.leader), repair)
+		}
+		plans = append(plans, repair)
+	}
+	plans = append(plans, adv.electOthers(b)...)
+	if b.kind == ISRNotExpanding {
+		return append(plans, moveController().withoutTrial(), adv.restart(b.leader).withoutTrial())
+	}
+	plans = append(plans, adv.restartAfterError(follower))
+	if leaderFirst { // the followers' logs may be the only whole ones
+		return plans
+	}
+	return append(plans, replaceLogs(b))
+}
+
+// cureSlowness has no restart, after which the follower would be behind with all its logs.
+func (adv *adviser) cureSlowness(b *blockage) []Plan {
+	follower := b.followers[0]
+	find := look("find out what slows broker %d: %s, which may also be the leader's. If none is at its limit, raise num.replica.fetchers", follower, slowness)
+	relieve := repairNetwork("relieve that, or write less", follower, b.leader)
+	return append([]Plan{then(find, relieve)}, adv.electOthers(b)...)
+}
+
+// cureLog is for a follower that fetches other partitions from the same leader, so that their connection works.
+func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
+	follower := b.followers[0]
+	if examine := adv.suspectLeadersLog(b); examine != nil {
+		return append(examine, adv.restartAfterError(follower))
+	}
+	causes := fmt.Sprintf("damage to its log of %s or to that on broker %d", b.partitions[0], b.leader)
+	if adv.hasTopicID(b.partitions[0].Topic) {
+		causes += ", or a changed topic id"
+	}
+	find := findCause(follower, slowOr(causes), serverLog)
+	for _, elect := range adv.electOthers(b) {
+		plans = append(plans, then(find, elect))
+	}
+	return append(plans, then(find, adv.restartAfterError(follower)), replaceLogs(b))
+}
+
+func replaceLogs(b *blockage) Plan {
+	follower := b.followers[0]
+	return startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).
+		when("if its server.log shows that the follower's own log is damaged")
+}
+
+// repairFetching is for a follower that gets nothing from a leader.
+func repairFetching(follower, leader int32) Plan {
+	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d can fetch from the leader, broker %d", follower, leader), follower, leader)
+	return then(findCause(follower, slowOr(connectionFaults), serverLog), repair)
+}
+
+// repairISRWrites is for a leader whose changes of the ISR do not arrive.
+func (adv *adviser) repairISRWrites(b *blockage) Plan {
+	causes := connectionFaults
+	if !adv.protocol().AlterPartition() {
+		causes = "the network, its ZooKeeper session, or the version or the ACL of the state znode"
+	}
+	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d reaches %s", b.leader, adv.isrWriter()), b.ends...)
+	return then(findCause(b.leader, causes, serverLog), repair)
+}
+
+// electOthers gives the first partitions of a blockage to replicas in sync that have no such trouble.
+func (adv *adviser) electOthers(b *blockage) []Plan {
+	var steps []Plan
+	for _, tp := range term.First(b.partitions, maxCommands) {
+		p := adv.view.Partition(tp)
+		i := slices.IndexFunc(p.ISR(), func(id int32) bool {
+			troubled := slices.ContainsFunc(adv.blockages().list, func(other *blockage) bool { return other.leader == id })
+			return !troubled && adv.flapRoot(tp, id) == "" && adv.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
+		})
+		if i >= 0 && !p.Reassigning {
+			steps = append(steps, electInSync(tp, p.ISR()[i]))
+		}
+	}
+	if steps == nil {
+		return nil
+	}
+	if len(b.partitions) > maxCommands {
+		steps = append(steps, auditAgain().adding(" for the other partitions"))
+	}
+	return []Plan{then(steps...)}
+}
+
+func electInSync(tp model.TopicPartition, leader int32) Plan {
+	return planOf(action{kind: ElectNamed, verb: model.ActionRun, words: fmt.Sprintf("make broker %d the leader of %s", leader, tp),
+		command: kstate("elect run", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)),
+		screen:  []model.Command{model.MoveLeaders{Goal: model.NamedLeader, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}, Leader: leader}}})
+}

@@ -1,0 +1,109 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// settleOverrun needs a person, who decides whether the group reads records twice or skips some.
+func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
+	tp, list := partitionOf(f), adv.answers().Symptoms.Overruns
+	o := list[slices.IndexFunc(list, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
+	group, save := model.Printable(o.Group), adv.saveLogs(adv.lastCopies()[tp])
+	reset := action{verb: model.ActionOther, words: fmt.Sprintf("stop group %s and reset its offset of %s", group, tp),
+		command: command{consumerGroups, append(adv.bootstrapOption(), "--group="+o.Group, "--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
+			"--reset-offsets", "--to-earliest", "--execute")}}
+	return []Plan{
+		then(save, byHand("let group %s consume: it then applies its auto.offset.reset", group)).
+			noting("with latest, or if the log reaches the committed offset first, the group skips the records up to there"),
+		then(save, planOf(reset)).noting("the group then reads the whole partition again, unless you give --to-datetime instead"),
+	}
+}
+
+func (adv *adviser) abortTransaction(f *model.Finding) Plan {
+	tp, list := partitionOf(f), adv.answers().Symptoms.Hanging
+	t := list[slices.IndexFunc(list, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
+	tool := func(verb string, more ...string) command {
+		return command{transactions, slices.Concat(adv.bootstrapOption(), []string{verb}, partitionOptions(tp), more)}
+	}
+	// An ACL that denies kstate single transactional ids hides their transactions without a trace.
+	confirm := action{verb: model.ActionLook, words: "confirm it as a user who may describe all transactional ids", command: tool("find-hanging"), preparatory: true}
+	abort := action{verb: model.ActionRun, words: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", t.Start, tp),
+		command: tool("abort", "--start-offset", fmt.Sprint(t.Start))}
+	return then(planOf(confirm), planOf(abort)).noting("consumers with read_committed never get the records of that transaction")
+}
+
+func (adv *adviser) endStall(f *model.Finding) []Plan {
+	follower, leader := *f.Broker, adv.view.Partition(partitionOf(f)).Leader()
+	if adv.outOfAction(follower) != "" { // that is the cause, and has its own remedies
+		return nil
+	}
+	repair := repairFetching(follower, leader)
+	if limits := adv.limitsInSync(partitionOf(f), follower); limits != nil {
+		return []Plan{
+			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),
+			adv.removeLimits(limits, follower).withoutTrial(),
+			repair.when("if that does not help"),
+		}
+	}
+	return []Plan{
+		repair.noting("if this lasts longer than replica.lag.time.max.ms, the leader can't take it out of the ISR"),
+		stop(follower).asRetreat(),
+	}
+}
+
+func (adv *adviser) refusalOf(f *model.Finding) *state.Refusal {
+	refusals := adv.answer(*f.Broker).Refusals
+	return &refusals[slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == partitionOf(f) })]
+}
+
+func (adv *adviser) endRefusal(f *model.Finding) []Plan {
+	id, tp := *f.Broker, partitionOf(f)
+	switch reason, _ := adv.whyRefused(id, adv.refusalOf(f)); reason {
+	case electionNotHeard:
+		return adv.updateStale(&model.Finding{Broker: &id})
+	case outdatedISR:
+		return []Plan{moveController().withoutTrial()}
+	case oldLog:
+		log, _ := adv.answers().Log(id, tp)
+		return adv.removeOldLog(id, tp, log)
+	case failedLogDir:
+		return []Plan{seeBroker(id)}
+	case higherLeaderEpoch:
+		return []Plan{adv.restart(adv.liveReplicas(tp)...).withoutTrial()}
+	}
+	return []Plan{adv.applyRequest(id, tp)}
+}
+
+// settleDispute lets a new controller tell the brokers what the znodes have. That is only good if they accept it,
+// and if the leader in the znode has all records.
+func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
+	told, l := adv.disputeOf(tp), *p.Leadership
+	if told.Missing {
+		return adv.makeControllerHeard()
+	}
+	retell := moveController()
+	if adv.epochIsTooLow() {
+		retell = adv.raiseEpoch()
+	}
+	sameLeader := l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
+	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
+	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)
+	if !adv.isCredible(told) || hasAllRecords && (sameLeader || accepted) {
+		return []Plan{retell}
+	}
+	return []Plan{then(adv.writeBelief(told), retell)}
+}
+
+// writeBelief raises the leader epoch, so that the brokers accept the state from the next controller.
+func (adv *adviser) writeBelief(told *state.Belief) Plan {
+	tp := told.TopicPartition()
+	l := *adv.view.Leadership(tp)
+	l.Leader, l.ISR, l.LeaderEpoch = told.Leader, told.ISR, max(l.LeaderEpoch, told.Epoch)+1
+	path := model.TopicPartitionStatePath(tp)
+	data := model.EncodePartitionState(l)
+	return adv.write("write the leader and the ISR that the brokers have into "+path, path, data)
+}

@@ -1,0 +1,111 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+func lookForMoves() Plan {
+	return planOf(action{verb: model.ActionLook, words: "see whether a reassignment is running; if so, wait for it", command: kstate("reassign --list")})
+}
+
+// adviseByState stands in for Rule.Remedies, which need the znodes and a controller in ZooKeeper.
+func (adv *adviser) adviseByState(f *model.Finding) []Plan {
+	if f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic] {
+		return []Plan{look("give --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
+	}
+	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent, LeaderNotPreferred) {
+		return nil
+	}
+	tp := partitionOf(f)
+	p := adv.view.Partition(tp)
+	switch {
+	case f.Is(LeaderNotPreferred) && adv.pasted() && slices.Contains(p.ISR(), p.Assignment.Replicas[0]):
+		return []Plan{adv.electAllPreferred().withoutTrial()}
+	case f.Is(LeaderNotPreferred):
+		return nil
+	case f.Is(UncleanElectionImminent):
+		return append(adv.regain(tp, p, missing(p)...), adv.keepUncleanOff(tp.Topic).withoutTrial())
+	}
+	return adv.regain(tp, p, missing(p)...)
+}
+
+// regain is lookAt for one partition, whose followers may only need time.
+func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
+	list := append(adv.suspectLeader(tp, p), adv.lookAt(ids)...)
+	if adv.mayBeMoving(tp, p) {
+		list = slices.Insert(list, 0, lookForMoves())
+	}
+	if up := model.Without(ids, adv.downOf(ids)); len(up) > 0 && p.IsOnline() {
+		list = append(list, waitFor(up...))
+	}
+	return list
+}
+
+// lookAt is the advice about brokers that a partition misses.
+func (adv *adviser) lookAt(ids []int32) (list []Plan) {
+	if group := adv.entangled(ids); len(group) > 0 {
+		list = append(list, adv.startInOrder(group, adv.leaderlessPartitions()).withoutTrial())
+	}
+	for _, id := range ids {
+		if adv.view.IsLive(id) {
+			list = append(list, byHand("look at the log and the disks of broker %d, which seems to be up", id))
+		}
+	}
+	return list
+}
+
+func (adv *adviser) openMarkers() Plan {
+	return then(showACL("read the access control list of "+model.TopicsPath, model.TopicsPath),
+		adv.setACL("give "+model.DeleteTopicsPath+" the access control list of "+model.TopicsPath, model.DeleteTopicsPath, model.DeleteTopicsPath),
+		moveController().adding(" if a deletion is waiting"))
+}
+
+func (adv *adviser) letCreate(f *model.Finding) []Plan {
+	if f.Because != "" { // the cluster has enough brokers
+		return nil
+	}
+	return []Plan{
+		startByHand(nil, "start more brokers"),
+		startByHand(adv.view.Live(), "set %s=%d in server.properties, and restart the brokers", internalTopics[f.Topic].factor, len(adv.view.Live())).asRetreat(),
+	}
+}
+
+func cancelDeletions(adv *adviser, same []*model.Finding) (out []Proposal) {
+	if !adv.hasSuccessor() {
+		return nil
+	}
+	for _, f := range same {
+		out = append(out, Proposal{Plan: adv.cancelDeletion(f.Topic)})
+	}
+	return out
+}
+
+func (adv *adviser) unreadableTopic(name string) string {
+	if t := adv.view.Topic(name); t != nil {
+		return t.Unreadable
+	}
+	return ""
+}
+
+func (adv *adviser) hasMalformedID(topic string) bool {
+	bad, _ := adv.znodes.ZnodeError(model.TopicPath(topic))
+	return bad.Field == "topic_id"
+}
+
+const idOnDisk = "the file partition.metadata of each replica"
+
+// restoreTopicID: brokers refuse to serve a topic under any other id.
+func (adv *adviser) restoreTopicID(topic string) Plan {
+	path := model.TopicPath(topic)
+	return adv.write("write "+path+" again, with its topic_id: brokers have that in "+idOnDisk, path, nil)
+}
+
+func (adv *adviser) repairTopic(topic string) Plan {
+	if adv.hasMalformedID(topic) {
+		return adv.restoreTopicID(topic)
+	}
+	path := model.TopicPath(topic)
+	return adv.write("write "+path+" again, with the replicas of each partition, and with the topic_id that "+idOnDisk+" has, if there is one", path, nil)
+}

@@ -1,0 +1,116 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file judges a cluster that is known only from a paste. The other rules take a missing znode for a
+// fact, and their advice rests on a controller of which a paste says nothing.
+
+// The kinds of findings that only a paste has.
+const (
+	BrokerSuspect    Kind = "broker-suspect" // stands in for BrokerDown
+	TopicWithoutISRs Kind = "topic-without-isrs"
+	DeletionMarked   Kind = "deletion-marked" // stands in for DeletionBlocked and DeletionNotBlocked
+)
+
+var pasteRules = []Rule{{
+	Kind: BrokerSuspect, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.States,
+	Means: "partitions in pasted output lack a broker that no partition with a leader has in sync. It may be down",
+	Cluster: func(r *finder) {
+		for _, id := range r.suspects() {
+			details := ": in the paste, no partition with a leader has it in sync. Whether it is up is not known"
+			if r.mayBeAdded(id) {
+				details += ". Before Kafka 2.4, a running reassignment to it looks the same"
+			}
+			detailed(r.add(ofBroker(id), "look at broker %d", id), "%s", details)
+		}
+	},
+	Root: brokerAsRoot, Behind: anyHolding,
+}, {
+	Kind: TopicWithoutISRs, Severity: model.SeverityError, Needs: state.ZooKeeperMode | state.States,
+	Means: "no partition of a topic in pasted output has a leader or an in-sync replica, as when its states were never written",
+	Cluster: func(r *finder) {
+		for _, topic := range sorted(r.topicsWithoutISRs()) {
+			f := r.add(model.Finding{Topic: topic}, "no partition of %s in the paste has a leader or an in-sync replica", topic)
+			detailed(f, ", as when its states were never written. The paste does not point to any one broker")
+		}
+	},
+	Root: func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
+}, {
+	Kind: DeletionMarked, Severity: model.SeverityWarning, Needs: state.ZooKeeperMode | state.Deletions,
+	Means: "a topic in pasted output is marked for deletion, which may be blocked", Many: "topics are marked for deletion",
+	Cluster: func(r *finder) {
+		if !r.pasted() {
+			return
+		}
+		for t := range r.view.Topics() {
+			if r.view.IsQueued(t.Name) {
+				detailed(r.add(model.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name), ": the paste does not show what that waits for")
+			}
+		}
+	},
+}}
+
+// suspects are the brokers that are not known to be up, and that a partition misses.
+func (r *finder) suspects() []int32 {
+	if !r.view.Unlisted || !r.pasted() {
+		return nil
+	}
+	missed := map[int32]bool{}
+	for tp, p := range neededPartitions(r.view) {
+		for _, id := range missing(p) {
+			if id >= 0 && !r.topicsWithoutISRs()[tp.Topic] && !r.view.IsLive(id) {
+				missed[id] = true
+			}
+		}
+	}
+	return sorted(missed)
+}
+
+func withoutISRsRoot(topic string) string { return string(TopicWithoutISRs) + ":" + topic }
+
+// offlineRoot is the field Because of an offline partition of which only the state is known.
+func (r *finder) offlineRoot(tp model.TopicPartition, p *model.Partition) string {
+	if r.topicsWithoutISRs()[tp.Topic] {
+		return withoutISRsRoot(tp.Topic)
+	}
+	return r.firstDown(missing(p))
+}
+
+// mayBeAdded tells that a broker is missed only where an old release would list a new replica: before an old one,
+// or beyond the usual number. Kafka 2.3: KafkaController.onPartitionReassignment.
+func (r *finder) mayBeAdded(id int32) bool {
+	for tp, p := range neededPartitions(r.view) {
+		replicas := p.Assignment.Replicas
+		at := slices.Index(replicas, id)
+		if at < 0 {
+			continue
+		}
+		if !p.IsOnline() || !r.view.Topic(tp.Topic).ID.IsZero() || len(replicas) <= usualFactor && !overlap(replicas[at:], p.ISR()) {
+			return false
+		}
+	}
+	return true
+}
+
+// missing are the replicas that a partition lacks in order to have a leader, or all replicas in sync.
+func missing(p *model.Partition) []int32 {
+	switch {
+	case p.IsUnderReplicated():
+		return outOfSync(p)
+	case p.IsOnline():
+		return nil
+	case len(p.ISR()) > 0:
+		return p.ISR()
+	}
+	return p.Assignment.Replicas
+}
+
+func inPaste(format string, args ...any) model.Evidence {
+	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
+}
