@@ -10,6 +10,7 @@ type Action struct {
 	Do        string     `json:"do"`
 	Kind      ActionKind `json:"action,omitempty"`
 	Command   string     `json:"command,omitempty"` // one of kstate lacks the cluster's address
+	Abandons  bool       `json:"-"`                 // a request that kstate's own controller holds
 	*Operands            // nil if its kind needs none
 }
 

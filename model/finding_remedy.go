@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 // Remedy is something that helps against a finding.
 type Remedy struct {
+	Key  RemedyKey  `json:"-"` // empty if it has only words; compare ID
 	Kind RemedyKind `json:"kind,omitempty"`
 	// Tested tells that it has helped on a copy, and that remedies of its kind have helped on real brokers.
 	Tested bool        `json:"tested"`
@@ -35,6 +37,12 @@ type Remedy struct {
 	// Act are the commands that do it from the screen, in order; empty if there are none.
 	Act []Command `json:"-"`
 }
+
+// RemedyKey is equal for remedies that do the same in the same case, however they are worded.
+type RemedyKey string
+
+// ID is the Key. A remedy that was not made from actions has nothing but its words.
+func (r *Remedy) ID() RemedyKey { return cmp.Or(r.Key, RemedyKey(r.Do)) }
 
 // RemedyKind names what a remedy does, as in start-broker. Several things are joined by "+", in their order.
 type RemedyKind string

@@ -15,7 +15,8 @@ type RemedyWriter struct {
 	Margin   string // before each line
 	Whole    bool   // also gives the commands of a series
 
-	said map[string]bool
+	said    map[RemedyKey]bool
+	printed map[string]bool // the commands of remedies with one step
 }
 
 // OrLabel stands before another way to the same goal.
@@ -29,16 +30,16 @@ const remedyIndent = "     " // as wide as a label
 // Lines is a remedy with all its cases, or nil if it has been given already. Each line is a ResumesLine.
 func (w *RemedyWriter) Lines(label string, r *Remedy) (lines []ExplanationLine) {
 	if w.said == nil {
-		w.said = map[string]bool{}
+		w.said, w.printed = map[RemedyKey]bool{}, map[string]bool{}
 	}
 	lead := fmt.Sprintf("%-*s", len(remedyIndent), label+":")
-	if len(r.Order) == 1 && r.Else == nil && r.Command != "" && w.said[r.Command] { // as the case of another remedy
+	if len(r.Order) == 1 && r.Else == nil && r.Command != "" && w.printed[r.Command] { // as the case of another remedy
 		return nil
 	}
-	for ; r != nil && !w.said[r.Do]; r = r.Else {
-		w.said[r.Do] = true
+	for ; r != nil && !w.said[r.ID()]; r = r.Else {
+		w.said[r.ID()] = true
 		if len(r.Order) == 1 {
-			w.said[r.Command] = true
+			w.printed[r.Command] = true
 		}
 		if !r.Implied {
 			lines = append(lines, w.oneCase(lead, r)...)

@@ -88,7 +88,7 @@ func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
 			continue
 		}
 		x := &found.Fix[0]
-		listed := slices.ContainsFunc(list, func(other *model.Concern) bool { return other.Fix[0].Do == x.Do })
+		listed := slices.ContainsFunc(list, func(other *model.Concern) bool { return other.Fix[0].ID() == x.ID() })
 		if x.Tried && x.Harm < model.LosesRecords && len(x.Loses) == 0 && !listed {
 			list = append(list, found)
 		}

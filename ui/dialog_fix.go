@@ -81,7 +81,7 @@ func advised(e *model.Explanation) *model.Concern {
 	c := &model.Concern{Text: e.Answer, About: e.Subject}
 	for i := range min(len(e.Causes), causesShown) {
 		for _, r := range e.Causes[i].Fix {
-			if !slices.ContainsFunc(c.Fix, func(x model.Fix) bool { return x.Do == r.Do }) {
+			if !slices.ContainsFunc(c.Fix, func(x model.Fix) bool { return x.ID() == r.ID() }) {
 				c.Fix = append(c.Fix, model.Fix{Remedy: r, Tried: true})
 			}
 		}
@@ -128,7 +128,7 @@ func fixTitle(r *model.Remedy) string {
 }
 
 func beginsByAbandoning(r *model.Remedy) bool {
-	return len(r.Order) > 0 && strings.HasPrefix(r.Order[0].Do, "abandon ")
+	return len(r.Order) > 0 && r.Order[0].Abandons
 }
 
 // fixCost says what a remedy loses, and how far it helps.

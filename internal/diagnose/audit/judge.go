@@ -19,7 +19,7 @@ type judge struct {
 	findings []model.Finding
 	benches  map[bool]*bench    // by whether the znodes that stop a controller are left out
 	rulings  map[string]*ruling // so that a plan is tried once
-	hints    map[string]model.Advice
+	hints    map[model.RemedyKey]model.Advice
 }
 
 // ruling is the judge's opinion of a plan.
@@ -31,7 +31,7 @@ type ruling struct {
 
 // newJudge copies nothing until there is something to try. Close the judge.
 func (a *Audit) newJudge(findings []model.Finding) *judge {
-	return &judge{Audit: a, findings: findings, benches: map[bool]*bench{}, rulings: map[string]*ruling{}, hints: map[string]model.Advice{}}
+	return &judge{Audit: a, findings: findings, benches: map[bool]*bench{}, rulings: map[string]*ruling{}, hints: map[model.RemedyKey]model.Advice{}}
 }
 
 func (j *judge) close() {
@@ -55,7 +55,7 @@ func (j *judge) benchFor(p rules.Plan) *bench {
 // rule tries a plan, and looks for safeguards with which it does less harm.
 func (j *judge) rule(p rules.Plan) *ruling {
 	changes, _ := json.Marshal(p.Changes())
-	key := p.Words() + string(changes)
+	key := string(p.Key()) + string(changes)
 	if j.rulings[key] != nil {
 		return j.rulings[key]
 	}
@@ -67,7 +67,7 @@ func (j *judge) rule(p rules.Plan) *ruling {
 	}
 	for _, guard := range safeguards {
 		guarded := guard(j.checker, p, &r.harm)
-		if guarded.Words() == p.Words() {
+		if guarded.Key() == p.Key() {
 			continue
 		}
 		if o, err := j.try(b, guarded); err == nil && (o.harm.less(&r.harm) || len(o.dead) < len(r.dead) && len(o.harm.losses) <= len(r.harm.losses)) {
@@ -118,7 +118,7 @@ func (j *judge) approve(p rules.Plan, h *harm, part *whatif.Part) model.Advice {
 
 // untried words a plan that no copy has carried out.
 func (j *judge) untried(p rules.Plan) model.Advice {
-	key := p.Words()
+	key := p.Key()
 	if _, known := j.hints[key]; !known {
 		j.hints[key] = j.word(j.checker.WithPrecautions(p), &harm{})
 	}

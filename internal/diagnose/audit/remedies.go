@@ -76,7 +76,7 @@ func hasCure(f *model.Finding) bool {
 
 // give leaves out what a finding has already, and what does more harm than a mere info is worth.
 func give(f *model.Finding, a model.Advice) {
-	known := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.Do == a.Do })
+	known := slices.ContainsFunc(f.Advice, func(other model.Advice) bool { return other.ID() == a.ID() })
 	onlyWarns := !a.Tried && a.Worst() == model.HarmsWrites // as of every restart beside a topic with one replica
 	if !known && (f.Severity != model.SeverityInfo || a.Retreat || a.Worst() == model.Harmless || onlyWarns) {
 		f.Advice = append(f.Advice, a)

@@ -115,8 +115,12 @@ func (c command) line(to Target) string {
 // argv is what a shell makes of the printed command. It is not complete if the operator has to fill something in.
 func (c command) argv(to Target) (argv []string, complete bool) {
 	argv = shellSplit(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
-	hasGap := slices.ContainsFunc(c.args, func(arg string) bool { return strings.Contains(arg, gap) })
-	return argv, !hasGap && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
+	return argv, !c.hasBlank() && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
+}
+
+// hasBlank tells that the operator has to fill in a value, whatever the Target is.
+func (c command) hasBlank() bool {
+	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
 }
 
 // shellQuote keeps a word one word. Anybody may have written it into a znode.

@@ -11,8 +11,8 @@ import (
 
 // hintKey identifies a worded plan. A guard looks at the whole cluster, which is too slow to repeat for each frame.
 type hintKey struct {
-	words string
-	to    Target
+	plan model.RemedyKey
+	to   Target
 }
 
 // hints are plans as the advice of a cause.
@@ -29,7 +29,7 @@ func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
 // guarded words a plan with its precautions.
 func (adv *adviser) guarded(p Plan) model.Remedy {
 	guard := adv.guard
-	key := hintKey{p.Words(), adv.to}
+	key := hintKey{p.Key(), adv.to}
 	if r, known := guard.worded[key]; known {
 		return r
 	}
@@ -176,7 +176,7 @@ func showRemedies(x *model.Cause, behind []*model.Finding, subject model.Subject
 	list := []model.Advice{}
 	for _, a := range slices.Concat(own, best, x.Resumes) {
 		if !slices.ContainsFunc(list, func(earlier model.Advice) bool {
-			return earlier.Do == a.Do
+			return earlier.ID() == a.ID()
 		}) {
 			list = append(list, a)
 		}

@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"kstate/internal/term"
 	"kstate/model"
@@ -32,11 +31,11 @@ func SortAdvice(list []model.Advice) (tried []model.Remedy) {
 
 // includes tells that a remedy is the other one, or begins with it, or starts or waits for all brokers that the other does.
 func includes(r, other *model.Remedy) bool {
-	if rest, begins := strings.CutPrefix(r.Do, other.Do); begins && (rest == "" || isCure(r) && strings.HasPrefix(rest, ", then ")) {
+	if r.ID() == other.ID() || isCure(r) && continues(r, other) {
 		return true
 	}
 	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
-		return slices.ContainsFunc(r.Actions(), func(a model.Action) bool { return a.Do == other.Do }) // also behind a condition
+		return hasActionsOf(r, other)
 	}
 	if awaited(r) != nil && awaited(other) != nil {
 		return len(model.Without(awaited(other), awaited(r))) == 0
@@ -69,8 +68,8 @@ func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 		}
 	}
 	slices.Sort(ids)
-	all, words := *one, awaitSync(one.Kind, ids...).Remedy(Target{})
-	all.Do, all.Order = words.Do, words.Order
+	all, wait := *one, awaitSync(one.Kind, ids...).Remedy(Target{})
+	all.Key, all.Do, all.Order = wait.Key, wait.Do, wait.Order
 	return &all
 }
 
@@ -96,18 +95,18 @@ func fewestRemedies(findings []*model.Finding) (out []model.Advice, more int) {
 
 // mostHelpful looks at the first remedy of each finding, and at tested ones that are as good.
 func mostHelpful(findings []*model.Finding) (best *model.Advice) {
-	helps := map[string]int{}
+	helps := map[model.RemedyKey]int{}
 	for _, f := range findings {
 		for i := range f.Advice {
 			a := &f.Advice[i]
 			if i > 0 && (!a.Tested || model.LeastHarmFirst(a.Remedy, f.Advice[0].Remedy) > 0) {
 				continue
 			}
-			helps[a.Do]++
+			helps[a.ID()]++
 			if a.Tested && a.Order[len(a.Order)-1].Command != "" && f.Severity == model.SeverityError {
-				helps[a.Do] += atOnce
+				helps[a.ID()] += atOnce
 			}
-			if best == nil || helps[a.Do] > helps[best.Do] {
+			if best == nil || helps[a.ID()] > helps[best.ID()] {
 				best = a
 			}
 		}
@@ -168,11 +167,11 @@ func onlyLooks(r *model.Remedy) bool {
 
 // distinctAdvice has the least harmful first.
 func distinctAdvice(findings []*model.Finding) (list []model.Advice) {
-	seen := map[string]bool{}
+	seen := map[model.RemedyKey]bool{}
 	for _, f := range findings {
 		for i := range f.Advice {
-			if a := &f.Advice[i]; !seen[a.Do] {
-				seen[a.Do] = true
+			if a := &f.Advice[i]; !seen[a.ID()] {
+				seen[a.ID()] = true
 				list = append(list, *a)
 			}
 		}
@@ -187,7 +186,7 @@ func chooseAll(all []*paragraph) []choice {
 	for i, p := range all {
 		earlier := func(a model.Advice) int {
 			has := func(b model.Advice) bool {
-				sameEdit := b.Kind == EditZnode && strings.HasPrefix(a.Do, b.Do+", then ") // its command can run only once
+				sameEdit := b.Kind == EditZnode && continues(&a.Remedy, &b.Remedy) // its command can run only once
 				return sameEdit || includes(&b.Remedy, &a.Remedy)
 			}
 			return slices.IndexFunc(choices[:i], func(c choice) bool {
@@ -222,10 +221,10 @@ func Advice(list []model.Finding) []model.Remedy {
 		printed = append(append(printed, c.needed...), c.alternatives...)
 		findings = append(findings, all[i].worthFixing()...)
 	}
-	out, seen := []model.Remedy{}, map[string]bool{}
+	out, seen := []model.Remedy{}, map[model.RemedyKey]bool{}
 	for _, a := range append(printed, distinctAdvice(findings)...) {
-		if !seen[a.Do] {
-			seen[a.Do] = true
+		if !seen[a.ID()] {
+			seen[a.ID()] = true
 			out = append(out, inFull(a.Remedy))
 		}
 	}

@@ -105,15 +105,15 @@ func (b bundle) concern() model.Concern {
 // alternatives are the remedies of some findings, each once. The least harmful comes first.
 func alternatives(list []*model.Finding) []model.Fix {
 	var out []model.Fix
-	at := map[string]int{}
+	at := map[model.RemedyKey]int{}
 	for _, f := range list {
 		for _, a := range f.Advice {
 			if isRetirement(a) { // the explanation of the broker has it
 				continue
 			}
-			j, known := at[a.Do]
+			j, known := at[a.ID()]
 			if !known {
-				j, at[a.Do] = len(out), len(out)
+				j, at[a.ID()] = len(out), len(out)
 				out = append(out, model.Fix{Remedy: a.Remedy, Tried: a.Tried})
 			}
 			out[j].Helps = append(out[j].Helps, f.About())

@@ -12,15 +12,17 @@ import (
 // An action is one thing that an operator does, in all its forms. The constructors in the files action_*.go
 // derive these from the same arguments, so that what is tried is what is printed.
 type action struct {
-	kind    model.RemedyKind // empty if there are only words
-	verb    model.ActionKind
-	words   string
-	brokers []int32
-	path    string // of the znode that it edits
-	command command
-	screen  []model.Command // nil if the dashboard can't do it
-	changes []model.Change  // the same way as the command, by a znode or a request; nil if no copy can try it
-	series  []action        // for which it stands; see Plan.asOneStep
+	kind  model.RemedyKind // empty if there are only words
+	verb  model.ActionKind
+	words string
+	// addition is the end of the words that says more than the other fields do; see Plan.adding.
+	addition string
+	brokers  []int32
+	path     string // of the znode that it edits
+	command  command
+	screen   []model.Command // nil if the dashboard can't do it
+	changes  []model.Change  // the same way as the command, by a znode or a request; nil if no copy can try it
+	series   []action        // for which it stands; see Plan.asOneStep
 	// preparatory tells that it belongs to the next action, so that the plan's one sentence leaves it out.
 	preparatory  bool
 	startsByHand bool // see startByHand
@@ -124,7 +126,9 @@ func firstCase(cases ...Plan) Plan {
 // adding continues the words of the last action.
 func (p Plan) adding(format string, args ...any) Plan {
 	p.actions = slices.Clone(p.actions)
-	p.actions[len(p.actions)-1].words += fmt.Sprintf(format, args...)
+	last, text := &p.actions[len(p.actions)-1], fmt.Sprintf(format, args...)
+	last.words += text
+	last.addition += text
 	return p
 }
 
@@ -199,7 +203,7 @@ func (p Plan) Kind() model.RemedyKind {
 	return InOrder(kinds...)
 }
 
-// Words is the plan in one sentence. The same plan has the same words everywhere, so that a text gives it once.
+// Words is the plan in one sentence.
 func (p Plan) Words() string {
 	var steps []string
 	for i := range p.actions {
@@ -221,7 +225,7 @@ func (p Plan) endsInCondition() bool { return p.trailing != "" && len(p.actions)
 
 // Remedy is the plan for people and programs, as far as it is known without a trial.
 func (p Plan) Remedy(to Target) model.Remedy {
-	r := model.Remedy{Kind: p.Kind(), Do: p.Words(), If: p.condition, When: p.facts, Act: p.screenCommands(),
+	r := model.Remedy{Key: p.Key(), Kind: p.Kind(), Do: p.Words(), If: p.condition, When: p.facts, Act: p.screenCommands(),
 		Harm: p.harm, Price: p.price, Caveat: p.caveat, Retreat: p.retreat, Implied: p.implied}
 	for i := range p.actions {
 		r.Order = append(r.Order, p.actions[i].step(to))
@@ -249,7 +253,7 @@ func (p Plan) screenCommands() (list []model.Command) {
 }
 
 func (a *action) step(to Target) model.Action {
-	step := model.Action{Do: a.words, Kind: a.verb, Command: a.command.line(to)}
+	step := model.Action{Do: a.words, Kind: a.verb, Abandons: a.kind == AbandonRequest, Command: a.command.line(to)}
 	if a.brokers != nil {
 		step.Operands = &model.Operands{Brokers: a.brokers}
 	}

@@ -1,0 +1,59 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// This file says when two plans or remedies are the same. Their keys decide that, so that rewording one changes
+// no advice.
+
+// keySeparator ends each part of a key. The parts quote their texts, so they can't contain it.
+const keySeparator = "\n"
+
+// Key identifies a plan by its case and its actions. The preparatory ones follow from the others.
+func (p Plan) Key() model.RemedyKey {
+	var key strings.Builder
+	if !p.endsInCondition() {
+		fmt.Fprintf(&key, "%q", p.condition)
+	}
+	key.WriteString(keySeparator)
+	for i := range p.actions {
+		if a := &p.actions[i]; !a.preparatory {
+			key.WriteString(a.key())
+			if p.endsInCondition() {
+				fmt.Fprintf(&key, " %q", p.trailing)
+			}
+			key.WriteString(keySeparator)
+		}
+	}
+	return model.RemedyKey(key.String())
+}
+
+// key has the words only of what nothing else describes: that which a person must do, judge or fill in.
+func (a *action) key() string {
+	switch {
+	case a.verb == model.ActionRun && a.command.program != noProgram && !a.command.hasBlank():
+		return fmt.Sprintf("%s %q %q", a.verb, a.command.args, a.addition)
+	case a.brokers != nil && slices.Contains(plainVerbs, a.verb):
+		return fmt.Sprintf("%s %v %q", a.verb, a.brokers, a.addition)
+	}
+	return fmt.Sprintf("%s %q", a.verb, a.words)
+}
+
+// plainVerbs say all about an action, together with its brokers.
+var plainVerbs = []model.ActionKind{model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait}
+
+// continues tells that a remedy is for the same case as another one, and does all of that first.
+func continues(r, other *model.Remedy) bool {
+	return r.Key != "" && other.Key != "" && strings.HasPrefix(string(r.Key), string(other.Key))
+}
+
+// hasActionsOf tells that a remedy does all that another one does, whatever their cases are.
+func hasActionsOf(r, other *model.Remedy) bool {
+	_, actions, _ := strings.Cut(string(other.Key), keySeparator)
+	return strings.Contains(string(r.Key), keySeparator+actions)
+}
