@@ -3,7 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -57,8 +56,9 @@ func (e *explainer) partition(tp model.TopicPartition) opening {
 }
 
 // withOutages continues the root cause of a partition if that only calls replicas offline, and does not say why.
-func (e *explainer) withOutages(cause string, tp model.TopicPartition, p *model.Partition) string {
-	if !strings.HasSuffix(cause, " offline") {
+func (e *explainer) withOutages(word, cause string, tp model.TopicPartition, p *model.Partition) string {
+	vague := word == state.NoLiveReplica || word == state.LeaderNotLive || word == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR())
+	if !vague {
 		return cause
 	}
 	return cause + becauseOf(e.outageReasons(tp, e.returning(p)))
@@ -81,7 +81,7 @@ func (e *explainer) unavailable(tp model.TopicPartition, p *model.Partition) ope
 		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(f))
 	}
 	e.Causes = slices.Concat(e.Causes, e.coordinatorCause(tp), e.controllerCauses())
-	e.Causes[0].Subject = e.withOutages(e.Causes[0].Subject, tp, p)
+	e.Causes[0].Subject = e.withOutages(e.Causes[0].What, e.Causes[0].Subject, tp, p)
 	if p.State == model.NewPartition {
 		return unwell("%s has no leader: %s", tp, e.Causes[0].Subject)
 	}

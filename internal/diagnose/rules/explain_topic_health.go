@@ -84,7 +84,7 @@ func (e *explainer) offlineTrouble() trouble {
 			if e.knownByState() {
 				return e.leaderless(tp, p).Subject
 			}
-			return e.withOutages(e.whyNotOnline(tp, p), tp, p)
+			return e.withOutages(e.rootWord(tp), e.whyNotOnline(tp, p), tp, p)
 		},
 		explain: func(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 			*x = e.explainNotOnline(tp, p, e.rootWord(tp))

@@ -155,18 +155,22 @@ const topicIsMarked = "its topic is marked for deletion"
 
 // lostISR says where the replicas are that could lead without losing records.
 func (c *knownCluster) lostISR(isr []int32) string {
-	down := !slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown)
-	switch {
+	switch offline := c.isrIsOnlyOffline(isr); {
+	case offline && len(isr) == 1:
+		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
+	case offline:
+		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
 	case slices.ContainsFunc(isr, c.illegible):
 		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", brokers(isr))
-	case len(isr) == 1 && down:
-		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.absence(isr[0]))
 	case len(isr) == 1:
-		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
-	case down:
-		return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
+		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.absence(isr[0]))
 	}
-	return fmt.Sprintf("its in-sync replicas, on %s, are all offline", brokers(isr))
+	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", brokers(isr), c.absence(isr...))
+}
+
+// isrIsOnlyOffline tells of a lost ISR that the registrations do not explain it: one of its brokers is up.
+func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
+	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) && !slices.ContainsFunc(isr, c.illegible)
 }
 
 // whyNotCreated: a controller creates the state znode when it sees the topic, and tries
