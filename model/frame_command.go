@@ -9,7 +9,8 @@ type Command interface{ command() }
 type (
 	// Pause pauses before the next step.
 	Pause struct {
-		Why string `json:",omitempty"` // empty if the operator asks for it
+		Why          string `json:",omitempty"` // empty if the operator asks for it
+		AtBreakpoint bool   `json:"-"`          // of those that only a finding can hit
 	}
 	// Continue runs until something pauses it.
 	Continue struct{}

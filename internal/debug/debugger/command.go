@@ -59,6 +59,9 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		}
 		if !s.stepper.is(paused) {
 			s.pause(cmp.Or(c.Why, "paused on request"))
+			if c.AtBreakpoint {
+				s.stepper.markBreakpoint()
+			}
 		}
 	case model.Continue:
 		s.release(byKey)

@@ -1,10 +1,6 @@
 package debugger
 
-import (
-	"strings"
-
-	"kstate/model"
-)
+import "kstate/model"
 
 // runMode says how far the controller may run.
 type runMode uint8
@@ -25,9 +21,10 @@ const (
 //
 // The zero value lets the controller run without a limit.
 type stepper struct {
-	mode     runMode
-	reason   string // why the controller is paused, for the screen
-	pausedAt uint64 // position of the step that waited when the last pause began; 0 if none did
+	mode         runMode
+	reason       string // why the controller is paused, for the screen
+	byBreakpoint bool   // the reason is a breakpoint
+	pausedAt     uint64 // position of the step that waited when the last pause began; 0 if none did
 
 	grain        model.Grain // while stepping: how far to go
 	from         uint64      // while stepping: the position of the first step, which the key itself takes; 0 if there is none
@@ -44,11 +41,11 @@ func (p *stepper) soughtText() string   { return string(p.pattern) }
 // isManual reports whether the controller advances only when the operator presses a key.
 func (p *stepper) isManual() bool { return p.mode == paused || p.mode == stepping }
 
-// atBreakpoint reports whether a breakpoint caused the current pause. Some breakpoints are evaluated outside
-// this package and arrive as an ordinary Pause command, so only the reason identifies them.
-func (p *stepper) atBreakpoint() bool {
-	return p.mode == paused && strings.HasPrefix(p.reason, "breakpoint ")
-}
+// atBreakpoint reports whether a breakpoint caused the current pause.
+func (p *stepper) atBreakpoint() bool { return p.mode == paused && p.byBreakpoint }
+
+// markBreakpoint notes that a breakpoint caused the current pause.
+func (p *stepper) markBreakpoint() { p.byBreakpoint = true }
 
 // run lets the controller run without a limit.
 func (p *stepper) run() { *p = stepper{pausedAt: p.pausedAt} }
@@ -62,7 +59,7 @@ func (p *stepper) pause(reason string, position uint64) {
 func (p *stepper) startPaused() { p.pause("started paused", p.pausedAt) }
 
 // setPauseReason replaces the reason that the screen shows.
-func (p *stepper) setPauseReason(reason string) { p.reason = reason }
+func (p *stepper) setPauseReason(reason string) { p.reason, p.byBreakpoint = reason, false }
 
 // seek lets the controller run up to the next step whose text matches the pattern.
 func (p *stepper) seek(pattern model.Pattern) {
@@ -76,7 +73,7 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	p.from = position
 	p.fromEffect = false
 	if first != nil {
-		p.reason = ""
+		p.setPauseReason("")
 		p.fromEffect = (&model.Record{Step: first}).IsEffect()
 	}
 }

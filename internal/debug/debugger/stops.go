@@ -46,6 +46,7 @@ func (s *Session) checkBreakpoints(r *model.Record) {
 	}
 	if stop != "" && !s.stepper.is(paused) {
 		s.pause(stop)
+		s.stepper.markBreakpoint()
 		s.notice(model.Info, "stopped at "+stop)
 	}
 }

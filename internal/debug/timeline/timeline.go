@@ -207,7 +207,7 @@ func (t *timeline) hit(r query.Record) {
 	switch {
 	case stop == "":
 	case !t.present.Mode.Beside():
-		t.Do(model.Pause{Why: stop})
+		t.Do(model.Pause{Why: stop, AtBreakpoint: true})
 		t.say(model.Info, "stopped at "+stop)
 	case t.past == nil:
 		t.goTo(r.Number, stop)
