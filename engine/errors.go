@@ -31,12 +31,15 @@ func keeperCode(err error) model.Code {
 
 // stateChangeFailed means that a transition failed for one partition.
 // Kafka: StateChangeFailedException.
-type stateChangeFailed struct{ why string }
+type stateChangeFailed struct {
+	why      string
+	noLeader string // why an election found none, if that is the cause
+}
 
 func (e *stateChangeFailed) Error() string { return e.why }
 
 func failedf(format string, args ...any) error {
-	return &stateChangeFailed{fmt.Sprintf(format, args...)}
+	return &stateChangeFailed{why: fmt.Sprintf(format, args...)}
 }
 
 // illegalState means that what the controller remembers contradicts what it is about to

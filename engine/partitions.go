@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -252,7 +253,11 @@ func (e *Engine) movePartition(tp model.TopicPartition, to model.PartitionState,
 }
 
 func (e *Engine) failPartition(tp model.TopicPartition, to model.PartitionState, err error) {
-	e.step(&model.RefusePartition{TopicPartition: tp, From: e.ctx.PartitionState(tp), To: to, Reason: err.Error()})
+	refusal := &model.RefusePartition{TopicPartition: tp, From: e.ctx.PartitionState(tp), To: to, Reason: err.Error()}
+	if failed, ok := errors.AsType[*stateChangeFailed](err); ok {
+		refusal.NoLeader = failed.noLeader
+	}
+	e.step(refusal)
 }
 
 // initializeLeaderAndIsr creates the state znodes of new partitions. The first online
@@ -373,7 +378,8 @@ func (e *Engine) writeElected(valid []candidacy, s model.Strategy, out outcomes)
 			e.unclean++
 		}
 		if v.New == nil {
-			out[c.tp] = outcome{err: failedf("failed to elect leader for partition %s under strategy %s: %s", c.tp, s, v.Why)}
+			why := fmt.Sprintf("failed to elect leader for partition %s under strategy %s: %s", c.tp, s, v.Why)
+			out[c.tp] = outcome{err: &stateChangeFailed{why: why, noLeader: v.Why}}
 			continue
 		}
 		writes = append(writes, stateWrite{c.tp, *v.New})

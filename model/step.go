@@ -105,6 +105,7 @@ type RefusePartition struct {
 	From, To PartitionState
 	Invalid  bool // the transition is illegal; else it failed
 	Reason   string
+	NoLeader string `json:"-"` // if an election found no leader: why, which is the end of Reason
 }
 
 // RefuseReplica: a transition is refused.

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"kstate/model"
@@ -104,9 +103,6 @@ func membersText(p *story.Phase) string {
 	return model.Plural(p.Count, t.To.Noun())
 }
 
-// failedElection is the part of a refusal that only repeats the step. The reason follows it.
-var failedElection = regexp.MustCompile(`^failed to elect leader for partition \S+ under strategy [^:]+: `)
-
 // phaseSentence says what the phase does, without a full stop.
 func phaseSentence(p *story.Phase, when tense) string {
 	switch e := p.Election; {
@@ -128,7 +124,7 @@ func phaseSentence(p *story.Phase, when tense) string {
 	}
 	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
 	if t := p.Member; t.Refused && t.Reason != "" {
-		text += ": " + failedElection.ReplaceAllString(t.Reason, "")
+		text += ": " + cmp.Or(t.NoLeader, t.Reason) // the rest of an election's reason repeats the step
 	}
 	if p.Others > 0 && p.Moves() {
 		text += ", and " + itoa(p.Others) + " of other topics"

@@ -117,7 +117,7 @@ func (o *outcomes) addTopics() {
 // addFailures leaves out the transitions that fail with an election, which addLeaders has counted.
 func (o *outcomes) addFailures() {
 	for _, x := range o.Effects {
-		if t, _ := graph.TransitionOf(x.Step); t.Refused && !failedElection.MatchString(t.Reason) {
+		if t, _ := graph.TransitionOf(x.Step); t.Refused && t.NoLeader == "" {
 			o.add(x, warn, model.Plural(x.Count, t.To.Noun())+" can't go "+graph.EdgeText(t.Edge))
 		}
 		switch s, logged := x.Step.(*model.Log); {

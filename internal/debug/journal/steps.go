@@ -76,6 +76,9 @@ func Transition(subject, from, to, reason string) model.Step {
 	return nil
 }
 
+// failedElection is how journals have stored the refusal after an election without a result.
+var failedElection = regexp.MustCompile(`^failed to elect leader for partition \S+ under strategy [^:]+: (.*)`)
+
 func (rec *Record) transition(subject string) model.Step {
 	step := Transition(subject, rec.From, rec.Into, rec.Text)
 	if strings.HasPrefix(rec.Step, "Move") {
@@ -84,7 +87,11 @@ func (rec *Record) transition(subject string) model.Step {
 	invalid := strings.HasPrefix(rec.Step, refusal(true))
 	switch s := step.(type) {
 	case *model.MovePartition:
-		return &model.RefusePartition{TopicPartition: s.TopicPartition, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
+		refusal := &model.RefusePartition{TopicPartition: s.TopicPartition, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
+		if m := failedElection.FindStringSubmatch(s.Reason); m != nil {
+			refusal.NoLeader = m[1]
+		}
+		return refusal
 	case *model.MoveReplica:
 		return &model.RefuseReplica{Replica: s.Replica, From: s.From, To: s.To, Invalid: invalid, Reason: s.Reason}
 	}

@@ -66,9 +66,10 @@ func converted[S comparable](g *model.Graph[S], of func(S) State) (out model.Gra
 // Transition is a step of either machine. That of a partition has model.NoBroker.
 type Transition struct {
 	Edge
-	Subject model.Replica
-	Refused bool
-	Reason  string
+	Subject  model.Replica
+	Refused  bool
+	Reason   string
+	NoLeader string // see model.RefusePartition
 }
 
 // MemberName is that of a replica, or with model.NoBroker of a partition.
@@ -85,13 +86,13 @@ func TransitionOf(s model.Step) (t Transition, ok bool) {
 	}
 	switch s := s.(type) {
 	case *model.MovePartition:
-		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), false, s.Reason}, true
+		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), false, s.Reason, ""}, true
 	case *model.RefusePartition:
-		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), true, s.Reason}, true
+		return Transition{Edge{From: OfPartitions(s.From), To: OfPartitions(s.To)}, whole(s.TopicPartition), true, s.Reason, s.NoLeader}, true
 	case *model.MoveReplica:
-		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, false, s.Reason}, true
+		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, false, s.Reason, ""}, true
 	case *model.RefuseReplica:
-		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, true, s.Reason}, true
+		return Transition{Edge{From: OfReplicas(s.From), To: OfReplicas(s.To)}, s.Replica, true, s.Reason, ""}, true
 	}
 	return t, false
 }
