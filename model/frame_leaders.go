@@ -161,9 +161,10 @@ type SavedPartition struct {
 // BatchProgress is how far a change of leaders is.
 type BatchProgress struct {
 	What        string
-	Done, Total int // partitions of the batches that are over, and of all
-	Batch, Of   int // batches that are over, and all
-	Moved       int `json:"-"` // leaders that have changed as planned
+	Done, Total int  // partitions of the batches that are over, and of all
+	Batch, Of   int  // batches that are over, and all
+	Moved       int  `json:"-"` // leaders that have changed as planned
+	OnlyElects  bool `json:"-"` // it is an election, and no balance, drain or other change of the order
 	Over        bool
 	Result      string // once it is over
 	Level       Level  // of the Result

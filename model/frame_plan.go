@@ -148,3 +148,9 @@ func IsPlanned(c Command) bool {
 	}
 	return false
 }
+
+// Lines of Plan.Expect that sum up others. The dashboard leaves them out where it has a summary of its own.
+const (
+	ExpectOnline = "these partitions get a leader: " // their names follow
+	ExpectRest   = "and "                            // how many others there are follows
+)

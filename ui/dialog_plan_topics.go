@@ -32,7 +32,7 @@ func expectedByTopic(p *model.Plan) []string {
 	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(text string) bool {
 		subject, _, _ := strings.Cut(text, ": ")
 		tp, err := model.ParseTopicPartition(subject)
-		return err == nil && all[tp.Topic] > 0 || strings.HasPrefix(text, "and ") // that counts the other partitions
+		return err == nil && all[tp.Topic] > 0 || strings.HasPrefix(text, model.ExpectRest) // that counts the other partitions
 	})
 	topics := slices.SortedFunc(maps.Keys(all), func(a, b string) int { return cmp.Or(model.InternalLast(a, b), strings.Compare(a, b)) })
 	for i, topic := range topics {

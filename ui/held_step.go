@@ -91,7 +91,7 @@ func newTermLine(f *model.Frame) line {
 		return append(l, span{bad, p.RiskText()}, span{plain, " kstate asks first."})
 	}
 	effects := p.Outcome
-	sumsUp := func(text string) bool { return strings.HasPrefix(text, "these partitions") } // the lines after it
+	sumsUp := func(text string) bool { return strings.HasPrefix(text, model.ExpectOnline) } // the lines after it
 	if len(p.Expect) > 0 && len(p.Expect) <= effectsNamed {
 		effects = "Then " + strings.Join(slices.DeleteFunc(slices.Clone(p.Expect), sumsUp), "; ") + "."
 	}

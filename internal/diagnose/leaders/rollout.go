@@ -87,6 +87,8 @@ func Targets(changes []model.LeaderChange) (ids []int32) {
 // returns, then the elections that ToElect returns, and calls EndBatch. Each gets the cluster as it is once the
 // controller has handled the request before. A partition that somebody else has changed since the plan is dropped.
 type Rollout struct {
+	OnlyElects bool // see model.BatchProgress
+
 	what    string
 	batches [][]model.LeaderChange
 	next    int
@@ -252,7 +254,7 @@ func (r *Rollout) Done() int { return r.done }
 
 // Progress is how far it is.
 func (r *Rollout) Progress() *model.BatchProgress {
-	return &model.BatchProgress{What: r.what, Done: r.over, Moved: r.moved, Total: r.total, Batch: r.next, Of: len(r.batches)}
+	return &model.BatchProgress{What: r.what, OnlyElects: r.OnlyElects, Done: r.over, Moved: r.moved, Total: r.total, Batch: r.next, Of: len(r.batches)}
 }
 
 // Pending lists the partitions of the batches that are not over.

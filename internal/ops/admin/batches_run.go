@@ -53,7 +53,9 @@ var errInterrupted = errors.New("interrupted")
 
 func (c *Operation) newRun(stop context.Context, opt RunOptions) *batchRun {
 	p := c.a.Planner
-	return &batchRun{batches: c.plan.batches, a: c.a, plan: c.plan, opt: opt, stop: stop, rollout: leaders.NewRollout(c.plan.What, c.plan.batches.list),
+	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
+	rollout.OnlyElects = c.plan.Leaders == nil
+	return &batchRun{batches: c.plan.batches, a: c.a, plan: c.plan, opt: opt, stop: stop, rollout: rollout,
 		planner: &Planner{Source: p.Source, Name: p.Name, Settings: p.Settings, asked: p.asked}}
 }
 

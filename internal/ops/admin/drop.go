@@ -17,7 +17,7 @@ import (
 // PlanDrop tests the term that follows a dropped step, as any takeover is tested. f is the frame with that step,
 // and snap and whole are its cluster.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
-	p := &Plan{effects: newEffects(), takeover: true, failover: true, withdrawal: f.Request.Withdrawn(c)}
+	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c)}
 	p.What, p.Confirm = "drop the outdated step", "drop"
 	if c.Abandon {
 		p.What, p.Confirm = "abandon "+f.Request.What, "abandon"
@@ -33,7 +33,6 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
 		p.warn("%v", err)
 	}
-	p.Outcome = strings.Replace(p.Outcome, "The failover", "The new term", 1)
 	if b := f.Batches; c.Abandon && p.withdrawal.Deletions == nil && isMoreThanOneElection(b) {
 		p.Notes = append(p.Notes, "this also ends: "+b.What+". Its earlier batches stay, and so does any new order of replicas; kstate elect restore undoes a balance or a drain")
 	}
@@ -69,7 +68,7 @@ func withoutDeletions(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot
 
 // isMoreThanOneElection reports whether a change of leaders, which may be nil, is under way and has several requests.
 func isMoreThanOneElection(b *model.BatchProgress) bool {
-	return b != nil && !b.Over && (b.Of > 1 || !strings.HasPrefix(b.What, "elect "))
+	return b != nil && !b.Over && (b.Of > 1 || !b.OnlyElects)
 }
 
 func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {

@@ -261,6 +261,6 @@ func (d *draft) expect(format string, args ...any) {
 	if len(d.plan.Expect) < expected {
 		d.plan.Expect = append(d.plan.Expect, fmt.Sprintf(format, args...))
 	} else if len(d.plan.Expect) == expected {
-		d.plan.Expect = append(d.plan.Expect, "and more")
+		d.plan.Expect = append(d.plan.Expect, model.ExpectRest+"more")
 	}
 }

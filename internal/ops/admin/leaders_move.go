@@ -94,7 +94,7 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 		}
 	}
 	if rest > 0 {
-		d.expect("and %s", model.Plural(rest, "more partition"))
+		d.expect("%s%s", model.ExpectRest, model.Plural(rest, "more partition"))
 	}
 }
 

@@ -66,6 +66,7 @@ type Plan struct {
 	harms      map[string]harm               // of its Warnings
 	failover   bool                          // all that it does is to replace the controller
 	takeover   bool                          // by kstate's own controller
+	newTerm    bool                          // of a controller that stays, after a dropped step
 	controller int32                         // its id
 	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
 	copies     []model.PartitionReassignment // the replicas that its moves add

@@ -269,7 +269,7 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 		p.warnOf(lossOfService, "afterwards ZooKeeper looks healthy, but brokers don't follow the controller for %s. See: kstate audit", model.FirstOf(slices.Compact(refused), namesShown, ", "))
 	}
 	if len(d.Online) > 0 {
-		p.Expect = append(p.Expect, "these partitions get a leader: "+model.FirstOf(d.Online, namesShown, ", "))
+		p.Expect = append(p.Expect, model.ExpectOnline+model.FirstOf(d.Online, namesShown, ", "))
 		if !before.snap.Brokers.Asked() {
 			p.Notes = append(p.Notes, "a partition stays offline if its log directory has failed, which only the brokers show (--ask-brokers)")
 		}

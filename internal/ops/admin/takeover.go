@@ -112,9 +112,13 @@ func describeFailover(p *Plan, before *model.View) {
 			}
 		}
 	}
-	text := "The failover changes no leader, and resumes no deletion or reassignment."
+	subject := "The failover"
+	if p.newTerm {
+		subject = "The new term"
+	}
+	text := subject + " changes no leader, and resumes no deletion or reassignment."
 	if elected+deletions+moves > 0 {
-		text = fmt.Sprintf("The failover changes %s, and resumes %s and %s.",
+		text = fmt.Sprintf("%s changes %s, and resumes %s and %s.", subject,
 			model.Plural(elected, "leader"), model.Plural(deletions, "deletion"), model.Plural(moves, "reassignment"))
 	}
 	p.Outcome = strings.TrimSpace(p.Outcome + " " + text)
