@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -109,9 +110,11 @@ func proveSlowMove(p *prover) {
 		p.configs("--bootstrap-server " + p.c.Bootstrap() + " --alter --entity-type brokers --entity-name 3 --add-config follower.replication.throttled.rate=" + rate)
 	}
 	limit("1001")
+	// The broker also logs the limit when it is asked to write it, which is before it has read the znode.
+	applied := regexp.MustCompile(`Processing override for entityPath: brokers/3 .*throttled.rate -> 1001`)
 	await(p.t, "that broker 3 has the limit", func() bool {
 		log, _ := os.ReadFile(p.c.LogPath(3))
-		return strings.Contains(string(log), "throttled.rate -> 1001")
+		return applied.Match(log)
 	})
 	// Without a notification the broker keeps its limit, so kstate sees a plain move that lasts as long as the test needs.
 	if _, err := p.c.Conn.Set(p.c.Chroot+model.BrokerConfigPath(3), model.EncodeConfig(nil), -1); err != nil {
