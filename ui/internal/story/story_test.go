@@ -1,0 +1,100 @@
+package story
+
+import (
+	"slices"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// stepThrough gives a command to a paused lab, and takes one phase after the other until done is true. Each phase
+// must move as many members to the same state as was announced before it.
+func stepThrough(t *testing.T, d *labtest.Lab, c model.Command, done func(*Following, *model.Frame) bool) {
+	t.Helper()
+	var w Following
+	f := d.Settled()
+	w.Update(&f)
+	d.Pause()
+	d.Session().Do(c)
+	for f = d.Held(); ; {
+		w.Update(&f)
+		if done(&w, &f) {
+			return
+		}
+		if f.At == nil { // a broker has yet to answer
+			f = d.Held()
+			continue
+		}
+		_, announced := w.Cluster.Around(&f)
+		f = d.Step(model.EffectGrain)
+		w.Update(&f)
+		taken, _ := w.Cluster.Around(&f)
+		if announced.Count > 0 && (taken.Count != announced.Count || taken.Member.To != announced.Member.To) {
+			t.Fatalf("%d to %v were announced, and %d went to %v", announced.Count, announced.Member.To, taken.Count, taken.Member.To)
+		}
+	}
+}
+
+func TestADeletionGoesThroughItsStages(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	var stages []Stage
+	stepThrough(t, d, model.DeleteTopic{Topic: "orders"}, func(w *Following, f *model.Frame) bool {
+		x, ok := w.Deletion(f, "orders")
+		if !ok {
+			return false
+		}
+		if w.Topic() != "orders" {
+			t.Fatalf("%q is followed", w.Topic())
+		}
+		if deleted, all := x.Progress(); x.Stage == RemovesZnodes && (deleted != 9 || all != 9) {
+			t.Errorf("%d of %d replicas are deleted when the znodes go", deleted, all)
+		}
+		stages = slices.Compact(append(stages, x.Stage))
+		return x.Stage == Deleted
+	})
+	if want := []Stage{Queued, RemovesPartitions, DeletesReplicas, RemovesZnodes, Deleted}; !slices.Equal(stages, want) {
+		t.Errorf("the stages were %v, want %v", stages, want)
+	}
+}
+
+func TestAPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	d.Cut(3)
+	d.Back(3)
+	tp := model.TP("orders", 2)
+	d.Await("broker 3 is in sync", func(f *model.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
+	command := model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
+	leaders := map[ElectionStage]int32{}
+	stepThrough(t, d, command, func(w *Following, f *model.Frame) bool {
+		e := w.Election(f)
+		if e == nil || e.Strategy != model.PreferredStrategy {
+			return false
+		}
+		if e.Count() != 1 || e.Selected.Effect != model.ChangesLeader || e.Gains[3] != 1 || e.Gains[1] != -1 {
+			t.Fatalf("the election is %+v", e)
+		}
+		leaders[e.Stage(f)] = d.State(tp).Leader
+		return e.Stage(f) == Told
+	})
+	if leaders[Chosen] != 1 || leaders[Told] != 3 {
+		t.Errorf("the leaders in ZooKeeper, by stage: %v", leaders)
+	}
+}
+
+func TestUndoTakesMembersBack(t *testing.T) {
+	online, offline := graph.OfReplicas(model.OnlineReplica), graph.OfReplicas(model.OfflineReplica)
+	var c Census
+	c.Add(offline, 5)
+	c.Add(graph.OfPartitions(model.OnlinePartition), 7)
+	c.Undo(EdgeCount{graph.Edge{From: online, To: offline}, 2})
+	if n, total := c.Count(online); n != 2 || total != 5 {
+		t.Errorf("%d of %d replicas are online", n, total)
+	}
+}
