@@ -19,6 +19,15 @@ func uncleanChoice(t *testing.T) *operator {
 	return o
 }
 
+func TestTheRestOfAnElectionAnnouncesNoLoss(t *testing.T) {
+	t.Parallel()
+	o := uncleanChoice(t)
+	o.play("u|u|right|~already written.*PAUSED")
+	if strings.Contains(o.text(), "NO WAY BACK") {
+		t.Errorf("the leader is written, and the screen still warns:\n%s", o.text())
+	}
+}
+
 func TestARemedyBeginsByAbandoningTheHeldElection(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)

@@ -160,6 +160,7 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 		"it gets one later":        {once(0, sendFails+noAnswer) + once(1, connects) + once(60, idleLine), over},
 		"it connects in vain":      {loop, act},
 		"a fault keeps returning":  {spells, act},
+		"it has stopped returning": {spells + once(3000, idleLine), over},
 		"a client in the broker":   {once(0, idleLine) + during(0, 200, "WARN [Producer clientId=x] Connection to node 2 could not be established."), "Not explained: 201 warnings"},
 	} {
 		says(t, name, summaryOf(c.log), c.want)
