@@ -26,7 +26,7 @@ func onEach(ids []int32, steps ...string) (list []model.Change) {
 	return list
 }
 
-// start is the bare action. Checker.bringBack knows the order and the conditions that make it safe.
+// start is the bare action. adviser.bringBack knows the order and the conditions that make it safe.
 func start(ids ...int32) Plan {
 	a := action{kind: StartBroker, verb: model.ActionStart, words: "start " + brokers(ids), brokers: ids, changes: onEach(ids, brokerUp)}
 	for _, id := range ids {

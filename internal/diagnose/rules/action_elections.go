@@ -53,6 +53,7 @@ func uncleanRequest(list ...model.TopicPartition) model.Change {
 func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) Plan {
 	a := action{kind: ElectUnclean, verb: model.ActionRun, words: "run an unclean election for " + NamePartitions(list),
 		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()), changes: []model.Change{uncleanRequest(list...)}}
+	a.addition = NamePartitions(list) // a scope such as --all does not say whose records are lost
 	if len(list) == 1 {
 		a.screen = electionOf(model.OfflineUncleanStrategy, model.PartitionAsSubject(list[0]))
 	}

@@ -84,7 +84,8 @@ func (e *explainer) offlineTrouble() trouble {
 			if e.knownByState() {
 				return e.leaderless(tp, p).Subject
 			}
-			return e.withOutages(e.rootWord(tp), e.whyNotOnline(tp, p), tp, p)
+			word := e.rootWord(tp)
+			return e.withOutages(word, e.whyNotOnline(tp, p, word), tp, p)
 		},
 		explain: func(tp model.TopicPartition, p *model.Partition, x *model.Cause) {
 			*x = e.explainNotOnline(tp, p, e.rootWord(tp))

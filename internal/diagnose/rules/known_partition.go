@@ -30,9 +30,8 @@ func (c *knownCluster) rootWord(tp model.TopicPartition) string {
 	return ""
 }
 
-// whyNotOnline is the root cause in a few words.
-func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition) string {
-	word := c.rootWord(tp)
+// whyNotOnline is the root cause in a few words. word is the partition's rootWord.
+func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, word string) string {
 	switch word { // these can hit all partitions at once, and their evidence is dear
 	case "":
 		return "the controller has not decided its state"

@@ -41,7 +41,7 @@ var partitionRules = []Rule{
 			case r.view.KRaft, r.pasted():
 				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.leaderless(tp, p).Subject).Because = r.offlineRoot(tp, p)
 			default:
-				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p)).Because = r.lastLeaderOffline(tp, p)
+				detailed(r.add(ofPartition(tp), "%s is offline", tp), ": %s", r.whyNotOnline(tp, p, r.rootWord(tp))).Because = r.lastLeaderOffline(tp, p)
 			}
 		},
 		Logged: func(r *finder, _ *model.Frame) {
@@ -81,7 +81,7 @@ var partitionRules = []Rule{
 			if !r.isNeeded(tp, p, model.NewPartition) {
 				return
 			}
-			f := detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p))
+			f := detailed(r.add(ofPartition(tp), "%s has no leader", tp), ": %s", r.whyNotOnline(tp, p, r.rootWord(tp)))
 			if r.leftover(tp) == state.NoLeftover {
 				f.Because = r.firstOffline(tp, p.Assignment.Replicas)
 			}
