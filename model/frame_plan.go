@@ -149,6 +149,9 @@ func IsPlanned(c Command) bool {
 	return false
 }
 
+// WarnBetterReplica begins a warning that the preview of an election gives, too.
+const WarnBetterReplica = "another replica would lose less of "
+
 // Lines of Plan.Expect that sum up others. The dashboard leaves them out where it has a summary of its own.
 const (
 	ExpectOnline = "these partitions get a leader: " // their names follow

@@ -23,10 +23,7 @@ func (c *forecast) noteLoss(v *model.View, tp model.TopicPartition) {
 	}
 }
 
-const (
-	betterReplica = "Another replica would lose less of "
-	unknownLogs   = "It is not known which replica has the most records of "
-)
+const unknownLogs = "It is not known which replica has the most records of "
 
 // compareLogs warns where Kafka's unclean election passes over a better log, or may do so.
 func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
@@ -49,7 +46,7 @@ func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
 		}
 	}
 	if passedOver != nil {
-		c.warnings = append(c.warnings, betterReplica+model.FirstOf(passedOver, 2, ", "))
+		c.warnings = append(c.warnings, capitalized(model.WarnBetterReplica)+model.FirstOf(passedOver, 2, ", "))
 	}
 	if unknown != nil {
 		c.warnings = append(c.warnings, unknownLogs+model.FirstOf(unknown, 2, ", "))

@@ -82,7 +82,7 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 		risk = append(risk, span{bad, p.RiskText()})
 	}
 	own := slices.DeleteFunc(slices.Clone(p.Warnings), func(text string) bool {
-		return c.better != nil && strings.HasPrefix(capitalized(text), betterReplica) // the preview says that, with a key
+		return c.better != nil && strings.HasPrefix(text, model.WarnBetterReplica) // the preview says that, with a key
 	})
 	for _, text := range slices.Concat(own, c.warnings) {
 		if strings.HasPrefix(text, unknownLogs) && knowsLosses(p.Leaders) { // a plan always asks the brokers

@@ -199,7 +199,7 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 		passedOver = append(passedOver, change.TopicPartition)
 	}
 	if passedOver != nil {
-		d.warnOf(lossOfRecords, "another replica would lose less of %s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
+		d.warnOf(lossOfRecords, model.WarnBetterReplica+"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
 			model.FirstOf(passedOver, listed, ", "), passedOver[0], first, first.Best(), model.QuoteTopic(passedOver[0].Topic), passedOver[0].Partition)
 	}
 }
