@@ -71,6 +71,14 @@ func logsOf(texts ...string) *replay.Source {
 	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
 }
 
+func TestAnEmptyFileIsCalledEmpty(t *testing.T) {
+	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
+	_, err := replay.OpenRecording(t.Context(), replay.PastOptions{Files: files, Say: func(string) {}})
+	if err == nil || err.Error() != "server.log is empty" {
+		t.Errorf("got %v", err)
+	}
+}
+
 // bundled writes a bundle, and returns it with all its text.
 func bundled(t *testing.T, opt replay.BundleOptions) (s *replay.Source, text string) {
 	var data bytes.Buffer

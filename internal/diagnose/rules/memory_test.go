@@ -534,3 +534,13 @@ func TestAFailedLogDirectoryIsToldFromABrokerThatIsDown(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyABrokerThatShutsDownIsToBeStartedAfterwards(t *testing.T) {
+	e := &explainer{adviser: newBench(t, 1, 2).cluster().adviser}
+	for outage, want := range map[string]bool{BrokerShuttingDown: true, OfflineLogDir: false} {
+		advice := e.explainOutage(outage, 2).Resumes
+		if starts := len(advice) == 1 && advice[0].Kind == StartBroker; starts != want {
+			t.Errorf("%s: %+v", outage, advice)
+		}
+	}
+}
