@@ -15,7 +15,7 @@ import (
 	"kstate/model"
 )
 
-// Finding is one thing that matters to a migration. The kinds are in docs/migration-reference.md.
+// Finding is one thing that matters to a migration. The kinds are in docs/migration-findings.md.
 type Finding struct {
 	Kind     string   `json:"kind"`
 	Subject  string   `json:"subject"` // a topic, a partition (orders-0), a broker id, or a path below the chroot

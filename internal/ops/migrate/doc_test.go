@@ -8,32 +8,28 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the tables in docs/migration-reference.md")
+var update = flag.Bool("update", false, "rewrite the tables in docs/migration-*.md")
 
 func TestTheReferenceIsUpToDate(t *testing.T) {
-	const (
-		path  = "../../../docs/migration-reference.md"
-		start = "<!-- Made by go test ./internal/ops/migrate -update -->\n"
-	)
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	parts := strings.Split(string(data), start)
-	tables := []string{settingsTable(), findingsTable()}
-	if len(parts) != 1+len(tables) {
-		t.Fatalf("%s has no place for %d tables", path, len(tables))
-	}
-	for i, table := range tables {
-		_, after, _ := strings.Cut(parts[i+1], "<!-- End -->\n")
-		parts[i+1] = table + "<!-- End -->\n" + after
-	}
-	if want := strings.Join(parts, start); *update {
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+	const start, end = "<!-- Made by go test ./internal/ops/migrate -update -->\n", "<!-- End -->\n"
+	for page, table := range map[string]string{"migration-reference.md": settingsTable(), "migration-findings.md": findingsTable()} {
+		path := "../../../docs/" + page
+		data, err := os.ReadFile(path)
+		if err != nil {
 			t.Fatal(err)
 		}
-	} else if want != string(data) {
-		t.Errorf("the tables in %s are not up to date: go test ./internal/ops/migrate -update", path)
+		before, rest, found := strings.Cut(string(data), start)
+		if !found {
+			t.Fatalf("%s has no place for its table", path)
+		}
+		_, after, _ := strings.Cut(rest, end)
+		if want := before + start + table + end + after; *update {
+			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		} else if want != string(data) {
+			t.Errorf("the table in %s is not up to date: go test ./internal/ops/migrate -update", path)
+		}
 	}
 }
 

@@ -75,7 +75,7 @@ type rule struct {
 	first    string // what to do before it
 }
 
-// kinds are all kinds of findings. docs/migration-reference.md has a table that is made from them. Within
+// kinds are all kinds of findings. docs/migration-findings.md has a table that is made from them. Within
 // a severity, they are in the order in which they are reported.
 var kinds = []rule{
 	{"topic-without-id", Error, preparation, "topic",
