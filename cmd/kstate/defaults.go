@@ -18,7 +18,7 @@ import (
 )
 
 // A connection flag that is not on the command line comes from the environment, or else from a context.
-// docs/contexts.md has the rules by which these never lead to another cluster than the operator means.
+// docs/dev/security.md has the rules by which these never lead to another cluster than the operator means.
 
 // connectionFlags are those that have a variable and may be saved in a context.
 func connectionFlags() flags {

@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheManualStatesEachLimit(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/files.md")
+	manual, err := os.ReadFile("../../docs/dev/formats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -20,6 +20,6 @@ func TestTheManualStatesEachLimit(t *testing.T) {
 		}
 	}
 	if !strings.Contains(string(manual), table+"\n") {
-		t.Errorf("docs/files.md must have this table:\n%s", table)
+		t.Errorf("docs/dev/formats.md must have this table:\n%s", table)
 	}
 }
