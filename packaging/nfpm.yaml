@@ -7,8 +7,8 @@ section: admin
 maintainer: The kstate project
 license: Apache-2.0
 description: |
-  Debugger for the controller of Kafka clusters with ZooKeeper
-  kstate shows in a terminal what the controller does, lets you step through it,
+  A debugger and dashboard for Kafka clusters that use ZooKeeper
+  kstate shows in a terminal what Kafka's controller does, lets you step through it,
   and explains why a topic, a partition or a broker is stuck.
 rpm:
   buildhost: localhost # otherwise the package names the machine that built it

@@ -49,9 +49,10 @@ func migrateCommand() *cobra.Command {
 
 // commands returns all commands of kstate.
 func commands() *cobra.Command {
-	root := newGroup("kstate", "Debugger for the controller of Kafka clusters with ZooKeeper")
+	root := newGroup("kstate", "A debugger and dashboard for Kafka clusters that use ZooKeeper")
 	root.Long = "Without a command, kstate starts the lab."
-	root.Example = `  kstate observe --zookeeper zk1:2181/kafka
+	root.Example = `  kstate replay server.log
+  kstate observe --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka
   kstate why topic orders --zookeeper zk1:2181/kafka`
 	for _, s := range sections {

@@ -85,6 +85,7 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
 			examples := strings.NewReplacer("zk1:2181/kafka", addr, "/etc/kafka/server.properties", properties,
 				"/etc/kafka/kafka_server_jaas.conf", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };"),
+				"server.log", absolute("testdata/answers/412-broker-stops-with-a-failed-directory.log"),
 				"/var/lib/zookeeper", absolute(projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 			ran := map[string]bool{}
 			for _, c := range commandsOf(t, page) {
@@ -99,6 +100,17 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 				t.Error("the page has no commands")
 			}
 		})
+	}
+}
+
+func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
+	readme, help := string(contents(t, projectRoot+"README.md")), kstate(t, "--help").out
+	sentence, _, _ := strings.Cut(help, "\n")
+	if !strings.HasPrefix(readme, "# kstate\n\n"+sentence+"\n") {
+		t.Errorf("README.md does not begin with %q", sentence)
+	}
+	if example := "kstate replay server.log"; !strings.Contains(readme, example) || !strings.Contains(help, example) {
+		t.Errorf("README.md and --help must both show %s", example)
 	}
 }
 
@@ -123,7 +135,11 @@ func checkRunner(t *testing.T, name string) {
 func runAsReader(t *testing.T, args []string) {
 	root := commands()
 	if c, _, _ := root.Find(complete(root, args)); c.Flags().Lookup("headless") != nil {
-		openPane(t, 100, 30, args...).await(testTimeout, "the first screen", holding("1 Home", "epoch"))
+		mark := "epoch"
+		if strings.HasSuffix(args[len(args)-1], ".log") { // a broker's log may name no controller
+			mark = "Summary of"
+		}
+		openPane(t, 100, 30, args...).await(testTimeout, "the first screen", holding("1 Home", mark))
 		return
 	}
 	if o := kstateWith(t, "y\n", args...); o.code != exitOK && o.code != exitFound || o.out+o.err == "" {
