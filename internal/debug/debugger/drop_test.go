@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"kstate/engine"
+	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -128,4 +130,25 @@ func TestAbandoning(t *testing.T) {
 			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, isKept, wantLeader(0)},
 		"a deletion whose logs are gone": {pause, markDeleted, stepBy(model.EventGrain), abandon, wantNotice("have been told to delete the logs"), wantEpoch(1)},
 	}.run(t, model.ControlMode)
+}
+
+func TestAbandoningAPreferredElectionCanStopTheBalancer(t *testing.T) {
+	stops := func(want bool) action {
+		return wantRequest("the prevention", func(r *model.HeldRequest) bool { return r.Withdrawal.StopBalancer == want })
+	}
+	withBalancer := func(o *debugger.Options) { o.Engine = engine.New(engine.DefaultConfig(1000)) }
+	scripts{"it is off": {beforePreferred, stops(false)}}.run(t, model.ControlMode)
+	scripts{"it is on": {beforePreferred, stops(true)}, "another election": {beforeUnclean, stops(false)}}.run(t, model.ControlMode, withBalancer)
+}
+
+func TestAReassignmentStaysIfOnlyNewReplicasAreInSync(t *testing.T) {
+	moveTo := func(ids ...int32) action {
+		return request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: ids}}})
+	}
+	onlyNew := []byte(`{"controller_epoch":1,"leader":7,"version":1,"leader_epoch":9,"isr":[7]}`)
+	scripts{"it is too late": {startBroker(7), startBroker(8), moveTo(7, 8),
+		write(server.Set(model.TopicPartitionStatePath(t0), onlyNew, server.AnyVersion)),
+		write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{t0}), server.Sequential)),
+		pause, moveTo(7), stepTo("move replica"), abandon, wantNotice("none of the original replicas is in sync"), wantEpoch(1),
+	}}.run(t, model.ControlMode)
 }

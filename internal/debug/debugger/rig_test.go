@@ -40,11 +40,11 @@ type action func(*rig)
 // scripts are test cases by name. Each begins with an active, idle controller.
 type scripts map[string][]action
 
-func (all scripts) run(t *testing.T, mode model.Mode) {
+func (all scripts) run(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) {
 	for name, script := range all {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := newRig(t, mode)
+				r := newRig(t, mode, changes...)
 				defer unblock(r)
 				inOrder(script...)(r)
 			})
@@ -52,7 +52,7 @@ func (all scripts) run(t *testing.T, mode model.Mode) {
 	}
 }
 
-func newRig(t *testing.T, mode model.Mode) *rig {
+func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *rig {
 	r := &rig{outside: newOutside(1), t: t, onRemark: make(chan func(), 1)}
 	options := r.options()
 	options.Mode, options.Env, options.Breakpoints = mode, r, &r.breakpoints
@@ -72,6 +72,9 @@ func newRig(t *testing.T, mode model.Mode) *rig {
 			r.passGate()
 			return "", nil
 		}}
+	}
+	for _, change := range changes {
+		change(&options)
 	}
 	r.front = open(t, r.outside, options)
 	synctest.Wait()
