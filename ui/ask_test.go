@@ -95,7 +95,7 @@ func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
 	o.play("9|'1|enter|~Make broker 1 the leader" + objection)
 	o.play("esc|W|~should lead 2 more")
-	if broker := o.frame.Explanation.Balance[0]; len(broker.Elects) != 2 {
-		t.Errorf("Kafka's balancer has no objection to a flapping broker: %+v", broker)
-	}
+	o.until("that Kafka's balancer has no objection to a flapping broker", func() bool {
+		return len(o.frame.Explanation.Balance[0].Elects) == 2
+	})
 }
