@@ -140,6 +140,8 @@ func (w *Following) givesWay(f *model.Frame, topic string) bool {
 	switch {
 	case r == nil || r.Kind == OtherWork || r.Kind == BrokerStarts:
 		return false
+	case r.Kind == BrokerFails && r.Brokers == nil: // until the registrations are read, it may be a start
+		return false
 	case r.Kind == ChangesISRs:
 		return w.Topic() == ""
 	}

@@ -98,3 +98,24 @@ func TestUndoTakesMembersBack(t *testing.T) {
 		t.Errorf("%d of %d replicas are online", n, total)
 	}
 }
+
+func TestABlockedDeletionStaysFollowedWhileItsBrokerReturns(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	d.Cut(3)
+	var w Following
+	d.Do(model.DeleteTopic{Topic: "orders"})
+	d.Await("the deletion is blocked", func(f *model.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("orders") })
+	f := d.Settled()
+	w.Update(&f)
+	d.Pause()
+	d.Session().Do(model.StartBroker{Broker: 3})
+	for f = d.Held(); f.View.TopicsIneligibleForDeletion.Has("orders"); d.Step(model.IOGrain) {
+		f = d.Held()
+		f.Registered, f.Brokers = nil, nil // a running controller's frame may not know of the start yet
+		if w.Update(&f); w.Topic() != "orders" {
+			t.Fatalf("before %v, %q is followed", f.At, w.Topic())
+		}
+	}
+}
