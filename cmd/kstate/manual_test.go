@@ -136,7 +136,7 @@ func runAsReader(t *testing.T, args []string) {
 	root := commands()
 	if c, _, _ := root.Find(complete(root, args)); c.Flags().Lookup("headless") != nil {
 		mark := "epoch"
-		if strings.HasSuffix(args[len(args)-1], ".log") { // a broker's log may name no controller
+		if strings.HasSuffix(strings.Join(args, " "), ".log") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
 		openPane(t, 100, 30, args...).await(testTimeout, "the first screen", holding("1 Home", mark))
