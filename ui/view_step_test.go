@@ -46,6 +46,9 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("~Trigger a preferred election|down|enter|" + deathAndReturn)
+	if o.play("right"); len(o.steps.queued) > 0 {
+		t.Errorf("a key too many waits for a step:\n%s", o.text())
+	}
 	o.play("V|~press s to step|right|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
 	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }

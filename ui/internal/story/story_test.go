@@ -119,3 +119,20 @@ func TestABlockedDeletionStaysFollowedWhileItsBrokerReturns(t *testing.T) {
 		}
 	}
 }
+
+func TestAWriteOfAnAssignmentIsTheStageOfReordering(t *testing.T) {
+	reorder := &model.Call{Intent: &model.Intent{Is: &model.ReplicaAssignment{Replicas: []int32{2, 1}}}}
+	r := &Request{Kind: MovesLeaders}
+	if got := r.taskOf(&Phase{Effect: reorder}); got != Reorders {
+		t.Errorf("its stage is %d", got)
+	}
+}
+
+func TestAChangeOfISRsNamesTheBrokersThatGoTheSameWay(t *testing.T) {
+	changes := []model.ISRChange{{Broker: 3, Left: true}, {Broker: 1}, {Broker: 2, Left: true}}
+	r := &Request{Kind: ChangesISRs}
+	r.noteIntent(&model.Call{Intent: &model.Intent{ISRs: changes}}, 0)
+	if !r.Leaves || !slices.Equal(r.Brokers, []int32{2, 3}) {
+		t.Errorf("brokers %v leave: %t", r.Brokers, r.Leaves)
+	}
+}
