@@ -205,7 +205,7 @@ var requestRepairs = []repair{
 		r.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+r.topic+`","partition":0,"replicas":[3,1,2]}]}`)
 		r.awaitReplicas(r.topic, 3, 1, 2)
 	}},
-	stray("empty-migration", "migrationState", model.MigrationPath, ""),
+	stray("empty-migration", "continueMigration", model.MigrationPath, ""),
 	{name: "impossible-election", covers: "withdrawRequest", run: func(r *repairer) {
 		r.putTopic("nowhere", "9")
 		r.c.Put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"topic":"nowhere","partition":0}]}`)
