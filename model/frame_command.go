@@ -10,7 +10,7 @@ type (
 	// Pause pauses before the next step.
 	Pause struct {
 		Why          string `json:",omitempty"` // empty if the operator asks for it
-		AtBreakpoint bool   `json:"-"`          // of those that only a finding can hit
+		AtBreakpoint bool   `json:"-"`          // a breakpoint on a finding asks for it
 	}
 	// Continue runs until something pauses it.
 	Continue struct{}

@@ -68,8 +68,8 @@ func waitForAll(one *model.Advice, findings []*model.Finding) *model.Advice {
 		}
 	}
 	slices.Sort(ids)
-	all, wait := *one, awaitSync(one.Kind, ids...).Remedy(Target{})
-	all.Key, all.Do, all.Order = wait.Key, wait.Do, wait.Order
+	all, widened := *one, awaitSync(one.Kind, ids...).Remedy(Target{})
+	all.Key, all.Do, all.Order = widened.Key, widened.Do, widened.Order
 	return &all
 }
 
