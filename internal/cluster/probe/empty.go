@@ -20,7 +20,8 @@ func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []s
 	}
 	restarted := map[int32][]model.TopicPartition{}
 	doubtful := map[model.TopicPartition]bool{}
-	leftLast := sync.OnceValue(func() bool { return r.oneBrokerLeftLast(s, read) })
+	brokerList := sync.OnceValue(func() model.Stat { return readBrokerList(read) })
+	leftLast := sync.OnceValue(func() bool { return r.oneBrokerLeftLast(s, brokerList) })
 	for _, tp := range s.underReplicated {
 		if !r.followedSinceRestart(tp, leftLast) {
 			doubtful[tp] = true
@@ -35,25 +36,49 @@ func (r *round) findEmptyStarts(ctx context.Context, s *suspects, read Read) []s
 			restarted[leader.id] = append(restarted[leader.id], tp)
 		}
 	}
+	if len(restarted) == 0 {
+		return nil
+	}
+	brokersChanged := brokerList().Pzxid
 	return inParallel(r.brokers, func(b *broker) (list []state.Observed) {
 		empty, kept := r.splitByAge(ctx, b, restarted[b.id])
 		// A partition may never have had a record. So a directory is beyond suspicion from the time at which the
 		// broker led with older records in it. Later, it may have copied them from another leader.
-		intactSince := map[int16]int64{}
+		intactSince := map[int16]model.Stat{}
 		for _, tp := range kept {
-			dir, at := b.log(tp).Dir, r.lastWritten(model.TopicPartitionStatePath(tp))
-			if since, intact := intactSince[dir]; !intact || at < since {
+			dir, at := b.log(tp).Dir, r.stateStat(tp)
+			if since, intact := intactSince[dir]; !intact || at.Mzxid < since.Mzxid {
 				intactSince[dir] = at
 			}
 		}
 		for _, tp := range empty {
 			log, _ := b.FindLog(tp)
-			if since, intact := intactSince[log.Dir]; !intact || r.lastWritten(model.TopicPartitionStatePath(tp))+sameEvent < since {
+			if since, intact := intactSince[log.Dir]; !intact || forEarlierEvent(r.stateStat(tp), since, brokersChanged) {
 				list = append(list, observed(tp, r.view.Partition(tp)))
 			}
 		}
 		return list
 	})
+}
+
+func (r *round) stateStat(tp model.TopicPartition) model.Stat {
+	return r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat
+}
+
+// forEarlierEvent tells that state a was written for an earlier event than state b: long before it, or on the other
+// side of the transaction in which a broker last came or went.
+func forEarlierEvent(a, b model.Stat, brokersChanged int64) bool {
+	return a.Mtime+sameEvent < b.Mtime || a.Mzxid < brokersChanged && brokersChanged < b.Mzxid
+}
+
+// readBrokerList returns the Stat of /brokers/ids, whose Pzxid tells when a broker last came or went. It is zero if
+// it cannot be read.
+func readBrokerList(read Read) model.Stat {
+	list, err := model.ReadZnodes(read, "see which broker came or went last", model.BrokerIDsPath)
+	if err != nil {
+		return model.Stat{}
+	}
+	return list[0].Stat
 }
 
 // followedSinceRestart recognises a step of a rolling restart: the one replica that is out of sync has left the ISR
@@ -77,7 +102,7 @@ func (r *round) followedSinceRestart(tp model.TopicPartition, leftLast func() bo
 
 // oneBrokerLeftLast tells that a single broker is missing, and that it was still registered when the last of the
 // others registered. Only the list of the brokers shows that, by the transaction of its last change.
-func (r *round) oneBrokerLeftLast(s *suspects, read Read) bool {
+func (r *round) oneBrokerLeftLast(s *suspects, brokerList func() model.Stat) bool {
 	missing := map[int32]bool{}
 	for _, tp := range slices.Concat(s.underReplicated, s.offline) {
 		for _, id := range r.view.Assignment(tp).Replicas {
@@ -89,11 +114,11 @@ func (r *round) oneBrokerLeftLast(s *suspects, read Read) bool {
 	if len(missing) != 1 {
 		return false
 	}
-	list, err := model.ReadZnodes(read, "see which broker came or went last", model.BrokerIDsPath)
-	if err != nil || int(list[0].Stat.NumChildren) != len(r.brokers) {
+	list := brokerList()
+	if int(list.NumChildren) != len(r.brokers) {
 		return false
 	}
-	return !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Epoch >= list[0].Stat.Pzxid })
+	return !slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.Epoch >= list.Pzxid })
 }
 
 // splitByAge tells the logs that were empty when the broker registered from those that were not.

@@ -38,9 +38,32 @@ func TestARollingRestartIsToldFromALoss(t *testing.T) {
 		if c.contact != "" {
 			r.byID[1] = &broker{BrokerAnswer: state.BrokerAnswer{Contact: c.contact}}
 		}
-		read := func(*model.Call) model.Result { return model.Result{Ops: []model.OpResult{{Stat: c.brokers}}} }
-		leftLast := func() bool { return r.oneBrokerLeftLast(&suspects{underReplicated: []model.TopicPartition{tp}}, read) }
+		leftLast := func() bool {
+			return r.oneBrokerLeftLast(&suspects{underReplicated: []model.TopicPartition{tp}}, func() model.Stat { return c.brokers })
+		}
 		if have := r.followedSinceRestart(tp, leftLast); have != c.want {
+			t.Errorf("%s: %t", name, have)
+		}
+	}
+}
+
+// A leader's state of an empty partition was written at 10 s, by transaction 50. Its state of a partition with old
+// records proves the directory intact only if it is no later event: by then the broker may have copied them.
+func TestCopiedRecordsDoNotProveADirectoryIntact(t *testing.T) {
+	empty := model.Stat{Mtime: 10_000, Mzxid: 50}
+	for name, c := range map[string]struct {
+		withRecords    model.Stat
+		brokersChanged int64
+		later          bool
+	}{
+		"one election wrote both":            {model.Stat{Mtime: 10_020, Mzxid: 52}, 49, false},
+		"a broker left after that election":  {model.Stat{Mtime: 10_020, Mzxid: 52}, 53, false},
+		"the list of the brokers is unknown": {model.Stat{Mtime: 10_020, Mzxid: 52}, 0, false},
+		"it led with the records first":      {model.Stat{Mtime: 5_000, Mzxid: 40}, 45, false},
+		"a broker left between the two":      {model.Stat{Mtime: 10_020, Mzxid: 52}, 51, true},
+		"they are seconds apart":             {model.Stat{Mtime: 12_000, Mzxid: 52}, 49, true},
+	} {
+		if have := forEarlierEvent(empty, c.withRecords, c.brokersChanged); have != c.later {
 			t.Errorf("%s: %t", name, have)
 		}
 	}
