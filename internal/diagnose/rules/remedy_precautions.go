@@ -92,7 +92,7 @@ func (adv *adviser) exposedByStarts(p Plan) (exposed []model.TopicPartition) {
 			ids := starts[i].brokers
 			startsHolder := overlap(ids, x.holders)
 			// The controller looks for leaders whenever any broker starts, also one that it has never seen.
-			if overlap(ids, x.rivals) || !startsHolder && len(adv.onlineReplicas(x.TopicPartition)) > 0 {
+			if overlap(ids, x.rivals) || !startsHolder && x.anyUp {
 				exposed = append(exposed, x.TopicPartition)
 				break
 			}

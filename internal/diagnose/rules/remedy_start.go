@@ -17,6 +17,7 @@ type leaderless struct {
 	replicas []int32
 	holders  []int32 // in sync, and down
 	overdue  bool    // another one in sync is up, and the controller has not elected it
+	anyUp    bool    // a replica is up, in sync or not
 	// rivals are the brokers whose start may cause an unclean election, as long as no holder is up.
 	rivals []int32
 }
@@ -35,9 +36,10 @@ func (adv *adviser) findLeaderless() []leaderless {
 			}
 			tp := model.TP(t.Name, n)
 			x := leaderless{TopicPartition: tp, replicas: p.Assignment.Replicas, holders: adv.downOf(adv.returning(p)), overdue: adv.inSyncIsUp(tp)}
+			x.anyUp = len(adv.onlineReplicas(tp)) > 0
 			switch {
 			case !unclean || x.overdue || len(x.replicas) < 2:
-			case len(adv.onlineReplicas(tp)) > 0: // the controller looks for leaders whenever any broker starts
+			case x.anyUp: // the controller looks for leaders whenever any broker starts
 				x.rivals = model.Without(down, x.holders)
 			case !adv.view.ShowsWhoIsDown() && len(x.holders) < len(x.replicas): // one of the others may be up
 				x.rivals = model.Without(down, x.holders)
@@ -225,7 +227,7 @@ func (adv *adviser) replaceDisks(group, lost []int32) Plan {
 			if overlap(x.rivals, group) {
 				exposed = append(exposed, x.TopicPartition)
 			}
-		case overlap(x.replicas, kept) || len(adv.onlineReplicas(x.TopicPartition)) > 0:
+		case overlap(x.replicas, kept) || x.anyUp:
 			unclean = append(unclean, x.TopicPartition)
 			later = later || overlap(x.replicas, kept) && len(model.Without(x.replicas, lost)) > 1 // their logs can be compared only when they are up
 		default:
