@@ -61,9 +61,13 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	})
 	c.json(exitOK, "elect restore "+file)
 	leadersAre(d, "[6 0 0] [6 0 0]")
-	c.json(exitOK, "elect balance --save "+file+"2")
+	if r := c.json(exitOK, "elect balance --save "+file+"2"); !slices.Contains(r.Plan.Expect, "broker 1: 6 -> 2 leaders") {
+		t.Errorf("a balance counts all partitions: %q", r.Plan.Expect)
+	}
 	leadersAre(d, "[2 2 2] [2 2 2]")
-	c.json(exitOK, "elect run --leader 3 --topic t")
+	if r := c.json(exitOK, "elect run --leader 3 --topic t"); !slices.Contains(r.Plan.Expect, "broker 1: 2 -> 0 leaders among the chosen partitions") {
+		t.Errorf("this reads like a drain: %q", r.Plan.Expect)
+	}
 	leadersAre(d, "[0 0 6] [0 0 6]")
 	c.json(exitError, "elect drain --broker 2 --save "+file) // nothing to do, but restore would take the older file
 	c.json(exitOK, "elect drain --broker 2 --save "+file+"3")

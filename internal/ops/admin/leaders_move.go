@@ -79,9 +79,13 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 	if len(plan.Changes) == 0 {
 		return
 	}
+	among := "" // a broker that is left with none of them may still lead others
+	if s := plan.Command.Scope.Subject; s.Topic != "" || s.Kind == model.BrokerSubject {
+		among = " among the chosen partitions"
+	}
 	for _, b := range plan.Brokers {
 		if b.Before != b.After {
-			d.expect("broker %d: %d -> %s", b.Broker, b.Before, model.Plural(b.After, "leader"))
+			d.expect("broker %d: %d -> %s%s", b.Broker, b.Before, model.Plural(b.After, "leader"), among)
 		}
 	}
 	rest := 0
