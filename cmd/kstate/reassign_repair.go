@@ -88,7 +88,7 @@ func repairReplicas(inv *invocation) error {
 		if inv.has("json") {
 			plan.Notes = append(plan.Notes, lines...)
 		} else if err == nil {
-			howToRun = lines
+			howToRun, plan.Follow = lines, "" // Kafka's tool follows it
 		}
 		return op, err
 	})

@@ -39,6 +39,8 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	}
 	if o := c.with("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.out, " --verify\n") {
 		t.Errorf("the commands are not last: %s", o.out)
+	} else if strings.Contains(o.out, "kstate follows") {
+		t.Errorf("kstate starts nothing that it could follow: %s", o.out)
 	}
 	c.json(exitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
 	hasReplicas("new", "1")
