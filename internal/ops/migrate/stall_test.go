@@ -2,9 +2,9 @@ package migrate
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -138,9 +138,9 @@ func TestADangerMustLastOnTheDashboard(t *testing.T) {
 	}
 }
 
-// listeningBroker knows two brokers, and one partition of each topic. It names these controllers in turn.
+// listeningBroker knows two brokers, and one partition of each topic. It draws one of these controllers for each
+// request, as Kafka does. In turns, two brokers that are asked at once could each get the same one every time.
 func listeningBroker(t *testing.T, leaderEpoch int32, controllers ...int32) *fakeNode {
-	var asked atomic.Int32
 	var n *fakeNode
 	n = startNode(t, func(q kmsg.Request, r kmsg.Response) {
 		switch r := r.(type) {
@@ -153,7 +153,7 @@ func listeningBroker(t *testing.T, leaderEpoch int32, controllers ...int32) *fak
 				b.Host, b.Port = addressOf(t, n)
 				r.Brokers = append(r.Brokers, b)
 			}
-			r.ControllerID = controllers[int(asked.Add(1))%len(controllers)]
+			r.ControllerID = controllers[rand.IntN(len(controllers))]
 			for _, topic := range q.(*kmsg.MetadataRequest).Topics {
 				r.Topics = append(r.Topics, kmsg.MetadataResponseTopic{Topic: topic.Topic, Partitions: []kmsg.MetadataResponseTopicPartition{{LeaderEpoch: leaderEpoch}}})
 			}
@@ -176,7 +176,7 @@ func TestWhatABrokerShowsOfItsController(t *testing.T) {
 		broker *fakeNode
 		want   Hearing
 	}{
-		{listeningBroker(t, 4, 1, 1, 2), Hears},
+		{listeningBroker(t, 4, 1, 2), Hears},
 		{listeningBroker(t, 3, 1, 2), Behind},
 		{listeningBroker(t, 3, 1), NeverHeard},
 		{listeningBroker(t, 3, -1), NeverHeard},
