@@ -5,10 +5,11 @@ import (
 	"io"
 	"os"
 
+	"kstate/internal/ops/order"
 	"kstate/internal/userfile"
 )
 
-// checkOut refuses an --out that cannot be written, before the work for it is done.
+// checkOut refuses an --out that cannot or must not be written, before the work for it is done.
 func checkOut(name string) error {
 	if name == "-" {
 		return nil
@@ -19,7 +20,19 @@ func checkOut(name string) error {
 	if err := userfile.CheckCreatable(name); err != nil {
 		return fmt.Errorf("--out %s: %w", name, err)
 	}
+	if isSavedOrder(name) {
+		return fmt.Errorf("--out %s: kstate elect restore needs that file to undo a drain or a balance; give another name", name)
+	}
 	return nil
+}
+
+// isSavedOrder does not read a pipe or a device.
+func isSavedOrder(name string) bool {
+	if userfile.IsSpecial(name) {
+		return false
+	}
+	_, err := order.Open(name)
+	return err == nil
 }
 
 // writeOut writes the file in --out. Ctrl-C ends it at once, and leaves the old file as it is.
