@@ -107,6 +107,13 @@ func TestTheAdviceForSymptoms(t *testing.T) {
 	}
 }
 
+func TestAFollowerOutOfTheISRIsNotBlamedOnItsLeaderAlone(t *testing.T) {
+	f := rules.First(auditOf(t, damaged(rules.ISRNotExpanding)).Check(), rules.ISRNotExpanding)
+	if !strings.Contains(f.Text, "a follower that does not fetch looks the same") {
+		t.Error(f.Text)
+	}
+}
+
 func TestAStandstillWithAnotherCauseBlamesNoLink(t *testing.T) {
 	for name, change := range map[string]func(*cluster){
 		"a throttle": func(c *cluster) {

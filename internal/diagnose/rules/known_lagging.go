@@ -257,6 +257,7 @@ func (c *knownCluster) describeBlockage(b *blockage) (headline, details string) 
 	if b.leader != c.status().ID {
 		details += ", so the leader may be cut off from " + c.isrWriter()
 	}
+	details += "; without writes, a follower that does not fetch looks the same"
 	return fmt.Sprintf("broker %d does not add %s to the ISR", b.leader, followers), details
 }
 
