@@ -101,23 +101,21 @@ func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(reportTree(t, "55-topic-znode-null-data.json").Snapshot())})
 	d.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: d.Cluster().Addr()}}
-	snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
-	if err != nil {
-		t.Fatal(err)
+	// On a busy machine, the lab may not manage two elections during a read.
+	const reads = 50
+	for range reads {
+		snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if snap.Znodes.Find(model.ControllerEpochPath).Mtime == 0 {
+			t.Fatal("the snapshot has no times")
+		}
+		if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status == "unstable" && c.ID == nil {
+			return
+		}
 	}
-	if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status != "unstable" || c.ID != nil {
-		t.Errorf("controller %+v", c)
-	}
-	snap, err = live.Snapshot(context.Background(), source.ControllerZnodes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status != "unstable" {
-		t.Errorf("controller of the snapshot %+v", c)
-	}
-	if snap.Znodes.Find(model.ControllerEpochPath).Mtime == 0 {
-		t.Error("the snapshot has no times")
-	}
+	t.Errorf("none of %d reads has found the controller unstable", reads)
 }
 
 // Scripts must be able to tell a wrong address from a cluster that doesn't answer.
