@@ -55,7 +55,7 @@ func hasAll(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	eachStored(t, "tree.json", 6, func(t *testing.T, path string) {
+	eachStored(t, "tree.json", 7, func(t *testing.T, path string) {
 		want, got := readStoredTree(t, string(contents(t, path))), readStoredTree(t, kstate(t, "export", "--tree", path, "--out", "-").out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
@@ -102,7 +102,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func TestStoredJournals(t *testing.T) {
-	eachStored(t, "*.journal", 18, func(t *testing.T, path string) {
+	eachStored(t, "*.journal", 21, func(t *testing.T, path string) {
 		kstate(t, "replay", path).check(t, exitOK, "move replica", "")
 		l := loadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
@@ -118,7 +118,7 @@ func TestStoredJournals(t *testing.T) {
 			}
 		}
 	})
-	eachStored(t, "lab.journal", 6, func(t *testing.T, path string) {
+	eachStored(t, "lab.journal", 7, func(t *testing.T, path string) {
 		l := loadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
@@ -127,7 +127,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 		kstate(t, "history", "partition", "kept-0", path).check(t, exitOK, "leader 1 -> 3", "")
 	})
-	eachStored(t, "scenario.journal", 6, func(t *testing.T, path string) {
+	eachStored(t, "scenario.journal", 7, func(t *testing.T, path string) {
 		l := loadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
@@ -137,11 +137,20 @@ func TestStoredJournals(t *testing.T) {
 
 // In this recording, kstate learns the brokers' settings, takes over, and deletes a topic.
 func TestAJournalOfFormat2(t *testing.T) {
-	const path = "testdata/format2/control.journal"
-	kstate(t, "replay", path).check(t, exitOK, "ReplicaDeletionSuccessful", "")
+	checkReplaysWhole(t, "testdata/format2/control.journal", "ReplicaDeletionSuccessful")
+}
+
+// In this recording, the operator abandons a deletion that has shrunk the ISRs, and then a reassignment.
+func TestAJournalOfFormat3(t *testing.T) {
+	checkReplaysWhole(t, "testdata/format3/abandoned.journal", "you abandoned the reassignment of visits-0")
+}
+
+// checkReplaysWhole checks that the engine takes every step of a journal again.
+func checkReplaysWhole(t *testing.T, path, text string) {
+	kstate(t, "replay", path).check(t, exitOK, text, "")
 	l := loadPast(t, path)
-	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 {
-		t.Errorf("%d records with %d doubts, want %d", got, l.Frame.Doubts, want)
+	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 || l.Frame.Mode != model.ReplayMode {
+		t.Errorf("%d records with %d doubts in the mode %s, want %d", got, l.Frame.Doubts, l.Frame.Mode, want)
 	}
 }
 
@@ -172,7 +181,7 @@ func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 }
 
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	eachStored(t, "lab-data", 6, func(t *testing.T, path string) {
+	eachStored(t, "lab-data", 7, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -202,11 +211,11 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 6, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 7, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
-	eachStored(t, "bundle.zip", 5, func(t *testing.T, path string) {
+	eachStored(t, "bundle.zip", 6, func(t *testing.T, path string) {
 		z, err := zip.OpenReader(path)
 		if err != nil {
 			t.Fatal(err)
@@ -239,7 +248,7 @@ func TestStoredBundles(t *testing.T) {
 }
 
 func TestStoredBreakpoints(t *testing.T) {
-	eachStored(t, "breakpoints.json", 5, func(t *testing.T, path string) {
+	eachStored(t, "breakpoints.json", 6, func(t *testing.T, path string) {
 		saved, copied := contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
