@@ -374,6 +374,3 @@ func (e *encoder) stat(s *model.Stat) {
 	}
 	e.b = append(e.b, ']')
 }
-
-// idle reports whether no entry is held back.
-func (e *encoder) idle() bool { return e.pending == nil && e.run.n == 0 }

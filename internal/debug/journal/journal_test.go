@@ -2,6 +2,7 @@ package journal
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -14,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -248,13 +250,13 @@ func TestATornFileIsReadUpToTheTear(t *testing.T) {
 func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
 	t.Parallel()
 	d := &disk{full: true}
-	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, Open: func(Header) (Sink, error) { return d, nil }})
+	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxHeld: 1, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
 	await(t, "the failure", func() bool { s, _ := w.Status(); return s.Err != "" })
 	for i := 1; i < 1000; i++ {
 		w.Input(fired(i))
 	}
-	if s, _ := w.Status(); s.Lost < 900 || s.Waiting > 21*entryBytes || s.Err != "no space left on device" {
+	if s, _ := w.Status(); s.Lost < 900 || s.Waiting > 25*entryBytes || s.Err != "no space left on device" {
 		t.Errorf("%+v", s)
 	}
 	d.set(false)
@@ -282,24 +284,25 @@ func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
 	}
 }
 
-// If the disk hangs, the controller may wait for a second at most, and the Status must say
-// so.
+// If the disk hangs, the controller must not wait at all, and the Status must say so. The clock stands still meanwhile,
+// so a writer that waited for some time would never return.
 func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
 	t.Parallel()
 	d := &disk{hold: make(chan struct{}), begun: make(chan struct{}, 1)}
-	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, Open: func(Header) (Sink, error) { return d, nil }})
+	var stopped atomic.Pointer[time.Time]
+	clock := func() time.Time { return *cmp.Or(stopped.Load(), new(time.Now())) }
+	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxHeld: 1, Clock: clock, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
 	<-d.begun
-	began := time.Now()
+	stopped.Store(new(time.Now()))
 	for i := 1; i < 100; i++ {
 		w.Input(fired(i))
 	}
-	if took := time.Since(began); took > time.Minute { // a second for each record would be more
-		t.Errorf("the loop was held for %v", took)
-	}
+	stopped.Store(new(time.Now().Add(time.Minute)))
 	if s, _ := w.Status(); s.Lost == 0 || !strings.Contains(s.Err, "has taken") {
 		t.Errorf("%+v", s)
 	}
+	stopped.Store(nil)
 	close(d.hold)
 	await(t, "the gap", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
 	w.Close()
@@ -309,8 +312,8 @@ func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-// If the disk is only slow, the writer waits for it and loses nothing.
-func TestASlowDiskLosesNothing(t *testing.T) {
+// If only the encoder is behind, the writer waits for it and loses nothing.
+func TestAFullQueueLosesNothing(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "j")
 	w := create(t, Options{Path: path, QueueBytes: 10 * entryBytes})

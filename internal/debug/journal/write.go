@@ -2,21 +2,18 @@ package journal
 
 import (
 	"bytes"
-	"fmt"
 	"time"
 
 	"github.com/klauspost/compress/gzip"
 )
 
-// run is the Writer's goroutine. It turns entries into lines, and lines into blocks, and
-// writes them to the disk.
+// run is the Writer's first goroutine. It turns entries into lines, and lines into blocks, which store writes to the
+// disk.
 func (w *Writer) run() {
-	defer close(w.done)
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
 		batch, closing := w.take()
-		w.adding = true
 		for i := range batch {
 			w.enc.add(&batch[i])
 			w.next = batch[i].n + 1
@@ -24,7 +21,6 @@ func (w *Writer) run() {
 				w.next = g.To + 1
 			}
 		}
-		w.adding = false
 		w.release(batch)
 		now := w.opt.Clock()
 		if w.flushAt.IsZero() && (len(batch) > 0 || len(w.enc.b) > 0) {
@@ -34,16 +30,19 @@ func (w *Writer) run() {
 			w.enc.flush()
 			w.spill()
 			w.flushAt = time.Time{}
+			w.hand(output{nextRecord: w.next})
 		}
-		w.write(closing)
 		if closing {
-			w.end()
+			w.mu.Lock()
+			w.encoded = true
+			w.mu.Unlock()
+			signal(w.spilled)
 			return
 		}
 		if w.mayTake() {
 			continue
 		}
-		timer.Reset(w.untilDue())
+		timer.Reset(w.untilDue(w.flushAt))
 		select {
 		case <-w.wake:
 			w.settle(timer)
@@ -56,7 +55,7 @@ func (w *Writer) run() {
 func (w *Writer) mayTake() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return len(w.queue) > 0 && len(w.held) == 0
+	return (len(w.queue) > 0 || w.lost != nil) && !w.diskIsBehind()
 }
 
 // settle waits a moment for more entries, because it is cheaper to encode many at once.
@@ -75,11 +74,11 @@ func (w *Writer) settle(timer *time.Timer) {
 	}
 }
 
-// untilDue is the time until something must be done.
-func (w *Writer) untilDue() time.Duration {
+// untilDue is the time until the earliest of some times that are not zero.
+func (w *Writer) untilDue(times ...time.Time) time.Duration {
 	due := time.Hour
 	now := w.opt.Clock()
-	for _, t := range []time.Time{w.flushAt, w.syncAt, w.retryAt} {
+	for _, t := range times {
 		if !t.IsZero() {
 			due = min(due, max(t.Sub(now), time.Millisecond))
 		}
@@ -87,15 +86,15 @@ func (w *Writer) untilDue() time.Duration {
 	return due
 }
 
-// take returns the waiting entries. It returns none while there are blocks that the disk
-// has not taken.
+// take returns the waiting entries. It returns none while the disk is behind.
 func (w *Writer) take() (batch []entry, closing bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.closing {
-		w.endGap(w.opt.Clock().UnixMilli())
-	} else if len(w.held) > 0 {
+	if !w.closing && w.diskIsBehind() {
 		return nil, false
+	}
+	if w.closing || w.waiting <= w.opt.QueueBytes/2 {
+		w.endGap(w.opt.Clock().UnixMilli())
 	}
 	batch, w.queue = w.queue, w.recycled[:0]
 	w.recycled = nil // the queue uses this memory now, so it must not be used again
@@ -124,82 +123,20 @@ func (w *Writer) release(batch []entry) {
 
 // spill makes a block of the lines so far.
 func (w *Writer) spill() {
-	if len(w.enc.b) == 0 {
-		return
-	}
-	w.held = append(w.held, w.zip.block(w.enc.b))
-	w.enc.b = w.enc.b[:0]
-	if w.retryAt.IsZero() {
-		w.write(false)
+	if len(w.enc.b) > 0 {
+		w.hand(output{block: w.zip.block(w.enc.b)})
+		w.enc.b = w.enc.b[:0]
 	}
 }
 
-// write writes the blocks to the disk. If that fails, it keeps them and tries again later.
-func (w *Writer) write(last bool) {
-	now := w.opt.Clock()
-	if !w.retryAt.IsZero() && now.Before(w.retryAt) && !last {
-		return
-	}
-	var err error
-	for len(w.held) > 0 && err == nil {
-		if err = w.timed(func() error { return w.sink.Append(w.held[0]) }); err == nil {
-			w.held[0] = nil
-			w.held = w.held[1:]
-			if w.syncAt.IsZero() {
-				w.syncAt = now.Add(syncAfter)
-			}
-		}
-	}
-	if err == nil && !w.syncAt.IsZero() && (last || !now.Before(w.syncAt)) {
-		if err = w.timed(w.sink.Sync); err == nil {
-			w.syncAt = time.Time{}
-		}
-	}
-	if err == nil && !w.adding && len(w.enc.b) == 0 && w.enc.idle() {
-		h := w.opt.Header
-		h.From = w.next
-		err = w.timed(func() error { return w.sink.Rotate(h) })
-	}
-	w.retryAt = time.Time{}
-	if err != nil {
-		w.retryAt = now.Add(retryAfter)
-	}
+// hand passes output on to store.
+func (w *Writer) hand(o output) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.err, w.bytes = err, w.sink.Size()
-	if err == nil && w.waiting <= w.opt.QueueBytes/2 {
-		w.endGap(now.UnixMilli())
-	}
+	w.held = append(w.held, o)
+	w.heldBytes += o.bytes()
 	w.room.Broadcast()
-}
-
-// timed runs f, which may have to wait for the disk. Others can see how long it already
-// takes.
-func (w *Writer) timed(f func() error) error {
-	w.mu.Lock()
-	w.busy = w.opt.Clock()
-	w.mu.Unlock()
-	err := f()
-	w.mu.Lock()
-	w.busy = time.Time{}
-	w.mu.Unlock()
-	return err
-}
-
-// end closes the file and tells whether something is missing in it.
-func (w *Writer) end() {
-	w.mu.Lock()
-	err, lost := w.err, w.lostN
-	w.mu.Unlock()
-	if closeErr := w.sink.Close(); err == nil {
-		err = closeErr
-	}
-	switch {
-	case err != nil:
-		w.closeErr = fmt.Errorf("the end of the journal %s is missing: %w", w.opt.Path, err)
-	case lost > 0:
-		w.closeErr = fmt.Errorf("%d records are missing in the journal %s; its gap records say where", lost, w.opt.Path)
-	}
+	signal(w.spilled)
 }
 
 // compressor makes blocks. Each is a complete gzip member, with its own checksum.

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -10,7 +11,7 @@ import (
 // are still being encoded, not even after a round without entries. Otherwise new entries
 // would overwrite them.
 func TestTakenMemoryIsNotTheQueues(t *testing.T) {
-	w := &Writer{opt: Options{QueueBytes: 1 << 20}, wake: make(chan struct{}, 1)}
+	w := &Writer{opt: Options{QueueBytes: 1 << 20, Clock: time.Now}, wake: make(chan struct{}, 1)}
 	w.room.L = &w.mu
 	took := func() []entry {
 		t.Helper()

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"sync"
@@ -15,12 +16,13 @@ type Options struct {
 	Header Header // the Writer sets Format, Recording, Part, From, Oldest and Began
 	// MaxBytes limits the size of all files together; see file.go.
 	MaxBytes int64 // default 1 GiB
-	// QueueBytes limits the memory for entries that are not written yet.
+	// QueueBytes limits the memory for entries that are not encoded yet.
 	QueueBytes int64            // default 32 MiB
 	Clock      func() time.Time // default time.Now
 	// Open replaces the file at Path, for tests with a failing disk.
 	Open func(h Header) (Sink, error)
 
+	maxHeld    int64         // 0 for maxHeld
 	flushAfter time.Duration // how long a line may wait until it is written; 0 for half a second
 	closeAfter time.Duration // how long Close may take; 0 for closeAfter
 }
@@ -44,6 +46,7 @@ const (
 	retryAfter   = time.Second            // time between attempts after an error
 	stalledAfter = time.Second            // if a write takes longer, the disk counts as failing
 	closeAfter   = 10 * time.Second       // how long Close waits for the disk: kstate must end even if that hangs
+	maxHeld      = 32 << 20               // compressed blocks that may wait for the disk
 	entryBytes   = 160                    // estimated memory of an entry, without its result
 )
 
@@ -57,37 +60,41 @@ type Status struct {
 	Waiting int64  // memory for entries that are not written yet
 }
 
-// Writer writes a recording. Its methods don't wait for the disk, except if the queue is
-// full and the disk is only slow. A nil Writer does nothing.
+// Writer writes a recording. Its methods never wait for the disk: if that is too far behind, records are left out, and a
+// gap says so. They wait only for the encoder, while the queue is full. A nil Writer does nothing.
 type Writer struct {
 	opt  Options
 	sink Sink
 
-	mu      sync.Mutex
-	room    sync.Cond // signals that the queue got shorter, or that the disk failed
-	queue   []entry
-	waiting int64 // memory of the queue and of what is being written
-	n       uint64
-	lost    *Lost // the gap that is not recorded yet, or nil
-	lostN   uint64
-	err     error
-	busy    time.Time // when the current write began, or zero
-	bytes   int64
-	closing bool
-	wake    chan struct{}
-	done    chan struct{}
+	mu        sync.Mutex
+	room      sync.Cond // signals that the queue got shorter, or that the disk is behind
+	queue     []entry
+	waiting   int64 // memory of the queue and of what is being encoded
+	n         uint64
+	lost      *Lost // the gap that is not recorded yet, or nil
+	lostN     uint64
+	err       error
+	busy      time.Time // when the current write began, or zero
+	bytes     int64
+	held      []output // what is encoded, and not on the disk yet
+	heldBytes int64
+	closing   bool
+	encoded   bool          // after closing: held is all that is left
+	wake      chan struct{} // for run
+	spilled   chan struct{} // for store
+	done      chan struct{}
 
 	// Only for the goroutine of run.
 	enc      *encoder
 	zip      *compressor
-	held     [][]byte  // blocks that are not on the disk yet
 	next     uint64    // number of the first record that is not encoded yet
 	flushAt  time.Time // when the lines in enc must be written; zero if there are none
+	recycled []entry
+
+	// Only for the goroutine of store.
 	syncAt   time.Time // when the next sync is due; zero if there is nothing to sync
-	adding   bool      // some of an entry's lines are still missing
 	retryAt  time.Time // when to try again; zero if the disk works
 	closeErr error
-	recycled []entry
 }
 
 // Create starts a recording. If there is an old recording at Path, it is renamed to FILE.1.
@@ -120,11 +127,12 @@ func Create(opt Options) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Writer{opt: opt, sink: sink, wake: make(chan struct{}, 1), done: make(chan struct{}), zip: newCompressor(), next: 1}
+	w := &Writer{opt: opt, sink: sink, wake: make(chan struct{}, 1), spilled: make(chan struct{}, 1), done: make(chan struct{}), zip: newCompressor(), next: 1}
 	w.enc = newEncoder(w.spill)
 	w.room.L = &w.mu
 	w.bytes = sink.Size()
 	go w.run()
+	go w.store()
 	return w, nil
 }
 
@@ -209,7 +217,7 @@ func (w *Writer) Status() (Status, bool) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := Status{Path: w.opt.Path, Records: w.n, Bytes: w.bytes, Lost: w.lostN, Waiting: w.waiting}
+	s := Status{Path: w.opt.Path, Records: w.n, Bytes: w.bytes, Lost: w.lostN, Waiting: w.waiting + w.heldBytes}
 	switch {
 	case w.err != nil:
 		s.Err = w.err.Error()
@@ -252,7 +260,7 @@ func (w *Writer) put(x entry) uint64 {
 	w.queue = append(w.queue, x)
 	w.waiting += size
 	if len(w.queue) == 1 || w.waiting > w.opt.QueueBytes/4 {
-		w.signal()
+		signal(w.wake)
 	}
 	return x.n
 }
@@ -270,17 +278,14 @@ func (x *entry) bytes() int64 {
 
 func (w *Writer) full() bool { return w.waiting >= w.opt.QueueBytes }
 
-// await waits while the queue is full, but only as long as the disk works.
+// diskIsBehind reports whether the blocks that wait for the disk have used up their memory.
+func (w *Writer) diskIsBehind() bool { return w.heldBytes >= cmp.Or(w.opt.maxHeld, maxHeld) }
+
+// await waits while the queue is full, but only as long as the encoder works on it.
 func (w *Writer) await() {
-	w.signal()
-	for w.full() && w.err == nil && !w.stalled() && !w.closing {
-		t := time.AfterFunc(stalledAfter/10, func() { // nothing else would wake us if the write hangs
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			w.room.Broadcast()
-		})
+	signal(w.wake)
+	for w.full() && !w.diskIsBehind() && !w.closing {
 		w.room.Wait()
-		t.Stop()
 	}
 }
 
@@ -307,9 +312,9 @@ func (w *Writer) endGap(at int64) {
 	w.lost = nil
 }
 
-func (w *Writer) signal() {
+func signal(wake chan<- struct{}) {
 	select {
-	case w.wake <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }
@@ -324,7 +329,7 @@ func (w *Writer) Close() error {
 	w.closing = true
 	w.room.Broadcast()
 	w.mu.Unlock()
-	w.signal()
+	signal(w.wake)
 	select {
 	case <-w.done:
 		return w.closeErr
