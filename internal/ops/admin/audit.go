@@ -7,10 +7,10 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"kstate/internal/config"
+	"kstate/internal/spool"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -18,10 +18,17 @@ import (
 // Audit is a file that records what was written to clusters: one JSON object a line,
 // before each write and after it. The line before is on the disk when the write is sent.
 type Audit struct {
-	mu   sync.Mutex
-	file *userfile.Log
-	by   string
+	file  *userfile.Log
+	spool *spool.Spool
+	by    string
+	// failed gets the errors if the methods do not wait; see InBackground.
+	failed func(error)
 }
+
+const (
+	auditTimeout    = 10 * time.Second // a file that takes longer for a write counts as failing
+	auditSpoolBytes = 16 << 20
+)
 
 // OpenAudit opens the file. If there is none, it creates it and its directory.
 // The default path is a file in config.StateDir.
@@ -40,7 +47,21 @@ func OpenAudit(path string) (*Audit, error) {
 	if err != nil {
 		return nil, fmt.Errorf("audit log %s: %w; choose another file with --audit-log", path, err)
 	}
-	return &Audit{file: f, by: whoami()}, nil
+	write := func(lines []byte) error {
+		if _, err := f.Write(lines); err != nil {
+			return err
+		}
+		return f.Sync()
+	}
+	return &Audit{file: f, spool: spool.New(spool.Options{Write: write, MaxBytes: auditSpoolBytes}), by: whoami()}, nil
+}
+
+// InBackground returns the same log for a caller that must not wait, such as the controller. Its methods queue their
+// record and return nil. If that is not written, failed is called on another goroutine.
+func (a *Audit) InBackground(failed func(error)) *Audit {
+	background := *a
+	background.failed = failed
+	return &background
 }
 
 // CheckAudit tells why OpenAudit would refuse a path, as far as that shows without creating anything.
@@ -71,8 +92,8 @@ func whoami() string {
 	return name + "@" + host
 }
 
-// Close closes the file.
-func (a *Audit) Close() error { return a.file.Close() }
+// Close writes the records that wait, unless the file is blocked, and closes it.
+func (a *Audit) Close() error { return errors.Join(a.spool.Flush(auditTimeout), a.file.Close()) }
 
 // auditRecord is one line of the file.
 type auditRecord struct {
@@ -123,7 +144,11 @@ func (a *Audit) Intent(p *model.Plan, session int64) error {
 		r.Writes = append(r.Writes, w)
 	}
 	r.Request = p.Request
-	return a.write(r)
+	err := a.write(r)
+	if errors.Is(err, spool.ErrTimeout) { // the intent may reach the file later, and must not stand alone there
+		_ = a.InBackground(func(error) {}).Outcome(p, session, "refused, because the audit log did not answer")
+	}
+	return err
 }
 
 // Outcome records whether it was written.
@@ -154,13 +179,23 @@ func (a *Audit) write(r *auditRecord) error {
 	if err != nil {
 		return fmt.Errorf("audit log: %w", err)
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if _, err := a.file.Write(append(model.PrintableJSON(line), '\n')); err != nil {
-		return fmt.Errorf("audit log: %w", err)
+	batch, err := a.spool.Add(append(model.PrintableJSON(line), '\n'))
+	wait := func() error {
+		if err == nil {
+			err = batch.Wait(auditTimeout)
+		}
+		if err != nil {
+			return fmt.Errorf("audit log: %w", err)
+		}
+		return nil
 	}
-	if err := a.file.Sync(); err != nil {
-		return fmt.Errorf("audit log: %w", err)
+	if a.failed == nil {
+		return wait()
 	}
+	go func() {
+		if err := wait(); err != nil {
+			a.failed(err)
+		}
+	}()
 	return nil
 }

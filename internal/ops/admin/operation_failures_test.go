@@ -97,8 +97,6 @@ func TestFailuresAroundAWrite(t *testing.T) {
 		}},
 		"the outcome cannot be recorded": {want: "could not be recorded", written: true, fail: func(r *confirmedRun) {
 			r.onWrite.Store(new(func() server.Verdict {
-				r.audit.mu.Lock()
-				defer r.audit.mu.Unlock()
 				r.audit.Close()
 				return server.Verdict{}
 			}))
