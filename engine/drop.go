@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -15,10 +16,13 @@ var ErrDropped = errors.New("dropped: the term ends without the rest of this eve
 
 // dropStep ends the current event before its next step, and queues a new term in place of the old one's work.
 func (e *Engine) dropStep(in *model.StepDropped, cause string) {
+	e.restoration = restoration{leaders: in.Withdraw.Leaders, gone: in.Withdraw.Gone}
+	no := newRefusal(in)
+	e.refuseClients(no)
 	if t := e.turn; t != nil && !endsTerm(t.event.Event) {
 		t.stop()
 		if reply, held := e.at.(*model.Reply); held {
-			e.oweHeld(*reply)
+			e.oweHeld(*reply, t.event.Event, no)
 		}
 		e.held = nil
 		e.psm.clear()
@@ -32,7 +36,7 @@ func (e *Engine) dropStep(in *model.StepDropped, cause string) {
 		return // that event has emptied the queue, and no term can begin before it
 	}
 	e.queue = nil
-	e.put(&model.NewTerm{Withdraw: in.Withdraw}, cause)
+	e.put(&model.NewTerm{Withdraw: in.Withdraw, Abandons: in.Abandons, Pauses: in.Pauses}, cause)
 	for _, q := range waiting {
 		if outlastsTerm(q.Event) {
 			e.put(q.Event, q.Cause)
@@ -43,10 +47,14 @@ func (e *Engine) dropStep(in *model.StepDropped, cause string) {
 }
 
 // oweHeld keeps an answer that was the next step: its work is done, and its client must not wait. But a broker gets no
-// leave to stop, because the requests that move its leaders may not have left yet.
-func (e *Engine) oweHeld(reply model.Reply) {
+// leave to stop, because the requests that move its leaders may not have left yet. And a reassignment can still be
+// taken back.
+func (e *Engine) oweHeld(reply model.Reply, ev model.Event, no *refusal) {
 	if _, stops := reply.Response.(*model.ControlledShutdownResponse); stops {
 		reply.Response = &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch}
+	}
+	if move, ok := ev.(*model.ApiPartitionReassignment); ok && move.RequestID == reply.RequestID {
+		reply.Response = cmp.Or(no.answerTo(move.Request), reply.Response)
 	}
 	e.preempted = append(e.preempted, reply)
 }
@@ -86,7 +94,10 @@ func (e *Engine) refuseRequestOf(ev model.Event) {
 
 // processNewTerm forgets the cluster, and replaces this process as the controller. If it has lost the role
 // meanwhile, nothing is withdrawn, and the watch on the role decides what comes next.
-func (e *Engine) processNewTerm(w *model.Withdrawal) error {
+func (e *Engine) processNewTerm(ev *model.NewTerm) error {
+	e.queuesElection = ev.Pauses
+	defer func() { e.queuesElection = false }()
+	w := &ev.Withdraw
 	e.answerPreempted()
 	wasActive := e.IsActive()
 	if wasActive {
@@ -99,6 +110,7 @@ func (e *Engine) processNewTerm(w *model.Withdrawal) error {
 	}
 	if first := id == NoController && !wasActive; id != e.cfg.ID && !first { // a copy begins with this event
 		e.active = id
+		e.restoration = restoration{}
 		return nil
 	}
 	var failure error
@@ -109,6 +121,7 @@ func (e *Engine) processNewTerm(w *model.Withdrawal) error {
 		}
 		return nil // the cluster needs a controller all the same
 	})
+	e.restoration = restoration{} // also if another broker has won: a later term must not write it
 	if err == nil && e.IsActive() {
 		err = e.finishCancellations(w.Reassignments)
 	}

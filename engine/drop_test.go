@@ -148,3 +148,88 @@ func TestAWithdrawalKeepsTheNewTermFromDoingTheSame(t *testing.T) {
 		t.Error("the balancer is on")
 	}
 }
+
+func (c *cluster) storedState() model.LeaderAndIsr {
+	path := model.TopicPartitionStatePath(dropped0)
+	data, stat, _ := c.store.Get(path)
+	l, _, _ := model.DecodePartitionState(path, data)
+	return l.WithPartitionEpoch(stat.Version)
+}
+
+func TestBrokersThatHaveGoneLeaveTheISRInOrder(t *testing.T) {
+	for _, x := range []struct {
+		gone, isr []int32
+	}{{[]int32{1}, []int32{2}}, {[]int32{1, 2}, []int32{2}}, {[]int32{2, 1}, []int32{1}}, {[]int32{3}, []int32{1, 2}}} {
+		c := newDropCluster(t)
+		c.drop(model.Withdrawal{Gone: x.gone})
+		c.wantState(x.isr[0], x.isr...)
+	}
+}
+
+func TestADropFencesAWaitingRequestToAdmitABrokerThatHasGone(t *testing.T) {
+	c := newDropCluster(t)
+	c.kill(2)
+	c.run()
+	c.start(2)
+	c.run()
+	l := c.storedState()
+	admission := model.AlterPartitionEntry{TopicPartition: dropped0, ISR: []int32{1, 2}, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
+	c.world.Push(&model.Asked{ID: 2, Request: &model.AlterPartition{BrokerID: 1, BrokerEpoch: c.engine.View().Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{admission}}})
+	c.drop(model.Withdrawal{Gone: []int32{2}})
+	c.wantState(1, 1)
+}
+
+func TestQuittingWritesEachStateOnceAndElectsNobody(t *testing.T) {
+	c := newDropCluster(t)
+	c.put(model.DeleteTopicPath("t"), nil)
+	c.runTo("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+	before, sent := c.storedState(), len(c.world.Sent)
+	former := []model.FormerLeader{{TopicPartition: dropped0, Leader: 1, ISR: []int32{1, 2}}}
+	c.world.Push(&model.StepDropped{Withdraw: model.Withdrawal{Leaders: former, Gone: []int32{1}}})
+	c.world.Push(&model.Stopping{})
+	c.run()
+	l := c.storedState()
+	if l.Leader != model.NoLeader || !slices.Equal(l.ISR, []int32{2}) || l.PartitionEpoch != before.PartitionEpoch+1 || len(c.world.Sent) != sent {
+		t.Errorf("the state is %+v, and was %+v; %d requests were sent", l, before, len(c.world.Sent)-sent)
+	}
+}
+
+func TestADropReadsAStateAgainThatItsLeaderHasWritten(t *testing.T) {
+	c := newDropCluster(t)
+	c.world.Push(&model.StepDropped{Withdraw: model.Withdrawal{Gone: []int32{1}}})
+	c.runTo("call set /brokers/topics/t/partitions/0/state")
+	grown := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 2, 3}}, ControllerEpoch: 1}
+	c.store.Apply(0, server.Set(model.TopicPartitionStatePath(dropped0), model.EncodePartitionState(grown), server.AnyVersion))
+	c.run()
+	c.wantState(2, 2, 3)
+}
+
+func TestADropRefusesOnlyTheClientsOfItsPartitions(t *testing.T) {
+	c := newOutsider(t, func(cfg *engine.Config) { cfg.Self = nil }, nil, 1, 2, 3) // so that no answer waits for the brokers
+	c.create("t", []int32{1, 2})
+	c.create("other", []int32{1, 2})
+	c.run()
+	other := model.TP("other", 0)
+	requests := []model.Request{
+		&model.ElectLeaders{Type: model.PreferredElection},
+		&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: other, Target: []int32{3}}}},
+		&model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}, {Topic: "other"}}},
+	}
+	for id, request := range requests {
+		c.world.Push(&model.Asked{ID: uint64(id + 1), Request: request})
+	}
+	for c.world.TakeStep(c.engine); len(c.engine.Asides()) > 0; { // the markers are written, and no event has begun
+		c.world.TakeStep(c.engine)
+	}
+	c.world.Push(&model.StepDropped{Abandons: "the deletion of t", Refuse: []model.TopicPartition{dropped0}, Withdraw: model.Withdrawal{Deletions: []string{"t"}}})
+	c.run()
+	if r := c.answer(1).(*model.ElectLeadersResponse).Results; len(r) != 1 || r[0].Error != model.ErrPolicyViolation || !strings.Contains(r[0].Why, "abandoned the deletion of t") {
+		t.Errorf("the election is answered with %+v", r)
+	}
+	if r := c.answer(2).(*model.AlterPartitionReassignmentsResponse); r.Error != model.ErrNotController {
+		t.Errorf("the reassignment of another topic is answered with %+v", r)
+	}
+	if r := c.answer(3).(*model.DeleteTopicsResponse).Topics; r[0].Error != model.ErrPolicyViolation || r[1].Error != model.ErrNone || c.has(model.TopicPath("other")) {
+		t.Errorf("the deletion is answered with %+v", r)
+	}
+}

@@ -72,6 +72,9 @@ type Engine struct {
 	asks                        map[uint64]model.Request
 	preempted                   []model.Reply // answers to requests whose events were dropped from the queue
 
+	restoration    restoration // what a dropped step has left to write
+	queuesElection bool        // during the failover of a new term; see model.NewTerm
+
 	psm, rsm, own *batch
 	metadata      metadataCache
 	rounds        uint64            // of UpdateMetadata requests

@@ -71,11 +71,7 @@ func (e *Engine) resumePending() error {
 			return err
 		}
 	}
-	pending, err := e.fetchPendingPreferredElections()
-	if err != nil {
-		return err
-	}
-	if _, err := e.runElection(pending, model.PreferredElection, model.ZkTriggered); err != nil {
+	if err := e.resumePreferredElection(); err != nil {
 		return err
 	}
 	e.logf(controllerLogger, model.Info, "starting the controller scheduler")
@@ -87,6 +83,19 @@ func (e *Engine) resumePending() error {
 		e.scheduleRebalance(firstRebalanceMillis)
 	}
 	return nil
+}
+
+func (e *Engine) resumePreferredElection() error {
+	if e.queuesElection {
+		e.put(&model.ReplicaLeaderElection{Trigger: model.ZkTriggered}, "a new term has begun")
+		return nil
+	}
+	pending, err := e.fetchPendingPreferredElections()
+	if err != nil {
+		return err
+	}
+	_, err = e.runElection(pending, model.PreferredElection, model.ZkTriggered)
+	return err
 }
 
 // firstRebalanceMillis is how long after a failover the balancer first runs.

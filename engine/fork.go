@@ -28,7 +28,7 @@ func (e *Engine) Fork() *Engine {
 		metadata: e.metadata, rounds: e.rounds, untaken: cloneAll(e.untaken), delayed: cloneAll(e.delayed), buckets: maps.Clone(e.buckets),
 		rebalancing: e.rebalancing, scheduling: e.scheduling,
 		takeoverErr: e.takeoverErr, disqualified: e.disqualified, finalized: e.finalized, unclean: e.unclean, terse: e.terse,
-		coalesces: e.coalesces,
+		coalesces: e.coalesces, restoration: e.restoration,
 	}
 	f.psm, f.rsm, f.own = e.psm.fork(f), e.rsm.fork(f), e.own.fork(f)
 	return f

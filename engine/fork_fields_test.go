@@ -21,7 +21,7 @@ func TestAForkHasEveryField(t *testing.T) {
 		b.e = e
 	}
 	f := e.Fork()
-	own(t, e, f, "at", "turn", "running", "asides", "held", "origins", "headStart") // only within an event, for a screen, or to save memory
+	own(t, e, f, "at", "turn", "running", "asides", "held", "origins", "headStart", "queuesElection") // only within an event, for a screen, or to save memory
 	own(t, e.psm, f.psm)
 	own(t, e.rsm, f.rsm)
 	own(t, e.own, f.own)

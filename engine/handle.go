@@ -41,10 +41,11 @@ func (e *Engine) process(ev model.Event) error {
 		return e.processRegisterBrokerAndReelect()
 	case *model.Expire:
 		e.answerPreempted()
+		e.restoration = restoration{}
 		return e.processExpire()
 	case *model.ShutdownEventThread:
 		e.answerPreempted()
-		err := e.repairAssignments()
+		err := errors.Join(e.restoreStates(), e.repairAssignments())
 		e.resign()
 		return err
 	case *model.ReplicaLeaderElection:
@@ -67,7 +68,7 @@ func (e *Engine) process(ev model.Event) error {
 	case *model.OperatorTakeover:
 		return e.processOperatorTakeover()
 	case *model.NewTerm:
-		return e.processNewTerm(&ev.Withdraw)
+		return e.processNewTerm(ev)
 	case *model.AllocateProducerIDsEvent:
 		return e.processAllocateProducerIDs(ev)
 	}

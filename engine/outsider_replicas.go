@@ -38,15 +38,23 @@ func (e *Engine) repairAssignments() error {
 	return e.repairTopics(known, brokers)
 }
 
-// repairTopics passes over a topic that cannot be read, so that the others are still repaired.
 func (e *Engine) repairTopics(topics []string, brokers []model.Broker) error {
+	read, err := e.readValidTopics(topics)
+	if err != nil {
+		return err
+	}
+	return e.leaveOutSelf(read, brokers)
+}
+
+// readValidTopics passes over a topic that cannot be read, so that the others are still repaired. It sets no watch.
+func (e *Engine) readValidTopics(topics []string) ([]newTopic, error) {
 	ops := make([]model.Op, len(topics))
 	for i, topic := range topics {
 		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(topic)}
 	}
 	results, err := e.call("get_topic", ops)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var read []newTopic
 	for i, r := range results {
@@ -55,7 +63,7 @@ func (e *Engine) repairTopics(topics []string, brokers []model.Broker) error {
 			read = append(read, newTopic{topic: topics[i], TopicAssignment: a, version: r.Stat.Version})
 		}
 	}
-	return e.leaveOutSelf(read, brokers)
+	return read, nil
 }
 
 // leaveOutSelf moves replicas away from this process. They can be here because brokers

@@ -11,7 +11,7 @@ import (
 // withdraw takes requests out of ZooKeeper, after the election of a new term and before its failover. One that
 // cannot be withdrawn does not keep the others from it.
 func (e *Engine) withdraw(w *model.Withdrawal) error {
-	failures := []error{e.withdrawDeletions(w), e.reverseReassignments(w.Reassignments)}
+	failures := []error{e.withdrawDeletions(w.Deletions), e.restoreStates(), e.reverseReassignments(w.Reassignments)}
 	if w.PreferredElection {
 		failures = append(failures, e.deleteFenced("delete_preferred_election", []string{model.PreferredReplicaElectionPath}, true))
 	}
@@ -24,32 +24,12 @@ func (e *Engine) withdraw(w *model.Withdrawal) error {
 	return errors.Join(failures...)
 }
 
-// withdrawDeletions removes the markers, and gives the partitions their leaders and ISRs back. Those replicas are
-// still in sync: the brokers stop taking writes for a topic before its ISRs shrink.
-func (e *Engine) withdrawDeletions(w *model.Withdrawal) error {
+func (e *Engine) withdrawDeletions(topics []string) error {
 	var markers []string
-	for _, topic := range w.Deletions {
+	for _, topic := range topics {
 		markers = append(markers, model.DeleteTopicPath(topic))
 	}
-	if err := e.deleteFenced("delete_markers", markers, true); err != nil {
-		return err
-	}
-	var tps []model.TopicPartition
-	for _, former := range w.Leaders {
-		tps = append(tps, former.TopicPartition)
-	}
-	states, err := e.getStates(tps)
-	if err != nil {
-		return err
-	}
-	var writes []stateWrite
-	for _, former := range w.Leaders {
-		if l := states[former.TopicPartition]; l != nil {
-			writes = append(writes, stateWrite{former.TopicPartition, l.NewLeaderAndIsr(former.Leader, former.ISR)})
-		}
-	}
-	_, _, err = e.updateLeaderAndIsr(writes, nil) // where that fails, the failover elects the replica that is left in the ISR
-	return err
+	return e.deleteFenced("delete_markers", markers, true)
 }
 
 // reverseReassignments turns each reassignment into one back to the original replicas. Any controller that finds that

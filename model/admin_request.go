@@ -100,6 +100,7 @@ type ReassignmentTarget struct {
 type AlterPartitionReassignmentsResponse struct {
 	Error      KafkaError
 	Partitions []PartitionError
+	Message    string `json:",omitempty"` // the reason for the partitions' errors; empty for Kafka's usual words
 }
 
 // ListPartitionReassignments asks for running reassignments; nil means all.

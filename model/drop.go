@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // This file has what it takes to refuse a step at which kstate's own controller is paused. Kafka's controller may die
 // before any step, and its successor reads everything again. So a step can always be dropped, by ending the term
 // without it.
@@ -27,8 +29,11 @@ type DropPlan struct {
 // Withdrawal is what a new term takes back before it reads the cluster, so that it does not complete a request.
 type Withdrawal struct {
 	Deletions []string `json:",omitempty"`
-	// Leaders are those that the partitions of these topics had before the deletion began.
+	// Leaders are those that a deletion has replaced in ZooKeeper.
 	Leaders []FormerLeader `json:",omitempty"`
+	// Gone are the brokers that have gone, back or not, and that the controller has not finished with. They leave the
+	// ISRs in this order, because they may have lost the end of their logs.
+	Gone []int32 `json:",omitempty"`
 	// Reassignments have the replicas to which their partitions return.
 	Reassignments     []ReassignmentTarget `json:",omitempty"`
 	PreferredElection bool                 `json:",omitempty"` // the request in PreferredReplicaElectionPath
@@ -42,6 +47,21 @@ type FormerLeader struct {
 	TopicPartition
 	Leader int32
 	ISR    []int32
+}
+
+// WithoutBrokers takes brokers out of the ISR, in their order. The last member stays, and a leader that leaves becomes
+// NoLeader. The epochs do not change.
+func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
+	for _, id := range gone {
+		if len(l.ISR) < 2 || !slices.Contains(l.ISR, id) {
+			continue
+		}
+		l.ISR = Without(l.ISR, []int32{id})
+		if l.Leader == id {
+			l.Leader = NoLeader
+		}
+	}
+	return l
 }
 
 // HeldRequest is the election, deletion or reassignment that a paused controller is working on. It never changes.
@@ -61,10 +81,14 @@ type HeldRequest struct {
 	LosesRecords bool       // it is an election that can lose records
 }
 
-// Withdrawn is what a DropStep takes back. The request may be nil.
+// Withdrawn is what a DropStep takes back. The request may be nil. Any drop puts back the ISRs that a deletion has
+// shrunk, because no later term would know them.
 func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
-	if r == nil || !c.Abandon {
+	if r == nil {
 		return Withdrawal{}
+	}
+	if !c.Abandon {
+		return Withdrawal{Leaders: r.Withdrawal.Leaders}
 	}
 	w := r.Withdrawal
 	if !c.Prevent {
@@ -74,7 +98,8 @@ func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 	return w
 }
 
-// Outdated says that brokers have come or gone, so that the controller would no longer decide a held step as it did.
+// Outdated says that a held step would now do harm: a broker has come or gone, a setting forbids the step, or its
+// request was taken back.
 type Outdated struct {
 	Change string // broker 4 is back
 	Cost   string // what the step would do now: lose records of ledger-0

@@ -130,7 +130,13 @@ type (
 		Partitions []TopicPartition
 	}
 	// NewTerm follows the input StepDropped. Kafka has no such event.
-	NewTerm struct{ Withdraw Withdrawal }
+	NewTerm struct {
+		Withdraw Withdrawal
+		Abandons string `json:",omitempty"` // see StepDropped
+		// Pauses says that the operator goes on stepping. A preferred election that waits in ZooKeeper is then queued
+		// as an event of its own, and is no part of the failover.
+		Pauses bool `json:",omitempty"`
+	}
 )
 
 // EventNames are how the String of each event begins.

@@ -435,6 +435,7 @@ type Frame struct {
 	// Registered has the broker epochs in ZooKeeper while brokers have come or gone and a held controller has not
 	// handled that; otherwise it is nil.
 	Registered map[int32]int64
+	Gone       []int32      // the brokers that a drop would take out of the ISRs; see Withdrawal
 	Outdated   *Outdated    // nil unless the paused step is
 	Request    *HeldRequest // nil unless the paused controller is working on one
 	Dropped    *Notice      // about the last step that was dropped; nil before the first

@@ -30,6 +30,7 @@ type Plan struct {
 	// UnknownSettings has the Warnings that only say that a setting is not known, each with that setting.
 	UnknownSettings map[string]string `json:"-"`
 	Erases          bool              `json:"-"` // to lose data is what it is for
+	Rescues         bool              `json:"-"` // it saves records, but cannot put everything back
 	Instead         string            `json:"-"` // a sentence on the way that loses nothing; empty if none is known
 }
 
@@ -55,6 +56,8 @@ func (p *Plan) RiskText() string {
 	switch {
 	case p.Erases:
 		return "This loses data."
+	case p.Rescues && p.Risk == NoDataLoss:
+		return "This is a rescue: it saves the records, but cannot put everything back."
 	case assumed == "":
 		return p.Risk.String()
 	case p.Risk == NoDataLossAssumed:

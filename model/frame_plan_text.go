@@ -88,7 +88,7 @@ func (p *Plan) riskKind() PlanTextKind {
 	switch {
 	case p.Risk == MayLoseData:
 		return PlanFails
-	case p.Risk != NoDataLoss:
+	case p.Risk != NoDataLoss, p.Rescues:
 		return PlanWarning
 	case len(p.Warnings) > 0:
 		return PlanFact

@@ -79,6 +79,10 @@ type (
 	StepDropped struct {
 		Why      string
 		Withdraw Withdrawal `json:",omitzero"`
+		Abandons string     `json:",omitempty"` // the request that the operator abandons, as in HeldRequest.What
+		// Refuse has the partitions for which waiting clients get POLICY_VIOLATION. They would retry NOT_CONTROLLER.
+		Refuse []TopicPartition `json:",omitempty"`
+		Pauses bool             `json:",omitempty"` // see NewTerm
 	}
 	// OperatorElects: kstate's operator runs an election.
 	OperatorElects struct {

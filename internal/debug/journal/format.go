@@ -9,8 +9,8 @@ import (
 
 // FormatVersion is the version that this program writes, and the newest that it can read. Version 2 adds the
 // inputs SettingsLearned and OperatorTakesOver, and the field Leaders of Remarked. Version 3 adds the input
-// StepDropped.
-const FormatVersion = 3
+// StepDropped. Version 4 adds its fields for the brokers that have gone and the clients that are refused.
+const FormatVersion = 4
 
 // Header is the first line of every file of a recording.
 type Header struct {
