@@ -1,0 +1,173 @@
+package hold
+
+import (
+	"cmp"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file follows the deletions of topics, and describes what abandoning them puts back.
+
+// deletion is what has been done to a topic that is queued for deletion.
+type deletion struct {
+	forgotten  bool   // a broker has been told to forget it
+	stopped    bool   // a broker has been told to stop its replicas
+	logsGone   bool   // a broker has, or may have, been told to delete its logs
+	accepted   bool   // a client has been told that it is deleted
+	workedOnIn uint64 // the last event that has listed it in work.deleting
+}
+
+func (h *Hold) trackDeletion(mark *model.Mark) {
+	if mark.Set == model.ToBeDeleted && !mark.On {
+		delete(h.deletions, mark.Topic)
+		return
+	}
+	event := h.engine.Current()
+	d := h.deletions[mark.Topic]
+	if d == nil {
+		_, isNew := event.Event.(*model.TopicDeletion) // otherwise an earlier controller may have begun it
+		d = &deletion{logsGone: !isNew && mayHaveBegun(h.engine.View().Topic(mark.Topic))}
+		h.deletions[mark.Topic] = d
+	}
+	isHalted := mark.Set == model.IneligibleForDeletion && mark.On
+	if isHalted || h.IsDropping() || d.workedOnIn == event.Seq {
+		return
+	}
+	d.workedOnIn = event.Seq
+	h.work.deleting = append(h.work.deleting, mark.Topic)
+	h.stepped = steppedRequest{topics: h.work.deleting}
+	if !d.logsGone {
+		h.addPremise(model.DeleteTopicPath(mark.Topic))
+	}
+}
+
+// mayHaveBegun reports whether the ISRs of a topic look as they do once its logs are being deleted.
+func mayHaveBegun(t *model.Topic) bool {
+	for _, p := range t.Partitions() {
+		if p.Leadership == nil {
+			continue
+		}
+		if _, begun := state.KeptISR(&p.Leadership.LeaderAndIsr, nil, nil); begun {
+			return true
+		}
+	}
+	return false
+}
+
+// trackReplacedStates keeps the state that the first successful write of a deletion has replaced. Its replicas are still
+// in sync afterwards: the leader is not told of the smaller ISR, and can no longer write one itself.
+func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
+	w := &h.work
+	for i := range result.Ops {
+		op := &call.Ops[i]
+		ref := model.ParsePath(op.Path)
+		if op.Kind != model.OpSet || ref.Kind != model.PartitionStateZnode || h.deletions[ref.Topic] == nil {
+			continue
+		}
+		if w.replaced == nil {
+			w.replaced = map[model.TopicPartition]*model.LeaderAndIsr{}
+		}
+		if tp := ref.TopicPartition(); result.Ops[i].Code == model.CodeOK && w.replaced[tp] == nil {
+			w.replaced[tp] = w.read.replacedBy(op)
+		}
+	}
+}
+
+func (h *Hold) trackForgottenTopics(r *model.UpdateMetadataRequest) {
+	if len(h.deletions) == 0 {
+		return
+	}
+	for i := range r.Entries {
+		x := &r.Entries[i]
+		if x.Leadership.Leader == model.LeaderDuringDelete && h.deletions[x.Topic] != nil {
+			h.deletions[x.Topic].forgotten = true
+		}
+	}
+}
+
+func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
+	d := h.deletions[x.Topic]
+	d.stopped = true
+	if x.Delete && !d.logsGone {
+		d.logsGone = true
+		delete(h.work.premises, model.DeleteTopicPath(x.Topic))
+	}
+}
+
+// topicsListed is how many topics the question before an abandonment names.
+const topicsListed = 12
+
+// describeDeletions describes the deletion of those topics that still exist. It is nil if none does.
+func (h *Hold) describeDeletions(topics []string) *request {
+	memory := h.engine.View()
+	var kept, erased []string
+	for _, topic := range topics {
+		switch {
+		case !memory.KnowsTopic(topic):
+		case h.deletionOf(topic).logsGone:
+			erased = append(erased, topic)
+		default:
+			kept = append(kept, topic)
+		}
+	}
+	switch {
+	case kept == nil && erased == nil:
+		return nil
+	case kept == nil:
+		return tooLate("the deletion of "+nameFew(erased, "topic"), "the brokers have been told to delete the logs")
+	}
+
+	r := &request{}
+	r.What = "the deletion of " + nameFew(kept, "topic")
+	r.Done = "No log has been deleted, and the brokers have not been told."
+	r.Returns = "The request is removed, and every record stays."
+	if len(kept) > namesShown {
+		r.Returns = "The requests are removed, and every record stays: " + model.FirstOf(kept, topicsListed, ", ") + "."
+	}
+	r.Withdrawal.Deletions = kept
+	for _, topic := range kept {
+		r.accepted = r.accepted || h.deletionOf(topic).accepted
+		for n := range memory.Topic(topic).Partitions() {
+			tp := model.TP(topic, n)
+			r.partitions = append(r.partitions, tp)
+			if was := h.work.replaced[tp]; was != nil {
+				r.Withdrawal.Leaders = append(r.Withdrawal.Leaders, model.FormerLeader{TopicPartition: tp, Leader: was.Leader, ISR: was.ISR})
+			}
+		}
+	}
+	h.describeRescue(r)
+	return r
+}
+
+// deletionOf never returns nil.
+func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[topic], &deletion{}) }
+
+// describeRescue adds what cannot be put back once the brokers have heard of a deletion.
+// Kafka: GroupCoordinator.onPartitionsDeleted, TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue,
+// RemoteLogManager.stopPartitions.
+func (h *Hold) describeRescue(r *request) {
+	forgotten := slices.DeleteFunc(slices.Clone(r.Withdrawal.Deletions), func(topic string) bool { return !h.deletionOf(topic).forgotten })
+	if len(forgotten) == 0 {
+		return
+	}
+	r.Done = "No log has been deleted, but clients can no longer read or write."
+	r.Returns += " Clients get access again, with the former leaders and ISRs."
+	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") +
+		" have been deleted. Each group starts at its auto.offset.reset, unless it commits again first." +
+		" A transaction that ends meanwhile can hang: look for the finding hanging-transaction."
+	r.unrestored = []string{"the consumers' committed offsets", "the end of any transaction meanwhile (see hanging-transaction)"}
+
+	tiered := slices.DeleteFunc(forgotten, func(topic string) bool { return !h.deletionOf(topic).stopped || !h.isTiered(topic) })
+	if len(tiered) > 0 {
+		r.Lost += " The uploads of " + nameFew(tiered, "topic") + " to tiered storage stay stopped until the leaders change."
+		r.unrestored = append(r.unrestored, "the uploads to tiered storage, until the leaders change")
+	}
+}
+
+func (h *Hold) isTiered(topic string) bool {
+	z := h.znode(model.TopicConfigPath(topic))
+	config, _ := model.DecodeConfig(z.Path, z.Data) // the brokers would not follow an invalid one
+	return model.IsOn(config["remote.storage.enable"])
+}

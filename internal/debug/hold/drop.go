@@ -1,0 +1,168 @@
+package hold
+
+import (
+	"errors"
+
+	"kstate/model"
+)
+
+// This file has the decisions of the table in the package's comment.
+
+// Exit is the way in which a hold ends.
+type Exit uint8
+
+// The ways in which a hold ends.
+const (
+	ByKey      Exit = iota
+	Unattended      // by the timer, or by a leader's death
+	ByResigning
+	ByLosingRole
+)
+
+// Drop is a step that is dropped.
+type Drop struct {
+	Input   model.StepDropped  // for the engine
+	Request *model.HeldRequest // may be nil
+	// Unprotected names the brokers that have gone, with their partitions, for the case that the drop cannot take them
+	// out of the ISRs. It is empty if there are none.
+	Unprotected string
+
+	exit    Exit
+	command model.DropStep // if the exit is ByKey
+	request *request       // may be nil
+}
+
+// IsAbandonment reports whether the operator withdraws the request.
+func (d *Drop) IsAbandonment() bool { return d.command.Abandon }
+
+// Release decides about the held step when a hold ends. The caller then lets the controller run. The steps that are not
+// dropped here still have to pass Judge.
+func (h *Hold) Release(by Exit) {
+	isBehind := h.opt.IsHeld() || h.isWatching()
+	h.exit = by
+	for _, q := range h.Events() {
+		h.lastHeld = max(h.lastHeld, q.Seq)
+	}
+	h.unreviewed = true
+	h.pausesNext = false
+	h.news.expire()
+	if !h.opt.Protects || h.engine.At() == nil || !isBehind || h.IsDropping() {
+		return
+	}
+	endsTerm := by == ByResigning || by == ByLosingRole
+	if endsTerm || (by == Unattended && h.awaitsLossyElection()) {
+		h.due = &Drop{exit: by}
+	}
+}
+
+// awaitsLossyElection reports whether the controller has been asked, or is about to be asked, for an election that can
+// lose records, and has not written it yet.
+func (h *Hold) awaitsLossyElection() bool {
+	if h.opt.ElectsUncleanly != nil && h.opt.ElectsUncleanly() {
+		return true
+	}
+	return h.describe().lossy != nil
+}
+
+// DropsUnattended reports whether the held step is dropped if the hold ends without the operator.
+func (h *Hold) DropsUnattended() bool { return h.Outdated() != nil || h.awaitsLossyElection() }
+
+// Verdict says what happens to the next step.
+type Verdict uint8
+
+// The verdicts of Judge.
+const (
+	Proceed Verdict = iota // it may be taken
+	Wait                   // for a look, or for a drop that is due
+	Stop                   // it is outdated, and the operator is there to see that
+)
+
+// Judge decides whether the next step may be taken now. From a change during a hold until the controller has caught up,
+// a step waits for a look at ZooKeeper, and is not taken if it is outdated.
+func (h *Hold) Judge() Verdict {
+	switch {
+	case h.due != nil:
+		return Wait
+	case !h.opt.Protects || !h.isWatching() || h.IsDropping():
+		return Proceed
+	case !h.news.isFresh():
+		return Wait
+	}
+	sc := nextStep
+	if h.unreviewed {
+		sc = allWork
+	}
+	switch {
+	case h.outdated(sc) == nil:
+		h.unreviewed = false
+		return Proceed
+	case h.exit == Unattended && !h.opt.IsHeld():
+		h.due = &Drop{exit: Unattended}
+		return Wait
+	}
+	return Stop
+}
+
+// Ask makes the operator's drop due, or returns why that is not possible.
+func (h *Hold) Ask(c model.DropStep) error {
+	r := h.Request()
+	switch {
+	case !c.Abandon && h.Outdated() == nil:
+		return errors.New("the step is not outdated")
+	case c.Abandon && r == nil:
+		return errors.New("the controller is not working on an election, a deletion or a reassignment")
+	case c.Abandon && r.TooLate != "":
+		return errors.New("it is too late for " + r.What + ": " + r.TooLate)
+	}
+	h.due = &Drop{exit: ByKey, command: c}
+	return nil
+}
+
+// IsDropDue reports whether the caller must call BeginDrop as soon as no step is in flight.
+func (h *Hold) IsDropDue() bool { return h.due != nil }
+
+// IsDropping reports whether a step has been dropped, and the term after it has not begun yet.
+func (h *Hold) IsDropping() bool { return h.dropped != nil }
+
+// BeginDrop returns the drop that is due, with all that the new term has to do about it.
+func (h *Hold) BeginDrop() *Drop {
+	d := h.due
+	found := h.describe()
+	d.request = found.request
+	d.Request = h.Request()
+	d.Input = model.StepDropped{Why: h.reasonFor(d), Withdraw: d.Request.Withdrawn(d.command), Pauses: d.exit == ByKey}
+	d.Input.Withdraw.Gone = h.Gone()
+	d.Unprotected = h.describeUnprotected()
+	switch {
+	case d.IsAbandonment():
+		d.Input.Abandons = d.Request.What
+		d.Input.Refuse = d.request.partitions
+	case d.exit == Unattended:
+		d.Input.Refuse = found.lossy
+	}
+	h.due = nil
+	h.dropped = d
+	h.pausesNext = d.Input.Pauses
+	h.news.ofBrokers = false
+	h.news.registered = nil
+	h.news.expire()
+	return d
+}
+
+func (h *Hold) reasonFor(d *Drop) string {
+	switch {
+	case d.IsAbandonment():
+		return "you abandoned " + d.Request.What
+	case d.exit == ByResigning:
+		return "kstate resigns"
+	case d.exit == ByLosingRole:
+		return "kstate has lost the role of controller"
+	}
+	if outdated := h.Outdated(); outdated != nil {
+		return Explain(outdated)
+	}
+	return "an election that can lose records needs the operator"
+}
+
+// Explain says why a step is outdated, as a clause.
+func Explain(o *model.Outdated) string { return o.Change + ", so it would " + o.Cost }

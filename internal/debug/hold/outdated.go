@@ -1,0 +1,310 @@
+package hold
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// This file judges whether a held step is outdated: something that it was decided on has changed, so that it would now
+// do harm. Nearly every decision ends in a write of a partition's leader and ISR, so one rule compares that write with
+// the state before it. The others are for deletions, reassignments and the premises of an event.
+//
+// It is no harm to treat a broker that has returned as one that is down. It may have lost the end of its log.
+
+// cost is what an outdated step would do. The worst comes first.
+type cost uint8
+
+const (
+	deletesAnyway cost = iota
+	losesRecords
+	trustsStaleReplica
+	removesPartitions
+	takesOffline
+	removesOldReplicas
+	deletesInPart
+	misplacesLeader
+	misstatesISR
+	addsDeadReplica
+	proceedsAnyway
+)
+
+// costWords follow "the step would now".
+var costWords = [...]string{
+	deletesAnyway:      "delete %s all the same",
+	losesRecords:       "lose records of %s",
+	trustsStaleReplica: "leave %s to a replica that may lack records",
+	removesPartitions:  "remove the new partitions of %s",
+	takesOffline:       "leave %s without a working leader",
+	removesOldReplicas: "remove the old replicas of %s before all new ones are in sync",
+	deletesInPart:      "delete only some logs of %s, and then wait",
+	misplacesLeader:    "give %s another leader than the controller would choose",
+	misstatesISR:       "write an ISR for %s that is no longer true",
+	addsDeadReplica:    "move %s to a broker that is down",
+	proceedsAnyway:     "carry out %s all the same",
+}
+
+// review collects the decisions that no longer hold.
+type review struct {
+	view     *model.View
+	changes  brokerChanges
+	gone     []int32
+	isUp     func(broker int32) bool
+	causes   map[string]bool
+	affected [len(costWords)][]string // partitions or topics
+}
+
+// flag notes a decision unless its cause is empty, and reports whether it has.
+func (r *review) flag(c cost, subject, cause string) bool {
+	if cause == "" {
+		return false
+	}
+	r.causes[cause] = true
+	r.affected[c] = append(r.affected[c], subject)
+	return true
+}
+
+// concerns reports whether a partition has a replica on a broker that has changed. Most have none.
+func (r *review) concerns(tp model.TopicPartition) bool {
+	p := r.view.Partition(tp)
+	changed := func(x model.ReplicaStatus) bool {
+		return r.changes[x.Broker] != unchanged || slices.Contains(r.gone, x.Broker)
+	}
+	return p != nil && slices.ContainsFunc(p.Replicas, changed) && !r.view.IsQueued(tp.Topic)
+}
+
+// checkState judges the new leader and ISR of a partition.
+func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndIsr) {
+	c, name := r.changes, tp.String()
+	replicas := r.view.Assignment(tp).Replicas
+	added := model.Without(next.ISR, was.ISR)
+	if slices.Contains(added, next.Leader) { // the election is unclean
+		passedOver := replicas[:max(0, slices.Index(replicas, next.Leader))]
+		if r.flag(losesRecords, name, c.find(slices.Concat(was.ISR, passedOver), cameBack, restarted)) {
+			return
+		}
+	}
+	removesLiveReplica := slices.ContainsFunc(model.Without(was.ISR, next.ISR), r.isUp)
+	reliesOnLeader := next.Leader != was.Leader || removesLiveReplica
+	switch {
+	case reliesOnLeader && r.flag(takesOffline, name, c.find([]int32{next.Leader}, wentDown)):
+	case reliesOnLeader && r.flag(misplacesLeader, name, c.findLost(next.Leader)):
+	case isCompletingMove(r.view.Partition(tp)) && r.flag(removesOldReplicas, name, c.findLost(replicas...)):
+	case len(added) > 0:
+		r.flag(misstatesISR, name, c.findLost(added...))
+	default:
+		r.flag(trustsStaleReplica, name, r.findEarlyDeparture(was, next))
+	}
+}
+
+// findEarlyDeparture describes a broker that a write keeps in the ISR in place of all that have outlasted it, or returns
+// "". A BrokerChange event handles the brokers in an order of its own.
+func (r *review) findEarlyDeparture(was, next *model.LeaderAndIsr) string {
+	survivors := was.WithoutBrokers(r.gone).ISR
+	isKept := func(id int32) bool { return slices.Contains(next.ISR, id) }
+	if len(next.ISR) == 0 || slices.ContainsFunc(survivors, isKept) {
+		return ""
+	}
+	return fmt.Sprintf("broker %d has outlasted broker %d", survivors[0], next.ISR[0])
+}
+
+// isCompletingMove reports whether the controller has found the new replicas of a partition in sync, and has yet to
+// remove the old ones.
+func isCompletingMove(p *model.Partition) bool {
+	if !p.Reassigning || p.Assignment == nil || p.Assignment.IsBeingReassigned() {
+		return false
+	}
+	isUnassigned := func(x model.ReplicaStatus) bool { return !slices.Contains(p.Assignment.Replicas, x.Broker) }
+	return slices.ContainsFunc(p.Replicas, isUnassigned)
+}
+
+// checkWrite judges the states that a call replaces.
+func (r *review) checkWrite(call *model.Call, read *stateRead) {
+	for i := range call.Ops {
+		op := &call.Ops[i]
+		ref := model.ParsePath(op.Path)
+		tp := ref.TopicPartition()
+		if op.Data == nil || ref.Kind != model.PartitionStateZnode || !r.concerns(tp) {
+			continue
+		}
+		next, present, err := model.DecodePartitionState(op.Path, op.Data)
+		if !present || err != nil {
+			continue
+		}
+		was := read.replacedBy(op)
+		if was == nil {
+			was = r.remembered(tp)
+		}
+		r.checkState(tp, was, &next.LeaderAndIsr)
+	}
+}
+
+// remembered returns the state of a partition in the controller's memory. A new partition has no leader, and all its
+// replicas are equally in sync.
+func (r *review) remembered(tp model.TopicPartition) *model.LeaderAndIsr {
+	if l := r.view.Leadership(tp); l != nil {
+		return &l.LeaderAndIsr
+	}
+	return &model.LeaderAndIsr{Leader: model.NoLeader, ISR: r.view.Assignment(tp).Replicas}
+}
+
+// checkElection judges an election that has not been decided yet, by what the controller's memory leads to.
+func (r *review) checkElection(e election, ibp model.InterBrokerProtocol) {
+	concerned := slices.DeleteFunc(slices.Clone(e.partitions), func(tp model.TopicPartition) bool { return !r.concerns(tp) })
+	clean := func(string) (bool, error) { return false, nil } // an election by the topic's setting is judged at its write
+	for _, result := range engine.Preview(r.view, ibp, e.strategy, concerned, clean) {
+		if result.Verdict.New != nil {
+			r.checkState(result.TopicPartition, r.remembered(result.TopicPartition), result.Verdict.New)
+		}
+	}
+}
+
+// checkMove judges a reassignment that has not been written yet. Kafka refuses one that adds a broker that is down.
+func (r *review) checkMove(to model.ReassignmentTarget, invitesUnclean bool) {
+	name := to.TopicPartition.String()
+	replicas := r.view.Assignment(to.TopicPartition).Replicas
+	if invitesUnclean {
+		r.flag(losesRecords, name, r.changes.find(r.view.Partition(to.TopicPartition).ISR(), wentDown))
+		r.flag(losesRecords, name, r.changes.find(replicas, cameBack))
+	}
+	r.flag(addsDeadReplica, name, r.changes.find(model.Without(to.Target, replicas), wentDown))
+}
+
+// checkDeletion judges a deletion that has not removed a log yet.
+func (r *review) checkDeletion(t *model.Topic) {
+	for _, p := range t.Partitions() {
+		if r.flag(deletesInPart, t.Name, r.changes.find(p.Assignment.Replicas, wentDown)) {
+			return
+		}
+	}
+}
+
+// checkPremise judges an event of which a premise no longer holds. choices are those of its election, if it has one.
+func (r *review) checkPremise(path string, choices []*model.Elect) {
+	switch model.ParsePath(path).Kind {
+	case model.ConfigEntityZnode:
+		for _, choice := range choices {
+			if choice.Verdict.Unclean && model.TopicConfigPath(choice.Topic) == path {
+				r.flag(losesRecords, choice.TopicPartition.String(), "unclean election has been switched off")
+			}
+		}
+	case model.TopicZnode:
+		r.flag(removesPartitions, model.ChildName(path), "the topic has grown")
+	case model.PreferredReplicaElectionZnode:
+		r.flag(proceedsAnyway, "the election", takenBack)
+	case model.ReassignPartitionsZnode:
+		r.flag(proceedsAnyway, "the reassignment", takenBack)
+	default:
+		r.flag(deletesAnyway, model.ChildName(path), takenBack)
+	}
+}
+
+const takenBack = "the request was taken back"
+
+// verdict names the changes and the worst cost. It is nil if every decision still holds.
+func (r *review) verdict() *model.Outdated {
+	worst := slices.IndexFunc(r.affected[:], func(subjects []string) bool { return subjects != nil })
+	if worst < 0 {
+		return nil
+	}
+	thing := "partition"
+	if cost(worst) == deletesAnyway || cost(worst) == deletesInPart {
+		thing = "topic"
+	}
+	return &model.Outdated{
+		Change: strings.Join(slices.Sorted(maps.Keys(r.causes)), ", and "),
+		Cost:   fmt.Sprintf(costWords[worst], nameFew(slices.Compact(r.affected[worst]), thing)),
+	}
+}
+
+// scope is how much of the controller's work a review looks at.
+type scope uint8
+
+const (
+	nextStep scope = iota + 1
+	allWork        // also what is known of the steps that come before the controller handles the change
+)
+
+// reviewed is the result of the last review.
+type reviewed struct {
+	revision int
+	scope    scope
+	outdated *model.Outdated
+}
+
+// Outdated returns why the held step is outdated. It returns nil if it is not, or if that is not known yet.
+func (h *Hold) Outdated() *model.Outdated { return h.outdated(allWork) }
+
+func (h *Hold) outdated(sc scope) *model.Outdated {
+	step := h.engine.At()
+	call, isCall := step.(*model.Call)
+	writes := isCall && call.Writes()
+	checksBrokers := h.news.registered != nil && (writes || sc == allWork)
+	revoked := h.revokedPremises()
+	if step == nil || (!checksBrokers && revoked == nil) {
+		return nil
+	}
+	if h.reviewed.revision == h.revision && h.reviewed.scope == sc {
+		return h.reviewed.outdated
+	}
+	r := &review{view: h.engine.View(), changes: h.brokerChanges(), gone: h.Gone(), isUp: h.isRegistered, causes: map[string]bool{}}
+	for _, path := range revoked {
+		r.checkPremise(path, h.work.choices)
+	}
+	if checksBrokers && writes {
+		r.checkWrite(call, &h.work.read)
+	}
+	if checksBrokers && sc == allWork {
+		h.lookAhead(r, writes)
+	}
+	h.reviewed = reviewed{h.revision, sc, r.verdict()}
+	return h.reviewed.outdated
+}
+
+// revokedPremises leaves out those that the event no longer depends on.
+func (h *Hold) revokedPremises() (paths []string) {
+	for _, path := range h.news.revoked {
+		if h.work.premises[path] {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// lookAhead judges the work that the controller does before it handles the change of the brokers, as far as that can
+// be foreseen. The rest is judged when it is about to be written.
+func (h *Hold) lookAhead(r *review, atWrite bool) {
+	for _, choice := range h.work.choices {
+		if !atWrite && choice.Verdict.New != nil && r.concerns(choice.TopicPartition) {
+			r.checkState(choice.TopicPartition, choice.Was, choice.Verdict.New)
+		}
+	}
+	for _, topic := range h.work.deleting {
+		if d := h.deletions[topic]; d != nil && !d.logsGone {
+			r.checkDeletion(r.view.Topic(topic))
+		}
+	}
+	move, moves := h.engine.At().(*model.MoveReplica)
+	if moves && move.From == model.NewReplica && move.To == model.OnlineReplica {
+		if a := r.view.Assignment(move.TopicPartition); len(a.Removing) > 0 {
+			r.flag(removesOldReplicas, move.TopicPartition.String(), r.changes.findLost(a.Target()...))
+		}
+	}
+	for _, q := range h.Events() {
+		if isBrokerChange(q) {
+			return
+		}
+		if e, ok := h.undecidedElection(q); ok {
+			r.checkElection(e, h.engine.Config().IBP)
+		}
+		if asked, ok := q.Event.(*model.ApiPartitionReassignment); ok {
+			for _, to := range asked.Request.Partitions {
+				r.checkMove(to, h.invitesUncleanElection(to))
+			}
+		}
+	}
+}

@@ -1,0 +1,198 @@
+package hold
+
+import (
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// This file follows the controller's steps, to know which request it is working on and how far that has come. The
+// controller's memory does not show that: a decision is on the stack of its event, and a request to a broker is gone
+// once it is sent.
+
+// work is what the controller has done in its current event.
+type work struct {
+	begun    *model.View                                  // the controller's memory when the event began; nil between events
+	read     stateRead                                    // its last read of partitions' states
+	wrote    bool                                         // it has written to ZooKeeper
+	choices  []*model.Elect                               // of an election that has not been written yet
+	elected  bool                                         // an election has been written
+	emptied  map[model.TopicPartition]bool                // partitions of which a broker has been told to delete a replica
+	deleting []string                                     // the topics whose deletion it works on
+	replaced map[model.TopicPartition]*model.LeaderAndIsr // by its first write for a partition of such a topic
+
+	// premises are the paths of the znodes that it has acted on, and can still do without: requests, the settings
+	// that allow an unclean election, and a topic that it is about to overwrite.
+	premises map[string]bool
+}
+
+// steppedRequest is the deletion or the reassignment that the operator last stepped through. It outlasts its event
+// while the controller is held, because such a request takes several events.
+type steppedRequest struct {
+	topics   []string
+	moves    []model.TopicPartition
+	unmoved  *model.View // the controller's memory before those moves
+	accepted bool        // a client has been told that they have begun
+}
+
+// stateRead is a call that has read partitions' states. The controller's memory is no substitute: before inter-broker
+// protocol 2.7, leaders write their ISRs themselves, and the controller learns of that seconds later.
+type stateRead struct {
+	ops     []model.Op
+	results []model.OpResult
+	index   map[string]int // by path; nil until it is needed
+}
+
+// replacedBy returns the state that a write replaces if it succeeds, or nil if this read does not have that.
+func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
+	if r.index == nil {
+		r.index = make(map[string]int, len(r.results))
+		for i := range r.results {
+			r.index[r.ops[i].Path] = i
+		}
+	}
+	i, found := r.index[write.Path]
+	if !found || r.results[i].Stat.Version != write.Version {
+		return nil
+	}
+	l, present, err := model.DecodePartitionState(write.Path, r.results[i].Data)
+	if !present || err != nil {
+		return nil
+	}
+	return &l.LeaderAndIsr
+}
+
+// trackWork looks at a step of an event that has been performed, before the engine gets its result.
+func (h *Hold) trackWork(step model.Step, result model.Result) {
+	w := &h.work
+	switch step := step.(type) {
+	case *model.Begin:
+		w.begun = h.engine.View()
+		// A client's second copy of a request continues the first.
+		if moves := h.requestedMoves(step.Event.Event); moves != nil && !slices.Equal(moves, h.stepped.moves) {
+			h.stepped = steppedRequest{moves: moves, unmoved: w.begun}
+		}
+	case *model.Elect:
+		w.choices = append(w.choices, step)
+		if step.Verdict.Unclean && step.Verdict.Strategy == model.OfflineStrategy {
+			h.addPremise(model.TopicConfigPath(step.Topic))
+		}
+	case *model.Call:
+		if step.Writes() {
+			h.trackWrite(step, result)
+		} else {
+			h.trackRead(step, result)
+		}
+	case *model.CloseBatch:
+		w.choices = nil // none had a candidate
+	case *model.Mark:
+		h.trackDeletion(step)
+	case *model.Send:
+		h.trackRequest(step.Request)
+	}
+}
+
+// trackNextStep looks at the step that an event has just proposed.
+func (h *Hold) trackNextStep() {
+	if write := h.nextTopicWrite(); write != nil {
+		h.addPremise(write.Path)
+	}
+}
+
+// nextTopicWrite returns the next step's operation if it writes a topic's assignment from memory, or nil. Kafka does
+// not check the znode's version, so that would remove any partition that the controller has not heard of yet.
+func (h *Hold) nextTopicWrite() *model.Op {
+	call, ok := h.engine.At().(*model.Call)
+	if !ok || call.Intent == nil || call.Intent.Is == nil {
+		return nil
+	}
+	return &call.Ops[0]
+}
+
+func (h *Hold) addPremise(path string) {
+	if h.work.premises == nil {
+		h.work.premises = map[string]bool{}
+	}
+	h.work.premises[path] = true
+	h.news.revoked = slices.DeleteFunc(h.news.revoked, func(old string) bool { return old == path })
+	h.news.expire()
+}
+
+func (h *Hold) trackRead(call *model.Call, result model.Result) {
+	first := &call.Ops[0]
+	if first.Kind != model.OpGet || len(result.Ops) != len(call.Ops) {
+		return
+	}
+	switch model.ParsePath(first.Path).Kind {
+	case model.PartitionStateZnode:
+		h.work.read = stateRead{ops: call.Ops, results: result.Ops}
+	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
+		if result.Ops[0].Code == model.CodeOK && !h.work.wrote && isRequestByZnode(h.engine.Current().Event) {
+			h.addPremise(first.Path)
+		}
+	}
+}
+
+func isRequestByZnode(event model.Event) bool {
+	switch event.(type) {
+	case *model.ReplicaLeaderElection, *model.ZkPartitionReassignment:
+		return true
+	}
+	return false
+}
+
+func (h *Hold) trackWrite(call *model.Call, result model.Result) {
+	w := &h.work
+	w.wrote = true
+	if w.choices != nil {
+		w.choices = nil
+		w.elected = true
+	}
+	// What is written stands. Only a deletion can still be taken back, until the controller removes its marker itself.
+	maps.DeleteFunc(w.premises, func(path string, _ bool) bool {
+		return model.ParentPath(path) != model.DeleteTopicsPath || path == call.Ops[0].Path
+	})
+	if w.deleting != nil {
+		h.trackReplacedStates(call, result)
+	}
+}
+
+// trackRequest notes what a request makes a broker stop or delete.
+func (h *Hold) trackRequest(request model.ControlRequest) {
+	switch r := request.(type) {
+	case *model.UpdateMetadataRequest:
+		h.trackForgottenTopics(r)
+	case *model.StopReplicaRequest:
+		for _, x := range r.Entries {
+			if x.LeaderEpoch == model.EpochDuringDelete && h.deletions[x.Topic] != nil {
+				h.trackStoppedReplica(x)
+			} else if x.Delete {
+				h.work.markEmptied(x.TopicPartition)
+			}
+		}
+	}
+}
+
+func (w *work) markEmptied(tp model.TopicPartition) {
+	if w.emptied == nil {
+		w.emptied = map[model.TopicPartition]bool{}
+	}
+	w.emptied[tp] = true
+}
+
+// Replied looks at an answer to a client, which may be a step of an event or of an admin request.
+func (h *Hold) Replied(reply *model.Reply) {
+	h.revision++
+	switch r := reply.Response.(type) {
+	case *model.AlterPartitionReassignmentsResponse:
+		isAccepted := func(p model.PartitionError) bool { return p.Error == model.ErrNone }
+		h.stepped.accepted = h.stepped.accepted || slices.ContainsFunc(r.Partitions, isAccepted)
+	case *model.DeleteTopicsResponse:
+		for _, t := range r.Topics {
+			if d := h.deletions[t.Topic]; d != nil && t.Error == model.ErrNone {
+				d.accepted = true
+			}
+		}
+	}
+}
