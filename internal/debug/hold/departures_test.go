@@ -1,0 +1,88 @@
+package hold_test
+
+import (
+	"slices"
+	"testing"
+
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+func (r *rig) wantGone(brokers ...int32) {
+	r.t.Helper()
+	r.notice()
+	if !slices.Equal(r.Gone(), brokers) {
+		r.t.Errorf("the brokers %v have gone, want %v", r.Gone(), brokers)
+	}
+}
+
+func TestDeparturesAreKeptInOrderUntilTheyAreHandled(t *testing.T) {
+	r := newRig(t)
+	r.kill(4) // before the hold
+	r.holdAt("end BrokerChange")
+	r.restart(3)
+	r.kill(1, 3)
+	r.wantGone(4, 3, 1)
+	r.holdAt("begin BrokerChange")
+	r.wantGone(3, 1)
+	r.end(hold.Unattended)
+	r.wantGone()
+}
+
+func TestADepartureWithoutAWatchIsFound(t *testing.T) {
+	r := newRig(t)
+	r.kill(3)
+	r.run()
+	r.start(3)
+	r.holdAt("move replica")
+	r.restart(3)
+	r.wantGone(3)
+}
+
+func TestOnlyADeathDuringTheHoldEndsIt(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.notice()
+	r.held = true
+	if dead := r.DeadLeader(); dead != model.NoBroker {
+		t.Errorf("broker %d died before the hold", dead)
+	}
+	r.holdAt("end BrokerChange")
+	r.kill(2)
+	r.notice()
+	if dead := r.DeadLeader(); dead != 2 {
+		t.Errorf("the dead leader is %d", dead)
+	}
+}
+
+func TestADropTakesARestartedLeaderOutOfTheISR(t *testing.T) {
+	r := newRig(t)
+	r.move(1, 1, 2, 4)
+	r.holdAt("begin ApiPartitionReassignment")
+	r.restart(1)
+	r.abandon()
+	r.wantState(2, 2, 3)
+	r.wantTold("Taken out of the ISRs after going down: broker 1")
+}
+
+func TestQuittingTakesARestartedLeaderOutOfTheISR(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.holdAt(stateWrite)
+	r.start(1)
+	r.end(hold.ByResigning)
+	r.wantState(model.NoLeader, 2, 3)
+	if r.outcome.Err != nil {
+		t.Error(r.outcome.Err)
+	}
+}
+
+func TestALostRoleNamesTheBrokersThatHaveGone(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.restart(1)
+	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
+	r.end(hold.ByLosingRole)
+	r.wantState(1, 1, 2, 3)
+	r.wantTold("cannot see a restart of broker 1", "records can be lost in t-0")
+}
