@@ -109,7 +109,8 @@ func runControl(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	spareMemory(60) // a takeover has to be quick, too
+	signal.Ignore(syscall.SIGPIPE) // or a reader of the output that exits would kill the controller
+	spareMemory(60)                // a takeover has to be quick, too
 	if inv.has("headless") {
 		ctx, stop := signal.NotifyContext(inv.ctx, syscall.SIGTERM, syscall.SIGHUP)
 		defer stop()

@@ -72,7 +72,7 @@ type Control struct {
 	term         atomic.Pointer[term]   // nil on standby
 	served       atomic.Bool            // it has had a term
 	leaving      atomic.Bool            // Run is about to return
-	droppedLast  atomic.Pointer[string] // says which step was dropped in order to resign
+	lastDrop     atomic.Pointer[string] // says which step was dropped in order to resign
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool
@@ -142,7 +142,12 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	}
 	go c.followSettings(ctx)
 	stop := runSession(context.WithoutCancel(ctx), session) // it must still run after ctx has ended, to resign
-	defer stop()
+	defer func() {
+		stop()
+		if err := session.FlushLog(); err != nil {
+			c.opt.Say(err.Error())
+		}
+	}()
 	stepDown := sync.OnceValue(c.stepDown)
 	context.AfterFunc(ctx, func() { stepDown() }) // a terminal that does not read can hold this goroutine for ever
 	var err error
@@ -211,7 +216,9 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	options.ResumeOnLeaderDeath = c.opt.ResumeOnLeaderDeath
-	options.Dropping, options.Abandoned, options.ElectsUncleanly = c.dropping, c.abandoned, c.admin.ElectsUncleanly
+	options.Dropping = c.dropping
+	options.Dropped = c.dropped
+	options.ElectsUncleanly = c.admin.ElectsUncleanly
 	if c.opt.AllowFaults {
 		options.NoFaults = ""
 	}
@@ -300,7 +307,7 @@ func (c *Control) failed(err error) {
 	}
 	c.input(&model.Remarked{Text: text})
 	if c.headless {
-		c.opt.Say(text)
+		go c.opt.Say(text) // the caller may be a channel to a broker, which a stopped terminal must not hold
 	}
 }
 

@@ -1,47 +1,63 @@
 package app
 
 import (
+	"cmp"
 	"fmt"
 
-	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
 // dropping records a step that the controller is about to drop, and ends the changes that the operator abandons.
-// The drop goes ahead even if the audit log fails, because it is what protects the cluster.
-func (c *Control) dropping(d debugger.Drop) {
-	if !d.Abandoned {
-		c.auditRole("drop the held step", d.String())
-		if c.leaving.Load() && d.Request != nil { // the screen is gone
-			c.droppedLast.Store(new(d.String()))
-		}
-		return
+// The drop does not wait for the audit log, and goes ahead if that fails: otherwise the timer would carry out what the
+// operator has refused.
+func (c *Control) dropping(d *hold.Drop) {
+	if c.leaving.Load() && d.Unprotected != "" { // kstate may have to exit before the outcome
+		c.lastDrop.Store(new(d.String() + ". " + d.Unprotected))
 	}
-	c.admin.Abandon(d.Withdraw)
-	p := c.rolePlan("abandon " + d.Request.What)
-	p.Request = withdrawalLines(d.Withdraw)
-	if err := c.admin.Audit.Intent(p, c.outside.Conn.State().SessionID); err != nil {
-		c.failed(err)
+	withdrawal := d.Input.Withdraw
+	if d.IsAbandonment() {
+		c.admin.Abandon(withdrawal)
 	}
+	p := c.rolePlan(dropName(d))
+	p.Request = withdrawalLines(withdrawal)
+	_ = c.admin.Audit.InBackground(c.failed).Intent(p, c.outside.Conn.State().SessionID)
 }
 
-// abandoned records how an abandonment has ended.
-func (c *Control) abandoned(d debugger.Drop, failure error) {
-	outcome := "done: the request is withdrawn, and a new term has begun"
-	if failure != nil {
-		outcome = "failed: " + failure.Error()
+// dropped records how the term of a dropped step has ended.
+func (c *Control) dropped(o *hold.Outcome) {
+	text := cmp.Or(o.Text, o.Drop.String())
+	if c.leaving.Load() && (o.Drop.Request != nil || o.Text != "") { // the screen is gone
+		c.lastDrop.Store(&text)
 	}
-	c.auditRole("abandon "+d.Request.What, outcome)
+	switch {
+	case !o.Drop.IsAbandonment():
+	case o.Err != nil:
+		text = "failed: " + text
+	default:
+		text = "done: " + text
+	}
+	c.auditRole(dropName(o.Drop), text)
 }
 
-// withdrawalLines lists all that an abandonment does, for the audit log.
+func dropName(d *hold.Drop) string {
+	if d.IsAbandonment() {
+		return "abandon " + d.Request.What
+	}
+	return "drop the held step"
+}
+
+// withdrawalLines lists all that a drop does, for the audit log.
 func withdrawalLines(w model.Withdrawal) []string {
-	lines := []string{"drop the held step, replace " + model.ControllerPath + ", and raise " + model.ControllerEpochPath}
+	lines := []string{"end the term without the held step"}
 	for _, topic := range w.Deletions {
 		lines = append(lines, "delete "+model.DeleteTopicPath(topic))
 	}
 	for _, l := range w.Leaders {
 		lines = append(lines, fmt.Sprintf("%s: restore leader %s, ISR %s", l.TopicPartition, model.LeaderName(l.Leader), model.JoinIDs(l.ISR)))
+	}
+	if w.Gone != nil {
+		lines = append(lines, "take brokers "+model.JoinIDs(w.Gone)+" out of the ISRs, in this order, and raise the leader epochs of their partitions")
 	}
 	for _, r := range w.Reassignments {
 		lines = append(lines, fmt.Sprintf("%s: restore replicas %s", r.TopicPartition, model.JoinIDs(r.Target)))

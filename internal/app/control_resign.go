@@ -43,7 +43,7 @@ func (c *Control) stepDown() (report []string) {
 	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.leave); err != nil {
 		report = append(report, err.Error())
 	}
-	if dropped := c.droppedLast.Load(); dropped != nil {
+	if dropped := c.lastDrop.Load(); dropped != nil {
 		report = append(report, *dropped)
 	}
 	c.outside.Close()
@@ -52,7 +52,9 @@ func (c *Control) stepDown() (report []string) {
 		t.end()
 		// The last read may begin when the wait is nearly over, so it gets as much time again.
 		outcome = within(2*c.timeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
-		c.auditRole("resign as the controller", outcome)
+		if err := c.admin.Audit.End(c.rolePlan("resign as the controller"), c.outside.Conn.State().SessionID, outcome); err != nil {
+			report = append(report, err.Error())
+		}
 	}
 	report = append(report, "stopped; "+outcome)
 	switch {

@@ -115,8 +115,7 @@ func (c *Control) rolePlan(what string) *model.Plan {
 	return &model.Plan{What: what, Source: c.admin.Planner.Name, ClusterID: c.clusterID}
 }
 
+// auditRole does not wait for the file, because the controller calls it.
 func (c *Control) auditRole(what, outcome string) {
-	if err := c.admin.Audit.End(c.rolePlan(what), c.outside.Conn.State().SessionID, outcome); err != nil {
-		c.failed(err)
-	}
+	_ = c.admin.Audit.InBackground(c.failed).End(c.rolePlan(what), c.outside.Conn.State().SessionID, outcome)
 }

@@ -270,7 +270,7 @@ func (l *Lab) Close() error {
 	l.ended = true
 	l.mu.Unlock()
 	_ = l.takeDown()
-	return l.journal.Close()
+	return errors.Join(l.Session().FlushLog(), l.journal.Close())
 }
 
 // source is the name of the cluster on the screen.

@@ -77,7 +77,7 @@ func (s *Session) handleReply(r *model.Reply) {
 		return
 	}
 	a, ok := r.Response.(*model.AlterPartitionReassignmentsResponse)
-	if !ok || r.RequestID == s.leaders.request || s.role.isRenewing() { // a leader move or a drop reports that
+	if !ok || r.RequestID == s.leaders.request || s.hold.IsDropping() { // a leader move or a drop reports that
 		return
 	}
 	if a.Error != model.ErrNone {

@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/config"
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -64,17 +65,17 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 			}
 		}
 	case model.Continue:
-		s.release(byKey)
+		s.release(hold.ByKey)
 		s.resume()
 		s.role.cancelPause()
 		s.autoResumed = resumption{}
 	case model.KeepPaused:
 	case model.ChangePace:
-		s.release(byKey)
+		s.release(hold.ByKey)
 		s.pace = s.pace.Changed(c)
 		s.notice(model.Info, "pace: "+s.pace.String())
 	case model.SetPace:
-		s.release(byKey)
+		s.release(hold.ByKey)
 		s.pace = c.Pace
 	case model.StepBy:
 		s.stepBy(ctx, c)
@@ -126,7 +127,7 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	case c.Position != s.position():
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.position(), c.Position))
 	default:
-		s.release(byKey)
+		s.release(hold.ByKey)
 		s.stepper.stepBy(c.Grain, step, s.position())
 		s.stepZnodes = nil
 		if s.mayTake() {
@@ -214,7 +215,7 @@ func (s *Session) runUntil(c model.RunUntil) {
 		s.notice(model.Warn, "give the text of the step to run until")
 		return
 	}
-	s.release(byKey)
+	s.release(hold.ByKey)
 	s.stepper.seek(c.Step)
 	s.stepZnodes = nil
 	s.notice(model.Info, "running until a step with: "+string(c.Step))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -42,52 +43,29 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	return 0
 }
 
-// noteDeath remembers a broker that loses its registration during a hold. The controller watches each broker's znode,
-// so the input names the broker before the controller has read anything.
-func (s *Session) noteDeath(in model.Input) {
-	fired, ok := in.(*model.WatchFired)
-	if !ok || fired.Kind != model.NodeDeleted || !s.opt.ResumeOnLeaderDeath || !s.holds() {
-		return
-	}
-	ref := model.ParsePath(fired.Path)
-	if b := s.opt.Engine.View().Broker(ref.Broker); ref.Kind == model.BrokerZnode && b != nil {
-		s.died = append(s.died, *b)
-	}
-}
-
-// resumeIfLeaderDied ends a pause or slow motion if a broker that has died during it leads partitions, also if a step
-// has only just made it their leader: they take no writes until the controller acts. Breakpoints stay on, and one that
-// has stopped the controller keeps it stopped, because they are how an operator asks to see a failover.
+// resumeIfLeaderDied ends a pause or slow motion if a broker that has died during it leads partitions: they take no
+// writes until the controller acts. Breakpoints stay on, and one that has stopped the controller keeps it stopped,
+// because they are how an operator asks to see a failover.
 func (s *Session) resumeIfLeaderDied() {
-	if !s.holds() {
-		s.died = nil
-	}
-	if s.died == nil || s.stepper.atBreakpoint() {
+	dead := s.hold.DeadLeader()
+	if dead == model.NoBroker || !s.opt.ResumeOnLeaderDeath || s.stepper.atBreakpoint() {
 		return
 	}
-	v := s.opt.Engine.View()
-	for _, dead := range s.died {
-		known := v.Broker(dead.ID)
-		if v.Leads(dead.ID) == 0 || known != nil && known.Epoch != dead.Epoch {
-			continue
-		}
-		cause := fmt.Sprintf("broker %d died", dead.ID)
-		text := fmt.Sprintf("%s while it led %s: the controller continues", cause, model.Plural(v.Leads(dead.ID), "partition"))
-		if s.pace > 0 {
-			text += "; slow motion is off"
-		}
-		s.notice(model.Warn, text)
-		s.autoResume(cause)
-		return
+	cause := fmt.Sprintf("broker %d died", dead)
+	text := fmt.Sprintf("%s while it led %s: the controller continues", cause, model.Plural(s.opt.Engine.View().Leads(dead), "partition"))
+	if s.pace > 0 {
+		text += "; slow motion is off"
 	}
+	s.notice(model.Warn, text)
+	s.autoResume(cause)
 }
 
 // autoResume ends a pause and slow motion without the operator, and tells the screen the cause, which is empty if the
 // time is up.
 func (s *Session) autoResume(cause string) {
-	s.release(unattended)
+	s.release(hold.Unattended)
 	s.resume()
-	s.pace, s.died = 0, nil
+	s.pace = 0
 	s.pauseTimer.stop()
 	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }

@@ -152,3 +152,41 @@ func TestAReassignmentStaysIfOnlyNewReplicasAreInSync(t *testing.T) {
 		pause, moveTo(7), stepTo("move replica"), abandon, wantNotice("none of the original replicas is in sync"), wantEpoch(1),
 	}}.run(t, model.ControlMode)
 }
+
+func TestAfterADropNoOtherRequestRunsWithoutAStop(t *testing.T) {
+	unanswered := setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
+	electByZnode := write(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{t0}), 0))
+	preferBroker2 := request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 0, 1}}}})
+	beforeDeletion := inOrder(preferBroker2, addTopic, pause, write(server.Create(model.DeleteTopicPath("late"), nil, 0)), stepBy(model.IOGrain))
+	wantElectionHeld := inOrder(wantAt("begin ReplicaLeaderElection"), wantHeld, wantLeader(0))
+	scripts{
+		"one that waits in ZooKeeper": {beforeDeletion, stepTo("move partition"), electByZnode, abandon, wantElectionHeld},
+		"one that a client repeats": {beforeDeletion, unanswered, abandon, request(&model.ElectLeaders{Type: model.PreferredElection}),
+			wantElectionHeld},
+		"the controller is not called running": {beforeDeletion, unanswered, abandon,
+			want("a wait", func(x *model.Frame) bool { return x.Run == model.Waiting }), sleep(4 * time.Second), wantPaused("paused again")},
+	}.run(t, model.ControlMode)
+}
+
+// stoppedTerminal takes no output until it is closed.
+type stoppedTerminal chan struct{}
+
+func (s stoppedTerminal) Write(p []byte) (int, error) {
+	<-s
+	return len(p), nil
+}
+
+func TestABlockedStateChangeLogDoesNotHoldAFailover(t *testing.T) {
+	var terminal stoppedTerminal
+	useTerminal := func(o *debugger.Options) {
+		terminal = make(stoppedTerminal)
+		o.StateChangeLog = terminal
+	}
+	wantLinesCounted := func(r *rig) {
+		defer close(terminal)
+		if err := r.front.FlushLog(); err == nil || !strings.Contains(err.Error(), "lines missing") {
+			r.t.Errorf("FlushLog: %v", err)
+		}
+	}
+	scripts{"a leader dies": {killLeader, wantLeader(1), wantLinesCounted}}.run(t, model.ControlMode, useTerminal)
+}

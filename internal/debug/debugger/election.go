@@ -19,7 +19,7 @@ func (s *Session) reportElection(end *model.End) {
 	if !ok || errors.Is(end.Err, engine.ErrDropped) {
 		return
 	}
-	s.notice(model.Info, electionResult(e, s.work.begun, s.opt.Engine.View()))
+	s.notice(model.Info, electionResult(e, s.hold.Begun(), s.opt.Engine.View()))
 	if s.electionWaiter != nil {
 		close(s.electionWaiter)
 		s.electionWaiter = nil

@@ -61,17 +61,18 @@ func (s *Session) shareConfig() {
 	s.config = s.opt.Engine.Config()
 }
 
-// frame builds a frame of the present state. It also reports new problems with the brokers and the journal.
+// frame builds a frame of the present state. It also reports new problems with the brokers and the output.
 func (s *Session) frame() model.Frame {
 	e := s.opt.Engine
 	v := e.View()
 	channels, alert := s.checkChannels()
+	s.reportLostLines()
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Context: s.opt.Context, ForkOf: s.opt.ForkOf, Address: s.opt.Address, Now: s.opt.Clock(),
 		Position: s.position(), View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
 		StepZnodes: s.stepZnodes, Notices: s.notices}
 	switch {
-	case s.inFlight.hasEventStep(), s.stepper.is(stepping) && s.stepper.from == s.position():
+	case s.inFlight.hasEventStep(), s.stepper.is(stepping) && s.stepper.from == s.position(), s.role.postponed == afterDrop:
 		f.Run = model.Waiting
 	case s.stepper.is(stepping) && e.At() == nil:
 		f.Run, f.StopReason = model.Paused, "the event queue is empty"
@@ -84,10 +85,13 @@ func (s *Session) frame() model.Frame {
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
 	if f.Run == model.Paused && s.holds() {
-		f.Outdated, f.Request = s.outdated(allWork), s.heldRequest()
-		f.DropsStep = f.ContinuesAt > 0 && (f.Outdated != nil || s.awaitsLossyElection())
+		f.Outdated = s.hold.Outdated()
+		f.Request = s.hold.Request()
+		f.Gone = s.hold.Gone()
+		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}
-	f.Registered, f.Dropped = s.news.registered, s.dropNotice
+	f.Registered = s.hold.Registered()
+	f.Dropped = s.dropNotice
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
 	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})
@@ -106,7 +110,7 @@ func (s *Session) frame() model.Frame {
 	if lab := labOf(s.opt.Env); lab != nil {
 		f.Scenario = lab.Scenario(&f)
 	}
-	s.news.correct(f.Brokers)
+	s.hold.Correct(f.Brokers)
 	return f
 }
 

@@ -38,7 +38,7 @@ func TestALastInputOfTheOldEnvironmentIsDropped(t *testing.T) {
 
 func TestAPostponedPauseWaitsForQueuedInputs(t *testing.T) {
 	s := idleSession(t)
-	s.role.postponePause()
+	s.role.postponePause(afterTakeover)
 	s.Remark("queued")
 	s.deferPause()
 	if s.stepper.is(paused) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"kstate/engine"
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -32,11 +33,13 @@ func (s *Session) resetState() {
 func (s *Session) attachEngine() {
 	s.stepZnodes = nil
 	s.dirty = true
-	s.news.clear()
-	s.news.reading = false // the result for the previous engine is dropped
-	s.linked, s.deletions, s.work = map[int32]bool{}, map[string]*deletion{}, work{}
-	s.died, s.dropDue, s.dropped, s.described = nil, nil, nil, describedRequest{}
-	s.role.endRenewal()
+	s.hold = hold.New(hold.Options{
+		Engine:          s.opt.Engine,
+		Protects:        s.opt.Mode == model.ControlMode,
+		IsHeld:          s.holds,
+		Znodes:          s.opt.Znodes,
+		ElectsUncleanly: s.opt.ElectsUncleanly,
+	})
 	s.faults.attach(labOf(s.opt.Env))
 	if s.opt.HistoryBytes > 0 {
 		s.opt.Engine.TraceOrigins()
@@ -58,12 +61,13 @@ func (s *Session) adoptFork(f *Fork) {
 	s.opt.Fork = nil
 	// A fork needs a record of the engine's watches, timers and requests since its start, so this one cannot be forked.
 	s.external = nil
-	if f.Engine.Current() != nil {
-		s.work.begun = f.begun
+	var linked []model.Broker
+	for _, link := range f.Links {
+		if link.Up {
+			linked = append(linked, link.Broker)
+		}
 	}
-	for id, link := range f.Links {
-		s.linked[id] = link.Up
-	}
+	s.hold.Adopt(f.begun, linked)
 	s.stepper.setPauseReason("copied here")
 	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
 		s.lastRequestID = max(s.lastRequestID, id&^operatorRequestBit)
@@ -142,7 +146,7 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 // returns ctx.Err() if ctx ends first.
 func (s *Session) Resign(ctx context.Context) error {
 	s.inLoop(func() {
-		s.release(byResigning)
+		s.release(hold.ByResigning)
 		s.resume()
 		s.resigning = true
 		s.acceptNow(&model.Stopping{})

@@ -44,7 +44,7 @@ func (s *Session) Run(ctx context.Context) {
 		s.deferPause() // on standby, a pause waits until kstate is the controller
 		// Each of these calls does what is due, and returns when it must be called again, or 0.
 		pauseLeft := s.enforcePauseLimit()
-		nextRead := s.followBrokers()
+		nextRead := s.lookAround()
 		nextBatch := s.advanceLeaderMove()
 		wait := s.publishFrame()
 		for _, due := range [...]time.Duration{pauseLeft, nextRead, nextBatch, s.paceWait()} {
@@ -116,14 +116,10 @@ func (s *Session) accept(in model.TimedInput) {
 	if _, remark := in.Of.(*model.Remarked); remark {
 		return // a remark only annotates the history
 	}
-	s.noteBrokerWatch(in.Of)
-	s.noteDeath(in.Of)
+	s.hold.Input(in.Of)
 	s.opt.Engine.Accept(in)
 	if endsRole(in.Of) && s.opt.Engine.IsActive() {
-		if !s.onStandby() {
-			s.release(byLosingRole)
-		}
-		s.role.depose()
+		s.loseRole()
 	}
 	s.checkBreakpoints(&r)
 	if _, expired := in.Of.(*model.SessionExpired); expired && s.resigning {

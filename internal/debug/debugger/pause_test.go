@@ -71,20 +71,21 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		return input(&model.WatchFired{Kind: kind, Path: model.ControllerPath})
 	}
 	scripts{
-		"losing the role postpones a pause":      {pause, loseRole, wantRunning, vacateRole, wantPausedAgain},
-		"an expired session postpones a pause":   {pause, expire, wantPausedAgain},
+		"losing the role ends a pause":           {pause, loseRole, wantRunning, vacateRole, wantRunning},
+		"an expired session ends a pause":        {pause, expire, wantRunning},
 		"a pause on standby is postponed":        {loseRole, pause, wantRunning, vacateRole, wantPausedAgain},
 		"continuing cancels a postponed pause":   {loseRole, pause, command(model.Continue{}), vacateRole, wantRunning},
 		"a postponed pause happens once":         {pause, expire, pause, stepBy(model.EventGrain), wantPaused("the event queue is empty")},
 		"the creation of /controller is no loss": {pause, touchController(model.NodeCreated), wantHeld},
 		"the pause waits for a slow takeover": {
-			slowMotion, pause, loseRole, vacateRole, want("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
+			loseRole, slowMotion, pause, vacateRole, want("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
 		"the pause waits three seconds for the brokers, at each takeover": {
-			unanswered, pause, expire, sleep(2 * time.Second), wantRunning, sleep(2 * time.Second), wantPausedAgain,
-			expire, wantRunning},
-		"a deposed controller is not slowed down": {slowMotion, addTopic, loseRole, wantRunning},
-		"a deposed controller has no time limit":  {slowMotion, block, loseRole, wantNoLimit},
+			unanswered, loseRole, pause, vacateRole, sleep(2 * time.Second), wantRunning, sleep(2 * time.Second), wantPausedAgain,
+			loseRole, pause, vacateRole, wantRunning},
+		"a deposed controller is not slowed down": {loseRole, slowMotion, addTopic, wantRunning},
+		"losing the role ends slow motion":        {slowMotion, loseRole, want("full speed", func(x *model.Frame) bool { return x.Pace == 0 })},
+		"a deposed controller has no time limit":  {block, loseRole, slowMotion, wantNoLimit},
 		"a deposed controller ignores a leader's death": {
-			slowMotion, block, loseRole, killLeader, want("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
+			block, loseRole, slowMotion, killLeader, want("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
 	}.run(t, model.ControlMode)
 }

@@ -6,6 +6,7 @@ package debugger
 // The zero value has reported nothing.
 type reportedProblems struct {
 	journalFailing bool           // the journal file cannot be written
+	lostLines      bool           // the state-change log has left out some
 	takeoverError  string         // why kstate could not start as the controller; empty if it could
 	silentBrokers  map[int32]bool // the brokers that do not answer the controller's requests
 }

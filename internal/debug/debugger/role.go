@@ -17,20 +17,25 @@ import (
 //
 // The zero value has seen no loss and has no postponed pause.
 type roleTracker struct {
-	deposed        bool  // ZooKeeper has reported a loss of the role that the engine has not handled yet
-	renewing       bool  // a step has been dropped, and the term after it has not begun yet
-	pausePostponed bool  // the controller is to be paused after the next takeover
-	activeSince    int64 // when the takeover was first seen complete, in Unix milliseconds; 0 before that
+	deposed     bool         // ZooKeeper has reported a loss of the role that the engine has not handled yet
+	postponed   postponement // of a pause, until after the next takeover
+	activeSince int64        // when the takeover was first seen complete, in Unix milliseconds; 0 before that
 }
 
-func (r *roleTracker) isDeposed() bool         { return r.deposed }
-func (r *roleTracker) depose()                 { r.deposed = true }
-func (r *roleTracker) isRenewing() bool        { return r.renewing }
-func (r *roleTracker) beginRenewal()           { r.renewing = true }
-func (r *roleTracker) endRenewal()             { r.renewing = false }
-func (r *roleTracker) hasPostponedPause() bool { return r.pausePostponed }
-func (r *roleTracker) postponePause()          { r.pausePostponed = true }
-func (r *roleTracker) cancelPause()            { r.pausePostponed = false }
+// postponement says why a pause waits for a takeover. It is the reason that the screen then shows.
+type postponement string
+
+const (
+	notPostponed  postponement = ""
+	afterTakeover postponement = "paused after the takeover"
+	afterDrop     postponement = "paused again"
+)
+
+func (r *roleTracker) isDeposed() bool                  { return r.deposed }
+func (r *roleTracker) depose()                          { r.deposed = true }
+func (r *roleTracker) hasPostponedPause() bool          { return r.postponed != notPostponed }
+func (r *roleTracker) postponePause(until postponement) { r.postponed = until }
+func (r *roleTracker) cancelPause()                     { r.postponed = notPostponed }
 
 // endsRole reports whether an input says that an active controller has lost its role.
 func endsRole(in model.Input) bool {

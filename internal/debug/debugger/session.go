@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/clock"
+	"kstate/internal/debug/hold"
 	"kstate/internal/debug/journal"
 	"kstate/model"
 )
@@ -26,7 +27,7 @@ type Options struct {
 	Address string            // for the screen: ZooKeeper's address, if Source is not that
 
 	Recorded       []func(model.Record) // are called with every input and step, in order, on Run's goroutine
-	StateChangeLog io.Writer            // gets the state transitions in Kafka's log format; may be nil
+	StateChangeLog io.Writer            // gets the state transitions in Kafka's log format; may be nil; see FlushLog
 	Journal        *journal.Writer      // records the session for replay; may be nil; the caller closes it
 
 	Breakpoints  *Breakpoints // may be nil
@@ -47,8 +48,8 @@ type Options struct {
 	ResumeOnLeaderDeath bool // a pause ends when a broker that leads partitions dies
 
 	// These may be nil. They are called on Run's goroutine.
-	Dropping  func(Drop)        // before a step is dropped, and before anything is withdrawn
-	Abandoned func(Drop, error) // when the term after an abandoned request has begun, or has failed to
+	Dropping func(*hold.Drop)    // before a step is dropped, and before anything is withdrawn
+	Dropped  func(*hold.Outcome) // when the term of that step has ended
 	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
 	ElectsUncleanly func() bool
 }
@@ -95,23 +96,14 @@ type Session struct {
 	workDone   func()        // lets the lab's time run again once the controller rests; may be nil
 
 	// What becomes of a held step.
-	news       brokerNews           // the brokers that have come or gone during a hold
-	linked     map[int32]bool       // the brokers to which the controller has a channel
-	died       []model.Broker       // those that have died during this hold
-	releasedBy exit                 // how the last hold has ended
-	unreviewed bool                 // no step has been found current since
-	reviewed   reviewed             // whether the next step is outdated
-	work       work                 // the request that the controller is working on
-	deletions  map[string]*deletion // how far each queued deletion has come
-	described  describedRequest     // that request, for the screen
-	dropDue    *Drop                // waits for the step in flight; may be nil
-	dropNotice *model.Notice        // about the last drop; may be nil
-	dropped    *Drop                // waits for its new term; may be nil
+	hold       *hold.Hold
+	dropNotice *model.Notice // about the last drop; may be nil
 
 	// What has happened.
 	history           *model.History
 	external          *ExternalState  // watches, timers and requests, for forks; nil in a fork, or without history
 	log               *StateChangeLog // nil without opt.StateChangeLog
+	logSpool          *logSpool       // what it writes to; nil without it
 	recordCount       uint64          // of the history
 	recordedAt        int64           // when the newest record was made, in Unix milliseconds
 	lastTransitionAt  int64           // the same for the newest state transition
@@ -146,7 +138,8 @@ func NewSession(opt Options) *Session {
 	s.replyWaiters = map[uint64]chan<- answer{}
 	s.inbox = inbox{wake: s.wake}
 	if opt.StateChangeLog != nil {
-		s.log = &StateChangeLog{W: opt.StateChangeLog}
+		s.logSpool = newLogSpool(opt.StateChangeLog)
+		s.log = &StateChangeLog{W: s.logSpool}
 	}
 	s.resetState()
 	if opt.Fork != nil {

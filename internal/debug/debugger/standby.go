@@ -1,9 +1,11 @@
 package debugger
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -15,7 +17,20 @@ import (
 // onStandby reports whether the session is in control mode, and kstate is not, or no longer, the controller. In any
 // mode, that includes the time from a dropped step to the end of the takeover that follows.
 func (s *Session) onStandby() bool {
-	return s.role.isRenewing() || s.opt.Mode == model.ControlMode && (s.role.isDeposed() || !s.opt.Engine.IsActive())
+	lacksRole := s.role.isDeposed() || !s.opt.Engine.IsActive()
+	return s.hold.IsDropping() || (s.opt.Mode == model.ControlMode && lacksRole)
+}
+
+// loseRole is called as soon as ZooKeeper reports that the active controller has lost its role. In control mode, that
+// ends a pause and slow motion for good: kstate may win the role again when nobody is there.
+func (s *Session) loseRole() {
+	if s.opt.Mode == model.ControlMode && !s.onStandby() {
+		s.release(hold.ByLosingRole)
+		s.resume()
+		s.role.cancelPause()
+		s.pace = 0
+	}
+	s.role.depose()
 }
 
 // deferPause lifts a pause on standby, and restores it once kstate has taken over and the brokers have
@@ -24,7 +39,7 @@ func (s *Session) deferPause() {
 	if s.onStandby() {
 		s.role.standBy()
 		if s.stepper.isManual() {
-			s.role.postponePause()
+			s.role.postponePause(cmp.Or(s.role.postponed, afterTakeover))
 			s.resume()
 		}
 		return
@@ -36,7 +51,15 @@ func (s *Session) deferPause() {
 	hasRequests := func(c model.Channel) bool { return c.Depth > 0 }
 	awaitsAnswer := slices.ContainsFunc(s.opt.Env.Channels(), hasRequests) || s.hasQueuedWork()
 	if !awaitsAnswer || waited >= takeoverAnswerTimeout {
-		s.pause("paused after the takeover")
+		s.pause(string(s.role.postponed))
+	}
+}
+
+// pauseBeforeRequest restores a postponed pause early if a step would begin what somebody has asked for. A client whose
+// request has ended with the last term repeats it at once.
+func (s *Session) pauseBeforeRequest(step model.Step) {
+	if s.role.hasPostponedPause() && !s.onStandby() && s.hold.BeginsRequest(step) {
+		s.pause(string(s.role.postponed))
 	}
 }
 

@@ -9,10 +9,12 @@ import (
 	"kstate/model"
 )
 
+const logTimeLayout = "2006-01-02 15:04:05,000"
+
 // StateChangeLog writes the transitions in the format of Kafka's state-change.log, with the
 // fields that people search that log for: the assigned replicas of a new partition, and
-// leader, ISR and epochs of one that comes online or loses a replica. Each line is flushed
-// at once.
+// leader, ISR and epochs of one that comes online or loses a replica. Each line is one
+// call of Write.
 type StateChangeLog struct {
 	W   io.Writer
 	err error
@@ -28,7 +30,7 @@ func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
 		}
 		if l.err == nil {
 			_, l.err = fmt.Fprintf(l.W, "[%s] %s [Controller id=%d epoch=%d] %s (state.change.logger)\n",
-				time.UnixMilli(r.At).Format("2006-01-02 15:04:05,000"), level, controller, epoch, model.Printable(text))
+				time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, model.Printable(text))
 		}
 	}
 	switch m := r.Step.(type) {

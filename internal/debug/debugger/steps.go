@@ -72,10 +72,14 @@ func (s *Session) performNow(step model.Step, event, aside uint64) model.Result 
 	}
 	journalSeq := j.Step(s.opt.Clock(), event, aside, step)
 	r := model.Result{At: s.opt.Clock()}
-	if reply, ok := replyToOperator(step); ok {
+	reply, answersOperator := replyToOperator(step)
+	if answersOperator {
 		s.handleReply(reply)
 	} else {
 		r = s.opt.Env.Perform(step)
+	}
+	if reply != nil && !answersOperator {
+		s.hold.Replied(reply)
 	}
 	s.recordResult(journalSeq, step, r)
 	return r
@@ -95,10 +99,8 @@ func (s *Session) settle(step model.Step, r model.Result) {
 	if endsEvent {
 		s.reportElection(end)
 	}
-	s.trackWork(step)
-	s.opt.Engine.Settle(r)
+	dropped := s.hold.Take(step, r)
 	s.stepsTaken++
-	s.noteBrokerStep(step)
 	s.stepper.stepTaken(endsEvent && s.opt.Engine.At() == nil)
 	if !endsEvent {
 		return
@@ -108,9 +110,8 @@ func (s *Session) settle(step model.Step, r model.Result) {
 		close(s.resigned)
 	}
 	s.role.eventEnded(end.Event.Event)
-	s.finishDrop(end)
-	if !s.opt.Engine.IsActive() { // other controllers go on with the deletions
-		clear(s.deletions)
+	if dropped != nil {
+		s.finishDrop(dropped)
 	}
 	s.reportTakeoverFailure()
 	s.opt.Env.EventEnded(end.Event.Event, s.opt.Engine.View(), s.opt.Engine.IsActive())

@@ -24,6 +24,7 @@ func (s *Session) runnableStep() model.Step {
 		s.next = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
 		s.checkBreakpoints(&s.next)
 	}
+	s.pauseBeforeRequest(step)
 	if reason, stop := s.stepper.stopsBefore(&s.next, s.position(), s.lastPhase); stop {
 		s.pause(reason)
 	}

@@ -2,8 +2,6 @@ package debugger
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"kstate/model"
 )
@@ -16,9 +14,9 @@ func (s *Session) urgentReason() string {
 		return ""
 	}
 	first := ""
-	for _, q := range s.events() {
-		if isBrokerChange(q) { // usually the cause of all the others
-			return s.describeBrokerChange()
+	for _, q := range s.hold.Events() {
+		if _, changesBrokers := q.Event.(*model.BrokerChange); changesBrokers { // usually the cause of all the others
+			return s.hold.DescribeBrokerChange()
 		}
 		if first == "" {
 			first = urgency(q.Event)
@@ -41,7 +39,7 @@ func (s *Session) createsTopic(q model.QueuedEvent) bool {
 		return false
 	}
 	v := s.opt.Engine.View()
-	unread := s.children(model.TopicsPath).Len() > v.TopicCount
+	unread := s.hold.Children(model.TopicsPath).Len() > v.TopicCount
 	electing := q.Seq == s.opt.Engine.EventSeq() && v.PartitionCounts[model.NewPartition] > 0
 	if unread || electing {
 		s.newTopicEvent = q.Seq // between these two stages, no count shows the topic
@@ -64,16 +62,4 @@ func urgency(e model.Event) string {
 		return "a controller failover waits"
 	}
 	return ""
-}
-
-// describeBrokerChange describes a waiting BrokerChange event, which the controller has not handled yet.
-func (s *Session) describeBrokerChange() string {
-	changes := s.brokerChanges()
-	ids := slices.Sorted(maps.Keys(changes))
-	for _, way := range []brokerChange{wentDown, restarted, cameBack} {
-		if id := changes.find(ids, way); id != model.NoBroker && s.opt.Engine.View().Hosts(id) > 0 {
-			return changes.describe(id)
-		}
-	}
-	return "a broker has stopped or started"
 }
