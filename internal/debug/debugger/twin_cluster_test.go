@@ -2,10 +2,8 @@ package debugger_test
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
@@ -13,45 +11,58 @@ import (
 	"kstate/model"
 )
 
+// This file has the cluster of the twin test: its ZooKeeper, its controllers, and what is judged in it. The brokers are
+// in twin_brokers_test.go, and the clients in twin_clients_test.go.
+
 const twinBrokers = 4
 
-// logCluster is a cluster in memory whose brokers keep records. A producer writes with acks=all. Its methods need
-// outside.mu while a session runs.
+// logCluster is a cluster in memory whose brokers keep records. Its methods must be called within apply.
 type logCluster struct {
 	*outside
+	protocol   model.InterBrokerProtocol
+	successor  *engine.Engine // nil while the session is the controller
 	partitions []model.TopicPartition
-	sessions   map[int32]int64 // of the brokers that are up
-	epochs     map[int32]int64
-	logs       map[model.Replica][]int
-	told       map[model.Replica]model.LeaderAndIsr // what each running replica has last heard
+	brokers    [twinBrokers]logBroker
 	acked      map[model.TopicPartition][]int
 	lastRecord int
-	requests   uint64
+
+	calls    map[uint64]*clientCall // that wait for an answer, by request id
+	requests uint64
+
+	uncleanByDefault bool
+	uncleanEnabled   bool // somebody has switched it on
+	uncleanChoices   map[model.TopicPartition]model.Strategy
+	uncleanElections map[model.TopicPartition]model.Strategy // the choices that were written
+	mistakes         []string                                // writes that no controller would make on the cluster as it is
 }
 
 func newLogCluster(random *rand.Rand) *logCluster {
-	c := &logCluster{outside: &outside{store: server.NewStore(server.Options{FirstZxid: 1})}, sessions: map[int32]int64{}, epochs: map[int32]int64{},
-		logs: map[model.Replica][]int{}, told: map[model.Replica]model.LeaderAndIsr{}, acked: map[model.TopicPartition][]int{}}
+	c := &logCluster{
+		outside:          &outside{store: server.NewStore(server.Options{FirstZxid: 1})},
+		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
+		acked:            map[model.TopicPartition][]int{},
+		calls:            map[uint64]*clientCall{},
+		uncleanChoices:   map[model.TopicPartition]model.Strategy{},
+		uncleanElections: map[model.TopicPartition]model.Strategy{},
+	}
 	c.world = world.New(world.Options{Store: c.store, Respond: c.respond})
 	for _, path := range model.PersistentPaths() {
 		c.put(path, nil)
 	}
 	for id := range int32(twinBrokers) {
-		c.toggle(id)
+		c.brokers[id].logs = map[model.TopicPartition][]int{}
+		c.start(id)
 	}
 	for _, topic := range []string{"a", "b", "c"} {
-		a := model.TopicAssignment{Version: 3}
-		copy(a.ID[1:], topic)
-		for n := range int32(2) {
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: someBrokers(random)}})
-			c.partitions = append(c.partitions, model.TP(topic, n))
+		c.createTopic(topic, someBrokers(random), someBrokers(random))
+		if random.IntN(3) == 0 {
+			c.write(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, "true")))
 		}
-		unclean := fmt.Sprintf(`{"version":1,"config":{%q:"%t"}}`, model.UncleanSetting, random.IntN(3) == 0)
-		c.put(model.TopicConfigPath(topic), []byte(unclean))
-		c.put(model.TopicPath(topic), model.EncodeTopic(a))
 	}
 	return c
 }
+
+func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
 func someBrokers(random *rand.Rand) (ids []int32) {
 	for _, id := range random.Perm(twinBrokers)[:1+random.IntN(3)] {
@@ -60,162 +71,223 @@ func someBrokers(random *rand.Rand) (ids []int32) {
 	return ids
 }
 
-func (c *logCluster) isUp(id int32) bool { return c.sessions[id] != 0 }
+func (c *logCluster) newEngine(id int32) *engine.Engine {
+	cfg := engine.DefaultConfig(id)
+	cfg.AutoRebalance = false
+	cfg.IBP = c.protocol
+	cfg.Self = &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
+	cfg.BrokerConfig = engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
+	return engine.New(cfg)
+}
 
-// toggle kills a broker that is up, or starts one that is down.
-func (c *logCluster) toggle(id int32) {
-	if c.isUp(id) {
-		c.store.Expire(c.sessions[id])
-		delete(c.sessions, id)
-		maps.DeleteFunc(c.told, func(r model.Replica, _ model.LeaderAndIsr) bool { return r.Broker == id })
+// apply changes the cluster. A successor then does all that there is to do; a session does so on its own goroutine.
+func (c *logCluster) apply(change func()) {
+	c.change(func() {
+		change()
+		for c.successor != nil {
+			if call, ok := c.successor.At().(*model.Call); ok {
+				c.judgeWrites(call)
+			}
+			step, _ := c.world.TakeStep(c.successor)
+			if step == nil {
+				return
+			}
+			c.observe(step)
+		}
+	})
+}
+
+// Perform implements debugger.Environment.
+func (c *logCluster) Perform(step model.Step) model.Result {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if call, ok := step.(*model.Call); ok {
+		c.judgeWrites(call)
+	}
+	result := c.world.Perform(step)
+	c.observe(step)
+	c.pass()
+	return result
+}
+
+// observe looks at a step that a controller has taken.
+func (c *logCluster) observe(step model.Step) {
+	switch step := step.(type) {
+	case *model.Reply:
+		c.receive(step)
+	case *model.Elect:
+		if step.Verdict.Unclean {
+			c.uncleanChoices[step.TopicPartition] = step.Verdict.Strategy
+		}
+	}
+}
+
+// replaceController ends the session of the last controller, and elects a new one at once.
+func (c *logCluster) replaceController() {
+	c.world.Expire()
+	c.world = world.New(world.Options{Store: c.store, Respond: c.respond})
+	c.successor = c.newEngine(1001)
+	c.world.Push(&model.Started{Session: c.world.Session})
+	c.reconnectClients()
+}
+
+func (c *logCluster) write(path string, data []byte) {
+	c.put(path, data)
+	c.store.Apply(0, server.Set(path, data, server.AnyVersion))
+}
+
+func (c *logCluster) znode(path string) model.Znode {
+	data, stat, code := c.store.Get(path)
+	return model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
+}
+
+func (c *logCluster) exists(topic string) bool { return !c.znode(model.TopicPath(topic)).Missing }
+func (c *logCluster) isMarked(topic string) bool {
+	return !c.znode(model.DeleteTopicPath(topic)).Missing
+}
+
+func (c *logCluster) createTopic(topic string, assignments ...[]int32) {
+	if c.exists(topic) {
 		return
 	}
-	c.sessions[id], _ = c.store.CreateSession(time.Hour)
-	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}}}
-	c.store.Multi(c.sessions[id], []server.Op{server.Create(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1), server.Ephemeral)})
-	stat, _ := c.store.Exists(model.BrokerIDPath(id))
-	c.epochs[id] = stat.Czxid
+	a := model.TopicAssignment{Version: 3}
+	copy(a.ID[1:], topic)
+	c.put(model.TopicConfigPath(topic), model.EncodeConfig(nil))
+	c.put(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, a, assignments...)))
 }
 
-// respond ignores what is meant for a broker that is down, or for an earlier life of one.
-func (c *logCluster) respond(id int32, request model.ControlRequest) (model.ControlResponse, bool) {
-	isCurrent := func(h model.RequestHeader) bool { return c.isUp(id) && h.BrokerEpoch == c.epochs[id] }
-	switch r := request.(type) {
-	case *model.LeaderAndIsrRequest:
-		if !isCurrent(r.RequestHeader) {
-			return model.ControlResponse{}, false
-		}
-		for _, e := range r.Entries {
-			c.told[model.Replica{TopicPartition: e.TopicPartition, Broker: id}] = e.Leadership.LeaderAndIsr
-			c.truncate(e.TopicPartition)
-		}
-	case *model.StopReplicaRequest:
-		if !isCurrent(r.RequestHeader) {
-			return model.ControlResponse{}, false
-		}
-		for _, e := range r.Entries {
-			replica := model.Replica{TopicPartition: e.TopicPartition, Broker: id}
-			delete(c.told, replica)
-			if e.Delete {
-				delete(c.logs, replica)
-			}
-		}
+func (c *logCluster) addPartition(topic string, replicas []int32) {
+	if c.exists(topic) && !c.isMarked(topic) {
+		c.write(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, c.topic(topic), replicas)))
 	}
-	return world.Obey(id, request)
 }
 
-// follows reports whether a replica has heard of a leader that knows that it leads.
-func (c *logCluster) follows(r model.Replica) (leader model.Replica, ok bool) {
-	heard, running := c.told[r]
-	leader = model.Replica{TopicPartition: r.TopicPartition, Broker: heard.Leader}
-	own, leads := c.told[leader]
-	return leader, running && leads && own.Leader == heard.Leader
-}
-
-// truncate makes the followers of a partition drop the records that their leader lacks.
-func (c *logCluster) truncate(tp model.TopicPartition) {
-	for id := range int32(twinBrokers) {
-		r := model.Replica{TopicPartition: tp, Broker: id}
-		if leader, ok := c.follows(r); ok {
-			c.logs[r] = slices.DeleteFunc(slices.Clone(c.logs[r]), func(record int) bool { return !slices.Contains(c.logs[leader], record) })
-		}
+func (c *logCluster) withPartitions(topic string, a model.TopicAssignment, assignments ...[]int32) model.TopicAssignment {
+	for _, replicas := range assignments {
+		n := int32(len(a.Partitions))
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
+		c.partitions = append(c.partitions, model.TP(topic, n))
 	}
+	return a
+}
+
+func (c *logCluster) topic(name string) model.TopicAssignment {
+	z := c.znode(model.TopicPath(name))
+	a, _, _ := model.DecodeTopic(z.Path, z.Data)
+	return a
+}
+
+func (c *logCluster) assignment(tp model.TopicPartition) model.ReplicaAssignment {
+	topic := c.topic(tp.Topic)
+	a, _ := topic.Assignment(tp.Partition)
+	return a
 }
 
 // state is nil if the partition has none in ZooKeeper.
 func (c *logCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
-	path := model.TopicPartitionStatePath(tp)
-	data, stat, code := c.store.Get(path)
-	if code != server.OK {
+	z := c.znode(model.TopicPartitionStatePath(tp))
+	if z.Missing {
 		return nil
 	}
-	l, _, _ := model.DecodePartitionState(path, data)
-	l.PartitionEpoch = stat.Version
+	l, _, _ := model.DecodePartitionState(z.Path, z.Data)
+	l.PartitionEpoch = z.Stat.Version
 	return &l.LeaderAndIsr
 }
 
-// produce writes one record to each partition whose ISR can take it.
-func (c *logCluster) produce() {
-	for _, tp := range c.partitions {
-		s := c.state(tp)
-		if s == nil || slices.ContainsFunc(s.ISR, func(id int32) bool {
-			leader, ok := c.follows(model.Replica{TopicPartition: tp, Broker: id})
-			return !ok || leader.Broker != s.Leader
-		}) {
+// setUnclean changes the setting of a topic, or with "" the default. An empty value removes that of a topic.
+func (c *logCluster) setUnclean(topic, value string) {
+	switch {
+	case topic == "":
+		c.uncleanByDefault = value == "true"
+	case !c.exists(topic):
+		return
+	case value == "":
+		c.write(model.TopicConfigPath(topic), model.EncodeConfig(nil))
+	default:
+		c.write(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, value)))
+	}
+	if c.allowsUnclean(topic) {
+		c.uncleanEnabled = true
+		c.world.Push(&model.UncleanEnabled{Topic: topic})
+	} else if topic == "" {
+		c.world.Push(&model.UncleanDisabled{})
+	}
+}
+
+func (c *logCluster) allowsUnclean(topic string) bool {
+	defaults := engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
+	allowed, _ := engine.UncleanAllowed(defaults, c.znode(model.TopicConfigPath(topic)))
+	return allowed
+}
+
+// judgeWrites looks for mistakes in the states that a controller is about to write. A twin cannot show them all: its
+// controller has acted before the cluster changed.
+func (c *logCluster) judgeWrites(call *model.Call) {
+	for _, op := range call.Ops {
+		ref := model.ParsePath(op.Path)
+		if op.Kind != model.OpSet || ref.Kind != model.PartitionStateZnode {
 			continue
 		}
-		c.lastRecord++
-		c.acked[tp] = append(c.acked[tp], c.lastRecord)
-		for _, id := range s.ISR {
-			r := model.Replica{TopicPartition: tp, Broker: id}
-			c.logs[r] = append(c.logs[r], c.lastRecord)
+		tp := ref.TopicPartition()
+		was := c.state(tp)
+		if was == nil || was.PartitionEpoch != op.Version {
+			continue // ZooKeeper refuses it
+		}
+		next, _, _ := model.DecodePartitionState(op.Path, op.Data)
+		added := model.Without(next.ISR, was.ISR)
+		if _, chosen := c.uncleanChoices[tp]; chosen && slices.Equal(added, next.ISR) {
+			c.judgeUncleanElection(tp, was.ISR)
+		} else {
+			c.judgeAdmissions(tp, added, was.ISR)
 		}
 	}
 }
 
-// catchUp lets the followers copy their leaders' logs, and the leaders ask for larger ISRs.
-func (c *logCluster) catchUp() {
-	for _, tp := range c.partitions {
-		s := c.state(tp)
-		if s == nil {
-			continue
-		}
-		isr := slices.Clone(s.ISR)
-		for id := range int32(twinBrokers) {
-			r := model.Replica{TopicPartition: tp, Broker: id}
-			if leader, ok := c.follows(r); ok && leader.Broker == s.Leader && !slices.Contains(isr, id) {
-				c.logs[r], isr = slices.Clone(c.logs[leader]), append(isr, id)
-			}
-		}
-		if len(isr) > len(s.ISR) {
-			entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: isr, LeaderEpoch: s.LeaderEpoch, PartitionEpoch: s.PartitionEpoch}
-			c.ask(&model.AlterPartition{BrokerID: s.Leader, BrokerEpoch: c.epochs[s.Leader], Partitions: []model.AlterPartitionEntry{entry}})
+func (c *logCluster) judgeUncleanElection(tp model.TopicPartition, isr []int32) {
+	strategy := c.uncleanChoices[tp]
+	c.uncleanElections[tp] = strategy
+	if slices.ContainsFunc(isr, c.works) {
+		c.mistakef("%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
+	}
+	if strategy == model.OfflineStrategy && !c.allowsUnclean(tp.Topic) {
+		c.mistakef("%s has an unclean election, although that is forbidden", tp)
+	}
+}
+
+// judgeAdmissions passes over a broker that has gone. The controller has yet to take it out, and the twin judges that.
+func (c *logCluster) judgeAdmissions(tp model.TopicPartition, added, isr []int32) {
+	for _, id := range added {
+		lacksMore := func(other int32) bool { return len(c.missingOn(id, tp)) > len(c.missingOn(other, tp)) }
+		if !c.brokers[id].hasGone && slices.ContainsFunc(isr, lacksMore) {
+			c.mistakef("broker %d enters the ISR of %s, although it lacks records", id, tp)
 		}
 	}
 }
 
-func (c *logCluster) ask(r model.Request) {
-	c.requests++
-	c.world.Push(&model.Asked{ID: c.requests, Request: r})
+func (c *logCluster) mistakef(format string, args ...any) {
+	c.mistakes = append(c.mistakes, fmt.Sprintf(format, args...))
 }
 
-// runSuccessor ends the session of the last controller, and lets a new one do all that there is to do.
-func (c *logCluster) runSuccessor() {
-	c.world.Expire()
-	c.world = world.New(world.Options{Store: c.store, Respond: c.respond})
-	cfg := engine.DefaultConfig(1001)
-	cfg.AutoRebalance = false
-	successor := engine.New(cfg)
-	defer successor.Close()
-	c.world.Push(&model.Started{Session: c.world.Session})
-	for step, _ := c.world.TakeStep(successor); step != nil; step, _ = c.world.TakeStep(successor) {
-	}
+// outcome is what has become of a partition once all brokers are back.
+type outcome struct {
+	exists   bool
+	offline  bool
+	lost     int            // acknowledged records
+	unclean  model.Strategy // of an unclean election since the pause began; 0 if there was none
+	replicas []int32
 }
 
-// harm is what has become of a partition.
-type harm struct {
-	lost    int // acknowledged records
-	offline bool
+func (c *logCluster) outcomeOf(tp model.TopicPartition) outcome {
+	o := outcome{exists: c.exists(tp.Topic), offline: true, unclean: c.uncleanElections[tp], replicas: c.assignment(tp).Target()}
+	if s := c.state(tp); s != nil && c.leads(s.Leader, tp) {
+		o.offline = false
+		o.lost = len(c.missingOn(s.Leader, tp))
+	}
+	return o
 }
 
-// harmTo looks at the leader's log, or without a leader at those that an election would take.
-func (c *logCluster) harmTo(tp model.TopicPartition) harm {
-	s := c.state(tp)
-	if s == nil {
-		return harm{len(c.acked[tp]), true}
-	}
-	_, leads := c.follows(model.Replica{TopicPartition: tp, Broker: s.Leader})
-	h, holders := harm{offline: !leads}, s.ISR
-	if leads {
-		holders = []int32{s.Leader}
-	}
-	for _, record := range c.acked[tp] {
-		lacks := func(id int32) bool {
-			return !slices.Contains(c.logs[model.Replica{TopicPartition: tp, Broker: id}], record)
-		}
-		if slices.ContainsFunc(holders, lacks) {
-			h.lost++
-		}
-	}
-	return h
+// missingOn returns the acknowledged records that a replica lacks.
+func (c *logCluster) missingOn(id int32, tp model.TopicPartition) []int {
+	isStored := func(record int) bool { return slices.Contains(c.brokers[id].logs[tp], record) }
+	return slices.DeleteFunc(slices.Clone(c.acked[tp]), isStored)
 }

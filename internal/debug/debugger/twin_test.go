@@ -10,33 +10,55 @@ import (
 	"time"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
+
+// Pause anywhere, let anything happen that the lab or a client can do, and end the pause in any way. The cluster is then
+// no worse off than its twin, whose controller has died at that step and was replaced at once. And what the operator
+// has refused is not done.
+func TestAPauseIsNoWorseThanACrash(t *testing.T) {
+	for seed := range uint64(rounds.Tiered(50, 200, 1500)) {
+		for _, ending := range endings {
+			var paused, crashed *twin
+			synctest.Test(t, func(t *testing.T) {
+				paused = newTwin(t, seed)
+				paused.holdAndEnd(ending)
+			})
+			synctest.Test(t, func(t *testing.T) {
+				crashed = newTwin(t, seed)
+				crashed.crash(paused.happened)
+			})
+			if faults := paused.faults(crashed); faults != nil {
+				t.Errorf("seed %d, ended by %s:\n%s\n%s", seed, ending.name, strings.Join(paused.story, "\n"), strings.Join(faults, "\n"))
+			}
+		}
+	}
+}
 
 // twin is one of two clusters with the same history, whose controllers are paused at the same step.
 type twin struct {
 	*logCluster
-	t        *testing.T
-	random   *rand.Rand
-	front    *front
-	story    []string
-	stopping model.Broker                       // that has asked to shut down
-	toggled  map[int32]bool                     // the brokers that have died or returned since the operation began
-	before   map[model.TopicPartition]condition // the operation
-	deleted  string                             // a topic whose deletion was confirmed
-	kept     string                             // that topic, if its deletion was abandoned in time
-	unclean  []model.TopicPartition             // for which an unclean election was asked
+	t         *testing.T
+	random    *rand.Rand
+	front     *front
+	deadMan   time.Duration
+	story     []string
+	subject   model.TopicPartition // of the request
+	replicas  []int32              // that it had at first
+	operation operation
+	request   *clientCall // nil unless a client has made it
+	happened  []happening // during the pause
+
+	steppedOn  bool                   // the operator has taken steps that the twin has not
+	refused    *model.HeldRequest     // abandoned, or dropped because it needs the operator
+	mustBeTold bool                   // the client was still waiting then
+	excused    []model.TopicPartition // a replica has lost records during a pause that has ended without kstate
+	outcomes   map[model.TopicPartition]outcome
 }
 
-type condition struct {
-	harm
-	isr []int32
-}
-
-func (w *twin) do(what string, change func()) {
-	w.story = append(w.story, what)
-	w.change(change)
+func (w *twin) do(h happening) {
+	w.story = append(w.story, h.text)
+	w.apply(func() { h.do(w.logCluster) })
 	synctest.Wait()
 }
 
@@ -47,217 +69,249 @@ func (w *twin) command(c model.Command) {
 
 func (w *twin) look() *model.Frame { return new(look(w.t, w.front)) }
 
-func (w *twin) toggleAny() int32 {
-	id := w.random.Int32N(twinBrokers)
-	w.toggled[id] = true
-	w.do(fmt.Sprintf("broker %d %s", id, map[bool]string{true: "dies", false: "returns"}[w.isUp(id)]), func() { w.toggle(id) })
-	return id
+func (w *twin) wait(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// drawSubjects prefers the partition of the request, and its brokers.
+func (w *twin) drawSubjects() subjects {
+	s := subjects{random: w.random, target: someBrokers(w.random)}
+	s.tp = pick(w.random, w.subject, pick(w.random, w.partitions...))
+	s.broker = pick(w.random, pick(w.random, w.replicas...), w.random.Int32N(twinBrokers))
+	return s
 }
 
 // newTwin lets brokers come and go, begins an operation, and pauses at one of its steps. All follows from the seed.
 func newTwin(t *testing.T, seed uint64) *twin {
-	w := &twin{t: t, random: rand.New(rand.NewPCG(seed, 1)), toggled: map[int32]bool{}}
+	w := &twin{t: t, random: rand.New(rand.NewPCG(seed, 1))}
 	w.logCluster = newLogCluster(w.random)
+	w.subject = pick(w.random, w.partitions...)
+	w.replicas = w.assignment(w.subject).Replicas
+	w.deadMan = pick(w.random, pauseLimit, 70*time.Second)
+	w.open()
+	for range w.random.IntN(9) {
+		w.do(production)
+		w.toggleAnyBroker()
+		if w.random.IntN(2) == 0 {
+			w.do(replication)
+		}
+	}
+	w.do(production)
+	w.operation = pick(w.random, operations...)
+	if w.operation.prepare != nil {
+		w.operation.prepare(w)
+	}
+	w.apply(w.forgetPast)
+	w.command(model.Pause{})
+	w.story = append(w.story, fmt.Sprintf("pause, for %s of %s; protocol %s", w.operation.name, w.subject, w.protocol))
+	w.operation.begin(w)
+	if w.random.IntN(3) > 0 {
+		w.step()
+	}
+	return w
+}
+
+// forgetPast leaves only what happens from now on to be judged.
+func (w *twin) forgetPast() {
+	for id := range w.brokers {
+		w.brokers[id].hasGone = false
+		w.brokers[id].lostTail = false
+	}
+	w.uncleanEnabled = false
+	clear(w.uncleanChoices)
+	clear(w.uncleanElections)
+	for _, tp := range w.partitions {
+		if s := w.state(tp); s != nil {
+			lost := w.missingOn(s.ISR[0], tp)
+			w.acked[tp] = slices.DeleteFunc(w.acked[tp], func(record int) bool { return slices.Contains(lost, record) })
+		}
+	}
+}
+
+func (w *twin) open() {
 	options := w.options()
-	options.Mode, options.DeadMan, options.ResumeOnLeaderDeath = model.ControlMode, pauseLimit, w.random.IntN(2) == 0
+	options.Engine = w.newEngine(1000)
+	options.Env = w.logCluster
+	options.Mode = model.ControlMode
+	options.DeadMan = w.deadMan
+	options.ResumeOnLeaderDeath = w.deadMan == pauseLimit
+	options.Recorded = append(options.Recorded, func(r model.Record) {
+		if _, elects := r.Step.(*model.Elect); elects {
+			w.apply(func() { w.observe(r.Step) })
+		}
+	})
 	options.Znodes = func() model.Znodes {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		return new(w.store.Znodes())
 	}
-	w.front = open(t, w.outside, options)
+	w.front = open(w.t, w.outside, options)
 	synctest.Wait()
-	for range 2 + w.random.IntN(8) {
-		w.change(w.produce)
-		w.toggleAny()
-		if w.random.IntN(3) == 0 {
-			w.do("the followers catch up", w.catchUp)
+}
+
+func (w *twin) toggleAnyBroker() {
+	s := w.drawSubjects()
+	if w.isUp(s.broker) {
+		w.do(actions["kill"](s))
+	} else {
+		w.do(actions["start"](s))
+	}
+}
+
+// step presses a step key a few times. Half of the time it ends before a write, where most is at stake.
+func (w *twin) step() {
+	if w.random.IntN(2) == 0 {
+		grain := pick(w.random, model.EffectGrain, model.IOGrain, model.TransitionGrain)
+		for range w.random.IntN(1 + w.random.IntN(24)) {
+			w.press(grain)
 		}
-	}
-	w.change(w.produce)
-	w.before = map[model.TopicPartition]condition{}
-	for _, tp := range w.partitions {
-		w.before[tp] = condition{w.harmTo(tp), w.state(tp).ISR}
-	}
-	clear(w.toggled)
-	w.begin()
-	grain := []model.Grain{model.EffectGrain, model.IOGrain, model.TransitionGrain}[w.random.IntN(3)]
-	for range w.random.IntN(1 + w.random.IntN(1+w.random.IntN(24))) {
-		if f := w.look(); f.At != nil && f.Run == model.Paused {
-			w.command(model.StepBy{Grain: grain, Position: f.Position})
+	} else {
+		w.stepToWrite()
+		for range w.random.IntN(1 + w.random.IntN(4)) {
+			w.press(model.IOGrain)
+			w.stepToWrite()
 		}
 	}
 	w.story = append(w.story, fmt.Sprint("paused at ", w.look().At))
-	return w
 }
 
-// begin pauses the controller, and gives it something to do.
-func (w *twin) begin() {
-	tp := w.partitions[w.random.IntN(len(w.partitions))]
-	move := model.ReassignmentTarget{TopicPartition: tp, Target: someBrokers(w.random)}
-	reassign := func() { w.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}) }
-	const completeMove = 0
-	operation := w.random.IntN(9)
-	if operation == completeMove {
-		w.do(fmt.Sprint("reassign ", tp, " to ", move.Target), reassign)
+func (w *twin) stepToWrite() {
+	for {
+		call, isCall := w.look().At.(*model.Call)
+		if (isCall && call.Writes()) || !w.press(model.IOGrain) {
+			return
+		}
 	}
-	if operation == 2 { // so that the preferred replicas are in sync
-		w.do("the followers catch up", w.catchUp)
+}
+
+// press takes a step, and reports whether the controller was paused at one that is current.
+func (w *twin) press(grain model.Grain) bool {
+	f := w.look()
+	if !held(f) || f.Outdated != nil {
+		return false
 	}
-	w.command(model.Pause{})
-	switch id := w.random.Int32N(twinBrokers); operation {
-	case completeMove:
-		w.do("the followers catch up", w.catchUp)
-	case 1:
-		w.do(fmt.Sprint("reassign ", tp, " to ", move.Target), reassign)
-	case 2, 3:
-		w.do("preferred election", func() { w.ask(&model.ElectLeaders{Type: model.PreferredElection}) })
-	case 4, 5:
-		w.unclean = w.partitions
-		w.do("unclean election", func() { w.ask(&model.ElectLeaders{Type: model.UncleanElection}) })
-	case 6:
-		w.deleted = tp.Topic
-		w.do("delete "+tp.Topic, func() { w.put(model.DeleteTopicPath(tp.Topic), nil) })
-	case 7:
-		w.stopping = model.Broker{ID: id, Epoch: w.epochs[id]}
-		w.do(fmt.Sprint("shut down broker ", id), func() { w.ask(&model.ControlledShutdown{BrokerID: id, BrokerEpoch: w.epochs[id]}) })
+	w.command(model.StepBy{Grain: grain, Position: f.Position})
+	return true
+}
+
+// holdAndEnd lets a few things happen until the pause ends by itself, and otherwise ends it.
+func (w *twin) holdAndEnd(by ending) {
+	for range 1 + w.random.IntN(4) {
+		if !paused(w.look()) {
+			break
+		}
+		h := drawHappening(w.drawSubjects(), w.operation.dependsOn)
+		w.happened = append(w.happened, h)
+		w.do(h)
+		w.wait(time.Second)
+	}
+	if w.deadMan > requestTimeout && w.random.IntN(3) == 0 {
+		w.story = append(w.story, "the clients send their requests again")
+		w.wait(requestTimeout)
+	}
+	if w.random.IntN(2) == 0 {
+		w.step()
+		w.steppedOn = true
+	}
+	by.end(w)
+	w.wait(2*w.deadMan + 10*time.Second) // after a drop by key, the controller is paused again
+	switch {
+	case w.successor != nil:
+	case w.look().Controller.Self:
+		w.command(model.Continue{})
 	default:
-		w.toggleAny()
+		w.front.end()
+		w.apply(w.replaceController)
 	}
+	w.recover()
 }
 
-// disturb lets a few brokers die or return, until the pause ends by itself. It returns them.
-func (w *twin) disturb() (ids []int32) {
-	for n := 1 + w.random.IntN(3); len(ids) < n && w.look().Run == model.Paused; {
-		ids = append(ids, w.toggleAny())
-		time.Sleep(time.Second)
-		synctest.Wait()
+// crash replaces the controller at once, and lets the same happen as during the pause.
+func (w *twin) crash(happened []happening) {
+	w.front.end()
+	w.apply(w.replaceController)
+	for _, h := range happened {
+		w.do(h)
+		w.wait(time.Second)
 	}
-	return ids
+	w.recover()
 }
 
-// ending is a way out of a pause.
-type ending struct {
-	name string
-	key  bool // it takes a current step
-	end  func(*twin)
-}
-
-var endings = []ending{
-	{"the step key", true, func(w *twin) {
-		for f := w.look(); f.At != nil && f.Run == model.Paused; f = w.look() {
-			w.command(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
-			time.Sleep(time.Second)
-		}
-	}},
-	{"space", true, func(w *twin) { w.command(keyFor(w.look(), model.Continue{})) }},
-	{"abandoning", false, func(w *twin) { w.abandon() }},
-	{"the timer", false, func(*twin) {}},
-	{"quitting", false, func(w *twin) { _ = w.front.Resign(w.t.Context()) }},
-	{"quitting in slow motion", false, func(w *twin) {
-		w.command(model.SetPace{Pace: 1})
-		_ = w.front.Resign(w.t.Context())
-	}},
-	{"a move of the controller", false, func(w *twin) {
-		w.do("/controller is deleted", func() { w.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion)) })
-	}},
-	{"an expired session", false, func(w *twin) { w.do("the session expires", w.world.Expire) }},
-}
-
-// Pause anywhere, let brokers die or return, and end the pause in any way: the cluster is no worse off than one whose
-// controller has died at that step.
-func TestAPauseIsNoWorseThanACrash(t *testing.T) {
-	for seed := range uint64(rounds.Tiered(50, 200, 1500)) {
-		for _, ending := range endings {
-			var worse []string
-			synctest.Test(t, func(t *testing.T) { worse = compareWithCrash(t, seed, ending) })
-			if worse != nil {
-				t.Errorf("seed %d, ended by %s:\n%s", seed, ending.name, strings.Join(worse, "\n"))
-			}
+// recover brings all brokers back in good order, and notes what has become of each partition.
+func (w *twin) recover() {
+	eachBroker := func(do func(id int32)) {
+		for id := range int32(twinBrokers) {
+			w.apply(func() { do(id) })
+			w.wait(time.Second)
 		}
 	}
-}
-
-// compareWithCrash returns the history of the cluster and its partitions that are worse off, or nil if none is.
-func compareWithCrash(t *testing.T, seed uint64, by ending) (worse []string) {
-	paused, crashed := newTwin(t, seed), newTwin(t, seed)
-	crashed.front.end()
-	changes := paused.disturb()
-	accepted := paused.acceptedLosses(by.key)
-	by.end(paused)
-	time.Sleep(3 * pauseLimit) // after a drop by key, the controller is paused again
-	synctest.Wait()
-	last, err := paused.front.Frame(t.Context()) // it fails once the controller has resigned
-	paused.front.end()
-	if err != nil || !last.Controller.Self {
-		paused.runSuccessor()
+	eachBroker(w.heal)
+	eachBroker(func(id int32) { w.brokers[id].repaired = true })
+	for _, topic := range []string{"", "a", "b", "c"} { // so that the order of the starts loses nothing
+		w.apply(func() { w.setUnclean(topic, "false") })
 	}
-
-	for _, id := range changes {
-		crashed.toggle(id)
-	}
-	crashed.runSuccessor()
-	paused.finishShutdown()
-	crashed.finishShutdown()
-
-	for _, tp := range paused.partitions {
-		got, bound := paused.harmTo(tp), crashed.harmTo(tp)
-		losesMore := got.lost > bound.lost && !slices.Contains(accepted, tp)
-		staysOffline := got.offline && !bound.offline && got.lost >= bound.lost // or the successor has paid with records
-		switch {
-		case tp.Topic == paused.kept && !paused.isIntact(tp):
-			worse = append(worse, fmt.Sprintf("%s has %+v after its deletion was abandoned", tp, got))
-		case tp.Topic != paused.deleted && (losesMore || staysOffline):
-			worse = append(worse, fmt.Sprintf("%s has %+v with %+v, and after a crash %+v with %+v", tp, got, paused.state(tp), bound, crashed.state(tp)))
-		}
-	}
-	if worse == nil {
-		return nil
-	}
-	return append(paused.story, worse...)
-}
-
-// finishShutdown stops the broker that has asked to, as it would in the end whatever the answer.
-func (w *twin) finishShutdown() {
-	if b := w.stopping; w.isUp(b.ID) && w.epochs[b.ID] == b.Epoch {
-		w.toggle(b.ID)
-		w.runSuccessor()
-	}
-}
-
-// acceptedLosses are the partitions whose unclean election the operator takes by a key, and for which it is still
-// the only way to a leader.
-func (w *twin) acceptedLosses(byKey bool) (list []model.TopicPartition) {
-	w.change(func() {
-		for _, tp := range w.unclean {
-			if byKey && !slices.ContainsFunc(w.state(tp).ISR, w.isUp) {
-				list = append(list, tp)
-			}
+	eachBroker(w.start)
+	eachBroker(func(id int32) {
+		if b := &w.brokers[id]; b.diskFailed || b.stopping {
+			w.kill(id)
 		}
 	})
-	return list
+	eachBroker(w.start)
+	w.outcomes = map[model.TopicPartition]outcome{}
+	w.apply(func() {
+		for _, tp := range w.partitions {
+			w.outcomes[tp] = w.outcomeOf(tp)
+		}
+	})
 }
 
-// keyFor is the command that the screen sends for a key that lets the controller run.
-func keyFor(f *model.Frame, c model.Command) model.Command {
-	if f.Outdated != nil {
-		return model.DropStep{Position: f.Position}
+// faults lists in what a cluster is worse off than the twin whose controller has crashed.
+func (w *twin) faults(crashed *twin) []string {
+	faults := w.mistakes
+	for _, tp := range w.partitions {
+		got, bound := w.outcomes[tp], crashed.outcomes[tp]
+		if slices.Contains(w.excused, tp) || !got.exists || (got.unclean != 0 && w.hasChosenUnclean(bound)) {
+			continue
+		}
+		if !bound.exists { // the twin has deleted it, so it is held to a cluster without a loss
+			bound = outcome{}
+		}
+		losesMore := got.lost > bound.lost
+		if losesMore || (got.offline && !bound.offline) {
+			faults = append(faults, fmt.Sprintf("%s has %+v, and after a crash %+v", tp, got, bound))
+		}
 	}
-	return c
+	return append(faults, w.brokenPromises()...)
 }
 
-// abandon also holds a deletion to its promise: if it can be abandoned, the topic must have all its records.
-func (w *twin) abandon() {
-	if r := w.look().Request; r != nil && slices.Contains(r.Withdrawal.Deletions, w.deleted) {
-		w.kept = w.deleted
+// hasChosenUnclean reports whether the twin is no yardstick for a partition with an unclean election. What that loses
+// depends on when it is made, and judgeWrites has checked that it was needed and allowed.
+func (w *twin) hasChosenUnclean(twins outcome) bool {
+	return twins.unclean != 0 || !twins.exists || w.steppedOn || w.uncleanEnabled
+}
+
+// brokenPromises lists what was done although the operator has refused it.
+func (w *twin) brokenPromises() (faults []string) {
+	if w.refused == nil {
+		return nil
 	}
-	w.command(model.DropStep{Abandon: true})
-}
-
-// isIntact reports whether a partition has its records and a leader. That is expected only if a replica that was in
-// sync before the operation has been up ever since.
-func (w *twin) isIntact(tp model.TopicPartition) bool {
-	before, now := w.before[tp], w.harmTo(tp)
-	stayed := func(id int32) bool { return w.isUp(id) && !w.toggled[id] }
-	return !slices.ContainsFunc(before.isr, stayed) || now.lost <= before.lost && !now.offline
+	if w.mustBeTold && !isRefusal(w.request.response) {
+		faults = append(faults, fmt.Sprintf("%s was refused, but its client was told %+v", w.refused.What, w.request.response))
+	}
+	for _, topic := range w.refused.Withdrawal.Deletions {
+		if !w.outcomes[model.TP(topic, 0)].exists {
+			faults = append(faults, fmt.Sprintf("%s is gone, although its deletion was abandoned", topic))
+		}
+	}
+	for _, back := range w.refused.Withdrawal.Reassignments {
+		got := w.outcomes[back.TopicPartition]
+		if got.unclean != 0 && got.lost > 0 && slices.Contains(w.refused.Withdrawal.ForbidUnclean, back.Topic) {
+			faults = append(faults, fmt.Sprintf("%s has %+v, although unclean elections were to be prevented", back.TopicPartition, got))
+		}
+		if got.exists && len(model.Without(got.replicas, back.Target)) > 0 {
+			faults = append(faults, fmt.Sprintf("%s is on %v, although it was to return to %v", back.TopicPartition, got.replicas, back.Target))
+		}
+	}
+	return faults
 }

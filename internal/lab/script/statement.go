@@ -45,8 +45,9 @@ func act(of func(*tokens) model.Command) func(*tokens) Statement {
 
 // statement reads one statement. It returns nil if there is an error.
 func statement(t *tokens) Statement {
-	words := slices.AppendSeq([]string{"say"}, maps.Keys(verbs))
-	verb := t.one(slices.Sorted(slices.Values(slices.AppendSeq(words, maps.Keys(actions))))...)
+	words := slices.AppendSeq(append(Actions(), "say"), maps.Keys(verbs))
+	slices.Sort(words)
+	verb := t.one(words...)
 	if of := verbs[verb]; of != nil {
 		return of(t)
 	}
@@ -138,6 +139,9 @@ var actions = map[string]func(*tokens) model.Command{
 		return ofTopic(t, model.ChangeSetting{Name: t.text("the name of a setting"), Unset: true})
 	},
 }
+
+// Actions lists the verbs of the statements that change the cluster, in alphabetical order.
+func Actions() []string { return slices.Sorted(maps.Keys(actions)) }
 
 func names[S ~string](list []S) []string {
 	var out []string

@@ -1,0 +1,112 @@
+package debugger_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// ending is a way out of a pause.
+type ending struct {
+	name string
+	end  func(*twin)
+}
+
+var endings = []ending{
+	{"the step key", func(w *twin) {
+		w.steppedOn = true
+		for f := w.look(); held(f); f = w.look() {
+			w.command(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
+			w.wait(time.Second)
+		}
+	}},
+	{"space", func(w *twin) {
+		w.steppedOn = true
+		w.command(keyFor(w.look(), model.Continue{}))
+	}},
+	{"abandoning", (*twin).abandon},
+	{"the timer", (*twin).walkAway},
+	{"quitting", (*twin).quit},
+	{"quitting in slow motion", func(w *twin) {
+		w.command(model.SetPace{Pace: 1})
+		w.quit()
+	}},
+	{"a move of the controller", func(w *twin) { w.loseRole(deletes(model.ControllerPath)) }},
+	{"a rival", func(w *twin) {
+		w.loseRole(happening{"a rival takes over", func(c *logCluster) {
+			c.store.Apply(0, server.Set(model.ControllerPath, model.EncodeController(1, 1, 1, -1), server.AnyVersion))
+		}})
+	}},
+	{"an expired session", func(w *twin) {
+		w.loseRole(happening{"the session expires", func(c *logCluster) { c.world.Expire() }})
+	}},
+}
+
+// keyFor is the command that the screen sends for a key that lets the controller run.
+func keyFor(f *model.Frame, c model.Command) model.Command {
+	if f.Outdated != nil {
+		return model.DropStep{Position: f.Position}
+	}
+	return c
+}
+
+func (w *twin) abandon() {
+	r := w.look().Request
+	if r != nil && r.TooLate == "" && paused(w.look()) {
+		w.refuse(r)
+	}
+	w.command(model.DropStep{Abandon: true, Prevent: true})
+}
+
+func (w *twin) walkAway() {
+	if f := w.look(); f.DropsStep && f.Request != nil && f.Request.LosesRecords && f.Request.InMemory {
+		w.refuse(&model.HeldRequest{What: f.Request.What})
+	}
+}
+
+// refuse notes what must not happen. It is about the twin's own request only if no other was made during the pause.
+func (w *twin) refuse(r *model.HeldRequest) {
+	w.story = append(w.story, "refused: "+r.What)
+	w.refused = r
+	w.apply(func() {
+		isOnlyRequest := !slices.ContainsFunc(w.happened, func(h happening) bool {
+			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
+		})
+		if !isOnlyRequest {
+			w.refused = nil
+		}
+		w.mustBeTold = w.request != nil && w.request.response == nil && strings.Contains(r.What, kindOf(w.request.request))
+	})
+}
+
+func kindOf(r model.Request) string {
+	switch r := r.(type) {
+	case *model.ElectLeaders:
+		return strings.ToLower(r.Type.String())
+	case *model.DeleteTopics:
+		return "deletion"
+	}
+	return "reassignment"
+}
+
+func (w *twin) quit() {
+	_ = w.front.Resign(w.t.Context()) // it fails only if the test has ended
+	w.front.end()
+	w.apply(w.replaceController)
+}
+
+// loseRole excuses the partitions of brokers that have lost records: kstate can no longer take them out of the ISRs.
+func (w *twin) loseRole(by happening) {
+	w.apply(func() {
+		for _, tp := range w.partitions {
+			hasLostTail := func(id int32) bool { return w.brokers[id].hasGone && w.brokers[id].lostTail }
+			if slices.ContainsFunc(w.assignment(tp).Replicas, hasLostTail) {
+				w.excused = append(w.excused, tp)
+			}
+		}
+	})
+	w.do(by)
+}

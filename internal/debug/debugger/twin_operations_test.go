@@ -1,0 +1,76 @@
+package debugger_test
+
+import (
+	"fmt"
+
+	"kstate/model"
+)
+
+// operation is work for the controller, which is asked for during the pause.
+type operation struct {
+	name      string
+	prepare   func(*twin) // before the pause; may be nil
+	begin     func(*twin)
+	dependsOn []string // the actions that change what it is decided on, which are drawn more often
+}
+
+var (
+	onBrokers = []string{"kill", "start", "restart"}
+	onISRs    = []string{"make", "make", "make", "restart"}
+	onSetting = []string{"unset", "start", "restart"}
+)
+
+var operations = []operation{
+	{"a move", nil, (*twin).move, onBrokers},
+	{"a move of an offline partition", (*twin).takeOffline, (*twin).move, []string{"set", "start"}},
+	{"the end of a move", (*twin).move, (*twin).catchUp, onBrokers},
+	{"a preferred election", (*twin).catchUp, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.PreferredElection}) }, onBrokers},
+	{"an unclean election", (*twin).takeOffline, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.UncleanElection}) }, onBrokers},
+	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deletion(w.subject.Topic)) }, onISRs},
+	{"a deletion by znode", nil, func(w *twin) { w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil)) }, onISRs},
+	{"a request by znode", nil, func(w *twin) { w.do(actions["write"](w.drawSubjects())) }, onBrokers},
+	{"a shutdown", nil, func(w *twin) { w.do(actions["shut"](w.drawSubjects())) }, onBrokers},
+	{"a failover", nil, (*twin).toggleAnyBroker, onBrokers},
+	{"an unclean failover", (*twin).allowUnclean, (*twin).killLeader, onSetting},
+}
+
+func (w *twin) catchUp() { w.do(replication) }
+
+func (w *twin) move() {
+	w.makeRequest(reassignment(model.ReassignmentTarget{TopicPartition: w.subject, Target: someBrokers(w.random)}))
+}
+
+// isolateLeader leaves the leader of the subject alone in its ISR, with a record that the others lack.
+func (w *twin) isolateLeader(unclean string) {
+	w.do(happening{"unclean election is set to " + unclean, func(c *logCluster) { c.setUnclean(w.subject.Topic, unclean) }})
+	setLag := func(lags bool) {
+		for id := range w.brokers {
+			w.brokers[id].lags = lags
+		}
+	}
+	w.do(happening{"all followers leave the ISRs", func(c *logCluster) {
+		setLag(true)
+		c.replicate()
+	}})
+	w.do(production)
+	w.apply(func() { setLag(false) })
+}
+
+func (w *twin) allowUnclean() { w.isolateLeader("true") }
+
+func (w *twin) takeOffline() {
+	w.isolateLeader("false")
+	w.killLeader()
+}
+
+func (w *twin) killLeader() {
+	w.do(happening{"the leader is killed", func(c *logCluster) {
+		if s := c.state(w.subject); s != nil && s.Leader != model.NoLeader {
+			c.kill(s.Leader)
+		}
+	}})
+}
+
+func (w *twin) makeRequest(r model.Request) {
+	w.do(happening{fmt.Sprintf("a client asks for %+v", r), func(c *logCluster) { w.request = c.ask(r) }})
+}
