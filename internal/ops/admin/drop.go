@@ -18,6 +18,7 @@ import (
 // and snap and whole are its cluster.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
 	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c)}
+	p.withdrawal.Gone = f.Gone
 	p.What, p.Confirm = "drop the outdated step", "drop"
 	if c.Abandon {
 		p.What, p.Confirm = "abandon "+f.Request.What, "abandon"
@@ -27,11 +28,15 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	p.controller = f.Controller.ID
 
 	before := situation{snap, whole}
-	if p.withdrawal.Deletions != nil {
-		before = decoded(ctx, withoutDeletions(snap, &p.withdrawal))
+	electionWaits := !snap.Znodes.Znode(model.PreferredReplicaElectionPath).Missing
+	if p.withdrawal.Deletions != nil || p.withdrawal.Leaders != nil || electionWaits {
+		before = decoded(ctx, afterWithdrawal(snap, &p.withdrawal))
 	}
 	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
 		p.warn("%v", err)
+	}
+	if f.Gone != nil {
+		p.Outcome = fmt.Sprintf("First kstate takes %s out of the ISRs, as after any failure. %s", state.NameBrokers(f.Gone), p.Outcome)
 	}
 	if b := f.Batches; c.Abandon && p.withdrawal.Deletions == nil && isMoreThanOneElection(b) {
 		p.Notes = append(p.Notes, "this also ends: "+b.What+". Its earlier batches stay, and so does any new order of replicas; kstate elect restore undoes a balance or a drain")
@@ -48,10 +53,12 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	return &p.Plan
 }
 
-// withoutDeletions is a cluster after its deletions are withdrawn. A copy must begin there: from the znodes of a begun
-// deletion it would conclude that the logs are gone.
-func withoutDeletions(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot {
+// afterWithdrawal is a cluster after its deletions are withdrawn. A copy must begin there: from the znodes of a begun
+// deletion it would conclude that the logs are gone. A preferred election is left out, because the controller pauses
+// before it.
+func afterWithdrawal(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot {
 	kept := snap.Fork()
+	kept.Znodes.Remove(model.PreferredReplicaElectionPath)
 	for _, topic := range w.Deletions {
 		kept.Znodes.Remove(model.DeleteTopicPath(topic))
 	}
@@ -77,6 +84,7 @@ func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {
 		repeats += " To prevent that, kstate will " + r.Prevention + "."
 	}
 	if r.Lost != "" {
+		p.Rescues = true
 		p.warnOf(lossOfRecords, "%s", r.Lost)
 	}
 	p.Outcome = strings.Join(strings.Fields(fmt.Sprint(r.Done, " ", r.Returns, " ", repeats, " ", p.Outcome)), " ")

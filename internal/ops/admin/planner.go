@@ -44,13 +44,14 @@ type Planner struct {
 	Draw     func() model.Uuid // for topic ids, and for the first broker of a placement; nil for random ones
 	Pace     leaders.Pace      // of elections and reorders
 
-	board     context.Context // on which long reads show their progress; may be nil
-	made      atomic.Uint64
-	random    io.Reader                        // for draw; nil for the system's
-	confirmed *model.LeaderPlan                // during a recheck; see leaders.Cluster
-	asked     *state.Cluster                   // with the brokers' answers; nil if there are none
-	unasked   string                           // why some are missing
-	readers   func(topic string) probe.Readers // asks them; nil if they can't be asked now
+	canAbandon bool            // kstate is the controller, so the operator can stop a change halfway
+	board      context.Context // on which long reads show their progress; may be nil
+	made       atomic.Uint64
+	random     io.Reader                        // for draw; nil for the system's
+	confirmed  *model.LeaderPlan                // during a recheck; see leaders.Cluster
+	asked      *state.Cluster                   // with the brokers' answers; nil if there are none
+	unasked    string                           // why some are missing
+	readers    func(topic string) probe.Readers // asks them; nil if they can't be asked now
 }
 
 // Plan is a plan for the operator, with what kstate needs to follow it.

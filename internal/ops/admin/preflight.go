@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
@@ -96,9 +97,15 @@ type trial struct {
 	start, end situation
 }
 
-// unsettled is the part of a cluster that a new controller does something about.
-func (s situation) unsettled(ctx context.Context) situation {
+// unsettled is the part of a cluster that a new controller does something about, with the topics of any brokers that
+// a dropped step takes out of the ISRs.
+func (s situation) unsettled(ctx context.Context, gone ...int32) situation {
 	topics := whatif.Unsettled(s.cluster)
+	for _, id := range gone {
+		for _, tp := range engine.PartitionsOf(s.cluster.View(), model.Subject{Kind: model.BrokerSubject, Broker: id}) {
+			topics[tp.Topic] = true
+		}
+	}
 	return decoded(ctx, s.snap.OnlyTopics(func(topic string) bool { return topics[topic] }))
 }
 

@@ -59,7 +59,7 @@ func (d *draft) takeOver(e Engine) (holder int32) {
 
 // tryTakeover is tryChange for a takeover. It needs no copy of the present controller, which may be gone or hang.
 func (a *Administrator) tryTakeover(p *Plan, whole situation) (*trial, error) {
-	before := whole.unsettled(a.Ctx)
+	before := whole.unsettled(a.Ctx, p.withdrawal.Gone...)
 	vacant := before.snap.Fork()
 	vacant.Znodes.Remove(model.ControllerPath)
 	vacant.Config.ControllerID = p.controller

@@ -364,7 +364,11 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.hold(z)
 	d.parents(model.DeleteTopicPath(topic))
 	d.create(model.DeleteTopicPath(topic), nil)
-	d.warnOf(lossOfRecords, "all records of the topic are lost; you cannot undo this once the controller has begun")
+	undo := "you cannot undo this once the controller has begun"
+	if p.canAbandon {
+		undo = "while you step, Q can abandon this until the brokers are told to delete the logs"
+	}
+	d.warnOf(lossOfRecords, "all records of the topic are lost; %s", undo)
 	d.warnOfComeback(topic)
 	d.plan.Outcome = "This deletes " + withReplicas(a.Partitions) + "."
 	d.plan.Follow = "the deletion, until the topic is gone or the deletion is refused"
