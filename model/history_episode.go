@@ -97,6 +97,9 @@ func effectOf(s Step) (k effectKind, broker int32) {
 
 func (e *Episode) add(r *Record, k effectKind, broker int32) {
 	s := r.Step
+	if e.endsOwnTerm(s) {
+		return
+	}
 	e.Trouble = e.Trouble || e.isTrouble(s)
 	if link, ok := s.(*Link); ok {
 		if e.Resigned = !link.Up && !e.relinking(); e.Resigned { // it closes all links, also to brokers that are up
@@ -124,6 +127,25 @@ func (e *Episode) add(r *Record, k effectKind, broker int32) {
 	case *Elect:
 		x.addTopic(s.Topic)
 	}
+}
+
+// endsOwnTerm reports whether a step belongs to kstate's takeover from itself, after a dropped step. That closes all
+// links and logs a warning, as any takeover does, but nothing has gone wrong.
+func (e *Episode) endsOwnTerm(s Step) bool {
+	if _, renews := e.Event.(*NewTerm); !renews {
+		return false
+	}
+	switch s := s.(type) {
+	case *Link:
+		return !s.Up && !e.hasLinked()
+	case *Log:
+		return s.Level == Warn && !e.hasLinked()
+	}
+	return false
+}
+
+func (e *Episode) hasLinked() bool {
+	return slices.ContainsFunc(e.Effects, func(x Effect) bool { return x.kind.step == 'l' })
 }
 
 // relinking tells that the controller is taking note of brokers that have come or gone, which it does first.

@@ -8,7 +8,7 @@ import (
 )
 
 // This file has what the screen says and offers when the operator does not want the step at which the controller is
-// paused, or when brokers have come or gone since it was decided.
+// paused, or when it has become outdated.
 
 var abandonKey = binding{Binding: bind("abandon", "Q"), footer: always, disabled: cannotAbandon,
 	does: "abandon the election, deletion or reassignment that is being stepped; kstate stays the controller",

@@ -14,6 +14,8 @@ func effectSentence(p *story.Phase, when tense) string {
 	switch effect := p.Effect.(type) {
 	case *model.Send:
 		return requestsSentence(effect, p.Requests, when)
+	case *model.Begin: // all of an abandonment is one phase
+		return capitalized(eventTitle(&model.Episode{Event: effect.Event.Event}))
 	case *model.Call:
 		switch {
 		case when == doIt || p.Failure == "":
@@ -49,7 +51,7 @@ func writeSentence(call *model.Call, when tense) string {
 	op := firstWrite(call)
 	kind := model.ParsePath(op.Path).Kind
 	switch x := call.Intent; {
-	case kind == model.ControllerZnode && op.Kind == model.OpCreate:
+	case kind == model.ControllerZnode && call.Atomic: // an election, or a takeover
 		return when.of("Became", "Become") + " the controller, with a new epoch"
 	case znodeWords[kind] != [2]string{}:
 		return znodeWords[kind][when]

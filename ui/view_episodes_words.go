@@ -83,7 +83,10 @@ func eventTitle(e *model.Episode) string {
 		}
 		return controllerChange(e)
 	case *model.NewTerm:
-		return "a new term, after a dropped step"
+		if ev.Abandons != "" {
+			return "abandoned " + ev.Abandons
+		}
+		return "dropped the held step, and read the cluster again"
 	case *model.ProtocolSettled:
 		return "kstate connects to the brokers, with protocol " + ev.IBP.String()
 	case *model.SettingsChange:

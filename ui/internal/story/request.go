@@ -19,6 +19,7 @@ const (
 	BrokerShutsDown
 	BrokerStarts
 	ChangesISRs
+	Abandons // one of the others
 )
 
 // Request is what the controller works on, over one event or several.

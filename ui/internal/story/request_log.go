@@ -207,6 +207,10 @@ func (r *Request) classify(step model.Step) {
 	switch event := r.Cause.(type) {
 	case *model.BrokerChange:
 		r.Kind = BrokerFails
+	case *model.NewTerm:
+		if event.Abandons != "" {
+			r.Kind = Abandons
+		}
 	case *model.ControlledShutdownEvent:
 		r.Brokers = []int32{event.Request.BrokerID}
 	}

@@ -24,8 +24,9 @@ type Story struct {
 	unlisted Phase
 	awaited  *int // the record of its write, until that has a result
 
-	batch    batch
-	election *Election // the newest one; may be nil
+	batch      batch
+	abandoning uint64    // the last event that has abandoned a request
+	election   *Election // the newest one; may be nil
 
 	split  [2]Phase // the parts of one before and from a record
 	splits int      // that record
@@ -40,6 +41,9 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		if r.Step == nil && r.ChangesZnodes() {
 			s.seen++
 		}
+		if s.noteAbandonment(r, n) {
+			continue
+		}
 		if s.note(r, n) {
 			s.current().Election = elections.withEffect(n)
 		}
@@ -51,6 +55,28 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 	if len(s.Phases) == 0 && s.listed {
 		s.begun, s.listed, s.awaited = false, false, nil
 	}
+}
+
+// noteAbandonment makes one phase of the event that abandons a request, and reports whether a record is a part of that.
+// Its steps are those of a new controller, which say nothing of the request.
+func (s *Story) noteAbandonment(r *model.Record, n int) bool {
+	if begin, ok := r.Step.(*model.Begin); ok && s.Topic == "" {
+		if term, ok := begin.Event.Event.(*model.NewTerm); ok && term.Abandons != "" {
+			s.abandoning = begin.Event.Seq
+			s.Phases = append(s.Phases, Phase{First: n, Last: n, At: r.At, Effect: begin, seen: s.seen})
+			s.begun = false
+			s.listed = false
+			s.awaited = nil
+			return true
+		}
+		s.abandoning = 0
+	}
+	if s.abandoning == 0 || r.EventSeq != s.abandoning || len(s.Phases) == 0 {
+		return false
+	}
+	s.Phases[len(s.Phases)-1].Last = n
+	s.splits = 0
+	return true
 }
 
 // current is the phase of the last records.
