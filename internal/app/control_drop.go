@@ -12,8 +12,12 @@ import (
 // The drop does not wait for the audit log, and goes ahead if that fails: otherwise the timer would carry out what the
 // operator has refused.
 func (c *Control) dropping(d *hold.Drop) {
-	if c.leaving.Load() && d.Unprotected != "" { // kstate may have to exit before the outcome
+	switch { // kstate may have to exit before the outcome
+	case !c.leaving.Load():
+	case d.Unprotected != "":
 		c.lastDrop.Store(new(d.String() + ". " + d.Unprotected))
+	case d.Request != nil:
+		c.lastDrop.Store(new(d.String()))
 	}
 	withdrawal := d.Input.Withdraw
 	if d.IsAbandonment() {

@@ -156,8 +156,8 @@ func (h *Hold) describeRescue(r *request) {
 	r.Returns += " Clients get access again, with the former leaders and ISRs."
 	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") +
 		" have been deleted. Each group starts at its auto.offset.reset, unless it commits again first." +
-		" A transaction that ends meanwhile can hang: look for the finding hanging-transaction."
-	r.unrestored = []string{"the consumers' committed offsets", "the end of any transaction meanwhile (see hanging-transaction)"}
+		" A transaction that ends meanwhile can hang, and stop read_committed consumers: look for the finding hanging-transaction."
+	r.unrestored = []string{"the consumers' committed offsets", "the markers of transactions that ended meanwhile (finding hanging-transaction)"}
 
 	tiered := slices.DeleteFunc(forgotten, func(topic string) bool { return !h.deletionOf(topic).stopped || !h.isTiered(topic) })
 	if len(tiered) > 0 {

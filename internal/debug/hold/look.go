@@ -16,7 +16,8 @@ type Look struct {
 // Read carries out the look with a function that performs calls to ZooKeeper. Any goroutine may call it.
 func (l *Look) Read(perform func(model.Step) model.Result) {
 	if l.ofBrokers {
-		if l.registered = registrations(perform); l.registered == nil {
+		l.registered = registrations(perform)
+		if l.registered == nil {
 			return
 		}
 	}

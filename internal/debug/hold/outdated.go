@@ -79,7 +79,8 @@ func (r *review) concerns(tp model.TopicPartition) bool {
 
 // checkState judges the new leader and ISR of a partition.
 func (r *review) checkState(tp model.TopicPartition, was, next *model.LeaderAndIsr) {
-	c, name := r.changes, tp.String()
+	c := r.changes
+	name := tp.String()
 	replicas := r.view.Assignment(tp).Replicas
 	added := model.Without(next.ISR, was.ISR)
 	if slices.Contains(added, next.Leader) { // the election is unclean

@@ -1,7 +1,6 @@
 package hold
 
 import (
-	"maps"
 	"slices"
 
 	"kstate/model"
@@ -24,7 +23,8 @@ type work struct {
 
 	// premises are the paths of the znodes that it has acted on, and can still do without: requests, the settings
 	// that allow an unclean election, and a topic that it is about to overwrite.
-	premises map[string]bool
+	premises   map[string]bool
+	untilWrite []string // those of them that its next write settles
 }
 
 // steppedRequest is the deletion or the reassignment that the operator last stepped through. It outlasts its event
@@ -76,7 +76,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 	case *model.Elect:
 		w.choices = append(w.choices, step)
 		if step.Verdict.Unclean && step.Verdict.Strategy == model.OfflineStrategy {
-			h.addPremise(model.TopicConfigPath(step.Topic))
+			h.addPremiseOfWrite(model.TopicConfigPath(step.Topic))
 		}
 	case *model.Call:
 		if step.Writes() {
@@ -84,6 +84,8 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 		} else {
 			h.trackRead(step, result)
 		}
+	case *model.Link:
+		w.read = stateRead{} // a failover has read all states, and writes none of them from that
 	case *model.CloseBatch:
 		w.choices = nil // none had a candidate
 	case *model.Mark:
@@ -96,7 +98,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 // trackNextStep looks at the step that an event has just proposed.
 func (h *Hold) trackNextStep() {
 	if write := h.nextTopicWrite(); write != nil {
-		h.addPremise(write.Path)
+		h.addPremiseOfWrite(write.Path)
 	}
 }
 
@@ -119,6 +121,11 @@ func (h *Hold) addPremise(path string) {
 	h.news.expire()
 }
 
+func (h *Hold) addPremiseOfWrite(path string) {
+	h.addPremise(path)
+	h.work.untilWrite = append(h.work.untilWrite, path)
+}
+
 func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	first := &call.Ops[0]
 	if first.Kind != model.OpGet || len(result.Ops) != len(call.Ops) {
@@ -129,7 +136,7 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 		h.work.read = stateRead{ops: call.Ops, results: result.Ops}
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
 		if result.Ops[0].Code == model.CodeOK && !h.work.wrote && isRequestByZnode(h.engine.Current().Event) {
-			h.addPremise(first.Path)
+			h.addPremiseOfWrite(first.Path)
 		}
 	}
 }
@@ -150,12 +157,15 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 		w.elected = true
 	}
 	// What is written stands. Only a deletion can still be taken back, until the controller removes its marker itself.
-	maps.DeleteFunc(w.premises, func(path string, _ bool) bool {
-		return model.ParentPath(path) != model.DeleteTopicsPath || path == call.Ops[0].Path
-	})
+	for _, path := range w.untilWrite {
+		delete(w.premises, path)
+	}
+	delete(w.premises, call.Ops[0].Path)
 	if w.deleting != nil {
 		h.trackReplacedStates(call, result)
 	}
+	w.untilWrite = nil
+	w.read = stateRead{}
 }
 
 // trackRequest notes what a request makes a broker stop or delete.

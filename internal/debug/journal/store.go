@@ -112,7 +112,8 @@ func (w *Writer) timed(f func() error) error {
 // end closes the file and tells whether something is missing in it.
 func (w *Writer) end() {
 	w.mu.Lock()
-	err, lost := w.err, w.lostN
+	err := w.err
+	lost := w.lostN
 	w.mu.Unlock()
 	if closeErr := w.sink.Close(); err == nil {
 		err = closeErr

@@ -40,7 +40,9 @@ func alterPartitionReassignmentsAPI() api {
 				t.Topic = of[0].Topic
 				for _, r := range of {
 					p := kmsg.NewAlterPartitionAssignmentsResponseTopicPartition()
-					p.Partition, p.ErrorCode, p.ErrorMessage = r.Partition, int16(r.Error), message(r.Error, a.Message)
+					p.Partition = r.Partition
+					p.ErrorCode = int16(r.Error)
+					p.ErrorMessage = message(r.Error, a.Message)
 					t.Partitions = append(t.Partitions, p)
 				}
 				out.Topics = append(out.Topics, t)
