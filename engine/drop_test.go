@@ -177,6 +177,9 @@ func TestADropFencesAWaitingRequestToAdmitABrokerThatHasGone(t *testing.T) {
 	c.world.Push(&model.Asked{ID: 2, Request: &model.AlterPartition{BrokerID: 1, BrokerEpoch: c.engine.View().Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{admission}}})
 	c.drop(model.Withdrawal{Gone: []int32{2}})
 	c.wantState(1, 1)
+	if answer := c.answer(2).(*model.AlterPartitionResponse); answer.Partitions[0].Error != model.ErrFencedLeaderEpoch {
+		t.Errorf("the answer is %+v", answer)
+	}
 }
 
 func TestQuittingWritesEachStateOnceAndElectsNobody(t *testing.T) {

@@ -31,6 +31,41 @@ func TestAFailoverIsOutdatedWhenItsNewLeaderRestarts(t *testing.T) {
 	r.wantState(3, 3)
 }
 
+func TestAnElectionIsOutdatedWhenItsNewLeaderDies(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.holdAt(stateWrite)
+	r.kill(2)
+	r.wantOutdated("broker 2 is down, so it would leave t-0 without a working leader")
+}
+
+// admit has the leader, broker 1, ask for an ISR.
+func (r *rig) admit(isr ...int32) {
+	l := r.engine.View().Leadership(t0)
+	entry := model.AlterPartitionEntry{TopicPartition: t0, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
+	r.ask(9, &model.AlterPartition{BrokerID: 1, BrokerEpoch: r.engine.View().Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{entry}})
+}
+
+func TestAnAdmissionIsOutdatedWhenItsFollowerRestarts(t *testing.T) {
+	r := newRig(t)
+	r.isolateLeader()
+	r.admit(1, 2)
+	r.holdAt(stateWrite)
+	r.restart(2)
+	r.wantOutdated("broker 2 has restarted, so it would write an ISR for t-0 that is no longer true")
+}
+
+func TestTheEndOfAMoveIsOutdatedWhenANewReplicaDies(t *testing.T) {
+	r := newRig(t)
+	r.move(1, 1, 4)
+	r.run()
+	r.admit(1, 2, 3, 4)
+	r.holdAt("move replica t-0@4 NewReplica -> OnlineReplica")
+	r.holdAt(stateWrite)
+	r.kill(4)
+	r.wantOutdated("broker 4 is down, so it would remove the old replicas of t-0 before all new ones are in sync")
+}
+
 // One BrokerChange event takes its brokers out of the ISRs in the order of their hashes.
 func TestTheLastBrokerToGoStaysInTheISR(t *testing.T) {
 	for _, order := range [][]int32{{1, 2, 3}, {3, 2, 1}, {1, 3, 2}} {
