@@ -45,6 +45,22 @@ func (x *pausing) quit() {
 	x.ended()
 }
 
+// terminate sends kstate SIGTERM.
+func (x *pausing) terminate() {
+	pid, err := strconv.Atoi(strings.TrimSpace(x.tmux("display-message", "-p", "#{pane_pid}")))
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	process, err := os.FindProcess(pid)
+	if err == nil {
+		err = process.Signal(syscall.SIGTERM)
+	}
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	x.ended()
+}
+
 func (x *pausing) state(topic string) partitionZnode {
 	return stateInZooKeeper(x.t, x.c, model.TP(topic, 0))
 }
@@ -79,20 +95,7 @@ var pauseEndings = []struct {
 		x.quit()
 	}},
 	{"quit", (*pausing).quit},
-	{"signal", func(x *pausing) {
-		pid, err := strconv.Atoi(strings.TrimSpace(x.tmux("display-message", "-p", "#{pane_pid}")))
-		if err != nil {
-			x.t.Fatal(err)
-		}
-		process, err := os.FindProcess(pid)
-		if err == nil {
-			err = process.Signal(syscall.SIGTERM)
-		}
-		if err != nil {
-			x.t.Fatal(err)
-		}
-		x.ended()
-	}},
+	{"signal", (*pausing).terminate},
 	{"move", func(x *pausing) {
 		kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
 		x.await(testTimeout, "the loss of the role", holding("The step was dropped: kstate has lost the role")) // it may win it again
