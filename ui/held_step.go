@@ -74,7 +74,10 @@ func (d *dashboard) heldStepLines(w int) []line {
 		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
 		rows = wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, w, keyGap)
 	}
-	return rows[:min(len(rows), heldStepRows)]
+	if len(rows) > heldStepRows {
+		rows = append(rows[:heldStepRows-1], line{{faint, "  " + ellipsis + " a larger terminal shows the rest"}})
+	}
+	return rows
 }
 
 // effectsNamed is how many effects of a new term are named. More are counted.
@@ -118,7 +121,10 @@ func countdownText(f *model.Frame) string {
 
 // quitConsequence says what becomes of the controller's work if kstate resigns; empty if it has none.
 func quitConsequence(f *model.Frame) string {
-	const dropped = "Nothing of the held step is written or sent."
+	dropped := "Nothing of the held step is written or sent."
+	if f.Gone != nil {
+		dropped += " kstate takes " + brokersText(f.Gone) + " out of the ISRs, as after any failure."
+	}
 	switch r := f.Request; {
 	case f.At == nil:
 		return ""

@@ -1,9 +1,9 @@
 package app
 
 import (
-	"cmp"
 	"fmt"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
@@ -30,9 +30,9 @@ func (c *Control) dropping(d *hold.Drop) {
 
 // dropped records how the term of a dropped step has ended.
 func (c *Control) dropped(o *hold.Outcome) {
-	text := cmp.Or(o.Text, o.Drop.String())
-	if c.leaving.Load() && (o.Drop.Request != nil || o.Text != "") { // the screen is gone
-		c.lastDrop.Store(&text)
+	text := o.Text
+	if c.leaving.Load() && (o.Drop.Request != nil || o.Drop.Input.Withdraw.Gone != nil) { // the screen is gone
+		c.lastDrop.Store(&o.Text)
 	}
 	switch {
 	case !o.Drop.IsAbandonment():
@@ -61,7 +61,7 @@ func withdrawalLines(w model.Withdrawal) []string {
 		lines = append(lines, fmt.Sprintf("%s: restore leader %s, ISR %s", l.TopicPartition, model.LeaderName(l.Leader), model.JoinIDs(l.ISR)))
 	}
 	if w.Gone != nil {
-		lines = append(lines, "take brokers "+model.JoinIDs(w.Gone)+" out of the ISRs, in this order, and raise the leader epochs of their partitions")
+		lines = append(lines, "take "+state.NameBrokers(w.Gone)+" out of the ISRs, and raise those partitions' leader epochs")
 	}
 	for _, r := range w.Reassignments {
 		lines = append(lines, fmt.Sprintf("%s: restore replicas %s", r.TopicPartition, model.JoinIDs(r.Target)))

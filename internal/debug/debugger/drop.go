@@ -93,9 +93,6 @@ func (s *Session) dropIfDue() {
 		s.stopLeaders(d.Input.Why)
 	}
 	s.acceptNow(&d.Input)
-	if !d.IsAbandonment() {
-		s.reportDrop(model.Warn, d.String())
-	}
 }
 
 // finishDrop reports how the term of a dropped step has ended.
@@ -103,16 +100,10 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 	if !s.opt.Engine.IsActive() {
 		s.role.cancelPause()
 	}
-	if o.Text != "" {
-		s.reportDrop(o.Level, o.Text)
-	}
+	s.notice(o.Level, o.Text)
+	// The screen keeps this one: the notices of the requests that end with a drop may follow at once.
+	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: o.Level, Text: o.Text}
 	if s.opt.Dropped != nil {
 		s.opt.Dropped(o)
 	}
-}
-
-// reportDrop gives a notice that the screen keeps: the notices of the requests that end with a drop follow at once.
-func (s *Session) reportDrop(level model.Level, text string) {
-	s.notice(level, text)
-	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: level, Text: text}
 }

@@ -2,7 +2,9 @@ package hold
 
 import (
 	"errors"
+	"slices"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
@@ -140,6 +142,9 @@ func (h *Hold) BeginDrop() *Drop {
 	case d.exit == Unattended:
 		d.Input.Refuse = found.lossy
 	}
+	if !d.IsAbandonment() {
+		h.withdrawTakenBack(&d.Input)
+	}
 	h.due = nil
 	h.dropped = d
 	h.pausesNext = d.Input.Pauses
@@ -147,6 +152,17 @@ func (h *Hold) BeginDrop() *Drop {
 	h.news.registered = nil
 	h.news.expire()
 	return d
+}
+
+// withdrawTakenBack ends the deletions whose markers somebody else has removed, so that their clients do not wait on.
+func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
+	revoked := h.revokedPremises()
+	for _, topic := range h.work.deleting {
+		if slices.Contains(revoked, model.DeleteTopicPath(topic)) {
+			in.Withdraw.Deletions = append(in.Withdraw.Deletions, topic)
+			in.Refuse = slices.Concat(in.Refuse, engine.PartitionsOf(h.engine.View(), model.Subject{Kind: model.TopicSubject, Topic: topic}))
+		}
+	}
 }
 
 func (h *Hold) reasonFor(d *Drop) string {
@@ -165,4 +181,4 @@ func (h *Hold) reasonFor(d *Drop) string {
 }
 
 // Explain says why a step is outdated, as a clause.
-func Explain(o *model.Outdated) string { return o.Change + ", so it would " + o.Cost }
+func Explain(o *model.Outdated) string { return o.Change + ", and taking the step would " + o.Cost }

@@ -18,7 +18,7 @@ type Outcome struct {
 	Err  error // why the drop's writes may not have been made; nil if they have
 
 	Level model.Level
-	Text  string // for the operator; empty if Drop.String has said all
+	Text  string // for the operator
 }
 
 var errRoleLost = errors.New("kstate has lost the role of controller")
@@ -59,45 +59,49 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 	if !hadRole {
 		o.Err = errRoleLost
 	}
-	if o.Err == nil && d.IsAbandonment() {
+	if o.Err == nil && (d.IsAbandonment() || d.Input.Withdraw.Deletions != nil) {
 		h.stepped = steppedRequest{}
 	}
-	o.describe()
+	o.Level, o.Text = d.describeOutcome(o.Err)
 	return o
 }
 
-func (o *Outcome) describe() {
-	d := o.Drop
-	gone := d.Input.Withdraw.Gone
+func (d *Drop) describeOutcome(failure error) (model.Level, string) {
+	withdrawn := d.Input.Withdraw
 	switch {
-	case o.Err != nil && d.IsAbandonment():
-		o.Level = model.Error
-		o.Text = sentences(fmt.Sprintf("%s may not be abandoned: %v", d.Request.What, o.Err), d.Unprotected)
-	case o.Err != nil && d.Unprotected != "":
-		o.Level = model.Error
-		o.Text = sentences(d.String(), d.Unprotected)
+	case failure != nil && d.IsAbandonment():
+		return model.Error, sentences(fmt.Sprintf("%s may not be abandoned: %v", d.Request.What, failure), d.Unprotected)
+	case failure != nil && d.Unprotected != "":
+		return model.Error, sentences(d.String(), d.Unprotected)
+	case failure != nil:
+		return model.Warn, d.String()
 	case d.IsAbandonment():
-		o.Level = model.Info
-		if d.request.unrestored != nil || d.request.accepted {
-			o.Level = model.Warn
+		level := model.Info
+		if d.request.describeLeftovers() != "" {
+			level = model.Warn
 		}
-		o.Text = d.describeAbandonment()
-	case o.Err == nil && gone != nil:
-		o.Level = model.Warn
-		o.Text = sentences(d.String(), describeRemoval(gone))
+		return level, sentences(d.Request.What+" is abandoned"+describePrevention(withdrawn), d.Request.Returns,
+			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
+	case withdrawn.Deletions != nil:
+		return model.Warn, sentences(d.String(), "Every record of "+nameFew(withdrawn.Deletions, "topic")+" stays",
+			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
 	}
+	return model.Warn, sentences(d.String(), describeRemoval(withdrawn.Gone))
 }
 
-func (d *Drop) describeAbandonment() string {
-	r := d.request
-	parts := []string{r.What + " is abandoned" + describePrevention(d.Input.Withdraw), r.Returns}
+// describeLeftovers says what the withdrawal of a request does not undo. It is empty if there is nothing. r may be nil.
+func (r *request) describeLeftovers() string {
+	if r == nil {
+		return ""
+	}
+	var parts []string
 	if r.unrestored != nil {
 		parts = append(parts, "Not put back: "+strings.Join(r.unrestored, "; "))
 	}
 	if r.accepted {
 		parts = append(parts, toldYes)
 	}
-	return sentences(append(parts, describeRemoval(d.Input.Withdraw.Gone))...)
+	return sentences(parts...)
 }
 
 // describePrevention names the settings that an abandonment has changed.
@@ -120,7 +124,7 @@ func describeRemoval(gone []int32) string {
 }
 
 // partitionsListed is how many partitions the warning about brokers that have gone names.
-const partitionsListed = 5
+const partitionsListed = 8
 
 // describeUnprotected names the brokers that have gone, and the partitions that may now trust their logs. It is empty
 // if there are none.
@@ -142,7 +146,8 @@ func (h *Hold) describeUnprotected() string {
 		return ""
 	}
 	slices.SortStableFunc(exposed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
-	return fmt.Sprintf("The next controller cannot see a restart of %s, which went down meanwhile. If that has cut off the end of a log, records can be lost in %s",
+	return fmt.Sprintf("The next controller cannot see a restart of %s, which went down meanwhile. If that has cut off the end of a log, records can be lost in %s. "+
+		"To find out, run kstate replay on the followers' server.log",
 		state.NameBrokers(gone), model.FirstOf(exposed, partitionsListed, ", "))
 }
 

@@ -26,7 +26,7 @@ func TestAFailoverIsOutdatedWhenItsNewLeaderRestarts(t *testing.T) {
 	r.holdAt(stateWrite)
 	r.start(1)
 	r.restart(2)
-	r.wantOutdated("broker 2 has restarted, so it would give t-0 another leader than the controller would choose")
+	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 another leader than the controller would choose")
 	r.end(hold.Unattended)
 	r.wantState(3, 3)
 }
@@ -36,7 +36,7 @@ func TestAnElectionIsOutdatedWhenItsNewLeaderDies(t *testing.T) {
 	r.kill(1)
 	r.holdAt(stateWrite)
 	r.kill(2)
-	r.wantOutdated("broker 2 is down, so it would leave t-0 without a working leader")
+	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 }
 
 // admit has the leader, broker 1, ask for an ISR.
@@ -52,7 +52,7 @@ func TestAnAdmissionIsOutdatedWhenItsFollowerRestarts(t *testing.T) {
 	r.admit(1, 2)
 	r.holdAt(stateWrite)
 	r.restart(2)
-	r.wantOutdated("broker 2 has restarted, so it would write an ISR for t-0 that is no longer true")
+	r.wantOutdated("broker 2 has restarted, and taking the step would write an ISR for t-0 that is no longer true")
 }
 
 func TestTheEndOfAMoveIsOutdatedWhenANewReplicaDies(t *testing.T) {
@@ -63,7 +63,7 @@ func TestTheEndOfAMoveIsOutdatedWhenANewReplicaDies(t *testing.T) {
 	r.holdAt("move replica t-0@4 NewReplica -> OnlineReplica")
 	r.holdAt(stateWrite)
 	r.kill(4)
-	r.wantOutdated("broker 4 is down, so it would remove the old replicas of t-0 before all new ones are in sync")
+	r.wantOutdated("broker 4 is down, and taking the step would remove the old replicas of t-0 before all new ones are in sync")
 }
 
 // One BrokerChange event takes its brokers out of the ISRs in the order of their hashes.
@@ -90,7 +90,7 @@ func beforeUncleanFailover(t *testing.T) *rig {
 func TestAnUncleanElectionIsOutdatedOnceItIsForbidden(t *testing.T) {
 	r := beforeUncleanFailover(t)
 	r.configure(model.UncleanSetting, "false")
-	r.wantOutdated("unclean election has been switched off, so it would lose records of t-0")
+	r.wantOutdated("unclean election has been switched off, and taking the step would lose records of t-0")
 	r.end(hold.Unattended)
 	r.wantState(model.NoLeader, 1)
 }
@@ -98,7 +98,7 @@ func TestAnUncleanElectionIsOutdatedOnceItIsForbidden(t *testing.T) {
 func TestAnUncleanElectionIsOutdatedOnceItIsNotNeeded(t *testing.T) {
 	r := beforeUncleanFailover(t)
 	r.start(1)
-	r.wantOutdated("broker 1 is back, so it would lose records of t-0")
+	r.wantOutdated("broker 1 is back, and taking the step would lose records of t-0")
 }
 
 func TestNoStepIsTakenWhileZooKeeperDoesNotTell(t *testing.T) {
@@ -119,11 +119,26 @@ func TestNoStepIsTakenWhileZooKeeperDoesNotTell(t *testing.T) {
 func TestADeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r := newRig(t)
 	r.put(model.DeleteTopicPath("t"), nil)
-	r.holdAt("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+	r.holdAt(beforeLogsGo)
 	r.remove(model.DeleteTopicPath("t"))
-	r.wantOutdated("the request was taken back, so it would delete t all the same")
+	r.wantOutdated("the request was taken back, and taking the step would delete t all the same")
 	r.end(hold.Unattended)
 	r.wantState(1, 1, 2, 3)
+	r.wantTold("Every record of t stays", "Not put back")
+	if r.Request() != nil {
+		t.Errorf("there is still %s", r.Request().What)
+	}
+}
+
+func TestTheClientOfADeletionThatWasTakenBackIsToldNo(t *testing.T) {
+	r := newRig(t)
+	r.deleteByClient()
+	r.holdAt("move partition")
+	r.remove(model.DeleteTopicPath("t"))
+	r.end(hold.Unattended)
+	if answer, _ := r.answer(1).(*model.DeleteTopicsResponse); answer == nil || answer.Topics[0].Error != model.ErrPolicyViolation {
+		t.Errorf("the answer is %+v", answer)
+	}
 }
 
 func TestARequestInAZnodeIsOutdatedUntilItIsWritten(t *testing.T) {
@@ -133,7 +148,7 @@ func TestARequestInAZnodeIsOutdatedUntilItIsWritten(t *testing.T) {
 		r.holdAt(step)
 		r.remove(model.ReassignPartitionsPath)
 		if outdated {
-			r.wantOutdated("the request was taken back, so it would carry out the reassignment all the same")
+			r.wantOutdated("the request was taken back, and taking the step would carry out the reassignment all the same")
 		} else {
 			r.wantCurrent()
 		}
@@ -146,7 +161,7 @@ func TestAReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r.holdAt("begin ApiPartitionReassignment")
 	r.assign([]int32{1, 2, 3}, []int32{2})
 	r.end(hold.Unattended)
-	if n := r.engine.View().Topic("t").PartitionCount(); n != 2 || r.outcome.Drop.Input.Why != "the topic has grown, so it would remove the new partitions of t" {
+	if n := r.engine.View().Topic("t").PartitionCount(); n != 2 || r.outcome.Drop.Input.Why != "the topic has grown, and taking the step would remove the new partitions of t" {
 		t.Errorf("the topic has %d partitions after %+v", n, r.outcome)
 	}
 }

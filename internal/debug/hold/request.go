@@ -70,6 +70,9 @@ func (h *Hold) describe() *described {
 func (h *Hold) findRequest() *request {
 	w := &h.work
 	events := h.Events()
+	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
+		return h.describeDeletions(w.deleting)
+	}
 	if w.choices != nil || w.elected {
 		if r := h.describeMoves(h.movesOf(events[0])); r != nil { // the election is a part of it
 			return r
@@ -78,9 +81,6 @@ func (h *Hold) findRequest() *request {
 			return h.describeChoices(events[0].Event)
 		}
 		return tooLate("the election", "its new leaders are written to ZooKeeper")
-	}
-	if w.deleting != nil {
-		return h.describeDeletions(w.deleting)
 	}
 	for _, q := range events {
 		if r := h.requestOf(q); r != nil {
