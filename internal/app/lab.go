@@ -270,7 +270,11 @@ func (l *Lab) Close() error {
 	l.ended = true
 	l.mu.Unlock()
 	_ = l.takeDown()
-	return errors.Join(l.Session().FlushLog(), l.journal.Close())
+	err := l.journal.Close()
+	if s := l.Session(); s != nil { // there is none if the lab could not start
+		err = errors.Join(err, s.FlushLog())
+	}
+	return err
 }
 
 // source is the name of the cluster on the screen.
