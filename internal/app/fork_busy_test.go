@@ -14,13 +14,6 @@ import (
 	"kstate/model"
 )
 
-type writerFunc func([]byte)
-
-func (w writerFunc) Write(p []byte) (int, error) {
-	w(p)
-	return len(p), nil
-}
-
 // However long the controller or a broker needs for something, followers must not seem to lag meanwhile.
 func TestSlowWorkTakesNoTimeInTheLab(t *testing.T) {
 	var l *Lab
@@ -34,7 +27,11 @@ func TestSlowWorkTakesNoTimeInTheLab(t *testing.T) {
 	var controller, brokers sync.Once
 	_, now := observed(4, 1, 4, 1, 4)
 	l = startCopy(t, now, func(o *LabOptions) {
-		o.StateChangeLog = writerFunc(func([]byte) { controller.Do(slowly) })
+		o.onRecord = func(r model.Record) {
+			if r.IsTransition() {
+				controller.Do(slowly)
+			}
+		}
 		o.Cluster.OnBrokerEvent = func(e broker.Event) {
 			if e.Kind == broker.Received {
 				brokers.Do(slowly)

@@ -51,7 +51,8 @@ type LabOptions struct {
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Header is set here
 
-	forkPoint *forkPoint // if the first controller is its fork
+	forkPoint *forkPoint         // if the first controller is its fork
+	onRecord  func(model.Record) // is called on the controller's goroutine, for tests; may be nil
 }
 
 // Lab is a simulated cluster in this process, with kstate as its controller.
@@ -289,6 +290,9 @@ func (l *Lab) source() string {
 }
 
 func (l *Lab) recorded(r model.Record) {
+	if l.opt.onRecord != nil {
+		l.opt.onRecord(r)
+	}
 	if s := l.scenario.Load(); s != nil {
 		s.record(r)
 	}
