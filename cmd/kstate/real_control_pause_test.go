@@ -86,7 +86,9 @@ var pauseEndings = []struct {
 	end  func(*pausing)
 }{
 	{"key", func(x *pausing) {
-		x.hold("begins a new term. The")
+		x.await(testTimeout, "the trial of the new term", func(text string) bool {
+			return holding("begins a new term.")(text) && !strings.Contains(text, "Testing that on a copy")
+		})
 		x.follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
 		x.quit()
 	}},
