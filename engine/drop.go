@@ -47,13 +47,13 @@ func (e *Engine) dropStep(in *model.StepDropped, cause string) {
 }
 
 // oweHeld keeps an answer that was the next step: its work is done, and its client must not wait. But a broker gets no
-// leave to stop, because the requests that move its leaders may not have left yet. And a reassignment can still be
-// taken back.
+// leave to stop, because the requests that move its leaders may not have left yet. And a reassignment that is
+// withdrawn is not done after all.
 func (e *Engine) oweHeld(reply model.Reply, ev model.Event, no *refusal) {
 	if _, stops := reply.Response.(*model.ControlledShutdownResponse); stops {
 		reply.Response = &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch}
 	}
-	if move, ok := ev.(*model.ApiPartitionReassignment); ok && move.RequestID == reply.RequestID {
+	if move, ok := ev.(*model.ApiPartitionReassignment); ok && move.RequestID == reply.RequestID && no.withdrawsMoves {
 		reply.Response = cmp.Or(no.answerTo(move.Request), reply.Response)
 	}
 	e.preempted = append(e.preempted, reply)

@@ -236,3 +236,16 @@ func TestADropRefusesOnlyTheClientsOfItsPartitions(t *testing.T) {
 		t.Errorf("the deletion is answered with %+v", r)
 	}
 }
+
+// The timer refuses an unclean election that waits behind the answer to a reassignment of the same partition.
+func TestADropDoesNotRefuseAReassignmentThatStands(t *testing.T) {
+	c := newDropCluster(t)
+	c.world.Push(&model.Asked{ID: 1, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: dropped0, Target: []int32{3}}}}})
+	c.runTo("reply")
+	c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{dropped0}})
+	c.run()
+	answer := c.answer(1).(*model.AlterPartitionReassignmentsResponse)
+	if answer.Partitions[0].Error != model.ErrNone || !c.engine.View().IsBeingReassigned(dropped0) {
+		t.Errorf("the answer is %+v, and the assignment %+v", answer, c.engine.View().Assignment(dropped0))
+	}
+}

@@ -13,9 +13,10 @@ import (
 
 // refusal is the answer to the clients that wait for some partitions or deletions. The zero value refuses nobody.
 type refusal struct {
-	partitions []model.TopicPartition // sorted
-	deletions  []string
-	reason     string
+	partitions     []model.TopicPartition // sorted
+	deletions      []string
+	withdrawsMoves bool // reassignments that have been written are taken back
+	reason         string
 }
 
 func newRefusal(in *model.StepDropped) *refusal {
@@ -26,7 +27,12 @@ func newRefusal(in *model.StepDropped) *refusal {
 	if in.Abandons != "" {
 		reason = "the operator of kstate, the controller, has abandoned " + in.Abandons
 	}
-	return &refusal{partitions: sortTPs(slices.Clone(in.Refuse)), deletions: in.Withdraw.Deletions, reason: reason}
+	return &refusal{
+		partitions:     sortTPs(slices.Clone(in.Refuse)),
+		deletions:      in.Withdraw.Deletions,
+		withdrawsMoves: len(in.Withdraw.Reassignments) > 0,
+		reason:         reason,
+	}
 }
 
 func (r *refusal) covers(tp model.TopicPartition) bool {
