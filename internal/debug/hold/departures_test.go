@@ -62,7 +62,7 @@ func TestADropTakesARestartedLeaderOutOfTheISR(t *testing.T) {
 	r.restart(1)
 	r.abandon()
 	r.wantState(2, 2, 3)
-	r.wantTold("Taken out of the ISRs after going down: broker 1")
+	r.wantTold("broker 1 went down, and left each ISR that had another member")
 }
 
 func TestQuittingTakesARestartedLeaderOutOfTheISR(t *testing.T) {

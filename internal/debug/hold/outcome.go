@@ -120,7 +120,7 @@ func describeRemoval(gone []int32) string {
 	if gone == nil {
 		return ""
 	}
-	return "Taken out of the ISRs after going down: " + state.NameBrokers(gone)
+	return "Meanwhile " + state.NameBrokers(gone) + " went down, and left each ISR that had another member"
 }
 
 // partitionsListed is how many partitions the warning about brokers that have gone names.
