@@ -36,7 +36,23 @@ func (a area) putLine(y int, l line) {
 }
 
 // putLines draws as many lines as fit.
-func (a area) putLines(lines []line) { drawLines(a, lines, scroll{}) }
+func (a area) putLines(lines []line) { drawLines(a, cutLines(lines, a.h), scroll{}) }
+
+// cutLines keeps the first n lines. If text is left out, they end in an ellipsis.
+func cutLines(lines []line, n int) []line {
+	if n <= 0 {
+		return nil
+	}
+	if len(lines) <= n {
+		return lines
+	}
+	kept := slices.Clone(lines[:n])
+	hasText := func(l line) bool { return strings.TrimSpace(l.text()) != "" }
+	if slices.ContainsFunc(lines[n:], hasText) {
+		kept[n-1] = append(slices.Clip(kept[n-1]), span{faint, ellipsis})
+	}
+	return kept
+}
 
 // putText draws a text in as many rows as it needs.
 func (a area) putText(st style, text string) { a.putLines(wrapText(st, text, a.w, 0)) }

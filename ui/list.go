@@ -146,7 +146,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 			if !wanted(k, len(b)) {
 				return
 			}
-			b = b[max(0, len(b)-room):]
+			b = cutLines(b, room)
 			l.visible, blocks, room = slices.Insert(l.visible, 0, k), slices.Insert(blocks, 0, b), room-len(b)
 		}
 	}
