@@ -9,54 +9,55 @@ import (
 )
 
 // motion shows in the graphs how partitions and replicas have moved since the frames before: one phase after the
-// other, each as marks that travel along its edges. It only lags behind the frames, and nothing waits for it.
+// other, each as marks that travel along its edges.
+//
+// Nothing waits for it, not even the counts in the graphs, so it can never show the cluster as it no longer is. The
+// exception is a single step of the operator, whose members are counted when they arrive.
 type motion struct {
 	on  bool
 	now time.Time
 
 	// What the last frame has shown.
-	of     storyID
-	place  story.Phase // its last phase
-	census story.Census
+	of       storyID
+	place    story.Phase // its last phase
+	census   story.Census
+	censusAt time.Time // when the counts last changed
 
-	moves       []passage // the first one is under way
-	began, ends time.Time
-	due         time.Time // when all should have been shown
-
-	// An observer sees the znodes change a moment before it can infer the steps. Until then, the boxes keep these counts.
-	kept      story.Census
-	keptUntil time.Time
+	animations  []animation // the first one is under way
+	began, ends time.Time   // of that one
+	stepped     bool        // it is all that a key has done
 }
 
-// storyID tells whether two frames have the same story on the screen. It is zero if the graphs are not.
+// storyID reports whether two frames have the same story on the screen. It is zero if the graphs are not.
 type storyID struct {
 	story *story.Story
 	topic string
 	from  int
 }
 
-// passage is a phase with the edges that have yet to be shown.
-type passage struct {
+// animation is a phase with the edges that have yet to be shown.
+type animation struct {
 	story.Phase
-	back bool
+	back     bool
+	deadline time.Time // it is skipped if it has not begun by then
 }
 
 const (
-	moveTime      = 600 * time.Millisecond // unless many wait
-	shortestMove  = 2 * minRedrawInterval
-	burstTime     = 2 * time.Second // for all that wait
-	inferenceTime = 600 * time.Millisecond
-	travelShare   = 0.75 // of a move; for the rest of it, they are seen in their new box
-	movesApart    = 8    // of more, those along the same edges are shown together
+	animationTime     = 600 * time.Millisecond // unless many wait
+	shortestAnimation = 2 * minRedrawInterval
+	travelShare       = 0.75 // of an animation; for the rest of it, the members are seen in their new state
+
+	// mostDelay is how long after its counts a mark may set out.
+	mostDelay = time.Second
 )
 
-func (m *motion) isActive() bool { return len(m.moves) > 0 || m.now.Before(m.keptUntil) }
+func (m *motion) isActive() bool { return len(m.animations) > 0 }
 
 // stop forgets all, so that the next frame is shown at once.
 func (m *motion) stop() { *m = motion{on: m.on, now: m.now} }
 
-// note takes a frame with the story that its graphs show, which is nil if they are not on the screen. still tells that
-// the operator steps: then each key replaces the motion of the one before.
+// note takes a frame with the story that its graphs show, which is nil if they are not on the screen. still reports
+// that the operator steps: then each key replaces the motion of the one before.
 func (m *motion) note(f *model.Frame, w *story.Following, s *story.Story, still bool) {
 	if !m.on || s == nil {
 		m.stop()
@@ -65,112 +66,122 @@ func (m *motion) note(f *model.Frame, w *story.Following, s *story.Story, still 
 	id, census := storyID{s, s.Topic, s.From}, w.Census(f, s.Topic)
 	place, _ := s.Around(f)
 	place.Edges = slices.Clone(place.Edges) // the phase may still grow
+	if census != m.census {
+		m.censusAt = m.now
+	}
 	if id != m.of || !m.census.Known {
 		m.stop()
-	} else if moves := movesBetween(s, &m.place, &place); moves != nil {
-		m.play(moves, still)
-	} else if census != m.census && f.Past == nil && f.Following != nil && f.Following.On && !m.isActive() {
-		m.kept, m.keptUntil = m.census, m.now.Add(inferenceTime)
+	} else if news := m.inTime(f, animationsBetween(s, &m.place, &place)); len(news) > 0 {
+		m.play(news, still)
 	}
-	m.of, m.place, m.census = id, place, census
+	m.of = id
+	m.place = place
+	m.census = census
 }
 
-// movesBetween lead from one last phase to another, forwards or backwards.
-func movesBetween(s *story.Story, from, to *story.Phase) (moves []passage) {
+// animationsBetween lead from one last phase to another, forwards or backwards.
+func animationsBetween(s *story.Story, from, to *story.Phase) (list []animation) {
 	back := to.Last < from.Last || !to.Exists()
 	if back {
 		from, to = to, from
 	}
 	for _, p := range s.Between(from, to) {
-		moves = append(moves, passage{p, back})
+		list = append(list, animation{Phase: p, back: back})
 	}
 	if back {
-		slices.Reverse(moves)
+		slices.Reverse(list)
 	}
-	return moves
+	return list
 }
 
-func (m *motion) play(moves []passage, still bool) {
-	if still || len(m.moves) > 0 && m.moves[0].back != moves[0].back {
-		m.moves = nil
-	}
-	idle := len(m.moves) == 0
-	for _, x := range moves {
-		m.enqueue(x)
-	}
-	m.due, m.keptUntil = m.now.Add(burstTime), time.Time{}
-	if idle {
-		m.beginMove()
-	}
-}
-
-// enqueue adds a move, or joins it to one that waits: to the rest of its own phase, or if many wait to any like it.
-func (m *motion) enqueue(x passage) {
-	for i := len(m.moves) - 1; i > 0; i-- {
-		waiting := &m.moves[i]
-		if waiting.First == x.First || len(m.moves) >= movesApart && waiting.Edges[0].Edge == x.Edges[0].Edge {
-			x.AddEdges(waiting.Edges, 1)
-			*waiting = x
-			return
+// inTime gives new animations their deadlines, and leaves out those that have missed them. An observer sees the counts
+// change before it can infer the steps, so its marks may be late from the start.
+func (m *motion) inTime(f *model.Frame, news []animation) (kept []animation) {
+	changesCounts := func(e story.EdgeCount) bool { return e.From != e.To }
+	for _, x := range news {
+		x.deadline = m.now.Add(mostDelay)
+		if f.Mode.Beside() && f.Past == nil && slices.ContainsFunc(x.Edges, changesCounts) {
+			x.deadline = m.censusAt.Add(mostDelay)
+		}
+		if !m.now.After(x.deadline) {
+			kept = append(kept, x)
 		}
 	}
-	m.moves = append(m.moves, x)
+	return kept
 }
 
-func (m *motion) beginMove() {
-	share := m.due.Sub(m.now) / time.Duration(len(m.moves))
-	m.began, m.ends = m.now, m.now.Add(min(moveTime, max(shortestMove, share)))
+func (m *motion) play(news []animation, still bool) {
+	if still || (m.isActive() && m.animations[0].back != news[0].back) {
+		m.animations = nil
+	}
+	idle := !m.isActive()
+	m.stepped = still && len(news) == 1
+	for _, x := range news {
+		last := len(m.animations) - 1
+		if last > 0 && m.animations[last].First == x.First { // the rest of a phase that still waits
+			m.animations[last].AddEdges(x.Edges, 1)
+		} else {
+			m.animations = append(m.animations, x)
+		}
+	}
+	if idle {
+		m.begin()
+	}
+}
+
+// begin starts the first animation. It is quick if others wait, so that they can meet their deadlines.
+func (m *motion) begin() {
+	share := animationTime
+	if waiting := len(m.animations) - 1; waiting > 0 {
+		left := m.animations[waiting].deadline.Sub(m.now) - minRedrawInterval
+		share = left / time.Duration(waiting)
+	}
+	m.began = m.now
+	m.ends = m.now.Add(min(animationTime, max(shortestAnimation, share)))
 }
 
 // advance sets the clock.
 func (m *motion) advance(now time.Time) {
 	m.now = now
-	if len(m.moves) == 0 || now.Before(m.ends) {
+	if !m.isActive() || now.Before(m.ends) {
 		return
 	}
-	m.moves = m.moves[1:]
-	if len(m.moves) > 0 {
-		m.beginMove()
+	m.animations = slices.DeleteFunc(m.animations[1:], func(x animation) bool { return now.After(x.deadline) })
+	if m.isActive() {
+		m.begin()
 	}
 }
 
-// current is the move under way, or nil.
-func (m *motion) current() *passage {
-	if len(m.moves) == 0 {
+// current is the animation under way, or nil.
+func (m *motion) current() *animation {
+	if !m.isActive() {
 		return nil
 	}
-	return &m.moves[0]
+	return &m.animations[0]
 }
 
-// apply gives a scene the marks, and the counts that go with them: those who travel are in no box.
+// apply gives a scene the marks.
 func (m *motion) apply(s *scene) {
-	if m.now.Before(m.keptUntil) {
-		s.Census = m.kept
+	x := m.current()
+	if x == nil {
+		return
 	}
-	waiting := m.moves
-	if x := m.current(); x != nil {
-		waiting = waiting[1:]
-		s.progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began)) / travelShare
-		if s.progress < 1 {
-			s.marks, s.back = x.Edges, x.back
+	s.progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began)) / travelShare
+	if s.progress >= 1 {
+		return
+	}
+	s.marks = x.Edges
+	s.back = x.back
+	if !m.stepped {
+		return
+	}
+	for _, e := range x.Edges {
+		switch {
+		case e.From == e.To: // on a loop, they keep their state
+		case x.back:
+			s.Add(e.From, -e.N)
+		default:
+			s.Add(e.To, -e.N)
 		}
 	}
-	for _, e := range s.marks {
-		if e.From != e.To { // on a loop, they keep their state
-			s.Add(turned(e, s.back).To, -e.N)
-		}
-	}
-	for _, x := range waiting {
-		for _, e := range x.Edges {
-			s.Undo(turned(e, x.back))
-		}
-	}
-}
-
-// turned is an edge in the direction in which it is travelled.
-func turned(e story.EdgeCount, back bool) story.EdgeCount {
-	if back {
-		e.From, e.To = e.To, e.From
-	}
-	return e
 }

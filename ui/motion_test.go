@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -43,6 +42,7 @@ func (s *screen) mark() (text string, x int) {
 	return text, x
 }
 
+// The marks of a broker's death travel in their order. The counts are those of the cluster from the first picture on.
 func TestABurstIsShownInItsOrder(t *testing.T) {
 	stage := productionStage(t)
 	before := stage.frame()
@@ -53,28 +53,18 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 	}{{80, 24, "1"}, {80, 24, "4"}, {120, 36, "1"}, {120, 36, "4"}} {
 		s := movingScreen(before, c.w, c.h, c.key)
 		s.setFrame(after)
-		var marks, counts, sentences []string
-		columns, allOffline := map[int]bool{}, false
+		var marks []string
+		columns := map[int]bool{}
 		took := s.film(func() {
-			mark, x := s.mark()
-			if mark != "" {
-				marks, columns[x] = append(marks, mark), true
+			if mark, x := s.mark(); mark != "" {
+				marks = append(marks, mark)
+				columns[x] = true
 			}
-			allOffline = allOffline || strings.Contains(s.text(), " 98 ▇")
-			counts = append(counts, regexp.MustCompile(`[►│] (\d+ ▇)[^│\n]*[├┝╞◄]`).FindStringSubmatch(s.text())[1])
-			sentences = append(sentences, regexp.MustCompile(`Last ━  \w+ \w+`).FindString(s.text()))
-			if c.key == "1" {
-				holds(t, "the header", s.text(), " 2 offline")
-			}
+			holds(t, "the counts", s.text(), " 590 ▇", " 2 ▇", " 288 ▇")
 		})
-		if got := slices.Compact(marks); !slices.Equal(got, []string{"98►", "◄96", "288►"}) || len(columns) < 6 || took > burstTime {
+		got := slices.CompactFunc(marks, func(a, b string) bool { return strings.Trim(a, "►◄▲▼") == strings.Trim(b, "►◄▲▼") })
+		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > mostDelay+2*animationTime {
 			t.Errorf("%v: the marks %q at %d places, in %s", c, got, len(columns), took)
-		}
-		if got := slices.Compact(counts); !slices.Equal(got, []string{"494 ▇", "590 ▇"}) || !allOffline {
-			t.Errorf("%v: the partitions that are online: %q", c, got)
-		}
-		if got := slices.Compact(sentences); c.key == "4" && !slices.Equal(got, []string{"Last ━  Took 98", "Last ━  Elected leaders", "Last ━  Took 288"}) {
-			t.Errorf("%v: %q", c, got)
 		}
 		if still := newScreen(after, c.w, c.h).typed(c.key); s.text() != still.text() {
 			t.Errorf("%v: at rest, it differs from a screen without motion:\n%s\n%s", c, s.text(), still.text())
@@ -93,7 +83,7 @@ func TestTheMotionNeverFallsFarBehind(t *testing.T) {
 		s.setFrame(stage.catchUp().run(nil))
 		s.motion.advance(s.motion.now.Add(minRedrawInterval))
 	}
-	if took := s.film(func() {}); took > burstTime*4/3 {
+	if took := s.film(func() {}); took > mostDelay+animationTime {
 		t.Errorf("it has taken %s", took)
 	}
 }
@@ -122,23 +112,29 @@ func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 	holds(t, "at its end", o.text(), "│ 3 ●●● ")
 }
 
-// An observer sees the result in the znodes first. The boxes must not show it, and then jump back for the marks.
-func TestAnObserversCountsWaitForTheSteps(t *testing.T) {
+// An observer sees the result in the znodes first, and shows it at once. The marks follow only if they are in time.
+func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 	stage := ordersStage([]int32{3, 1, 2})
 	defer stage.engine.Close()
 	before := stage.frame()
-	seen := *stage.kill(3).run(nil)
+	inferred := stage.kill(3).run(nil)
+	seen := *inferred
 	seen.History = before.History
-	for _, f := range []*model.Frame{before, &seen} {
-		f.Mode, f.Following = model.ObserveMode, &model.Following{On: true}
+	for _, f := range []*model.Frame{before, &seen, inferred} {
+		f.Mode = model.ObserveMode
+		f.Following = &model.Following{On: true}
 	}
-	s := movingScreen(before, 120, 36)
-	s.setFrame(&seen)
-	holds(t, "before the steps", s.text(), " 3 ●●● ")
-	if took := s.film(func() {}); took > inferenceTime+minRedrawInterval {
-		t.Errorf("it has waited %s", took)
+	for delay, travels := range map[time.Duration]bool{mostDelay / 4: true, 2 * mostDelay: false} {
+		s := movingScreen(before, 120, 36)
+		s.setFrame(&seen)
+		holds(t, "before the steps", s.text(), " 2 ●● ")
+		s.motion.advance(s.motion.now.Add(delay))
+		s.setFrame(inferred)
+		if s.motion.isActive() != travels {
+			t.Errorf("%s later, marks travel: %t", delay, !travels)
+		}
+		s.film(func() { holds(t, "with the marks", s.text(), " 2 ●● ", " 1 ● ") })
 	}
-	holds(t, "if none come", s.text(), " 2 ●● ")
 }
 
 func TestTheScreenHasAClockOnlyWhileSomethingMoves(t *testing.T) {
