@@ -2,7 +2,6 @@ package ui
 
 import (
 	"cmp"
-	"slices"
 
 	"kstate/model"
 )
@@ -12,7 +11,7 @@ const bannerRows = 2
 
 // drawBanner takes the first rows of an area for the goal of the scenario, or for what it is doing.
 func drawBanner(a *area, f *model.Frame) {
-	s, more := f.Scenario, line{{keyName, "H"}, {faint, " more"}}
+	s, more := f.Scenario, line{{keyName, "H"}, {faint, " hints"}}
 	l := line{{heading, "Goal: "}, {strong, s.Goal}}
 	reached := line{{good, "✓ Goal reached: "}, {good, s.Goal}}
 	switch {
@@ -30,13 +29,13 @@ func drawBanner(a *area, f *model.Frame) {
 	case s.Goal == "":
 		l = line{{heading, "Scenario: "}, {strong, cmp.Or(s.Title, s.Name)}}
 	}
-	w := a.w - width(more.text()) - 1
-	rows := wrap(l, w, keyGap)
-	if len(rows) > bannerRows {
-		rows = append(rows[:bannerRows-1], slices.Concat(rows[bannerRows-1], rows[bannerRows][1:]))
+	w := a.w - len(" H hints")
+	// The goal alone decides on the height, so that nothing below moves while the scenario goes on.
+	rows := min(len(wrap(reached, w, keyGap)), bannerRows)
+	if s.Failed != "" {
+		rows = bannerRows
 	}
-	h := max(len(rows), min(len(wrap(reached, w, keyGap)), bannerRows)) // reaching the goal moves nothing below
-	banner := a.take(h)
-	banner.sub(0, 0, w, len(rows)).putLines(rows)
+	banner := a.take(rows)
+	banner.sub(0, 0, w, rows).putLines(wrap(l, w, keyGap))
 	banner.sub(w+1, 0, a.w, 1).putLine(0, more)
 }

@@ -2,6 +2,8 @@ package ui
 
 import "kstate/model"
 
+const leadersTitle = "Leaders by broker"
+
 // barColumns is how many brokers have room side by side.
 func barColumns(w int) int { return max(1, w/30) }
 
@@ -11,7 +13,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 	if n < len(f.Brokers) {
 		info = itoa(n) + " of " + itoa(len(f.Brokers))
 	}
-	a = a.title("Leaders by broker", false, info)
+	a = a.title(leadersTitle, false, info)
 	most, ids, w := 1, 0, a.w/barColumns(a.w)
 	for _, b := range f.Brokers {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))

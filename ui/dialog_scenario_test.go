@@ -47,7 +47,7 @@ func TestTheGoalTakesNothingsPlace(t *testing.T) {
 				s.at(v)
 				text := s.text()
 				rows := strings.Split(text, "\n")
-				if !strings.Contains(rows[0], "5 Log") || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H more") {
+				if !strings.Contains(rows[0], "5 Log") || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H hints") {
 					t.Errorf("%dx%d, view %s: the views, or %q, are not there:\n%s", size.w, size.h, v, said, text)
 				}
 				if v == "Step" && size.w >= 80 {

@@ -53,7 +53,11 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 		out.remark = partitionRemark(f.Cluster())
 	}
 	still := d.pace.isStill(f)
-	if last := d.lastPhase(s); still || d.showsSteps() || d.motion.current() != nil || f.Now-last.At < litMillis {
+	last := d.lastPhase(s)
+	switch running := d.motion.current(); {
+	case running != nil && !still:
+		out.light(&running.Phase, lastEdge)
+	case still || d.showsSteps() || f.Now-last.At < litMillis:
 		out.light(&last, lastEdge)
 	}
 	if still || f.Pace > 0 {
@@ -152,8 +156,6 @@ func (s *scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	}
 	x := a.put(0, 0, heading, title)
 	switch {
-	case p.H == 1:
-		return
 	case s.of != "":
 		a.put(x, 0, plain, " of "+s.topicName(a.w-x-len(" of ")))
 		return
@@ -173,13 +175,14 @@ func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
 	if !drawn {
 		return
 	}
+	from, to := p.Gap(at) // beside a count, it would read as a part of that
 	text := rounded(x.N) + head
 	if head == "◄" {
 		text = head + rounded(x.N)
 	} else {
 		at.X -= width(text) - 1
 	}
-	a.put(max(0, min(at.X, a.w-width(text))), at.Y, moving, text)
+	a.put(max(from, min(at.X, to-width(text))), at.Y, moving, text)
 }
 
 func (s *scene) topicName(w int) string {
@@ -205,7 +208,7 @@ func lightEdge(a area, p *graph.Picture, t traffic) {
 	}
 }
 
-// labelEdge writes the number on an edge. Without room there, it goes into the border of the box that the edge leads to.
+// labelEdge writes the number on an edge. Without room there, it goes into the border of its box.
 func labelEdge(a area, p *graph.Picture, t traffic) {
 	number := rounded(t.n)
 	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
@@ -214,12 +217,8 @@ func labelEdge(a area, p *graph.Picture, t traffic) {
 			return
 		}
 	}
-	if n := p.Node(t.To); n != nil && n.H > 1 {
-		sign := "+"
-		if t.From == t.To {
-			sign = "↻"
-		}
-		a.put(n.X+min(6, n.W-3-len(number)), n.Y+n.H-1, t.st, sign+number)
+	if n := p.Node(t.To); n != nil && n.H > 1 { // the loop at the side of a box
+		a.put(n.X+1, n.Y+n.H-1, t.st, number+" again")
 	}
 }
 

@@ -285,7 +285,7 @@ func first[A, B any](a A, _ B) A { return a }
 
 // Whichever edge is taken, in drawings of any size, the graphs say by how many.
 func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
-	for _, pair := range []*graph.Pair{graph.Large(), graph.Medium(), graph.Small()} {
+	for _, pair := range []*graph.Pair{graph.Boxed(), graph.Flat()} {
 		for _, step := range transitions() {
 			x, _ := graph.TransitionOf(step)
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
@@ -306,7 +306,7 @@ func TestAnEdgeFades(t *testing.T) {
 	for ago, want := range map[int64]string{0: "┝━ 2 ━►", litMillis: "├─────► Offline"} {
 		f := after(step, step)
 		f.Run, f.Now = model.Running, testNow+ago
-		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "\nReplicas")
+		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), " Replicas")
 		holds(t, fmt.Sprint(ago, " ms later"), replicas, want)
 		holds(t, "the Step view", newScreen(f, 120, 36).typed("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
 	}

@@ -13,11 +13,16 @@ const (
 	tallest             = 100 // more rows than any screen has
 	viewHeight          = usualHeight - 4
 
+	narrowPane = minWidth // below this width, the entries of a pane take several rows
+
 	// The least widths of the panes beside the graphs: for short lists, and for findings.
 	narrowSide, wideSide = 32, 56
 )
 
 func (d *dashboard) tooSmall() bool { return d.w < minWidth || d.h < minHeight }
+
+// isLow reports whether the views need every row.
+func (d *dashboard) isLow() bool { return d.h <= usualHeight+4 }
 
 // render draws the whole screen.
 func (d *dashboard) render() {
@@ -54,52 +59,57 @@ func (d *dashboard) drawTooSmall(a area) {
 // drawFrame draws the views between the rows that are always there.
 func (d *dashboard) drawFrame(a area) {
 	d.drawTabs(a.take(1))
-	d.drawStatus(a.take(1))
+	header := a.take(1)
+	d.drawStatus(header)
 	if d.frame.Scenario != nil {
 		drawBanner(&a, d.frame)
 	}
-	if hint := d.demoHint(); hint != nil {
+	if hint := d.demoHint(); hint != nil && d.isLow() { // it covers the address, which a demo does not need
+		row := header.sub(len(" LAB  "), 0, a.w, 1)
+		row.clear()
+		row.putLine(0, hint)
+	} else if hint != nil {
 		a.take(1).putLine(0, hint)
 	}
 	status := a.takeLast(1)
-	if d.showsSteps() && !d.zoomed {
-		d.drawSteppedFrame(a)
-	} else {
-		held, assumptions := d.heldStepLines(a.w), assumptionLines(d.frame, a.w)
-		a.take(len(held)).putLines(held)
-		d.drawStripIfRoom(&a)
-		a.take(len(assumptions)).putLines(assumptions)
-		if d.frame.Past != nil && !d.showsSteps() {
-			d.drawTimeline(a.takeLast(1))
-		}
-		d.drawBody(a, nil)
+	hasStrip := d.drawStripIfRoom(&a)
+	switch {
+	case d.frame.Progress != nil: // of half a cluster, every count and state would be wrong
+		a.put(1, 1, faint, "The cluster is shown when all of it has been read.")
+	case d.zoomed:
+		d.drawBody(a)
+	case d.showsSteps() && hasStrip:
+		d.drawStepView(d.drawMigration(a), d.remarks(a.w))
+	case d.showsSteps():
+		d.drawStepView(d.drawMigration(a), d.heldStepLines(a.w))
+	case d.view == &d.home && !showsSummary(d.frame):
+		d.drawHome(a)
+	default:
+		d.drawBody(a)
 	}
 	d.drawRunStatus(status)
 }
 
-// drawSteppedFrame puts the rows that come and go below the graphs, so that these keep their places.
-func (d *dashboard) drawSteppedFrame(a area) {
-	remarks := d.heldStepLines(a.w)
-	if d.drawStripIfRoom(&a) {
-		remarks = append(assumptionLines(d.frame, a.w), remarks...)
-	}
-	d.drawBody(a, remarks)
+// remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.
+func (d *dashboard) remarks(w int) []line {
+	return append(d.heldStepLines(w), assumptionLines(d.frame, w)...)
 }
 
 // drawStripIfRoom leaves the health strip out where the Step view needs every row.
 func (d *dashboard) drawStripIfRoom(a *area) (drawn bool) {
-	if d.showsSteps() && d.h <= usualHeight+4 {
+	if d.showsSteps() && d.isLow() {
 		return false
 	}
 	d.drawStrip(a.take(1))
 	return true
 }
 
-// drawBody shows the view, and others around it as far as there is room. The remarks are for the Step view.
-func (d *dashboard) drawBody(a area, remarks []line) {
-	if d.frame.Progress != nil { // of half a cluster, every count and state would be wrong
-		a.put(1, 1, faint, "The cluster is shown when all of it has been read.")
-		return
+// drawBody shows the remarks, the view, and others around it as far as there is room.
+func (d *dashboard) drawBody(a area) {
+	remarks := d.remarks(a.w)
+	a.take(len(remarks)).putLines(remarks)
+	if d.frame.Past != nil && !d.showsSteps() {
+		d.drawTimeline(a.takeLast(1))
 	}
 	a = d.drawMigration(a)
 	if d.view == &d.brokers && !d.zoomed {
@@ -111,9 +121,7 @@ func (d *dashboard) drawBody(a area, remarks []line) {
 	case d.zoomed:
 		d.drawView(a, d.view)
 	case d.view == &d.home:
-		d.drawHome(a)
-	case d.showsSteps():
-		d.drawStepView(a, remarks)
+		d.drawHomeOfLogs(a)
 	case d.view == &d.topics:
 		d.drawTopics(a)
 	case d.view == &d.brokers && !d.frame.Mode.Beside() && a.h >= 2*len(d.frame.Brokers)+2*listChrome+2:

@@ -2,98 +2,140 @@ package ui
 
 import "kstate/ui/internal/graph"
 
+// homeLayout is where the panes of Home are. It follows from the size of the screen alone: what happens in the cluster
+// changes only their contents. A pane that does not fit has no rows.
+type homeLayout struct {
+	findings, graphs, partitions area
+	leaders, queue, events       area
+	drawings                     *graph.Pair // nil if there is room only for the counts
+}
+
+// The heights of panes include their titles.
 const (
-	attentionHeight = 6 // least height of the findings, if there are that many
-	logHeight       = 3 // least height of the events
+	leastFindings = 3 // the worst cause and its fix
+	usualFindings = 7
+	mostFindings  = 14
+	leastQueue    = 2
+	logHeight     = 3 // the least for events
+	leastLeaders  = 4
+
+	gutter      = 2   // between two columns of panes
+	sideBySide  = 116 // the width from which there are two columns
+	graphsWidth = usualWidth + 2
 )
 
-// drawHome shows what needs attention, the graphs, the deletion queue, and what just happened. Partitions
-// and brokers get the room that is left.
+func layOutHome(a area) homeLayout {
+	if a.w >= sideBySide {
+		return layOutColumns(a)
+	}
+	return layOutStack(a)
+}
+
+// layOutColumns has the findings above the graphs, and the short lists on their right.
+func layOutColumns(a area) (l homeLayout) {
+	left := a.sub(0, 0, graphsWidth+(a.w-sideBySide)/3, a.h)
+	right := a.sub(left.w+gutter, 0, a.w, a.h)
+
+	l.drawings = homeDrawings(left, 0)
+	graphs := graphsHeight(l.drawings)
+	findings := left.h - graphs
+	if findings > mostFindings+leastGrid {
+		findings = mostFindings
+	}
+	l.findings = left.take(findings)
+	l.graphs = left.take(graphs)
+	l.partitions = left
+
+	l.leaders = right.take(min(findings, right.h/2))
+	l.queue = right.take(max(leastQueue+1, right.h*2/5))
+	l.events = right
+	return l
+}
+
+// layOutStack has all panes below each other. Those at its end need a taller screen than 24 rows.
+func layOutStack(a area) (l homeLayout) {
+	l.drawings = homeDrawings(a, leastQueue+logHeight)
+	graphs := graphsHeight(l.drawings)
+	spare := a.h - graphs - usualFindings - leastQueue
+
+	queue := leastQueue + max(0, spare/6)
+	findings := min(mostFindings, usualFindings+spare/3)
+	if rest := a.h - graphs - queue - findings; rest < logHeight {
+		findings += rest
+	}
+	l.findings = a.take(findings)
+	l.graphs = a.take(graphs)
+	l.queue = a.take(queue)
+	if a.h >= 2*leastLeaders {
+		l.leaders = a.take(leastLeaders)
+	}
+	l.events = a
+	return l
+}
+
+// homeDrawings chooses the graphs for a column that has the findings above them. Boxes must leave some rows below.
+func homeDrawings(column area, below int) *graph.Pair {
+	switch {
+	case column.w < usualWidth:
+		return nil
+	case column.h >= usualFindings+graphsHeight(graph.Boxed())+below:
+		return graph.Boxed()
+	case column.h >= leastFindings+graphsHeight(graph.Flat())+leastQueue:
+		return graph.Flat()
+	}
+	return nil
+}
+
+// graphsHeight is that of the pane with some drawings. Only the boxes can afford a row for its title.
+func graphsHeight(drawings *graph.Pair) int {
+	switch drawings {
+	case nil:
+		return countsHeight
+	case graph.Boxed():
+		return drawings.Height() + 1
+	}
+	return drawings.Height()
+}
+
+// drawHome shows what needs attention, the graphs, the leaders, the deletion queue, and what just happened.
 func (d *dashboard) drawHome(a area) {
-	if showsSummary(d.frame) {
-		d.drawHomeOfLogs(a)
-		return
-	}
-	if a.w > graph.Large().Width()+wideSide && a.h >= graph.Large().Height()+attentionHeight {
-		d.drawWideHome(a)
-		return
-	}
-	queue, wanted, log := d.queueOnHome(a.h/6), d.home.height(d.frame, a.w), logHeight
-	rest := a.h - queue - wanted
-	if a.h > usualHeight { // there is room for many findings, and the graphs
-		rest = max(rest, graph.Tiny().Height())
-	} else if d.motion.isActive() && a.h >= 3*graph.NoDeletion.Smallest().Height() { // a burst has the most findings while it lasts
-		rest = max(rest, graph.NoDeletion.Smallest().Height())
-	}
-	if welcomes(d.frame) && rest-log < graph.Small().Height() { // boxes matter more
-		log = 0
-	}
-	need := graph.AllStates
-	elects := queue <= 1 && graphsFor(d.following.Request(d.frame)) != graph.AllStates
-	if rest < graph.Tiny().Height() || elects && rest-log < graph.Small().Height() { // the tiny ones lack the way back to Online
-		need = graph.NoDeletion
-	}
-	if rest-log < need.Smallest().Height() {
-		log = 0
-	}
-	g, graphs := graphsBeside(need, a.w, rest-log)
-	if g == nil && rest >= countsHeight+logHeight {
-		log = logHeight
-	}
-	findings := min(wanted, a.h-queue-graphs-log)
-	if welcomes(d.frame) && findings == wanted && a.h-queue-graphs-findings == 1 { // its last row is mostly empty, and the events need two
-		findings--
-	}
-	d.drawView(a.take(findings), &d.home)
-	middle := a.take(graphs)
-	if g != nil && a.w > max(g.Width(), usualWidth)+narrowSide {
-		var side area
-		middle, side = middle.split(g.Width() + 1)
-		d.drawBrokersAndPartitions(side)
-	}
-	d.drawGraphs(middle, g)
-	d.drawView(a.take(queue), &d.deletion)
-	if a.h > 1 {
-		d.drawView(a, &d.episodes)
-	}
-}
+	f, l := d.frame, layOutHome(a)
 
-// queueOnHome is the height of the deletion queue. On a small screen, an empty one gives way.
-func (d *dashboard) queueOnHome(topics int) int {
-	h := d.deletion.height(d.frame, max(topics, 1), 0)
-	if h == 1 && d.h <= usualHeight {
-		return 0
+	// What comes and goes takes its rows from the findings, so that no pane moves.
+	if f.Past != nil {
+		d.drawTimeline(l.findings.takeLast(1))
 	}
-	return h
-}
-
-func (d *dashboard) drawWideHome(a area) {
-	left, right := a.split(graph.Large().Width() + 1)
-	d.drawGraphs(left.take(graph.Large().Height()), graph.Large())
-	d.drawView(left.take(d.queueOnHome(left.h/4)), &d.deletion)
-	d.drawBrokersAndPartitions(left)
-	findings := max(attentionHeight, min(d.home.height(d.frame, right.w), right.h*2/3))
-	if welcomes(d.frame) && right.w < welcomeWidth { // each demo takes several rows
-		findings = graph.Large().Height()
+	remarks := cutLines(d.remarks(l.findings.w), l.findings.h-leastFindings)
+	l.findings.takeLast(len(remarks)).putLines(remarks)
+	migration := d.migrationPane(l.findings.w, a.h)
+	if migration.height() <= l.findings.h-leastFindings {
+		migration.draw(l.findings.takeLast(migration.height()))
+		d.drawHomeGraphs(l.graphs, l.drawings)
+	} else {
+		migration.draw(l.graphs) // a small screen has room for only one of them, and Step has the graphs too
 	}
-	d.drawView(right.take(findings), &d.home)
-	d.drawView(right, &d.episodes)
-}
 
-func (d *dashboard) drawBrokersAndPartitions(a area) {
-	f := d.frame
+	d.drawView(l.findings, &d.home)
+	d.drawView(l.queue, &d.deletion)
+	if l.events.h > 0 {
+		d.drawView(l.events, &d.episodes)
+	}
 	if f.Unaware() || f.View == nil {
+		l.leaders.title(leadersTitle, false, "not known")
 		return
 	}
-	brokers := 1 + (len(f.Brokers)+barColumns(a.w)-1)/barColumns(a.w)
-	if barColumns(a.w) > 1 && len(f.Brokers) <= a.h/4 {
-		brokers = 1 + len(f.Brokers)
+	drawBrokerBars(l.leaders, f)
+	if l.partitions.h > 0 {
+		drawWorstPartitions(l.partitions, f)
 	}
-	if names := len("PARTITION") * 2; a.w >= names+3*len(f.Brokers) {
-		brokers = min(brokers, max(a.h/2+1, a.h-f.View.PartitionCount()-2))
+}
+
+func (d *dashboard) drawHomeGraphs(a area, drawings *graph.Pair) {
+	if drawings != nil {
+		if a.h > drawings.Height() {
+			a = a.title("State machines", false, "")
+		}
+		a = a.sub((a.w-drawings.Width())/2, 0, a.w, a.h)
 	}
-	drawBrokerBars(a.take(brokers), f)
-	if a.h > logHeight {
-		drawWorstPartitions(a, f)
-	}
+	d.drawGraphs(a, drawings)
 }

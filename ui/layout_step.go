@@ -11,6 +11,9 @@ const leastGrid = 4
 // farBelow is the number of rows between the graphs and the sentences from which they no longer read as one.
 const farBelow = 16
 
+// mostStepRows keeps the panes of the Step view together on a very tall screen. The events get the rest.
+const mostStepRows = 48
+
 // graphsFor are the graphs that a request needs; it may be nil.
 func graphsFor(r *story.Request) graph.Need {
 	if r == nil {
@@ -49,6 +52,10 @@ func (d *dashboard) showsQueue() bool {
 // The places of the graphs follow from the size of the area and the kind of the request alone, so that they hold still
 // from its first step to its last. Whatever comes and goes takes its rows from the panes below them.
 func (d *dashboard) drawStepView(a area, remarks []line) {
+	eventsBelow := a.h >= mostStepRows+2*logHeight
+	if eventsBelow {
+		d.drawView(a.takeLast(a.h-mostStepRows), &d.episodes)
+	}
 	r, room := d.request(), a.h-narrationHeight
 	head, need, below := requestHeight, graphsFor(r), leastGrid
 	if d.showsQueue() {
@@ -79,7 +86,7 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 	if beside {
 		var side area
 		a, side = a.split(max(g.Width(), usualWidth) + 1)
-		d.drawBesideGraphs(side, need)
+		d.drawBesideGraphs(side, need, !eventsBelow)
 	}
 	middle := a.take(graphs)
 	if g != nil && !beside && middle.w >= 2*g.Width() {
@@ -97,11 +104,11 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 // queueHeight is that of the deletion queue, if it shares room rows with the graphs and the grid.
 func (d *dashboard) queueHeight(room int) int {
 	const topicAndStages = 3 // with the title
-	spare := room - leastGrid - graph.Tiny().Height()
+	spare := room - leastGrid - graph.Flat().Height()
 	h := topicAndStages + max(0, spare/5-1)
 	if d.view == &d.deletion {
 		h = d.deletion.height(d.frame, max(3, room/3), deletionDetails)
-	} else if spare > graph.Large().Height() {
+	} else if spare > graph.Boxed().Height() {
 		h += deletionDetails - 1
 	}
 	return min(h, room-countsHeight)
@@ -118,6 +125,7 @@ func (d *dashboard) drawBelowGraphs(a area, r *story.Request, stepsBeside bool) 
 		h := min(electionHeight(f, e), max(leastElection, a.h-leastGrid))
 		switch {
 		case a.h-h >= leastGrid-1:
+			a.h = min(a.h, h+d.gridHeight(r)) // it stays near the grid
 			d.drawElection(a.takeLast(h), e, r)
 		case r == nil || r.Kind == story.Elects || e.Stage(f) < story.Told: // only one of them fits
 			d.drawElection(a.takeLast(a.h), e, r)
@@ -140,12 +148,23 @@ func (d *dashboard) drawBelowGraphs(a area, r *story.Request, stepsBeside bool) 
 	}
 }
 
+// gridHeight is what the replicas below the graphs need, with a row between them and the next pane. r may be nil.
+func (d *dashboard) gridHeight(r *story.Request) int {
+	rows := d.frame.Cluster().PartitionCount()
+	if t, _ := d.following.States(d.frame, d.following.Topic()); t != nil {
+		rows = t.PartitionCount()
+	} else if r != nil && len(r.Partitions) > 0 {
+		rows = len(r.Partitions)
+	}
+	return rows + listChrome + 1
+}
+
 // drawBesideGraphs lists the steps. Below them are the leaders if the request moves those, or else the events.
-func (d *dashboard) drawBesideGraphs(a area, need graph.Need) {
+func (d *dashboard) drawBesideGraphs(a area, need graph.Need, withEvents bool) {
 	switch {
 	case need != graph.AllStates && !d.frame.Unaware():
 		d.drawLeaderBars(a.takeLast(min(len(d.frame.Brokers)+1, a.h/2)))
-	case a.h >= 4*logHeight && !d.pace.isStill(d.frame):
+	case withEvents && a.h >= 4*logHeight && !d.pace.isStill(d.frame):
 		d.drawView(a.takeLast(a.h*2/5), &d.episodes)
 	}
 	d.drawSteps(a)

@@ -13,36 +13,62 @@ var brokerModes = [][2]string{{"zookeeper", "ZooKeeper"}, {"hybrid", "hybrid"}, 
 
 const modeBoxRows = 3
 
-// drawMigration shows a migration to KRaft above the views that it belongs to, and returns the rest of the area.
-func (d *dashboard) drawMigration(a area) area {
+// migrationPane shows a migration to KRaft. Its zero value has no rows.
+type migrationPane struct {
+	*model.Migration
+	info        string
+	phase, next []line
+}
+
+// migrationPane is for an area of w columns and h rows, which it shares with a view.
+func (d *dashboard) migrationPane(w, h int) migrationPane {
 	f := d.frame
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
-	least, belongs := map[view]int{&d.home: logHeight + 2, &d.brokers: logHeight, &d.graphs: graph.Tiny().Height() + narrationHeight + 1}[d.view]
-	if m == nil || !m.Exists || !belongs || d.zoomed {
-		return a
+	if m == nil || !m.Exists {
+		return migrationPane{}
 	}
-	phase, next := wrapText(strong, m.Text, a.w, 0), wrap(line{{faint, "Next: "}, {plain, m.Next}}, a.w, len("Next: "))
-	if most := max(2, a.h/4); len(next) > most {
-		next = append(next[:most-1], line{{faint, "      … kstate migrate status says the rest"}})
+	p := migrationPane{Migration: m, info: strings.Join(m.Phases, " or ")}
+	p.next = wrap(line{{faint, "Next: "}, {plain, m.Next}}, w, len("Next: "))
+	if most := max(2, h/4); len(p.next) > most {
+		p.next = append(p.next[:most-1], line{{faint, "      … kstate migrate status says the rest"}})
 	}
-	if len(phase) > 1 || a.h < viewHeight-2 { // the title has its name
-		phase = nil
+	if width(m.Text) <= w && d.h >= usualHeight { // otherwise the title has its name
+		p.phase = []line{{{strong, m.Text}}}
 	}
-	h := 1 + len(phase) + modeBoxRows + len(next)
-	if a.h-h < least {
-		return a
-	}
-	info := strings.Join(m.Phases, " or ")
 	if isStale(f) {
-		info += ", when the connection was lost"
-	} else if m.Since > 0 && info == "waiting" {
-		info += " for " + ageText(f.Now-m.Since)
+		p.info += ", when the connection was lost"
+	} else if m.Since > 0 && p.info == "waiting" {
+		p.info += " for " + ageText(f.Now-m.Since)
 	}
-	pane := a.sub(0, 0, a.w, h).title("Migration to KRaft", false, info)
-	pane.putLines(phase)
-	drawModes(pane.below(len(phase)), m)
-	pane.below(len(phase) + modeBoxRows).putLines(next)
-	return a.below(h)
+	return p
+}
+
+func (p *migrationPane) height() int {
+	if p.Migration == nil {
+		return 0
+	}
+	return 1 + len(p.phase) + modeBoxRows + len(p.next)
+}
+
+func (p *migrationPane) draw(a area) {
+	if p.Migration == nil {
+		return
+	}
+	a = a.title("Migration to KRaft", false, p.info)
+	a.take(len(p.phase)).putLines(p.phase)
+	if a.h >= modeBoxRows {
+		drawModes(a.take(modeBoxRows), p.Migration)
+	}
+	a.putLines(p.next)
+}
+
+// drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
+func (d *dashboard) drawMigration(a area) area {
+	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
+	if p := d.migrationPane(a.w, a.h); belongs && !d.zoomed && a.h-p.height() >= least {
+		p.draw(a.take(p.height()))
+	}
+	return a
 }
 
 func drawModes(a area, m *model.Migration) {

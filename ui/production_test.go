@@ -110,7 +110,8 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	f := stage.kill(3).run(nil)
 	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
 	s.setFrame(f)
-	holds(t, "Home", s.text(), "Assuming that min.insync.replicas is 1", "press a to ask them", "127.0.0.1:9093 until 18:36:04")
+	holds(t, "Home", s.text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
+	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming that min.insync.replicas is 1", "127.0.0.1:9093 until 18:36:04")
 	holds(t, "Topics", s.typed("2").text(), "may refuse acks=all", "press a to ask them")
 	holds(t, "Step", newScreen(f, 120, 36).typed("4").text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
 	holds(t, "Brokers", s.typed("3").text(), "down since 18:36:04", "127.0.0.1:9093")

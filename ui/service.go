@@ -50,15 +50,16 @@ func serviceNotes(s model.TopicService) (notes []string) {
 // drawTroubledTopics lists the worst topics in a pane that has no keys.
 func drawTroubledTopics(a area, f *model.Frame) {
 	names := worstFirst(f).troubled()
-	if len(names) == 0 {
-		return
-	}
-	a = a.title("Topics in trouble", false, itoa(len(names)))
 	const noteWidth = len(" 100 under-replicated")
 	rows := 1
 	if a.w < 2*noteWidth+leastName/2 {
 		rows = 2
 	}
+	info := itoa(len(names))
+	if shown := (a.h - 1) / rows; shown < len(names) {
+		info = itoa(shown) + " of " + info
+	}
+	a = a.title("Topics in trouble", false, info)
 	for _, name := range names[:min(len(names), a.h/rows)] {
 		if !f.View.KnowsTopic(name) {
 			continue

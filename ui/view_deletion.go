@@ -83,49 +83,66 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	now := f
 	s, f := l.shown(f)
 	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.Topic()
-	rows, more := l.following.Departed(now)
-	info := "empty"
-	if n > 0 || l.query != "" {
-		info = l.info(n)
-	} else if f.View == nil {
-		info = "not known yet"
-	} else if rows != nil {
-		info = ""
-	}
-	if hidden := more + max(0, len(rows)-a.h+1); hidden > 0 {
-		info = strings.TrimSpace(info + " " + model.Plural(hidden, "more deletion") + " under way")
-	}
-	a = a.title("Deletion queue", focused, info)
+	rows, hidden := l.following.Departed(now)
 	if s.has(followed) && !focused {
 		l.choose(followed)
 	}
-	details := max(0, min(deletionDetails, a.h-len(rows)-n))
-	if focused || n > 1 && l.detailed {
-		details = max(details, min(deletionDetails, (a.h-1)/2))
+
+	room := a.h - 1
+	details := max(0, min(deletionDetails, room-len(rows)-n))
+	if focused || (n > 1 && l.detailed) {
+		details = max(details, min(deletionDetails, (room-1)/2))
+	}
+	if a.w < narrowPane { // each deletion takes two rows
+		room /= 2
+		details = 0
 	}
 	listed := len(rows)
-	for _, topic := range l.rows(s, max(0, a.h-len(rows)-details)) {
+	for _, topic := range l.rows(s, max(0, room-len(rows)-details)) {
 		if x, ok := l.following.Deletion(now, topic); ok {
 			rows = append(rows, x)
 		}
 	}
+	rows = rows[:min(len(rows), max(0, room))]
+	if l.query == "" {
+		hidden += listed + n - len(rows)
+	}
+	a = a.title("Deletion queue", focused, l.titleInfo(f, len(rows), hidden))
+
 	columns := fitDeletions(now, rows, a.w)
 	for i := range rows {
-		x, c := &rows[i], columns
+		x, c, first := &rows[i], columns, a.take(1)
 		c.fix = c.fix && (x.Topic != followed || details < 2) // or it has a row of its own
-		c.draw(a.sub(0, 0, a.w, 1), now, x, x.Topic == followed)
-		if i >= listed {
-			l.offer(a.sub(0, 0, a.w, 1), x.Topic, focused && x.Topic == l.cursor)
+		if a.w < narrowPane {
+			drawNarrowDeletion(first, a.take(1), now, x, x.Topic == followed)
+		} else {
+			c.draw(first, now, x, x.Topic == followed)
 		}
-		a = a.below(1)
+		if i >= listed {
+			l.offer(first, x.Topic, focused && x.Topic == l.cursor)
+		}
 		if x.Topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
-			a.putLines(lines)
-			a = a.below(len(lines))
+			a.take(len(lines)).putLines(lines)
 		}
 	}
 	if len(rows) == 0 && l.query != "" {
 		l.drawEmpty(a, "")
 	}
+}
+
+// titleInfo counts the queue. shown is how many deletions have a row, and hidden how many have none.
+func (l *deletionList) titleInfo(f *model.Frame, shown, hidden int) string {
+	switch n := f.Cluster().TopicsToBeDeleted.Len(); {
+	case hidden > 0:
+		return itoa(shown) + " of " + model.Plural(shown+hidden, "topic")
+	case n > 0 || l.query != "":
+		return l.info(n)
+	case f.View == nil:
+		return "not known yet"
+	case shown == 0:
+		return "empty"
+	}
+	return ""
 }

@@ -124,6 +124,17 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	}
 }
 
+// drawNarrowDeletion has the name and the count in one row, and the progress in the next.
+func drawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
+	room, count := first.w-width(" ► "), width(countText(x))
+	deletionColumns{topic: room - keyGap - count, count: count}.draw(first, f, x, followed)
+	progress := deletionColumns{bar: barWidth, waits: room - barWidth - 1}
+	if width(waitsText(x)) > progress.waits { // what it waits for matters more
+		progress = deletionColumns{waits: room}
+	}
+	progress.draw(second, f, x, false)
+}
+
 func retriesText(x *story.Deletion) string {
 	switch x.Retries {
 	case -1:

@@ -142,6 +142,11 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		if ahead(shown, first) {
 			return []line{{clock, {faint, "later: " + episodeTitle(e.Episode)}}}
 		}
+		if a.w < narrowPane { // beside other panes
+			const mostRows = 3
+			text := fitNames(f.Cluster(), e.summary(), 2*a.w)
+			return cutLines(wrap(append(line{clock}, text...), a.w, keyGap), mostRows)
+		}
 		if a.h < effectsHeight {
 			return wrap(append(line{clock}, e.brief(a.w-len(clock.text))...), a.w, len(clock.text))
 		}

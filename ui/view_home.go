@@ -11,6 +11,7 @@ import (
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
 type home struct {
 	finder[string, *model.Concern]
+	worst   string // the key of the worst finding so far
 	demo    demo   // the selected one, while the lab offers them
 	onNotes bool   // the cursor is on the findings below them
 	summary scroll // of Kafka's logs
@@ -104,46 +105,28 @@ func (h *home) move(f *model.Frame, m movement) {
 	}
 }
 
-// height is how many rows the pane would like to have in w columns.
-func (h *home) height(f *model.Frame, w int) int {
-	switch {
-	case !welcomes(f):
-		return h.findingsHeight(f, w)
-	case hasConcerns(f):
-		return welcomeHeight + h.findingsHeight(f, w)
-	}
-	return welcomeHeight
-}
-
-func (h *home) findingsHeight(f *model.Frame, w int) int {
-	rows, opened := 0, selectedRows
-	for c := range f.Attention.All {
-		b := concernBlock{Concern: c, frame: f, w: w, margin: "  ", whole: true}
-		closed := len(b.head())
-		rows += closed
-		if c.Key == h.cursor && h.moved || rows == closed {
-			b.selected, b.focused = true, true
-			opened = max(opened, len(b.head())-closed+len(b.details()))
-		}
-		if rows > tallest {
-			break
-		}
-	}
-	if rows == 0 {
-		_, text := allClear(f)
-		return 1 + len(wrapText(plain, text, w-1, 0))
-	}
-	return 1 + rows + opened
-}
-
 // concern is the selected one, or nil.
 func (h *home) concern(f *model.Frame) *model.Concern {
 	if showsSummary(f) {
 		return nil
 	}
-	h.set = h.set && h.moved
+	h.followWorst(f)
 	c, _ := h.current(f)
 	return c
+}
+
+// followWorst puts the cursor back on the worst finding when that changes, or when the selected one is gone. Otherwise
+// f would offer the fix of a lesser finding that was chosen long ago.
+func (h *home) followWorst(f *model.Frame) {
+	worst := ""
+	if hasConcerns(f) {
+		worst = f.Attention.Concerns[0].Key
+	}
+	if worst != h.worst || f.Attention.Find(h.cursor) == nil {
+		h.moved = false
+	}
+	h.worst = worst
+	h.set = h.set && h.moved
 }
 
 func (h *home) chosen(f *model.Frame) model.Subject {
@@ -194,68 +177,18 @@ func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
 	return c
 }
 
-// selectedRows is about how many rows the selected concern needs besides its first.
-const selectedRows = 2
-
 func (h *home) draw(a area, f *model.Frame, focused bool) {
 	switch {
 	case showsSummary(f):
 		h.drawSummary(a, f, focused)
 	case !welcomes(f):
 		h.drawFindings(a, f, focused)
-	case hasConcerns(f):
+	case hasConcerns(f) && a.h >= welcomeHeight+leastFindings:
 		h.drawWelcome(a.take(welcomeHeight), f, focused)
 		h.drawFindings(a, f, focused && h.onNotes)
-	default:
+	case h.inMenu(f):
 		h.drawWelcome(a, f, focused)
+	default:
+		h.drawFindings(a, f, focused)
 	}
-}
-
-func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
-	s, f := h.shown(f)
-	h.set = h.set && h.moved
-	h.settle(s)
-	open := cmp.Or(f.Attention.Find(h.cursor), &model.Concern{})
-	n := len(slices.Collect(f.Attention.All))
-	if n == 0 {
-		a = a.title("Needs attention", focused, "")
-		st, text := allClear(f)
-		a.sub(1, 0, a.w-1, a.h).putText(st, text)
-		return
-	}
-	a = a.title("Needs attention", focused, h.info(n)+", worst first")
-	spare := max(1, a.h-len(f.Attention.Concerns)-1) // the selected cause shows only so many effects that the others stay in sight
-	tight, fits := n+selectedRows > a.h && h.query == "", h.findingsHeight(f, a.w) <= a.h+1
-	unfolded := unfoldedCauses(f.Attention, causeOf(f.Attention, open), spare)
-	h.drawBlocks(a, s, focused, func(key string) []line {
-		c := f.Attention.Find(key)
-		cause := causeOf(f.Attention, c)
-		folded := tight && !unfolded[cause]
-		place := slices.IndexFunc(cause.Effects, func(x model.Concern) bool { return x.Key == key })
-		if folded && place >= 0 || tight && cause.Key == open.Key && place >= spare {
-			return nil
-		}
-		b := concernBlock{Concern: c, frame: f, w: a.w, whole: key == open.Key || fits, folded: folded, selected: key == open.Key, focused: focused}
-		if cause != c {
-			b.margin = "  "
-		}
-		if key == open.Key {
-			return append(b.head(), b.details()...)
-		}
-		return b.head()
-	})
-	a.offerKeys()
-	h.drawEmpty(a, "")
-}
-
-// unfoldedCauses are the selected one, and the first others whose effects fit into some rows with its own.
-func unfoldedCauses(a *model.Attention, selected *model.Concern, rows int) map[*model.Concern]bool {
-	unfolded := map[*model.Concern]bool{selected: true}
-	rows -= len(selected.Effects)
-	for i := range a.Concerns {
-		if c := &a.Concerns[i]; c != selected && len(c.Effects) <= rows {
-			unfolded[c], rows = true, rows-len(c.Effects)
-		}
-	}
-	return unfolded
 }

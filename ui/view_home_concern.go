@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -44,7 +45,7 @@ func (b *concernBlock) head() []line {
 	if b.Partitions != nil && b.Count > 1 && width(text) > w-width(sign.text) && !b.selected {
 		text = b.Headline + topicsText(b.Partitions)
 	}
-	if room := w - width(sign.text); !b.whole && width(text) > room {
+	if room := w - width(sign.text); !b.whole && !b.selected && width(text) > room {
 		text = cutRight(text, room-1) + ellipsis
 	}
 	lines := wrap(line{sign, {plain, text}}, w, width(sign.text))
@@ -52,31 +53,63 @@ func (b *concernBlock) head() []line {
 	return lines
 }
 
-// details are the cause of the first finding, and the best remedy.
-func (b *concernBlock) details() []line {
-	margin := span{plain, b.margin + "   "}
-	var out []line
-	if b.First != "" {
-		out = wrap(line{margin, {faint, b.First}}, b.w, len(margin.text))
+// selectedLines are the whole text and the fix, with notes as far as the pane has rows for them. The fix is never left
+// out.
+func (b *concernBlock) selectedLines(paneHeight int) []line {
+	const mostRows = 4 // unless the pane is tall
+	b.selected = true
+	head, fix := b.head(), b.fix()
+	example, seen := b.note(b.First), b.note(b.lastSeen())
+	if b.whole {
+		return slices.Concat(head, example, seen, fix)
 	}
+	rows := min(paneHeight, max(mostRows, paneHeight/2))
+	if len(head)+len(example)+len(fix) <= rows {
+		head = append(head, example...)
+	}
+	if len(head)+len(seen)+len(fix) <= paneHeight/3 {
+		head = append(head, seen...)
+	}
+	fix = cutLines(fix, rows-1)
+	return append(cutLines(head, rows-len(fix)), fix...)
+}
+
+func (b *concernBlock) indent() span { return span{plain, b.margin + "   "} }
+
+func (b *concernBlock) note(text string) []line {
+	if text == "" {
+		return nil
+	}
+	return wrap(line{b.indent(), {faint, text}}, b.w, len(b.indent().text))
+}
+
+// lastSeen says where the broker was that the concern is about; empty if there is none.
+func (b *concernBlock) lastSeen() string {
 	if seen := lastSeen(b.frame, brokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
-		out = append(out, wrap(line{margin, {faint, "it " + seen}}, b.w, len(margin.text))...)
+		return "it " + seen
 	}
-	l := line{margin, {keyName, "w "}, {faint, "details"}}
+	return ""
+}
+
+// fix is the best remedy, with its key.
+func (b *concernBlock) fix() []line {
+	l := line{b.indent()}
 	switch {
 	case len(b.Fix) > 0:
-		x := &b.Fix[0]
-		l = line{margin, {keyName, "f "}, {strong, fixTitle(&x.Remedy) + "  "}, fixCost(x, b.Concern)}
+		label := span{keyName, "f "}
+		if !b.focused {
+			label = span{faint, "fix: "}
+		}
+		best := &b.Fix[0]
+		l = append(l, label, span{strong, fixTitle(&best.Remedy) + "  "}, fixCost(best, b.Concern))
+	case !b.focused:
+		return nil
 	case b.frame.Attention.Trying:
-		l = line{margin, {faint, "testing fixes …"}}
+		l = append(l, span{faint, "testing fixes …"})
+	default:
+		l = append(l, span{keyName, "w "}, span{faint, "details"})
 	}
-	if !b.focused && len(b.Fix) == 0 {
-		return out
-	}
-	if !b.focused {
-		l[1] = span{faint, "fix: "}
-	}
-	return append(out, wrap(l, b.w, len(margin.text)+2)...)
+	return wrap(l, b.w, len(b.indent().text)+2)
 }
 
 // topicsText says in which topics some sorted partitions are: one by its name, several by their number.

@@ -14,7 +14,7 @@ func demoMenu(f *model.Frame) [demoCount]demoEntry {
 		deletionDemo:   {"Step through a deletion", "the controller waits for you at each step"},
 		electionDemo:   {"Trigger a preferred election", "a broker dies, returns, and leads again"},
 		productionDemo: {"Find what is wrong", "202 topics, and one broker is down"},
-		moreExercises:  {model.Plural(len(f.Scenarios), "exercise"), "each with a goal and hints"},
+		moreExercises:  {model.Plural(len(f.Scenarios), "scenario"), "each with a goal and hints"},
 	}
 }
 
@@ -34,29 +34,31 @@ func (d *dashboard) welcoming() bool { return d.view == &d.home && d.home.inMenu
 
 const (
 	welcomeHeight = 6
-	welcomeWidth  = 76
 	ownCluster    = "kstate observe --zookeeper HOST:PORT"
 )
 
 func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
-	st, verdict := allClear(f)
 	const title = "A simulated cluster: try anything"
-	if x := len(title) + 4; x+width(verdict)+4 <= a.w && !hasConcerns(f) {
-		defer a.put(a.w-width(verdict)-3, 0, st, " "+verdict+" ")
+	list := a.title(title, focused, "")
+	st, verdict := allClear(f)
+	if hasConcerns(f) {
+		st = faint
+		verdict = "↓ " + model.Plural(len(f.Attention.Concerns), "note")
 	}
-	a = a.title(title, focused, "")
-	all, rows := demoMenu(f), 1
-	if a.w < welcomeWidth && a.h >= 3*len(all)+4 {
-		a, rows = a.below(1), 3
+	if len(title)+width(verdict)+2*frameWidth <= a.w {
+		a.putRight(a.w-1, 0, st, " "+verdict+" ")
 	}
+
+	margin := 0
+	if a.h >= welcomeHeight+3 {
+		margin = 1
+	}
+	list.take(margin)
+	all := demoMenu(f)
 	for i, x := range all {
-		item := a.sub(0, rows*i, a.w, rows)
+		item := list.take(1)
 		end := item.put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+keyGap))
-		if rows == 1 {
-			item.put(end+1, 0, plain, x.about)
-		} else {
-			item.put(3, 1, plain, x.about)
-		}
+		item.put(end+1, 0, plain, x.about)
 		chosen := demo(i) == h.demo && h.inMenu(f)
 		item.onRow(focused && chosen, func() {
 			h.demo = demo(i)
@@ -67,13 +69,10 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 			item.sub(0, 0, end, 1).mark(0)
 		}
 	}
-	a = a.below(rows * len(all))
-	own := line{{plain, "   "}, {plain, "Your own cluster, read-only: "}, {heading, ownCluster}}
-	if rows > 1 {
-		a.putLines([]line{own[:2], {own[0], own[2]}})
-	} else if width(own.text()) > a.w {
-		a.putLine(0, line{own[0], {plain, "Your own: "}, own[2]})
-	} else {
-		a.putLine(0, own)
+	list.take(margin)
+	own := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
+	if width(own.text()) > a.w {
+		own[0].text = "   Your own: "
 	}
+	list.putLine(0, own)
 }

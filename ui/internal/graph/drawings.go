@@ -6,39 +6,14 @@ import (
 	"kstate/model"
 )
 
-// To change a graph on the screen, change its drawing here: the boxes and edges are read from it. A box
-// has a name, in its first row or in its border, and below that room for its members. An edge runs from a
-// port in a border (├ ┤ ┬ ┴) to an arrowhead in another border. Edges must not touch or cross, so that each
-// can be lit alone. The title goes into the upper left corner.
+// To change a graph on the screen, change its drawing here: the nodes and edges are read from it. A node is a
+// box or a pair of brackets, with the name of a state and room for its members. An edge runs from one node to
+// another, and has one arrowhead. It leaves a box at a port in the border (├ ┤ ┬ ┴). Edges must not touch, cross or
+// run along a border, so that each can be lit alone. The title goes into the upper left corner.
 
-// The large and the medium drawings have every legal edge; the tests follow each one.
+// The boxed drawings have every state and every legal edge.
 var (
-	largePartitions = drawing(model.PartitionStateMachine, `
-                                           ╭───────────────────────────────────────────╮
-┌──────────────────────┐     ┌─────────────┴┐     ┌───────────────────┐     ┌──────────▼───────┐
-│ NonExistentPartition ├─────► NewPartition ├─────► OnlinePartition   ├─────► OfflinePartition ├╮
-│                      │     │              │     │                   ◄─────┤                  ◄╯
-└──────▲───────────────┘     └──────────────┘     └─┬──────▲──────────┘     └──────────┬───────┘
-       │                                            ╰──────╯                           │
-       ╰───────────────────────────────────────────────────────────────────────────────╯
-`)
-
-	largeReplicas = drawing(model.ReplicaStateMachine, `
-                                           ╭───────────────────────────────────────────╮
-┌──────────────────────┐     ┌─────────────┴┐     ┌───────────────────┐     ┌──────────▼───────┐
-│ NonExistentReplica   ├─────► NewReplica   ├─────► OnlineReplica     ├─────► OfflineReplica   ├╮
-│                      │     │              │     │                   ◄─────┤                  ◄╯
-└──────▲───────────────┘     └──────────────┘     └┬───▲─▲────────────┘     └─┬──▲────────────┬┘
-       │                                           ╰───╯ │                    │  │            │
-       │                                                 ╰──────────╮         │  │            │
-┌──────┴────────────────────┐     ┌────────────────────────┐    ┌───┴─────────▼──┴──────────┐ │
-│ ReplicaDeletionSuccessful ◄─────┤ ReplicaDeletionStarted ├────► ReplicaDeletionIneligible │ │
-│                           │     │                        │    │                           │ │
-└───────────────────────────┘     └─────────────────────▲──┘    └───────────────────────────┘ │
-                                                        ╰─────────────────────────────────────╯
-`)
-
-	mediumPartitions = drawing(model.PartitionStateMachine, `
+	boxedPartitions = drawing(model.PartitionStateMachine, `
                            ╭───────────────────────────────────────────╮
 ┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
 │ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
@@ -48,15 +23,14 @@ var (
        ╰───────────────────────────────────────────────────────────────╯
 `)
 
-	mediumReplicas = drawing(model.ReplicaStateMachine, `
+	boxedReplicas = drawing(model.ReplicaStateMachine, `
                            ╭───────────────────────────────────────────╮
 ┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
 │ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
 │             │     │       │     │                   ◄─────┤                 ◄╯
-└──────▲──────┘     └───────┘     └─┬──────▲──▲───────┘     └─┬──▲───────────┬┘
-       │                            ╰──────╯  │               │  │           │
-       │                                      ╰──────────╮    │  │           │
-┌──────┴─────────────┐      ┌─────────────────┐      ┌───┴────▼──┴────────┐  │
+└──────▲──────┘     └───────┘     └─┬──────▲───▲──────┘     └─┬─────▲────────┬┘
+       │                            ╰──────╯   ╰────────╮     │     │        │
+┌──────┴─────────────┐      ┌─────────────────┐      ┌──┴─────▼─────┴─────┐  │
 │ DeletionSuccessful ◄──────┤ DeletionStarted ├──────► DeletionIneligible │  │
 │                    │      │                 │      │                    │  │
 └────────────────────┘      └──────────────▲──┘      └────────────────────┘  │
@@ -64,46 +38,33 @@ var (
 `)
 )
 
-// The small drawings share a screen of 80x24 with other panes. They leave out the loops, and Ineligible to
-// Online; what takes those is counted in the border of the box.
+// The flat drawings have the same in half the rows, for a screen of 80x24.
 var (
-	smallPartitions = drawing(model.PartitionStateMachine, `
-                            ╭───────────────────────────────────────────╮
-┌─NonExistent─┐     ┌─New───┴┐     ┌─Online────────────┐     ┌─Offline──▼──────┐
-│             ├─────►        ├─────►                   ├─────►                 │
-└──────▲──────┘     └────────┘     └───────────────────◄─────┴──────────┬──────┘
-       ╰────────────────────────────────────────────────────────────────╯
+	flatPartitions = drawing(model.PartitionStateMachine, `
+                           ╭────────────────────────────────────►╮    ╭────►╮
+[NonExistent     ]────►[New     ]────►[Online           ]────►[Offline        ]
+       ▲                                ╰────►╯      ╰◄────────╯         │
+       ╰─────────────────────────────────────────────────────────────────╯
 `)
 
-	smallReplicas = drawing(model.ReplicaStateMachine, `
-                            ╭───────────────────────────────────────────╮
-┌─NonExistent─┐     ┌─New───┴┐     ┌─Online────────────┐     ┌─Offline──▼──────┐
-│             ├─────►        ├─────►                   ├─────►                 │
-└──────▲──────┘     └────────┘     └───────────────────◄─────┴──┬───────────┬─▲┘
-       ╰─────────────╮                         ╭────────────────╯           │ │
-┌─DeletionSuccessful─┴┐      ┌─DeletionStarted─▼┐      ┌─DeletionIneligible─▼─┴┐
-│                     ◄──────┤                  ├──────►                       │
-└─────────────────────┘      └──────────────────┘      └───────────────────────┘
+	flatReplicas = drawing(model.ReplicaStateMachine, `
+                           ╭────────────────────────────────────►╮    ╭────►╮
+[NonExistent     ]────►[New     ]────►[Online           ]────►[Offline        ]╮
+       ▲                                ╰────►╯   ▲  ╰◄────────╯   │     ▲     │
+       │                                          │                ▼     │     │
+       │                               ╭───────►[DeletionIneligible          ] │
+[DeletionSuccessful            ]◄────[DeletionStarted             ]◄───────────╯
 `)
 )
 
-// liveReplicas leaves out the states of a deletion.
-var liveReplicas = drawing(model.ReplicaStateMachine, `
-                           ╭───────────────────────────────────────────╮
-┌─────────────┐     ┌──────┴┐     ┌───────────────────┐     ┌──────────▼──────┐
-│ NonExistent ├─────► New   ├─────► Online            ├─────► Offline         ├╮
-│             │     │       │     │                   ◄─────┤                 ◄╯
-└─────────────┘     └───────┘     └─┬──────▲──────────┘     └─────────────────┘
-                                    ╰──────╯
-`)
-
-// onlineAndOffline is the part that both machines have in common, in half the width of a screen.
+// onlineAndOffline is all that an election or a broker's failure needs of either machine, in half the width of a
+// screen.
 const onlineAndOffline = `
 
 ┌─Online─────┐         ┌─Offline────┐
-│            ├─────────►            ├╮
-└─┬──────▲───◄─────────┴────────────◄╯
-  ╰──────╯
+│            ├─────────►            │
+└─┬────▲───▲─┘         └─┬───┬────▲─┘
+  ╰────╯   ╰─────────────╯   ╰────╯
 `
 
 var (
@@ -112,11 +73,6 @@ var (
 	nothing        = func() *Picture { return &Picture{} }
 )
 
-// partitionRow is the life of a partition in one row. Its brackets are not drawn.
-var partitionRow = drawing(model.PartitionStateMachine, `
-           [New   ]───►[Online       ]───►[Offline      ]───►[NonExistent      ]
-`)
-
 // Pair is both drawings in one size. That of the replicas is empty if it is left out.
 type Pair struct {
 	Partitions, Replicas *Picture
@@ -124,11 +80,9 @@ type Pair struct {
 }
 
 var (
-	Large  = pairOf(largePartitions, largeReplicas)
-	Medium = pairOf(mediumPartitions, mediumReplicas)
-	Small  = pairOf(smallPartitions, smallReplicas)
-	Tiny   = pairOf(partitionRow, smallReplicas)
-	halves = sync.OnceValue(func() *Pair { return &Pair{halfPartitions(), halfReplicas(), Point{X: halfPartitions().W + 3}} })
+	Boxed  = pairOf(boxedPartitions, boxedReplicas)
+	Flat   = pairOf(flatPartitions, flatReplicas)
+	halves = sync.OnceValue(func() *Pair { return &Pair{halfPartitions(), halfReplicas(), Point{X: halfPartitions().W + 4}} })
 )
 
 // Need is the part of the graphs in which something happens.
@@ -142,9 +96,9 @@ const (
 
 // pairsByNeed have the largest first.
 var pairsByNeed = [...][]func() *Pair{
-	AllStates:      {Large, Medium, Small, Tiny},
-	NoDeletion:     {Large, Medium, pairOf(mediumPartitions, liveReplicas), halves},
-	PartitionsOnly: {pairOf(largePartitions, nothing), pairOf(mediumPartitions, nothing), pairOf(halfPartitions, nothing)},
+	AllStates:      {Boxed, Flat},
+	NoDeletion:     {Boxed, Flat, halves},
+	PartitionsOnly: {pairOf(boxedPartitions, nothing), pairOf(halfPartitions, nothing)},
 }
 
 // drawing and pairOf put off the reading: most commands show no screen.

@@ -31,8 +31,8 @@ func (n *Node) contains(p Point) bool {
 	return p.X >= n.X && p.X < n.X+n.W && p.Y >= n.Y && p.Y < n.Y+n.H
 }
 
-// Picture is a drawing of a graph, with its boxes, and for each edge the cells of its
-// stroke from the port to the arrowhead.
+// Picture is a drawing of a graph, with its nodes, and for each edge the cells of its
+// stroke in the order of its direction.
 type Picture struct {
 	W, H  int
 	Rows  [][]string // one glyph a cell
@@ -54,6 +54,10 @@ var turns = map[string]map[Point]Point{
 	"╯": {right: up, down: left},
 	"╭": {left: down, up: right},
 	"╰": {left: up, down: right},
+	"►": {right: right},
+	"◄": {left: left},
+	"▼": {down: down},
+	"▲": {up: up},
 }
 
 // readPicture finds the boxes and follows the strokes between them.
@@ -89,7 +93,7 @@ func (p *Picture) readNode(states []State, corner Point) Node {
 	n, row := Node{X: corner.X, Y: corner.Y, H: 1}, p.Rows[corner.Y]
 	n.W = 1 + slices.IndexFunc(row[n.X:], func(g string) bool { return g == "┐" || g == "]" })
 	if row[n.X] == "[" {
-		row[n.X], row[n.X+n.W-1], n.Name = " ", " ", Point{n.X + 1, n.Y}
+		n.Name = corner.plus(right)
 	} else if n.H, n.Name = 3, (Point{n.X + 2, n.Y}); !isLetter(p.At(n.Name)) {
 		n.H, n.Name = 4, n.Name.plus(down)
 	}
@@ -108,46 +112,41 @@ func isLetter(g string) bool { return len(g) == 1 && g != " " }
 func (p *Picture) findEdges(from *Node) {
 	for y := from.Y; y < from.Y+from.H; y++ {
 		for x := from.X; x < from.X+from.W; x++ {
-			if _, port := ports[p.At(Point{x, y})]; port || from.H == 1 {
-				p.findEdgesAt(from, Point{x, y})
+			at := Point{x, y}
+			if direction, isPort := ports[p.At(at)]; isPort {
+				p.addEdge(from, []Point{at}, at, direction)
+			} else if from.H == 1 { // brackets have no ports
+				for _, direction := range ports {
+					p.addEdge(from, nil, at, direction)
+				}
 			}
 		}
 	}
 }
 
-func (p *Picture) findEdgesAt(from *Node, at Point) {
-	for _, d := range ports {
-		path := p.follow(at, d)
-		end := path[len(path)-1]
-		if _, arrives := heads[p.At(end)]; !arrives || from.contains(at.plus(d)) {
-			continue
+// addEdge follows a stroke from the cell at, and adds it if it leads to a node in the direction of its arrowhead. path
+// has the cells that belong to it so far.
+func (p *Picture) addEdge(from *Node, path []Point, at, direction Point) {
+	for {
+		at = at.plus(direction)
+		next, goesOn := turns[p.At(at)][direction]
+		if goesOn {
+			path = append(path, at)
 		}
-		if ports[p.At(at)] != d { // a corner, or no border: it stays as it is when the edge is lit
-			path = path[1:]
+		to := slices.IndexFunc(p.Nodes, func(n Node) bool { return n.contains(at) })
+		if to >= 0 && slices.ContainsFunc(path, p.isHead) {
+			p.Edges[Edge{From: from.State, To: p.Nodes[to].State}] = path
 		}
-		if from.H == 1 {
-			end = end.plus(d)
+		if to >= 0 || !goesOn {
+			return
 		}
-		to := p.Nodes[slices.IndexFunc(p.Nodes, func(n Node) bool { return n.contains(end) })]
-		p.Edges[Edge{From: from.State, To: to.State}] = path
+		direction = next
 	}
 }
 
-// follow returns the cells of a stroke.
-func (p *Picture) follow(at, d Point) []Point {
-	path := []Point{at}
-	for {
-		at = at.plus(d)
-		g := p.At(at)
-		if heads[g] == d {
-			return append(path, at)
-		}
-		next, ok := turns[g][d]
-		if !ok {
-			return path
-		}
-		path, d = append(path, at), next
-	}
+func (p *Picture) isHead(at Point) bool {
+	_, found := heads[p.At(at)]
+	return found
 }
 
 // Node is that of a state, or nil if the state is of the other machine.
@@ -182,6 +181,26 @@ func (p *Picture) isBlank(from Point, w int) bool {
 		}
 	}
 	return true
+}
+
+// Gap is the columns around a cell of an edge, from one up to before another, in which no node has its name or its
+// members.
+func (p *Picture) Gap(at Point) (from, to int) {
+	to = p.W
+	for _, n := range p.Nodes {
+		inside := Node{X: n.X + 1, Y: n.Y + 1, W: n.W - 2, H: n.H - 2}
+		if n.H == 1 {
+			inside = n
+		}
+		switch {
+		case at.Y < inside.Y || at.Y >= inside.Y+inside.H:
+		case inside.X > at.X:
+			to = min(to, inside.X)
+		default:
+			from = max(from, inside.X+inside.W)
+		}
+	}
+	return from, to
 }
 
 // Along is the cell at a share of an edge's way, from 0 to 1, with the arrowhead for the direction there. With back, the

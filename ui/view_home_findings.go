@@ -1,0 +1,99 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// findingsPane fits the findings into a pane. Each has one row, and the selected one also has its fix. If that is too
+// much, causes fold their effects away.
+type findingsPane struct {
+	frame    *model.Frame
+	w, h     int
+	focused  bool
+	selected *model.Concern
+
+	whole   bool                   // all fit with their whole texts
+	effects map[*model.Concern]int // how many effects of each cause have rows; nil if all have
+}
+
+// fold decides what is left out. The effects of the selected cause come first, but leave a row for each other cause.
+func (p *findingsPane) fold() {
+	all := p.frame.Attention
+	spare := p.h - len(all.Concerns) - (len(p.lines(p.selected)) - 1)
+	selected := causeOf(all, p.selected)
+	p.effects = map[*model.Concern]int{selected: max(1, spare)}
+	spare -= len(selected.Effects)
+	for i := range all.Concerns {
+		if cause := &all.Concerns[i]; cause != selected && spare > 0 {
+			p.effects[cause] = spare
+			spare -= len(cause.Effects)
+		}
+	}
+}
+
+// fits reports whether the pane has room for all findings, as they are drawn now.
+func (p *findingsPane) fits() bool {
+	rows := 0
+	for c := range p.frame.Attention.All {
+		rows += len(p.lines(c))
+		if rows > p.h {
+			return false
+		}
+	}
+	return true
+}
+
+// lines are those of a finding; none if it is folded away.
+func (p *findingsPane) lines(c *model.Concern) []line {
+	b := concernBlock{Concern: c, frame: p.frame, w: p.w, whole: p.whole, focused: p.focused}
+	cause := causeOf(p.frame.Attention, c)
+	if cause != c {
+		b.margin = "  "
+	}
+	place := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
+	switch folds := p.effects != nil; {
+	case c == p.selected:
+		return b.selectedLines(p.h)
+	case folds && place >= p.effects[cause]:
+		return nil
+	case folds && cause == c:
+		b.folded = p.effects[cause] == 0
+	}
+	return b.head()
+}
+
+func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
+	const title = "Needs attention"
+	rows, f := h.shown(f)
+	h.followWorst(f)
+	h.settle(rows)
+	total := len(slices.Collect(f.Attention.All))
+	if total == 0 {
+		st, text := allClear(f)
+		a.title(title, focused, "").sub(1, 0, a.w, a.h).putText(st, text)
+		return
+	}
+
+	list := a.title(title, focused, h.info(total)+", worst first")
+	pane := findingsPane{frame: f, w: list.w, h: list.h, focused: focused, selected: f.Attention.Find(h.cursor), whole: true}
+	pane.whole = pane.fits()
+	if !pane.fits() && pane.selected != nil && h.query == "" {
+		pane.fold()
+	}
+	linesOf := func(key string) []line { return pane.lines(f.Attention.Find(key)) }
+	h.drawBlocks(list, rows, focused, linesOf)
+	list.offerKeys()
+	h.drawEmpty(list, "")
+
+	hidden := 0
+	for key, ok := rows.first(); ok; key, ok = rows.after(key) {
+		if !slices.Contains(h.visible, key) || linesOf(key) == nil {
+			hidden++
+		}
+	}
+	if hidden > 0 {
+		a.putRight(a.w-1, 0, warn, " "+itoa(hidden)+" more; z zooms ")
+	}
+}
