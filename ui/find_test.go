@@ -97,9 +97,9 @@ func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
 func TestTheMouse(t *testing.T) {
 	f := troubleFrame()
 	for clicks, want := range map[string]string{
-		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|partitions,|orders-1|orders-1": "Inspector ─ partition orders-1",
-		"2 Topics|partitions,|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
-		"Online": "OnlinePartition: it has a leader", "Online|Online": "partitions: OnlinePartition", "───► Online": "New → Online: the partition gets its first leader",
+		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|Partitions,|orders-1|orders-1": "Inspector ─ partition orders-1",
+		"2 Topics|Partitions,|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
+		"Online": "OnlinePartition: it has a leader", "Online|Online": "partitions: OnlinePartition", "───►[Online": "New → Online: the partition gets its first leader",
 		"4 Step|DeletionSuccessful|DeletionSuccessful": "with ReplicaDeletionSuccessful",
 	} {
 		holds(t, clicks, newScreen(f, 80, 26).clickOn(t, strings.Split(clicks, "|")...).text(), want)

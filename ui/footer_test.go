@@ -46,7 +46,7 @@ func TestTabs(t *testing.T) {
 	s := newScreen(labFrame(), 60, 16)
 	holds(t, "the least width", s.text(), " kstate  [1 Home] 2 Topics 3 Brokers 4 Step 5 Log\n")
 	s.resize(80, 24)
-	for _, c := range [][2]string{{"─ Topics ─", "2 again: partitions, map"}, {"─ Partitions ─", "2 again: map, topics"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
+	for _, c := range [][2]string{{"─ Topics ─", "press 2 for Partitions, Map"}, {"─ Partitions ─", "press 2 for Map, Topics"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
 		holds(t, "2", s.typed("2").text(), c[0], c[1])
 	}
 	holds(t, "the inspector", s.typed("enter", "enter").text(), "─ Inspector ─", "[2 Topics]")

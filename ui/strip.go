@@ -45,7 +45,7 @@ func (d *dashboard) healthCounts() []healthCount {
 		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, reassures: calm},
 		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
 		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
-		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not pref.", counts: query.Partitions.Find("not-preferred").Flag},
+		{n: a.NotPreferred, st: plain, text: "not preferred", short: "not preferred", counts: query.Partitions.Find("not-preferred").Flag},
 	}, func(c healthCount) bool { return c.n == 0 && !c.reassures })
 }
 
@@ -82,7 +82,7 @@ func (d *dashboard) nextCount() (c healthCount, ok bool) {
 }
 
 var countKey = binding{Binding: bind("list trouble", "!"), does: "list all offline partitions; again for the next count in the health strip", footer: changing,
-	label: func(d *dashboard) string { c, _ := d.nextCount(); return c.short },
+	label: func(d *dashboard) string { c, _ := d.nextCount(); return "list " + c.short },
 	disabled: func(d *dashboard) string {
 		if _, ok := d.nextCount(); !ok {
 			return "the health strip counts no partitions"

@@ -30,7 +30,7 @@ func (g *graphs) hasSelection() bool { return g.selected != graphItem{} }
 
 func graphsEnterLabel(d *dashboard) string {
 	if d.graphs.hasSelection() {
-		return "members"
+		return "list them"
 	}
 	if d.offersNextDemo() {
 		return "next demo"

@@ -114,14 +114,15 @@ func (d *dashboard) drawPages(a area, t *tab) {
 	}
 	names := make([]string, len(others))
 	for i, p := range others {
-		names[i] = strings.ToLower(p.name)
+		names[i] = p.name
 	}
-	const again = " again: "
-	x := a.w - len(t.key+again+strings.Join(names, ", "))
+	x := a.w - len("press "+t.key+" for "+strings.Join(names, ", "))
 	if x < 0 {
 		return
 	}
-	x = a.put(a.put(x, 0, keyName, t.key), 0, faint, again)
+	x = a.put(x, 0, faint, "press ")
+	x = a.put(x, 0, keyName, t.key)
+	x = a.put(x, 0, faint, " for ")
 	for i, p := range others {
 		end := a.put(x, 0, plain, names[i])
 		a.sub(x, 0, end-x, 1).onClick(show(p.view))
