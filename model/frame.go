@@ -424,6 +424,8 @@ type Frame struct {
 	// ContinuesAt is when a paused controller continues by itself if no command comes, in
 	// ms since 1970; 0 if it does not.
 	ContinuesAt int64
+	// PauseLimit is how long a pause may last without a command, in ms; 0 if there is no limit.
+	PauseLimit int64
 	// ContinuedAt is when the last pause ended by itself; 0 if the operator has paused or continued since.
 	ContinuedAt int64
 	// ContinuedBecause is what ended that pause, such as "broker 2 died"; empty if it timed out.

@@ -56,6 +56,7 @@ type dashboard struct {
 	handlingEnter bool        // set while a dialog handles enter; a change then gets a question, which takes a "y"
 	prompt        *input      // the filter being edited, or nil
 	steps         stepQueue   // keys that single-step the controller, and have had no result yet
+	pausedForStep bool        // the last pause came from s in a question, and not from a key of its own
 	stepSize      model.Grain // how far ← and → step
 	demo          *demoRun    // the guided demo in progress, or nil
 
@@ -152,11 +153,12 @@ func (d *dashboard) noteMotion() {
 func (d *dashboard) resetForNewCluster() {
 	d.dialogs = dialogStack{}
 	d.backStack = backStack{}
+	d.home.moved = false     // its cursor returns to the worst finding
 	d.episodes.moved = false // its cursor returns to the newest row
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
+	d.steps = stepQueue{}
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
-		d.steps = stepQueue{}
 		d.demo = nil
 	}
 	d.motion.stop()

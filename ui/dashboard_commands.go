@@ -24,6 +24,8 @@ func (d *dashboard) sendCommand(c model.Command) {
 	switch c := c.(type) {
 	case nil:
 		return
+	case model.Pause:
+		d.pausedForStep = false
 	case model.DeleteTopic:
 		if !needsPlan(d, c) { // the deletion starts now, so show its progress
 			d.following.AwaitDeletion(d.frame, c.Topic)
@@ -47,6 +49,10 @@ func letsRun(c model.Command) bool {
 // applyOutcome carries out what a dialog or a key asks for. In this order, it closes dialogs, sends the command,
 // opens a dialog, runs the follow-up action, and quits; each part is optional.
 func (d *dashboard) applyOutcome(o outcome) {
+	if o.stillValid != nil && !o.stillValid(d) {
+		d.notify(model.Warn, "nothing was done, because the cluster has changed; look again")
+		o = outcome{close: o.close}
+	}
 	if d.handlingEnter && d.needsYes(o) {
 		o = outcome{open: newChangeQuestion(o)} // the question applies the original outcome after a y
 	}
@@ -57,7 +63,12 @@ func (d *dashboard) applyOutcome(o outcome) {
 		d.dialogs.pop(o.close)
 	}
 	o = d.withDialogForCommand(o)
-	d.sendCommand(o.command)
+	if o.steps {
+		d.stepThrough(o.command)
+	} else {
+		d.endStepping(o.command)
+		d.sendCommand(o.command)
+	}
 	if o.open != nil {
 		d.dialogs.push(o.open)
 	}
@@ -70,18 +81,18 @@ func (d *dashboard) applyOutcome(o outcome) {
 	d.updateTopDialog()
 }
 
-// withDialogForCommand returns o with the dialog that its command calls for: a plan, a warning, or a progress report.
+// withDialogForCommand returns o with the dialog that its command calls for: a plan, or a warning. That dialog then
+// asks whether to step.
 func (d *dashboard) withDialogForCommand(o outcome) outcome {
 	warning := dataLossWarning(d.frame, o.command)
-	_, movesLeaders := o.command.(model.MoveLeaders)
 	switch {
 	case needsPlan(d, o.command):
 		o.open = newConsent(d, o.command) // the command is still sent: it only asks for the plan
+		o.steps = false
 	case warning != nil && !o.confirmed:
 		o.open = warning
 		o.command = nil // the warning sends it if the operator agrees
-	case movesLeaders && o.open == nil:
-		o.open = newBatches(d, nil, nil) // leaders move in batches, and this dialog shows their progress
+		o.steps = false
 	}
 	return o
 }

@@ -26,6 +26,7 @@ type demoRun struct {
 	demo
 	resets   int    // of the lab before; the demo begins when the next one is ready
 	begun    bool   // it has
+	asks     bool   // its question is open
 	deleting string // the topic of deletionDemo, until it is gone
 	broker   int32  // that dies in electionDemo
 	act      act    // of electionDemo
@@ -50,11 +51,6 @@ func (d *dashboard) inDemo(x demo) bool { return d.demo != nil && d.demo.demo ==
 
 // demoIsStarting tells that a demo waits for its new lab.
 func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.begun }
-
-// demoHasSteps tells that a demo waits for →, or is about to.
-func (d *dashboard) demoHasSteps() bool {
-	return d.demoIsStarting() && !d.inDemo(productionDemo) || d.inDemo(deletionDemo) && !d.demo.over || d.inAct(brokerDies) || d.inAct(brokerIsDead)
-}
 
 // offersNextDemo tells that a demo has been stepped to its end, and enter starts the next.
 func (d *dashboard) offersNextDemo() bool {
@@ -100,9 +96,9 @@ func (d *dashboard) advanceDemo() {
 	case run == nil || f.Past != nil:
 	case !run.begun:
 		d.beginDemo()
-	case run.over && !d.showsSteps():
+	case run.asks && d.dialogs.len() == 0, run.over && !d.showsSteps():
 		d.demo = nil
-	case run.over:
+	case run.asks, run.over:
 	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
 		run.over = true
 		d.sendCommand(model.Continue{})
@@ -148,13 +144,13 @@ func (d *dashboard) beginDemo() {
 	run.begun = true
 	switch run.demo {
 	case deletionDemo:
-		d.showDeletion()
+		d.askDemoDeletion()
 	case electionDemo:
-		d.killDemoBroker()
+		d.askDemoKill()
 	}
 }
 
-// demoHint says which key takes the demo on; nil if there is none, or a dialog says it.
+// demoHint says which key takes the demo on; nil if there is none.
 func (d *dashboard) demoHint() line {
 	f, run := d.frame, d.demo
 	if run == nil {
@@ -170,10 +166,12 @@ func (d *dashboard) demoHint() line {
 		return press("enter", "for the next demo: "+lowerFirst(demoMenu(f)[run.demo+1].name))
 	case !run.begun:
 		return line{title, {faint, "starting a new lab …"}}
+	case run.asks:
+		return press("s", "to step through it")
 	case stepped && !d.showsSteps():
 		return press("4", "to return to the steps")
 	case run.demo == deletionDemo && d.showsSteps():
-		return press("→", "for the controller's next step, until the topic is gone")
+		return press("→", "for the next step, until the topic is gone")
 	case run.act > 0 && f.Past != nil:
 		return press(".", "to return to the present")
 	case run.act == brokerDies:
@@ -185,19 +183,19 @@ func (d *dashboard) demoHint() line {
 	case run.act == brokerReturns:
 		return line{title, {strong, broker + " starts, and catches up …"}}
 	case run.act == brokerIsBack:
-		return press("V", "for the preferred election: "+broker+" leads nothing")
+		return press("V", "for an election: "+broker+" leads nothing")
 	case run.act == brokerIsElected:
 		return press("→", "to write the choice and tell the brokers")
 	case run.demo != productionDemo || f.Scenario == nil || !f.Scenario.Ready:
-		return nil
+		return line{title, {faint, "setting up …"}}
 	case f.Scenario.Reached:
-		return line{{heading, "That was the last demo; "}, {keyName, "x"}, {plain, " lists all. Try: "}, {strong, ownCluster}}
+		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, ownCluster}}
 	}
 	return press("2", "for the worst topics, w for the cause, f for the fix")
 }
 
-// showDeletion pauses the controller, and deletes the topic with the most replicas.
-func (d *dashboard) showDeletion() {
+// askDemoDeletion is about the topic with the most replicas.
+func (d *dashboard) askDemoDeletion() {
 	var largest *model.Topic
 	for t := range d.frame.Cluster().Topics() {
 		if n := replicaCount(t); n <= mostDots && (largest == nil || n > replicaCount(largest)) {
@@ -210,12 +208,11 @@ func (d *dashboard) showDeletion() {
 		return
 	}
 	d.demo.deleting = largest.Name
-	d.sendCommand(model.Pause{})
-	d.sendCommand(model.DeleteTopic{Topic: largest.Name})
+	d.askInDemo("D", "delete", model.DeleteTopic{Topic: largest.Name})
 }
 
-// killDemoBroker pauses the controller, and kills the broker that leads the most.
-func (d *dashboard) killDemoBroker() {
+// askDemoKill is about the broker that leads the most.
+func (d *dashboard) askDemoKill() {
 	brokers := d.frame.Brokers
 	if len(brokers) < 2 {
 		d.notify(model.Info, "an election needs a second broker; S starts one")
@@ -224,9 +221,17 @@ func (d *dashboard) killDemoBroker() {
 	}
 	d.demo.act = brokerDies
 	d.demo.broker = slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads }).ID
-	d.sendCommand(model.Pause{})
-	// The demo does not wait for the session to expire.
-	d.sendCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: d.demo.broker}, model.ExpireSession{Broker: d.demo.broker}}})
+	d.askInDemo("K", "kill", model.KillBroker{Broker: d.demo.broker})
+}
+
+// askInDemo opens the question that a key would ask, so that the demo teaches the way to step any change. The demo ends
+// if it is cancelled.
+func (d *dashboard) askInDemo(key, yes string, c model.Command) {
+	run := d.demo
+	run.asks = true
+	lesson := "Whenever you press " + key + ", kstate asks like this. Press s to step through it."
+	d.dialogs.push(&question{name: "Demo " + itoa(int(run.demo)+1) + " of 3", yes: yes, lines: append(describeChange(c), lesson),
+		do: outcome{close: 1, command: c, confirmed: true, then: func(*dashboard) { run.asks = false }}})
 }
 
 // startDemoBroker lets the controller run while the broker returns.

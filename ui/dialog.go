@@ -37,7 +37,11 @@ type outcome struct {
 	then    action // anything else, at the end
 	quit    bool
 
+	// stillValid reports whether the cluster is still as it was when the outcome was offered. It may be nil.
+	stillValid func(*dashboard) bool
+
 	confirmed bool // the operator has answered the command's guard
+	steps     bool // the operator steps through the command's work
 }
 
 const frameWidth = 4 // border and margin on both sides

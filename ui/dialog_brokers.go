@@ -28,6 +28,7 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 		}
 	}
 	f.ofBroker = true
+	f.changes = true
 	f.fields = []formField{newField("broker", preset, hint).picking(offerBrokers(fits))}
 	f.build = func(d *dashboard, v []string) (model.Command, error) {
 		id, err := strconv.ParseInt(v[0], 10, 32)

@@ -83,13 +83,11 @@ type basis struct {
 }
 
 // newElection begins on the method that helps, for the selected row or for all partitions. While leaders are being
-// changed in batches, it shows that instead.
+// changed in batches, it offers to stop that instead.
 func newElection(d *dashboard) dialog {
 	if p := d.frame.Batches; p != nil && !p.Over {
-		running := newBatches(d, nil, nil)
-		running.before = nil
-		running.reached = true
-		return running
+		return &question{name: capitalized(p.What), yes: "stop after this batch", do: outcome{close: 1, command: model.StopBatches{}},
+			lines: []string{"This change of leaders is under way. If you stop it, the leaders that have moved stay where they are."}}
 	}
 	return electionOf(d, undecided, scopesOf(d.row())[0])
 }
@@ -316,9 +314,9 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
 		return outcome{open: e.targetForm()}
 	case s == "y":
-		return e.run(d, false)
+		return e.run(d, atOnce)
 	case s == stepThroughKey.Key && canStepThrough(d):
-		return e.run(d, true)
+		return e.run(d, stepByStep)
 	case turnOf(k) != 0:
 		offered := e.offered(d.frame)
 		at := max(0, slices.Index(offered, e.method)) + turnOf(k)
@@ -377,14 +375,8 @@ func (e *election) startable(d *dashboard) int32 {
 	return model.NoBroker
 }
 
-var stepThroughKey = key.Help{Key: "s", Desc: "step"}
-
-// canStepThrough tells that the controller is kstate's own, and can be paused.
-func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Beside() && !d.frame.Mode.Replays() }
-
-// run gives the command that was previewed, or on a real cluster confirms its plan. If it is stepped, the
-// controller pauses first.
-func (e *election) run(d *dashboard, stepped bool) outcome {
+// run gives the command that was previewed, or on a real cluster confirms its plan.
+func (e *election) run(d *dashboard, how answer) outcome {
 	c := e.forecast
 	switch refusal := e.refusal(d); {
 	case refusal != "":
@@ -393,21 +385,12 @@ func (e *election) run(d *dashboard, stepped bool) outcome {
 		e.message = span{warn, "Nothing was done: the key came before the preview was complete. Press it again."}
 	case cannotWrite(d) != "":
 		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
-	case e.consent != nil && stepped:
-		return pauseFirst(d, e.confirm(d))
 	case e.consent != nil:
-		return e.confirm(d)
+		return e.confirm(d, how)
 	case c.run == nil:
 		e.message = span{plain, "There is nothing to do."}
-	case stepped:
-		return outcome{close: 1, then: func(d *dashboard) {
-			d.stepThroughElection()
-			d.sendCommand(c.run)
-		}}
-	case d.frame.Run == model.Paused: // nothing happens until the operator steps
-		return outcome{close: 1, command: c.run}
 	default:
-		return outcome{close: 1, command: c.run, open: newBatches(d, nil, c.leaders)}
+		return outcome{close: 1, command: c.run, steps: how == stepByStep}
 	}
 	return outcome{}
 }
@@ -450,7 +433,7 @@ func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen
 // keys are in the order of their use, because a narrow screen drops the last ones.
 func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if c := e.forecast; c != nil && c.rescues(d.frame) != nil {
-		keys = append(keys, key.Help{Key: "f", Desc: "lose nothing"})
+		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
 	}
 	if c := e.forecast; c != nil && c.better != nil {
 		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})

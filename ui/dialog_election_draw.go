@@ -52,6 +52,9 @@ func (e *election) head(d *dashboard, w, h int) []line {
 	if remark := e.remark(d); remark.text != "" {
 		lines = append(lines, wrapText(remark.st, remark.text, w, 0)...)
 	}
+	if !canStepThrough(d) && e.forecast.run != nil {
+		lines = append(lines, wrapText(faint, stepElsewhere("L"), w, 0)...)
+	}
 	room, more := h/2, ""
 	if e.planReady() { // they matter more than the bars
 		room, more = h-1, "; p shows the whole plan"

@@ -19,7 +19,7 @@ func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("offline-restart")
 	o, _ := openScenario(t, "offline-restart", text)
-	o.play("V|~To lose nothing, start broker 1 if it still has its data.*loses records.*f lose nothing|f|y|~Goal reached")
+	o.play("V|~To lose nothing, start broker 1 if it still has its data.*loses records.*f fix without data loss|f|y|~Goal reached")
 }
 
 func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {

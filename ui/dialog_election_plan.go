@@ -5,8 +5,6 @@ import (
 	"strings"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 )
 
@@ -108,38 +106,18 @@ func (e *election) refusal(d *dashboard) string {
 	return d.lastNoticeAfter(e.consent.seen, model.Warn)
 }
 
-// confirm agrees to the plan if y is enough, and all its warnings were on the screen. Otherwise it opens the plan.
-func (e *election) confirm(d *dashboard) outcome {
+// confirm agrees to the plan if a key is enough, and all its warnings were on the screen. Otherwise it opens the plan.
+func (e *election) confirm(d *dashboard, how answer) outcome {
 	c := e.consent
 	if !c.asking() || c.needsName() || e.hidden > 0 {
 		c.sight.early = time.Now() // the key may be held down
+		c.answer = how
 		return outcome{close: 1, open: c}
 	}
-	o := c.agree(d, "y")
-	if o.close == 0 { // it has no batches, so the plan shows the outcome
-		o.close, o.open = 1, c
-	}
+	o := c.agree(d, how)
+	o.close = 1
 	return o
 }
 
 // planReady tells that the plan has come.
 func (e *election) planReady() bool { return e.consent != nil && e.consent.plan != nil }
-
-// steppedConsent is the confirmation of an election that the operator steps through.
-type steppedConsent struct{ *consent }
-
-func (c steppedConsent) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	return pauseFirst(d, c.consent.press(d, k))
-}
-
-// pauseFirst pauses the controller before it gets a confirmed plan, and not earlier: the operator may still cancel.
-func pauseFirst(d *dashboard, o outcome) outcome {
-	if _, agreed := o.command.(model.Consent); agreed {
-		d.stepThroughElection()
-		return outcome{close: 1, command: o.command}
-	}
-	if c, asks := o.open.(*consent); asks {
-		o.open = steppedConsent{c}
-	}
-	return o
-}

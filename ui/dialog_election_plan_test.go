@@ -31,9 +31,9 @@ func TestYConfirmsThePlanOnThePreview(t *testing.T) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	f := with(s.frame, s.frame.Plan, &model.PlanProgress{Number: 1, State: model.PlanFailed, Lines: []model.PlanLine{{Text: "nothing was written"}}})
-	f.Batches = &model.BatchProgress{Over: true, Result: "of an earlier change"}
+	f.Notices = model.Notices{{Seq: 1, Level: model.Error, Text: "elect leaders: nothing was written"}}
 	s.setFrame(f)
-	holds(t, "a failed check", s.text(), "Nothing was written.")
+	holds(t, "a failed check", s.text(), "nothing was written", "Partitions", "Replicas")
 }
 
 func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
@@ -57,7 +57,7 @@ func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
 func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 6x3\ntopic audit assignment 3\nstart:\n wait idle\n")
-	o.play("3|G|V|7|~2 leaders will change|y|~changed as planned.*broker 3 +3 → 1|3|3|~up, drained")
+	o.play("3|G|V|7|~2 leaders will change|y|~up, drained.*changed as planned")
 	o.play("1|~broker 3 is drained since .*stopping it takes 1 partition.*f restore|f|~2 leaders will change|y|~changed as planned")
 	o.play("5|~broker 3 drained: 2 leaders moved.*broker 3 restored: 2 leaders moved")
 	if text := o.text(); strings.Contains(text, "reassignment") || strings.Contains(text, "election") {

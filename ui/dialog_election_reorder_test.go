@@ -70,23 +70,14 @@ func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
 }
 
 func TestBatchesCanBeStopped(t *testing.T) {
-	f := labFrame()
-	f.Batches = &model.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
-	s := newScreen(f, 80, 24).typed("V")
-	if holds(t, "V", s.text(), "200 of 450 partitions, 1 of 3 batches"); s.typed("s").given() != model.Command(model.StopBatches{}) {
-		t.Errorf("s gives %#v", s.given())
-	}
-
-	plan := samplePlan(1)
-	plan.Risk, plan.Leaders = model.NoDataLoss, &model.LeaderPlan{}
-	s = newScreen(adminFrame(), 80, 24).typed("M", "enter")
-	s.setFrame(with(s.frame, plan, nil))
-	running := *s.typed("y").frame
-	running.Batches = f.Batches
-	running.Outcome = &model.PlanProgress{Number: 1, State: "running", Lines: []model.PlanLine{{Text: "requested"}}}
-	s.setFrame(&running)
-	if holds(t, "admin mode", s.text(), "200 of 450 partitions"); s.typed("s").given() != model.Command(model.StopBatches{}) {
-		t.Errorf("s gives %#v", s.given())
+	for _, f := range []*model.Frame{labFrame(), adminFrame()} {
+		f.Batches = &model.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
+		s := newScreen(f, 80, 24)
+		holds(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
+		holds(t, "V", s.typed("V").text(), "y stop after this batch")
+		if got := s.typed("y").given(); got != model.Command(model.StopBatches{}) {
+			t.Errorf("%s mode: y gives %#v", f.Mode, got)
+		}
 	}
 }
 

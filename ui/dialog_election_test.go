@@ -73,7 +73,9 @@ func onlyUncleanHelps() *model.Frame {
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
 	s := newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed()
 	holds(t, "the strategy that helps", s.text(), "[3 unclean]")
-	holds(t, "3 and y", s.typed("3", "y").text(), "Changing leaders")
+	if run, ok := s.typed("3", "y").given().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
+		t.Errorf("3 and y give %#v:\n%s", s.given(), s.text())
+	}
 }
 
 func TestTheElectionDialog(t *testing.T) {

@@ -166,7 +166,7 @@ func (d *dashboard) fix() {
 	case !slices.ContainsFunc(c.Fix, usable):
 		d.explainFix(c, x)
 	case len(c.Fix) == 1 && x.If+x.Price == "" && x.Else == nil && len(x.Act) == 1 && cannotAct(d, x.Act) == "" && previewOf(d, x.Act[0]) != nil:
-		d.applyOutcome(d.applyFix(c.Key, x))
+		d.applyOutcome(outcome{open: previewOf(d, x.Act[0])})
 	default:
 		d.applyOutcome(outcome{open: newFix(d, c)})
 	}
@@ -215,7 +215,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 				item.yes, item.do.then = "copy the command", copyText(command)
 			}
 		} else {
-			item.do = outcome{close: 1, then: func(d *dashboard) { d.applyOutcome(d.applyFix(c.Key, x)) }}
+			item.do = fixOutcome(d, c.Key, x)
 		}
 		m.items = append(m.items, item)
 	}
@@ -266,25 +266,26 @@ func cannotAct(d *dashboard, act []model.Command) string {
 	return ""
 }
 
-// applyFix takes the same way as the key for that command would: an election has its preview, and a change
-// of a live cluster its plan.
-func (d *dashboard) applyFix(key string, x *model.Fix) outcome {
-	now := d.frame.Attention.Find(key)
-	if key == "" { // of an explanation
-		now = d.fixable()
-	}
-	if now == nil || !slices.ContainsFunc(now.Fix, func(y model.Fix) bool { return reflect.DeepEqual(y.Remedy, x.Remedy) }) {
-		d.notify(model.Warn, "nothing was done, because the cluster has changed; look again")
-		return outcome{}
-	}
+// fixOutcome takes the same way as the key for that command would: an election has its preview, and a change
+// of a live cluster its plan. key is that of the remedy's concern, or empty for an explanation.
+func fixOutcome(d *dashboard, key string, x *model.Fix) outcome {
 	c := x.Act[0]
 	if len(x.Act) > 1 {
 		c = model.Sequence{Commands: x.Act}
 	}
-	if preview := previewOf(d, c); preview != nil {
-		return outcome{open: preview}
+	o := outcome{close: 1, command: c}
+	if previewOf(d, c) != nil {
+		o.command = nil
+		o.then = open(func(d *dashboard) dialog { return previewOf(d, c) })
 	}
-	return outcome{command: c}
+	o.stillValid = func(d *dashboard) bool {
+		now := d.frame.Attention.Find(key)
+		if key == "" {
+			now = d.fixable()
+		}
+		return now != nil && slices.ContainsFunc(now.Fix, func(y model.Fix) bool { return reflect.DeepEqual(y.Remedy, x.Remedy) })
+	}
+	return o
 }
 
 // commandLine is the remedy for a shell; empty unless it begins with kstate, and each step has a command. A look

@@ -27,6 +27,7 @@ type form struct {
 
 	wide     bool // the fields are for long texts, and have no hints
 	ofBroker bool // its only field is a broker
+	changes  bool // its command acts on that broker at once
 }
 
 // formField is one line of a form. The hint comes after the field.
@@ -137,9 +138,17 @@ func (f *form) takesY(d *dashboard) bool {
 	return isID || text == "" && f.picker(d).at >= 0
 }
 
+// takesS reports whether s steps through the form's change, at the same times as y confirms it.
+func (f *form) takesS(d *dashboard) bool { return f.changes && f.takesY(d) && canStepThrough(d) }
+
 func (f *form) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	if k.String() == "y" && f.takesY(d) {
-		k = tea.KeyPressMsg{Code: tea.KeyEnter}
+	switch enter := (tea.KeyPressMsg{Code: tea.KeyEnter}); {
+	case k.String() == "y" && f.takesY(d):
+		return f.press(d, enter)
+	case k.String() == stepThroughKey.Key && f.takesS(d):
+		o := f.press(d, enter)
+		o.steps = o.command != nil
+		return o
 	}
 	if p := f.picker(d); p != nil {
 		switch s := k.String(); s {
@@ -199,6 +208,8 @@ func (f *form) paste(text string) { f.fields[f.at].input.insert(text) }
 func (f *form) keys(d *dashboard) []key.Help {
 	keys := []key.Help{{Key: "enter", Desc: f.yes}}
 	switch {
+	case f.takesS(d):
+		keys = []key.Help{{Key: "y", Desc: f.yes}, stepThroughKey}
 	case f.takesY(d):
 		keys[0].Key = "y"
 	case f.ofBroker:

@@ -185,7 +185,7 @@ func (m *menu) step(by int) {
 	}
 }
 
-func (m *menu) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+func (m *menu) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case "esc", "q":
 		return outcome{close: 1}
@@ -223,17 +223,23 @@ func (m *menu) press(_ *dashboard, k tea.KeyPressMsg) outcome {
 		if !m.items[m.at].heading {
 			return m.items[m.at].do
 		}
+	case stepThroughKey.Key:
+		if item := &m.items[m.at]; d.offersStep(item.do.command) {
+			return item.do.stepped()
+		}
 	}
 	return outcome{}
 }
 
-func (m *menu) keys(*dashboard) []key.Help {
+func (m *menu) keys(d *dashboard) []key.Help {
 	if len(m.items) == 0 {
 		return []key.Help{cancelKey}
 	}
-	yes := key.Help{Key: "y", Desc: cmp.Or(m.items[m.at].yes, m.yes)}
+	m.settle()
+	item := &m.items[m.at]
+	keys := d.answerKeys(item.do.command, cmp.Or(item.yes, m.yes))
 	if m.looks {
-		yes.Key = "enter"
+		keys[0].Key = "enter"
 	}
-	return []key.Help{yes, {Key: "↑ ↓", Desc: "choose"}, cancelKey}
+	return append(keys, key.Help{Key: "↑ ↓", Desc: "choose"}, cancelKey)
 }

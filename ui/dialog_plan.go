@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -13,20 +14,33 @@ import (
 
 // consent shows the plan of a change, asks for y or a name, and then shows how the change
 // goes on. It opens before the plan is ready.
+//
+// If the change can be stepped, it also takes s. Both keys could be letters of a name, so they then follow it.
 type consent struct {
 	command model.Command
 	before  *model.Plan // the previous plan
 	seen    uint64      // the newest notice when the dialog opened
 	plan    *model.Plan // nil until it is ready
 	typed   input
-	given   bool // the operator agreed, and sees the outcome
-	done    bool // the change is complete
+	named   bool   // the name has been typed
+	answer  answer // if it was given before the plan was shown
+	given   bool   // the operator agreed, and sees the outcome
+	done    bool   // the change is complete
 	err     string
 	sight   sight
 
 	summary, details pages
 	exact            bool // the details are shown
 }
+
+// answer is how the operator wants a change to be carried out.
+type answer uint8
+
+const (
+	notAnswered answer = iota
+	atOnce
+	stepByStep
+)
 
 // needsPlan reports whether a command changes a real cluster, and so must be planned and confirmed first.
 func needsPlan(d *dashboard, c model.Command) bool {
@@ -72,7 +86,10 @@ func (c *consent) takePlan(f *model.Frame) bool {
 }
 
 func (c *consent) show(f *model.Frame, p *model.Plan) {
-	c.plan, c.sight.drawn, c.typed = p, false, newInput("")
+	c.plan = p
+	c.sight.drawn = false
+	c.typed = newInput("")
+	c.named = false
 	summary, details := planTexts(f, p)
 	if deletion, ok := c.command.(model.DeleteTopic); ok && c.writable() {
 		summary = deletionSummary(summary, deletion.Topic)
@@ -185,7 +202,7 @@ func (c *consent) writable() bool {
 func (c *consent) asking() bool { return c.writable() && !c.given }
 
 // needsName tells that y is not enough.
-func (c *consent) needsName() bool { return c.asking() && c.plan.Risk != model.NoDataLoss }
+func (c *consent) needsName() bool { return c.asking() && c.plan.Risk != model.NoDataLoss && !c.named }
 
 // name is what the operator is asked to type: the partition if the change is of only one, or else the plan's subject.
 func (c *consent) name() string {
@@ -200,11 +217,6 @@ func (c *consent) name() string {
 		return clean(scope.Subject.Name())
 	}
 	return clean(c.plan.Confirm)
-}
-
-// askName has the whole name, however long it is.
-func (c *consent) askName(w int) []line {
-	return wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)
 }
 
 // verb is what agreeing does.
@@ -225,16 +237,31 @@ func (c *consent) verb() string {
 const consentWidth = 100
 
 // footRows are a rule, and the question or the outcome below it.
-func (c *consent) footRows(w int) int {
+func (c *consent) footRows(d *dashboard, w int) int {
 	switch {
 	case c.given:
 		return 6
 	case c.needsName():
-		return len(c.askName(w)) + 3
+		return len(c.question(d, w)) + 3
 	case c.asking():
-		return 3
+		return len(c.question(d, w)) + 2
 	}
 	return 0
+}
+
+// question has what stepping means, and the whole name to type, however long it is.
+func (c *consent) question(d *dashboard, w int) (lines []line) {
+	if note := d.stepNote(c.command); note != "" && c.answer != atOnce {
+		lines = wrapText(plain, note, w, 0)
+	}
+	switch {
+	case c.needsName():
+		return append(lines, wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)...)
+	case c.named:
+		choice := line{{strong, "Press "}, {keyName, "s"}, {strong, " to step through it, or "}, {keyName, "y"}, {strong, " to " + c.verb() + " at once."}}
+		return append(lines, choice)
+	}
+	return lines
 }
 
 func (c *consent) size(d *dashboard) (w, h int) {
@@ -242,7 +269,7 @@ func (c *consent) size(d *dashboard) (w, h int) {
 		return consentWidth, 6
 	}
 	inside := min(consentWidth, d.w-frameWidth)
-	return consentWidth, len(c.body().broken(inside)) + c.footRows(inside)
+	return consentWidth, len(c.body().broken(inside)) + c.footRows(d, inside)
 }
 
 func (c *consent) draw(a area, d *dashboard) {
@@ -251,7 +278,7 @@ func (c *consent) draw(a area, d *dashboard) {
 		return
 	}
 	c.sight.drawn = true
-	foot := a.below(a.h - c.footRows(a.w))
+	foot := a.below(a.h - c.footRows(d, a.w))
 	c.body().draw(a.sub(0, 0, a.w, a.h-foot.h), d)
 	foot.fill(0, 0, a.w, border, "─")
 	c.drawFoot(foot.below(1), d)
@@ -259,19 +286,16 @@ func (c *consent) draw(a area, d *dashboard) {
 
 // drawFoot asks for consent, or shows the outcome.
 func (c *consent) drawFoot(a area, d *dashboard) {
-	switch {
-	case c.given:
+	if c.given {
 		a.putLines(c.outcomeLines(d, a.w, a.h))
-	case c.needsName():
-		question := c.askName(a.w)
-		a.putLines(question)
-		c.typed.draw(a.sub(0, len(question), a.w, 1), true)
-	case c.asking():
-		a.putLine(0, line{{plain, "Press "}, {keyName, "y"}, {plain, " to confirm."}})
+		return
 	}
-	if c.asking() {
-		a.put(0, a.h-1, bad, c.err)
+	question := c.question(d, a.w)
+	a.take(len(question)).putLines(question)
+	if c.needsName() {
+		c.typed.draw(a.take(1), true)
 	}
+	a.put(0, 0, bad, c.err)
 }
 
 // outcomeLines returns the last lines about the change, as many as fit.
@@ -307,10 +331,9 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s == "esc", s == "q" && c.plan != nil && !c.needsName():
 		return c.cancel()
 	case s == "y" && (c.plan == nil || c.asking() && !c.needsName()):
-		if c.sight.agrees() {
-			return c.agree(d, s)
-		}
-		c.err = "Nothing was written: y came before the plan."
+		return c.answered(d, s, cmp.Or(c.answer, atOnce))
+	case s == stepThroughKey.Key && c.offersStep(d) && (c.plan == nil || (c.asking() && !c.needsName())):
+		return c.answered(d, s, stepByStep)
 	case c.plan == nil:
 	case s == "tab":
 		c.exact = !c.exact
@@ -322,11 +345,31 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s != "enter":
 		c.typed.press(k)
 	case c.typed.value() == c.plan.Confirm, c.typed.value() == c.name():
-		return c.agree(d, c.plan.Confirm)
+		c.named = true
+		if !c.choiceFollows(d) {
+			return c.agree(d, c.answer)
+		}
 	default:
 		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).text()
 	}
 	return outcome{}
+}
+
+// offersStep reports whether s is an answer. After y in a preview, it is not asked again.
+func (c *consent) offersStep(d *dashboard) bool { return c.answer != atOnce && d.offersStep(c.command) }
+
+// choiceFollows reports whether s or y must follow the name. A paused controller can only be stepped.
+func (c *consent) choiceFollows(d *dashboard) bool {
+	return c.answer == notAnswered && c.offersStep(d) && d.frame.Run != model.Paused
+}
+
+// answered takes y or s, unless the key was typed ahead.
+func (c *consent) answered(d *dashboard, key string, how answer) outcome {
+	if !c.sight.agrees() {
+		c.err = "Nothing was written: " + key + " came before the plan."
+		return outcome{}
+	}
+	return c.agree(d, how)
 }
 
 func (c *consent) cancel() outcome {
@@ -339,25 +382,29 @@ func (c *consent) cancel() outcome {
 	return outcome{close: 1}
 }
 
-func (c *consent) agree(d *dashboard, typed string) outcome {
+// agree confirms the plan. The controller is paused for stepping only now: until then, the operator could cancel.
+func (c *consent) agree(d *dashboard, how answer) outcome {
 	if _, drops := c.command.(model.DropStep); drops {
 		return outcome{close: 1, command: c.command, confirmed: true}
 	}
 	c.given = true
+	typed := "y"
+	if c.named {
+		typed = c.plan.Confirm
+	}
 	o := outcome{command: model.Consent{Number: c.plan.Number, Typed: typed}}
+	isPaused := d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused // nothing happens until the operator steps
 	deletion, deletes := c.command.(model.DeleteTopic)
 	if deletes {
 		d.following.AwaitDeletion(d.frame, deletion.Topic)
 	}
-	switch {
-	case d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused: // nothing happens until the operator steps
+	o.steps = how == stepByStep
+	if o.steps || isPaused || c.plan.Leaders != nil { // the status row says how it goes on
 		o.close = 1
 		d.notify(model.Info, "checking the plan again")
-		if deletes {
-			o.then = show(&d.graphs)
-		}
-	case c.plan.Leaders != nil:
-		o.close, o.open = 1, newBatches(d, c.plan, leadersAfter(d.frame, c.plan.Leaders))
+	}
+	if deletes && isPaused {
+		o.then = show(&d.graphs)
 	}
 	return o
 }
@@ -382,8 +429,12 @@ func (c *consent) keys(d *dashboard) []key.Help {
 	switch {
 	case c.plan == nil:
 		return []key.Help{cancelKey}
+	case c.needsName() && c.choiceFollows(d):
+		return []key.Help{{Key: "enter", Desc: "continue, then s step or y " + c.verb()}, other, cancelKey}
 	case c.needsName():
 		return []key.Help{{Key: "enter", Desc: c.verb()}, other, scrolling, cancelKey}
+	case c.asking() && c.offersStep(d):
+		return append(d.answerKeys(c.command, c.verb()), other, scrolling, cancelKey)
 	case c.asking():
 		return []key.Help{{Key: "y", Desc: c.verb()}, other, scrolling, cancelKey}
 	case c.given && !c.done:

@@ -112,7 +112,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	c.sight.early = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))
-	holds(t, "too early", s.text(), "y came before the plan", "Press y to confirm")
+	holds(t, "too early", s.text(), "y came before the plan", "y apply")
 	s.paste("y")
 	if s.typed("enter"); len(s.commands) != 1 {
 		t.Fatalf("commands %#v", s.commands)

@@ -5,7 +5,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// question asks before a change, and only y agrees.
+// question asks before a change, and only y agrees. s agrees too, and steps through the change.
 type question struct {
 	name  string
 	lines []string
@@ -31,16 +31,20 @@ func (q *question) broken(w int) (out []line) {
 
 func (q *question) draw(a area, _ *dashboard) { a.putLines(q.broken(a.w)) }
 
-func (q *question) press(_ *dashboard, k tea.KeyPressMsg) outcome {
+func (q *question) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case "y":
 		return q.do
+	case stepThroughKey.Key:
+		if d.offersStep(q.do.command) {
+			return q.do.stepped()
+		}
 	case "esc", "n", "q":
 		return outcome{close: 1}
 	}
 	return outcome{}
 }
 
-func (q *question) keys(*dashboard) []key.Help {
-	return []key.Help{{Key: "y", Desc: q.yes}, cancelKey}
+func (q *question) keys(d *dashboard) []key.Help {
+	return append(d.answerKeys(q.do.command, q.yes), cancelKey)
 }

@@ -45,6 +45,15 @@ func cannotWrite(d *dashboard) string {
 	return cannotKnow(d)
 }
 
+// cannotChange is cannotWrite for the keys that would open a question.
+func cannotChange(d *dashboard) string {
+	why := cannotWrite(d)
+	if d.frame.ReadOnly && d.frame.Past == nil {
+		return why + "; to try it or step through it, press L for a copy"
+	}
+	return why
+}
+
 func cannotKnow(d *dashboard) string {
 	if d.frame.OnStandby() {
 		return standbyText(d.frame) + ", or run kstate admin"

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 
 	"charm.land/bubbles/v2/key"
 
@@ -36,6 +37,9 @@ func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 func (d *dashboard) drawNotice(a area) {
 	more := key.Help{Key: "N", Desc: "shows it all"}
 	text := d.notices.current().text
+	if p := d.frame.Batches; p != nil && width(text) > a.w { // the result matters more than what was asked for
+		text = strings.TrimPrefix(text, p.What+": ")
+	}
 	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
 		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.w).text()
 	}

@@ -69,6 +69,9 @@ func (d *dashboard) runBadge() span {
 func (d *dashboard) reminders() (out []span) {
 	f := d.frame
 	out = d.pauseWarnings()
+	if p := f.Batches; p != nil && !p.Over && p.Of > 1 && f.Past == nil {
+		out = append(out, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", p.Done, model.Plural(p.Total, "partition"))})
+	}
 	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
 		out = append(out, span{alarm, " the real controller is held: L "})
 	}

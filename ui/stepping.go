@@ -35,19 +35,6 @@ func (d *dashboard) stepsWholePhases() bool {
 	return d.stepSize == model.EffectGrain || d.stepSize == model.EventGrain
 }
 
-// stepThroughElection prepares for an election whose command the caller sends next. It pauses the controller and
-// opens the Step view, which will stop where the election has chosen the leaders but has not written them.
-func (d *dashboard) stepThroughElection() {
-	d.sendCommand(model.Pause{})
-	d.following.Follow(d.frame, "", true) // show the steps of all topics, as the operator's own choice
-	d.show(&d.graphs)
-	d.graphs.selected = graphItem{}
-	d.steps = newFastForwardQueue()
-	if d.inAct(brokerIsBack) {
-		d.demo.act = brokerIsElected
-	}
-}
-
 // stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
 // key is refused with a reason. An idle one works, but is not worth a place in the footer.
 func stepKeys() []binding {
@@ -80,7 +67,7 @@ func cannotStepForward(d *dashboard) string {
 	if why == "" {
 		return why
 	}
-	if d.steps.hasBackSteps() || d.demoHasSteps() { // a step will be possible, although this frame does not show it yet
+	if d.steps.hasBackSteps() || d.steps.isFastForwarding() || d.inAct(brokerIsDead) { // a step will be possible, although this frame does not show it yet
 		return ""
 	}
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
@@ -120,12 +107,10 @@ func (d *dashboard) stepForward(g model.Grain) {
 	f, q := d.frame, &d.steps
 	d.adoptStepSize(g)
 	switch {
-	case d.demoIsStarting(): // a guided demo is still starting its lab
-		q.enqueue(f, g)
 	case d.inAct(brokerIsDead) && f.At == nil && !q.hasBackSteps():
 		d.startDemoBroker()
 	case (d.inAct(brokerReturns) || d.inAct(brokerIsBack)) && (f.At == nil || f.Run != model.Paused): // a key too many must not pause it
-	case q.isFastForwarding() && f.Mode == model.LabMode && f.At != nil: // the key is for the step that is about to be shown
+	case q.isFastForwarding() && f.Mode == model.LabMode: // the key is for the step that is about to be shown
 		q.enqueue(f, g)
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
 		q.removeBackStep()
@@ -148,8 +133,7 @@ func (d *dashboard) stepForward(g model.Grain) {
 // expectsStep reports whether a controller that has no next step is about to get one.
 func (d *dashboard) expectsStep() bool {
 	waitsForZooKeeper := d.frame.Run == model.Waiting
-	demoWillPause := d.demoHasSteps() && d.frame.Run != model.Paused // at its first step
-	return d.steps.hasInFlight() || waitsForZooKeeper || demoWillPause || d.inAct(brokerDies)
+	return d.steps.hasInFlight() || waitsForZooKeeper || d.inAct(brokerDies)
 }
 
 // adoptStepSize makes g the step size if it is one of stepSizes. Some keys step by a fixed size, and the screen
@@ -166,12 +150,9 @@ func (d *dashboard) runQueuedStep() {
 	if d.frame.At != nil && d.notices.current().text == idleNotice {
 		d.notices.dismiss()
 	}
-	if d.demoIsStarting() {
-		return
-	}
 	switch decision, g := d.steps.next(d.frame); decision {
-	case fastForward: // stepThroughElection has not reached the first write yet
-		if d.notices.current().level == model.Info { // the message that the election is queued is out of date
+	case fastForward: // stepThrough has not reached the first effect yet
+		if d.notices.current().level == model.Info { // the message that the request is queued is out of date
 			d.notices.dismiss()
 		}
 		d.sendCommand(d.steps.begin(d.frame, g))

@@ -113,10 +113,10 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 		o.play(`~1 topic|4|~Not known yet\. 5 lists what has happened`)
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Broker 3 went down.*✓ its replicas offline.*│ 1 ● +├─+► +├╮ +│ 2 ●● .*← goes back`)
-		o.play(`left|~● taking its replicas offline.*│ 1 ● +├─+► +├╮ +│ 3 ●●● `)
-		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +├╮ +│ 3 ●●● .*► next leader`)
-		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +├╮.*orders-0 +○ in sync +○ in sync +◆ led`)
+		o.play(`~Broker 3 went down.*✓ its replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← goes back`)
+		o.play(`left|~● taking its replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
+		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +│ +│ 3 ●●● .*► next leader`)
+		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ led`)
 		return nil
 	})
 	if err != nil {

@@ -25,22 +25,22 @@ func plainLab(t *testing.T) *operator {
 	o := newOperator(t, l.Screen(t.Context()))
 	o.until("the first findings", func() bool { return o.frame.Attention != nil })
 	holds(t, "the first screen", o.text(), "► Step through a deletion")
-	o.play("~kstate.*Nothing is wrong.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ●")
+	o.play("~kstate.*Nothing is wrong.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
 	return o
 }
 
-// One key starts a deletion that waits, and → alone takes it to its end, however quickly it is pressed.
+// enter and s start a deletion that waits, and → alone takes it to its end, however quickly it is pressed.
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("enter|" + strings.Repeat("right|", 10) + `~9 of 9 +deleted.*orders is deleted|~\n RUNNING`)
+	o.play("enter|~delete topic orders.*s step  y delete|s|" + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders is deleted|~\n RUNNING`)
 	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove the znodes of orders|.|~RUNNING|1|~► Trigger a preferred election")
 }
 
 // deathAndReturn plays the second demo up to its election.
-const deathAndReturn = `~Demo 2 of 3: press →.*Broker 2 went down.*Next ═  Handle|right|~Next ═  Take 3 partitions offline|` +
+const deathAndReturn = `~Demo 2 of 3: press s.*kill broker 2|s|~Demo 2 of 3: press →.*Broker 2 went down.*Next ═  Take 3 partitions offline|` +
 	`right|~Offline.*► 3 ●●●.*► next leader.*Next ═  Elect leaders for 3|right|~● new leader.*Next ═  Take 6 replicas|` +
-	`right|~press → to start broker 2 again|right|right|right|~press V for the preferred election: broker 2 leads nothing`
+	`right|~press → to start broker 2 again|right|right|right|~press V for an election: broker 2 leads nothing`
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()
@@ -57,14 +57,14 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("~enter start|enter|~Demo 1 of 3: press →.*No step yet.*Next ═  Handle.*PAUSED|left|~the deletion of orders begins here")
-	o.play(strings.Repeat("right|", 10) + "~orders is deleted")
+	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
+	o.play(strings.Repeat("right|", 9) + "~orders is deleted")
 	o.play("~press enter for the next demo|enter|" + deathAndReturn)
 	o.play(`V|~Demo 2 of 3.*s step|s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(preferred\)`)
 	o.play(`right|~press enter for the next demo.*✓ brokers told|enter`)
-	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~Goal reached.*the last demo")
+	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~the last demo.*Goal reached")
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
-	o.play(":|'demo|~demo 1 +x +step through a deletion|esc|x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press →.*► orders.*Next ═  Handle")
+	o.play(":|'demo|~demo 1 +x +step through a deletion|esc|x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press s|s|~► orders.*Next ═  Take")
 	if o.frame.Scenario != nil || o.frame.View.TopicCount != 3 {
 		t.Errorf("the first demo has no new lab:\n%s", o.text())
 	}
@@ -79,9 +79,11 @@ func TestNotesStandBelowTheDemos(t *testing.T) {
 	f := s.start(4).run(nil)
 	f.Scenarios = make([]model.Scenario, 2)
 	screen := newScreen(f, 80, 24)
-	holds(t, "Home", screen.text(), "► Step through a deletion", "broker 4 has no replicas")
-	holds(t, "the note", screen.typed("end", "down", "enter").text(), "Why ─ broker 4")
-	holds(t, "back in the menu", screen.typed("esc", "up").text(), "► 2 exercises")
+	holds(t, "Home", screen.text(), "► Step through a deletion", "↓ 1 note")
+	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "► Step through a deletion", "broker 4 has no replicas")
+	holds(t, "the note", screen.typed("end", "down").text(), "broker 4 has no replicas")
+	holds(t, "its explanation", screen.typed("enter").text(), "Why ─ broker 4")
+	holds(t, "back in the menu", screen.typed("esc", "up").text(), "► 2 scenarios")
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
@@ -91,10 +93,10 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle the event")
 	steps := []string{
 		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +Only in the controller's memory`,
-		`━3━► Offline 3 ●●● ═3═►.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
+		`━ 3 ►.Offline 3 ●●● .*═ 3 ═.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
 		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Set aside 3 replicas on broker 3,`,
-		`╞═ 6 ═►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
-		`┝━ 6 ━►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
+		`═ 6 ►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
+		`━ 6 ►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
 		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Record that broker \d deleted 3 replicas.`,
 		`3 of 9.*Broker \d deleted 3 replicas.\n Next ═  Record that`,
 		`6 of 9.*Next ═  Move 3 replicas on broker 3 to Offline, for a retry.`,
@@ -135,7 +137,7 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 			o.typed("left").draw()
 			o.until("an earlier moment", func() bool { return o.frame.Moment() < at })
 		}
-		o.play("~0 of 9.*9 ●●●●●●●●●.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
+		o.play("~0 of 9.*Offline 9 ▇.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
 		o.play(`esc|~Deletion queue[^\n]*\n +orders [^\n]*~ 0 of 9`)
 		return nil
 	})

@@ -82,6 +82,7 @@ func (s *Session) frame() model.Frame {
 		f.Run = model.Running
 	}
 	f.ContinuesAt = s.pauseTimer.deadline(s.opt.DeadMan)
+	f.PauseLimit = s.opt.DeadMan.Milliseconds()
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
 	if f.Run == model.Paused && s.holds() {

@@ -1,0 +1,111 @@
+package ui
+
+import (
+	"slices"
+
+	"charm.land/bubbles/v2/key"
+
+	"kstate/model"
+)
+
+// This file has the second answer to every question that starts work for kstate's own controller: y lets the controller
+// do that work at once, and s steps through it.
+
+var stepThroughKey = key.Help{Key: "s", Desc: "step"}
+
+// startsWork reports whether a command is a change whose effects are worth stepping.
+func startsWork(c model.Command) bool {
+	switch c.(type) {
+	case model.ResetLab, model.DropStep, model.StopBatches: // they end work
+		return false
+	case model.InjectFault, model.ClearFault: // they only prepare what a later step meets
+		return false
+	case model.TakeOver, model.MoveController, model.RestartController, model.RivalTakesOver: // they replace the controller
+		return false
+	}
+	return describeChange(c) != nil
+}
+
+// canStepThrough reports whether the controller is kstate's own, and so can be paused.
+func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Beside() && !d.frame.Mode.Replays() }
+
+func (d *dashboard) offersStep(c model.Command) bool { return canStepThrough(d) && startsWork(c) }
+
+// answerKeys are y, which does what yes says, and s if the command can be stepped. For a deletion, s comes first.
+func (d *dashboard) answerKeys(c model.Command, yes string) []key.Help {
+	if !d.offersStep(c) {
+		return []key.Help{{Key: "y", Desc: yes}}
+	}
+	keys := []key.Help{{Key: "y", Desc: yes}, stepThroughKey}
+	if _, deletes := c.(model.DeleteTopic); deletes {
+		slices.Reverse(keys)
+	}
+	return keys
+}
+
+// stepNote says in a question what s means on a real cluster, or where a change can be stepped. It is empty in the lab.
+func (d *dashboard) stepNote(c model.Command) string {
+	f := d.frame
+	switch {
+	case !startsWork(c) || f.Mode == model.LabMode:
+		return ""
+	case !canStepThrough(d):
+		return stepElsewhere("esc and L")
+	}
+	ending := "If you quit"
+	if f.PauseLimit > 0 {
+		ending = "After " + itoa(f.PauseLimit/1000) + " s without a key, or if you quit"
+	}
+	return "s pauses before its first effect. " + ending + ", it is carried out, unless you abandon it with Q."
+}
+
+// stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.
+func stepElsewhere(keys string) string {
+	return "To step through it, press " + keys + " for a copy, or use kstate control."
+}
+
+// stepped is an outcome whose command the operator steps through.
+func (o outcome) stepped() outcome {
+	o.steps = true
+	return o
+}
+
+// stepThrough pauses the controller, and sends a command that gives it work. The Step view opens, and stops before the
+// first effect of that work: until then, the controller only reads and decides.
+func (d *dashboard) stepThrough(c model.Command) {
+	d.sendCommand(model.Pause{})
+	d.pausedForStep = true
+	d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
+	if topic := d.topicDeletedBy(c); topic != "" {
+		d.following.AwaitDeletion(d.frame, topic)
+	}
+	d.show(&d.graphs)
+	d.graphs.selected = graphItem{}
+	d.steps = newFastForwardQueue()
+	if d.inAct(brokerIsBack) {
+		d.demo.act = brokerIsElected
+	}
+	if kill, ok := c.(model.KillBroker); ok { // nothing could be stepped until its session expires
+		c = model.Sequence{Commands: []model.Command{kill, model.ExpireSession{Broker: kill.Broker}}}
+	}
+	d.sendCommand(c)
+}
+
+// endStepping lets a lab run again before a change that is not to be stepped, if it is paused only because an earlier
+// one was, and has nothing left to do. Otherwise y would seem to do nothing. A real cluster has its timer for that.
+func (d *dashboard) endStepping(next model.Command) {
+	f := d.frame
+	isOver := d.pausedForStep && f.Mode == model.LabMode && f.Run == model.Paused && f.At == nil
+	if isOver && startsWork(next) {
+		d.sendCommand(model.Continue{})
+	}
+}
+
+// topicDeletedBy is the topic that a command, or the plan to which it consents, deletes; empty if there is none.
+func (d *dashboard) topicDeletedBy(c model.Command) string {
+	if _, consents := c.(model.Consent); consents {
+		c = d.frame.Planned
+	}
+	deletion, _ := c.(model.DeleteTopic)
+	return deletion.Topic
+}
