@@ -14,7 +14,11 @@ func drawBrokerBars(a area, f *model.Frame) {
 		info = itoa(n) + " of " + itoa(len(f.Brokers))
 	}
 	a = a.title(leadersTitle, false, info)
-	most, ids, w := 1, 0, a.w/barColumns(a.w)
+	if n == 0 {
+		return
+	}
+	columns := (n + a.h - 1) / a.h
+	most, ids, w := 1, 0, a.w/columns
 	for _, b := range f.Brokers {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
 	}

@@ -89,11 +89,12 @@ func wrap(l line, w, indent int) []line {
 	}
 	for _, s := range l {
 		for word := range strings.SplitAfterSeq(s.text, " ") {
-			if short := strings.TrimRight(word, " "); used+width(word) > w && used+width(short) <= w {
-				word = short
-			}
-			if used+width(word) > w && used > indent {
+			short := strings.TrimRight(word, " ")
+			if used+width(short) > w && used > indent {
 				next()
+			}
+			if used+width(word) > w { // a space at the end of a row needs no room
+				word = short
 			}
 			for width(word) > w-used {
 				head := cutRight(word, w-used)

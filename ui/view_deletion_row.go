@@ -58,7 +58,7 @@ func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColum
 	if slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
 		c.fix, w = true, w-fixWidth
 	}
-	if w > barWidth {
+	if w > barWidth+max(0, c.stage-c.waits) { // the stage can take the place of what it waits for
 		c.bar, w = barWidth, w-barWidth-1
 	}
 	if w < c.stage { // what it waits for says more than its stage

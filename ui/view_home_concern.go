@@ -45,8 +45,15 @@ func (b *concernBlock) head() []line {
 	if b.Partitions != nil && b.Count > 1 && width(text) > w-width(sign.text) && !b.selected {
 		text = b.Headline + topicsText(b.Partitions)
 	}
-	if room := w - width(sign.text); !b.whole && !b.selected && width(text) > room {
-		text = cutRight(text, room-1) + ellipsis
+	switch room := w - width(sign.text); {
+	case b.whole:
+	case b.selected:
+		text = fitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).text()
+	default:
+		text = fitNames(b.frame.Cluster(), line{{plain, text}}, room).text()
+		if width(text) > room {
+			text = cutRight(text, room-1) + ellipsis
+		}
 	}
 	lines := wrap(line{sign, {plain, text}}, w, width(sign.text))
 	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-width(lines[0].text())-len(age))) + age})
