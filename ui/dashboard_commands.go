@@ -81,13 +81,17 @@ func (d *dashboard) applyOutcome(o outcome) {
 	d.updateTopDialog()
 }
 
-// withDialogForCommand returns o with the dialog that its command calls for: a plan, or a warning. That dialog then
-// asks whether to step.
+// withDialogForCommand returns o with the dialog that its command calls for: a plan, or a warning. Stepping
+// then waits for that dialog's answer.
 func (d *dashboard) withDialogForCommand(o outcome) outcome {
 	warning := dataLossWarning(d.frame, o.command)
 	switch {
 	case needsPlan(d, o.command):
-		o.open = newConsent(d, o.command) // the command is still sent: it only asks for the plan
+		plan := newConsent(d, o.command) // the command is still sent: it only asks for the plan
+		if o.steps {
+			plan.answer = stepByStep
+		}
+		o.open = plan
 		o.steps = false
 	case warning != nil && !o.confirmed:
 		o.open = warning

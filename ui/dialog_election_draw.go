@@ -54,6 +54,8 @@ func (e *election) head(d *dashboard, w, h int) []line {
 	}
 	if !canStepThrough(d) && e.forecast.run != nil {
 		lines = append(lines, wrapText(faint, stepElsewhere("L"), w, 0)...)
+	} else if e.planReady() && e.consent.asking() {
+		lines = append(lines, wrapText(faint, d.stepNote(e.consent.command, e.consent.plan), w, 0)...)
 	}
 	room, more := h/2, ""
 	if e.planReady() { // they matter more than the bars

@@ -251,7 +251,7 @@ func (c *consent) footRows(d *dashboard, w int) int {
 
 // question has what stepping means, and the whole name to type, however long it is.
 func (c *consent) question(d *dashboard, w int) (lines []line) {
-	if note := d.stepNote(c.command); note != "" && c.answer != atOnce {
+	if note := d.stepNote(c.command, c.plan); note != "" && c.answer != atOnce {
 		lines = wrapText(plain, note, w, 0)
 	}
 	switch {
@@ -431,8 +431,12 @@ func (c *consent) keys(d *dashboard) []key.Help {
 		return []key.Help{cancelKey}
 	case c.needsName() && c.choiceFollows(d):
 		return []key.Help{{Key: "enter", Desc: "continue, then s step or y " + c.verb()}, other, cancelKey}
+	case c.needsName() && c.answer == stepByStep:
+		return []key.Help{{Key: "enter", Desc: stepThroughKey.Desc}, other, scrolling, cancelKey}
 	case c.needsName():
 		return []key.Help{{Key: "enter", Desc: c.verb()}, other, scrolling, cancelKey}
+	case c.asking() && c.answer == stepByStep:
+		return []key.Help{stepThroughKey, other, scrolling, cancelKey}
 	case c.asking() && c.offersStep(d):
 		return append(d.answerKeys(c.command, c.verb()), other, scrolling, cancelKey)
 	case c.asking():

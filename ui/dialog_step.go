@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 
 	"charm.land/bubbles/v2/key"
 
@@ -43,20 +44,36 @@ func (d *dashboard) answerKeys(c model.Command, yes string) []key.Help {
 	return keys
 }
 
-// stepNote says in a question what s means on a real cluster, or where a change can be stepped. It is empty in the lab.
-func (d *dashboard) stepNote(c model.Command) string {
-	f := d.frame
+// stepNote says in a plan how a pause would end by itself, or where its change can be stepped. The plan may be nil.
+func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 	switch {
-	case !startsWork(c) || f.Mode == model.LabMode:
+	case !startsWork(c) || plan == nil:
 		return ""
 	case !canStepThrough(d):
 		return stepElsewhere("esc and L")
 	}
-	ending := "If you quit"
-	if f.PauseLimit > 0 {
-		ending = "After " + itoa(f.PauseLimit/1000) + " s without a key, or if you quit"
+	var endings []string
+	if limit := d.frame.PauseLimit; limit > 0 {
+		endings = append(endings, "after "+itoa(limit/1000)+" s without a key")
 	}
-	return "s pauses before its first effect. " + ending + ", it is carried out, unless you abandon it with Q."
+	result := "it is carried out, unless you abandon it with Q."
+	isStored := len(plan.Writes) > 0 // in ZooKeeper, where the next controller finds it
+	switch c.(type) {
+	case model.RunElection, model.MoveLeaders:
+		isStored = false
+		if plan.Risk == model.MayLoseData {
+			result = "it is dropped."
+		}
+	case model.CreateTopic, model.AddPartitions:
+		result = "it is carried out."
+	}
+	if isStored {
+		endings = append(endings, "if you quit")
+	}
+	if endings == nil {
+		return "s pauses before its first effect."
+	}
+	return "s pauses before its first effect. " + capitalized(strings.Join(endings, ", or ")) + ", " + result
 }
 
 // stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.

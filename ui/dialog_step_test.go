@@ -1,0 +1,260 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"charm.land/bubbles/v2/key"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+// notStepped has the reason for each change whose question does not offer s.
+var notStepped = map[string]string{
+	"model.ResetLab":          "it replaces the lab and its controller",
+	"model.DropStep":          "it ends the work that is being stepped",
+	"model.StopBatches":       "it ends work",
+	"model.InjectFault":       "it only prepares what a later step meets",
+	"model.ClearFault":        "it only prepares what a later step meets",
+	"model.TakeOver":          "a cluster has no working controller until the takeover is complete",
+	"model.MoveController":    "the work is another controller's",
+	"model.RestartController": "the controller that could be paused ends",
+	"model.RivalTakesOver":    "the work is another controller's",
+}
+
+// formAnswers fill in each form. A new form fails the test until it has an entry.
+var formAnswers = map[string][]string{
+	"Kill a broker": {"'1"}, "Shut a broker down": {"'1"}, "Restart a broker": {"'1"}, "Start a broker": {"'3"},
+	"Create a topic": {"'fresh"}, "Delete a topic": {"'orders"}, "Add partitions": {"'orders", "tab", "'9"},
+	"Reassign a partition": {"'orders-0", "tab", "'2,1"}, "Change a config": {"'retention.ms", "tab", "'5"},
+	"Write a znode": {"'/note"}, "Delete a znode": {"'/note"},
+	"Breakpoint": nil, "Run until": nil, "Go to a time": nil, // they change no cluster
+}
+
+// questionCrawler visits every dialog that keys lead to.
+type questionCrawler struct {
+	t     *testing.T
+	frame *model.Frame
+	risk  model.Risk // of each plan
+	found map[string]bool
+}
+
+// play presses keys on a new screen, and answers its requests for plans and previews.
+func (c *questionCrawler) play(keys []string) *screen {
+	s := newScreen(c.frame, 100, 30)
+	for _, k := range keys {
+		s.typed(k)
+		if preview, ok := s.given().(model.PreviewElection); ok {
+			f := *s.frame
+			f.Preview = engine.PreviewScope(f.View, model.NoIBP, preview, nil, nil)
+			s.setFrame(&f)
+		}
+		if asked := s.given(); needsPlan(s.dashboard, asked) && s.frame.Plan == nil {
+			f := with(s.frame, &model.Plan{Number: 1, What: "change it", Confirm: "name", Risk: c.risk}, nil)
+			f.Planned = asked
+			s.setFrame(f)
+		}
+	}
+	s.draw()
+	return s
+}
+
+func then(keys []string, more ...string) []string { return slices.Concat(keys, more) }
+
+func (c *questionCrawler) visit(keys []string) {
+	s := c.play(keys)
+	switch g := s.dialogs.top().(type) {
+	case *tabbed:
+		for range g.pages {
+			if m, ok := g.pages[g.at].(*menu); ok {
+				c.visitMenu(keys, m)
+			}
+			keys = then(keys, "right")
+			s.typed("right")
+		}
+	case *menu:
+		c.visitMenu(keys, g)
+	case *form:
+		answers, known := formAnswers[g.name]
+		if !known {
+			c.t.Errorf("%v: the form %q has no answers", keys, g.name)
+		}
+		if answers != nil {
+			c.check(then(keys, answers...))
+			c.visit(then(keys, then(answers, "enter")...))
+		}
+	case *consent:
+		if !g.needsName() {
+			c.check(keys)
+			return
+		}
+		named := then(keys, "'name", "enter")
+		if after := c.play(named); after.dialogs.top() != nil && !after.dialogs.top().(*consent).given {
+			holds(c.t, "before the name", s.text(), "s step")
+			c.check(named)
+		} else {
+			c.checkReason(keys, g.command, s)
+		}
+	case nil:
+	default:
+		c.check(keys)
+	}
+}
+
+func (c *questionCrawler) visitMenu(keys []string, m *menu) {
+	for _, item := range m.items {
+		if item.heading || m.looks {
+			continue
+		}
+		c.check(keys)
+		if item.do.close > 0 {
+			c.visit(then(keys, "enter"))
+		}
+		keys = then(keys, "down")
+	}
+}
+
+// check presses y and s in the dialog that keys lead to. If y changes the cluster, s must step the same change.
+func (c *questionCrawler) check(keys []string) {
+	s := c.play(keys)
+	offers := func(name string) bool {
+		return slices.ContainsFunc(s.dialogs.top().keys(s.dashboard), func(k key.Help) bool { return k.Key == name })
+	}
+	if !offers("y") && !offers("s") {
+		return
+	}
+	yes := c.play(then(keys, "y"))
+	change := yes.given()
+	if _, consents := change.(model.Consent); consents {
+		change = yes.frame.Planned
+	} else if len(yes.commands) == len(s.commands) || describeChange(change) == nil || needsPlan(yes.dashboard, change) {
+		return // the question comes later, or there is none
+	}
+	if !offers("s") {
+		c.checkReason(keys, change, s)
+		return
+	}
+	c.found[fmt.Sprintf("%T", change)] = true
+	stepped := c.play(then(keys, "s"))
+	sent := stepped.commands[len(s.commands):]
+	if len(sent) != 2 || sent[0] != model.Command(model.Pause{}) || !stepped.showsSteps() || stepped.dialogs.len() > 0 {
+		c.t.Errorf("%v: s gives %#v, and shows\n%s", keys, sent, stepped.text())
+	}
+	if c.frame.Mode == model.ControlMode {
+		text := strings.Join(strings.Fields(strings.ReplaceAll(s.text(), "│", "")), " ")
+		holds(c.t, fmt.Sprint(keys), text, "After 20 s without a key")
+	}
+}
+
+func (c *questionCrawler) checkReason(keys []string, change model.Command, s *screen) {
+	kind := fmt.Sprintf("%T", change)
+	switch {
+	case notStepped[kind] != "":
+	case c.frame.Mode == model.AdminMode && strings.Contains(s.text(), "for a copy, or use kstate control"):
+		c.found[kind] = true
+	default:
+		c.t.Errorf("%v: %s has neither s nor a reason:\n%s", keys, kind, s.text())
+	}
+}
+
+// Every question that starts work for kstate's own controller offers s. Where kstate is not the controller, it says how
+// to step.
+func TestEveryQuestionOffersAStep(t *testing.T) {
+	t.Parallel()
+	stage := newStage()
+	defer stage.engine.Close()
+	stage.kill(1).rest()
+	stage.start(1).rest()
+	stage.catchUp().rest()
+	trouble := stage.kill(3).run(nil)
+	planned := []string{"model.DeleteTopic", "model.CreateTopic", "model.AddPartitions", "model.Reassign", "model.RunElection"}
+	for mode, wanted := range map[model.Mode][]string{
+		model.LabMode:     then(planned, "model.KillBroker", "model.ShutDownBroker", "model.StartBroker", "model.FailLogDir", "model.ChangeSetting"),
+		model.ControlMode: planned,
+		model.AdminMode:   planned,
+	} {
+		f := *trouble
+		f.Mode = mode
+		f.PauseLimit = 20_000
+		c := questionCrawler{t: t, frame: &f, found: map[string]bool{}}
+		risks := []model.Risk{model.NoDataLoss}
+		if mode.Plans() {
+			risks = append(risks, model.MayLoseData)
+		}
+		for _, c.risk = range risks {
+			for _, b := range newDashboard(nil, nil, nil).commonKeys {
+				c.visit([]string{b.Keys()[0]})
+			}
+			c.visit([]string{":", "'kill broker 1", "enter"})
+		}
+		for _, kind := range wanted {
+			if !c.found[kind] {
+				t.Errorf("%s mode: no question about %s was found", mode, kind)
+			}
+		}
+	}
+}
+
+// s and y may be letters of the name, so neither acts before enter. Nothing is paused until the operator has chosen.
+func TestTheChoiceFollowsTheName(t *testing.T) {
+	f := labFrame()
+	f.Mode = model.ControlMode
+	f.PauseLimit = 20_000
+	s := newScreen(f, 120, 24).typed("D", "'orders", "enter")
+	s.setFrame(with(f, samplePlan(1), nil))
+	s.typed("'orderss", "backspace", "y", "backspace", "enter", "enter")
+	holds(t, "after the name", s.text(), "s step  y delete", "After 20 s without a key, or if you quit, it is carried")
+	if len(s.commands) != 1 {
+		t.Fatalf("before the choice: %#v", s.commands)
+	}
+	want := []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "orders"}}
+	if got := s.typed("s").commands[1:]; !slices.Equal(got, want) {
+		t.Errorf("s gives %#v", got)
+	}
+}
+
+func TestSIsNotTypedAhead(t *testing.T) {
+	f, plan := labFrame(), samplePlan(1)
+	f.Mode = model.ControlMode
+	plan.Risk = model.NoDataLoss
+	s := newScreen(f, 80, 24).typed("C", "'fresh", "enter", "s")
+	s.setFrame(with(f, plan, nil))
+	s.press(keyPress("s"))
+	if len(s.commands) != 1 {
+		t.Errorf("commands %#v", s.commands)
+	}
+	holds(t, "too early", s.text(), "s came before the plan")
+}
+
+// Each kind of work stops before its first effect, without the operator having paused.
+func TestSStopsBeforeTheFirstEffect(t *testing.T) {
+	for keys, next := range map[string]string{
+		"D|'orders|enter|s":              "Take 3 partitions offline",
+		"C|'fresh|enter|s":               "Create fresh-0",
+		"R|'orders-0|tab|'2,3,4|enter|s": "Add broker 4 to orders-0",
+		"K|'1|s":                         "Take orders-0 offline",
+		"d|'1|s":                         "Elect broker 2 for orders-0",
+		"S|enter|s":                      "Tell 4 brokers",
+	} {
+		t.Run(keys, func(t *testing.T) {
+			t.Parallel()
+			o, _ := openScenario(t, "step", "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n")
+			o.play("idle|" + keys + "|~Next ═  " + next + ".*\n PAUSED")
+			if v := o.frame.View; v.TopicCount < 1 || v.PartitionCounts[model.OnlinePartition] != 3 || v.ReplicaCounts[model.OnlineReplica] != 9 {
+				t.Errorf("something has changed already:\n%s", o.text())
+			}
+		})
+	}
+}
+
+// After one change was stepped to its end, y in the next question must not seem to do nothing.
+func TestYRunsAfterASteppedChange(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
+	o.play("idle|D|'orders|enter|s|" + strings.Repeat("right|", 12) + "~orders is deleted.*PAUSED")
+	o.until("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+	o.play("D|'other|enter|y|~other is deleted.*RUNNING")
+}
