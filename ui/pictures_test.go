@@ -17,7 +17,7 @@ func TestPictures(t *testing.T) {
 	save := func(name string, shots ...shot) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(shots)) }
 	picture := func(name string, s *screen) { save(name, shotOf(s, 0)) }
 	production := productionStage(t)
-	outage := newScreen(production.frame(), 120, 30)
+	outage := newScreen(production.frame(), 120, 34)
 	down := production.kill(5).run(nil)
 	down.Now += 12_000
 	outage.setFrame(down)
@@ -33,32 +33,72 @@ func TestPictures(t *testing.T) {
 	picture("broker-down", home)
 
 	save("election-step", electionFilm()...)
+	save("deletion", deletionFilm()...)
+}
 
-	var film []shot
-	shoot := func() {
-		f := s.frame()
-		f.Run = model.Paused
-		screen := newScreen(f, 120, 36)
-		screen.following.Follow(f, "orders", true)
-		if screen.typed("4"); f.At == nil || screen.goesOn() {
-			film = append(film, shotOf(screen, stepShown))
+// camera films a screen while a stage is stepped.
+type camera struct {
+	stage  *stage
+	screen *screen
+	shown  time.Duration // how long each step stands still
+	film   []shot
+}
+
+// shoot films the marks of the last step, and then its result.
+func (c *camera) shoot() {
+	f := c.stage.frame()
+	f.Run = model.Paused
+	c.screen.setFrame(f)
+	n := 0
+	c.screen.film(func() {
+		if n%2 == 0 {
+			c.film = append(c.film, shotOf(c.screen, 2*minRedrawInterval))
+		}
+		n++
+	})
+	c.film = append(c.film, shotOf(c.screen, c.shown))
+}
+
+// shootPhases films each step until the controller is at rest.
+func (c *camera) shootPhases() {
+	c.stage.takeUntil(func(at model.Step) bool {
+		if c.stage.history.BeginsPhase(at) {
+			c.shoot()
+		}
+		return false
+	})
+	c.shoot()
+}
+
+// deletionFilm is the story of the first demo, from where s stops to the topic's end.
+func deletionFilm() []shot {
+	s := newStage()
+	defer s.engine.Close()
+	c := camera{stage: s, screen: movingScreen(s.frame(), 120, 36, "4"), shown: 1400 * time.Millisecond}
+	c.screen.following.AwaitDeletion(c.screen.frame, "orders")
+	s.deleteTopic("orders")
+	c.shootPhases()
+	c.film[0].lasts = stepShown
+	c.film[len(c.film)-1].lasts = stepShown
+	return c.film
+}
+
+// The first picture is what every visitor sees, and some viewers show only its first frame.
+func TestTheFirstPictureTellsItsStory(t *testing.T) {
+	film := deletionFilm()
+	holds(t, "the first frame", film[0].text, "0 of 9", "● queued", "9 ●●●●●●●●●", "Next ═  Take 3 partitions offline")
+	holds(t, "the last frame", film[len(film)-1].text, "orders is deleted")
+	var length time.Duration
+	withMarks := 0
+	for _, x := range film {
+		length += x.lasts
+		if slices.ContainsFunc(x.cells, func(c cell) bool { return c.style == moving }) {
+			withMarks++
 		}
 	}
-	shootPhases := func() {
-		s.takeUntil(func(at model.Step) bool {
-			if s.history.BeginsPhase(at) {
-				shoot()
-			}
-			return false
-		})
-		shoot()
+	if length < 17*time.Second || length > 23*time.Second || withMarks < 20 {
+		t.Errorf("it lasts %s, and marks travel in %d frames", length, withMarks)
 	}
-	s.deleteTopic("orders")
-	shootPhases()
-	s.start(3)
-	shootPhases()
-	const poster = 4 // the loop begins in the middle, for viewers that show only its first picture
-	save("deletion", slices.Concat(film[poster:], film[:poster])...)
 }
 
 // electionFilm is the story of the second demo: a broker dies and returns, and a preferred election follows.
@@ -70,39 +110,16 @@ func electionFilm() []shot {
 		s.topic("orders", []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3})
 	})
 	defer s.engine.Close()
-	screen := movingScreen(s.frame(), 80, 25, "4")
-	var film []shot
-	shoot := func() {
-		f := s.frame()
-		f.Run = model.Paused
-		screen.setFrame(f)
-		n := 0
-		screen.film(func() {
-			if n%2 == 0 {
-				film = append(film, shotOf(screen, 2*minRedrawInterval))
-			}
-			n++
-		})
-		film = append(film, shotOf(screen, stepShown))
-	}
-	shootPhases := func() {
-		s.takeUntil(func(at model.Step) bool {
-			if s.history.BeginsPhase(at) {
-				shoot()
-			}
-			return false
-		})
-		shoot()
-	}
+	c := camera{stage: s, screen: movingScreen(s.frame(), 80, 25, "4"), shown: stepShown}
 	s.kill(3)
-	shootPhases()
+	c.shootPhases()
 	s.start(3).rest()
 	s.catchUp().rest()
-	shoot()
+	c.shoot()
 	s.elect(model.PreferredStrategy, model.TP("orders", 0), model.TP("orders", 1))
-	shootPhases()
-	poster := slices.IndexFunc(film, func(x shot) bool { return x.lasts == stepShown && strings.Contains(x.text, "○ written") })
-	return slices.Concat(film[poster:], film[:poster])
+	c.shootPhases()
+	poster := slices.IndexFunc(c.film, func(x shot) bool { return x.lasts == stepShown && strings.Contains(x.text, "○ written") })
+	return slices.Concat(c.film[poster:], c.film[:poster])
 }
 
 // catchUp lets the leaders take all replicas into their ISRs.
@@ -112,7 +129,7 @@ func (s *stage) catchUp() *stage {
 		request := &model.AlterPartition{Version: 1, BrokerID: b.ID, BrokerEpoch: b.Epoch}
 		for t := range v.Topics() {
 			for n, p := range t.Partitions() {
-				if l := p.Leadership; l.Leader == b.ID && p.IsUnderReplicated() {
+				if l := p.Leadership; l != nil && l.Leader == b.ID && p.IsUnderReplicated() {
 					request.Partitions = append(request.Partitions, model.AlterPartitionEntry{TopicPartition: model.TP(t.Name, n),
 						ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
 				}
@@ -159,17 +176,26 @@ func svg(shots []shot) string {
 		b.WriteString("}</style>\n")
 	}
 	fmt.Fprintf(&b, `<rect width="100%%" height="100%%" rx="6" fill="%s"/><g id="film">`+"\n", paper)
+	rows := map[string]int{} // a row that many pictures share is written once
+	var definitions strings.Builder
 	for i := range shots {
 		s := &shots[i]
 		for y := range s.h {
-			svgRow(&b, s.theme, s.cells[y*s.w:(y+1)*s.w], i*h+y*cellHeight+cellHeight/2)
+			row := svgRow(s.theme, s.cells[y*s.w:(y+1)*s.w])
+			if _, known := rows[row]; !known {
+				rows[row] = len(rows)
+				fmt.Fprintf(&definitions, `<g id="r%d">%s</g>`+"\n", rows[row], row)
+			}
+			fmt.Fprintf(&b, `<use href="#r%d" y="%d"/>`, rows[row], i*h+y*cellHeight+cellHeight/2)
 		}
+		b.WriteByte('\n')
 	}
-	return b.String() + "</g></svg>\n"
+	return b.String() + "</g><defs>\n" + definitions.String() + "</defs></svg>\n"
 }
 
 // svgRow gives each run of cells its exact width, so that any font keeps the columns.
-func svgRow(b *strings.Builder, theme *theme, row []cell, top int) {
+func svgRow(theme *theme, row []cell) string {
+	var b strings.Builder
 	colours := map[string]string{"2": "#868b96", "31": "#ff6b6b", "32": "#7ecb83", "33": "#e5c76b", "35": "#d694f0", "36": "#63c9d8"}
 	for from, to := 0, 0; from < len(row); from = to {
 		text, look := "", theme[row[from].style]
@@ -182,15 +208,15 @@ func svgRow(b *strings.Builder, theme *theme, row []cell, top int) {
 		}
 		x, w := (from+1)*cellWidth, (to-from)*cellWidth
 		if slices.Contains(codes, "7") {
-			fmt.Fprintf(b, `<rect x="%d" y="%d" width="%d" height="%d" fill="%s"/>`, x, top, w, cellHeight, fill)
+			fmt.Fprintf(&b, `<rect x="%d" width="%d" height="%d" fill="%s"/>`, x, w, cellHeight, fill)
 			fill = paper
 		}
 		if slices.Contains(codes, "1") {
 			more = ` font-weight="bold"`
 		}
 		if strings.TrimSpace(text) != "" {
-			fmt.Fprintf(b, `<text x="%d" y="%d" textLength="%d" fill="%s"%s>%s</text>`, x, top+14, w, fill, more, strings.ReplaceAll(html.EscapeString(text), " ", "\u00a0"))
+			fmt.Fprintf(&b, `<text x="%d" y="14" textLength="%d" fill="%s"%s>%s</text>`, x, w, fill, more, strings.ReplaceAll(html.EscapeString(text), " ", "\u00a0"))
 		}
 	}
-	b.WriteByte('\n')
+	return b.String()
 }
