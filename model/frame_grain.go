@@ -17,6 +17,7 @@ const (
 	StopGrain
 	// EffectGrain is a phase with its writes and requests. It stops after the phase's reads and decisions, and before
 	// its first effect (Record.IsEffect). PhaseGrain stops before the first transition, when ZooKeeper may be written.
+	// Reorders of replicas that follow each other in one event are one phase.
 	EffectGrain
 )
 

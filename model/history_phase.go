@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // IsEffect tells whether a step of the event thread changes something: a znode, a broker, or the state of a
 // partition or replica. Reads, decisions and log lines do not.
 func (r *Record) IsEffect() bool {
@@ -43,6 +45,7 @@ const (
 	moving                         // begins with a transition
 	refusing                       // begins with a transition that is refused
 	removingTopic                  // deletes the znodes of one topic
+	reordering                     // changes the order of replicas, for one partition after the other
 	otherWork                      // any other write, or requests alone
 )
 
@@ -54,12 +57,13 @@ type phaseTracker struct {
 	event     uint64
 	at        int64 // of the last effect, ms since 1970
 	work      phaseWork
-	moves     effectKind // of its transitions, without the state that they leave; zero before the first
-	topic     string     // of removingTopic
-	decided   bool       // an election has been decided since the last effect
-	afterMove bool       // the last effect was a transition
-	flushed   bool       // only requests can follow
-	sent      bool       // some have
+	moves     effectKind     // of its transitions, without the state that they leave; zero before the first
+	topic     string         // of removingTopic
+	reordered TopicPartition // of reordering: the partition under way
+	decided   bool           // an election has been decided since the last effect
+	afterMove bool           // the last effect was a transition
+	flushed   bool           // only requests can follow
+	sent      bool           // some have
 }
 
 // eventGapMillis is the pause after which an effect counts as that of another event, in a source that does not show
@@ -88,6 +92,9 @@ func (t *phaseTracker) note(r *Record) bool {
 	if t.afterMove {
 		t.moves = r.Phase().kind
 	}
+	if call, ok := r.Step.(*Call); ok && call.reorders() {
+		t.reordered = call.Intent.First
+	}
 	if _, ok := r.Step.(*Send); ok {
 		t.flushed, t.sent = true, true
 	}
@@ -100,10 +107,13 @@ func (t *phaseTracker) noteBetweenEffects(s Step) {
 	case *Begin, *End:
 		*t = over
 	case *Elect:
-		*t = over
-		t.decided = true
+		if t.work != reordering || s.Verdict.Leader != NoLeader {
+			*t = over
+			t.decided = true
+		}
 	case *OpenBatch:
-		if s.Machine != ControllerItself || !t.awaitsRequests() {
+		announces := s.Machine == ControllerItself && t.awaitsRequests()
+		if !announces && t.work != reordering {
 			*t = over
 		}
 	case *CloseBatch:
@@ -144,12 +154,23 @@ func workOf(write *Call) phaseWork {
 	switch {
 	case write.DeletedTopic() != "":
 		return removingTopic
+	case write.reorders():
+		return reordering
 	case op.Kind == OpSet && kind == PartitionStateZnode:
 		return writingStates
 	case op.Kind == OpCreate && (kind == TopicPartitionsZnode || kind == TopicPartitionZnode || kind == PartitionStateZnode):
 		return initializing
 	}
 	return otherWork
+}
+
+// reorders reports whether a call changes the order of a partition's replicas, and nothing else.
+func (c *Call) reorders() bool {
+	x := c.Intent
+	if x == nil || x.Is == nil || x.Was.IsBeingReassigned() || x.Is.IsBeingReassigned() {
+		return false
+	}
+	return !slices.Equal(x.Was.Replicas, x.Is.Replicas)
 }
 
 func (t *phaseTracker) begins(r *Record) bool {
@@ -164,7 +185,14 @@ func (t *phaseTracker) includes(r *Record) bool {
 	case *Reply:
 		return false
 	case *Call:
+		if t.work == reordering { // Kafka also raises the leader epoch, and writes the assignment once more
+			return s.reorders() || (s.Intent != nil && s.Intent.First == t.reordered)
+		}
 		return !t.flushed && t.includesWrite(s)
+	case *RefusePartition:
+		if t.work == reordering { // Kafka looks for a leader of an offline partition, and has found none
+			return true
+		}
 	}
 	return !t.flushed && t.includesTransition(r)
 }

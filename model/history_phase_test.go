@@ -8,6 +8,9 @@ import (
 func TestWhereAPhaseBegins(t *testing.T) {
 	tp := TP("orders", 0)
 	write := func(kind OpKind, path string) Step { return &Call{Ops: []Op{{Kind: kind, Path: path}}} }
+	intent := func(path string, x Intent) Step { return &Call{Ops: []Op{{Kind: OpSet, Path: path}}, Intent: &x} }
+	was, is := &ReplicaAssignment{Replicas: []int32{1, 2}}, &ReplicaAssignment{Replicas: []int32{2, 1}}
+	other := TP("orders", 1)
 	steps := map[string]Step{
 		"batch": &OpenBatch{Machine: ReplicaStateMachine}, "own": &OpenBatch{Machine: ControllerItself}, "close": &CloseBatch{}, "end": &End{},
 		"read": write(OpGet, TopicPartitionStatePath(tp)), "elect": &Elect{}, "send": &Send{Request: &StopReplicaRequest{}},
@@ -16,7 +19,13 @@ func TestWhereAPhaseBegins(t *testing.T) {
 		"rm": write(OpDelete, TopicPath("orders")), "rm-request": write(OpDelete, DeleteTopicPath("orders")), "rm-other": write(OpDelete, TopicPath("clicks")),
 		"online": &MovePartition{To: OnlinePartition}, "gone": &MovePartition{To: NonExistentPartition}, "fail": &RefusePartition{To: OnlinePartition},
 		"offline": &MoveReplica{To: OfflineReplica}, "deleting": &MoveReplica{To: ReplicaDeletionStarted}, "refuse": &RefuseReplica{To: OfflineReplica},
-		"answer": &Reply{Response: &AlterPartitionResponse{}}, "may-stop": &Reply{Response: &ControlledShutdownResponse{}},
+		"reorder":     intent(TopicPath("orders"), Intent{First: tp, Was: was, Is: is}),
+		"final":       intent(TopicPath("orders"), Intent{First: tp, Was: is, Is: is}),
+		"epoch":       intent(TopicPartitionStatePath(tp), Intent{First: tp, RaisesEpoch: true}),
+		"epoch-other": intent(TopicPartitionStatePath(other), Intent{First: other, RaisesEpoch: true}),
+		"move":        intent(TopicPath("orders"), Intent{First: other, Was: was, Is: new(was.ReassignTo([]int32{1, 3}))}),
+		"nobody":      &Elect{Verdict: Verdict{Leader: NoLeader}},
+		"answer":      &Reply{Response: &AlterPartitionResponse{}}, "may-stop": &Reply{Response: &ControlledShutdownResponse{}},
 	}
 	// A | stands before each step that begins a phase.
 	for name, text := range map[string]string{
@@ -35,6 +44,10 @@ func TestWhereAPhaseBegins(t *testing.T) {
 		"a write after the requests":         "batch |offline close send |state",
 		"the znodes of one topic":            "|rm read rm rm-request |rm-other",
 		"a broker may stop":                  "batch |offline close send |may-stop",
+		"reorders":                           "|reorder read epoch own close send final own close send reorder epoch end |reorder",
+		"a reorder without a leader":         "|reorder batch read nobody fail close final own close send reorder",
+		"a reorder that elects":              "|reorder batch read elect |state online close send |final",
+		"other work after a reorder":         "|reorder epoch |move |reorder |epoch-other",
 		"another controller has no batches":  "elect |state online |state offline send |deleting send",
 	} {
 		h, got := NewHistory(0), []string{}

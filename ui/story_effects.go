@@ -11,6 +11,12 @@ import (
 
 // effectSentence says a write, some requests, or an answer.
 func effectSentence(p *story.Phase, when tense) string {
+	switch replicas := "the replicas of " + model.Plural(p.Reorders, "partition"); {
+	case p.Reorders > 0 && p.Rest:
+		return "Finish reordering " + replicas
+	case p.Reorders > 1 && (when == doIt || p.Failure == ""):
+		return when.of("Reordered ", "Reorder ") + replicas
+	}
 	switch effect := p.Effect.(type) {
 	case *model.Send:
 		return requestsSentence(effect, p.Requests, when)
@@ -135,6 +141,9 @@ func requestsSentence(first *model.Send, counts story.Requests, when tense) stri
 
 // effectConsequence is consequence for a phase without members.
 func effectConsequence(f *model.Frame, p *story.Phase) string {
+	if p.Reorders > 0 {
+		return "That is written to ZooKeeper, and the brokers are told; no leader moves"
+	}
 	switch effect := p.Effect.(type) {
 	case *model.Send:
 		var names []string

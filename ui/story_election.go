@@ -52,8 +52,6 @@ func electionSentence(e *story.Election, when tense) string {
 	}
 	var text string
 	switch {
-	case e.Incidental:
-		return when.of("Looked", "Look") + " for a leader in sync for " + electorateText(e, e.Count()) + ", as after any reorder"
 	case elected == 0:
 		return verb + " nobody for " + electorateText(e, e.Count()) + strategyText(e)
 	case written == 0 && e.Conflicts == elected:
@@ -112,8 +110,6 @@ func restOfElection(e *story.Election) string {
 func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
 	told := toldText(f)
 	switch {
-	case e.Incidental:
-		return "There is none, so nothing is written. The requested election follows"
 	case e.Elected() > 0 && whole && e.Stage(f) >= story.Written: // Kafka logs an election after its write
 		return "That is already written to ZooKeeper; " + told
 	case e.Elected() > 0 && whole:

@@ -136,7 +136,7 @@ func lowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
 
 func phaseStyle(p *story.Phase) style {
 	switch e := p.Election; {
-	case e != nil && !e.Incidental && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
+	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
 		return bad
 	case e == nil && (p.Member.Refused || p.Count == 0 && p.Failure != "" && !deletesNothing(p)):
 		return bad

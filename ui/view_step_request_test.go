@@ -32,7 +32,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			"Make broker 2 the leader of orders-0", []string{"reordering replicas", "electing leaders"},
 			[]string{"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.", "► next leader", "◇ old leader", "broker 2  0 → 1  +1"}},
 		{model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, "Drain broker 1", []string{"reordering replicas", "electing leaders"},
-			[]string{"reordering replicas: 1 of 2", "Raise the leader epoch of orders-1", "Elect leaders for 2 partitions (preferred).", "broker 1  2 → 0  -2"}},
+			[]string{"reordering replicas: 0 of 2", "Reorder the replicas of 2 partitions.", "Elect leaders for 2 partitions (preferred).", "broker 1  2 → 0  -2"}},
 		{model.MoveLeaders{Goal: model.BalanceLeaders}, "Balance the leaders of all partitions", []string{"reordering replicas", "electing leaders"}, []string{"● new leader"}},
 		{model.Reassign{TopicPartition: first, Target: []int32{4, 2, 3}}, "Move orders-0 to brokers 4, 2 and 3",
 			[]string{"adding replicas", "copying logs", "switching over", "removing old replicas"},
@@ -79,6 +79,33 @@ func TestEachRequestHasItsStory(t *testing.T) {
 	}
 }
 
+// The reorders of a batch are one step of the default size, in the present and in the past.
+func TestADrainIsSteppedByItsStages(t *testing.T) {
+	t.Parallel()
+	const (
+		beforeReorders = `~Next ═  Reorder the replicas of 10 partitions\.`
+		beforeElection = `~Last ━  Reordered the replicas of 10 partitions\..*Next ═  Elect leaders for 10 partitions`
+	)
+	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
+	o.play("4|idle|space|~PAUSED")
+	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.play("~Next ═  Handle|right|" + beforeReorders + "|right|" + beforeElection)
+	o.play("left|" + beforeReorders + "|right|" + beforeElection)
+	o.play("left|" + beforeReorders + "|u|u|right|~Last ━  Wrote the assignment of orders|u|u")
+}
+
+// A step that has begun in the middle of the reorders says how many are left, and takes no work that came meanwhile.
+func TestReordersEndBeforeOtherWork(t *testing.T) {
+	t.Parallel()
+	o, l := openScenario(t, "drain", "brokers 3\ntopic orders 30x3\ntopic clicks assignment 2,3\nstart:\n wait idle\n")
+	o.play("4|idle|space|~PAUSED")
+	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.play("~Next ═  Handle|right|~Next ═  Reorder|u|u|right|~Last ━  Wrote the assignment|u|u|right")
+	o.play("~Next ═  Finish reordering the replicas of 10 partitions")
+	l.Session().Do(model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}})
+	o.play("right|~Last ━  Reordered the replicas of 10 partitions.*Next ═  Put broker 3 first for clicks-0")
+}
+
 // The reorder of an offline partition makes Kafka look for a leader. That it finds none is no failure of the request.
 func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
 	t.Parallel()
@@ -86,8 +113,8 @@ func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
 		" expect eventually isr orders-0 1\n kill broker 1\n wait idle\n expect eventually leader orders-0 none\n start broker 2\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true, Scope: model.Scope{Subject: topicSubject("orders")}})
-	o.play("~Next ═  Handle|right|~Next ═  Put broker 2 first|right|~● reordering.*► next leader.*Next ═  Look for a leader.*The requested election follows")
-	if text := o.text(); strings.Contains(text, "no candidate") || phaseStyle(new(o.nextPhase())) == bad {
+	o.play("~Next ═  Handle|right|~Next ═  Put broker 2 first|right|~Last ━  Put broker 2 first.*Next ═  Elect broker 2.*NO WAY BACK")
+	if text := o.text(); strings.Contains(text, "✗ no") || phaseStyle(new(o.lastPhase(o.following.Story()))) == bad {
 		t.Errorf("it looks like a failure:\n%s", text)
 	}
 }
@@ -132,7 +159,7 @@ func TestADrainGoesOnAfterADeath(t *testing.T) {
 	o.play("~Drain broker 1.*Next ═  Handle|right|~Next ═  Put broker 2 first")
 	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 4}, model.ExpireSession{Broker: 4}}})
 	o.until("the death in the queue", func() bool { return o.frame.Registered != nil && o.frame.QueueLen > 0 })
-	o.play("right|right|right|right|~Broker 4 went down.*Last ━  Told|right|right|right")
+	o.play("right|~Broker 4 went down.*Last ━  Put broker 2 first.*Next ═  Take orders-1 offline|right|right|right")
 	o.play("~Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader|space")
 	o.play("~✗ not all as planned|N|~broker 1 has.*been given 1 other")
 }

@@ -143,6 +143,7 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
 		s.sendRequest(leaders.ReorderRequest(list))
 		s.leaders.request = operatorRequestBit | s.lastRequestID
+		s.stepper.nextStageQueued()
 	}
 }
 
@@ -165,6 +166,7 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 		run.step++
 		if list := run.rollout.ToElect(v, strategy); len(list) > 0 {
 			s.acceptNow(&model.OperatorElects{Strategy: strategy, Partitions: list})
+			s.stepper.nextStageQueued()
 		}
 		return
 	}

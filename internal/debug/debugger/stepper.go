@@ -81,6 +81,14 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 // stepTaken must be called after each step. idle says that the step has ended the last queued event.
 func (p *stepper) stepTaken(idle bool) { p.queueEmptied = idle }
 
+// nextStageQueued must be called when a leader move has queued its next event. That is not new to the operator, so
+// stepping by effects goes on to its first effect. The other grains could pass an effect, and still stop before it.
+func (p *stepper) nextStageQueued() {
+	if p.grain == model.EffectGrain {
+		p.queueEmptied = false
+	}
+}
+
 // controllerRestarted turns unfinished stepping into a pause, and forgets where the old controller paused.
 func (p *stepper) controllerRestarted() {
 	if p.mode == stepping {

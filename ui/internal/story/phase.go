@@ -8,13 +8,14 @@ import (
 )
 
 // Phase is what one step of the default size does (model.EffectGrain): transitions to one state with their writes
-// and requests, an election, or a write or some requests alone. Topics that enter the deletion queue are one, too.
+// and requests, an election, a run of reorders, or a write or some requests alone. Topics that enter the deletion
+// queue are one, too.
 type Phase struct {
 	First, Last int   // its records
 	At          int64 // of the last one, ms since 1970
 	Kind        phaseKind
 	Inferred    bool
-	Rest        bool // it is what is left of an election that has begun
+	Rest        bool // it is what is left of an election or a reorder that has begun
 	Aside       bool // it is not about the topic that is followed, so its sentence says about which
 
 	// Its members are partitions, replicas or topics. A phase of only writes or requests has none.
@@ -29,6 +30,7 @@ type Phase struct {
 	Writes   bool       // it writes to ZooKeeper; of a phase that is yet to come: it may
 	Failure  string     // of its last write; empty if there is none
 	Requests Requests
+	Reorders int       // partitions whose replicas it puts into another order
 	Election *Election // nil if it is none
 
 	seen int // how many changes of znodes an observer had seen before it

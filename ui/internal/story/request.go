@@ -91,10 +91,8 @@ func (r *Request) taskOf(p *Phase) Task {
 	}
 	switch to := p.Member.To; {
 	case !p.Exists():
-	case p.Intent().Is != nil:
+	case p.Reorders > 0, p.Intent().Is != nil:
 		return Reorders
-	case p.Election != nil && p.Election.Incidental:
-		return noTask
 	case p.Election != nil, to.Partition == model.OnlinePartition:
 		return ElectsLeaders
 	case r.Kind == BrokerShutsDown: // its followers are stopped, and it gets its answer

@@ -16,6 +16,7 @@ type Story struct {
 	read    int // how many records
 	changed int // the last one that is a member of a phase
 	seen    int // changes of znodes among them
+	stopped int // the last one before which the controller was paused; 0 if there is none
 	Phases  []Phase
 
 	// The phase of the last records joins Phases when one of them is about the topic.
@@ -25,8 +26,9 @@ type Story struct {
 	awaited  *int // the record of its write, until that has a result
 
 	batch      batch
-	abandoning uint64    // the last event that has abandoned a request
-	election   *Election // the newest one; may be nil
+	abandoning uint64               // the last event that has abandoned a request
+	reordering model.TopicPartition // the last one whose reorder has begun
+	election   *Election            // the newest one; may be nil
 
 	split  [2]Phase // the parts of one before and from a record
 	splits int      // that record
@@ -40,6 +42,9 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		s.batch.note(r, n)
 		if r.Step == nil && r.ChangesZnodes() {
 			s.seen++
+		}
+		if r.Stop {
+			s.stopped = n
 		}
 		if s.noteAbandonment(r, n) {
 			continue
@@ -93,7 +98,11 @@ func (s *Story) note(r *model.Record, n int) (begins bool) {
 	if !isMember && !r.IsEffect() {
 		return false
 	}
-	if begins = !s.begun || r.BeginsPhase || isMember && !s.current().accepts(t.Subject.Topic, kind); begins {
+	if t.Refused && !r.BeginsPhase && s.current().Reorders > 0 { // a reorder is not meant to elect anybody
+		isMember = false
+	}
+	begins = !s.begun || r.BeginsPhase || (isMember && !s.current().accepts(t.Subject.Topic, kind))
+	if begins {
 		s.begun, s.listed, s.awaited = true, false, nil
 		s.unlisted = Phase{First: n, seen: s.seen}
 	}
@@ -104,6 +113,10 @@ func (s *Story) note(r *model.Record, n int) (begins bool) {
 		about = about || step.DeletedTopic() == s.Topic
 		p.Writes, s.awaited = true, new(n)
 		s.noteResult(r)
+		if isReorder(step) {
+			p.Reorders++
+			s.reordering = step.Intent.First
+		}
 	case *model.Send:
 		p.Requests[step.Request.Kind()]++
 	}
@@ -153,7 +166,10 @@ func (s *Story) follows(topic string) bool { return s.Topic == "" || s.Topic == 
 func (s *Story) part(h model.HistoryView, of *Phase, first, last int) Phase {
 	part := Story{Topic: s.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
-		part.note(h.Record(n), n)
+		r := h.Record(n)
+		if part.note(r, n) && of.Reorders > 0 {
+			part.current().Reorders = 1 // also if that partition's reorder has begun before
+		}
 	}
 	if part.Phases == nil {
 		return Phase{}
@@ -193,6 +209,9 @@ func (s *Story) Around(f *model.Frame) (last, next Phase) {
 	return s.split[0], s.split[1]
 }
 
+// WasPaused reports whether the controller has gone on from a pause at a record, or at a later one.
+func (s *Story) WasPaused(from int) bool { return s.stopped > 0 && s.stopped >= from }
+
 // Written tells that the next step of a frame goes on with a phase that has already written to ZooKeeper.
 // Ask the story of the whole cluster.
 func (s *Story) Written(f *model.Frame) bool {
@@ -207,7 +226,7 @@ func (s *Story) Written(f *model.Frame) bool {
 	}
 	t, _ := graph.TransitionOf(next.Step)
 	sofar, _ := s.Around(f)
-	return sofar.Writes && !t.Refused
+	return sofar.Writes && !t.Refused && sofar.Reorders == 0
 }
 
 // Single is the phase of just one record, if that is a member.

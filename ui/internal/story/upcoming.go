@@ -46,6 +46,10 @@ func (s *Story) Upcoming(f *model.Frame) Phase {
 	switch {
 	case !next.IsEffect():
 		return s.Single(next)
+	case isReorder(f.At):
+		return s.ofCluster(Phase{Effect: call, Writes: true, Reorders: 1 + reordersAfter(f, call.Intent.First)})
+	case s.current().Reorders > 0 && !f.History.BeginsPhase(f.At):
+		return s.ofCluster(Phase{Effect: f.At, Writes: true, Rest: true, Reorders: 1 + reordersAfter(f, s.reordering)})
 	case s.election.isNext(f):
 		return s.ofCluster(s.election.upcoming(f))
 	case t.Refused && !f.History.BeginsPhase(f.At) && s.current().Election != nil:
@@ -69,6 +73,40 @@ func (s *Story) Upcoming(f *model.Frame) Phase {
 		p.Requests[send.Request.Kind()] = max(p.Requests[send.Request.Kind()], 1) // before 2.6, a broker may get two StopReplica
 	}
 	return s.ofCluster(p)
+}
+
+// isReorder reports whether a step changes the order of a partition's replicas, and nothing else.
+func isReorder(s model.Step) bool {
+	call, ok := s.(*model.Call)
+	return ok && call.Intent != nil && call.Intent.Is != nil && onlyOrderDiffers(*call.Intent.Was, *call.Intent.Is)
+}
+
+func onlyOrderDiffers(was, is model.ReplicaAssignment) bool {
+	return !was.IsBeingReassigned() && !is.IsBeingReassigned() && !slices.Equal(was.Replicas, is.Replicas)
+}
+
+// reordersAfter counts the reorders that the running event makes right after that of a partition. The controller goes
+// through a request in sorted order, and a client may have asked for other moves as well.
+func reordersAfter(f *model.Frame, tp model.TopicPartition) (n int) {
+	if f.Event == nil {
+		return 0
+	}
+	asked, ok := f.Event.Event.(*model.ApiPartitionReassignment)
+	if !ok {
+		return 0
+	}
+	byName := func(a, b model.ReassignmentTarget) int { return a.Compare(b.TopicPartition) }
+	for _, move := range slices.SortedFunc(slices.Values(asked.Request.Partitions), byName) {
+		was := f.Cluster().Assignment(move.TopicPartition)
+		switch {
+		case move.Compare(tp) <= 0, f.Cluster().IsQueued(move.Topic):
+		case onlyOrderDiffers(was, was.ReassignTo(move.Target)):
+			n++
+		default:
+			return n
+		}
+	}
+	return n
 }
 
 // ofCluster leaves a phase to the story of the whole cluster, because it may be about any topic.
