@@ -11,24 +11,23 @@ const narrationHeight = 3
 func told(p *story.Phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
 
 // lastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
-// light. While they catch up with a running controller, it is the phase that they show.
+// light.
 func (d *dashboard) lastPhase(s *story.Story) story.Phase {
 	f := d.frame
 	last, _ := s.Around(f)
-	if x := d.motion.current(); x != nil && !x.back && !d.pace.isStill(f) {
-		return x.Phase
-	}
 	if other, _ := d.following.Cluster.Around(f); f.Past == nil && d.pace.held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
 		s, last = &d.following.Cluster, other
 		last.Aside = true
 	}
+	all := &d.following.Cluster
+	byLastKey := all.WasPaused(last.First) && !all.WasPaused(last.Last+1)
 	switch r := d.request(); {
 	case !d.showsSteps() && !d.pace.isStill(f):
 	case d.stepSize == model.IOGrain:
 		return s.Single(lastRecord(f))
 	case d.stepSize == model.EventGrain:
 		return d.lastEventPhase(s, last)
-	case r != nil && r.Kind != story.OtherWork && s.Topic == "" && last.Last < r.First && (r.Queued == 0 || last.At <= r.Queued): // it was over before the request came
+	case s.Topic == "" && !byLastKey && wasOverBefore(&last, r):
 		return story.Phase{}
 	case d.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
 		single := s.Single(s.LastMember(f, &last))
@@ -36,6 +35,11 @@ func (d *dashboard) lastPhase(s *story.Story) story.Phase {
 		return single
 	}
 	return last
+}
+
+// wasOverBefore reports whether a phase was over before a request came, which may be nil.
+func wasOverBefore(p *story.Phase, r *story.Request) bool {
+	return r != nil && r.Kind != story.OtherWork && p.Last < r.First && (r.Queued == 0 || p.At <= r.Queued)
 }
 
 // lastEventPhase has the edges of the event that lastEvent names, up to the last phase.
@@ -64,7 +68,6 @@ func lastRecord(f *model.Frame) *model.Record {
 func (d *dashboard) lastSentence() span {
 	f := d.frame
 	switch record := lastRecord(f); {
-	case d.motion.current() != nil && !d.pace.isStill(f):
 	case d.stepSize == model.IOGrain && record.Step == nil && record.Input == nil:
 		return span{}
 	case d.stepSize == model.IOGrain:
@@ -81,7 +84,26 @@ func (d *dashboard) lastSentence() span {
 	if r := d.request(); r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
 		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
+	if event, runs := lastEvent(f); runs {
+		return span{plain, "Began the event: " + eventTitle(episodeOf(f, event)) + readText(f, event)}
+	}
+	if d.following.Cluster.WasPaused(0) {
+		return lastEventSentence(f)
+	}
 	return span{}
+}
+
+// readText names the last read of an event, if that was shortly before the moment of a frame.
+func readText(f *model.Frame, event model.QueuedEvent) string {
+	const searched = 16 // records
+	for n := f.Moment() - 1; n >= max(f.History.First, f.Moment()-searched); n-- {
+		r := f.History.Record(n)
+		call, isCall := r.Step.(*model.Call)
+		if isCall && !call.Writes() && r.Aside == 0 && r.EventSeq == event.Seq {
+			return "; " + lowerFirst(callSentence(call, didIt.of))
+		}
+	}
+	return ""
 }
 
 // lastEvent is the event that runs, or else the one that has just ended; zero if there is none.

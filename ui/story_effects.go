@@ -19,7 +19,7 @@ func effectSentence(p *story.Phase, when tense) string {
 	}
 	switch effect := p.Effect.(type) {
 	case *model.Send:
-		return requestsSentence(effect, p.Requests, when)
+		return requestsSentence(effect, p, when)
 	case *model.Begin: // all of an abandonment is one phase
 		return capitalized(eventTitle(&model.Episode{Event: effect.Event.Event}))
 	case *model.Call:
@@ -113,10 +113,10 @@ func isrSentence(x *model.Intent, partitions int, when tense) string {
 	return text + why
 }
 
-// requestsSentence says what the first of some requests tells.
-func requestsSentence(first *model.Send, counts story.Requests, when tense) string {
+// requestsSentence says what the first request of a phase tells.
+func requestsSentence(first *model.Send, p *story.Phase, when tense) string {
 	text := when.of("Told ", "Tell ") + "broker " + itoa(first.Broker)
-	if n := slices.Max(counts[:]); n > 1 {
+	if n := slices.Max(p.Requests[:]); n > 1 {
 		text = when.of("Told ", "Tell ") + model.Plural(n, "broker")
 	}
 	switch r := first.Request.(type) {
@@ -132,6 +132,9 @@ func requestsSentence(first *model.Send, counts story.Requests, when tense) stri
 			return text + " which brokers are up"
 		case 1:
 			x := &r.Entries[0]
+			if p.Reported {
+				return text + " the ISR of " + x.TopicPartition.String() + ", after a leader's report: " + model.IDsOrNone(x.Leadership.ISR)
+			}
 			return text + " about " + x.TopicPartition.String() + ": replicas " + model.JoinIDs(x.Replicas) + ", ISR " + model.IDsOrNone(x.Leadership.ISR)
 		}
 		return text + " the leaders and replicas of " + model.Plural(len(r.Entries), "partition")

@@ -120,7 +120,19 @@ func eventTitle(e *model.Episode) string {
 		return "the balancer checked the leaders"
 	case *model.LogDirEventNotification:
 		return "a broker reported a failed log directory"
-	case *model.OperatorTransition, *model.PartitionReassignmentIsrChange:
+	case *model.BrokerModifications:
+		return "the registration of broker " + itoa(ev.Broker) + " changed"
+	case *model.PartitionReassignmentIsrChange:
+		return "the ISR of " + ev.TopicPartition.String() + " changed during its reassignment"
+	case *model.ListPartitionReassignmentsEvent:
+		return "a client asked for the reassignments"
+	case *model.UpdateFeaturesEvent:
+		return "a client asked to change features"
+	case *model.AllocateProducerIDsEvent:
+		return "a broker asked for producer ids"
+	case *model.ShutdownEventThread:
+		return "the controller stops"
+	case *model.OperatorTransition:
 		return ev.String()
 	}
 	// Of an event with a request, an observer's journal has only the name and the controller's state.

@@ -30,6 +30,7 @@ type Phase struct {
 	Writes   bool       // it writes to ZooKeeper; of a phase that is yet to come: it may
 	Failure  string     // of its last write; empty if there is none
 	Requests Requests
+	Reported bool      // it is the first phase after a leader's report of its ISRs
 	Reorders int       // partitions whose replicas it puts into another order
 	Election *Election // nil if it is none
 

@@ -26,6 +26,7 @@ type Story struct {
 	awaited  *int // the record of its write, until that has a result
 
 	batch      batch
+	reported   bool                 // the event under way is a leader's report of its ISRs, and has had no phase yet
 	abandoning uint64               // the last event that has abandoned a request
 	reordering model.TopicPartition // the last one whose reorder has begun
 	election   *Election            // the newest one; may be nil
@@ -42,6 +43,9 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		s.batch.note(r, n)
 		if r.Step == nil && r.ChangesZnodes() {
 			s.seen++
+		}
+		if begin, ok := r.Step.(*model.Begin); ok {
+			s.reported = begin.Event.Event.State() == model.StateIsrChange
 		}
 		if r.Stop {
 			s.stopped = n
@@ -104,7 +108,8 @@ func (s *Story) note(r *model.Record, n int) (begins bool) {
 	begins = !s.begun || r.BeginsPhase || (isMember && !s.current().accepts(t.Subject.Topic, kind))
 	if begins {
 		s.begun, s.listed, s.awaited = true, false, nil
-		s.unlisted = Phase{First: n, seen: s.seen}
+		s.unlisted = Phase{First: n, Reported: s.reported, seen: s.seen}
+		s.reported = false
 	}
 	p, about := s.current(), s.Topic == ""
 	p.Last, p.At = n, r.At

@@ -65,7 +65,7 @@ func (s *Story) Upcoming(f *model.Frame) Phase {
 		p.add(topicMember(call.DeletedTopic()))
 		return p
 	}
-	p := Phase{Effect: f.At, Writes: writes}
+	p := Phase{Effect: f.At, Writes: writes, Reported: s.reported}
 	if send, ok := f.At.(*model.Send); ok {
 		for kind, n := range s.batch.unsent {
 			p.Requests[kind] = max(n, 0)

@@ -1,0 +1,78 @@
+package ui
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+)
+
+var lastAndNext = regexp.MustCompile(`(?m)^ Last ━  ([^│\n]*)[^\n]*\n Next ═  ([^│\n]*)`)
+
+// narrated returns the rows Last and Next.
+func (o *operator) narrated() (last, next string) {
+	m := lastAndNext.FindStringSubmatch(o.text())
+	if m == nil {
+		o.t.Fatalf("no rows Last and Next:\n%s", o.text())
+	}
+	return strings.TrimSpace(m[1]), strings.TrimSpace(m[2])
+}
+
+// Random requests are stepped to their end at the default size. After each →, Last says what was done.
+func TestEachStepChangesTheNarration(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(rounds.Tiered(3, 12, 100)) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			o, l := openScenario(t, "narrated", announcedLab)
+			o.resize(200, 40)
+			o.play("4|space|~PAUSED")
+			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 77))}
+			for i := range 8 {
+				s.operate(i)
+				for s.hasNextStep() {
+					s.stepVisibly()
+				}
+			}
+		})
+	}
+}
+
+func (s *randomStepper) stepVisibly() {
+	screen, position := s.text(), s.frame.Position
+	lastBefore, nextBefore := s.narrated()
+	s.typed("right")
+	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
+	last, next := s.narrated()
+	switch {
+	case last == lastBefore && next == nextBefore:
+		s.t.Fatalf("→ has changed neither Last nor Next:\n%s", s.text())
+	case strings.HasPrefix(last, "No step yet"):
+		s.t.Fatalf("Last denies the step from:\n%s\nto:\n%s", screen, s.text())
+	case strings.HasPrefix(next, "Tell ") && next == nextBefore:
+		s.t.Fatalf("Next repeats itself:\n%s", s.text())
+	}
+}
+
+// Kafka may send the same metadata twice at the end of a reassignment.
+func TestAReassignmentRepeatsNoSentence(t *testing.T) {
+	t.Parallel()
+	for _, target := range [][]int32{{4, 2, 3}, {1, 2, 4}} {
+		o, l := openScenario(t, "requests", requestsLab)
+		o.resize(200, 40)
+		o.play("4|idle|space|~PAUSED")
+		o.onCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: target})
+		s := &randomStepper{operator: o, lab: l}
+		for !strings.Contains(o.text(), "✓ old replicas removed") {
+			o.until("a step", func() bool { return o.frame.Run == model.Paused && o.frame.At != nil })
+			s.stepVisibly()
+		}
+		for s.hasNextStep() {
+			s.stepVisibly()
+		}
+	}
+}
