@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"strings"
+
 	"kstate/model"
 	"kstate/ui/internal/story"
 )
@@ -342,6 +344,9 @@ func (d *dashboard) drawNarration(a area) {
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.deletionOutcome(); {
 	case loss != "":
+		if margin+width(noReturn+" "+loss+".") > a.w {
+			loss = loss[:strings.IndexAny(loss+":", ":;")]
+		}
 		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.text == "" { // that says more than "idle"

@@ -101,13 +101,14 @@ func offlineRequests(v *model.View, p *story.Phase) string {
 	return "the other brokers are told"
 }
 
-// loss says which records the next step, at the chosen size, gives up; empty if none.
+// loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
+// stands alone.
 func (d *dashboard) loss() string {
 	if mustDrop(d.frame) {
 		return ""
 	}
 	if d.destroysData() {
-		return "The brokers delete the logs: the data is gone"
+		return "All records are lost: the brokers delete the logs"
 	}
 	if p := d.nextPhase(); p.Election != nil && !p.Rest {
 		return electionLoss(d.frame, p.Election)

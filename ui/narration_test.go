@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/lab/script"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
@@ -75,4 +76,14 @@ func TestAReassignmentRepeatsNoSentence(t *testing.T) {
 			s.stepVisibly()
 		}
 	}
+}
+
+func TestNoWayBackNamesTheLossFirst(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("offline-unclean-election")
+	o, _ := openScenario(t, "offline-unclean-election", text)
+	o.play("~1 offline|V|~any records.*s step|s|~NO WAY BACK")
+	holds(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 lacks are lost.")
+	o.resize(120, 36)
+	holds(t, "at 120 columns", o.text(), "lacks are lost: no broker that is up has a longer log.")
 }

@@ -153,7 +153,7 @@ func electionLoss(f *model.Frame, e *story.Election) string {
 	case e.Count() == 1:
 		return "Records can be lost; " + toldText(f)
 	default:
-		return model.Plural(n, "partition") + " can lose records; the brokers are told"
+		return "Records can be lost in " + model.Plural(n, "partition") + "; the brokers are told"
 	}
 }
 

@@ -93,7 +93,7 @@ func (f Furthest) String() string {
 	case f.Diverged != nil:
 		return fmt.Sprintf("%s: the logs have diverged; broker %d has the longest, and broker %d has newer records from offset %d on", lost, f.Broker, f.Diverged.Newer, f.Diverged.Offset)
 	case f.Lost == 0:
-		return fmt.Sprintf("no broker that is up has a longer log than broker %d", f.Broker)
+		return fmt.Sprintf("any records that broker %d lacks are lost: no broker that is up has a longer log", f.Broker)
 	}
 	return fmt.Sprintf("%s: broker %d is furthest, at offset %d", lost, f.Broker, f.End)
 }
