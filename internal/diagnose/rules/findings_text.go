@@ -113,8 +113,15 @@ func Size(s *state.Cluster) string {
 		brokers = "In what can be read: " + brokers
 	}
 	text := fmt.Sprintf("%s, %s, %s", brokers, model.Plural(s.View().TopicCount, "topic"), model.Plural(partitions, "partition"))
-	if offline := s.Health().Offline; down > 1 && offline > 0 { // below, each broker has only its share of them
-		text += fmt.Sprintf(", %d of them offline", offline)
+	if down < 2 { // otherwise each broker's paragraph has only its share of the totals
+		return text
+	}
+	health := s.Health()
+	if health.Offline > 0 {
+		text += fmt.Sprintf(", %d of them offline", health.Offline)
+	}
+	if health.UnderMinISR > 1 {
+		text += fmt.Sprintf("; %d refuse producers with acks=all", health.UnderMinISR)
 	}
 	return text
 }
