@@ -85,7 +85,7 @@ const effectsNamed = 2
 
 // newTermLine names the effects of the term that follows the drop of an outdated step.
 func newTermLine(f *model.Frame) line {
-	l := line{{keyName, " space"}, {plain, " drops it, and begins a new term. "}}
+	l := line{{keyName, " space"}, {plain, " drops it, and begins a new controller epoch. "}}
 	p := planOfDrop(f, model.DropStep{Position: f.Position})
 	switch {
 	case p == nil:

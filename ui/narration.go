@@ -87,7 +87,11 @@ func (d *dashboard) lastSentence() span {
 		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
-		return span{plain, "Began the event: " + eventTitle(episodeOf(f, event)) + readText(f, event)}
+		text := "Began the event: " + eventTitle(episodeOf(f, event))
+		if read := readText(f, event); width(" Last ━  "+text+read) < d.w {
+			text += read
+		}
+		return span{plain, text}
 	}
 	if d.following.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
@@ -182,7 +186,7 @@ func (d *dashboard) nextPhaseOf(followed *story.Story) story.Phase {
 // nextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
 func (d *dashboard) nextSentence(when tense, w int) span {
 	if mustDrop(d.frame) {
-		return span{warn, "Drop the outdated step, and begin a new term"}
+		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
 	}
 	p := d.nextPhase()
 	next := d.recordSentence(nextRecord(d.frame), when)

@@ -26,8 +26,8 @@ var (
 
 	nextLeaderSign = replicaSign{nextEdge, "►", "next leader"}
 	newLeaderSign  = replicaSign{good, "●", "new leader"}
-	oldLeaderSign  = replicaSign{warn, "◇", "old leader"}
-	deadLeaderSign = replicaSign{bad, "◆", "led, now down"}
+	oldLeaderSign  = replicaSign{warn, "◇", "former leader"}
+	deadLeaderSign = replicaSign{bad, "◆", "former leader"}
 )
 
 var usualSigns = []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}

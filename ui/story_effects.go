@@ -97,20 +97,18 @@ func assignmentSentence(x *model.Intent, when tense) string {
 // isrSentence says the first change of a write of the ISRs of some partitions.
 func isrSentence(x *model.Intent, partitions int, when tense) string {
 	c := x.ISRs[0]
-	text, isrs := when.of("Took", "Take")+" broker "+itoa(c.Broker), model.Plural(c.Count, "ISR")
+	isrs := model.Plural(c.Count, "ISR")
 	if partitions == 1 {
 		isrs = "the ISR of " + x.First.String()
 	}
-	why := ": it has caught up"
+	text := when.of("Expanded ", "Expand ") + isrs + ": broker " + itoa(c.Broker) + " has caught up"
 	if c.Left {
-		text, why = text+" out of "+isrs, ": it has fallen behind"
-	} else {
-		text += " into " + isrs
+		text = when.of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(c.Broker) + " has fallen behind"
 	}
 	if len(x.ISRs) > 1 {
-		return text + ", and " + isrText(x.ISRs[1:])
+		text += "; " + isrText(x.ISRs[1:])
 	}
-	return text + why
+	return text
 }
 
 // requestsSentence says what the first request of a phase tells.
@@ -145,7 +143,7 @@ func requestsSentence(first *model.Send, p *story.Phase, when tense) string {
 // effectConsequence is consequence for a phase without members.
 func effectConsequence(f *model.Frame, p *story.Phase) string {
 	if p.Reorders > 0 {
-		return "That is written to ZooKeeper, and the brokers are told; no leader moves"
+		return "That is written to ZooKeeper, and the brokers are told"
 	}
 	switch effect := p.Effect.(type) {
 	case *model.Send:

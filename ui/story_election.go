@@ -18,8 +18,8 @@ var strategyWords = [...]string{
 	model.ControlledShutdownStrategy: "controlled shutdown",
 }
 
-// strategyText is " (offline)", or empty if the strategy is not known. An election is called unclean by its outcome:
-// the offline strategy can be, and the unclean one need not be.
+// strategyText is " (strategy: offline)", or empty if that is not known. An election is called unclean by its
+// outcome: the offline strategy can be, and the unclean one need not be.
 func strategyText(e *story.Election) string {
 	strategy := e.Strategy
 	switch unclean := e.Tally[model.ChangesUncleanly]; {
@@ -30,7 +30,7 @@ func strategyText(e *story.Election) string {
 	case strategy == model.OfflineUncleanStrategy && e.Elected() > 0:
 		strategy = model.OfflineStrategy
 	}
-	return " (" + strategyWords[strategy] + ")"
+	return " (strategy: " + strategyWords[strategy] + ")"
 }
 
 // electorateText names the partition of an election, or counts them.
@@ -53,17 +53,20 @@ func electionSentence(e *story.Election, when tense) string {
 	var text string
 	switch {
 	case elected == 0:
-		return verb + " nobody for " + electorateText(e, e.Count()) + strategyText(e)
+		return when.of("Found", "Find") + " no eligible leader for " + electorateText(e, e.Count()) + strategyText(e)
 	case written == 0 && e.Conflicts == elected:
 		return "Could not write " + leadersText(e) + ": the state has changed since it was read"
 	case written == 0:
 		return "Could not write " + leadersText(e) + ": ZooKeeper answered " + e.Failure(e.Selected).String()
 	case e.Count() == 1 && !e.Partial:
-		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + electorateText(e, 1) + strategyText(e)
+		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + electorateText(e, 1)
 	case written == 1:
-		text = verb + " a leader for 1 partition" + strategyText(e)
+		text = verb + " a leader for 1 partition"
 	default:
-		text = verb + " leaders for " + electorateText(e, written) + strategyText(e)
+		text = verb + " leaders for " + electorateText(e, written)
+	}
+	if e.Tally[model.CannotChange] == 0 { // otherwise 80 columns are too few for both
+		text += strategyText(e)
 	}
 	if e.Retry {
 		text += ", in a retry"
@@ -72,7 +75,7 @@ func electionSentence(e *story.Election, when tense) string {
 		text += ", " + itoa(n) + " uncleanly"
 	}
 	if n := e.Tally[model.CannotChange]; n > 0 {
-		text += "; nobody for " + itoa(n) + " more"
+		text += "; no eligible leader for " + itoa(n) + " more"
 	}
 	if written < elected {
 		text += "; " + itoa(elected-written) + " not written"
@@ -183,7 +186,7 @@ func sameElection(a, b *model.Verdict) bool {
 func changeText(c story.Choice) string {
 	written := c.Verdict.New
 	if written == nil {
-		return "no candidate, so nothing is written"
+		return "no eligible leader, so nothing is written"
 	}
 	isr := model.IDsOrNone(written.ISR)
 	if c.Was != nil {

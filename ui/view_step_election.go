@@ -21,20 +21,22 @@ func electionHeight(f *model.Frame, e *story.Election) int {
 }
 
 // drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
-// they are those of the request, which may be nil.
+// the request, which may be nil, shows stages.
 func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	f := d.frame
-	var stages line
-	if r == nil || r.Kind != story.Elects {
-		stages = append(electionStages(f, e, "written"), span{plain, " "})
-		stages[0].text = " "
-	}
 	title := marked("Election of "+electorateText(e, e.Count()), e.Inferred)
-	if e.Strategy != model.ControlledShutdownStrategy || stages == nil { // that is long, and the head says it
-		title += strategyText(e)
-	}
-	if ids := unreached(f); stages != nil && ids != nil && e.Stage(f) == story.Told { // there is room only for the last stage
+	stages := append(electionStages(f, e, "written"), span{plain, " "})
+	stages[0].text = " "
+	switch {
+	case r != nil && r.Kind == story.Elects:
+		stages = nil
+	case unreached(f) != nil && e.Stage(f) == story.Told: // there is room only for the last stage
 		stages = line{stages[0], stages[len(stages)-2], stages[0]}
+	case r != nil && r.Tasks() != nil:
+		stages = nil
+	}
+	if stages == nil {
+		title += strategyText(e)
 	}
 	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.w/2, a.w-frameWidth-width(stages.text()))).text()
 	a.title(title, false, "").putLines(electionLines(f, e, a.w, a.h-1))
@@ -71,7 +73,7 @@ func electionStages(f *model.Frame, e *story.Election, write string) line {
 	case stage == story.Choosing:
 		chosen = line{{warn, "● "}, {strong, "choosing"}}
 	case e.Elected() == 0:
-		return joinStages(line{{bad, "✗ "}, {plain, "no candidate"}}, line{{faint, "nothing to write"}})
+		return joinStages(line{{bad, "✗ "}, {plain, "no eligible leader"}}, line{{faint, "nothing to write"}})
 	case stage == story.Chosen:
 	case e.Unwritten == e.Elected():
 		written = line{{bad, "✗ not written"}}
@@ -108,7 +110,7 @@ func settingMatters(v *model.Verdict) bool {
 }
 
 var (
-	outcomeNames  = [...]string{model.ChangesUncleanly: "unclean", model.ChangesLeader: "new leader", model.CannotChange: "no candidate", model.ElectsAgain: "same leader"}
+	outcomeNames  = [...]string{model.ChangesUncleanly: "unclean", model.ChangesLeader: "new leader", model.CannotChange: "no eligible leader", model.ElectsAgain: "same leader"}
 	outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
 )
 
@@ -145,7 +147,7 @@ func outcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 	case e.Strategy == model.OfflineStrategy:
 		return verb("has", "have") + " no in-sync replica up"
 	}
-	return verb("has", "have") + " no candidate"
+	return verb("has", "have") + " no eligible leader"
 }
 
 // choiceLine says what the election does to one partition.

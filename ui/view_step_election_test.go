@@ -41,35 +41,35 @@ var electionCases = []struct {
 	begin func(*stage)
 	shown []string
 }{
-	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election of orders-0 (offline)", "► next leader", "◆ led, now down",
+	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election of orders-0 (strategy: offline)", "► next leader", "◆ former leader",
 		"broker 3  down", "► broker 1  the first replica that is up and in sync", "broker 2  in sync, but later in the order",
-		"Next ═  Elect broker 1 for orders-0 (offline): leader epoch 0 → 1, ISR 1,2.", "brokers 1, 2 and 4 are told."}},
+		"Next ═  Elect broker 1 for orders-0 (strategy: offline)", "brokers 1, 2 and 4 are told."}},
 	{"preferred", func(s *stage) {
 		s.kill(3).rest()
 		s.start(3).rest()
 		s.catchUp().rest()
 		s.elect(model.PreferredStrategy, model.TP("orders", 0))
 	}, []string{"► broker 3  the preferred (first) replica", "broker 1  the leader so far, but not the preferred replica",
-		"broker 2  not the preferred replica", "Elect broker 3 for orders-0 (preferred)"}},
+		"broker 2  not the preferred replica", "Elect broker 3 for orders-0 (strategy: preferred)"}},
 	{"unclean", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.kill(3).rest()
 		s.start(1).start(2).rest()
 		s.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
 	}, []string{"broker 3  down, although it is in the ISR", "► broker 1  the first that is up, but NOT in sync", "broker 2  not in sync either",
-		"Elect broker 1 for orders-0 (unclean)", "NO WAY BACK  Records can be lost; brokers 1, 2 and 4 are told."}},
+		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost; brokers 1, 2 and 4 are told."}},
 	{"no candidate", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.start(1).rest()
 		s.kill(3)
-	}, []string{"✗ no candidate", "broker 1  up, but not in sync, and an unclean election is not allowed", "broker 2  down",
-		"Elect nobody for orders-0 (offline)", "Nothing is written"}},
+	}, []string{"no eligible leader, so nothing is written", "broker 1  up, but not in sync, and an unclean election is not allowed", "broker 2  down",
+		"Find no eligible leader for orders-0 (strategy: offline)", "Nothing is written"}},
 	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down",
-		"Broker 3 shuts down", "► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (controlled shutdown)"}},
+		"Broker 3 shuts down", "► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (strategy: controlled shutdown)"}},
 	{"reassignment", func(s *stage) {
 		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
 		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
-	}, []string{"► broker 2  the first target replica", "broker 3  the leader so far, but not a target", "Elect broker 2 for orders-0 (reassignment)"}},
+	}, []string{"► broker 2  the first target replica", "broker 3  the leader so far, but not a target", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
 }
 
 // Before its write, each election says who will lead and why not the others.
@@ -87,7 +87,7 @@ func TestEachElectionHasItsStory(t *testing.T) {
 			}
 			fmt.Fprintln(&all, text)
 		}
-		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).typed("4").text(), "Election of orders-0", "broker 1 ", "Next ═  Elect ")
+		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).typed("4").text(), "Election of orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
 		s.engine.Close()
 	}
 	golden(t, "election_steps", all.String())
@@ -108,12 +108,12 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
 	s.kill(3)
-	holds(t, "the transition", at(online, "4"), "✓ written ─ ○ brokers told", "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1, 2 and 4 are told.")
+	holds(t, "the transition", at(online, "4"), "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1, 2 and 4 are told.")
 	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper).")
 	holds(t, "in another view", at(online, "2"), "(already written")
 	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
-	holds(t, "the requests", at(sends, "4"), "○ brokers told", "Tell 3 brokers who leads orders-0", "written")
-	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ brokers told") {
+	holds(t, "the requests", at(sends, "4"), "Tell 3 brokers who leads orders-0", "written")
+	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ leaders elected") {
 		t.Errorf("the election has left nothing to write for the replica:\n%s", text)
 	}
 	s.rest()
@@ -125,19 +125,19 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
 	screen := newScreen(f, 80, 24).typed("4")
-	holds(t, "the counts", screen.text(), "Election of 98 partitions (offline)", "96 get a new leader", "2 have no in-sync replica up", "enter partitions",
-		"Elect leaders for 96 partitions (offline); nobody for 2 more.", "broker 5  down")
+	holds(t, "the counts", screen.text(), "Election of 98 partitions (strategy: offline)", "96 get a new leader", "2 have no in-sync replica up", "enter partitions",
+		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
 	holds(t, "the bars", newScreen(f, 120, 36).typed("4").text(), "broker 5   98 →   0   -98")
-	holds(t, "the list", screen.typed("enter").text(), "No candidate: 2", "New leader: 96", "leader 5 → 6")
-	holds(t, "another partition", screen.typed("enter").text(), "no candidate, so nothing is written", "broker 5  down, although it is in the ISR")
+	holds(t, "the list", screen.typed("enter").text(), "No eligible leader: 2", "New leader: 96", "leader 5 → 6")
+	holds(t, "another partition", screen.typed("enter").text(), "no eligible leader, so nothing is written", "broker 5  down, although it is in the ISR")
 }
 
 // The winner of the last election may be the broker that has just died.
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election of orders-0 (offline)")
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election of orders-0 (strategy: offline)")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
 	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election of") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
@@ -175,7 +175,7 @@ func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
 	}
 	o.play("V|~1 preferred.*2 offline.*3 unclean.*4 reassign.*5 controlled shutdown|esc")
 	for i, c := range [][2]string{{"2", "offline"}, {"4", "reassignment"}, {"5", "controlled shutdown"}} {
-		o.play("V|" + c[0] + `|~Kafka uses it when.*s step|s|~○ written.*Next ═  Elect broker 1 for orders-0 \(` + c[1] + `\).*PAUSED`)
+		o.play("V|" + c[0] + `|~Kafka uses it when.*s step|s|~○ written.*Next ═  Elect broker 1 for orders-0 \(strategy: ` + c[1] + `\).*PAUSED`)
 		if got := epoch(); got != int32(i) {
 			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
 		}
@@ -220,8 +220,8 @@ func TestAnObserverGoesBackToAnElection(t *testing.T) {
 		o.play("~1 topic|4")
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Election of orders-0 \(offline\).*✓ ~ brokers told.*► broker 1  the first replica`)
-		o.play(`left|~Next ═  Take the replica|left|~○ written.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(offline\)`)
+		o.play(`~Election of orders-0 \(strategy: offline\).*► broker 1  the first replica`)
+		o.play(`left|~Next ═  Take the replica|left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
 		return nil
 	})
 	if err != nil {

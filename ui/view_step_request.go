@@ -88,7 +88,7 @@ func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) 
 			stage = append(stage, span{plain, ": " + itoa(n) + " of " + itoa(of)})
 		case task != story.ElectsLeaders || i >= at:
 		case e == nil && r.Kind != story.MovesLeaders:
-			stage = line{{good, "✓ "}, {plain, "no election"}}
+			stage = line{{good, "✓ "}, {plain, "no leader change"}}
 		case r.What != "" && f.Past == nil && f.Batches != nil && f.Batches.Over && f.Batches.Level >= model.Warn:
 			stage = line{{bad, "✗ not all as planned"}, {plain, "; "}, {keyName, "N"}, {plain, " says why"}}
 		case e != nil && e.Count() > e.Elected()-e.Unwritten:

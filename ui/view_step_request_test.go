@@ -30,19 +30,19 @@ func TestEachRequestHasItsStory(t *testing.T) {
 	}{
 		{model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Scope: model.Scope{Subject: model.PartitionAsSubject(first)}},
 			"Make broker 2 the leader of orders-0", []string{"reordering replicas", "electing leaders"},
-			[]string{"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.", "► next leader", "◇ old leader", "broker 2  0 → 1  +1"}},
+			[]string{"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.", "► next leader", "◇ former leader", "broker 2  0 → 1  +1"}},
 		{model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, "Drain broker 1", []string{"reordering replicas", "electing leaders"},
-			[]string{"reordering replicas: 0 of 2", "Reorder the replicas of 2 partitions.", "Elect leaders for 2 partitions (preferred).", "broker 1  2 → 0  -2"}},
+			[]string{"reordering replicas: 0 of 2", "Reorder the replicas of 2 partitions.", "Elect leaders for 2 partitions (strategy: preferred).", "broker 1  2 → 0  -2"}},
 		{model.MoveLeaders{Goal: model.BalanceLeaders}, "Balance the leaders of all partitions", []string{"reordering replicas", "electing leaders"}, []string{"● new leader"}},
 		{model.Reassign{TopicPartition: first, Target: []int32{4, 2, 3}}, "Move orders-0 to brokers 4, 2 and 3",
 			[]string{"adding replicas", "copying logs", "switching over", "removing old replicas"},
-			[]string{"Add broker 4 to orders-0, to replace broker 1.", "Take broker 4 into the ISR of orders-0: it has caught up.", "▾ being removed",
+			[]string{"Add broker 4 to orders-0, to replace broker 1.", "Expand the ISR of orders-0: broker 4 has caught up.", "▾ being removed",
 				"Remove broker 1 from orders-0: its replicas are 4,2,3."}},
 		{model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 1}, model.ExpireSession{Broker: 1}}}, "Broker 1 went down",
 			[]string{"taking its partitions offline", "electing leaders", "taking its replicas offline"},
-			[]string{"Take 2 partitions offline: the leader is down.", "◆ led, now down"}},
+			[]string{"Take 2 partitions offline: the leader is down.", "◆ former leader"}},
 		{model.ShutDownBroker{Broker: 3}, "Broker 3 shuts down", []string{"electing leaders", "letting it stop", "taking its replicas offline"},
-			[]string{"Tell broker 3 to stop 2 replicas.", "Broker 3 leaves 2 ISRs in ZooKeeper", "✓ no election"}},
+			[]string{"Tell broker 3 to stop 2 replicas.", "Broker 3 leaves 2 ISRs in ZooKeeper", "✓ no leader change"}},
 	} {
 		t.Run(c.title, func(t *testing.T) {
 			t.Parallel()
@@ -123,7 +123,7 @@ func TestAKilledBrokerHeadsTheViewBeforeItsSessionExpires(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "killed", "brokers 3\ntopic orders assignment 1,2,3;1,3,2\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n")
 	o.play("4|idle|space|~PAUSED|K|'2|y|~Broker 2 was killed.*Next ═  Handle|right")
-	o.play("~Broker 2 was killed.*Next ═  Take broker 2 out of [^:]*: it has fallen behind")
+	o.play("~Broker 2 was killed.*Next ═  Shrink [^:]*: broker 2 has fallen behind")
 }
 
 // The znodes have the result of an election before its steps are inferred.
@@ -143,7 +143,7 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 		o.play(`~Broker 3 went down.*✓ its replicas offline.*│ 1 ● +├─+► +│ +│ 2 ●● .*← goes back`)
 		o.play(`left|~● taking its replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
 		o.play(`left|~● electing leaders.*│ +┝[━ 1]+► 1 ● +│ +│ 3 ●●● .*► next leader`)
-		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ led`)
+		o.play(`left|~● taking its partitions offline.*│ 1 ● +╞[═ 1]+► +│.*orders-0 +○ in sync +○ in sync +◆ former`)
 		return nil
 	})
 	if err != nil {

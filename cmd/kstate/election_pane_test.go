@@ -73,12 +73,12 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 	tp := model.TP("orders", 0)
 	elected := func(strategy string, was, is int32, why string) {
 		t.Helper()
-		p.stepTo(fmt.Sprintf("Elect broker %d for orders-0 (%s)", is, strategy), func() {
+		p.stepTo(fmt.Sprintf("Elect broker %d for orders-0 (strategy: %s)", is, strategy), func() {
 			if leader := stateInZooKeeper(t, c, tp).Leader; leader != was {
 				t.Fatalf("%s: broker %d leads before the announced step", strategy, leader)
 			}
 		})
-		p.await(testTimeout, "the reasons", holding("○ written", why))
+		p.await(testTimeout, "the reasons", holding("Election of orders-0", why))
 		screen, _ := p.capture()
 		t.Logf("%s:\n%s", strategy, screen)
 		p.follow([][]string{{"Right", "Last ━  Elected"}})

@@ -87,7 +87,7 @@ var pauseEndings = []struct {
 }{
 	{"key", func(x *pausing) {
 		x.await(testTimeout, "the trial of the new term", func(text string) bool {
-			return holding("begins a new term.")(text) && !strings.Contains(text, "Testing that on a copy")
+			return holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
 		})
 		x.follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
 		x.quit()

@@ -53,7 +53,7 @@ func dropName(d *hold.Drop) string {
 
 // withdrawalLines lists all that a drop does, for the audit log.
 func withdrawalLines(w model.Withdrawal) []string {
-	lines := []string{"end the term without the held step"}
+	lines := []string{"end the controller epoch without the held step"}
 	for _, topic := range w.Deletions {
 		lines = append(lines, "delete "+model.DeleteTopicPath(topic))
 	}

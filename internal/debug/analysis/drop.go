@@ -44,7 +44,7 @@ func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
 func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
 	if s.Err != nil {
 		return &model.Plan{What: "drop the step", Source: f.Source, Confirm: "drop",
-			Warnings: []string{"it is not known what the new term would do: " + s.Err.Error()}}
+			Warnings: []string{"it is not known what kstate would do in the new controller epoch: " + s.Err.Error()}}
 	}
 	snap := s.With(config.OfEngine(s.Controller)) // an earlier abandonment may have turned the balancer off
 	return admin.PlanDrop(context.Background(), f, c, snap, s.Decode.clusterOf(snap))

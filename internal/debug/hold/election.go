@@ -106,8 +106,8 @@ func (h *Hold) describeChoices(event model.Event) *request {
 	case e.strategy == model.ControlledShutdownStrategy:
 		r.Repeats = "The broker that is shutting down repeats its request in a few seconds."
 	case e.strategy == model.OfflineStrategy:
-		r.Repeats = "Any controller elects leaders for partitions that have none, so the new term does that at once."
-		r.Returns = "The new term chooses the leaders again."
+		r.Repeats = "Any controller elects leaders for partitions that have none, so kstate does that at once in the new controller epoch."
+		r.Returns = "In the new controller epoch, kstate chooses the leaders again."
 	}
 	return r
 }
@@ -129,7 +129,7 @@ func (h *Hold) describeElection(e election, unclean []model.TopicPartition) *req
 
 	h.offerToForbidUnclean(r, unclean)
 	if strategy == model.PreferredStrategy && h.engine.Config().AutoRebalance {
-		r.Repeats = "The balancer can repeat this election 5 seconds into the new term."
+		r.Repeats = "The balancer can repeat this election 5 seconds into the new controller epoch."
 		r.Prevention = "turn the balancer off for as long as kstate is the controller"
 		r.Withdrawal.StopBalancer = true
 	}
@@ -144,7 +144,7 @@ func (h *Hold) offerToForbidUnclean(r *request, partitions []model.TopicPartitio
 		}
 	}
 	if topics := r.Withdrawal.ForbidUnclean; topics != nil {
-		r.Repeats = "The new term would elect uncleanly at once, because " + model.UncleanSetting + " is on."
+		r.Repeats = "In the new controller epoch, kstate would elect uncleanly at once, because " + model.UncleanSetting + " is on."
 		r.Prevention = "set " + model.UncleanSetting + "=false for " + nameFew(topics, "topic")
 	}
 }

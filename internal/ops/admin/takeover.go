@@ -114,7 +114,7 @@ func describeFailover(p *Plan, before *model.View) {
 	}
 	subject := "The failover"
 	if p.newTerm {
-		subject = "The new term"
+		subject = "In the new controller epoch, kstate"
 	}
 	text := subject + " changes no leader, and resumes no deletion or reassignment."
 	if elected+deletions+moves > 0 {
