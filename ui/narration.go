@@ -87,29 +87,12 @@ func (d *dashboard) lastSentence() span {
 		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
-		text := "Began the event: " + eventTitle(episodeOf(f, event))
-		if read := readText(f, event); width(" Last ━  "+text+read) < d.w {
-			text += read
-		}
-		return span{plain, text}
+		return span{plain, "Began the event: " + eventTitle(episodeOf(f, event))}
 	}
 	if d.following.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
 	}
 	return span{}
-}
-
-// readText names the last read of an event, if that was shortly before the moment of a frame.
-func readText(f *model.Frame, event model.QueuedEvent) string {
-	const searched = 16 // records
-	for n := f.Moment() - 1; n >= max(f.History.First, f.Moment()-searched); n-- {
-		r := f.History.Record(n)
-		call, isCall := r.Step.(*model.Call)
-		if isCall && !call.Writes() && r.Aside == 0 && r.EventSeq == event.Seq {
-			return "; " + lowerFirst(callSentence(call, didIt.of))
-		}
-	}
-	return ""
 }
 
 // lastEvent is the event that runs, or else the one that has just ended; zero if there is none.
