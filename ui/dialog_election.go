@@ -85,7 +85,7 @@ type basis struct {
 // newElection begins on the method that helps, for the selected row or for all partitions. While leaders are being
 // changed in batches, it offers to stop that instead.
 func newElection(d *dashboard) dialog {
-	if p := d.frame.Batches; p != nil && !p.Over {
+	if p := d.frame.Batches; isMovingLeaders(d.frame) {
 		return &question{name: capitalized(p.What), yes: "stop after this batch", do: outcome{close: 1, command: model.StopBatches{}},
 			lines: []string{"This change of leaders is under way. If you stop it, the leaders that have moved stay where they are."}}
 	}

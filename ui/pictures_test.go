@@ -214,7 +214,11 @@ func svgRow(theme *theme, row []cell) string {
 		if slices.Contains(codes, "1") {
 			more = ` font-weight="bold"`
 		}
-		if strings.TrimSpace(text) != "" {
+		margin := len(text) - len(strings.TrimLeft(text, " ")) // some viewers drop spaces at the beginning
+		text = text[margin:]
+		x += margin * cellWidth
+		w -= margin * cellWidth
+		if text != "" {
 			fmt.Fprintf(&b, `<text x="%d" y="14" textLength="%d" fill="%s"%s>%s</text>`, x, w, fill, more, strings.ReplaceAll(html.EscapeString(text), " ", "\u00a0"))
 		}
 	}

@@ -69,7 +69,7 @@ func (d *dashboard) runBadge() span {
 func (d *dashboard) reminders() (out []span) {
 	f := d.frame
 	out = d.pauseWarnings()
-	if p := f.Batches; p != nil && !p.Over && p.Of > 1 && f.Past == nil {
+	if p := f.Batches; isMovingLeaders(f) && p.Of > 1 && f.Past == nil {
 		out = append(out, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", p.Done, model.Plural(p.Total, "partition"))})
 	}
 	if o := f.Original; o != nil && o.Mode == model.ControlMode && (o.Run == model.Paused || o.Pace > 0) {
@@ -90,10 +90,12 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	st := warn
 	if f.Urgent != "" {
 		st = alarm
-		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
 	}
-	if f.ContinuesAt > 0 {
+	if f.ContinuesAt > 0 { // it comes first, because the row may be too short for both
 		out = append(out, span{st, " " + countdownText(f) + " "})
+	}
+	if f.Urgent != "" {
+		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
 	}
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)
@@ -125,8 +127,9 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		} else if f.Run == model.Paused {
 			x = a.put(x, 0, faint, "next: ")
 		}
-		if when == doIt && f.Run == model.Paused && d.loss() != "" {
+		if loss := d.loss(); loss != "" && when == doIt && f.Run == model.Paused {
 			x = a.put(x, 0, alarm, noReturn) + 1
+			return a.put(x, 0, bad, loss)
 		}
 		next := d.nextSentence(when, a.w-x)
 		return a.put(x, 0, next.st, fitNames(f.Cluster(), line{next}, a.w-x).text())

@@ -118,6 +118,9 @@ func (d *dashboard) stepForward(g model.Grain) {
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)
+	case f.Mode != model.LabMode && g == model.EffectGrain && isMovingLeaders(f): // its next stage comes as a new event
+		*q = newFastForwardQueue()
+		d.sendCommand(q.begin(f, g))
 	case f.Mode != model.LabMode: // the position makes sure that only the step on the screen is taken
 		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
 	case q.hasInFlight() || f.Run == model.Waiting && d.pace.held: // paused, but the previous step has not finished
@@ -129,6 +132,9 @@ func (d *dashboard) stepForward(g model.Grain) {
 		d.sendCommand(q.begin(f, g))
 	}
 }
+
+// isMovingLeaders reports whether a change of leaders is under way.
+func isMovingLeaders(f *model.Frame) bool { return f.Batches != nil && !f.Batches.Over }
 
 // expectsStep reports whether a controller that has no next step is about to get one.
 func (d *dashboard) expectsStep() bool {

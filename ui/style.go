@@ -73,7 +73,7 @@ func newTheme(palette string, light bool) *theme {
 // asciiOf replaces kstate's own symbols on terminals that have only ASCII.
 var asciiOf = func() map[string]string {
 	m := map[string]string{}
-	for to, from := range map[string]string{"@": "↻", "O": "◇", "X": "◆", "-": "▱─╌◌", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "═║╗╝╔╚╞╡╥╨",
+	for to, from := range map[string]string{"O": "◇", "X": "◆", "-": "▱─╌◌", "|": "│", "+": "┌┐└┘╭╮╯╰├┤┬┴✓", "#": "▇━┃┓┛┏┗┝┥┰┸≠▰", "=": "═║╗╝╔╚╞╡╥╨",
 		">": "►→»▸", "<": "◄←", "v": "▼↓▾", "^": "▲↑", "x": "✗", "*": "●", "o": "○", ".": "·░", "~": "…"} {
 		for _, r := range from {
 			m[string(r)] = to
