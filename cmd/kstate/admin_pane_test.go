@@ -49,7 +49,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.leaveDialogs()
 
 	p.asked("C", "Create a topic", "new", "Tab", "2", "Tab", "3", "Enter")
-	p.await(testTimeout, "the plan", holding("Confirm", "Tested on a copy: no data loss.", "Press y"))
+	p.await(testTimeout, "the plan", holding("Confirm", "Tested on a copy: no data loss.", "y create", "To step through it"))
 	p.keys("y")
 	p.await(testTimeout, "its end", holding("done: 2 of 2 partitions with a leader"))
 	d.Online(6, 17)
@@ -64,7 +64,7 @@ func TestChangesByKeys(t *testing.T) {
 
 	epoch := d.Frame().Controller.Epoch
 	p.keys("M")
-	p.await(testTimeout, "the plan", holding("Confirm", "move the controller", "Press y"))
+	p.await(testTimeout, "the plan", holding("Confirm", "move the controller", "y apply"))
 	p.keys("y")
 	p.await(testTimeout, "its end", holding("is the controller again, epoch"))
 	d.Await("another epoch", func(f *model.Frame) bool { return f.Controller.Epoch == epoch+1 })
@@ -91,12 +91,12 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	needTmux(t)
 	d := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
 	d.Up()
-	beside := openPane(t, 80, 24, "observe", "--zookeeper", d.Cluster().Addr())
+	beside := openPane(t, 100, 30, "observe", "--zookeeper", d.Cluster().Addr())
 	beside.await(testTimeout, "Home", holding("nothing has happened since kstate started"))
 	journal := filepath.Join(t.TempDir(), "session.journal")
 	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--journal", journal)
 	p.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))
-	p.follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y move"}, {"y", "changed as planned", "broker 1  2 → 0"},
+	p.follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y move"}, {"y", "changed as planned", "ENDPOINTS"},
 		{"1", "broker 1 is drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
 	beside.await(testTimeout, "the drain", holding("reordered: "))
 	p.follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})

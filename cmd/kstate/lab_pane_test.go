@@ -221,13 +221,12 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 	}
 }
 
-// Plain kstate shows a deletion at one key, and → alone takes it through every state to its end.
+// Plain kstate shows a deletion at enter and s, and → alone takes it through every state to its end.
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
 	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
-	p.keys("Enter")
-	p.await(testTimeout, "the deletion", holding("[4 Step]", "0 of 9", "Next ═  Handle", "PAUSED"))
+	p.follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
 	most, last := map[string]int{}, ""
 	p.await(testTimeout, "its end", func(text string) bool {
 		_, told, _ := strings.Cut(text, "Last ━")

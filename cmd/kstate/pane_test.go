@@ -205,6 +205,7 @@ func holding(words ...string) func(string) bool {
 
 var (
 	aNumber    = regexp.MustCompile(`^ ?(\d*)`)
+	graphTitle = regexp.MustCompile(`\n *(Partitions|Replicas) `)
 	stateWords = strings.NewReplacer("Partition", "", "Replica", "")
 )
 
@@ -214,11 +215,14 @@ func graphCounts(text string) map[string]int {
 	if m := halfGraphs.FindStringSubmatch(text); m != nil {
 		return halfCounts(m[1:])
 	}
-	above, replicas, _ := strings.Cut(text, "\nReplicas")
-	_, partitions, _ := strings.Cut(above, "\nPartitions")
+	graphs := graphTitle.Split(text, 3)
+	if len(graphs) < 3 {
+		return nil
+	}
+	partitions, replicas := graphs[1], graphs[2]
 	out := map[string]int{}
 	for _, s := range model.PartitionStates {
-		out[s.String()] = nodeCount("Partitions"+partitions, s.String())
+		out[s.String()] = nodeCount(partitions, s.String())
 	}
 	for _, s := range model.ReplicaStates {
 		out[s.String()] = nodeCount(replicas, s.String())
@@ -251,24 +255,17 @@ func halfCounts(parts []string) map[string]int {
 	return out
 }
 
-// nodeCount reads the number below the name of a state, or behind it if the graph has only one row; or is -1.
+// nodeCount reads the number below the name of a state, or behind it in brackets; or is -1.
 func nodeCount(graph, state string) int {
-	if row, _, _ := strings.Cut(strings.TrimLeft(graph, "\n"), "\n"); strings.ContainsAny(row, "123456789") && !strings.ContainsAny(row, "─━═") { // findings have left it one row
-		n := 0
-		if m := regexp.MustCompile(`(\d+) ` + stateWords.Replace(state) + `\b`).FindStringSubmatch(row); m != nil {
-			n, _ = strconv.Atoi(m[1])
-		}
-		return n
-	}
 	lines := strings.Split(graph, "\n")
-	name := regexp.MustCompile(`(?:┌─|[│►◄┤┥╡ ] )(` + state + `|` + stateWords.Replace(state) + `)\b`)
+	name := regexp.MustCompile(`(?:\[|[│►◄┤┥╡ ] )(` + stateWords.Replace(state) + `)\b`)
 	for y := range lines {
 		at := name.FindStringSubmatchIndex(lines[y])
 		if at == nil {
 			continue
 		}
 		members := lines[y][at[3]:]
-		if x := len([]rune(lines[y][:at[2]])); y > 0 && y+1 < len(lines) {
+		if x := len([]rune(lines[y][:at[2]])); lines[y][at[0]] != '[' && y+1 < len(lines) {
 			below := []rune(lines[y+1])
 			members = string(below[min(x, len(below)):])
 		}

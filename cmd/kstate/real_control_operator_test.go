@@ -81,10 +81,14 @@ func auditedStages(t *testing.T, path string) (all []string) {
 	return all
 }
 
-// pauseBeforeTheDataGoes requests a deletion of a paused controller, and steps up to the marked step.
-func (p *pane) pauseBeforeTheDataGoes(topic string) {
-	p.follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic}, {"Enter", "Handle the event", "continues in"},
-		{"Right", "clients notice nothing yet"}, {"Right", "can no longer read or write"}, {"Right", "Take 3 replicas"}, {"Right", "NO WAY BACK"}})
+// nameForDeletion opens the plan of a deletion, and types the topic's name.
+func (p *pane) nameForDeletion(topic string) {
+	p.follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic}})
+}
+
+// stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
+func (p *pane) stepUntilTheDataGoes() {
+	p.follow([][]string{{"Right", "can no longer read or write"}, {"Right", "Take 3 replicas"}, {"Right", "NO WAY BACK"}})
 }
 
 // The recipe in the help, on a cluster that is in use.
@@ -100,15 +104,16 @@ func TestRealControlByItsHelp(t *testing.T) {
 	audit := filepath.Join(t.TempDir(), "audit.log")
 	p := openPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--audit-log", audit)
 	p.await(time.Minute, "the standby", holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
-	p.follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "Press y"},
+	p.follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
 		{"y", "done: kstate is the controller"}, {"Escape", fmt.Sprintf("kstate took over from broker %d", holder)}})
 	await(t, "a topic with the brokers' default replication factor", func() bool {
 		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(soon(t), -1, -1, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
 	p.quiet("RUNNING")
-	p.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
-	p.pauseBeforeTheDataGoes("doomed")
+	p.nameForDeletion("doomed")
+	p.follow([][]string{{"Enter", "s step  y delete", "After 20 s without a key, or if you quit"}, {"s", "[4 Step]", "clients notice nothing yet", "continues in"}})
+	p.stepUntilTheDataGoes()
 	if n := logsOnDisk(c, "doomed-0"); n != 3 {
 		t.Errorf("%d logs are left before the marked step", n)
 	}
@@ -123,7 +128,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}
-	p.follow([][]string{{"y", "Done:"}, {"Escape", "RUNNING"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
+	p.follow([][]string{{"y", "RUNNING", "1 of 1 partition elected"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
 	p.await(testTimeout, "the successor", holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
 	stop()
 
@@ -159,7 +164,9 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	}
 	p.await(time.Minute, "the pause after the takeover", holding("kstate epoch", "PAUSED"))
 	p.keys("4")
-	p.pauseBeforeTheDataGoes("doomed")
+	p.nameForDeletion("doomed")
+	p.follow([][]string{{"Enter", "Handle the event", "continues in"}, {"Right", "clients notice nothing yet"}})
+	p.stepUntilTheDataGoes()
 	c.KillBroker(3)
 	readUntil("broker 3 died", "RUNNING")
 	await(t, "the failover", func() bool { return stateInZooKeeper(t, c, model.TP("orders", 0)).Leader == 1 })
