@@ -35,10 +35,10 @@ func controlCommand() *cobra.Command {
 
 To step through a topic deletion:
   1. M shows what the takeover will do. Confirm with y, and close with esc.
-  2. 4 opens the Step view, and space pauses the controller.
-  3. D lists the topics. Choose one, press enter, and type its name to confirm.
+  2. D lists the topics. Choose one, press enter, type its name, and press enter.
+  3. s pauses the controller before the deletion's first effect. Q abandons it.
   4. The right arrow takes a step. The step that destroys the data is marked.
-  5. space continues. V previews a preferred election, y runs it, and esc closes.
+  5. space continues. V previews a preferred election; y runs it, and s steps it.
   6. q and y quit, and a broker takes over.
 
 A paused controller does not react when a broker fails, so it continues by itself after 20 seconds without a key, and at once when a broker that leads partitions dies (not at a breakpoint, nor with --dead-man). If something urgent waits, only a step extends the pause.
