@@ -33,7 +33,7 @@ func (s *randomStepper) pictures() (list []picture) {
 func (s *screen) picture() picture {
 	p := picture{text: s.text(), edges: map[graph.Edge]style{}}
 	origin := -1
-	for i, c := range s.canvas.cells {
+	for i, c := range cellsOf(&s.canvas) {
 		if c.text == "┌" {
 			p.boxes += fmt.Sprint(i%s.w, ",", i/s.w, " ")
 		}
@@ -45,7 +45,7 @@ func (s *screen) picture() picture {
 	for drawing, at := range map[*graph.Picture]graph.Point{pair.Partitions: {}, pair.Replicas: pair.ReplicasAt} {
 		for e, path := range drawing.Edges {
 			head := path[len(path)-1]
-			p.edges[e] = s.canvas.cells[origin+(at.Y+head.Y)*s.w+at.X+head.X].style
+			p.edges[e] = cellsOf(&s.canvas)[origin+(at.Y+head.Y)*s.w+at.X+head.X].style
 		}
 	}
 	return p

@@ -33,7 +33,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 			row.putRight(x, 0, st, itoa(b.Leads))
 			row.put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 4*most)))
 		}
-		row.onClick(reveal(brokerSubject(b.ID)))
+		onClick(row, reveal(brokerSubject(b.ID)))
 	}
 }
 

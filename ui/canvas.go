@@ -24,15 +24,14 @@ type canvas struct {
 	theme *theme
 	ascii bool
 
-	spots   []spot
-	drawing view // the view that is being drawn
-	front   area // of the view or dialog that has the keyboard
+	targets []placedTarget // in the order in which they were drawn
 }
 
 // reset clears the canvas and sets its size.
 func (c *canvas) reset(w, h int) {
-	clear(c.spots)
-	c.w, c.h, c.spots, c.front = w, h, c.spots[:0], area{}
+	c.w = w
+	c.h = h
+	c.forgetTargets()
 	if cap(c.cells) < w*h {
 		c.cells = make([]cell, w*h)
 	}

@@ -1,9 +1,5 @@
 package ui
 
-import (
-	"charm.land/bubbles/v2/key"
-)
-
 // area is a rectangle of a canvas with its own origin. Nothing can be written outside
 // of it.
 type area struct {
@@ -17,6 +13,12 @@ func (a area) sub(x, y, w, h int) area {
 	w, h = min(max(w, 0), a.w-x), min(max(h, 0), a.h-y)
 	return area{c: a.c, x: a.x + x, y: a.y + y, w: w, h: h}
 }
+
+// has reports whether the area contains a cell of the canvas.
+func (a area) has(x, y int) bool { return x >= a.x && x < a.x+a.w && y >= a.y && y < a.y+a.h }
+
+// at returns a cell of the area.
+func (a area) at(x, y int) cell { return a.c.cells[(a.y+y)*a.c.w+a.x+x] }
 
 // below is the area without its first n rows.
 func (a area) below(n int) area { return a.sub(0, n, a.w, a.h-n) }
@@ -95,8 +97,8 @@ func (a area) mark(y int) {
 	}
 }
 
-// frame draws a border with a title and keys, and returns the area inside.
-func (a area) frame(title string, keys []key.Help) area {
+// frame draws a border with a title above and a legend below, and returns the area inside.
+func (a area) frame(title string, legend line) area {
 	if a.w < 2 || a.h < 2 {
 		return a.sub(0, 0, 0, 0)
 	}
@@ -112,12 +114,7 @@ func (a area) frame(title string, keys []key.Help) area {
 	a.put(0, a.h-1, border, "╰")
 	a.put(a.w-1, a.h-1, border, "╯")
 	a.sub(2, 0, a.w-4, 1).put(0, 0, heading, " "+title+" ")
-	foot := a.sub(2, a.h-1, a.w-4, 1)
-	x := 0
-	for _, k := range keys {
-		foot.put(x, 0, plain, " ")
-		x = foot.put(drawKey(foot, x+1, k)-keyGap, 0, plain, " ")
-	}
+	a.sub(2, a.h-1, a.w-4, 1).putLine(0, legend)
 	return a.sub(2, 1, a.w-4, a.h-2)
 }
 

@@ -67,6 +67,7 @@ type dashboard struct {
 	terminal      terminalControl
 	w, h          int // the size of the terminal, in cells
 	canvas        canvas
+	front         area   // of the view or dialog that has the keyboard, as last drawn
 	content       string // the canvas as last encoded for the terminal
 	dirty         bool   // content is out of date
 }

@@ -48,7 +48,7 @@ const frameWidth = 4 // border and margin on both sides
 
 // drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
 func drawDialog(screen area, d *dashboard, g dialog) {
-	screen.c.spots = nil // no click reaches what is behind it
+	d.canvas.forgetTargets() // no click reaches what is behind it
 	a, top, foot := screen.sub(0, 2, screen.w, screen.h-3), screen.sub(0, 0, screen.w, 1), screen.below(screen.h-1)
 	if w, h := g.size(d); w == wholeScreen {
 		for _, part := range []area{top, a, foot} {
@@ -62,7 +62,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 			a.put(1, a.h-1, n.style(), n.text)
 			a.h--
 		}
-		screen.c.front = a
+		d.front = a
 	} else {
 		w = max(w, width(g.title())+2, keysWidth(g.keys(d))+2)
 		w, h = min(w+frameWidth, a.w), min(h+2, a.h)
@@ -70,9 +70,9 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		top.dim()
 		a.dim()
 		a.sub(0, y, a.w, h).clear() // scraps of words beside a border are hard to read
-		screen.c.front = a.sub(x, y, w, h).frame(g.title(), g.keys(d))
+		d.front = a.sub(x, y, w, h).frame(g.title(), keysLegend(g.keys(d)))
 	}
-	g.draw(screen.c.front, d)
+	g.draw(d.front, d)
 }
 
 // drawKeyRow shows the first keys, as many as fit, and the last one on the right.

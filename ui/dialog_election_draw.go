@@ -191,7 +191,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 					info = fmt.Sprintf("%d of %d reasons; enter goes through them", shown, reasons)
 				}
 			}
-			a.sub(0, 0, a.w, 1).onClick(open)
+			onClick(a.sub(0, 0, a.w, 1), open)
 			a = a.title(cmp.Or(g.title, effectNames[g.effect])+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
 		}
 		if g.reason != "" && i >= from && i < from+shown {
@@ -202,7 +202,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 			if x+width(hint) <= a.w {
 				a.put(x, 0, faint, hint)
 			}
-			a.sub(0, 0, a.w, 1).onClick(open)
+			onClick(a.sub(0, 0, a.w, 1), open)
 			a = a.below(1)
 		}
 		if i == e.group {
@@ -249,7 +249,7 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 			a.put(1, y, plain, "►")
 			a.mark(y)
 		}
-		a.sub(0, y, a.w, 1).onRow(false, func() { e.rows.choose(places[y]) })
+		onRow(a.sub(0, y, a.w, 1), false, func() { e.rows.choose(places[y]) })
 	}
 	end := e.rows.top + len(rows)
 	switch more := g.rows.to - end; {

@@ -143,7 +143,7 @@ func (m *menu) draw(a area, _ *dashboard) {
 		block := lines(i)
 		a.putLines(block)
 		if !m.items[i].heading {
-			a.sub(0, 0, a.w, len(block)).onRow(i == m.at, func() { m.at = i })
+			onRow(a.sub(0, 0, a.w, len(block)), i == m.at, func() { m.at = i })
 			if i == m.at {
 				a.mark(0)
 			}

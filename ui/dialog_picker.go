@@ -108,7 +108,7 @@ func (p *picker) draw(a area, v *model.View) {
 	for y, c := range shown {
 		name := fitNames(v, line{{plain, c.value}}, a.w-1).text()
 		a.putLine(y, line{{plain, " " + pad(name, names+keyGap)}, c.note})
-		a.sub(0, y, a.w, 1).onRow(top+y == p.at, func() { p.at = top + y })
+		onRow(a.sub(0, y, a.w, 1), top+y == p.at, func() { p.at = top + y })
 		if top+y == p.at {
 			a.mark(y)
 		}

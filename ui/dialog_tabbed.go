@@ -68,7 +68,7 @@ func drawChoices(a area, names []string, chosen int, numbers []int) area {
 		place := a.sub(x, 0, w, 1)
 		place.putLine(0, l)
 		if numbers != nil {
-			place.onClick(func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + numbers[i]), Text: itoa(numbers[i] + 1)}) })
+			onClick(place, func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + numbers[i]), Text: itoa(numbers[i] + 1)}) })
 		}
 		x += w + 1
 	}

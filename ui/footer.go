@@ -120,6 +120,14 @@ func keysWidth(keys []key.Help) int {
 	return w
 }
 
+// keysLegend has the keys for the lower border of a dialog.
+func keysLegend(keys []key.Help) (legend line) {
+	for _, k := range keys {
+		legend = append(legend, span{plain, " "}, span{keyName, k.Key}, span{plain, " " + k.Desc + " "})
+	}
+	return legend
+}
+
 func drawKey(a area, x int, h key.Help) int {
 	x = a.put(x, 0, keyName, h.Key)
 	return a.put(x, 0, plain, " "+h.Desc) + keyGap

@@ -337,6 +337,17 @@ func (s *screen) text() string {
 	return s.canvas.text()
 }
 
+// cellsOf copies the cells of a canvas, row by row.
+func cellsOf(c *canvas) (cells []cell) {
+	a := c.all()
+	for y := range a.h {
+		for x := range a.w {
+			cells = append(cells, a.at(x, y))
+		}
+	}
+	return cells
+}
+
 // golden compares a text with a file in testdata.
 func golden(t *testing.T, name, got string) {
 	t.Helper()

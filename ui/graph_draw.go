@@ -120,8 +120,8 @@ func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 	a = a.sub(0, 0, p.W, p.H)
 	for y, row := range p.Rows {
 		for x, g := range row {
-			if g != " " && x < a.w && y < a.h {
-				a.c.set(a.x+x, a.y+y, cell{g, faint})
+			if g != " " {
+				a.fill(x, y, 1, faint, g)
 			}
 		}
 	}

@@ -77,7 +77,7 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 	}
 	t := l.fit(texts, a.w)
 	t.place(func(i, x, w int) {
-		a.sub(x, 0, w, 1).onClick(func(*dashboard) { l.sortBy(i) })
+		onClick(a.sub(x, 0, w, 1), func(*dashboard) { l.sortBy(i) })
 	})
 	a = t.header(a)
 	l.drawRows(a, s, focused, func(y int, key K) {

@@ -110,7 +110,7 @@ func (in *input) draw(a area, focused bool) {
 	}
 	a.put(0, 0, st, string(text[from:]))
 	if x := width(string(text[from:at])); focused && x < a.w {
-		a.c.cells[a.y*a.c.w+a.x+x].style = field | selected
+		a.sub(x, 0, 1, 1).restyle(field | selected)
 	}
 	if in.full {
 		a.put(0, 0, bad, fmt.Sprintf("at most %d characters ", inputLimit))

@@ -87,7 +87,7 @@ func TestInputShowsTheCursor(t *testing.T) {
 	in.field.CursorStart()
 	c.reset(10, 1)
 	in.draw(c.all(), true)
-	if got := c.text(); got != "abcdefghi…\n" || c.cells[0].style != field|selected {
+	if got := c.text(); got != "abcdefghi…\n" || c.all().at(0, 0).style != field|selected {
 		t.Errorf("the beginning shows %q", got)
 	}
 }

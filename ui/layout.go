@@ -27,6 +27,7 @@ func (d *dashboard) isLow() bool { return d.h <= usualHeight+4 }
 // render draws the whole screen.
 func (d *dashboard) render() {
 	d.canvas.reset(max(d.w, 0), max(d.h, 0))
+	d.front = area{}
 	a := d.canvas.all()
 	if d.tooSmall() {
 		d.drawTooSmall(a)
@@ -163,15 +164,14 @@ func graphsBeside(need graph.Need, w, h int) (*graph.Pair, int) {
 }
 
 func (d *dashboard) drawView(a area, v view) {
-	a.c.drawing = v
 	if v == d.view {
-		a.c.front = a
+		d.front = a
 	}
-	a.onClick(func(d *dashboard) { d.activate(v) })
+	a.place(v)
+	onClick(a, func(d *dashboard) { d.activate(v) })
 	if why := d.unknown(v); why != "" {
 		d.drawUnknown(a, v, why)
 	} else {
 		v.draw(a, d.frame, d.view == v)
 	}
-	a.c.drawing = nil
 }

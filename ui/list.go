@@ -125,7 +125,7 @@ func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int,
 
 // offer lets the mouse choose a row, and marks the chosen one.
 func (l *list[K]) offer(a area, k K, chosen bool) {
-	a.onRow(chosen, func() { l.choose(k) })
+	onRow(a, chosen, func() { l.choose(k) })
 	if chosen {
 		a.mark(0)
 	}

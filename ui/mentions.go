@@ -63,7 +63,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 	for y := range a.h {
 		row := make([]byte, a.w) // a byte for each cell
 		for x := range row {
-			switch text := a.c.cells[(a.y+y)*a.c.w+a.x+x].text; {
+			switch text := a.at(x, y).text; {
 			case len(text) == 1:
 				row[x] = text[0]
 			case text == ellipsis:
@@ -94,8 +94,8 @@ func mentions(a area, f *model.Frame) (out []mention) {
 func newNames(d *dashboard) dialog {
 	d.render()
 	var first, rest []mention
-	for _, x := range mentions(d.canvas.front, d.frame) {
-		if x.c.cells[x.y*x.c.w+x.x].style&selected != 0 {
+	for _, x := range mentions(d.front, d.frame) {
+		if x.at(0, 0).style&selected != 0 {
 			first = append(first, x)
 		} else {
 			rest = append(rest, x)

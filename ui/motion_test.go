@@ -32,7 +32,7 @@ func (s *screen) film(shoot func()) time.Duration {
 // mark is the text of the first mark on the screen, with its column; empty if there is none.
 func (s *screen) mark() (text string, x int) {
 	s.draw()
-	for i, c := range s.canvas.cells {
+	for i, c := range cellsOf(&s.canvas) {
 		if c.style == moving {
 			text, x = text+c.text, i%s.w
 		} else if text != "" {

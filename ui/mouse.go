@@ -1,37 +1,31 @@
 package ui
 
 import (
-	"slices"
-
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
 )
 
-// spot is a part of the screen that reacts to the mouse. Whatever draws something says what a click
-// on it does, so the two always agree.
+// spot is what the mouse finds over a cell. Either part may be nil.
 type spot struct {
-	area
-	view  view // that has drawn it; may be nil
+	view  view // that has drawn the cell
 	click action
 }
 
-func (a area) has(x, y int) bool { return x >= a.x && x < a.x+a.w && y >= a.y && y < a.y+a.h }
+// keyHint is a key whose name is on the screen.
+type keyHint tea.KeyPressMsg
 
-func (a area) onClick(click action) {
-	a.c.spots = append(a.c.spots, spot{a, a.c.drawing, click})
-}
+func onClick(a area, click action) { a.place(click) }
 
 // onRow selects a row at the first click, and opens it at the second.
-func (a area) onRow(chosen bool, choose func()) {
-	v := a.c.drawing
-	a.onClick(func(d *dashboard) {
+func onRow(a area, chosen bool, choose func()) {
+	onClick(a, func(d *dashboard) {
 		if chosen {
 			d.press(tea.KeyPressMsg{Code: tea.KeyEnter})
 			return
 		}
 		choose()
-		if v != nil {
+		if v := d.spotAt(a.x, a.y).view; v != nil {
 			d.activate(v)
 			d.lookAtCursor(v)
 		}
@@ -39,24 +33,32 @@ func (a area) onRow(chosen bool, choose func()) {
 }
 
 // offerKeys makes a click on a key's name, or on the words behind it, press that key.
-func (a area) offerKeys() {
+func offerKeys(a area) {
 	for y := range a.h {
-		row := a.c.cells[(a.y+y)*a.c.w+a.x:][:a.w]
-		if x := slices.IndexFunc(row, func(k cell) bool { return k.style == keyName }); x >= 0 {
-			k := tea.KeyPressMsg{Code: rune(row[x].text[0]), Text: row[x].text}
-			a.c.spots = append(a.c.spots, spot{area: a.sub(x, y, a.w-x, 1), click: func(d *dashboard) { d.press(k) }})
+		for x := range a.w {
+			if name := a.at(x, y); name.style == keyName {
+				a.sub(x, y, a.w-x, 1).place(keyHint{Code: rune(name.text[0]), Text: name.text})
+				break
+			}
 		}
 	}
 }
 
-// spotAt is the one that was drawn last there.
-func (d *dashboard) spotAt(x, y int) spot {
-	for _, s := range slices.Backward(d.canvas.spots) {
-		if s.has(x, y) {
+func (d *dashboard) spotAt(x, y int) (s spot) {
+	for target := range d.canvas.targetsAt(x, y) {
+		switch target := target.(type) {
+		case keyHint: // it has no view, because a name behind the key is no link
+			return spot{click: func(d *dashboard) { d.press(tea.KeyPressMsg(target)) }}
+		case action:
+			if s.click == nil {
+				s.click = target
+			}
+		case view:
+			s.view = target
 			return s
 		}
 	}
-	return spot{}
+	return s
 }
 
 func (d *dashboard) click(x, y int) {

@@ -350,5 +350,5 @@ func (d *dashboard) drawNarration(a area) {
 	case ending != nil:
 		row(2, strong, "Then", append(ending, span{plain, "."}))
 	}
-	a.sub(0, 2, a.w, 1).offerKeys()
+	offerKeys(a.sub(0, 2, a.w, 1))
 }

@@ -148,14 +148,16 @@ const (
 
 // shot is one picture of a film.
 type shot struct {
-	canvas
+	w, h  int
+	cells []cell
+	theme *theme
 	text  string
 	lasts time.Duration
 }
 
 func shotOf(s *screen, lasts time.Duration) shot {
 	text := s.text()
-	return shot{canvas{w: s.w, h: s.h, cells: slices.Clone(s.canvas.cells), theme: s.canvas.theme}, text, lasts}
+	return shot{s.w, s.h, cellsOf(&s.canvas), s.canvas.theme, text, lasts}
 }
 
 // svg draws pictures of one size. If there are several, it shows them in turn.

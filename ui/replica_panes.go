@@ -41,7 +41,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	for y, p := range rows[:n] {
 		g.drawRow(a, y, f, p)
-		a.sub(0, y, a.w, 1).onClick(reveal(model.PartitionAsSubject(p.Name)))
+		onClick(a.sub(0, y, a.w, 1), reveal(model.PartitionAsSubject(p.Name)))
 	}
 	if !g.hasWords {
 		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first

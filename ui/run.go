@@ -19,6 +19,10 @@ import (
 // ErrHangup means that the terminal was closed.
 var ErrHangup = errors.New("the terminal hung up")
 
+// Palettes are the values of Options.Palette: the usual one, and those for eyes that confuse these
+// colours.
+var Palettes = []string{"normal", "red-green", "blue-yellow"}
+
 // Options are what Run needs. Frames and Do are required, see doc.go.
 type Options struct {
 	Frames <-chan model.Frame  // immutable snapshots of the cluster; the newest is drawn

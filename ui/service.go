@@ -74,6 +74,6 @@ func drawTroubledTopics(a area, f *model.Frame) {
 			row.put(3, 1, t.style(), worst)
 		}
 		row.put(1, 0, plain, shortName(f.View, name, room))
-		row.onClick(reveal(topicSubject(name)))
+		onClick(row, reveal(topicSubject(name)))
 	}
 }

@@ -193,7 +193,7 @@ func (d *dashboard) drawSizes(a area, x int) int {
 		} else {
 			x = a.put(from, 0, faint, sizeName(g))
 		}
-		a.sub(from, 0, x-from, 1).onClick(func(d *dashboard) { d.stepSize = g })
+		onClick(a.sub(from, 0, x-from, 1), func(d *dashboard) { d.stepSize = g })
 	}
 	return x + keyGap
 }

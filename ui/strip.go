@@ -142,7 +142,7 @@ func (d *dashboard) drawStrip(a area) {
 			c.st = faint
 		}
 		end := a.put(x, 0, c.st, text)
-		a.sub(x, 0, end-x, 1).onClick(c.open)
+		onClick(a.sub(x, 0, end-x, 1), c.open)
 		if text == ellipsis {
 			return
 		}

@@ -42,10 +42,6 @@ const (
 
 const resetSequence = "\x1b[m"
 
-// Palettes are the values of Options.Palette: the usual one, and those for eyes that confuse these
-// colours.
-var Palettes = []string{"normal", "red-green", "blue-yellow"}
-
 // theme has the escape sequence of each style.
 type theme [256]string
 

@@ -135,17 +135,3 @@ func pad(s string, w int) string {
 	}
 	return s + " "
 }
-
-// capitalized begins a phrase of ours with a capital letter.
-func capitalized(s string) string {
-	_, first := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(s[:first]) + s[first:]
-}
-
-// sentence makes one of a phrase.
-func sentence(phrase string) string {
-	if phrase == "" {
-		return ""
-	}
-	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
-}

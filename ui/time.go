@@ -105,7 +105,7 @@ func (d *dashboard) drawTimeline(a area) {
 	a.put(x+at, 0, strong, "►")
 	a.put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
 	for i := range w {
-		a.sub(x+i, 0, 1, 1).onClick(sends(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
+		onClick(a.sub(x+i, 0, 1, 1), sends(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
 	}
 }
 

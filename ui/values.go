@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"kstate/model"
 )
@@ -125,4 +126,18 @@ func ageText(ms int64) string {
 	default:
 		return itoa(s/(24*3600)) + "d"
 	}
+}
+
+// capitalized begins a phrase of ours with a capital letter.
+func capitalized(s string) string {
+	_, first := utf8.DecodeRuneInString(s)
+	return strings.ToUpper(s[:first]) + s[first:]
+}
+
+// sentence makes one of a phrase.
+func sentence(phrase string) string {
+	if phrase == "" {
+		return ""
+	}
+	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
 }

@@ -84,7 +84,7 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	}
 	linesOf := func(key string) []line { return pane.lines(f.Attention.Find(key)) }
 	h.drawBlocks(list, rows, focused, linesOf)
-	list.offerKeys()
+	offerKeys(list)
 	h.drawEmpty(list, "")
 
 	hidden := 0

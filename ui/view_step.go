@@ -91,7 +91,7 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 			}
 		}
 		for _, part := range parts {
-			part.onRow(chosen, choose)
+			onRow(part, chosen, choose)
 			if chosen {
 				part.mark(0)
 			}

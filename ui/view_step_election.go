@@ -42,7 +42,7 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	a.title(title, false, "").putLines(electionLines(f, e, a.w, a.h-1))
 	a.sub(width(title)+frameWidth, 0, a.w, 1).putLine(0, stages)
 	if d.listsElection() {
-		a.onClick(open(newChoices))
+		onClick(a, open(newChoices))
 	}
 }
 

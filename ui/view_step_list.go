@@ -59,7 +59,7 @@ func (d *dashboard) drawSteps(a area) {
 		rows := a.take(len(entry))
 		rows.putLines(entry)
 		if at := top + len(entries) - 1 - i; at < len(s.Phases) {
-			rows.onClick(sends(model.LookAt{Record: s.Phases[at].First}))
+			onClick(rows, sends(model.LookAt{Record: s.Phases[at].First}))
 		}
 	}
 }

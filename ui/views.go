@@ -100,7 +100,7 @@ func (d *dashboard) drawTabs(a area) {
 		} else {
 			x = a.put(a.put(x, 0, keyName, t.key), 0, plain, " "+t.name)
 		}
-		a.sub(from, 0, x-from, 1).onClick(t.open)
+		onClick(a.sub(from, 0, x-from, 1), t.open)
 		x += gap
 	}
 	d.drawPages(a.sub(x, 0, a.w-x, 1), &d.tabs[open])
@@ -125,7 +125,7 @@ func (d *dashboard) drawPages(a area, t *tab) {
 	x = a.put(x, 0, faint, " for ")
 	for i, p := range others {
 		end := a.put(x, 0, plain, names[i])
-		a.sub(x, 0, end-x, 1).onClick(show(p.view))
+		onClick(a.sub(x, 0, end-x, 1), show(p.view))
 		x = a.put(end, 0, faint, ", ")
 	}
 }

@@ -60,7 +60,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		end := item.put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+keyGap))
 		item.put(end+1, 0, plain, x.about)
 		chosen := demo(i) == h.demo && h.inMenu(f)
-		item.onRow(focused && chosen, func() {
+		onRow(item, focused && chosen, func() {
 			h.demo = demo(i)
 			h.onNotes = false
 		})
