@@ -52,10 +52,10 @@ func move(m movement) action {
 func sideways(m movement) action {
 	return func(d *dashboard) {
 		d.render()
-		before := d.canvas.text()
+		before := d.canvas.Text()
 		d.view.move(d.frame, m)
 		d.render()
-		if d.canvas.text() == before {
+		if d.canvas.Text() == before {
 			d.notify(model.Info, "there is nothing more on that side")
 		}
 	}

@@ -35,7 +35,7 @@ func drawBanner(a *area, f *model.Frame) {
 	if s.Failed != "" {
 		rows = bannerRows
 	}
-	banner := a.take(rows)
-	banner.sub(0, 0, w, rows).putLines(wrap(l, w, keyGap))
-	banner.sub(w+1, 0, a.w, 1).putLine(0, more)
+	banner := a.Take(rows)
+	banner.Sub(0, 0, w, rows).putLines(wrap(l, w, keyGap))
+	banner.Sub(w+1, 0, a.w, 1).putLine(0, more)
 }

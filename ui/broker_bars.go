@@ -13,7 +13,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 	if n < len(f.Brokers) {
 		info = itoa(n) + " of " + itoa(len(f.Brokers))
 	}
-	a = a.title(leadersTitle, false, info)
+	a = a.Title(leadersTitle, false, info)
 	if n == 0 {
 		return
 	}
@@ -23,15 +23,15 @@ func drawBrokerBars(a area, f *model.Frame) {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
 	}
 	for i, b := range worstBrokers(f, f.Brokers, n) {
-		row, broker := a.sub(i/a.h*w, i%a.h, w, 1), newBrokerRow(f, &b)
+		row, broker := a.Sub(i/a.h*w, i%a.h, w, 1), newBrokerRow(f, &b)
 		st := broker.style()
-		x := row.put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1))
+		x := row.Put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1))
 		if st != plain || b.Behavior != "" {
-			row.put(x, 0, st, brokerTrouble(broker))
+			row.Put(x, 0, st, brokerTrouble(broker))
 		} else {
 			x += len(itoa(most)) + 1
-			row.putRight(x, 0, st, itoa(b.Leads))
-			row.put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 4*most)))
+			row.PutRight(x, 0, st, itoa(b.Leads))
+			row.Put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 4*most)))
 		}
 		onClick(row, reveal(brokerSubject(b.ID)))
 	}

@@ -27,11 +27,11 @@ type canvas struct {
 	targets []placedTarget // in the order in which they were drawn
 }
 
-// reset clears the canvas and sets its size.
-func (c *canvas) reset(w, h int) {
+// Reset clears the canvas and sets its size.
+func (c *canvas) Reset(w, h int) {
 	c.w = w
 	c.h = h
-	c.forgetTargets()
+	c.ForgetTargets()
 	if cap(c.cells) < w*h {
 		c.cells = make([]cell, w*h)
 	}
@@ -41,7 +41,7 @@ func (c *canvas) reset(w, h int) {
 	}
 }
 
-func (c *canvas) all() area { return area{c: c, w: c.w, h: c.h} }
+func (c *canvas) All() area { return area{c: c, w: c.w, h: c.h} }
 
 // set writes one cell. If it covers half of a wide character, the other half becomes
 // blank.
@@ -56,9 +56,9 @@ func (c *canvas) set(x, y int, k cell) {
 	c.cells[i] = k
 }
 
-// encode returns the canvas as text with escape sequences, without blanks at the end of
+// Encode returns the canvas as text with escape sequences, without blanks at the end of
 // rows.
-func (c *canvas) encode() string {
+func (c *canvas) Encode() string {
 	c.out.Reset()
 	c.out.Grow(4 * len(c.cells))
 	for y := range c.h {
@@ -94,8 +94,8 @@ func (c *canvas) encodeRow(row []cell) {
 	}
 }
 
-// text returns the canvas without styles.
-func (c *canvas) text() string {
+// Text returns the canvas without styles.
+func (c *canvas) Text() string {
 	var b strings.Builder
 	for y := range c.h {
 		var row strings.Builder

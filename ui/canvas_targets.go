@@ -12,24 +12,24 @@ type placedTarget struct {
 	target any
 }
 
-// place puts a target over the area, above those that are there.
-func (a area) place(target any) {
+// Place puts a target over the area, above those that are there.
+func (a area) Place(target any) {
 	a.c.targets = append(a.c.targets, placedTarget{a, target})
 }
 
-// targetsAt yields the targets over a cell, the uppermost first.
-func (c *canvas) targetsAt(x, y int) iter.Seq[any] {
+// TargetsAt yields the targets over a cell, the uppermost first.
+func (c *canvas) TargetsAt(x, y int) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		for _, t := range slices.Backward(c.targets) {
-			if t.area.has(x, y) && !yield(t.target) {
+			if t.area.Has(x, y) && !yield(t.target) {
 				return
 			}
 		}
 	}
 }
 
-// forgetTargets puts all that has been drawn so far out of the mouse's reach.
-func (c *canvas) forgetTargets() {
+// ForgetTargets puts all that has been drawn so far out of the mouse's reach.
+func (c *canvas) ForgetTargets() {
 	clear(c.targets)
 	c.targets = c.targets[:0]
 }

@@ -48,18 +48,18 @@ const frameWidth = 4 // border and margin on both sides
 
 // drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
 func drawDialog(screen area, d *dashboard, g dialog) {
-	d.canvas.forgetTargets() // no click reaches what is behind it
-	a, top, foot := screen.sub(0, 2, screen.w, screen.h-3), screen.sub(0, 0, screen.w, 1), screen.below(screen.h-1)
+	d.canvas.ForgetTargets() // no click reaches what is behind it
+	a, top, foot := screen.Sub(0, 2, screen.w, screen.h-3), screen.Sub(0, 0, screen.w, 1), screen.Below(screen.h-1)
 	if w, h := g.size(d); w == wholeScreen {
 		for _, part := range []area{top, a, foot} {
-			part.clear()
+			part.Clear()
 		}
 		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
 		if g == d.dialogs.top() {
-			drawKeyRow(foot.sub(1, 0, foot.w-2, 1), g.keys(d))
+			drawKeyRow(foot.Sub(1, 0, foot.w-2, 1), g.keys(d))
 		}
 		if n := d.notices.current(); n.text != "" {
-			a.put(1, a.h-1, n.style(), n.text)
+			a.Put(1, a.h-1, n.style(), n.text)
 			a.h--
 		}
 		d.front = a
@@ -67,10 +67,10 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		w = max(w, width(g.title())+2, keysWidth(g.keys(d))+2)
 		w, h = min(w+frameWidth, a.w), min(h+2, a.h)
 		x, y := (a.w-w)/2, (a.h-h)/2
-		top.dim()
-		a.dim()
-		a.sub(0, y, a.w, h).clear() // scraps of words beside a border are hard to read
-		d.front = a.sub(x, y, w, h).frame(g.title(), keysLegend(g.keys(d)))
+		top.Dim()
+		a.Dim()
+		a.Sub(0, y, a.w, h).Clear() // scraps of words beside a border are hard to read
+		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(g.keys(d)))
 	}
 	g.draw(d.front, d)
 }

@@ -42,7 +42,7 @@ func newCopy(d *dashboard) dialog {
 		add("next step", clean(f.At.String()))
 	}
 	d.render()
-	add("screen", d.canvas.text())
+	add("screen", d.canvas.Text())
 	return m
 }
 

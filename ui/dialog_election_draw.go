@@ -16,8 +16,8 @@ const (
 
 func (e *election) draw(a area, d *dashboard) {
 	whole := a
-	a = e.drawMethods(a.sub(1, 0, a.w-1, a.h), d.frame)
-	body := func(y int) area { return whole.below(a.y - whole.y + y) } // its rules begin at the edge
+	a = e.drawMethods(a.Sub(1, 0, a.w-1, a.h), d.frame)
+	body := func(y int) area { return whole.Below(a.y - whole.y + y) } // its rules begin at the edge
 	c := e.forecast
 	switch {
 	case e.lacksTarget():
@@ -26,7 +26,7 @@ func (e *election) draw(a area, d *dashboard) {
 		return
 	case c == nil:
 		d.drawAwaited(a, "computing the preview …", e.asked.notice)
-		a.put(0, 1, e.message.st, e.message.text)
+		a.Put(0, 1, e.message.st, e.message.text)
 		return
 	}
 	e.sight.drawn = e.consent == nil || e.planReady()
@@ -113,12 +113,12 @@ func (e *election) drawMethods(a area, f *model.Frame) area {
 	}
 	a = drawChoices(a, names, slices.Index(offered, e.method), offered)
 	if e.method != undecided {
-		a.put(0, 0, faint, methods[e.method].means)
+		a.Put(0, 0, faint, methods[e.method].means)
 	}
 	if a.h < viewHeight {
-		return a.below(1)
+		return a.Below(1)
 	}
-	return a.below(2)
+	return a.Below(2)
 }
 
 // drawForecast shares the area among the partitions, the brokers, and the reasons.
@@ -138,20 +138,20 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	switch {
 	case d.w >= electionWide:
 		var side area
-		a, side = a.split(a.w * 11 / 20)
+		a, side = a.Split(a.w * 11 / 20)
 		brokers = min(brokers, side.h-reasonsRows)
-		drawLeaders(side.sub(0, 0, side.w, brokers-1), d.frame, nowAndAfter, c.leaders)
-		drawReasons(side.below(brokers), &row)
+		drawLeaders(side.Sub(0, 0, side.w, brokers-1), d.frame, nowAndAfter, c.leaders)
+		drawReasons(side.Below(brokers), &row)
 	case e.explains:
 		h := min(reasonsRows, len(row.why)+2, a.h*3/5)
-		drawReasons(a.sub(0, 0, a.w, h), &row)
-		a = a.below(h)
+		drawReasons(a.Sub(0, 0, a.w, h), &row)
+		a = a.Below(h)
 	default:
 		if brokers > min(reasonsRows, a.h-leastGrid) { // a few are shown in full
 			brokers = min(brokers, a.h*2/5)
 		}
-		drawLeaders(a.sub(0, 0, a.w, brokers-1), d.frame, nowAndAfter, c.leaders)
-		a = a.below(brokers)
+		drawLeaders(a.Sub(0, 0, a.w, brokers-1), d.frame, nowAndAfter, c.leaders)
+		a = a.Below(brokers)
 	}
 	e.drawGroups(a, d)
 }
@@ -191,24 +191,24 @@ func (e *election) drawGroups(a area, d *dashboard) {
 					info = fmt.Sprintf("%d of %d reasons; enter goes through them", shown, reasons)
 				}
 			}
-			onClick(a.sub(0, 0, a.w, 1), open)
-			a = a.title(cmp.Or(g.title, effectNames[g.effect])+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
+			onClick(a.Sub(0, 0, a.w, 1), open)
+			a = a.Title(cmp.Or(g.title, effectNames[g.effect])+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
 		}
 		if g.reason != "" && i >= from && i < from+shown {
-			x := a.put(1, 0, warn, g.reason) + keyGap
+			x := a.Put(1, 0, warn, g.reason) + keyGap
 			if g.waitsFor != model.NoBroker && g.waitsFor == e.startable(d) {
-				x = a.put(a.put(x, 0, keyName, "f"), 0, plain, " starts it") + keyGap
+				x = a.Put(a.Put(x, 0, keyName, "f"), 0, plain, " starts it") + keyGap
 			}
 			if x+width(hint) <= a.w {
-				a.put(x, 0, faint, hint)
+				a.Put(x, 0, faint, hint)
 			}
-			onClick(a.sub(0, 0, a.w, 1), open)
-			a = a.below(1)
+			onClick(a.Sub(0, 0, a.w, 1), open)
+			a = a.Below(1)
 		}
 		if i == e.group {
 			h := min(room, g.rows.to+1)
-			e.drawRows(a.sub(0, 0, a.w, h), d.frame, &g)
-			a = a.below(h)
+			e.drawRows(a.Sub(0, 0, a.w, h), d.frame, &g)
+			a = a.Below(h)
 		}
 	}
 }
@@ -246,17 +246,17 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		}
 		a.putLine(y, line{{plain, "   " + pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
 		if places[y] == e.rows.cursor {
-			a.put(1, y, plain, "►")
-			a.mark(y)
+			a.Put(1, y, plain, "►")
+			a.Select(y)
 		}
-		onRow(a.sub(0, y, a.w, 1), false, func() { e.rows.choose(places[y]) })
+		onRow(a.Sub(0, y, a.w, 1), false, func() { e.rows.choose(places[y]) })
 	}
 	end := e.rows.top + len(rows)
 	switch more := g.rows.to - end; {
 	case more == 0 && g.unlisted > 0:
-		a.put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed; / narrows down")
+		a.Put(3, len(rows), faint, itoa(g.unlisted)+" more are not listed; / narrows down")
 	case more > 0:
-		a.put(3, len(rows), faint, "↓ "+itoa(more)+" more")
+		a.Put(3, len(rows), faint, "↓ "+itoa(more)+" more")
 	}
 }
 
@@ -268,7 +268,7 @@ func drawReasons(a area, r *forecastRow) {
 	case r.from == r.to:
 		title = "Why " + r.String() + " stays on broker " + itoa(r.to)
 	}
-	a = a.title(withoutTopic(line{{plain, title}}, r.Topic, a.w-frameWidth).text(), false, "")
+	a = a.Title(withoutTopic(line{{plain, title}}, r.Topic, a.w-frameWidth).text(), false, "")
 	var lines []line
 	for _, l := range r.why {
 		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, 3)...)
@@ -302,13 +302,13 @@ func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) 
 	if width(title)+frameWidth > a.w {
 		title = "Leaders: " + times
 	}
-	a = a.title(title, false, "")
+	a = a.Title(title, false, "")
 	shown, most := all, 1
 	if len(all) > a.h && a.h > 0 {
 		size := func(c model.LeaderCount) int { return max(leaderGain(c), -leaderGain(c)) }
 		sorted := slices.SortedStableFunc(slices.Values(all), func(x, y model.LeaderCount) int { return cmp.Or(size(y)-size(x), y.Before-x.Before) })
 		shown = sorted[:a.h-1]
-		a.put(1, a.h-1, faint, otherBrokers(sorted[a.h-1:]))
+		a.Put(1, a.h-1, faint, otherBrokers(sorted[a.h-1:]))
 	}
 	ids := 0
 	for _, c := range all {
@@ -316,24 +316,24 @@ func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) 
 	}
 	digits := len(itoa(most))
 	for y, c := range shown {
-		x := a.put(1, y, plain, fmt.Sprintf("broker %-*d  ", ids, c.Broker))
+		x := a.Put(1, y, plain, fmt.Sprintf("broker %-*d  ", ids, c.Broker))
 		if b := brokerOf(f, c.Broker); b != nil && !isUp(b) && b.State != model.BrokerUnknown && c.Before+c.After() == 0 {
-			a.put(x, y, bad, "down")
+			a.Put(x, y, bad, "down")
 			continue
 		}
-		x = a.put(x, y, plain, fmt.Sprintf("%*d → %*d  ", digits, c.Before, digits, c.After()))
+		x = a.Put(x, y, plain, fmt.Sprintf("%*d → %*d  ", digits, c.Before, digits, c.After()))
 		st, changed := good, "▇"
 		if leaderGain(c) < 0 {
 			st, changed = warn, "░"
 		}
 		if gain := leaderGain(c); gain != 0 {
-			a.putRight(x+digits+1, y, st, fmt.Sprintf("%+d", gain))
+			a.PutRight(x+digits+1, y, st, fmt.Sprintf("%+d", gain))
 		}
 		x += digits + 1 + keyGap
 		const longestBar = 40
 		room := max(0, min(longestBar, a.w-x-1))
-		a.put(x, y, st, bar(changed, max(c.Before, c.After()), most, room))
-		a.put(x, y, faint, bar("▇", min(c.Before, c.After()), most, room))
+		a.Put(x, y, st, bar(changed, max(c.Before, c.After()), most, room))
+		a.Put(x, y, faint, bar("▇", min(c.Before, c.After()), most, room))
 	}
 }
 

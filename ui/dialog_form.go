@@ -95,22 +95,22 @@ func (f *form) draw(a area, d *dashboard) {
 		if i == f.at {
 			st = strong
 		}
-		a.put(0, y, st, x.label)
+		a.Put(0, y, st, x.label)
 		if f.wide {
-			x.input.draw(a.sub(labelWidth/2, y, a.w, 1), i == f.at)
+			x.input.draw(a.Sub(labelWidth/2, y, a.w, 1), i == f.at)
 		} else if x.long && x.input.value() != "" {
-			x.input.draw(a.sub(labelWidth, y, a.w, 1), i == f.at)
+			x.input.draw(a.Sub(labelWidth, y, a.w, 1), i == f.at)
 		} else {
-			x.input.draw(a.sub(labelWidth, y, inputWidth, 1), i == f.at)
-			a.put(labelWidth+inputWidth+2, y, faint, x.hint)
+			x.input.draw(a.Sub(labelWidth, y, inputWidth, 1), i == f.at)
+			a.Put(labelWidth+inputWidth+2, y, faint, x.hint)
 		}
 		y++
 	}
 	if p := f.picker(d); p != nil && f.err == "" {
-		p.draw(a.below(y), d.frame.Cluster())
+		p.draw(a.Below(y), d.frame.Cluster())
 	}
 	if f.err == "" && f.below != nil {
-		a.below(y + 1).putLines(f.below(d, f.values()))
+		a.Below(y + 1).putLines(f.below(d, f.values()))
 	}
 	for i, l := range wrapText(bad, f.err, a.w, 0) {
 		if i < errorRows {

@@ -106,10 +106,10 @@ func underItem(w int, lines ...line) (out []line) {
 func (m *menu) draw(a area, _ *dashboard) {
 	if len(m.about) > 0 {
 		a.putLines(m.about)
-		a = a.below(len(m.about) + 1)
+		a = a.Below(len(m.about) + 1)
 	}
 	if len(m.items) == 0 {
-		a.put(0, 0, faint, m.empty)
+		a.Put(0, 0, faint, m.empty)
 		return
 	}
 	m.settle()
@@ -136,19 +136,19 @@ func (m *menu) draw(a area, _ *dashboard) {
 		for m.shown = fitting(m.top, a.h-1); m.top+m.shown <= m.at; m.shown = fitting(m.top, a.h-1) {
 			m.top++
 		}
-		a.put(0, a.h-1, faint, m.hidden())
+		a.Put(0, a.h-1, faint, m.hidden())
 		a.h--
 	}
 	for i := m.top; i < m.top+m.shown; i++ {
 		block := lines(i)
 		a.putLines(block)
 		if !m.items[i].heading {
-			onRow(a.sub(0, 0, a.w, len(block)), i == m.at, func() { m.at = i })
+			onRow(a.Sub(0, 0, a.w, len(block)), i == m.at, func() { m.at = i })
 			if i == m.at {
-				a.mark(0)
+				a.Select(0)
 			}
 		}
-		a = a.below(len(block))
+		a = a.Below(len(block))
 	}
 }
 

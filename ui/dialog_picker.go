@@ -99,7 +99,7 @@ func (p *picker) draw(a area, v *model.View) {
 	case mostChoices:
 		info = "the first " + info + "; type more"
 	}
-	a = a.title("Type to filter", false, info)
+	a = a.Title("Type to filter", false, info)
 	top := max(0, p.at-a.h+1)
 	shown, names := p.choices[top:min(len(p.choices), top+a.h)], 0
 	for _, c := range shown {
@@ -108,9 +108,9 @@ func (p *picker) draw(a area, v *model.View) {
 	for y, c := range shown {
 		name := fitNames(v, line{{plain, c.value}}, a.w-1).text()
 		a.putLine(y, line{{plain, " " + pad(name, names+keyGap)}, c.note})
-		onRow(a.sub(0, y, a.w, 1), top+y == p.at, func() { p.at = top + y })
+		onRow(a.Sub(0, y, a.w, 1), top+y == p.at, func() { p.at = top + y })
 		if top+y == p.at {
-			a.mark(y)
+			a.Select(y)
 		}
 	}
 }

@@ -278,10 +278,10 @@ func (c *consent) draw(a area, d *dashboard) {
 		return
 	}
 	c.sight.drawn = true
-	foot := a.below(a.h - c.footRows(d, a.w))
-	c.body().draw(a.sub(0, 0, a.w, a.h-foot.h), d)
-	foot.fill(0, 0, a.w, border, "─")
-	c.drawFoot(foot.below(1), d)
+	foot := a.Below(a.h - c.footRows(d, a.w))
+	c.body().draw(a.Sub(0, 0, a.w, a.h-foot.h), d)
+	foot.Fill(0, 0, a.w, border, "─")
+	c.drawFoot(foot.Below(1), d)
 }
 
 // drawFoot asks for consent, or shows the outcome.
@@ -291,11 +291,11 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 		return
 	}
 	question := c.question(d, a.w)
-	a.take(len(question)).putLines(question)
+	a.Take(len(question)).putLines(question)
 	if c.needsName() {
-		c.typed.draw(a.take(1), true)
+		c.typed.draw(a.Take(1), true)
 	}
-	a.put(0, 0, bad, c.err)
+	a.Put(0, 0, bad, c.err)
 }
 
 // outcomeLines returns the last lines about the change, as many as fit.

@@ -31,7 +31,7 @@ func (t *tabbed) size(d *dashboard) (w, h int) {
 }
 
 func (t *tabbed) draw(a area, d *dashboard) {
-	t.pages[t.at].draw(drawChoices(a, t.names, t.at, nil).below(1), d)
+	t.pages[t.at].draw(drawChoices(a, t.names, t.at, nil).Below(1), d)
 }
 
 func (t *tabbed) press(d *dashboard, k tea.KeyPressMsg) outcome {
@@ -63,16 +63,16 @@ func drawChoices(a area, names []string, chosen int, numbers []int) area {
 		}
 		w := width(l.text())
 		if x > 0 && x+w > a.w {
-			a, x = a.below(1), 0
+			a, x = a.Below(1), 0
 		}
-		place := a.sub(x, 0, w, 1)
+		place := a.Sub(x, 0, w, 1)
 		place.putLine(0, l)
 		if numbers != nil {
 			onClick(place, func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + numbers[i]), Text: itoa(numbers[i] + 1)}) })
 		}
 		x += w + 1
 	}
-	return a.below(1)
+	return a.Below(1)
 }
 
 // turnOf is by how many choices a key goes to the right: 1, -1 or 0.

@@ -18,7 +18,7 @@ func drawEnsemble(a area, e *model.Ensemble) area {
 	for _, s := range e.Servers {
 		t[0].width = max(t[0].width, min(len(s.Address), a.w/2))
 	}
-	rows := t.header(a.takeLast(height).title("ZooKeeper", false, info))
+	rows := t.header(a.TakeLast(height).Title("ZooKeeper", false, info))
 	for y, s := range e.Servers {
 		switch {
 		case s.State == model.ServerServing && s.Role == "": // only kstate's own session shows that

@@ -388,5 +388,5 @@ func (l *finder[K, R]) drawEmpty(a area, why string) {
 	case l.scope != nil:
 		why = "there are none now (esc goes back)"
 	}
-	a.put(1, 0, faint, why)
+	a.Put(1, 0, faint, why)
 }

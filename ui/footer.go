@@ -14,7 +14,7 @@ func (d *dashboard) drawFooter(a area) {
 	case d.prompt != nil:
 		d.drawPrompt(a)
 	case d.dialogs.len() == 0:
-		d.drawKeys(a.sub(1, 0, a.w-1, 1))
+		d.drawKeys(a.Sub(1, 0, a.w-1, 1))
 	case liveFrame(d.frame).Urgent != "" || d.notices.current().text == "":
 		a.putLine(0, d.pauseWarnings())
 	default:
@@ -24,8 +24,8 @@ func (d *dashboard) drawFooter(a area) {
 
 // drawPrompt shows the filter being typed, and what is wrong with it or which fields there are.
 func (d *dashboard) drawPrompt(a area) {
-	x, w := a.put(0, 0, keyName, "/"), min(max(width(d.prompt.value())+1, 20), a.w*2/3)
-	d.prompt.draw(a.sub(x, 0, w, 1), true)
+	x, w := a.Put(0, 0, keyName, "/"), min(max(width(d.prompt.value())+1, 20), a.w*2/3)
+	d.prompt.draw(a.Sub(x, 0, w, 1), true)
 	hint := span{faint, "enter keeps, esc clears; fields:"}
 	for _, f := range d.view.(searchable).fieldHelp()[1:] {
 		hint.text += " " + f[0]
@@ -33,7 +33,7 @@ func (d *dashboard) drawPrompt(a area) {
 	if _, invalid := d.filter(); invalid != nil {
 		hint = span{warn, invalid.Error()}
 	}
-	a.put(x+w+1, 0, hint.st, hint.text)
+	a.Put(x+w+1, 0, hint.st, hint.text)
 }
 
 const keyGap = 2 // columns between two keys
@@ -90,7 +90,7 @@ func (d *dashboard) drawKeys(a area) {
 				continue
 			}
 			if i == 0 && x > 0 && a.w >= roomy && x+helpWidthOf(h)+2*keyGap < room {
-				x = a.put(x, 0, border, "│") + keyGap
+				x = a.Put(x, 0, border, "│") + keyGap
 			}
 			x = drawKey(a, x, h)
 		}
@@ -129,6 +129,6 @@ func keysLegend(keys []key.Help) (legend line) {
 }
 
 func drawKey(a area, x int, h key.Help) int {
-	x = a.put(x, 0, keyName, h.Key)
-	return a.put(x, 0, plain, " "+h.Desc) + keyGap
+	x = a.Put(x, 0, keyName, h.Key)
+	return a.Put(x, 0, plain, " "+h.Desc) + keyGap
 }

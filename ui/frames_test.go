@@ -334,15 +334,15 @@ func keyPress(name string) tea.KeyPressMsg {
 // text is the screen without styles.
 func (s *screen) text() string {
 	s.draw()
-	return s.canvas.text()
+	return s.canvas.Text()
 }
 
 // cellsOf copies the cells of a canvas, row by row.
 func cellsOf(c *canvas) (cells []cell) {
-	a := c.all()
+	a := c.All()
 	for y := range a.h {
 		for x := range a.w {
-			cells = append(cells, a.at(x, y))
+			cells = append(cells, a.At(x, y))
 		}
 	}
 	return cells

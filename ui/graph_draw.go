@@ -99,12 +99,12 @@ var strokeShapes = map[style]map[string]string{
 func (s *scene) draw(a area, p *graph.Pair, offer func(graphItem, []area)) {
 	if p == nil {
 		s.drawCounts(a, model.PartitionStateMachine, offer)
-		s.drawCounts(a.below(1), model.ReplicaStateMachine, offer)
+		s.drawCounts(a.Below(1), model.ReplicaStateMachine, offer)
 		return
 	}
 	s.drawPicture(a, p.Partitions, model.PartitionStateMachine, offer)
 	if at := p.ReplicasAt; p.Replicas.H > 0 {
-		s.drawPicture(a.sub(at.X, at.Y, a.w, a.h), p.Replicas, model.ReplicaStateMachine, offer)
+		s.drawPicture(a.Sub(at.X, at.Y, a.w, a.h), p.Replicas, model.ReplicaStateMachine, offer)
 	}
 }
 
@@ -117,11 +117,11 @@ func (s *scene) titleOf(m model.Machine) (title, remark string) {
 }
 
 func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer func(graphItem, []area)) {
-	a = a.sub(0, 0, p.W, p.H)
+	a = a.Sub(0, 0, p.W, p.H)
 	for y, row := range p.Rows {
 		for x, g := range row {
 			if g != " " {
-				a.fill(x, y, 1, faint, g)
+				a.Fill(x, y, 1, faint, g)
 			}
 		}
 	}
@@ -154,17 +154,17 @@ func (s *scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
 		a.w = free - 1
 	}
-	x := a.put(0, 0, heading, title)
+	x := a.Put(0, 0, heading, title)
 	switch {
 	case s.of != "":
-		a.put(x, 0, plain, " of "+s.topicName(a.w-x-len(" of ")))
+		a.Put(x, 0, plain, " of "+s.topicName(a.w-x-len(" of ")))
 		return
 	case remark != "":
-		x = a.put(x+1, 0, warn, remark)
+		x = a.Put(x+1, 0, warn, remark)
 	}
 	for _, state := range graph.States(m) {
 		if n, _ := s.Count(state); n > 0 && p.Node(state) == nil {
-			x = a.put(x+1, 0, lookOf(&s.Census, state).st, "+"+itoa(n)+" "+state.Short())
+			x = a.Put(x+1, 0, lookOf(&s.Census, state).st, "+"+itoa(n)+" "+state.Short())
 		}
 	}
 }
@@ -182,7 +182,7 @@ func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
 	} else {
 		at.X -= width(text) - 1
 	}
-	a.put(max(from, min(at.X, to-width(text))), at.Y, moving, text)
+	a.Put(max(from, min(at.X, to-width(text))), at.Y, moving, text)
 }
 
 func (s *scene) topicName(w int) string {
@@ -196,15 +196,15 @@ func (s *scene) drawNode(a area, n *graph.Node, widest int) {
 	place := membersPlace(a, n)
 	members := membersOf(&s.Census, n.State, place.w, widest)
 	if members.st != faint {
-		a.sub(n.X, n.Y, n.W, n.H).restyle(members.st)
+		a.Sub(n.X, n.Y, n.W, n.H).Restyle(members.st)
 	}
-	place.put(0, 0, members.st, members.text)
+	place.Put(0, 0, members.st, members.text)
 }
 
 func lightEdge(a area, p *graph.Picture, t traffic) {
 	for _, at := range p.Edges[t.Edge] {
 		g := p.At(at)
-		a.put(at.X, at.Y, t.st, cmp.Or(strokeShapes[t.st][g], g))
+		a.Put(at.X, at.Y, t.st, cmp.Or(strokeShapes[t.st][g], g))
 	}
 }
 
@@ -213,24 +213,24 @@ func labelEdge(a area, p *graph.Picture, t traffic) {
 	number := rounded(t.n)
 	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
 		if at, ok := p.LabelPlace(t.Edge, len(text), margin); ok {
-			a.put(at.X, at.Y, t.st, text)
+			a.Put(at.X, at.Y, t.st, text)
 			return
 		}
 	}
 	if n := p.Node(t.To); n != nil && n.H > 1 { // the loop at the side of a box
-		a.put(n.X+1, n.Y+n.H-1, t.st, number+" again")
+		a.Put(n.X+1, n.Y+n.H-1, t.st, number+" again")
 	}
 }
 
 func offerItems(a area, p *graph.Picture, offer func(graphItem, []area)) {
 	for _, n := range p.Nodes {
-		offer(graphItem{From: n.State}, []area{a.sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersPlace(a, &n)})
+		offer(graphItem{From: n.State}, []area{a.Sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersPlace(a, &n)})
 	}
 	var cells []area
 	for e, path := range p.Edges {
 		cells = cells[:0]
 		for _, at := range path {
-			cells = append(cells, a.sub(at.X, at.Y, 1, 1))
+			cells = append(cells, a.Sub(at.X, at.Y, 1, 1))
 		}
 		offer(graphItem(e), cells)
 	}
@@ -242,16 +242,16 @@ const countsHeight = 2
 // drawCounts replaces the graph of a machine by one row, in a small terminal.
 func (s *scene) drawCounts(a area, m model.Machine, offer func(graphItem, []area)) {
 	title, remark := s.titleOf(m)
-	x := a.put(0, 0, heading, pad(title, len("Partitions")+1))
+	x := a.Put(0, 0, heading, pad(title, len("Partitions")+1))
 	if !s.Known {
-		a.put(x, 0, faint, "not known")
+		a.Put(x, 0, faint, "not known")
 	}
 	for _, state := range graph.States(m) {
 		if n, _ := s.Count(state); n > 0 {
-			end := a.put(x, 0, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
-			offer(graphItem{From: state}, []area{a.sub(x, 0, end-x, 1)})
+			end := a.Put(x, 0, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
+			offer(graphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
 			x = end + keyGap
 		}
 	}
-	a.put(x, 0, warn, remark)
+	a.Put(x, 0, warn, remark)
 }

@@ -68,7 +68,7 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 // membersPlace is below the name of a node, or behind it.
 func membersPlace(a area, n *graph.Node) area {
 	if n.H == 1 {
-		return a.sub(n.Name.X+n.NameWidth+1, n.Y, n.W-n.NameWidth-3, 1)
+		return a.Sub(n.Name.X+n.NameWidth+1, n.Y, n.W-n.NameWidth-3, 1)
 	}
-	return a.sub(n.X+2, n.Name.Y+1, n.W-3, 1)
+	return a.Sub(n.X+2, n.Name.Y+1, n.W-3, 1)
 }

@@ -290,9 +290,9 @@ func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
 			x, _ := graph.TransitionOf(step)
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
 				c := canvas{}
-				c.reset(pair.Width(), pair.Height())
-				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.all(), pair, func(graphItem, []area) {})
-				if text := c.text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
+				c.Reset(pair.Width(), pair.Height())
+				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.All(), pair, func(graphItem, []area) {})
+				if text := c.Text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
 					t.Errorf("%d take %v:\n%s", n, x.Edge, text)
 				}
 			}

@@ -67,7 +67,7 @@ func (l *finder[K, R]) sortBy(column int) {
 // row its style; it may also change the texts.
 func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
 	s, f := l.shown(f)
-	a = a.title(name, focused, l.info(n)+l.rankInfo(f))
+	a = a.Title(name, focused, l.info(n)+l.rankInfo(f))
 	var texts [][]string
 	var styles []style
 	for _, key := range l.rows(s, a.h-1) {
@@ -77,7 +77,7 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 	}
 	t := l.fit(texts, a.w)
 	t.place(func(i, x, w int) {
-		onClick(a.sub(x, 0, w, 1), func(*dashboard) { l.sortBy(i) })
+		onClick(a.Sub(x, 0, w, 1), func(*dashboard) { l.sortBy(i) })
 	})
 	a = t.header(a)
 	l.drawRows(a, s, focused, func(y int, key K) {

@@ -95,7 +95,7 @@ func printable(s string) string {
 // draw shows the part of the text around the cursor. It looks only at that part, so that a
 // long text costs no more than a short one.
 func (in *input) draw(a area, focused bool) {
-	a.fill(0, 0, a.w, field, " ")
+	a.Fill(0, 0, a.w, field, " ")
 	text, at := []rune(in.value()), in.field.Position()
 	from := at
 	for w := 0; from > 0; from-- {
@@ -108,11 +108,11 @@ func (in *input) draw(a area, focused bool) {
 	if focused && in.proposed {
 		st |= selected
 	}
-	a.put(0, 0, st, string(text[from:]))
+	a.Put(0, 0, st, string(text[from:]))
 	if x := width(string(text[from:at])); focused && x < a.w {
-		a.sub(x, 0, 1, 1).restyle(field | selected)
+		a.Sub(x, 0, 1, 1).Restyle(field | selected)
 	}
 	if in.full {
-		a.put(0, 0, bad, fmt.Sprintf("at most %d characters ", inputLimit))
+		a.Put(0, 0, bad, fmt.Sprintf("at most %d characters ", inputLimit))
 	}
 }

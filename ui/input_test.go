@@ -79,15 +79,15 @@ func TestProposedText(t *testing.T) {
 func TestInputShowsTheCursor(t *testing.T) {
 	in := newInput("abcdefghijklmnopqrstuvwxyz")
 	var c canvas
-	c.reset(10, 1)
-	in.draw(c.all(), true)
-	if got := c.text(); got != "rstuvwxyz\n" {
+	c.Reset(10, 1)
+	in.draw(c.All(), true)
+	if got := c.Text(); got != "rstuvwxyz\n" {
 		t.Errorf("the end shows %q", got)
 	}
 	in.field.CursorStart()
-	c.reset(10, 1)
-	in.draw(c.all(), true)
-	if got := c.text(); got != "abcdefghi…\n" || c.all().at(0, 0).style != field|selected {
+	c.Reset(10, 1)
+	in.draw(c.All(), true)
+	if got := c.Text(); got != "abcdefghi…\n" || c.All().At(0, 0).style != field|selected {
 		t.Errorf("the beginning shows %q", got)
 	}
 }
@@ -129,10 +129,10 @@ func TestInputIsBounded(t *testing.T) {
 // Drawing must not look at the whole text for each character of it.
 func TestALongTextCostsNoMore(t *testing.T) {
 	var c canvas
-	c.reset(20, 1)
+	c.Reset(20, 1)
 	cost := func(n int) float64 {
 		in := newInput(strings.Repeat("x", n))
-		return testing.AllocsPerRun(10, func() { in.draw(c.all(), true) })
+		return testing.AllocsPerRun(10, func() { in.draw(c.All(), true) })
 	}
 	if short, long := cost(100), cost(inputLimit); long > short {
 		t.Errorf("drawing %d characters takes %v allocations, drawing 100 takes %v", inputLimit, long, short)

@@ -26,20 +26,20 @@ func (d *dashboard) isLow() bool { return d.h <= usualHeight+4 }
 
 // render draws the whole screen.
 func (d *dashboard) render() {
-	d.canvas.reset(max(d.w, 0), max(d.h, 0))
+	d.canvas.Reset(max(d.w, 0), max(d.h, 0))
 	d.front = area{}
-	a := d.canvas.all()
+	a := d.canvas.All()
 	if d.tooSmall() {
 		d.drawTooSmall(a)
 		return
 	}
 	if !d.hasFrame() {
-		a.put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
-		d.drawNotice(a.sub(1, a.h-2, a.w, 1))
+		a.Put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
+		d.drawNotice(a.Sub(1, a.h-2, a.w, 1))
 	} else {
-		d.drawFrame(a.sub(0, 0, a.w, a.h-1))
+		d.drawFrame(a.Sub(0, 0, a.w, a.h-1))
 	}
-	d.drawFooter(a.sub(0, a.h-1, a.w, 1))
+	d.drawFooter(a.Sub(0, a.h-1, a.w, 1))
 	for _, g := range d.dialogs.all() {
 		if w, _ := g.size(d); w == wholeScreen || g == d.dialogs.top() { // a box on a box is hard to read
 			drawDialog(a, d, g)
@@ -53,30 +53,30 @@ func (d *dashboard) drawTooSmall(a area) {
 		lines = []string{"Quit? y or n"}
 	}
 	for y, s := range lines {
-		a.put(0, y, plain, s)
+		a.Put(0, y, plain, s)
 	}
 }
 
 // drawFrame draws the views between the rows that are always there.
 func (d *dashboard) drawFrame(a area) {
-	d.drawTabs(a.take(1))
-	header := a.take(1)
+	d.drawTabs(a.Take(1))
+	header := a.Take(1)
 	d.drawStatus(header)
 	if d.frame.Scenario != nil {
 		drawBanner(&a, d.frame)
 	}
 	if hint := d.demoHint(); hint != nil && d.isLow() { // it covers the address, which a demo does not need
-		row := header.sub(len(" LAB  "), 0, a.w, 1)
-		row.clear()
+		row := header.Sub(len(" LAB  "), 0, a.w, 1)
+		row.Clear()
 		row.putLine(0, hint)
 	} else if hint != nil {
-		a.take(1).putLine(0, hint)
+		a.Take(1).putLine(0, hint)
 	}
-	status := a.takeLast(1)
+	status := a.TakeLast(1)
 	hasStrip := d.drawStripIfRoom(&a)
 	switch {
 	case d.frame.Progress != nil: // of half a cluster, every count and state would be wrong
-		a.put(1, 1, faint, "The cluster is shown when all of it has been read.")
+		a.Put(1, 1, faint, "The cluster is shown when all of it has been read.")
 	case d.zoomed:
 		d.drawBody(a)
 	case d.showsSteps() && hasStrip:
@@ -101,16 +101,16 @@ func (d *dashboard) drawStripIfRoom(a *area) (drawn bool) {
 	if d.showsSteps() && d.isLow() {
 		return false
 	}
-	d.drawStrip(a.take(1))
+	d.drawStrip(a.Take(1))
 	return true
 }
 
 // drawBody shows the remarks, the view, and others around it as far as there is room.
 func (d *dashboard) drawBody(a area) {
 	remarks := d.remarks(a.w)
-	a.take(len(remarks)).putLines(remarks)
+	a.Take(len(remarks)).putLines(remarks)
 	if d.frame.Past != nil && !d.showsSteps() {
-		d.drawTimeline(a.takeLast(1))
+		d.drawTimeline(a.TakeLast(1))
 	}
 	a = d.drawMigration(a)
 	if d.view == &d.brokers && !d.zoomed {
@@ -126,7 +126,7 @@ func (d *dashboard) drawBody(a area) {
 	case d.view == &d.topics:
 		d.drawTopics(a)
 	case d.view == &d.brokers && !d.frame.Mode.Beside() && a.h >= 2*len(d.frame.Brokers)+2*listChrome+2:
-		d.drawView(a.take(len(d.frame.Brokers)+listChrome+1), &d.brokers)
+		d.drawView(a.Take(len(d.frame.Brokers)+listChrome+1), &d.brokers)
 		d.drawView(a, &d.requests)
 	default:
 		d.drawView(a, d.view)
@@ -140,9 +140,9 @@ const listChrome = 2
 func (d *dashboard) drawTopics(a area) {
 	var grid area
 	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+leastGrid <= a.h {
-		grid = a.takeLast(a.h - n)
+		grid = a.TakeLast(a.h - n)
 	} else if a.w >= roomy+wideSide {
-		a, grid = a.split(a.w - wideSide)
+		a, grid = a.Split(a.w - wideSide)
 	}
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.h > 0 && t.view == d.frame.View {
@@ -167,7 +167,7 @@ func (d *dashboard) drawView(a area, v view) {
 	if v == d.view {
 		d.front = a
 	}
-	a.place(v)
+	a.Place(v)
 	onClick(a, func(d *dashboard) { d.activate(v) })
 	if why := d.unknown(v); why != "" {
 		d.drawUnknown(a, v, why)

@@ -33,8 +33,8 @@ func layOutHome(a area) homeLayout {
 
 // layOutColumns has the findings above the graphs, and the short lists on their right.
 func layOutColumns(a area) (l homeLayout) {
-	left := a.sub(0, 0, graphsWidth+(a.w-sideBySide)/3, a.h)
-	right := a.sub(left.w+gutter, 0, a.w, a.h)
+	left := a.Sub(0, 0, graphsWidth+(a.w-sideBySide)/3, a.h)
+	right := a.Sub(left.w+gutter, 0, a.w, a.h)
 
 	l.drawings = homeDrawings(left, 0)
 	graphs := graphsHeight(l.drawings)
@@ -42,12 +42,12 @@ func layOutColumns(a area) (l homeLayout) {
 	if findings > mostFindings+leastGrid {
 		findings = mostFindings
 	}
-	l.findings = left.take(findings)
-	l.graphs = left.take(graphs)
+	l.findings = left.Take(findings)
+	l.graphs = left.Take(graphs)
 	l.partitions = left
 
-	l.leaders = right.take(min(findings, right.h/2))
-	l.queue = right.take(max(leastQueue+1, right.h*2/5))
+	l.leaders = right.Take(min(findings, right.h/2))
+	l.queue = right.Take(max(leastQueue+1, right.h*2/5))
 	l.events = right
 	return l
 }
@@ -63,11 +63,11 @@ func layOutStack(a area) (l homeLayout) {
 	if rest := a.h - graphs - queue - findings; rest < logHeight {
 		findings += rest
 	}
-	l.findings = a.take(findings)
-	l.graphs = a.take(graphs)
-	l.queue = a.take(queue)
+	l.findings = a.Take(findings)
+	l.graphs = a.Take(graphs)
+	l.queue = a.Take(queue)
 	if a.h >= 2*leastLeaders {
-		l.leaders = a.take(leastLeaders)
+		l.leaders = a.Take(leastLeaders)
 	}
 	l.events = a
 	return l
@@ -103,13 +103,13 @@ func (d *dashboard) drawHome(a area) {
 
 	// What comes and goes takes its rows from the findings, so that no pane moves.
 	if f.Past != nil {
-		d.drawTimeline(l.findings.takeLast(1))
+		d.drawTimeline(l.findings.TakeLast(1))
 	}
 	remarks := cutLines(d.remarks(l.findings.w), l.findings.h-leastFindings)
-	l.findings.takeLast(len(remarks)).putLines(remarks)
+	l.findings.TakeLast(len(remarks)).putLines(remarks)
 	migration := d.migrationPane(l.findings.w, a.h)
 	if migration.height() <= l.findings.h-leastFindings {
-		migration.draw(l.findings.takeLast(migration.height()))
+		migration.draw(l.findings.TakeLast(migration.height()))
 		d.drawHomeGraphs(l.graphs, l.drawings)
 	} else {
 		migration.draw(l.graphs) // a small screen has room for only one of them, and Step has the graphs too
@@ -121,7 +121,7 @@ func (d *dashboard) drawHome(a area) {
 		d.drawView(l.events, &d.episodes)
 	}
 	if f.Unaware() || f.View == nil {
-		l.leaders.title(leadersTitle, false, "not known")
+		l.leaders.Title(leadersTitle, false, "not known")
 		return
 	}
 	drawBrokerBars(l.leaders, f)
@@ -133,9 +133,9 @@ func (d *dashboard) drawHome(a area) {
 func (d *dashboard) drawHomeGraphs(a area, drawings *graph.Pair) {
 	if drawings != nil {
 		if a.h > drawings.Height() {
-			a = a.title("State machines", false, "")
+			a = a.Title("State machines", false, "")
 		}
-		a = a.sub((a.w-drawings.Width())/2, 0, a.w, a.h)
+		a = a.Sub((a.w-drawings.Width())/2, 0, a.w, a.h)
 	}
 	d.drawGraphs(a, drawings)
 }

@@ -54,7 +54,7 @@ func (d *dashboard) showsQueue() bool {
 func (d *dashboard) drawStepView(a area, remarks []line) {
 	eventsBelow := a.h >= mostStepRows+2*logHeight
 	if eventsBelow {
-		d.drawView(a.takeLast(a.h-mostStepRows), &d.episodes)
+		d.drawView(a.TakeLast(a.h-mostStepRows), &d.episodes)
 	}
 	r, room := d.request(), a.h-narrationHeight
 	head, need, below := requestHeight, graphsFor(r), leastGrid
@@ -69,34 +69,34 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 		g, graphs = graphsBeside(need, a.w, min(room-head-(below-leastGrid), need.Smallest().Height())) // without the grid
 	}
 	if d.showsQueue() {
-		d.drawView(a.take(head), &d.deletion)
+		d.drawView(a.Take(head), &d.deletion)
 	} else {
-		d.drawRequest(a.take(head), r)
+		d.drawRequest(a.Take(head), r)
 	}
 
 	tall := room-head-graphs >= farBelow+below
 	if !tall {
-		d.drawNarration(a.takeLast(narrationHeight))
+		d.drawNarration(a.TakeLast(narrationHeight))
 	}
-	a.takeLast(len(remarks)).putLines(remarks)
+	a.TakeLast(len(remarks)).putLines(remarks)
 	if !tall && a.h > graphs+below+1 {
-		a.takeLast(1).fill(0, 0, a.w, border, "─")
+		a.TakeLast(1).Fill(0, 0, a.w, border, "─")
 	}
 	beside := g != nil && a.w > max(g.Width(), usualWidth)+narrowSide
 	if beside {
 		var side area
-		a, side = a.split(max(g.Width(), usualWidth) + 1)
+		a, side = a.Split(max(g.Width(), usualWidth) + 1)
 		d.drawBesideGraphs(side, need, !eventsBelow)
 	}
-	middle := a.take(graphs)
+	middle := a.Take(graphs)
 	if g != nil && !beside && middle.w >= 2*g.Width() {
-		d.drawLeaderBars(middle.sub(g.Width()+1, 0, middle.w, middle.h))
+		d.drawLeaderBars(middle.Sub(g.Width()+1, 0, middle.w, middle.h))
 		middle.w = g.Width()
 	}
 	d.drawGraphs(middle, g)
 	if tall {
-		a.take(1).fill(0, 0, a.w, border, "─")
-		d.drawNarration(a.take(narrationHeight))
+		a.Take(1).Fill(0, 0, a.w, border, "─")
+		d.drawNarration(a.Take(narrationHeight))
 	}
 	d.drawBelowGraphs(a, r, beside)
 }
@@ -126,16 +126,16 @@ func (d *dashboard) drawBelowGraphs(a area, r *story.Request, stepsBeside bool) 
 		switch {
 		case a.h-h >= leastGrid-1:
 			a.h = min(a.h, h+d.gridHeight(r)) // it stays near the grid
-			d.drawElection(a.takeLast(h), e, r)
+			d.drawElection(a.TakeLast(h), e, r)
 		case r == nil || r.Kind == story.Elects || e.Stage(f) < story.Told: // only one of them fits
-			d.drawElection(a.takeLast(a.h), e, r)
+			d.drawElection(a.TakeLast(a.h), e, r)
 		}
 	}
 	t, inferred := d.following.States(f, d.following.Topic())
 	switch {
 	case a.h < 2:
 	case t != nil && !stepsBeside && a.h > t.PartitionCount()+2+logHeight:
-		drawTopicGrid(a.take(t.PartitionCount()+2), f, t, inferred)
+		drawTopicGrid(a.Take(t.PartitionCount()+2), f, t, inferred)
 		d.drawSteps(a)
 	case t != nil:
 		drawTopicGrid(a, f, t, inferred)
@@ -163,9 +163,9 @@ func (d *dashboard) gridHeight(r *story.Request) int {
 func (d *dashboard) drawBesideGraphs(a area, need graph.Need, withEvents bool) {
 	switch {
 	case need != graph.AllStates && !d.frame.Unaware():
-		d.drawLeaderBars(a.takeLast(min(len(d.frame.Brokers)+1, a.h/2)))
+		d.drawLeaderBars(a.TakeLast(min(len(d.frame.Brokers)+1, a.h/2)))
 	case withEvents && a.h >= 4*logHeight && !d.pace.isStill(d.frame):
-		d.drawView(a.takeLast(a.h*2/5), &d.episodes)
+		d.drawView(a.TakeLast(a.h*2/5), &d.episodes)
 	}
 	d.drawSteps(a)
 }

@@ -28,10 +28,10 @@ func (a area) putLine(y int, l line) {
 	x := 0
 	for _, s := range l {
 		if x >= a.w && strings.TrimSpace(s.text) != "" { // the row is full
-			a.put(a.w-1, y, s.st, ellipsis)
+			a.Put(a.w-1, y, s.st, ellipsis)
 			return
 		}
-		x = a.put(x, y, s.st, s.text)
+		x = a.Put(x, y, s.st, s.text)
 	}
 }
 
@@ -163,8 +163,8 @@ func longest(lines []line) int {
 // draw shows the lines from s on. If not all fit, the last row counts the missing ones.
 func (c columns) draw(a area, s scroll) {
 	if rest := c.height(a.w) - s.y - a.h; rest > 0 && a.h > 0 {
-		a.put(0, a.h-1, faint, fmt.Sprintf("↓ %d more lines", rest+1))
-		a = a.sub(0, 0, a.w, a.h-1)
+		a.Put(0, a.h-1, faint, fmt.Sprintf("↓ %d more lines", rest+1))
+		a = a.Sub(0, 0, a.w, a.h-1)
 	}
 	if !c.beside(a.w) {
 		drawLines(a, c.stacked(), s)
@@ -172,10 +172,10 @@ func (c columns) draw(a area, s scroll) {
 	}
 	half := leftColumn(a.w)
 	for y := range a.h {
-		a.put(half, y, border, "│")
+		a.Put(half, y, border, "│")
 	}
-	drawLines(a.sub(0, 0, half, a.h), c.left, s)
-	drawLines(a.sub(half+2, 0, a.w-half-2, a.h), c.right, s)
+	drawLines(a.Sub(0, 0, half, a.h), c.left, s)
+	drawLines(a.Sub(half+2, 0, a.w-half-2, a.h), c.right, s)
 }
 
 // leftColumn is the width of the left column. The right one has two cells less, for the

@@ -119,7 +119,7 @@ func (l *list[K]) rows(s rowSource[K], h int) []K {
 func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int, k K)) {
 	for y, k := range l.rows(s, a.h) {
 		row(y, k)
-		l.offer(a.sub(0, y, a.w, 1), k, focused && s.compare(k, l.cursor) == 0)
+		l.offer(a.Sub(0, y, a.w, 1), k, focused && s.compare(k, l.cursor) == 0)
 	}
 }
 
@@ -127,7 +127,7 @@ func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int,
 func (l *list[K]) offer(a area, k K, chosen bool) {
 	onRow(a, chosen, func() { l.choose(k) })
 	if chosen {
-		a.mark(0)
+		a.Select(0)
 	}
 }
 
@@ -158,10 +158,10 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 	above(func(K, int) bool { return true })
 	l.top, l.page = l.visible[0], len(l.visible)
 	for i, k := range l.visible {
-		part := a.sub(0, 0, a.w, len(blocks[i]))
+		part := a.Sub(0, 0, a.w, len(blocks[i]))
 		part.putLines(blocks[i])
 		l.offer(part, k, focused && s.compare(k, l.cursor) == 0)
-		a = a.below(len(blocks[i]))
+		a = a.Below(len(blocks[i]))
 	}
 }
 

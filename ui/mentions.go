@@ -63,7 +63,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 	for y := range a.h {
 		row := make([]byte, a.w) // a byte for each cell
 		for x := range row {
-			switch text := a.at(x, y).text; {
+			switch text := a.At(x, y).text; {
 			case len(text) == 1:
 				row[x] = text[0]
 			case text == ellipsis:
@@ -73,14 +73,14 @@ func mentions(a area, f *model.Frame) (out []mention) {
 		for _, m := range nameOrBrokers.FindAllSubmatchIndex(row, -1) {
 			if m[2] < 0 {
 				if s := subjectNamed(f.Cluster(), string(row[m[0]:m[1]])); s.Kind != model.NoSubject {
-					out = append(out, mention{a.sub(m[0], y, m[1]-m[0], 1), s})
+					out = append(out, mention{a.Sub(m[0], y, m[1]-m[0], 1), s})
 				}
 				continue
 			}
 			from, list := m[0], row[m[2]:m[3]]
 			for _, n := range aNumber.FindAllIndex(list, -1) {
 				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
-					out = append(out, mention{a.sub(from, y, m[2]+n[1]-from, 1), brokerSubject(id)})
+					out = append(out, mention{a.Sub(from, y, m[2]+n[1]-from, 1), brokerSubject(id)})
 				}
 				from = m[2] + n[1] + 1
 			}
@@ -95,7 +95,7 @@ func newNames(d *dashboard) dialog {
 	d.render()
 	var first, rest []mention
 	for _, x := range mentions(d.front, d.frame) {
-		if x.at(0, 0).style&selected != 0 {
+		if x.At(0, 0).style&selected != 0 {
 			first = append(first, x)
 		} else {
 			rest = append(rest, x)

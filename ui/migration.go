@@ -54,10 +54,10 @@ func (p *migrationPane) draw(a area) {
 	if p.Migration == nil {
 		return
 	}
-	a = a.title("Migration to KRaft", false, p.info)
-	a.take(len(p.phase)).putLines(p.phase)
+	a = a.Title("Migration to KRaft", false, p.info)
+	a.Take(len(p.phase)).putLines(p.phase)
 	if a.h >= modeBoxRows {
-		drawModes(a.take(modeBoxRows), p.Migration)
+		drawModes(a.Take(modeBoxRows), p.Migration)
 	}
 	a.putLines(p.next)
 }
@@ -66,7 +66,7 @@ func (p *migrationPane) draw(a area) {
 func (d *dashboard) drawMigration(a area) area {
 	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
 	if p := d.migrationPane(a.w, a.h); belongs && !d.zoomed && a.h-p.height() >= least {
-		p.draw(a.take(p.height()))
+		p.draw(a.Take(p.height()))
 	}
 	return a
 }
@@ -77,18 +77,18 @@ func drawModes(a area, m *model.Migration) {
 	for i, mode := range brokerModes {
 		x, ids := i*(w+width(arrow)), m.Brokers[mode[0]]
 		if i > 0 {
-			a.put(x-width(arrow), 1, border, arrow)
+			a.Put(x-width(arrow), 1, border, arrow)
 		}
-		switch box := a.sub(x, 0, w, modeBoxRows).frame(mode[1], nil); {
+		switch box := a.Sub(x, 0, w, modeBoxRows).Frame(mode[1], nil); {
 		case m.Brokers["unknown"] != nil:
-			box.put(0, 0, faint, "not known")
+			box.Put(0, 0, faint, "not known")
 		case ids == nil:
-			box.put(0, 0, faint, "0")
+			box.Put(0, 0, faint, "0")
 		default:
-			box.put(box.put(0, 0, strong, itoa(len(ids))), 0, plain, "  "+brokersText(ids))
+			box.Put(box.Put(0, 0, strong, itoa(len(ids))), 0, plain, "  "+brokersText(ids))
 		}
 	}
 	if down := m.Brokers["down"]; down != nil {
-		a.put(len(brokerModes)*(w+width(arrow))-2, 1, bad, itoa(len(down))+" down")
+		a.Put(len(brokerModes)*(w+width(arrow))-2, 1, bad, itoa(len(down))+" down")
 	}
 }

@@ -15,7 +15,7 @@ type spot struct {
 // keyHint is a key whose name is on the screen.
 type keyHint tea.KeyPressMsg
 
-func onClick(a area, click action) { a.place(click) }
+func onClick(a area, click action) { a.Place(click) }
 
 // onRow selects a row at the first click, and opens it at the second.
 func onRow(a area, chosen bool, choose func()) {
@@ -36,8 +36,8 @@ func onRow(a area, chosen bool, choose func()) {
 func offerKeys(a area) {
 	for y := range a.h {
 		for x := range a.w {
-			if name := a.at(x, y); name.style == keyName {
-				a.sub(x, y, a.w-x, 1).place(keyHint{Code: rune(name.text[0]), Text: name.text})
+			if name := a.At(x, y); name.style == keyName {
+				a.Sub(x, y, a.w-x, 1).Place(keyHint{Code: rune(name.text[0]), Text: name.text})
 				break
 			}
 		}
@@ -45,7 +45,7 @@ func offerKeys(a area) {
 }
 
 func (d *dashboard) spotAt(x, y int) (s spot) {
-	for target := range d.canvas.targetsAt(x, y) {
+	for target := range d.canvas.TargetsAt(x, y) {
 		switch target := target.(type) {
 		case keyHint: // it has no view, because a name behind the key is no link
 			return spot{click: func(d *dashboard) { d.press(tea.KeyPressMsg(target)) }}
@@ -72,8 +72,8 @@ func (d *dashboard) click(x, y int) {
 	s := d.spotAt(x, y)
 	switch s.view {
 	case &d.home, &d.episodes, &d.records, &d.inspector: // in other lists, a name stands for its row
-		for _, m := range mentions(d.canvas.all().sub(0, y, d.w, 1), d.frame) {
-			if m.has(x, y) {
+		for _, m := range mentions(d.canvas.All().Sub(0, y, d.w, 1), d.frame) {
+			if m.Has(x, y) {
 				d.reveal(m.subject)
 				return
 			}

@@ -307,8 +307,8 @@ func (d *dashboard) awaitedText() string {
 func (d *dashboard) drawNarration(a area) {
 	margin := width(" Last ━  ")
 	row := func(y int, st style, label string, l line) {
-		a.put(1, y, st, label)
-		rest := a.sub(margin, y, a.w, 1)
+		a.Put(1, y, st, label)
+		rest := a.Sub(margin, y, a.w, 1)
 		rest.putLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.w), rest.w))
 	}
 	sentence := func(s span, otherwise string) line {
@@ -337,10 +337,10 @@ func (d *dashboard) drawNarration(a area) {
 		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.text == "" { // that says more than "idle"
-			a.sub(0, 1, a.w, 1).clear()
+			a.Sub(0, 1, a.w, 1).Clear()
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
-		a.sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
+		a.Sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
 	case then != "" && !d.stepsWholePhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
 		row(2, strong, "Later", line{{plain, then + "."}})
 	case then != "":
@@ -350,5 +350,5 @@ func (d *dashboard) drawNarration(a area) {
 	case ending != nil:
 		row(2, strong, "Then", append(ending, span{plain, "."}))
 	}
-	offerKeys(a.sub(0, 2, a.w, 1))
+	offerKeys(a.Sub(0, 2, a.w, 1))
 }

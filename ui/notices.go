@@ -29,8 +29,8 @@ func (d *dashboard) lastNoticeAfter(seq uint64, minLevel model.Level) string {
 // drawAwaited fills a dialog that is waiting for the result of a command. It draws the text what, such as "making a
 // plan", and below it the latest warning with a sequence number above seq.
 func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
-	a.put(0, 0, faint, what)
-	a.below(2).putText(warn, d.lastNoticeAfter(seq, model.Warn))
+	a.Put(0, 0, faint, what)
+	a.Below(2).putText(warn, d.lastNoticeAfter(seq, model.Warn))
 }
 
 // drawNotice draws the current notice in one row. If it is cut off, the row names the key that shows all of it.
@@ -45,11 +45,11 @@ func (d *dashboard) drawNotice(a area) {
 	}
 	if width(text) > a.w && d.dialogs.len() == 0 {
 		w := a.w - helpWidthOf(more) - 1
-		a.putIn(0, 0, w, d.notices.current().style(), text)
+		a.PutIn(0, 0, w, d.notices.current().style(), text)
 		drawKey(a, w+1, more)
 		return
 	}
-	a.put(0, 0, d.notices.current().style(), text)
+	a.Put(0, 0, d.notices.current().style(), text)
 }
 
 // noticeIndent is the width of the column of times in a list of notices.

@@ -133,17 +133,17 @@ func fitGrid(w, names int, brokers []model.BrokerStatus) replicaGrid {
 
 func (g *replicaGrid) drawHeader(a area) {
 	if !g.hasWords {
-		a.fill(g.names, 0, g.cell*len(g.brokers)+1, plain, " ")
+		a.Fill(g.names, 0, g.cell*len(g.brokers)+1, plain, " ")
 	}
 	for i := range g.brokers {
 		b, x := &g.brokers[i], g.names+g.cell*i
 		switch st := brokerStyle(b.State); {
 		case !g.hasWords:
-			a.putRight(x+g.cell, 0, st, itoa(b.ID))
+			a.PutRight(x+g.cell, 0, st, itoa(b.ID))
 		case st == bad:
-			a.put(x-1, 0, st, " broker "+itoa(b.ID)+" (down) ")
+			a.Put(x-1, 0, st, " broker "+itoa(b.ID)+" (down) ")
 		default:
-			a.put(x-1, 0, st, " broker "+itoa(b.ID)+" ")
+			a.Put(x-1, 0, st, " broker "+itoa(b.ID)+" ")
 		}
 	}
 }
@@ -153,16 +153,16 @@ func (g *replicaGrid) drawRow(a area, y int, f *model.Frame, p gridRow) {
 	if !g.numbered {
 		name = shortPartition(f.Cluster(), p.Name, g.names-1)
 	}
-	a.put(1, y, partitionStyle(p.Partition), name)
+	a.Put(1, y, partitionStyle(p.Partition), name)
 	for i := range g.brokers {
 		s, x := p.sign(f, g.brokers[i].ID), g.names+g.cell*i
 		switch {
 		case !g.hasWords:
-			a.put(x+g.cell-1, y, s.st, s.symbol)
+			a.Put(x+g.cell-1, y, s.st, s.symbol)
 		case s == absentSign:
-			a.put(x, y, s.st, s.symbol)
+			a.Put(x, y, s.st, s.symbol)
 		default:
-			a.put(x, y, s.st, s.symbol+" "+s.word)
+			a.Put(x, y, s.st, s.symbol+" "+s.word)
 		}
 		if !slices.Contains(g.signs, s) {
 			g.signs = append(g.signs, s)

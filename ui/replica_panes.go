@@ -24,8 +24,8 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		g.brokers = worstBrokers(f, brokers, len(g.brokers))
 		slices.SortFunc(g.brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	}
-	a.title(title, false, "")
-	g.drawHeader(a.take(1))
+	a.Title(title, false, "")
+	g.drawHeader(a.Take(1))
 	var rest line
 	if len(g.brokers) < len(brokers) {
 		rest = line{{faint, " " + itoa(len(g.brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
@@ -41,7 +41,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	for y, p := range rows[:n] {
 		g.drawRow(a, y, f, p)
-		onClick(a.sub(0, y, a.w, 1), reveal(model.PartitionAsSubject(p.Name)))
+		onClick(a.Sub(0, y, a.w, 1), reveal(model.PartitionAsSubject(p.Name)))
 	}
 	if !g.hasWords {
 		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first

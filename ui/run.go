@@ -280,7 +280,7 @@ func (p *program) View() tea.View {
 func (d *dashboard) draw() string {
 	if d.dirty {
 		d.render()
-		d.content, d.dirty = d.canvas.encode(), false
+		d.content, d.dirty = d.canvas.Encode(), false
 	}
 	return d.content
 }

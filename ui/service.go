@@ -59,21 +59,21 @@ func drawTroubledTopics(a area, f *model.Frame) {
 	if shown := (a.h - 1) / rows; shown < len(names) {
 		info = itoa(shown) + " of " + info
 	}
-	a = a.title("Topics in trouble", false, info)
+	a = a.Title("Topics in trouble", false, info)
 	for _, name := range names[:min(len(names), a.h/rows)] {
 		if !f.View.KnowsTopic(name) {
 			continue
 		}
-		t, row := topicRows.row(f, name), a.take(rows)
+		t, row := topicRows.row(f, name), a.Take(rows)
 		worst, _, _ := strings.Cut(t.notes(), ", ")
 		room := a.w - 1
 		if rows == 1 {
 			room -= max(noteWidth, a.w/3)
-			row.put(room+2, 0, t.style(), worst)
+			row.Put(room+2, 0, t.style(), worst)
 		} else {
-			row.put(3, 1, t.style(), worst)
+			row.Put(3, 1, t.style(), worst)
 		}
-		row.put(1, 0, plain, shortName(f.View, name, room))
+		row.Put(1, 0, plain, shortName(f.View, name, room))
 		onClick(row, reveal(topicSubject(name)))
 	}
 }

@@ -21,21 +21,21 @@ func (d *dashboard) drawStatus(a area) {
 	if mode.Plans() && !f.ReadOnly {
 		look = alarm
 	}
-	x := a.put(0, 0, look, " "+strings.ToUpper(string(mode))+" ")
+	x := a.Put(0, 0, look, " "+strings.ToUpper(string(mode))+" ")
 	if f.Context != "" {
-		x = a.put(x, 0, strong, " "+clean(f.Context)+" ")
+		x = a.Put(x, 0, strong, " "+clean(f.Context)+" ")
 	}
 	if f.ReadOnly && !mode.Replays() {
-		x = a.put(x, 0, good, " READ-ONLY ")
+		x = a.Put(x, 0, good, " READ-ONLY ")
 	}
 	if f.Journal != nil {
 		x = drawJournal(a, x, f.Journal)
 	}
 	if f.Doubts > 0 {
-		x = a.put(x, 0, alarm, " INCOMPLETE ")
+		x = a.Put(x, 0, alarm, " INCOMPLETE ")
 	}
 	if deletionOff(f) {
-		x = a.put(x+1, 0, warn, "delete off")
+		x = a.Put(x+1, 0, warn, "delete off")
 	}
 	link, st := d.linkText(false)
 	controller := controllerText(f, "controller")
@@ -47,11 +47,11 @@ func (d *dashboard) drawStatus(a area) {
 		link, _ = d.linkText(true)
 	}
 	w := a.w - width(link)
-	a.put(w, 0, st, link)
+	a.Put(w, 0, st, link)
 	source := shortSource(f, w-width(controller)-x-4)
 	at := max(w-width(controller)-2, x+1+width(source)+1)
-	a.sub(0, 0, w-1, 1).put(at, 0, controllerStyle(&f.Controller), controller)
-	a.sub(0, 0, w-1, 1).put(x+1, 0, plain, source)
+	a.Sub(0, 0, w-1, 1).Put(at, 0, controllerStyle(&f.Controller), controller)
+	a.Sub(0, 0, w-1, 1).Put(x+1, 0, plain, source)
 }
 
 // leastSource is the least width of a source. If it needs more room than there is,
@@ -110,15 +110,15 @@ const roomy = 100
 func drawJournal(a area, x int, j *model.JournalStatus) int {
 	switch {
 	case j.Failing != "" && j.Lost > 0:
-		return a.put(x, 0, alarm, fmt.Sprintf(" JOURNAL FAILS, %d LOST ", j.Lost))
+		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL FAILS, %d LOST ", j.Lost))
 	case j.Failing != "":
-		return a.put(x, 0, alarm, " JOURNAL FAILS ")
+		return a.Put(x, 0, alarm, " JOURNAL FAILS ")
 	case j.Lost > 0:
-		return a.put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", j.Lost))
+		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", j.Lost))
 	case a.w < roomy:
-		return a.put(x+1, 0, good, "rec")
+		return a.Put(x+1, 0, good, "rec")
 	}
-	return a.put(x+1, 0, good, "recording")
+	return a.Put(x+1, 0, good, "recording")
 }
 
 func (d *dashboard) clock(ms int64) string { return time.UnixMilli(ms).In(d.zone).Format("15:04:05") }

@@ -13,7 +13,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	f, x := d.frame, 0
 	put := func(spans ...span) {
 		for _, s := range spans {
-			x = a.put(x, 0, s.st, s.text) + 1
+			x = a.Put(x, 0, s.st, s.text) + 1
 		}
 	}
 	put(d.runBadge())
@@ -23,7 +23,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	}
 	told := d.notices.current().text != "" && d.dialogs.len() == 0
 	if told {
-		d.drawNotice(a.sub(x, 0, a.w-x, 1))
+		d.drawNotice(a.Sub(x, 0, a.w-x, 1))
 		x += width(d.notices.current().text) + reasonGap
 	}
 	if f.Copying != "" || told && a.w-x < besideNotice {
@@ -37,7 +37,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	}
 	x = d.drawActivity(a, x)
 	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.w {
-		a.put(a.w-w, 0, warn, f.StopReason)
+		a.Put(a.w-w, 0, warn, f.StopReason)
 	}
 }
 
@@ -111,36 +111,36 @@ func (d *dashboard) pauseWarnings() (out []span) {
 func (d *dashboard) drawActivity(a area, x int) int {
 	switch f := d.frame; {
 	case f.Past != nil && f.Past.Differs != "":
-		return a.put(x, 0, bad, f.Past.Differs)
+		return a.Put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
-		return a.put(x, 0, faint, new(model.ReplayEnd).String())
+		return a.Put(x, 0, faint, new(model.ReplayEnd).String())
 	case d.showsSteps() && f.Past != nil:
 		x = d.drawSizes(a, x)
-		d.drawTimeline(a.sub(x, 0, a.w-x-width(f.StopReason)-reasonGap, 1))
+		d.drawTimeline(a.Sub(x, 0, a.w-x-width(f.StopReason)-reasonGap, 1))
 		return x
 	case d.showsSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
 		return d.drawSizes(a, x)
 	case f.At != nil:
 		when := doIt
 		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
-			x, when = a.put(x, 0, faint, "it did: "), didIt
+			x, when = a.Put(x, 0, faint, "it did: "), didIt
 		} else if f.Run == model.Paused {
-			x = a.put(x, 0, faint, "next: ")
+			x = a.Put(x, 0, faint, "next: ")
 		}
 		if loss := d.loss(); loss != "" && when == doIt && f.Run == model.Paused {
-			x = a.put(x, 0, alarm, noReturn) + 1
-			return a.put(x, 0, bad, loss)
+			x = a.Put(x, 0, alarm, noReturn) + 1
+			return a.Put(x, 0, bad, loss)
 		}
 		next := d.nextSentence(when, a.w-x)
-		return a.put(x, 0, next.st, fitNames(f.Cluster(), line{next}, a.w-x).text())
+		return a.Put(x, 0, next.st, fitNames(f.Cluster(), line{next}, a.w-x).text())
 	case f.Past != nil:
-		return a.put(a.put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).text)
+		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).text)
 	default:
 		idle := idleText(f)
 		if idle.text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
 			idle = span{faint, "~ is inferred"}
 		}
-		return a.put(x, 0, idle.st, idle.text)
+		return a.Put(x, 0, idle.st, idle.text)
 	}
 }
 

@@ -185,15 +185,15 @@ func (d *dashboard) drawSizes(a area, x int) int {
 	if d.stepSize == model.EffectGrain {
 		return x
 	}
-	x = a.put(a.put(x, 0, keyName, "u"), 0, faint, " step size:")
+	x = a.Put(a.Put(x, 0, keyName, "u"), 0, faint, " step size:")
 	for _, g := range stepSizes {
 		from := x + 1
 		if g == d.stepSize {
-			x = a.put(from, 0, strong, "["+sizeName(g)+"]")
+			x = a.Put(from, 0, strong, "["+sizeName(g)+"]")
 		} else {
-			x = a.put(from, 0, faint, sizeName(g))
+			x = a.Put(from, 0, faint, sizeName(g))
 		}
-		onClick(a.sub(from, 0, x-from, 1), func(d *dashboard) { d.stepSize = g })
+		onClick(a.Sub(from, 0, x-from, 1), func(d *dashboard) { d.stepSize = g })
 	}
 	return x + keyGap
 }

@@ -110,13 +110,13 @@ func (d *dashboard) drawStrip(a area) {
 	x := 1
 	switch {
 	case f.Attention == nil:
-		x = a.put(x, 0, faint, "health: not known yet")
+		x = a.Put(x, 0, faint, "health: not known yet")
 	case isStale(f):
-		x, counts = a.put(x, 0, warn, "health not known: this is how it was at "+d.clock(f.Connection.Since)), nil
+		x, counts = a.Put(x, 0, warn, "health not known: this is how it was at "+d.clock(f.Connection.Since)), nil
 	case f.Attention.Unknown != "":
-		x, counts = a.put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
+		x, counts = a.Put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil
 	case d.midEvent():
-		x = a.put(x, 0, faint, "in ZooKeeper: ")
+		x = a.Put(x, 0, faint, "in ZooKeeper: ")
 	}
 	if len(counts) > 0 && counts[0].text == "offline" {
 		counts[0].text += d.alsoDeleting("being deleted")
@@ -141,8 +141,8 @@ func (d *dashboard) drawStrip(a area) {
 		if c.n == 0 || d.midEvent() {
 			c.st = faint
 		}
-		end := a.put(x, 0, c.st, text)
-		onClick(a.sub(x, 0, end-x, 1), c.open)
+		end := a.Put(x, 0, c.st, text)
+		onClick(a.Sub(x, 0, end-x, 1), c.open)
 		if text == ellipsis {
 			return
 		}
@@ -150,11 +150,11 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	if counts != nil && !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 }) {
 		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
-			x = a.put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
+			x = a.Put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
 		}
 	}
 	if size := sizeText(f); x+width(size) < a.w {
-		a.putRight(a.w, 0, faint, size)
+		a.PutRight(a.w, 0, faint, size)
 	}
 }
 

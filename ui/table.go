@@ -23,7 +23,7 @@ func (t table) place(put func(i, x, w int)) {
 // header draws the titles and returns the area below.
 func (t table) header(a area) area {
 	t.place(func(i, x, w int) { t.put(a, i, x, 0, w, faint, t[i].title) })
-	return a.below(1)
+	return a.Below(1)
 }
 
 // row draws one text in each column.
@@ -36,10 +36,10 @@ func (t table) row(a area, y int, st style, values ...string) {
 }
 
 func (t table) put(a area, i, x, y, w int, st style, s string) {
-	cut := a.sub(x, y, w, 1)
+	cut := a.Sub(x, y, w, 1)
 	if t[i].right {
-		cut.putRight(cut.w, 0, st, s)
+		cut.PutRight(cut.w, 0, st, s)
 		return
 	}
-	cut.put(0, 0, st, s)
+	cut.Put(0, 0, st, s)
 }

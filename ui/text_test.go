@@ -37,9 +37,9 @@ func TestPutCutsByWidth(t *testing.T) {
 		{5, "abcde", "abcde\n"}, {5, "abcdef", "abcd…\n"}, {5, "字字字", "字字…\n"}, {4, "字字字", "字 …\n"}, {4, "a字字", "a字…\n"}, {1, "字", "…\n"}, {2, "字", "字\n"}, {3, "", "\n"},
 	} {
 		var k canvas
-		k.reset(c.w, 1)
-		k.all().put(0, 0, plain, c.s)
-		if got := k.text(); got != c.want {
+		k.Reset(c.w, 1)
+		k.All().Put(0, 0, plain, c.s)
+		if got := k.Text(); got != c.want {
 			t.Errorf("%q in %d columns: %q, want %q", c.s, c.w, got, c.want)
 		}
 	}
@@ -56,28 +56,28 @@ func TestPutLineCutsBetweenSpans(t *testing.T) {
 		{[]string{"abcdef", "g"}, 0, "abcd…\n"}, {[]string{"abcdef", "g"}, 1, "bcde…\n"}, {[]string{"abcdef", "g"}, 2, "cdefg\n"}, {[]string{"a字字", "b"}, 0, "a字 …\n"},
 	} {
 		var k canvas
-		k.reset(5, 1)
+		k.Reset(5, 1)
 		var l line
 		for _, s := range c.spans {
 			l = append(l, span{plain, s})
 		}
-		k.all().putLine(0, l.from(c.skip))
-		if got := k.text(); got != c.want {
+		k.All().putLine(0, l.from(c.skip))
+		if got := k.Text(); got != c.want {
 			t.Errorf("%q from column %d: %q, want %q", c.spans, c.skip, got, c.want)
 		}
 	}
 	var k canvas
-	k.reset(0, 0)
-	k.all().putLine(0, line{{plain, "a"}})
+	k.Reset(0, 0)
+	k.All().putLine(0, line{{plain, "a"}})
 }
 
 // Writing over half of a wide character removes the other half.
 func TestOverwriteWide(t *testing.T) {
 	var k canvas
-	k.reset(4, 1)
-	k.all().put(0, 0, plain, "字字")
-	k.all().put(1, 0, plain, "ab")
-	if got := k.text(); got != " ab\n" {
+	k.Reset(4, 1)
+	k.All().Put(0, 0, plain, "字字")
+	k.All().Put(1, 0, plain, "ab")
+	if got := k.Text(); got != " ab\n" {
 		t.Errorf("%q", got)
 	}
 }

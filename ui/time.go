@@ -92,20 +92,20 @@ func (d *dashboard) drawTimeline(a area) {
 	if w < len(first) {
 		return
 	}
-	x := a.put(0, 0, faint, first)
+	x := a.Put(0, 0, faint, first)
 	cell := func(record int) int { return (record - h.First) * (w - 1) / max(h.N-1, 1) }
 	at := cell(p.Record)
-	a.fill(x, 0, w, border, "─")
-	a.fill(x, 0, at, warn, "━")
+	a.Fill(x, 0, w, border, "─")
+	a.Fill(x, 0, at, warn, "━")
 	for i := h.Episodes.Search(h.First); i < h.Episodes.Len(); i++ {
 		if e := h.Episodes.At(i); e.Trouble {
-			a.put(x+cell(min(e.Done(), h.End()-1)), 0, bad, "✗")
+			a.Put(x+cell(min(e.Done(), h.End()-1)), 0, bad, "✗")
 		}
 	}
-	a.put(x+at, 0, strong, "►")
-	a.put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
+	a.Put(x+at, 0, strong, "►")
+	a.Put(x+w+1, 0, faint, d.clock(h.At(h.N-1).At))
 	for i := range w {
-		onClick(a.sub(x+i, 0, 1, 1), sends(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
+		onClick(a.Sub(x+i, 0, 1, 1), sends(model.LookAt{Record: h.First + (i*(h.N-1)+w-2)/(w-1)}))
 	}
 }
 

@@ -43,7 +43,7 @@ func (d *dashboard) unknown(v view) string {
 func (d *dashboard) drawUnknown(a area, v view, why string) {
 	for _, p := range d.pages() {
 		if p.view == v {
-			a = a.title(p.name, d.view == v, "not known")
+			a = a.Title(p.name, d.view == v, "not known")
 		}
 	}
 	a.putText(warn, why)

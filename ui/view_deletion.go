@@ -107,14 +107,14 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	if l.query == "" {
 		hidden += listed + n - len(rows)
 	}
-	a = a.title("Deletion queue", focused, l.titleInfo(f, len(rows), hidden))
+	a = a.Title("Deletion queue", focused, l.titleInfo(f, len(rows), hidden))
 
 	columns := fitDeletions(now, rows, a.w)
 	for i := range rows {
-		x, c, first := &rows[i], columns, a.take(1)
+		x, c, first := &rows[i], columns, a.Take(1)
 		c.fix = c.fix && (x.Topic != followed || details < 2) // or it has a row of its own
 		if a.w < narrowPane {
-			drawNarrowDeletion(first, a.take(1), now, x, x.Topic == followed)
+			drawNarrowDeletion(first, a.Take(1), now, x, x.Topic == followed)
 		} else {
 			c.draw(first, now, x, x.Topic == followed)
 		}
@@ -124,7 +124,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		if x.Topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
-			a.take(len(lines)).putLines(lines)
+			a.Take(len(lines)).putLines(lines)
 		}
 	}
 	if len(rows) == 0 && l.query != "" {

@@ -86,19 +86,19 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	at := 1
 	put := func(w int, st style, text string) {
 		if w > 0 {
-			a.putIn(at, 0, w, st, text)
+			a.PutIn(at, 0, w, st, text)
 			at += w + keyGap
 		}
 	}
 	if followed {
-		a.put(at, 0, heading, "►")
+		a.Put(at, 0, heading, "►")
 	}
 	at += keyGap
 	put(c.topic, strong, shortName(f.Cluster(), x.Topic, c.topic))
 	if deleted, all := x.Progress(); c.bar > 0 {
-		a.fill(at, 0, c.bar, faint, "▱")
+		a.Fill(at, 0, c.bar, faint, "▱")
 		if x.Census.Known {
-			a.fill(at, 0, c.bar*deleted/max(all, 1), good, "▰")
+			a.Fill(at, 0, c.bar*deleted/max(all, 1), good, "▰")
 		}
 		at += c.bar + 1
 	}
@@ -120,7 +120,7 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 		if last := len(fix) - 1; fix != nil && fix[last].st == good && at+width(fix.text()) > a.w {
 			fix = fix[:last] // good news can be left out, but not a warning
 		}
-		a.sub(at, 0, a.w, 1).putLine(0, fix)
+		a.Sub(at, 0, a.w, 1).putLine(0, fix)
 	}
 }
 

@@ -135,7 +135,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 	if f.History.Episodes.Dropped > 0 {
 		info += ", " + itoa(f.History.Episodes.Dropped) + " older ones dropped"
 	}
-	a = a.title("Recent events", focused, info+l.scrolledBack())
+	a = a.Title("Recent events", focused, info+l.scrolledBack())
 	l.drawBlocks(a, s, focused, func(first int) []line {
 		e := l.kind.row(f, first)
 		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}

@@ -184,7 +184,7 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 	case !welcomes(f):
 		h.drawFindings(a, f, focused)
 	case hasConcerns(f) && a.h >= welcomeHeight+leastFindings:
-		h.drawWelcome(a.take(welcomeHeight), f, focused)
+		h.drawWelcome(a.Take(welcomeHeight), f, focused)
 		h.drawFindings(a, f, focused && h.onNotes)
 	case h.inMenu(f):
 		h.drawWelcome(a, f, focused)

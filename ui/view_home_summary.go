@@ -31,7 +31,7 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 }
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
-	a = a.title("Summary", focused, "of the whole log, worst first")
+	a = a.Title("Summary", focused, "of the whole log, worst first")
 	h.summary.draw(a, columns{left: summaryLines(f.Summary, a.w)})
 }
 
@@ -42,6 +42,6 @@ func (d *dashboard) drawHomeOfLogs(a area) {
 		d.drawView(a, &d.home)
 		return
 	}
-	d.drawView(a.take(wanted), &d.home)
+	d.drawView(a.Take(wanted), &d.home)
 	d.drawView(a, &d.episodes)
 }

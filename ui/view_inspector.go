@@ -109,12 +109,12 @@ func (in *inspector) draw(a area, f *model.Frame, focused bool) {
 	default: // the step cannot be scrolled, so it needs the space
 		h = min(in.stepRows, a.h-factsKept)
 	}
-	in.drawSubject(a.sub(0, 0, a.w, a.h-h), f)
+	in.drawSubject(a.Sub(0, 0, a.w, a.h-h), f)
 	info := "not taken yet"
 	if f.Run == model.Waiting {
 		info = "waiting for its result"
 	}
-	s := a.below(a.h-h).title("Next step", focused, info)
+	s := a.Below(a.h-h).Title("Next step", focused, info)
 	step.draw(s, scroll{x: in.x})
 }
 

@@ -10,7 +10,7 @@ const causesShown = 200
 func (in *inspector) title(a area, f *model.Frame, focused bool) area {
 	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.w-width("─ Inspector ─  ─")).text()
 	if !in.why {
-		return a.title("Inspector", focused, name)
+		return a.Title("Inspector", focused, name)
 	}
 	info := name
 	if e := in.explanation(f); e != nil && e.Memory {
@@ -18,7 +18,7 @@ func (in *inspector) title(a area, f *model.Frame, focused bool) area {
 	} else if e != nil {
 		info += ", from the znodes"
 	}
-	return a.title("Why", focused, info)
+	return a.Title("Why", focused, info)
 }
 
 // explanation is the one of the subject, nil until it is ready.

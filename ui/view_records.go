@@ -71,7 +71,7 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}
-	a = a.title("Records", focused, info+h.scrolledBack())
+	a = a.Title("Records", focused, info+h.scrolledBack())
 	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
 	if a.h >= 8 && known && h.scope == nil {
 		a = h.drawQueue(a, f)
@@ -94,19 +94,19 @@ const longQueue = 100
 // drawQueue shows the current event and the first ones in the queue, and returns the
 // area below.
 func (h *recordList) drawQueue(a area, f *model.Frame) area {
-	x := a.put(0, 0, faint, "event   ")
+	x := a.Put(0, 0, faint, "event   ")
 	if e := f.Event; e != nil {
-		x = a.put(x, 0, strong, e.Event.String())
-		a.put(x+1, 0, faint, eventOrigin(e, f.Now))
+		x = a.Put(x, 0, strong, e.Event.String())
+		a.Put(x+1, 0, faint, eventOrigin(e, f.Now))
 	} else {
-		a.put(x, 0, faint, "none")
+		a.Put(x, 0, faint, "none")
 	}
-	x = a.put(0, 1, faint, "queue   ")
+	x = a.Put(0, 1, faint, "queue   ")
 	st := strong
 	if f.QueueLen > longQueue {
 		st = warn
 	}
-	a.put(x, 1, st, itoa(f.QueueLen))
+	a.Put(x, 1, st, itoa(f.QueueLen))
 	y := 2
 	shown := a.h / 5
 	if f.Past != nil { // the records must not jump while the cursor moves through time
@@ -117,25 +117,25 @@ func (h *recordList) drawQueue(a area, f *model.Frame) area {
 			break
 		}
 		e := &f.Queue[i]
-		x := a.put(8, y, plain, e.Event.String())
-		a.put(x+1, y, faint, eventOrigin(e, f.Now))
+		x := a.Put(8, y, plain, e.Event.String())
+		a.Put(x+1, y, faint, eventOrigin(e, f.Now))
 		y++
 	}
 	if more := f.QueueLen - (y - 2); more > 0 {
-		a.put(8, y, faint, "and "+itoa(more)+" more")
+		a.Put(8, y, faint, "and "+itoa(more)+" more")
 		y++
 	}
-	a.fill(0, y, a.w, border, "╌")
-	return a.below(y + 1)
+	a.Fill(0, y, a.w, border, "╌")
+	return a.Below(y + 1)
 }
 
 func (h *recordList) drawPastQueue(a area, x int, f *model.Frame) area {
 	x += len(itoa(f.QueueLen))
 	for i := range f.Queue {
-		x = a.put(x+2, 1, plain, f.Queue[i].Event.String())
+		x = a.Put(x+2, 1, plain, f.Queue[i].Event.String())
 	}
-	a.fill(0, 2, a.w, border, "╌")
-	return a.below(3)
+	a.Fill(0, 2, a.w, border, "╌")
+	return a.Below(3)
 }
 
 func eventOrigin(e *model.QueuedEvent, now int64) string {
@@ -161,7 +161,7 @@ func recordLine(r *model.Record) span {
 
 func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	var clock [16]byte
-	x := a.put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))
+	x := a.Put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))
 	mark := "»"
 	if r.Step != nil {
 		mark = stepMark(r)
@@ -174,11 +174,11 @@ func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 		l.st = faint
 	}
 	x = a.putNumber(x+1, y, 7, faint, r.Position)
-	x = a.put(x+1, y, faint, mark)
-	rest := a.sub(x+1, y, a.w-x-1, 1)
-	x = rest.put(0, 0, l.st, cutLeft(l.text, h.x))
+	x = a.Put(x+1, y, faint, mark)
+	rest := a.Sub(x+1, y, a.w-x-1, 1)
+	x = rest.Put(0, 0, l.st, cutLeft(l.text, h.x))
 	if s := h.outcome(r.Result); s != "" {
-		rest.put(x+1, 0, outcomeStyle(r), s)
+		rest.Put(x+1, 0, outcomeStyle(r), s)
 	}
 }
 
@@ -199,7 +199,7 @@ func stepMark(r *model.Record) string {
 // putNumber writes a number into w columns, to the right. A long one takes more.
 func (a area) putNumber(x, y, w int, st style, n uint64) int {
 	s := itoa(n)
-	return a.put(max(x, x+w-len(s)), y, st, s)
+	return a.Put(max(x, x+w-len(s)), y, st, s)
 }
 
 const outcomesKept = 512

@@ -31,7 +31,7 @@ func (m *replicaMap) chosen(f *model.Frame) model.Subject { return partitionSubj
 
 func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	s, f := m.shown(f)
-	v, body := f.Cluster(), a.sub(0, 2, a.w, a.h-3)
+	v, body := f.Cluster(), a.Sub(0, 2, a.w, a.h-3)
 	for _, tp := range m.rows(s, body.h) {
 		m.names = max(m.names, width(tp.String()))
 	}
@@ -42,14 +42,14 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	if fit < len(f.Brokers) {
 		info += fmt.Sprintf(", %d of %d brokers", fit, len(f.Brokers))
 	}
-	header := a.title("Replica map", focused, info)
-	header.put(1, 0, faint, "PARTITION")
+	header := a.Title("Replica map", focused, info)
+	header.Put(1, 0, faint, "PARTITION")
 	g.drawHeader(header)
 	m.drawRows(body, s, focused, func(y int, tp model.TopicPartition) {
 		p := m.kind.row(f, tp)
 		g.drawRow(body, y, f, gridRowOf(f, p))
 		if x := g.names + g.cell*fit + 2; a.w-x >= len("Offline") {
-			body.put(x, y, faint, p.StateName())
+			body.Put(x, y, faint, p.StateName())
 		}
 	})
 	m.drawEmpty(body, "no partitions")

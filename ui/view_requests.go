@@ -97,9 +97,9 @@ func (r *requests) draw(a area, f *model.Frame, focused bool) {
 	for i := range f.Channels {
 		queued += f.Channels[i].Depth
 	}
-	a = channelTable.header(a.title("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
+	a = channelTable.header(a.Title("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
 	r.drawRows(a, s, focused, func(y, i int) {
-		switch row, a := requestAt(f, i), a.sub(0, y, a.w, 1); {
+		switch row, a := requestAt(f, i), a.Sub(0, y, a.w, 1); {
 		case row.channel != nil:
 			drawChannel(a, row.channel, f.Now)
 		case row.entry != nil:
@@ -115,9 +115,9 @@ func drawBatchEntry(a area, e *model.BatchEntry) {
 	if e.Broker >= 0 {
 		to = "broker " + itoa(e.Broker)
 	}
-	x := a.put(1, 0, faint, to)
-	x = a.put(max(x+1, 14), 0, plain, e.Kind.String())
-	a.put(max(x+1, 29), 0, plain, e.Text)
+	x := a.Put(1, 0, faint, to)
+	x = a.Put(max(x+1, 14), 0, plain, e.Kind.String())
+	a.Put(max(x+1, 29), 0, plain, e.Text)
 }
 
 func drawChannel(a area, c *model.Channel, now int64) {

@@ -93,7 +93,7 @@ func (g *graphs) draw(a area, f *model.Frame, focused bool) {
 		for _, part := range parts {
 			onRow(part, chosen, choose)
 			if chosen {
-				part.mark(0)
+				part.Select(0)
 			}
 		}
 	})

@@ -39,8 +39,8 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 		title += strategyText(e)
 	}
 	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.w/2, a.w-frameWidth-width(stages.text()))).text()
-	a.title(title, false, "").putLines(electionLines(f, e, a.w, a.h-1))
-	a.sub(width(title)+frameWidth, 0, a.w, 1).putLine(0, stages)
+	a.Title(title, false, "").putLines(electionLines(f, e, a.w, a.h-1))
+	a.Sub(width(title)+frameWidth, 0, a.w, 1).putLine(0, stages)
 	if d.listsElection() {
 		onClick(a, open(newChoices))
 	}

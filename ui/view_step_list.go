@@ -23,7 +23,7 @@ func (d *dashboard) drawSteps(a area) {
 	if r := d.request(); r != nil && r.Kind != story.OtherWork && s.Topic == "" {
 		first = sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= r.First })
 	}
-	a = a.title("Steps", false, of)
+	a = a.Title("Steps", false, of)
 	done, n := s.Done(f), len(s.Phases)
 	var upcoming story.Phase
 	if f.Past == nil && done == n && (d.pace.held || f.Pace > 0) {
@@ -33,9 +33,9 @@ func (d *dashboard) drawSteps(a area) {
 		n++
 	}
 	if r := d.request(); n == first && r != nil && r.What != "" && f.Mode.Beside() {
-		a.put(3, 0, faint, "kstate sees only their results")
+		a.Put(3, 0, faint, "kstate sees only their results")
 	} else if n == first {
-		a.put(3, 0, faint, "none so far")
+		a.Put(3, 0, faint, "none so far")
 	}
 	phase := func(i int) *story.Phase {
 		if i < len(s.Phases) {
@@ -56,7 +56,7 @@ func (d *dashboard) drawSteps(a area) {
 		entries = append(entries, entry)
 	}
 	for i, entry := range slices.Backward(entries) {
-		rows := a.take(len(entry))
+		rows := a.Take(len(entry))
 		rows.putLines(entry)
 		if at := top + len(entries) - 1 - i; at < len(s.Phases) {
 			onClick(rows, sends(model.LookAt{Record: s.Phases[at].First}))

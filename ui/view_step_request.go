@@ -54,7 +54,7 @@ func joinStages(stages ...line) line {
 func (d *dashboard) drawRequest(a area, r *story.Request) {
 	f, e := d.frame, d.election()
 	if r == nil {
-		a.title("The controller's steps", false, "")
+		a.Title("The controller's steps", false, "")
 		return
 	}
 	info := ""
@@ -65,16 +65,16 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
 	}
 	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.w-frameWidth-width(info)-keyGap)
-	a = a.title(title.text(), true, info)
+	a = a.Title(title.text(), true, info)
 	switch {
 	case r.Kind == story.Elects:
 		a.putLine(0, electionStages(f, e, "written to ZooKeeper"))
 	case r.Tasks() != nil:
 		a.putLine(0, requestStages(f, r, d.following.Stage(f, r), e))
 	case r.Kind == story.BrokerKilled:
-		a.put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
+		a.Put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
 	case r.Kind == story.ChangesISRs:
-		a.put(3, 0, faint, "Leaders report which followers are in sync, and the controller records it.")
+		a.Put(3, 0, faint, "Leaders report which followers are in sync, and the controller records it.")
 	}
 }
 

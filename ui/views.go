@@ -92,18 +92,18 @@ func (d *dashboard) drawTabs(a area) {
 	if a.w >= roomy {
 		gap = 2
 	}
-	x := a.put(1, 0, heading, "kstate") + 2
+	x := a.Put(1, 0, heading, "kstate") + 2
 	for i := range d.tabs {
 		t, from := &d.tabs[i], x
 		if i == open {
-			x = a.put(x, 0, current, "["+t.key+" "+t.name+"]")
+			x = a.Put(x, 0, current, "["+t.key+" "+t.name+"]")
 		} else {
-			x = a.put(a.put(x, 0, keyName, t.key), 0, plain, " "+t.name)
+			x = a.Put(a.Put(x, 0, keyName, t.key), 0, plain, " "+t.name)
 		}
-		onClick(a.sub(from, 0, x-from, 1), t.open)
+		onClick(a.Sub(from, 0, x-from, 1), t.open)
 		x += gap
 	}
-	d.drawPages(a.sub(x, 0, a.w-x, 1), &d.tabs[open])
+	d.drawPages(a.Sub(x, 0, a.w-x, 1), &d.tabs[open])
 }
 
 // drawPages says where the key of the open tab leads next.
@@ -120,13 +120,13 @@ func (d *dashboard) drawPages(a area, t *tab) {
 	if x < 0 {
 		return
 	}
-	x = a.put(x, 0, faint, "press ")
-	x = a.put(x, 0, keyName, t.key)
-	x = a.put(x, 0, faint, " for ")
+	x = a.Put(x, 0, faint, "press ")
+	x = a.Put(x, 0, keyName, t.key)
+	x = a.Put(x, 0, faint, " for ")
 	for i, p := range others {
-		end := a.put(x, 0, plain, names[i])
-		onClick(a.sub(x, 0, end-x, 1), show(p.view))
-		x = a.put(end, 0, faint, ", ")
+		end := a.Put(x, 0, plain, names[i])
+		onClick(a.Sub(x, 0, end-x, 1), show(p.view))
+		x = a.Put(end, 0, faint, ", ")
 	}
 }
 

@@ -39,37 +39,37 @@ const (
 
 func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	const title = "A simulated cluster: try anything"
-	list := a.title(title, focused, "")
+	list := a.Title(title, focused, "")
 	st, verdict := allClear(f)
 	if hasConcerns(f) {
 		st = faint
 		verdict = "↓ " + model.Plural(len(f.Attention.Concerns), "note")
 	}
 	if len(title)+width(verdict)+2*frameWidth <= a.w {
-		a.putRight(a.w-1, 0, st, " "+verdict+" ")
+		a.PutRight(a.w-1, 0, st, " "+verdict+" ")
 	}
 
 	margin := 0
 	if a.h >= welcomeHeight+3 {
 		margin = 1
 	}
-	list.take(margin)
+	list.Take(margin)
 	all := demoMenu(f)
 	for i, x := range all {
-		item := list.take(1)
-		end := item.put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+keyGap))
-		item.put(end+1, 0, plain, x.about)
+		item := list.Take(1)
+		end := item.Put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+keyGap))
+		item.Put(end+1, 0, plain, x.about)
 		chosen := demo(i) == h.demo && h.inMenu(f)
 		onRow(item, focused && chosen, func() {
 			h.demo = demo(i)
 			h.onNotes = false
 		})
 		if chosen {
-			item.put(1, 0, strong, "►")
-			item.sub(0, 0, end, 1).mark(0)
+			item.Put(1, 0, strong, "►")
+			item.Sub(0, 0, end, 1).Select(0)
 		}
 	}
-	list.take(margin)
+	list.Take(margin)
 	own := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
 	if width(own.text()) > a.w {
 		own[0].text = "   Your own: "
