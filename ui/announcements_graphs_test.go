@@ -34,7 +34,7 @@ func (s *screen) picture() picture {
 	p := picture{text: s.text(), edges: map[graph.Edge]style{}}
 	origin := -1
 	for i, c := range cellsOf(&s.canvas) {
-		if c.text == "┌" {
+		if c.Text == "┌" {
 			p.boxes += fmt.Sprint(i%s.w, ",", i/s.w, " ")
 		}
 		if origin < 0 && i%s.w == 0 && c == (cell{"P", heading}) {
@@ -45,7 +45,7 @@ func (s *screen) picture() picture {
 	for drawing, at := range map[*graph.Picture]graph.Point{pair.Partitions: {}, pair.Replicas: pair.ReplicasAt} {
 		for e, path := range drawing.Edges {
 			head := path[len(path)-1]
-			p.edges[e] = cellsOf(&s.canvas)[origin+(at.Y+head.Y)*s.w+at.X+head.X].style
+			p.edges[e] = cellsOf(&s.canvas)[origin+(at.Y+head.Y)*s.w+at.X+head.X].Style
 		}
 	}
 	return p

@@ -29,13 +29,13 @@ func drawBanner(a *area, f *model.Frame) {
 	case s.Goal == "":
 		l = line{{heading, "Scenario: "}, {strong, cmp.Or(s.Title, s.Name)}}
 	}
-	w := a.w - len(" H hints")
+	w := a.W - len(" H hints")
 	// The goal alone decides on the height, so that nothing below moves while the scenario goes on.
 	rows := min(len(wrap(reached, w, keyGap)), bannerRows)
 	if s.Failed != "" {
 		rows = bannerRows
 	}
 	banner := a.Take(rows)
-	banner.Sub(0, 0, w, rows).putLines(wrap(l, w, keyGap))
-	banner.Sub(w+1, 0, a.w, 1).putLine(0, more)
+	banner.Sub(0, 0, w, rows).PutLines(wrap(l, w, keyGap))
+	banner.Sub(w+1, 0, a.W, 1).PutLine(0, more)
 }

@@ -9,7 +9,7 @@ func barColumns(w int) int { return max(1, w/30) }
 
 // drawBrokerBars shows how many partitions each broker leads, those in trouble first.
 func drawBrokerBars(a area, f *model.Frame) {
-	n, info := min(len(f.Brokers), max(0, a.h-1)*barColumns(a.w)), ""
+	n, info := min(len(f.Brokers), max(0, a.H-1)*barColumns(a.W)), ""
 	if n < len(f.Brokers) {
 		info = itoa(n) + " of " + itoa(len(f.Brokers))
 	}
@@ -17,13 +17,13 @@ func drawBrokerBars(a area, f *model.Frame) {
 	if n == 0 {
 		return
 	}
-	columns := (n + a.h - 1) / a.h
-	most, ids, w := 1, 0, a.w/columns
+	columns := (n + a.H - 1) / a.H
+	most, ids, w := 1, 0, a.W/columns
 	for _, b := range f.Brokers {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
 	}
 	for i, b := range worstBrokers(f, f.Brokers, n) {
-		row, broker := a.Sub(i/a.h*w, i%a.h, w, 1), newBrokerRow(f, &b)
+		row, broker := a.Sub(i/a.H*w, i%a.H, w, 1), newBrokerRow(f, &b)
 		st := broker.style()
 		x := row.Put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1))
 		if st != plain || b.Behavior != "" {

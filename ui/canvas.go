@@ -8,11 +8,11 @@ import (
 // cell is one character on the screen. A wide character takes two cells, and the second
 // has an empty text.
 type cell struct {
-	text  string
-	style style
+	Text  string
+	Style style
 }
 
-var blank = cell{text: " "}
+var blank = cell{Text: " "}
 
 // canvas is the screen while it is drawn. It is always w by h cells, so that no line
 // can be wider than the terminal.
@@ -21,8 +21,8 @@ type canvas struct {
 	cells []cell
 	out   strings.Builder
 
-	theme *theme
-	ascii bool
+	Theme *theme
+	ASCII bool
 
 	targets []placedTarget // in the order in which they were drawn
 }
@@ -41,17 +41,17 @@ func (c *canvas) Reset(w, h int) {
 	}
 }
 
-func (c *canvas) All() area { return area{c: c, w: c.w, h: c.h} }
+func (c *canvas) All() area { return area{c: c, W: c.w, H: c.h} }
 
 // set writes one cell. If it covers half of a wide character, the other half becomes
 // blank.
 func (c *canvas) set(x, y int, k cell) {
 	i := y*c.w + x
-	if c.cells[i].text == "" && x > 0 && k.text != "" {
-		c.cells[i-1].text = " "
+	if c.cells[i].Text == "" && x > 0 && k.Text != "" {
+		c.cells[i-1].Text = " "
 	}
-	if x+1 < c.w && c.cells[i+1].text == "" && k.text != "" {
-		c.cells[i+1].text = " "
+	if x+1 < c.w && c.cells[i+1].Text == "" && k.Text != "" {
+		c.cells[i+1].Text = " "
 	}
 	c.cells[i] = k
 }
@@ -77,17 +77,17 @@ func (c *canvas) encodeRow(row []cell) {
 	}
 	at := plain
 	for _, k := range row[:end] {
-		if k.style != at {
+		if k.Style != at {
 			if at != plain {
 				c.out.WriteString(resetSequence)
 			}
-			c.out.WriteString(c.theme[k.style])
-			at = k.style
+			c.out.WriteString(c.Theme[k.Style])
+			at = k.Style
 		}
-		if c.ascii && len(k.text) != 1 {
-			k.text = cmp.Or(asciiOf[k.text], "?")
+		if c.ASCII && len(k.Text) != 1 {
+			k.Text = cmp.Or(asciiOf[k.Text], "?")
 		}
-		c.out.WriteString(k.text)
+		c.out.WriteString(k.Text)
 	}
 	if at != plain {
 		c.out.WriteString(resetSequence)
@@ -100,7 +100,7 @@ func (c *canvas) Text() string {
 	for y := range c.h {
 		var row strings.Builder
 		for _, k := range c.cells[y*c.w : (y+1)*c.w] {
-			row.WriteString(k.text)
+			row.WriteString(k.Text)
 		}
 		b.WriteString(strings.TrimRight(row.String(), " "))
 		b.WriteByte('\n')

@@ -10,7 +10,7 @@ import (
 func textOfLines(lines []line) string {
 	var b strings.Builder
 	for _, l := range lines {
-		b.WriteString(l.text() + "\n")
+		b.WriteString(l.Text() + "\n")
 	}
 	return b.String()
 }

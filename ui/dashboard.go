@@ -92,7 +92,7 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 		records:   recordList{zone: zone},
 		episodes:  episodeList{zone: zone},
 		stepSize:  model.EffectGrain,
-		canvas:    canvas{theme: newTheme("", false)},
+		canvas:    canvas{Theme: newTheme("", false)},
 		dirty:     true,
 	}
 	d.home.init(concernRows, onSearchDone)

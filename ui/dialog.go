@@ -49,27 +49,27 @@ const frameWidth = 4 // border and margin on both sides
 // drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
 func drawDialog(screen area, d *dashboard, g dialog) {
 	d.canvas.ForgetTargets() // no click reaches what is behind it
-	a, top, foot := screen.Sub(0, 2, screen.w, screen.h-3), screen.Sub(0, 0, screen.w, 1), screen.Below(screen.h-1)
+	a, top, foot := screen.Sub(0, 2, screen.W, screen.H-3), screen.Sub(0, 0, screen.W, 1), screen.Below(screen.H-1)
 	if w, h := g.size(d); w == wholeScreen {
 		for _, part := range []area{top, a, foot} {
 			part.Clear()
 		}
-		top.putLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
+		top.PutLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
 		if g == d.dialogs.top() {
-			drawKeyRow(foot.Sub(1, 0, foot.w-2, 1), g.keys(d))
+			drawKeyRow(foot.Sub(1, 0, foot.W-2, 1), g.keys(d))
 		}
 		if n := d.notices.current(); n.text != "" {
-			a.Put(1, a.h-1, n.style(), n.text)
-			a.h--
+			a.Put(1, a.H-1, n.style(), n.text)
+			a.H--
 		}
 		d.front = a
 	} else {
 		w = max(w, width(g.title())+2, keysWidth(g.keys(d))+2)
-		w, h = min(w+frameWidth, a.w), min(h+2, a.h)
-		x, y := (a.w-w)/2, (a.h-h)/2
+		w, h = min(w+frameWidth, a.W), min(h+2, a.H)
+		x, y := (a.W-w)/2, (a.H-h)/2
 		top.Dim()
 		a.Dim()
-		a.Sub(0, y, a.w, h).Clear() // scraps of words beside a border are hard to read
+		a.Sub(0, y, a.W, h).Clear() // scraps of words beside a border are hard to read
 		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(g.keys(d)))
 	}
 	g.draw(d.front, d)
@@ -78,7 +78,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 // drawKeyRow shows the first keys, as many as fit, and the last one on the right.
 func drawKeyRow(a area, keys []key.Help) {
 	last := keys[len(keys)-1]
-	room, x := a.w-helpWidthOf(last), 0
+	room, x := a.W-helpWidthOf(last), 0
 	for _, k := range keys[:len(keys)-1] {
 		if x+helpWidthOf(k)+keyGap > room {
 			break

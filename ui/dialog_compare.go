@@ -74,7 +74,7 @@ func (c *comparison) lay(x *compare.Differences, head compare.Row, room int) {
 					c.lines = append(c.lines, nil)
 				}
 				l := &c.lines[top+y]
-				*l = append(append(*l, span{plain, strings.Repeat(" ", x-width(l.text()))}), part...)
+				*l = append(append(*l, span{plain, strings.Repeat(" ", x-width(l.Text()))}), part...)
 			}
 			x += widths[i] + gap
 		}

@@ -16,23 +16,23 @@ const (
 
 func (e *election) draw(a area, d *dashboard) {
 	whole := a
-	a = e.drawMethods(a.Sub(1, 0, a.w-1, a.h), d.frame)
-	body := func(y int) area { return whole.Below(a.y - whole.y + y) } // its rules begin at the edge
+	a = e.drawMethods(a.Sub(1, 0, a.W-1, a.H), d.frame)
+	body := func(y int) area { return whole.Below(a.Y - whole.Y + y) } // its rules begin at the edge
 	c := e.forecast
 	switch {
 	case e.lacksTarget():
-		a.putLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
+		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
 		drawLeaders(body(2), d.frame, nowAndAfter, leadersNow(d.frame))
 		return
 	case c == nil:
 		d.drawAwaited(a, "computing the preview …", e.asked.notice)
-		a.Put(0, 1, e.message.st, e.message.text)
+		a.Put(0, 1, e.message.Style, e.message.Text)
 		return
 	}
 	e.sight.drawn = e.consent == nil || e.planReady()
-	head := e.head(d, a.w, a.h)
-	a.putLines(head)
-	if a.h > 2*reasonsRows {
+	head := e.head(d, a.W, a.H)
+	a.PutLines(head)
+	if a.H > 2*reasonsRows {
 		head = append(head, nil)
 	}
 	e.drawForecast(body(len(head)), d)
@@ -43,14 +43,14 @@ func (e *election) head(d *dashboard, w, h int) []line {
 	risk, warnings := e.verdict(d)
 	risk = slices.Clone(risk)
 	for i := range risk {
-		if risk[i].st == good && (len(warnings) > 0 || len(risk) > 1) { // green says that nothing else does harm
-			risk[i].st = plain
+		if risk[i].Style == good && (len(warnings) > 0 || len(risk) > 1) { // green says that nothing else does harm
+			risk[i].Style = plain
 		}
 	}
 	lines := e.forecast.rescueLines(d.frame, w)
 	lines = append(lines, wrap(slices.Concat(e.forecast.outcome, risk), w, 0)...)
-	if remark := e.remark(d); remark.text != "" {
-		lines = append(lines, wrapText(remark.st, remark.text, w, 0)...)
+	if remark := e.remark(d); remark.Text != "" {
+		lines = append(lines, wrapText(remark.Style, remark.Text, w, 0)...)
 	}
 	if !canStepThrough(d) && e.forecast.run != nil {
 		lines = append(lines, wrapText(faint, stepElsewhere("L"), w, 0)...)
@@ -76,11 +76,11 @@ func (e *election) head(d *dashboard, w, h int) []line {
 // remark is the line below the outcome.
 func (e *election) remark(d *dashboard) span {
 	switch {
-	case e.message.text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
+	case e.message.Text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
 		return span{heading, "Demo 2 of 3: press s to step through the preferred election"}
-	case e.message.text == "" && d.inAct(brokerIsBack):
+	case e.message.Text == "" && d.inAct(brokerIsBack):
 		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
-	case e.message.text != "" || e.forecast.run == nil:
+	case e.message.Text != "" || e.forecast.run == nil:
 		return e.message
 	case d.frame.Mode == model.ObserveMode:
 		return span{warn, "Only a preview: observe mode is read-only. To do it, run kstate admin."}
@@ -98,13 +98,13 @@ func (e *election) drawMethods(a area, f *model.Frame) area {
 		strategiesWidth = 75  // from which Kafka's strategies fit into one row
 		countsWidth     = 160 // from which all methods do, with their counts
 	)
-	counted := a.w >= countsWidth && *e.scope() == e.rowScope
+	counted := a.W >= countsWidth && *e.scope() == e.rowScope
 	offered := e.offered(f)
 	names := make([]string, len(offered))
 	for i, number := range offered {
 		m := methods[number]
 		names[i] = itoa(number+1) + " " + m.name
-		if a.w < strategiesWidth {
+		if a.W < strategiesWidth {
 			names[i] = strings.Replace(names[i], "controlled ", "", 1)
 		}
 		if n, known := e.changes[m.strategy]; known && counted {
@@ -115,7 +115,7 @@ func (e *election) drawMethods(a area, f *model.Frame) area {
 	if e.method != undecided {
 		a.Put(0, 0, faint, methods[e.method].means)
 	}
-	if a.h < viewHeight {
+	if a.H < viewHeight {
 		return a.Below(1)
 	}
 	return a.Below(2)
@@ -138,19 +138,19 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	switch {
 	case d.w >= electionWide:
 		var side area
-		a, side = a.Split(a.w * 11 / 20)
-		brokers = min(brokers, side.h-reasonsRows)
-		drawLeaders(side.Sub(0, 0, side.w, brokers-1), d.frame, nowAndAfter, c.leaders)
+		a, side = a.Split(a.W * 11 / 20)
+		brokers = min(brokers, side.H-reasonsRows)
+		drawLeaders(side.Sub(0, 0, side.W, brokers-1), d.frame, nowAndAfter, c.leaders)
 		drawReasons(side.Below(brokers), &row)
 	case e.explains:
-		h := min(reasonsRows, len(row.why)+2, a.h*3/5)
-		drawReasons(a.Sub(0, 0, a.w, h), &row)
+		h := min(reasonsRows, len(row.why)+2, a.H*3/5)
+		drawReasons(a.Sub(0, 0, a.W, h), &row)
 		a = a.Below(h)
 	default:
-		if brokers > min(reasonsRows, a.h-leastGrid) { // a few are shown in full
-			brokers = min(brokers, a.h*2/5)
+		if brokers > min(reasonsRows, a.H-leastGrid) { // a few are shown in full
+			brokers = min(brokers, a.H*2/5)
 		}
-		drawLeaders(a.Sub(0, 0, a.w, brokers-1), d.frame, nowAndAfter, c.leaders)
+		drawLeaders(a.Sub(0, 0, a.W, brokers-1), d.frame, nowAndAfter, c.leaders)
 		a = a.Below(brokers)
 	}
 	e.drawGroups(a, d)
@@ -173,10 +173,10 @@ func (e *election) drawGroups(a area, d *dashboard) {
 			reasons++
 		}
 	}
-	shown := min(reasons, max(1, (a.h-titles)/2))
+	shown := min(reasons, max(1, (a.H-titles)/2))
 	first := slices.IndexFunc(groups, func(g forecastGroup) bool { return g.reason != "" })
 	from := first + max(0, min(e.group-first+1, reasons)-shown)
-	room, next := a.h-titles-shown, (e.group+1)%len(groups)
+	room, next := a.H-titles-shown, (e.group+1)%len(groups)
 	for i, g := range groups {
 		hint := ""
 		if i == next && i != e.group {
@@ -191,7 +191,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 					info = fmt.Sprintf("%d of %d reasons; enter goes through them", shown, reasons)
 				}
 			}
-			onClick(a.Sub(0, 0, a.w, 1), open)
+			onClick(a.Sub(0, 0, a.W, 1), open)
 			a = a.Title(cmp.Or(g.title, effectNames[g.effect])+": "+itoa(tally[g.effect]), g.effect == groups[e.group].effect, info)
 		}
 		if g.reason != "" && i >= from && i < from+shown {
@@ -199,15 +199,15 @@ func (e *election) drawGroups(a area, d *dashboard) {
 			if g.waitsFor != model.NoBroker && g.waitsFor == e.startable(d) {
 				x = a.Put(a.Put(x, 0, keyName, "f"), 0, plain, " starts it") + keyGap
 			}
-			if x+width(hint) <= a.w {
+			if x+width(hint) <= a.W {
 				a.Put(x, 0, faint, hint)
 			}
-			onClick(a.Sub(0, 0, a.w, 1), open)
+			onClick(a.Sub(0, 0, a.W, 1), open)
 			a = a.Below(1)
 		}
 		if i == e.group {
 			h := min(room, g.rows.to+1)
-			e.drawRows(a.Sub(0, 0, a.w, h), d.frame, &g)
+			e.drawRows(a.Sub(0, 0, a.W, h), d.frame, &g)
 			a = a.Below(h)
 		}
 	}
@@ -215,14 +215,14 @@ func (e *election) drawGroups(a area, d *dashboard) {
 
 // drawRows lists partitions. The last line counts those that follow.
 func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
-	places := e.rows.rows(g.rows, max(1, a.h-1))
+	places := e.rows.rows(g.rows, max(1, a.H-1))
 	var rows []forecastRow
 	names, details := 0, 0
 	for _, i := range places {
 		r := g.row(f, i)
-		rows, names, details = append(rows, r), max(names, width(r.name(f.Cluster(), a.w))), max(details, width(r.detail))
+		rows, names, details = append(rows, r), max(names, width(r.name(f.Cluster(), a.W))), max(details, width(r.detail))
 	}
-	room := a.w - width("   ") - keyGap - width("1001 → 1002")
+	room := a.W - width("   ") - keyGap - width("1001 → 1002")
 	if g.byTopic {
 		room -= len("100 partitions") - width("1001 → 1002")
 	}
@@ -244,12 +244,12 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		if details == 0 {
 			r.detail = ""
 		}
-		a.putLine(y, line{{plain, "   " + pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
+		a.PutLine(y, line{{plain, "   " + pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
 		if places[y] == e.rows.cursor {
 			a.Put(1, y, plain, "►")
 			a.Select(y)
 		}
-		onRow(a.Sub(0, y, a.w, 1), false, func() { e.rows.choose(places[y]) })
+		onRow(a.Sub(0, y, a.W, 1), false, func() { e.rows.choose(places[y]) })
 	}
 	end := e.rows.top + len(rows)
 	switch more := g.rows.to - end; {
@@ -268,12 +268,12 @@ func drawReasons(a area, r *forecastRow) {
 	case r.from == r.to:
 		title = "Why " + r.String() + " stays on broker " + itoa(r.to)
 	}
-	a = a.Title(withoutTopic(line{{plain, title}}, r.Topic, a.w-frameWidth).text(), false, "")
+	a = a.Title(withoutTopic(line{{plain, title}}, r.Topic, a.W-frameWidth).Text(), false, "")
 	var lines []line
 	for _, l := range r.why {
-		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.w, 3)...)
+		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.W, 3)...)
 	}
-	a.putLines(lines)
+	a.PutLines(lines)
 }
 
 // leadersNow counts the leaders where there is no change to show.
@@ -299,16 +299,16 @@ const (
 // change most, and sums up the others.
 func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
 	title := "Leaders per broker: " + times
-	if width(title)+frameWidth > a.w {
+	if width(title)+frameWidth > a.W {
 		title = "Leaders: " + times
 	}
 	a = a.Title(title, false, "")
 	shown, most := all, 1
-	if len(all) > a.h && a.h > 0 {
+	if len(all) > a.H && a.H > 0 {
 		size := func(c model.LeaderCount) int { return max(leaderGain(c), -leaderGain(c)) }
 		sorted := slices.SortedStableFunc(slices.Values(all), func(x, y model.LeaderCount) int { return cmp.Or(size(y)-size(x), y.Before-x.Before) })
-		shown = sorted[:a.h-1]
-		a.Put(1, a.h-1, faint, otherBrokers(sorted[a.h-1:]))
+		shown = sorted[:a.H-1]
+		a.Put(1, a.H-1, faint, otherBrokers(sorted[a.H-1:]))
 	}
 	ids := 0
 	for _, c := range all {
@@ -331,7 +331,7 @@ func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) 
 		}
 		x += digits + 1 + keyGap
 		const longestBar = 40
-		room := max(0, min(longestBar, a.w-x-1))
+		room := max(0, min(longestBar, a.W-x-1))
 		a.Put(x, y, st, bar(changed, max(c.Before, c.After()), most, room))
 		a.Put(x, y, faint, bar("▇", min(c.Before, c.After()), most, room))
 	}

@@ -192,7 +192,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 	for i := range c.Fix {
 		x := &c.Fix[i]
 		cost := fixCost(x, c)
-		item := menuItem{text: fixTitle(&x.Remedy), note: cost.text, noteStyle: cost.st}
+		item := menuItem{text: fixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
 		item.folded = i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
 		if x.Worst() == model.HarmsWrites { // the next line names the side effect
 			item.note = ""

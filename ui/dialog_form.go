@@ -86,8 +86,8 @@ func (f *form) aboutLines(w int) (lines []line) {
 }
 
 func (f *form) draw(a area, d *dashboard) {
-	about := f.aboutLines(a.w)
-	a.putLines(about)
+	about := f.aboutLines(a.W)
+	a.PutLines(about)
 	y := len(about)
 	for i := range f.fields {
 		x := &f.fields[i]
@@ -97,9 +97,9 @@ func (f *form) draw(a area, d *dashboard) {
 		}
 		a.Put(0, y, st, x.label)
 		if f.wide {
-			x.input.draw(a.Sub(labelWidth/2, y, a.w, 1), i == f.at)
+			x.input.draw(a.Sub(labelWidth/2, y, a.W, 1), i == f.at)
 		} else if x.long && x.input.value() != "" {
-			x.input.draw(a.Sub(labelWidth, y, a.w, 1), i == f.at)
+			x.input.draw(a.Sub(labelWidth, y, a.W, 1), i == f.at)
 		} else {
 			x.input.draw(a.Sub(labelWidth, y, inputWidth, 1), i == f.at)
 			a.Put(labelWidth+inputWidth+2, y, faint, x.hint)
@@ -110,11 +110,11 @@ func (f *form) draw(a area, d *dashboard) {
 		p.draw(a.Below(y), d.frame.Cluster())
 	}
 	if f.err == "" && f.below != nil {
-		a.Below(y + 1).putLines(f.below(d, f.values()))
+		a.Below(y + 1).PutLines(f.below(d, f.values()))
 	}
-	for i, l := range wrapText(bad, f.err, a.w, 0) {
+	for i, l := range wrapText(bad, f.err, a.W, 0) {
 		if i < errorRows {
-			a.putLine(y+i, l)
+			a.PutLine(y+i, l)
 		}
 	}
 }

@@ -98,7 +98,7 @@ func keyLines(d *dashboard) []line {
 			for _, k := range g.keys {
 				l := line{{keyName, pad(k.keys, helpKey)}, {plain, k.does}}
 				if k.lacking(d) {
-					l = line{{faint, l.text()}}
+					l = line{{faint, l.Text()}}
 				}
 				sides[i] = append(sides[i], l)
 			}
@@ -108,7 +108,7 @@ func keyLines(d *dashboard) []line {
 	lines := sides[0]
 	for y, right := range sides[1] {
 		if d.w >= 2*helpColumn+frameWidth && y < len(sides[0]) {
-			lines[y] = append(append(lines[y], span{plain, pad("", helpColumn-width(lines[y].text()))}), right...)
+			lines[y] = append(append(lines[y], span{plain, pad("", helpColumn-width(lines[y].Text()))}), right...)
 		} else {
 			lines = append(lines, right)
 		}

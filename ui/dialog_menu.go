@@ -85,7 +85,7 @@ func (m *menu) lines(i, w, notes int) []line {
 		more = nil
 	}
 	text, note := line{{plain, pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
-	used := width(text.text())
+	used := width(text.Text())
 	if gap := max(keyGap, notes-used); m.terse || used+gap+width(x.note) <= w {
 		return append([]line{append(text, span{plain, pad("", gap)}, note)}, underItem(w, more...)...)
 	}
@@ -105,7 +105,7 @@ func underItem(w int, lines ...line) (out []line) {
 
 func (m *menu) draw(a area, _ *dashboard) {
 	if len(m.about) > 0 {
-		a.putLines(m.about)
+		a.PutLines(m.about)
 		a = a.Below(len(m.about) + 1)
 	}
 	if len(m.items) == 0 {
@@ -113,8 +113,8 @@ func (m *menu) draw(a area, _ *dashboard) {
 		return
 	}
 	m.settle()
-	notes := m.notesColumn(a.w)
-	lines := func(i int) []line { return m.lines(i, a.w, notes) }
+	notes := m.notesColumn(a.W)
+	lines := func(i int) []line { return m.lines(i, a.W, notes) }
 	// fitting is how many items from top on fit into h rows; at least one.
 	fitting := func(top, h int) (n int) {
 		for ; top+n < len(m.items); n++ {
@@ -125,25 +125,25 @@ func (m *menu) draw(a area, _ *dashboard) {
 		}
 		return max(n, 1)
 	}
-	m.shown = fitting(0, a.h)
+	m.shown = fitting(0, a.H)
 	if m.shown == len(m.items) {
 		m.top = 0
 	} else {
-		m.top = min(max(m.top, m.at-a.h), m.at)
+		m.top = min(max(m.top, m.at-a.H), m.at)
 		if m.top == m.at && m.at > 0 && m.items[m.at-1].heading {
 			m.top--
 		}
-		for m.shown = fitting(m.top, a.h-1); m.top+m.shown <= m.at; m.shown = fitting(m.top, a.h-1) {
+		for m.shown = fitting(m.top, a.H-1); m.top+m.shown <= m.at; m.shown = fitting(m.top, a.H-1) {
 			m.top++
 		}
-		a.Put(0, a.h-1, faint, m.hidden())
-		a.h--
+		a.Put(0, a.H-1, faint, m.hidden())
+		a.H--
 	}
 	for i := m.top; i < m.top+m.shown; i++ {
 		block := lines(i)
-		a.putLines(block)
+		a.PutLines(block)
 		if !m.items[i].heading {
-			onRow(a.Sub(0, 0, a.w, len(block)), i == m.at, func() { m.at = i })
+			onRow(a.Sub(0, 0, a.W, len(block)), i == m.at, func() { m.at = i })
 			if i == m.at {
 				a.Select(0)
 			}

@@ -12,7 +12,7 @@ func (s *screen) styleOf(t *testing.T, text string) style {
 	t.Helper()
 	for y, row := range strings.Split(s.text(), "\n") {
 		if before, _, found := strings.Cut(row, text); found {
-			return s.canvas.All().At(width(before), y).style
+			return s.canvas.All().At(width(before), y).Style
 		}
 	}
 	t.Fatalf("no %q in\n%s", text, s.text())

@@ -34,7 +34,7 @@ func (h *pages) size(d *dashboard) (int, int) {
 	return h.width, len(h.broken(min(h.width, d.w-frameWidth))) + 1
 }
 
-func (h *pages) draw(a area, _ *dashboard) { h.scroll.draw(a, columns{left: h.broken(a.w)}) }
+func (h *pages) draw(a area, _ *dashboard) { h.scroll.Draw(a, columns{Left: h.broken(a.W)}) }
 
 func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
@@ -45,7 +45,7 @@ func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			return outcome{open: newNames(d)}
 		}
 	}
-	h.scroll.move(movementOf(k))
+	h.scroll.Move(movementOf(k))
 	return outcome{}
 }
 

@@ -161,12 +161,12 @@ func (p *palette) size(*dashboard) (w, h int) { return detailWidth, paletteRows 
 
 func (p *palette) draw(a area, d *dashboard) {
 	x := a.Put(0, 0, keyName, ": ")
-	p.typed.draw(a.Sub(x, 0, a.w-x, 1), true)
+	p.typed.draw(a.Sub(x, 0, a.W-x, 1), true)
 	const noteRows = 2 // for the description of the selected command, which its row may have cut
-	p.menu.draw(a.Sub(0, 1, a.w, a.h-1-noteRows), d)
+	p.menu.draw(a.Sub(0, 1, a.W, a.H-1-noteRows), d)
 	if len(p.items) > 0 {
 		x := &p.items[p.at]
-		a.Below(a.h-noteRows).putText(x.noteStyle, strings.TrimSpace(x.note))
+		a.Below(a.H-noteRows).PutText(x.noteStyle, strings.TrimSpace(x.note))
 	}
 }
 

@@ -100,15 +100,15 @@ func (p *picker) draw(a area, v *model.View) {
 		info = "the first " + info + "; type more"
 	}
 	a = a.Title("Type to filter", false, info)
-	top := max(0, p.at-a.h+1)
-	shown, names := p.choices[top:min(len(p.choices), top+a.h)], 0
+	top := max(0, p.at-a.H+1)
+	shown, names := p.choices[top:min(len(p.choices), top+a.H)], 0
 	for _, c := range shown {
 		names = max(names, width(c.value))
 	}
 	for y, c := range shown {
-		name := fitNames(v, line{{plain, c.value}}, a.w-1).text()
-		a.putLine(y, line{{plain, " " + pad(name, names+keyGap)}, c.note})
-		onRow(a.Sub(0, y, a.w, 1), top+y == p.at, func() { p.at = top + y })
+		name := fitNames(v, line{{plain, c.value}}, a.W-1).Text()
+		a.PutLine(y, line{{plain, " " + pad(name, names+keyGap)}, c.note})
+		onRow(a.Sub(0, y, a.W, 1), top+y == p.at, func() { p.at = top + y })
 		if top+y == p.at {
 			a.Select(y)
 		}

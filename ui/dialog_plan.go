@@ -104,9 +104,9 @@ const planRowWidth = 80 - frameWidth
 func deletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
 	for _, l := range summary {
 		if l.Kind == model.PlanTitle {
-			l.Text = withoutTopic(line{{plain, l.Text}}, topic, planRowWidth).text()
+			l.Text = withoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
 		} else if !strings.Contains(l.Text, " --") { // a command must stay as it is
-			l.Text = withoutTopic(line{{plain, l.Text}}, topic, 0).text()
+			l.Text = withoutTopic(line{{plain, l.Text}}, topic, 0).Text()
 		}
 		short = append(short, l)
 	}
@@ -278,20 +278,20 @@ func (c *consent) draw(a area, d *dashboard) {
 		return
 	}
 	c.sight.drawn = true
-	foot := a.Below(a.h - c.footRows(d, a.w))
-	c.body().draw(a.Sub(0, 0, a.w, a.h-foot.h), d)
-	foot.Fill(0, 0, a.w, border, "─")
+	foot := a.Below(a.H - c.footRows(d, a.W))
+	c.body().draw(a.Sub(0, 0, a.W, a.H-foot.H), d)
+	foot.Fill(0, 0, a.W, border, "─")
 	c.drawFoot(foot.Below(1), d)
 }
 
 // drawFoot asks for consent, or shows the outcome.
 func (c *consent) drawFoot(a area, d *dashboard) {
 	if c.given {
-		a.putLines(c.outcomeLines(d, a.w, a.h))
+		a.PutLines(c.outcomeLines(d, a.W, a.H))
 		return
 	}
-	question := c.question(d, a.w)
-	a.Take(len(question)).putLines(question)
+	question := c.question(d, a.W)
+	a.Take(len(question)).PutLines(question)
 	if c.needsName() {
 		c.typed.draw(a.Take(1), true)
 	}
@@ -338,7 +338,7 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s == "tab":
 		c.exact = !c.exact
 	case s == "up", s == "down", s == "pgup", s == "pgdown":
-		c.body().scroll.move(movementOf(k))
+		c.body().scroll.Move(movementOf(k))
 	case s == "enter" && !c.asking():
 		return outcome{close: 1}
 	case !c.needsName():
@@ -350,7 +350,7 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			return c.agree(d, c.answer)
 		}
 	default:
-		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).text()
+		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).Text()
 	}
 	return outcome{}
 }

@@ -29,7 +29,7 @@ func (q *question) broken(w int) (out []line) {
 	return out
 }
 
-func (q *question) draw(a area, _ *dashboard) { a.putLines(q.broken(a.w)) }
+func (q *question) draw(a area, _ *dashboard) { a.PutLines(q.broken(a.W)) }
 
 func (q *question) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {

@@ -60,7 +60,7 @@ func (s *stepDetail) follow(d *dashboard) {
 		return
 	}
 	if s.of == nil || s.of.Position != f.Position {
-		s.scroll.y = 0
+		s.scroll.Y = 0
 	}
 	s.of, s.rows = f, nil
 	if f.At == nil {

@@ -94,7 +94,7 @@ func TestRecordDetailIsBounded(t *testing.T) {
 	}
 	found := false
 	for _, l := range lines {
-		found = found || strings.Contains(l.text(), "and 500 more")
+		found = found || strings.Contains(l.Text(), "and 500 more")
 	}
 	if !found {
 		t.Error("nothing says that entries are left out")
@@ -106,7 +106,7 @@ func TestListsWithinAnEntry(t *testing.T) {
 	r := &model.UpdateMetadataRequest{LiveBrokers: []model.Broker{{ID: 2, Epoch: 71, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Host: "b", Port: 9092}, {Listener: "SSL", Host: "::1", Port: 9093}}}, {ID: 3}}}
 	var b strings.Builder
 	for _, l := range fieldLines(r) {
-		b.WriteString(l.text() + "\n")
+		b.WriteString(l.Text() + "\n")
 	}
 	holds(t, "live brokers", b.String(), "  ID 2  epoch 71  endpoints PLAINTEXT://b:9092, SSL://[::1]:9093  rack none", "  ID 3  epoch 0  endpoints none  rack none")
 }
@@ -172,10 +172,10 @@ func TestWrap(t *testing.T) {
 	} {
 		var rows []string
 		for _, l := range wrap(line{{plain, c.text}}, c.w, c.own) {
-			if n := width(strings.TrimRight(l.text(), " ")); n > c.w {
-				t.Errorf("%q in %d: a row is %d wide: %q", c.text, c.w, n, l.text())
+			if n := width(strings.TrimRight(l.Text(), " ")); n > c.w {
+				t.Errorf("%q in %d: a row is %d wide: %q", c.text, c.w, n, l.Text())
 			}
-			rows = append(rows, strings.TrimRight(l.text(), " "))
+			rows = append(rows, strings.TrimRight(l.Text(), " "))
 		}
 		if got := strings.Join(rows, "\n"); got != c.want {
 			t.Errorf("%q in %d:\n%s\nwant\n%s", c.text, c.w, got, c.want)

@@ -80,7 +80,7 @@ func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	default:
 		return e.pages.press(d, k)
 	}
-	e.scroll.move(moveEnd)
+	e.scroll.Move(moveEnd)
 	return outcome{}
 }
 

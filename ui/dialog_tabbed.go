@@ -61,12 +61,12 @@ func drawChoices(a area, names []string, chosen int, numbers []int) area {
 		if i == chosen {
 			l = line{{heading, "[" + name + "]"}}
 		}
-		w := width(l.text())
-		if x > 0 && x+w > a.w {
+		w := width(l.Text())
+		if x > 0 && x+w > a.W {
 			a, x = a.Below(1), 0
 		}
 		place := a.Sub(x, 0, w, 1)
-		place.putLine(0, l)
+		place.PutLine(0, l)
 		if numbers != nil {
 			onClick(place, func(d *dashboard) { d.press(tea.KeyPressMsg{Code: rune('1' + numbers[i]), Text: itoa(numbers[i] + 1)}) })
 		}

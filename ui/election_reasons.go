@@ -153,9 +153,9 @@ func standingLines(list []standing, n int, inferred bool) (lines []line) {
 	for _, x := range list {
 		mark, name := span{plain, "     "}, span{plain, "broker " + pad(itoa(x.broker), ids+keyGap)}
 		if x.wins {
-			mark, name.st = span{heading, "   ► "}, strong
+			mark, name.Style = span{heading, "   ► "}, strong
 		}
-		lines = append(lines, line{mark, name, {x.why.st, marked(x.why.text, inferred && x.why.text[0] != '~')}})
+		lines = append(lines, line{mark, name, {x.why.Style, marked(x.why.Text, inferred && x.why.Text[0] != '~')}})
 	}
 	if hidden > 0 {
 		lines = append(lines, line{{faint, "     and " + model.Plural(hidden, "more replica")}})

@@ -12,24 +12,24 @@ func drawEnsemble(a area, e *model.Ensemble) area {
 	if e == nil {
 		return a
 	}
-	height := min(len(e.Servers)+listChrome, a.h/2)
+	height := min(len(e.Servers)+listChrome, a.H/2)
 	info := fmt.Sprintf("%d of %d known to be serving", e.Count(model.ServerServing), len(e.Servers))
-	t := table{{title: "SERVER", width: len("SERVER"), gap: 1}, {title: "ROLE", width: 24}, {title: "LATENCY AVG / MAX", width: 20}}
+	t := table{{Title: "SERVER", Width: len("SERVER"), Gap: 1}, {Title: "ROLE", Width: 24}, {Title: "LATENCY AVG / MAX", Width: 20}}
 	for _, s := range e.Servers {
-		t[0].width = max(t[0].width, min(len(s.Address), a.w/2))
+		t[0].Width = max(t[0].Width, min(len(s.Address), a.W/2))
 	}
-	rows := t.header(a.TakeLast(height).Title("ZooKeeper", false, info))
+	rows := t.Header(a.TakeLast(height).Title("ZooKeeper", false, info))
 	for y, s := range e.Servers {
 		switch {
 		case s.State == model.ServerServing && s.Role == "": // only kstate's own session shows that
-			t.row(rows, y, plain, s.Address, s.State.String(), notKnown)
+			t.Row(rows, y, plain, s.Address, s.State.String(), notKnown)
 		case s.State == model.ServerServing:
 			latency := fmt.Sprintf("%.1f / %d ms", float64(s.Latency)/float64(time.Millisecond), s.MaxLatency.Milliseconds())
-			t.row(rows, y, plain, s.Address, s.Role, latency)
+			t.Row(rows, y, plain, s.Address, s.Role, latency)
 		case s.State.Out():
-			t.row(rows, y, bad, s.Address, s.State.String(), notKnown)
+			t.Row(rows, y, bad, s.Address, s.State.String(), notKnown)
 		default:
-			t.row(rows, y, faint, s.Address, s.State.String(), notKnown)
+			t.Row(rows, y, faint, s.Address, s.State.String(), notKnown)
 		}
 	}
 	return a

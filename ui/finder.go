@@ -381,7 +381,7 @@ func (l *finder[K, R]) drawEmpty(a area, why string) {
 	case l.searching():
 		why = "searching …"
 	case l.found != nil && l.found.unknown > 0:
-		a.putText(warn, "Cannot tell for "+model.Plural(l.found.unknown, l.kind.noun)+": "+l.found.why)
+		a.PutText(warn, "Cannot tell for "+model.Plural(l.found.unknown, l.kind.noun)+": "+l.found.why)
 		return
 	case l.query != "":
 		why = "nothing matches " + l.query + " (esc clears the filter)"

@@ -14,9 +14,9 @@ func (d *dashboard) drawFooter(a area) {
 	case d.prompt != nil:
 		d.drawPrompt(a)
 	case d.dialogs.len() == 0:
-		d.drawKeys(a.Sub(1, 0, a.w-1, 1))
+		d.drawKeys(a.Sub(1, 0, a.W-1, 1))
 	case liveFrame(d.frame).Urgent != "" || d.notices.current().text == "":
-		a.putLine(0, d.pauseWarnings())
+		a.PutLine(0, d.pauseWarnings())
 	default:
 		d.drawNotice(a)
 	}
@@ -24,16 +24,16 @@ func (d *dashboard) drawFooter(a area) {
 
 // drawPrompt shows the filter being typed, and what is wrong with it or which fields there are.
 func (d *dashboard) drawPrompt(a area) {
-	x, w := a.Put(0, 0, keyName, "/"), min(max(width(d.prompt.value())+1, 20), a.w*2/3)
+	x, w := a.Put(0, 0, keyName, "/"), min(max(width(d.prompt.value())+1, 20), a.W*2/3)
 	d.prompt.draw(a.Sub(x, 0, w, 1), true)
 	hint := span{faint, "enter keeps, esc clears; fields:"}
 	for _, f := range d.view.(searchable).fieldHelp()[1:] {
-		hint.text += " " + f[0]
+		hint.Text += " " + f[0]
 	}
 	if _, invalid := d.filter(); invalid != nil {
 		hint = span{warn, invalid.Error()}
 	}
-	a.Put(x+w+1, 0, hint.st, hint.text)
+	a.Put(x+w+1, 0, hint.Style, hint.Text)
 }
 
 const keyGap = 2 // columns between two keys
@@ -83,13 +83,13 @@ func (d *dashboard) drawKeys(a area) {
 	if !d.showsSteps() && d.frame.Past == nil { // elsewhere, what the view offers matters more
 		keys[stepping], keys[viewing] = keys[viewing], keys[stepping]
 	}
-	room, x := a.w-keysWidth(keys[always]), 0
+	room, x := a.W-keysWidth(keys[always]), 0
 	for _, group := range keys[stepping:always] {
 		for i, h := range group {
 			if x+helpWidthOf(h)+keyGap > room {
 				continue
 			}
-			if i == 0 && x > 0 && a.w >= roomy && x+helpWidthOf(h)+2*keyGap < room {
+			if i == 0 && x > 0 && a.W >= roomy && x+helpWidthOf(h)+2*keyGap < room {
 				x = a.Put(x, 0, border, "│") + keyGap
 			}
 			x = drawKey(a, x, h)

@@ -340,8 +340,8 @@ func (s *screen) text() string {
 // cellsOf copies the cells of a canvas, row by row.
 func cellsOf(c *canvas) (cells []cell) {
 	a := c.All()
-	for y := range a.h {
-		for x := range a.w {
+	for y := range a.H {
+		for x := range a.W {
 			cells = append(cells, a.At(x, y))
 		}
 	}

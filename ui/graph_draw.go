@@ -104,7 +104,7 @@ func (s *scene) draw(a area, p *graph.Pair, offer func(graphItem, []area)) {
 	}
 	s.drawPicture(a, p.Partitions, model.PartitionStateMachine, offer)
 	if at := p.ReplicasAt; p.Replicas.H > 0 {
-		s.drawPicture(a.Sub(at.X, at.Y, a.w, a.h), p.Replicas, model.ReplicaStateMachine, offer)
+		s.drawPicture(a.Sub(at.X, at.Y, a.W, a.H), p.Replicas, model.ReplicaStateMachine, offer)
 	}
 }
 
@@ -128,7 +128,7 @@ func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 	s.drawTitle(a, p, m)
 	widest := 0
 	for i := range p.Nodes {
-		widest = max(widest, membersPlace(a, &p.Nodes[i]).w)
+		widest = max(widest, membersPlace(a, &p.Nodes[i]).W)
 	}
 	for i := range p.Nodes {
 		s.drawNode(a, &p.Nodes[i], widest)
@@ -152,12 +152,12 @@ func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 func (s *scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	title, remark := s.titleOf(m)
 	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
-		a.w = free - 1
+		a.W = free - 1
 	}
 	x := a.Put(0, 0, heading, title)
 	switch {
 	case s.of != "":
-		a.Put(x, 0, plain, " of "+s.topicName(a.w-x-len(" of ")))
+		a.Put(x, 0, plain, " of "+s.topicName(a.W-x-len(" of ")))
 		return
 	case remark != "":
 		x = a.Put(x+1, 0, warn, remark)
@@ -194,11 +194,11 @@ func (s *scene) topicName(w int) string {
 
 func (s *scene) drawNode(a area, n *graph.Node, widest int) {
 	place := membersPlace(a, n)
-	members := membersOf(&s.Census, n.State, place.w, widest)
-	if members.st != faint {
-		a.Sub(n.X, n.Y, n.W, n.H).Restyle(members.st)
+	members := membersOf(&s.Census, n.State, place.W, widest)
+	if members.Style != faint {
+		a.Sub(n.X, n.Y, n.W, n.H).Restyle(members.Style)
 	}
-	place.Put(0, 0, members.st, members.text)
+	place.Put(0, 0, members.Style, members.Text)
 }
 
 func lightEdge(a area, p *graph.Picture, t traffic) {

@@ -358,6 +358,6 @@ func TestEveryItemSaysWhatItMeans(t *testing.T) {
 		if s.typed("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.isState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
-		holds(t, "its meaning", s.text(), item.meaning().text())
+		holds(t, "its meaning", s.text(), item.meaning().Text())
 	}
 }

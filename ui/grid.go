@@ -70,21 +70,21 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 	a = a.Title(name, focused, l.info(n)+l.rankInfo(f))
 	var texts [][]string
 	var styles []style
-	for _, key := range l.rows(s, a.h-1) {
+	for _, key := range l.rows(s, a.H-1) {
 		r := l.kind.row(f, key)
 		cells := l.kind.cells(r)
 		texts, styles = append(texts, cells), append(styles, dress(r, cells))
 	}
-	t := l.fit(texts, a.w)
-	t.place(func(i, x, w int) {
+	t := l.fit(texts, a.W)
+	t.Place(func(i, x, w int) {
 		onClick(a.Sub(x, 0, w, 1), func(*dashboard) { l.sortBy(i) })
 	})
-	a = t.header(a)
+	a = t.Header(a)
 	l.drawRows(a, s, focused, func(y int, key K) {
 		if l.kind.short != nil {
-			texts[y][0] = l.kind.short(f.Cluster(), key, t[0].width)
+			texts[y][0] = l.kind.short(f.Cluster(), key, t[0].Width)
 		}
-		t.row(a, y, styles[y], texts[y]...)
+		t.Row(a, y, styles[y], texts[y]...)
 	})
 	l.drawEmpty(a, "no "+l.kind.noun+"s")
 }
@@ -99,15 +99,15 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 	over := len(t) - 1 - w
 	for i, c := range l.kind.columns {
 		field := l.kind.fields.Find(c.field)
-		t[i] = column{title: c.title, right: field.Number != nil && c.text == nil} // or it runs into the next
+		t[i] = column{Title: c.title, Right: field.Number != nil && c.text == nil} // or it runs into the next
 		if field == l.by {
-			t[i].title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
+			t[i].Title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}
 		if l.widths[i] == 0 && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, func(row []string) bool { return row[i] != notKnown }) {
 			over--
 			continue
 		}
-		l.widths[i] = max(l.widths[i], width(t[i].title))
+		l.widths[i] = max(l.widths[i], width(t[i].Title))
 		for _, row := range rows {
 			l.widths[i] = max(l.widths[i], min(width(row[i]), w))
 		}
@@ -129,9 +129,9 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 		widths[slices.Index(widths, slices.Max(widths))]--
 	}
 	for i := range t {
-		t[i].width, t[i].gap = widths[i], min(-over/len(t), 2)
+		t[i].Width, t[i].Gap = widths[i], min(-over/len(t), 2)
 		if widths[i] == 0 {
-			t[i].gap = -1
+			t[i].Gap = -1
 		}
 	}
 	return t

@@ -95,12 +95,12 @@ func printable(s string) string {
 // draw shows the part of the text around the cursor. It looks only at that part, so that a
 // long text costs no more than a short one.
 func (in *input) draw(a area, focused bool) {
-	a.Fill(0, 0, a.w, field, " ")
+	a.Fill(0, 0, a.W, field, " ")
 	text, at := []rune(in.value()), in.field.Position()
 	from := at
 	for w := 0; from > 0; from-- {
 		w += width(string(text[from-1]))
-		if w >= a.w {
+		if w >= a.W {
 			break
 		}
 	}
@@ -109,7 +109,7 @@ func (in *input) draw(a area, focused bool) {
 		st |= selected
 	}
 	a.Put(0, 0, st, string(text[from:]))
-	if x := width(string(text[from:at])); focused && x < a.w {
+	if x := width(string(text[from:at])); focused && x < a.W {
 		a.Sub(x, 0, 1, 1).Restyle(field | selected)
 	}
 	if in.full {

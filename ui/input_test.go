@@ -87,7 +87,7 @@ func TestInputShowsTheCursor(t *testing.T) {
 	in.field.CursorStart()
 	c.Reset(10, 1)
 	in.draw(c.All(), true)
-	if got := c.Text(); got != "abcdefghi…\n" || c.All().At(0, 0).style != field|selected {
+	if got := c.Text(); got != "abcdefghi…\n" || c.All().At(0, 0).Style != field|selected {
 		t.Errorf("the beginning shows %q", got)
 	}
 }

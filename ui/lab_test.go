@@ -71,7 +71,7 @@ func (o *operator) play(steps string) (keys int) {
 			badge, pattern, _ := strings.Cut(text, " ")
 			wanted := regexp.MustCompile(pattern)
 			o.until(step, func() bool {
-				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(recordLine(nextRecord(o.frame)).text)
+				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(recordLine(nextRecord(o.frame)).Text)
 			})
 			continue
 		}

@@ -35,11 +35,11 @@ func (d *dashboard) render() {
 	}
 	if !d.hasFrame() {
 		a.Put(1, 0, faint, "Waiting for data from the cluster. Press q to quit.")
-		d.drawNotice(a.Sub(1, a.h-2, a.w, 1))
+		d.drawNotice(a.Sub(1, a.H-2, a.W, 1))
 	} else {
-		d.drawFrame(a.Sub(0, 0, a.w, a.h-1))
+		d.drawFrame(a.Sub(0, 0, a.W, a.H-1))
 	}
-	d.drawFooter(a.Sub(0, a.h-1, a.w, 1))
+	d.drawFooter(a.Sub(0, a.H-1, a.W, 1))
 	for _, g := range d.dialogs.all() {
 		if w, _ := g.size(d); w == wholeScreen || g == d.dialogs.top() { // a box on a box is hard to read
 			drawDialog(a, d, g)
@@ -48,7 +48,7 @@ func (d *dashboard) render() {
 }
 
 func (d *dashboard) drawTooSmall(a area) {
-	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("this is %dx%d.", a.w, a.h), "Only q works."}
+	lines := []string{"Terminal too small.", fmt.Sprintf("kstate needs %dx%d,", minWidth, minHeight), fmt.Sprintf("this is %dx%d.", a.W, a.H), "Only q works."}
 	if d.isAskingToQuit() {
 		lines = []string{"Quit? y or n"}
 	}
@@ -66,11 +66,11 @@ func (d *dashboard) drawFrame(a area) {
 		drawBanner(&a, d.frame)
 	}
 	if hint := d.demoHint(); hint != nil && d.isLow() { // it covers the address, which a demo does not need
-		row := header.Sub(len(" LAB  "), 0, a.w, 1)
+		row := header.Sub(len(" LAB  "), 0, a.W, 1)
 		row.Clear()
-		row.putLine(0, hint)
+		row.PutLine(0, hint)
 	} else if hint != nil {
-		a.Take(1).putLine(0, hint)
+		a.Take(1).PutLine(0, hint)
 	}
 	status := a.TakeLast(1)
 	hasStrip := d.drawStripIfRoom(&a)
@@ -80,9 +80,9 @@ func (d *dashboard) drawFrame(a area) {
 	case d.zoomed:
 		d.drawBody(a)
 	case d.showsSteps() && hasStrip:
-		d.drawStepView(d.drawMigration(a), d.remarks(a.w))
+		d.drawStepView(d.drawMigration(a), d.remarks(a.W))
 	case d.showsSteps():
-		d.drawStepView(d.drawMigration(a), d.heldStepLines(a.w))
+		d.drawStepView(d.drawMigration(a), d.heldStepLines(a.W))
 	case d.view == &d.home && !showsSummary(d.frame):
 		d.drawHome(a)
 	default:
@@ -107,8 +107,8 @@ func (d *dashboard) drawStripIfRoom(a *area) (drawn bool) {
 
 // drawBody shows the remarks, the view, and others around it as far as there is room.
 func (d *dashboard) drawBody(a area) {
-	remarks := d.remarks(a.w)
-	a.Take(len(remarks)).putLines(remarks)
+	remarks := d.remarks(a.W)
+	a.Take(len(remarks)).PutLines(remarks)
 	if d.frame.Past != nil && !d.showsSteps() {
 		d.drawTimeline(a.TakeLast(1))
 	}
@@ -118,14 +118,14 @@ func (d *dashboard) drawBody(a area) {
 	}
 	switch {
 	case d.zoomed && d.view == &d.graphs:
-		d.drawGraphs(a, graph.AllStates.Fitting(a.w, a.h))
+		d.drawGraphs(a, graph.AllStates.Fitting(a.W, a.H))
 	case d.zoomed:
 		d.drawView(a, d.view)
 	case d.view == &d.home:
 		d.drawHomeOfLogs(a)
 	case d.view == &d.topics:
 		d.drawTopics(a)
-	case d.view == &d.brokers && !d.frame.Mode.Beside() && a.h >= 2*len(d.frame.Brokers)+2*listChrome+2:
+	case d.view == &d.brokers && !d.frame.Mode.Beside() && a.H >= 2*len(d.frame.Brokers)+2*listChrome+2:
 		d.drawView(a.Take(len(d.frame.Brokers)+listChrome+1), &d.brokers)
 		d.drawView(a, &d.requests)
 	default:
@@ -139,13 +139,13 @@ const listChrome = 2
 // drawTopics shows the replicas of the selected topic below a short list, or beside a long one.
 func (d *dashboard) drawTopics(a area) {
 	var grid area
-	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+leastGrid <= a.h {
-		grid = a.TakeLast(a.h - n)
-	} else if a.w >= roomy+wideSide {
-		a, grid = a.Split(a.w - wideSide)
+	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+leastGrid <= a.H {
+		grid = a.TakeLast(a.H - n)
+	} else if a.W >= roomy+wideSide {
+		a, grid = a.Split(a.W - wideSide)
 	}
 	d.drawView(a, &d.topics)
-	if t, ok := d.topics.current(d.frame); ok && grid.h > 0 && t.view == d.frame.View {
+	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.view == d.frame.View {
 		drawTopicGrid(grid, d.frame, t.Topic, false)
 	}
 }

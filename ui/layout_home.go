@@ -25,7 +25,7 @@ const (
 )
 
 func layOutHome(a area) homeLayout {
-	if a.w >= sideBySide {
+	if a.W >= sideBySide {
 		return layOutColumns(a)
 	}
 	return layOutStack(a)
@@ -33,12 +33,12 @@ func layOutHome(a area) homeLayout {
 
 // layOutColumns has the findings above the graphs, and the short lists on their right.
 func layOutColumns(a area) (l homeLayout) {
-	left := a.Sub(0, 0, graphsWidth+(a.w-sideBySide)/3, a.h)
-	right := a.Sub(left.w+gutter, 0, a.w, a.h)
+	left := a.Sub(0, 0, graphsWidth+(a.W-sideBySide)/3, a.H)
+	right := a.Sub(left.W+gutter, 0, a.W, a.H)
 
 	l.drawings = homeDrawings(left, 0)
 	graphs := graphsHeight(l.drawings)
-	findings := left.h - graphs
+	findings := left.H - graphs
 	if findings > mostFindings+leastGrid {
 		findings = mostFindings
 	}
@@ -46,8 +46,8 @@ func layOutColumns(a area) (l homeLayout) {
 	l.graphs = left.Take(graphs)
 	l.partitions = left
 
-	l.leaders = right.Take(min(findings, right.h/2))
-	l.queue = right.Take(max(leastQueue+1, right.h*2/5))
+	l.leaders = right.Take(min(findings, right.H/2))
+	l.queue = right.Take(max(leastQueue+1, right.H*2/5))
 	l.events = right
 	return l
 }
@@ -56,17 +56,17 @@ func layOutColumns(a area) (l homeLayout) {
 func layOutStack(a area) (l homeLayout) {
 	l.drawings = homeDrawings(a, leastQueue+logHeight)
 	graphs := graphsHeight(l.drawings)
-	spare := a.h - graphs - usualFindings - leastQueue
+	spare := a.H - graphs - usualFindings - leastQueue
 
 	queue := leastQueue + max(0, spare/6)
 	findings := min(mostFindings, usualFindings+spare/3)
-	if rest := a.h - graphs - queue - findings; rest < logHeight {
+	if rest := a.H - graphs - queue - findings; rest < logHeight {
 		findings += rest
 	}
 	l.findings = a.Take(findings)
 	l.graphs = a.Take(graphs)
 	l.queue = a.Take(queue)
-	if a.h >= 2*leastLeaders {
+	if a.H >= 2*leastLeaders {
 		l.leaders = a.Take(leastLeaders)
 	}
 	l.events = a
@@ -76,11 +76,11 @@ func layOutStack(a area) (l homeLayout) {
 // homeDrawings chooses the graphs for a column that has the findings above them. Boxes must leave some rows below.
 func homeDrawings(column area, below int) *graph.Pair {
 	switch {
-	case column.w < usualWidth:
+	case column.W < usualWidth:
 		return nil
-	case column.h >= usualFindings+graphsHeight(graph.Boxed())+below:
+	case column.H >= usualFindings+graphsHeight(graph.Boxed())+below:
 		return graph.Boxed()
-	case column.h >= leastFindings+graphsHeight(graph.Flat())+leastQueue:
+	case column.H >= leastFindings+graphsHeight(graph.Flat())+leastQueue:
 		return graph.Flat()
 	}
 	return nil
@@ -105,10 +105,10 @@ func (d *dashboard) drawHome(a area) {
 	if f.Past != nil {
 		d.drawTimeline(l.findings.TakeLast(1))
 	}
-	remarks := cutLines(d.remarks(l.findings.w), l.findings.h-leastFindings)
-	l.findings.TakeLast(len(remarks)).putLines(remarks)
-	migration := d.migrationPane(l.findings.w, a.h)
-	if migration.height() <= l.findings.h-leastFindings {
+	remarks := cutLines(d.remarks(l.findings.W), l.findings.H-leastFindings)
+	l.findings.TakeLast(len(remarks)).PutLines(remarks)
+	migration := d.migrationPane(l.findings.W, a.H)
+	if migration.height() <= l.findings.H-leastFindings {
 		migration.draw(l.findings.TakeLast(migration.height()))
 		d.drawHomeGraphs(l.graphs, l.drawings)
 	} else {
@@ -117,7 +117,7 @@ func (d *dashboard) drawHome(a area) {
 
 	d.drawView(l.findings, &d.home)
 	d.drawView(l.queue, &d.deletion)
-	if l.events.h > 0 {
+	if l.events.H > 0 {
 		d.drawView(l.events, &d.episodes)
 	}
 	if f.Unaware() || f.View == nil {
@@ -125,17 +125,17 @@ func (d *dashboard) drawHome(a area) {
 		return
 	}
 	drawBrokerBars(l.leaders, f)
-	if l.partitions.h > 0 {
+	if l.partitions.H > 0 {
 		drawWorstPartitions(l.partitions, f)
 	}
 }
 
 func (d *dashboard) drawHomeGraphs(a area, drawings *graph.Pair) {
 	if drawings != nil {
-		if a.h > drawings.Height() {
+		if a.H > drawings.Height() {
 			a = a.Title("State machines", false, "")
 		}
-		a = a.Sub((a.w-drawings.Width())/2, 0, a.w, a.h)
+		a = a.Sub((a.W-drawings.Width())/2, 0, a.W, a.H)
 	}
 	d.drawGraphs(a, drawings)
 }

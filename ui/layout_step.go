@@ -52,11 +52,11 @@ func (d *dashboard) showsQueue() bool {
 // The places of the graphs follow from the size of the area and the kind of the request alone, so that they hold still
 // from its first step to its last. Whatever comes and goes takes its rows from the panes below them.
 func (d *dashboard) drawStepView(a area, remarks []line) {
-	eventsBelow := a.h >= mostStepRows+2*logHeight
+	eventsBelow := a.H >= mostStepRows+2*logHeight
 	if eventsBelow {
-		d.drawView(a.TakeLast(a.h-mostStepRows), &d.episodes)
+		d.drawView(a.TakeLast(a.H-mostStepRows), &d.episodes)
 	}
-	r, room := d.request(), a.h-narrationHeight
+	r, room := d.request(), a.H-narrationHeight
 	head, need, below := requestHeight, graphsFor(r), leastGrid
 	if d.showsQueue() {
 		head = d.queueHeight(room)
@@ -64,9 +64,9 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 	if need != graph.AllStates {
 		below += leastElection
 	}
-	g, graphs := graphsBeside(need, a.w, room-head-below)
+	g, graphs := graphsBeside(need, a.W, room-head-below)
 	if g == nil {
-		g, graphs = graphsBeside(need, a.w, min(room-head-(below-leastGrid), need.Smallest().Height())) // without the grid
+		g, graphs = graphsBeside(need, a.W, min(room-head-(below-leastGrid), need.Smallest().Height())) // without the grid
 	}
 	if d.showsQueue() {
 		d.drawView(a.Take(head), &d.deletion)
@@ -78,24 +78,24 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 	if !tall {
 		d.drawNarration(a.TakeLast(narrationHeight))
 	}
-	a.TakeLast(len(remarks)).putLines(remarks)
-	if !tall && a.h > graphs+below+1 {
-		a.TakeLast(1).Fill(0, 0, a.w, border, "─")
+	a.TakeLast(len(remarks)).PutLines(remarks)
+	if !tall && a.H > graphs+below+1 {
+		a.TakeLast(1).Fill(0, 0, a.W, border, "─")
 	}
-	beside := g != nil && a.w > max(g.Width(), usualWidth)+narrowSide
+	beside := g != nil && a.W > max(g.Width(), usualWidth)+narrowSide
 	if beside {
 		var side area
 		a, side = a.Split(max(g.Width(), usualWidth) + 1)
 		d.drawBesideGraphs(side, need, !eventsBelow)
 	}
 	middle := a.Take(graphs)
-	if g != nil && !beside && middle.w >= 2*g.Width() {
-		d.drawLeaderBars(middle.Sub(g.Width()+1, 0, middle.w, middle.h))
-		middle.w = g.Width()
+	if g != nil && !beside && middle.W >= 2*g.Width() {
+		d.drawLeaderBars(middle.Sub(g.Width()+1, 0, middle.W, middle.H))
+		middle.W = g.Width()
 	}
 	d.drawGraphs(middle, g)
 	if tall {
-		a.Take(1).Fill(0, 0, a.w, border, "─")
+		a.Take(1).Fill(0, 0, a.W, border, "─")
 		d.drawNarration(a.Take(narrationHeight))
 	}
 	d.drawBelowGraphs(a, r, beside)
@@ -122,19 +122,19 @@ func (d *dashboard) drawBelowGraphs(a area, r *story.Request, stepsBeside bool) 
 		return
 	}
 	if e := d.election(); e != nil && d.view == &d.graphs {
-		h := min(electionHeight(f, e), max(leastElection, a.h-leastGrid))
+		h := min(electionHeight(f, e), max(leastElection, a.H-leastGrid))
 		switch {
-		case a.h-h >= leastGrid-1:
-			a.h = min(a.h, h+d.gridHeight(r)) // it stays near the grid
+		case a.H-h >= leastGrid-1:
+			a.H = min(a.H, h+d.gridHeight(r)) // it stays near the grid
 			d.drawElection(a.TakeLast(h), e, r)
 		case r == nil || r.Kind == story.Elects || e.Stage(f) < story.Told: // only one of them fits
-			d.drawElection(a.TakeLast(a.h), e, r)
+			d.drawElection(a.TakeLast(a.H), e, r)
 		}
 	}
 	t, inferred := d.following.States(f, d.following.Topic())
 	switch {
-	case a.h < 2:
-	case t != nil && !stepsBeside && a.h > t.PartitionCount()+2+logHeight:
+	case a.H < 2:
+	case t != nil && !stepsBeside && a.H > t.PartitionCount()+2+logHeight:
 		drawTopicGrid(a.Take(t.PartitionCount()+2), f, t, inferred)
 		d.drawSteps(a)
 	case t != nil:
@@ -163,9 +163,9 @@ func (d *dashboard) gridHeight(r *story.Request) int {
 func (d *dashboard) drawBesideGraphs(a area, need graph.Need, withEvents bool) {
 	switch {
 	case need != graph.AllStates && !d.frame.Unaware():
-		d.drawLeaderBars(a.TakeLast(min(len(d.frame.Brokers)+1, a.h/2)))
-	case withEvents && a.h >= 4*logHeight && !d.pace.isStill(d.frame):
-		d.drawView(a.TakeLast(a.h*2/5), &d.episodes)
+		d.drawLeaderBars(a.TakeLast(min(len(d.frame.Brokers)+1, a.H/2)))
+	case withEvents && a.H >= 4*logHeight && !d.pace.isStill(d.frame):
+		d.drawView(a.TakeLast(a.H*2/5), &d.episodes)
 	}
 	d.drawSteps(a)
 }

@@ -8,35 +8,35 @@ import (
 
 // span is a piece of a line in one style.
 type span struct {
-	st   style
-	text string
+	Style style
+	Text  string
 }
 
 type line []span
 
-// text is the line without styles.
-func (l line) text() string {
+// Text is the line without styles.
+func (l line) Text() string {
 	var b strings.Builder
 	for _, s := range l {
-		b.WriteString(s.text)
+		b.WriteString(s.Text)
 	}
 	return b.String()
 }
 
-// putLine draws a line.
-func (a area) putLine(y int, l line) {
+// PutLine draws a line.
+func (a area) PutLine(y int, l line) {
 	x := 0
 	for _, s := range l {
-		if x >= a.w && strings.TrimSpace(s.text) != "" { // the row is full
-			a.Put(a.w-1, y, s.st, ellipsis)
+		if x >= a.W && strings.TrimSpace(s.Text) != "" { // the row is full
+			a.Put(a.W-1, y, s.Style, ellipsis)
 			return
 		}
-		x = a.Put(x, y, s.st, s.text)
+		x = a.Put(x, y, s.Style, s.Text)
 	}
 }
 
-// putLines draws as many lines as fit.
-func (a area) putLines(lines []line) { drawLines(a, cutLines(lines, a.h), scroll{}) }
+// PutLines draws as many lines as fit.
+func (a area) PutLines(lines []line) { drawLines(a, cutLines(lines, a.H), scroll{}) }
 
 // cutLines keeps the first n lines. If text is left out, they end in an ellipsis.
 func cutLines(lines []line, n int) []line {
@@ -47,15 +47,15 @@ func cutLines(lines []line, n int) []line {
 		return lines
 	}
 	kept := slices.Clone(lines[:n])
-	hasText := func(l line) bool { return strings.TrimSpace(l.text()) != "" }
+	hasText := func(l line) bool { return strings.TrimSpace(l.Text()) != "" }
 	if slices.ContainsFunc(lines[n:], hasText) {
 		kept[n-1] = append(slices.Clip(kept[n-1]), span{faint, ellipsis})
 	}
 	return kept
 }
 
-// putText draws a text in as many rows as it needs.
-func (a area) putText(st style, text string) { a.putLines(wrapText(st, text, a.w, 0)) }
+// PutText draws a text in as many rows as it needs.
+func (a area) PutText(st style, text string) { a.PutLines(wrapText(st, text, a.W, 0)) }
 
 // from is a line without its first columns.
 func (l line) from(column int) line {
@@ -64,8 +64,8 @@ func (l line) from(column int) line {
 	}
 	rest := make(line, len(l))
 	for i, s := range l {
-		rest[i] = span{s.st, cutLeft(s.text, column)}
-		column -= width(s.text) - width(rest[i].text)
+		rest[i] = span{s.Style, cutLeft(s.Text, column)}
+		column -= width(s.Text) - width(rest[i].Text)
 	}
 	return rest
 }
@@ -77,7 +77,7 @@ const ownIndent = -1
 // a row are broken too.
 func wrap(l line, w, indent int) []line {
 	if indent == ownIndent {
-		text := l.text()
+		text := l.Text()
 		indent = min(len(text)-len(strings.TrimLeft(text, " "))+2, w/2)
 	}
 	var out []line
@@ -88,7 +88,7 @@ func wrap(l line, w, indent int) []line {
 		row, used = line{{plain, strings.Repeat(" ", indent)}}, indent
 	}
 	for _, s := range l {
-		for word := range strings.SplitAfterSeq(s.text, " ") {
+		for word := range strings.SplitAfterSeq(s.Text, " ") {
 			short := strings.TrimRight(word, " ")
 			if used+width(short) > w && used > indent {
 				next()
@@ -101,11 +101,11 @@ func wrap(l line, w, indent int) []line {
 				if head == "" {
 					break
 				}
-				put(s.st, head)
+				put(s.Style, head)
 				next()
 				word = word[len(head):]
 			}
-			put(s.st, word)
+			put(s.Style, word)
 		}
 	}
 	return append(out, row)
@@ -121,61 +121,61 @@ const twoColumns = 70
 
 // columns are two lists of lines, side by side or, on a narrow screen, one above the
 // other.
-type columns struct{ left, right []line }
+type columns struct{ Left, Right []line }
 
-func (c columns) empty() bool { return len(c.left)+len(c.right) == 0 }
+func (c columns) Empty() bool { return len(c.Left)+len(c.Right) == 0 }
 
 // beside tells that they are side by side.
-func (c columns) beside(w int) bool { return w >= twoColumns && len(c.right) > 0 }
+func (c columns) beside(w int) bool { return w >= twoColumns && len(c.Right) > 0 }
 
-func (c columns) height(w int) int {
+func (c columns) Height(w int) int {
 	if c.beside(w) {
-		return max(len(c.left), len(c.right))
+		return max(len(c.Left), len(c.Right))
 	}
 	return len(c.stacked())
 }
 
 // stacked returns them one above the other.
 func (c columns) stacked() []line {
-	if len(c.left) == 0 || len(c.right) == 0 {
-		return append(slices.Clip(c.left), c.right...)
+	if len(c.Left) == 0 || len(c.Right) == 0 {
+		return append(slices.Clip(c.Left), c.Right...)
 	}
-	return append(append(slices.Clip(c.left), nil), c.right...)
+	return append(append(slices.Clip(c.Left), nil), c.Right...)
 }
 
-// hidden is how many columns of the longest line do not fit into w columns.
-func (c columns) hidden(w int) int {
+// Hidden is how many columns of the longest line do not fit into w columns.
+func (c columns) Hidden(w int) int {
 	if !c.beside(w) {
-		return max(longest(c.left), longest(c.right)) - w
+		return max(longest(c.Left), longest(c.Right)) - w
 	}
 	half := leftColumn(w)
-	return max(longest(c.left)-half, longest(c.right)-(w-half-2))
+	return max(longest(c.Left)-half, longest(c.Right)-(w-half-2))
 }
 
 func longest(lines []line) int {
 	n := 0
 	for _, l := range lines {
-		n = max(n, width(l.text()))
+		n = max(n, width(l.Text()))
 	}
 	return n
 }
 
-// draw shows the lines from s on. If not all fit, the last row counts the missing ones.
-func (c columns) draw(a area, s scroll) {
-	if rest := c.height(a.w) - s.y - a.h; rest > 0 && a.h > 0 {
-		a.Put(0, a.h-1, faint, fmt.Sprintf("↓ %d more lines", rest+1))
-		a = a.Sub(0, 0, a.w, a.h-1)
+// Draw shows the lines from s on. If not all fit, the last row counts the missing ones.
+func (c columns) Draw(a area, s scroll) {
+	if rest := c.Height(a.W) - s.Y - a.H; rest > 0 && a.H > 0 {
+		a.Put(0, a.H-1, faint, fmt.Sprintf("↓ %d more lines", rest+1))
+		a = a.Sub(0, 0, a.W, a.H-1)
 	}
-	if !c.beside(a.w) {
+	if !c.beside(a.W) {
 		drawLines(a, c.stacked(), s)
 		return
 	}
-	half := leftColumn(a.w)
-	for y := range a.h {
+	half := leftColumn(a.W)
+	for y := range a.H {
 		a.Put(half, y, border, "│")
 	}
-	drawLines(a.Sub(0, 0, half, a.h), c.left, s)
-	drawLines(a.Sub(half+2, 0, a.w-half-2, a.h), c.right, s)
+	drawLines(a.Sub(0, 0, half, a.H), c.Left, s)
+	drawLines(a.Sub(half+2, 0, a.W-half-2, a.H), c.Right, s)
 }
 
 // leftColumn is the width of the left column. The right one has two cells less, for the
@@ -183,8 +183,8 @@ func (c columns) draw(a area, s scroll) {
 func leftColumn(w int) int { return w / 2 }
 
 func drawLines(a area, lines []line, s scroll) {
-	for y := 0; y < a.h && s.y+y < len(lines); y++ {
-		a.putLine(y, lines[s.y+y].from(s.x))
+	for y := 0; y < a.H && s.Y+y < len(lines); y++ {
+		a.PutLine(y, lines[s.Y+y].from(s.X))
 	}
 }
 

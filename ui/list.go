@@ -117,9 +117,9 @@ func (l *list[K]) rows(s rowSource[K], h int) []K {
 
 // drawRows calls row for each row in the window, and marks the cursor.
 func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int, k K)) {
-	for y, k := range l.rows(s, a.h) {
+	for y, k := range l.rows(s, a.H) {
 		row(y, k)
-		l.offer(a.Sub(0, y, a.w, 1), k, focused && s.compare(k, l.cursor) == 0)
+		l.offer(a.Sub(0, y, a.W, 1), k, focused && s.compare(k, l.cursor) == 0)
 	}
 }
 
@@ -139,7 +139,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 	}
 	l.visible = append(l.visible, l.cursor)
 	blocks := [][]line{block(l.cursor)}
-	room := a.h - len(blocks[0])
+	room := a.H - len(blocks[0])
 	above := func(wanted func(k K, h int) bool) {
 		for k, ok := s.before(l.visible[0]); ok && room > 0; k, ok = s.before(k) {
 			b := block(k)
@@ -158,8 +158,8 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 	above(func(K, int) bool { return true })
 	l.top, l.page = l.visible[0], len(l.visible)
 	for i, k := range l.visible {
-		part := a.Sub(0, 0, a.w, len(blocks[i]))
-		part.putLines(blocks[i])
+		part := a.Sub(0, 0, a.W, len(blocks[i]))
+		part.PutLines(blocks[i])
 		l.offer(part, k, focused && s.compare(k, l.cursor) == 0)
 		a = a.Below(len(blocks[i]))
 	}

@@ -60,10 +60,10 @@ var aNumber = regexp.MustCompile(`\d+`)
 
 // mentions finds the names in what was drawn, so that no view has to mark them.
 func mentions(a area, f *model.Frame) (out []mention) {
-	for y := range a.h {
-		row := make([]byte, a.w) // a byte for each cell
+	for y := range a.H {
+		row := make([]byte, a.W) // a byte for each cell
 		for x := range row {
-			switch text := a.At(x, y).text; {
+			switch text := a.At(x, y).Text; {
 			case len(text) == 1:
 				row[x] = text[0]
 			case text == ellipsis:
@@ -95,7 +95,7 @@ func newNames(d *dashboard) dialog {
 	d.render()
 	var first, rest []mention
 	for _, x := range mentions(d.front, d.frame) {
-		if x.At(0, 0).style&selected != 0 {
+		if x.At(0, 0).Style&selected != 0 {
 			first = append(first, x)
 		} else {
 			rest = append(rest, x)

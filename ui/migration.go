@@ -55,17 +55,17 @@ func (p *migrationPane) draw(a area) {
 		return
 	}
 	a = a.Title("Migration to KRaft", false, p.info)
-	a.Take(len(p.phase)).putLines(p.phase)
-	if a.h >= modeBoxRows {
+	a.Take(len(p.phase)).PutLines(p.phase)
+	if a.H >= modeBoxRows {
 		drawModes(a.Take(modeBoxRows), p.Migration)
 	}
-	a.putLines(p.next)
+	a.PutLines(p.next)
 }
 
 // drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
 func (d *dashboard) drawMigration(a area) area {
 	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
-	if p := d.migrationPane(a.w, a.h); belongs && !d.zoomed && a.h-p.height() >= least {
+	if p := d.migrationPane(a.W, a.H); belongs && !d.zoomed && a.H-p.height() >= least {
 		p.draw(a.Take(p.height()))
 	}
 	return a
@@ -73,7 +73,7 @@ func (d *dashboard) drawMigration(a area) area {
 
 func drawModes(a area, m *model.Migration) {
 	const arrow, aside = "──►", 8
-	w := min((a.w-aside-2*width(arrow))/len(brokerModes), 36)
+	w := min((a.W-aside-2*width(arrow))/len(brokerModes), 36)
 	for i, mode := range brokerModes {
 		x, ids := i*(w+width(arrow)), m.Brokers[mode[0]]
 		if i > 0 {

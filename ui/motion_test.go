@@ -33,8 +33,8 @@ func (s *screen) film(shoot func()) time.Duration {
 func (s *screen) mark() (text string, x int) {
 	s.draw()
 	for i, c := range cellsOf(&s.canvas) {
-		if c.style == moving {
-			text, x = text+c.text, i%s.w
+		if c.Style == moving {
+			text, x = text+c.Text, i%s.w
 		} else if text != "" {
 			break
 		}

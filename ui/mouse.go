@@ -25,7 +25,7 @@ func onRow(a area, chosen bool, choose func()) {
 			return
 		}
 		choose()
-		if v := d.spotAt(a.x, a.y).view; v != nil {
+		if v := d.spotAt(a.X, a.Y).view; v != nil {
 			d.activate(v)
 			d.lookAtCursor(v)
 		}
@@ -34,10 +34,10 @@ func onRow(a area, chosen bool, choose func()) {
 
 // offerKeys makes a click on a key's name, or on the words behind it, press that key.
 func offerKeys(a area) {
-	for y := range a.h {
-		for x := range a.w {
-			if name := a.At(x, y); name.style == keyName {
-				a.Sub(x, y, a.w-x, 1).Place(keyHint{Code: rune(name.text[0]), Text: name.text})
+	for y := range a.H {
+		for x := range a.W {
+			if name := a.At(x, y); name.Style == keyName {
+				a.Sub(x, y, a.W-x, 1).Place(keyHint{Code: rune(name.Text[0]), Text: name.Text})
 				break
 			}
 		}

@@ -89,13 +89,13 @@ var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, leastName))
 
 // fitNames cuts the long names of a line, but only as far as it is wider than w.
 func fitNames(v *model.View, l line, w int) line {
-	over := width(l.text()) - w
+	over := width(l.Text()) - w
 	if over <= 0 {
 		return l
 	}
 	l = slices.Clone(l)
 	for i := range l {
-		l[i].text = longName.ReplaceAllStringFunc(l[i].text, func(name string) string {
+		l[i].Text = longName.ReplaceAllStringFunc(l[i].Text, func(name string) string {
 			if !strings.ContainsAny(name, ".-_") || strings.Contains(name, "/") { // one of Kafka's events, or a path
 				return name
 			}
@@ -110,12 +110,12 @@ func fitNames(v *model.View, l line, w int) line {
 
 // withoutTopic fits a line into w columns by not repeating the long name that the title has.
 func withoutTopic(l line, topic string, w int) line {
-	if width(l.text()) <= w || width(topic) <= leastName {
+	if width(l.Text()) <= w || width(topic) <= leastName {
 		return l
 	}
 	l = slices.Clone(l)
 	for i := range l {
-		l[i].text = longName.ReplaceAllStringFunc(l[i].text, func(name string) string {
+		l[i].Text = longName.ReplaceAllStringFunc(l[i].Text, func(name string) string {
 			if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
 				return "partition " + itoa(tp.Partition)
 			}
@@ -124,7 +124,7 @@ func withoutTopic(l line, topic string, w int) line {
 			}
 			return name
 		})
-		l[i].text = strings.ReplaceAll(l[i].text, "topic the topic", "the topic")
+		l[i].Text = strings.ReplaceAll(l[i].Text, "topic the topic", "the topic")
 	}
 	return l
 }

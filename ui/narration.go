@@ -176,17 +176,17 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 	if p.Exists() {
 		next = told(&p, when)
 	} else if d.beginsReorder() {
-		next.text = "Handle the event: reorder requested"
+		next.Text = "Handle the event: reorder requested"
 	}
 	ending := func(long, short string) {
-		if width(next.text+long) < w {
+		if width(next.Text+long) < w {
 			short = long
 		}
-		next.text += short
+		next.Text += short
 	}
 	switch written := when == doIt && d.following.Cluster.Written(d.frame); {
 	case when == doIt && erasesOffsets(d.frame, &p):
-		next.st = bad
+		next.Style = bad
 		ending(": this erases the consumers' committed offsets", ": erases committed offsets")
 	case written && p.Writes && p.Member.To.Replica == model.OfflineReplica && len(p.Brokers) != 1:
 		broker := itoa(p.Member.Subject.Broker)
@@ -308,16 +308,16 @@ func (d *dashboard) drawNarration(a area) {
 	margin := width(" Last ━  ")
 	row := func(y int, st style, label string, l line) {
 		a.Put(1, y, st, label)
-		rest := a.Sub(margin, y, a.w, 1)
-		rest.putLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.w), rest.w))
+		rest := a.Sub(margin, y, a.W, 1)
+		rest.PutLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.W), rest.W))
 	}
 	sentence := func(s span, otherwise string) line {
-		if s.text == "" {
+		if s.Text == "" {
 			return line{{faint, otherwise}}
 		}
-		return line{s, {s.st, "."}}
+		return line{s, {s.Style, "."}}
 	}
-	next, then, loss := d.nextSentence(doIt, a.w-margin), d.consequence(), d.loss()
+	next, then, loss := d.nextSentence(doIt, a.W-margin), d.consequence(), d.loss()
 	idle := "Nothing: the controller is idle."
 	switch f := d.frame; {
 	case f.Mode.Beside():
@@ -331,16 +331,16 @@ func (d *dashboard) drawNarration(a area) {
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.deletionOutcome(); {
 	case loss != "":
-		if margin+width(noReturn+" "+loss+".") > a.w {
+		if margin+width(noReturn+" "+loss+".") > a.W {
 			loss = loss[:strings.IndexAny(loss+":", ":;")]
 		}
 		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
-		if ending != nil && next.text == "" { // that says more than "idle"
-			a.Sub(0, 1, a.w, 1).Clear()
+		if ending != nil && next.Text == "" { // that says more than "idle"
+			a.Sub(0, 1, a.W, 1).Clear()
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
-		a.Sub(1, 2, a.w, 1).putLine(0, d.graphs.selected.meaning())
+		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.meaning())
 	case then != "" && !d.stepsWholePhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
 		row(2, strong, "Later", line{{plain, then + "."}})
 	case then != "":
@@ -350,5 +350,5 @@ func (d *dashboard) drawNarration(a area) {
 	case ending != nil:
 		row(2, strong, "Then", append(ending, span{plain, "."}))
 	}
-	offerKeys(a.Sub(0, 2, a.w, 1))
+	offerKeys(a.Sub(0, 2, a.W, 1))
 }

@@ -30,21 +30,21 @@ func (d *dashboard) lastNoticeAfter(seq uint64, minLevel model.Level) string {
 // plan", and below it the latest warning with a sequence number above seq.
 func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 	a.Put(0, 0, faint, what)
-	a.Below(2).putText(warn, d.lastNoticeAfter(seq, model.Warn))
+	a.Below(2).PutText(warn, d.lastNoticeAfter(seq, model.Warn))
 }
 
 // drawNotice draws the current notice in one row. If it is cut off, the row names the key that shows all of it.
 func (d *dashboard) drawNotice(a area) {
 	more := key.Help{Key: "N", Desc: "shows it all"}
 	text := d.notices.current().text
-	if p := d.frame.Batches; p != nil && width(text) > a.w { // the result matters more than what was asked for
+	if p := d.frame.Batches; p != nil && width(text) > a.W { // the result matters more than what was asked for
 		text = strings.TrimPrefix(text, p.What+": ")
 	}
 	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
-		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.w).text()
+		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.W).Text()
 	}
-	if width(text) > a.w && d.dialogs.len() == 0 {
-		w := a.w - helpWidthOf(more) - 1
+	if width(text) > a.W && d.dialogs.len() == 0 {
+		w := a.W - helpWidthOf(more) - 1
 		a.PutIn(0, 0, w, d.notices.current().style(), text)
 		drawKey(a, w+1, more)
 		return
@@ -64,6 +64,6 @@ func newNotices(d *dashboard) dialog {
 	if len(p.lines) == 0 {
 		p.lines = []line{{{faint, "no messages yet"}}}
 	}
-	p.scroll.move(moveEnd)
+	p.scroll.Move(moveEnd)
 	return p
 }

@@ -46,20 +46,20 @@ func (p *payloads) ofZnode(path string, data []byte) []line {
 // changed shows a payload with what has changed in it: - for a line that is gone, + for a new one.
 func (p *payloads) changed(path string, old, new []byte) (out []line) {
 	before, after := p.ofZnode(path, old), p.ofZnode(path, new)
-	key := func(l line) string { return strings.TrimSuffix(l.text(), ",") } // the last field has no comma
+	key := func(l line) string { return strings.TrimSuffix(l.Text(), ",") } // the last field has no comma
 	ahead := map[string]int{}                                               // the lines of after that are still to come
 	for _, l := range after {
 		ahead[key(l)]++
 	}
 	for len(before)+len(after) > 0 {
 		if len(before) > 0 && ahead[key(before[0])] == 0 {
-			out, before = append(out, line{{removed, "-"}, {removed, before[0].text()}}), before[1:]
+			out, before = append(out, line{{removed, "-"}, {removed, before[0].Text()}}), before[1:]
 			continue
 		}
 		if len(before) > 0 && key(before[0]) == key(after[0]) {
 			out, before = append(out, append(line{{plain, " "}}, after[0]...)), before[1:]
 		} else {
-			out = append(out, line{{added, "+"}, {added, after[0].text()}})
+			out = append(out, line{{added, "+"}, {added, after[0].Text()}})
 		}
 		ahead[key(after[0])]--
 		after = after[1:]
@@ -70,7 +70,7 @@ func (p *payloads) changed(path string, old, new []byte) (out []line) {
 // signed shows a whole payload as new or as gone.
 func (p *payloads) signed(path string, data []byte, sign span) (out []line) {
 	for _, l := range p.ofZnode(path, data) {
-		out = append(out, line{sign, {sign.st, l.text()}})
+		out = append(out, line{sign, {sign.Style, l.Text()}})
 	}
 	return out
 }

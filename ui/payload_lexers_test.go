@@ -22,7 +22,7 @@ func TestJSONIsColouredAsByChromasOwnLexer(t *testing.T) {
 func TestTheColoursOfADump(t *testing.T) {
 	var got []span
 	for _, s := range colour(hexLexer, hex.Dump([]byte("\x00|a")))[0] {
-		if s.st != plain {
+		if s.Style != plain {
 			got = append(got, s)
 		}
 	}

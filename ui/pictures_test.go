@@ -92,7 +92,7 @@ func TestTheFirstPictureTellsItsStory(t *testing.T) {
 	withMarks := 0
 	for _, x := range film {
 		length += x.lasts
-		if slices.ContainsFunc(x.cells, func(c cell) bool { return c.style == moving }) {
+		if slices.ContainsFunc(x.cells, func(c cell) bool { return c.Style == moving }) {
 			withMarks++
 		}
 	}
@@ -157,7 +157,7 @@ type shot struct {
 
 func shotOf(s *screen, lasts time.Duration) shot {
 	text := s.text()
-	return shot{s.w, s.h, cellsOf(&s.canvas), s.canvas.theme, text, lasts}
+	return shot{s.w, s.h, cellsOf(&s.canvas), s.canvas.Theme, text, lasts}
 }
 
 // svg draws pictures of one size. If there are several, it shows them in turn.
@@ -200,9 +200,9 @@ func svgRow(theme *theme, row []cell) string {
 	var b strings.Builder
 	colours := map[string]string{"2": "#868b96", "31": "#ff6b6b", "32": "#7ecb83", "33": "#e5c76b", "35": "#d694f0", "36": "#63c9d8"}
 	for from, to := 0, 0; from < len(row); from = to {
-		text, look := "", theme[row[from].style]
-		for ; to < len(row) && theme[row[to].style] == look; to++ {
-			text += row[to].text
+		text, look := "", theme[row[from].Style]
+		for ; to < len(row) && theme[row[to].Style] == look; to++ {
+			text += row[to].Text
 		}
 		fill, more, codes := pen, "", strings.Split(strings.Trim(look, "\x1b[m"), ";")
 		for _, code := range codes {

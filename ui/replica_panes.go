@@ -18,7 +18,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	if numbered {
 		names = len("partition " + itoa(total))
 	}
-	g := fitGrid(a.w, names, brokers)
+	g := fitGrid(a.W, names, brokers)
 	g.numbered = numbered
 	if len(g.brokers) < len(brokers) {
 		g.brokers = worstBrokers(f, brokers, len(g.brokers))
@@ -30,9 +30,9 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	if len(g.brokers) < len(brokers) {
 		rest = line{{faint, " " + itoa(len(g.brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
 	}
-	n := min(len(rows), a.h)
-	if n < total || rest != nil || !g.hasWords && a.h > 1 {
-		n = max(0, min(n, a.h-1))
+	n := min(len(rows), a.H)
+	if n < total || rest != nil || !g.hasWords && a.H > 1 {
+		n = max(0, min(n, a.H-1))
 	}
 	if n == 0 && total > 0 {
 		rest = line{{faint, " no room for " + model.Plural(total, "partition") + " "}}
@@ -41,13 +41,13 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	for y, p := range rows[:n] {
 		g.drawRow(a, y, f, p)
-		onClick(a.Sub(0, y, a.w, 1), reveal(model.PartitionAsSubject(p.Name)))
+		onClick(a.Sub(0, y, a.W, 1), reveal(model.PartitionAsSubject(p.Name)))
 	}
 	if !g.hasWords {
 		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
-		rest = append(rest, signsLegend(g.signs, a.w-width(rest.text()))...)
+		rest = append(rest, signsLegend(g.signs, a.W-width(rest.Text()))...)
 	}
-	a.putLine(n, rest)
+	a.PutLine(n, rest)
 }
 
 // partitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.
@@ -74,7 +74,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 				list = &blocked
 			}
 		}
-		if len(*list) < a.h {
+		if len(*list) < a.H {
 			*list = append(*list, model.TP(t.Name, n))
 		}
 		searched++
@@ -83,7 +83,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 		}
 	}
 	var rows []gridRow
-	for _, tp := range firstDistinct(a.h, troubled(f.Attention, t.Name, a.h), blocked, others) {
+	for _, tp := range firstDistinct(a.H, troubled(f.Attention, t.Name, a.H), blocked, others) {
 		if p := t.Partition(tp.Partition); p != nil && p.Assignment != nil {
 			rows = append(rows, row(tp.Partition))
 		}
@@ -101,11 +101,11 @@ func drawWorstPartitions(a area, f *model.Frame) {
 	}
 	all := partitionSource(worstFirst(f))
 	var first []model.TopicPartition
-	for tp, ok := all.first(); ok && len(first) < a.h; tp, ok = all.after(tp) {
+	for tp, ok := all.first(); ok && len(first) < a.H; tp, ok = all.after(tp) {
 		first = append(first, tp)
 	}
 	var rows []gridRow
-	for _, tp := range firstDistinct(a.h, troubled(f.Attention, "", a.h), first) {
+	for _, tp := range firstDistinct(a.H, troubled(f.Attention, "", a.H), first) {
 		if all.has(tp) {
 			rows = append(rows, gridRowOf(f, partitionRows.row(f, tp)))
 		}

@@ -147,9 +147,9 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 		}
 	})
 	p.terminal = terminalControl{mouse: !o.NoMouse}
-	p.canvas.ascii = o.ASCII
+	p.canvas.ASCII = o.ASCII
 	p.motion.on = !o.NoMotion
-	p.canvas.theme = newTheme(o.Palette, o.Background == "light")
+	p.canvas.Theme = newTheme(o.Palette, o.Background == "light")
 	p.flags = clusterFlags(o.ClusterFlags)
 	return p
 }
@@ -224,7 +224,7 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 		p.setFrame(new(*p.frame)) // a list picks up its search result only when the frame pointer changes
 		return p.nextFrame
 	case tea.BackgroundColorMsg:
-		p.canvas.theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
+		p.canvas.Theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
 			p.click(m.X, m.Y)

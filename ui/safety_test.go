@@ -117,7 +117,7 @@ func TestASCII(t *testing.T) {
 	for _, f := range []*model.Frame{troubleFrame(), deletionFrame(), scenarioFrame()} {
 		for _, key := range strings.Split("1234567890v?", "") {
 			s := newScreen(f, 160, 70)
-			s.canvas.ascii = true
+			s.canvas.ASCII = true
 			out := s.typed(key).draw()
 			if strings.ContainsFunc(out, func(r rune) bool { return r > '~' }) || strings.Count(out, "?") != strings.Count(s.text(), "?") {
 				t.Errorf("after %s:\n%s", key, out)

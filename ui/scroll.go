@@ -16,49 +16,49 @@ const (
 
 // scroll is a window over numbered lines.
 type scroll struct {
-	y, x   int // first line, first column
+	Y, X   int // first line, first column
 	page   int
-	hidden int // columns that can be scrolled to besides those of its own lines
+	Hidden int // columns that can be scrolled to besides those of its own lines
 }
 
 const sideStep = 8 // columns
 
-func (s *scroll) move(m movement) {
+func (s *scroll) Move(m movement) {
 	switch m {
 	case moveUp:
-		s.y--
+		s.Y--
 	case moveDown:
-		s.y++
+		s.Y++
 	case movePageUp:
-		s.y -= max(1, s.page)
+		s.Y -= max(1, s.page)
 	case movePageDown:
-		s.y += max(1, s.page)
+		s.Y += max(1, s.page)
 	case moveHome:
-		s.y, s.x = 0, 0
+		s.Y, s.X = 0, 0
 	case moveEnd:
-		s.y = 1 << 30
+		s.Y = 1 << 30
 	case moveLeft:
-		s.x = max(0, s.x-sideStep)
+		s.X = max(0, s.X-sideStep)
 	case moveRight:
-		s.x += sideStep
+		s.X += sideStep
 	}
 }
 
-// draw shows the lines from y on. If not all fit, the last row counts the missing ones.
-func (s *scroll) draw(a area, c columns) {
-	n := c.height(a.w)
-	s.fit(n, a.h)
-	if s.x > 0 {
-		s.x = max(0, min(s.x, max(c.hidden(a.w), s.hidden)))
+// Draw shows the lines from y on. If not all fit, the last row counts the missing ones.
+func (s *scroll) Draw(a area, c columns) {
+	n := c.Height(a.W)
+	s.fit(n, a.H)
+	if s.X > 0 {
+		s.X = max(0, min(s.X, max(c.Hidden(a.W), s.Hidden)))
 	}
-	if n > a.h {
+	if n > a.H {
 		s.page--
 	}
-	c.draw(a, *s)
+	c.Draw(a, *s)
 }
 
 // fit keeps a window of h lines within n lines.
 func (s *scroll) fit(n, h int) {
 	s.page = h
-	s.y = max(0, min(s.y, n-h))
+	s.Y = max(0, min(s.Y, n-h))
 }

@@ -52,23 +52,23 @@ func drawTroubledTopics(a area, f *model.Frame) {
 	names := worstFirst(f).troubled()
 	const noteWidth = len(" 100 under-replicated")
 	rows := 1
-	if a.w < 2*noteWidth+leastName/2 {
+	if a.W < 2*noteWidth+leastName/2 {
 		rows = 2
 	}
 	info := itoa(len(names))
-	if shown := (a.h - 1) / rows; shown < len(names) {
+	if shown := (a.H - 1) / rows; shown < len(names) {
 		info = itoa(shown) + " of " + info
 	}
 	a = a.Title("Topics in trouble", false, info)
-	for _, name := range names[:min(len(names), a.h/rows)] {
+	for _, name := range names[:min(len(names), a.H/rows)] {
 		if !f.View.KnowsTopic(name) {
 			continue
 		}
 		t, row := topicRows.row(f, name), a.Take(rows)
 		worst, _, _ := strings.Cut(t.notes(), ", ")
-		room := a.w - 1
+		room := a.W - 1
 		if rows == 1 {
-			room -= max(noteWidth, a.w/3)
+			room -= max(noteWidth, a.W/3)
 			row.Put(room+2, 0, t.style(), worst)
 		} else {
 			row.Put(3, 1, t.style(), worst)

@@ -39,14 +39,14 @@ func (d *dashboard) drawStatus(a area) {
 	}
 	link, st := d.linkText(false)
 	controller := controllerText(f, "controller")
-	crowded := func() bool { return x+width(f.Source)+width(controller)+width(link)+4 > a.w }
+	crowded := func() bool { return x+width(f.Source)+width(controller)+width(link)+4 > a.W }
 	if crowded() { // say the same in fewer words
 		controller = controllerText(f, "ctl")
 	}
 	if crowded() {
 		link, _ = d.linkText(true)
 	}
-	w := a.w - width(link)
+	w := a.W - width(link)
 	a.Put(w, 0, st, link)
 	source := shortSource(f, w-width(controller)-x-4)
 	at := max(w-width(controller)-2, x+1+width(source)+1)
@@ -115,7 +115,7 @@ func drawJournal(a area, x int, j *model.JournalStatus) int {
 		return a.Put(x, 0, alarm, " JOURNAL FAILS ")
 	case j.Lost > 0:
 		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL LOST %d ", j.Lost))
-	case a.w < roomy:
+	case a.W < roomy:
 		return a.Put(x+1, 0, good, "rec")
 	}
 	return a.Put(x+1, 0, good, "recording")

@@ -13,7 +13,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	f, x := d.frame, 0
 	put := func(spans ...span) {
 		for _, s := range spans {
-			x = a.Put(x, 0, s.st, s.text) + 1
+			x = a.Put(x, 0, s.Style, s.Text) + 1
 		}
 	}
 	put(d.runBadge())
@@ -23,10 +23,10 @@ func (d *dashboard) drawRunStatus(a area) {
 	}
 	told := d.notices.current().text != "" && d.dialogs.len() == 0
 	if told {
-		d.drawNotice(a.Sub(x, 0, a.w-x, 1))
+		d.drawNotice(a.Sub(x, 0, a.W-x, 1))
 		x += width(d.notices.current().text) + reasonGap
 	}
-	if f.Copying != "" || told && a.w-x < besideNotice {
+	if f.Copying != "" || told && a.W-x < besideNotice {
 		return
 	}
 	if !f.Connection.Connected {
@@ -36,8 +36,8 @@ func (d *dashboard) drawRunStatus(a area) {
 		put(span{warn, progressText(f.Progress)})
 	}
 	x = d.drawActivity(a, x)
-	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.w {
-		a.Put(a.w-w, 0, warn, f.StopReason)
+	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.W {
+		a.Put(a.W-w, 0, warn, f.StopReason)
 	}
 }
 
@@ -116,7 +116,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		return a.Put(x, 0, faint, new(model.ReplayEnd).String())
 	case d.showsSteps() && f.Past != nil:
 		x = d.drawSizes(a, x)
-		d.drawTimeline(a.Sub(x, 0, a.w-x-width(f.StopReason)-reasonGap, 1))
+		d.drawTimeline(a.Sub(x, 0, a.W-x-width(f.StopReason)-reasonGap, 1))
 		return x
 	case d.showsSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
 		return d.drawSizes(a, x)
@@ -131,16 +131,16 @@ func (d *dashboard) drawActivity(a area, x int) int {
 			x = a.Put(x, 0, alarm, noReturn) + 1
 			return a.Put(x, 0, bad, loss)
 		}
-		next := d.nextSentence(when, a.w-x)
-		return a.Put(x, 0, next.st, fitNames(f.Cluster(), line{next}, a.w-x).text())
+		next := d.nextSentence(when, a.W-x)
+		return a.Put(x, 0, next.Style, fitNames(f.Cluster(), line{next}, a.W-x).Text())
 	case f.Past != nil:
-		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).text)
+		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).Text)
 	default:
 		idle := idleText(f)
-		if idle.text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
+		if idle.Text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {
 			idle = span{faint, "~ is inferred"}
 		}
-		return a.Put(x, 0, idle.st, idle.text)
+		return a.Put(x, 0, idle.Style, idle.Text)
 	}
 }
 

@@ -73,7 +73,7 @@ func cannotStepForward(d *dashboard) string {
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
 		why = "this is the present; " + d.wayBack()
 	}
-	return cmp.Or(d.deletionOutcome().text(), why)
+	return cmp.Or(d.deletionOutcome().Text(), why)
 }
 
 // travel moves the screen one step through the recorded history. If the Step view shows a single topic, the steps of
@@ -174,7 +174,7 @@ const idleNotice = "nothing to step: the controller is idle"
 
 // notifyIdle tells the operator that there is no step to take, unless the screen says so already.
 func (d *dashboard) notifyIdle() {
-	if text := cmp.Or(d.deletionOutcome().text(), idleNotice); text != d.notices.current().text {
+	if text := cmp.Or(d.deletionOutcome().Text(), idleNotice); text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}
 }

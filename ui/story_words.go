@@ -216,7 +216,7 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 func phaseBrief(p *story.Phase, when tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {
-		return withoutTopic(line{told(p, when)}, topic, w).text()
+		return withoutTopic(line{told(p, when)}, topic, w).Text()
 	}
 	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
 	text = marked(text, p.Inferred)

@@ -122,7 +122,7 @@ func (d *dashboard) drawStrip(a area) {
 		counts[0].text += d.alsoDeleting("being deleted")
 		counts[0].short += d.alsoDeleting("deleting")
 	}
-	over := x - keyGap - a.w
+	over := x - keyGap - a.W
 	for _, c := range counts {
 		over += len(itoa(c.n)) + 1 + len(c.text) + keyGap
 	}
@@ -135,7 +135,7 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	for i, c := range d.healthCounts()[:len(counts)] {
 		text := itoa(c.n) + " " + texts[i]
-		if x+width(text) > a.w && i > 0 {
+		if x+width(text) > a.W && i > 0 {
 			text = ellipsis
 		}
 		if c.n == 0 || d.midEvent() {
@@ -150,11 +150,11 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	if counts != nil && !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 }) {
 		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
-			x = a.Put(x, 0, severitySigns[list[0].Severity].st, list[0].Text)
+			x = a.Put(x, 0, severitySigns[list[0].Severity].Style, list[0].Text)
 		}
 	}
-	if size := sizeText(f); x+width(size) < a.w {
-		a.PutRight(a.w, 0, faint, size)
+	if size := sizeText(f); x+width(size) < a.W {
+		a.PutRight(a.W, 0, faint, size)
 	}
 }
 

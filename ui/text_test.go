@@ -61,14 +61,14 @@ func TestPutLineCutsBetweenSpans(t *testing.T) {
 		for _, s := range c.spans {
 			l = append(l, span{plain, s})
 		}
-		k.All().putLine(0, l.from(c.skip))
+		k.All().PutLine(0, l.from(c.skip))
 		if got := k.Text(); got != c.want {
 			t.Errorf("%q from column %d: %q, want %q", c.spans, c.skip, got, c.want)
 		}
 	}
 	var k canvas
 	k.Reset(0, 0)
-	k.All().putLine(0, line{{plain, "a"}})
+	k.All().PutLine(0, line{{plain, "a"}})
 }
 
 // Writing over half of a wide character removes the other half.

@@ -88,7 +88,7 @@ func atReplayEnd(f *model.Frame) bool {
 func (d *dashboard) drawTimeline(a area) {
 	p, h := d.frame.Past, d.frame.History
 	first := d.clock(h.At(0).At) + " "
-	w := a.w - 2*len(first) // a time at each end
+	w := a.W - 2*len(first) // a time at each end
 	if w < len(first) {
 		return
 	}

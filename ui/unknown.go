@@ -46,5 +46,5 @@ func (d *dashboard) drawUnknown(a area, v view, why string) {
 			a = a.Title(p.name, d.view == v, "not known")
 		}
 	}
-	a.putText(warn, why)
+	a.PutText(warn, why)
 }

@@ -202,7 +202,7 @@ func (l *brokerList) chosen(f *model.Frame) model.Subject {
 
 func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
 	l.drawGrid(a, f, focused, "Brokers"+askedAgo(f), len(f.Brokers), func(b *brokerRow, cells []string) style {
-		if _, address, named := strings.Cut(cells[len(cells)-1], "://"); named && a.w < roomy { // the host matters more than the listener
+		if _, address, named := strings.Cut(cells[len(cells)-1], "://"); named && a.W < roomy { // the host matters more than the listener
 			cells[len(cells)-1] = address
 		}
 		return b.style()

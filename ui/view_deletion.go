@@ -88,12 +88,12 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		l.choose(followed)
 	}
 
-	room := a.h - 1
+	room := a.H - 1
 	details := max(0, min(deletionDetails, room-len(rows)-n))
 	if focused || (n > 1 && l.detailed) {
 		details = max(details, min(deletionDetails, (room-1)/2))
 	}
-	if a.w < narrowPane { // each deletion takes two rows
+	if a.W < narrowPane { // each deletion takes two rows
 		room /= 2
 		details = 0
 	}
@@ -109,11 +109,11 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	}
 	a = a.Title("Deletion queue", focused, l.titleInfo(f, len(rows), hidden))
 
-	columns := fitDeletions(now, rows, a.w)
+	columns := fitDeletions(now, rows, a.W)
 	for i := range rows {
 		x, c, first := &rows[i], columns, a.Take(1)
 		c.fix = c.fix && (x.Topic != followed || details < 2) // or it has a row of its own
-		if a.w < narrowPane {
+		if a.W < narrowPane {
 			drawNarrowDeletion(first, a.Take(1), now, x, x.Topic == followed)
 		} else {
 			c.draw(first, now, x, x.Topic == followed)
@@ -124,7 +124,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		if x.Topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
-			a.Take(len(lines)).putLines(lines)
+			a.Take(len(lines)).PutLines(lines)
 		}
 	}
 	if len(rows) == 0 && l.query != "" {

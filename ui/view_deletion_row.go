@@ -105,11 +105,11 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	put(c.count, plain, countText(x))
 	stage := span{plain, stageWords[x.Stage][0]}
 	if x.Stage == story.Deleted {
-		stage.st = good
+		stage.Style = good
 	}
-	put(c.stage, stage.st, stage.text)
+	put(c.stage, stage.Style, stage.Text)
 	if c.stage == 0 && waitsText(x) == "" {
-		put(c.waits, stage.st, stage.text)
+		put(c.waits, stage.Style, stage.Text)
 	} else {
 		put(c.waits, warn, waitsText(x))
 	}
@@ -117,16 +117,16 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	put(c.retries, faint, retriesText(x))
 	if c.fix && x.Waits != nil {
 		fix := fixLine(f, x.Topic)
-		if last := len(fix) - 1; fix != nil && fix[last].st == good && at+width(fix.text()) > a.w {
+		if last := len(fix) - 1; fix != nil && fix[last].Style == good && at+width(fix.Text()) > a.W {
 			fix = fix[:last] // good news can be left out, but not a warning
 		}
-		a.Sub(at, 0, a.w, 1).putLine(0, fix)
+		a.Sub(at, 0, a.W, 1).PutLine(0, fix)
 	}
 }
 
 // drawNarrowDeletion has the name and the count in one row, and the progress in the next.
 func drawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
-	room, count := first.w-width(" ► "), width(countText(x))
+	room, count := first.W-width(" ► "), width(countText(x))
 	deletionColumns{topic: room - keyGap - count, count: count}.draw(first, f, x, followed)
 	progress := deletionColumns{bar: barWidth, waits: room - barWidth - 1}
 	if width(waitsText(x)) > progress.waits { // what it waits for matters more

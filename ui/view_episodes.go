@@ -67,7 +67,7 @@ func (e episodeRow) summary() line {
 	l := append(line{{strong, episodeTitle(e.Episode)}}, outcomesOf(e.Episode)...)
 	separator := ": "
 	for i := range len(l) - 1 {
-		l[i].text += separator
+		l[i].Text += separator
 		separator = ", "
 	}
 	return l
@@ -77,7 +77,7 @@ func (e episodeRow) summary() line {
 func (e episodeRow) brief(w int) line {
 	whole := e.summary()
 	l := whole
-	for n := len(whole) - 1; n > 1 && width(l.text()) > w; n-- {
+	for n := len(whole) - 1; n > 1 && width(l.Text()) > w; n-- {
 		l = append(slices.Clip(whole[:n]), span{faint, ellipsis})
 	}
 	return l
@@ -86,16 +86,16 @@ func (e episodeRow) brief(w int) line {
 // searched also has the records, because an effect names only the first of its partitions.
 func (e episodeRow) searched() string {
 	var b strings.Builder
-	b.WriteString(e.summary().text())
+	b.WriteString(e.summary().Text())
 	for i := max(e.First, e.history.First); i <= e.Last; i++ {
-		b.WriteString("\n" + recordLine(e.history.At(i-e.history.First)).text)
+		b.WriteString("\n" + recordLine(e.history.At(i-e.history.First)).Text)
 	}
 	return b.String()
 }
 
 func (l *episodeList) cells(f *model.Frame) []string {
 	if e, ok := l.current(f); ok {
-		return []string{e.summary().text()}
+		return []string{e.summary().Text()}
 	}
 	return nil
 }
@@ -142,15 +142,15 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		if ahead(shown, first) {
 			return []line{{clock, {faint, "later: " + episodeTitle(e.Episode)}}}
 		}
-		if a.w < narrowPane { // beside other panes
+		if a.W < narrowPane { // beside other panes
 			const mostRows = 3
-			text := fitNames(f.Cluster(), e.summary(), 2*a.w)
-			return cutLines(wrap(append(line{clock}, text...), a.w, keyGap), mostRows)
+			text := fitNames(f.Cluster(), e.summary(), 2*a.W)
+			return cutLines(wrap(append(line{clock}, text...), a.W, keyGap), mostRows)
 		}
-		if a.h < effectsHeight {
-			return wrap(append(line{clock}, e.brief(a.w-len(clock.text))...), a.w, len(clock.text))
+		if a.H < effectsHeight {
+			return wrap(append(line{clock}, e.brief(a.W-len(clock.Text))...), a.W, len(clock.Text))
 		}
-		return wrap(append(line{clock}, e.summary()...), a.w, len(clock.text))
+		return wrap(append(line{clock}, e.summary()...), a.W, len(clock.Text))
 	})
 	if f.Mode.Replays() {
 		l.drawEmpty(a, "no event was recorded")

@@ -88,7 +88,7 @@ func homeEnter(d *dashboard) {
 func (h *home) move(f *model.Frame, m movement) {
 	switch {
 	case showsSummary(f):
-		h.summary.move(m)
+		h.summary.Move(m)
 	case !h.inMenu(f):
 		before := h.concern(f)
 		h.finder.move(f, m)
@@ -183,7 +183,7 @@ func (h *home) draw(a area, f *model.Frame, focused bool) {
 		h.drawSummary(a, f, focused)
 	case !welcomes(f):
 		h.drawFindings(a, f, focused)
-	case hasConcerns(f) && a.h >= welcomeHeight+leastFindings:
+	case hasConcerns(f) && a.H >= welcomeHeight+leastFindings:
 		h.drawWelcome(a.Take(welcomeHeight), f, focused)
 		h.drawFindings(a, f, focused && h.onNotes)
 	case h.inMenu(f):

@@ -38,25 +38,25 @@ func (b *concernBlock) head() []line {
 		age = ">" + age
 	}
 	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >47h59m")
-	sign.text = " " + b.margin + sign.text
+	sign.Text = " " + b.margin + sign.Text
 	if b.folded && b.Effects != nil {
 		text = b.Headline + " ▸ " + b.Effects[0].Headline
 	}
-	if b.Partitions != nil && b.Count > 1 && width(text) > w-width(sign.text) && !b.selected {
+	if b.Partitions != nil && b.Count > 1 && width(text) > w-width(sign.Text) && !b.selected {
 		text = b.Headline + topicsText(b.Partitions)
 	}
-	switch room := w - width(sign.text); {
+	switch room := w - width(sign.Text); {
 	case b.whole:
 	case b.selected:
-		text = fitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).text()
+		text = fitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
 	default:
-		text = fitNames(b.frame.Cluster(), line{{plain, text}}, room).text()
+		text = fitNames(b.frame.Cluster(), line{{plain, text}}, room).Text()
 		if width(text) > room {
 			text = cutRight(text, room-1) + ellipsis
 		}
 	}
-	lines := wrap(line{sign, {plain, text}}, w, width(sign.text))
-	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-width(lines[0].text())-len(age))) + age})
+	lines := wrap(line{sign, {plain, text}}, w, width(sign.Text))
+	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-width(lines[0].Text())-len(age))) + age})
 	return lines
 }
 
@@ -87,7 +87,7 @@ func (b *concernBlock) note(text string) []line {
 	if text == "" {
 		return nil
 	}
-	return wrap(line{b.indent(), {faint, text}}, b.w, len(b.indent().text))
+	return wrap(line{b.indent(), {faint, text}}, b.w, len(b.indent().Text))
 }
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
@@ -116,7 +116,7 @@ func (b *concernBlock) fix() []line {
 	default:
 		l = append(l, span{keyName, "w "}, span{faint, "details"})
 	}
-	return wrap(l, b.w, len(b.indent().text)+2)
+	return wrap(l, b.w, len(b.indent().Text)+2)
 }
 
 // topicsText says in which topics some sorted partitions are: one by its name, several by their number.

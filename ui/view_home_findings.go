@@ -72,12 +72,12 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	total := len(slices.Collect(f.Attention.All))
 	if total == 0 {
 		st, text := allClear(f)
-		a.Title(title, focused, "").Sub(1, 0, a.w, a.h).putText(st, text)
+		a.Title(title, focused, "").Sub(1, 0, a.W, a.H).PutText(st, text)
 		return
 	}
 
 	list := a.Title(title, focused, h.info(total)+", worst first")
-	pane := findingsPane{frame: f, w: list.w, h: list.h, focused: focused, selected: f.Attention.Find(h.cursor), whole: true}
+	pane := findingsPane{frame: f, w: list.W, h: list.H, focused: focused, selected: f.Attention.Find(h.cursor), whole: true}
 	pane.whole = pane.fits()
 	if !pane.fits() && pane.selected != nil && h.query == "" {
 		pane.fold()
@@ -94,6 +94,6 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 		}
 	}
 	if hidden > 0 {
-		a.PutRight(a.w-1, 0, warn, " "+itoa(hidden)+" more; z zooms ")
+		a.PutRight(a.W-1, 0, warn, " "+itoa(hidden)+" more; z zooms ")
 	}
 }

@@ -32,13 +32,13 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "of the whole log, worst first")
-	h.summary.draw(a, columns{left: summaryLines(f.Summary, a.w)})
+	h.summary.Draw(a, columns{Left: summaryLines(f.Summary, a.W)})
 }
 
 // drawHomeOfLogs gives the summary all the room that it needs, and the events what is left.
 func (d *dashboard) drawHomeOfLogs(a area) {
-	wanted := 1 + len(summaryLines(d.frame.Summary, a.w))
-	if a.h-wanted < logHeight {
+	wanted := 1 + len(summaryLines(d.frame.Summary, a.W))
+	if a.H-wanted < logHeight {
 		d.drawView(a, &d.home)
 		return
 	}

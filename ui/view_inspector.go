@@ -52,7 +52,7 @@ func isControllerShown(d *dashboard) bool { return d.inspector.subject.Kind == m
 // isInspected tells that the inspector shows the selected row already.
 func isInspected(d *dashboard) bool { return d.view == &d.inspector }
 
-func (in *inspector) move(_ *model.Frame, m movement) { in.scroll.move(m) }
+func (in *inspector) move(_ *model.Frame, m movement) { in.scroll.Move(m) }
 
 func (in *inspector) chosen(*model.Frame) model.Subject { return in.subject }
 
@@ -85,42 +85,42 @@ func (d *dashboard) look(s model.Subject, why bool) {
 
 func (in *inspector) draw(a area, f *model.Frame, focused bool) {
 	a = in.title(a, f, focused)
-	in.scroll.hidden = 0
+	in.scroll.Hidden = 0
 	if in.why {
-		in.scroll.draw(a, columns{left: in.whyLines(f, a.w)})
+		in.scroll.Draw(a, columns{Left: in.whyLines(f, a.W)})
 		return
 	}
-	in.lineWidth, in.stepWidth = a.w, a.w
-	if a.w >= twoColumns {
-		in.lineWidth = a.w - leftColumn(a.w) - 2
+	in.lineWidth, in.stepWidth = a.W, a.W
+	if a.W >= twoColumns {
+		in.lineWidth = a.W - leftColumn(a.W) - 2
 	}
 	step := in.stepColumns(f)
-	if step.empty() {
+	if step.Empty() {
 		in.drawSubject(a, f)
 		return
 	}
-	in.scroll.hidden = step.hidden(a.w)
-	in.stepRows = max(in.stepRows, step.height(a.w)+1) // so that the rest does not move
-	h := min(in.stepRows, a.h*2/5)
+	in.scroll.Hidden = step.Hidden(a.W)
+	in.stepRows = max(in.stepRows, step.Height(a.W)+1) // so that the rest does not move
+	h := min(in.stepRows, a.H*2/5)
 	switch {
 	case in.subject.Kind != model.NoSubject:
 	case f.Term == nil:
-		h = a.h - 2
+		h = a.H - 2
 	default: // the step cannot be scrolled, so it needs the space
-		h = min(in.stepRows, a.h-factsKept)
+		h = min(in.stepRows, a.H-factsKept)
 	}
-	in.drawSubject(a.Sub(0, 0, a.w, a.h-h), f)
+	in.drawSubject(a.Sub(0, 0, a.W, a.H-h), f)
 	info := "not taken yet"
 	if f.Run == model.Waiting {
 		info = "waiting for its result"
 	}
-	s := a.Below(a.h-h).Title("Next step", focused, info)
-	step.draw(s, scroll{x: in.x})
+	s := a.Below(a.H-h).Title("Next step", focused, info)
+	step.Draw(s, scroll{X: in.X})
 }
 
 func (in *inspector) drawSubject(a area, f *model.Frame) {
 	if in.subject.Kind == model.NoSubject && (f.Term != nil || f.Past != nil && !f.Mode.Beside()) && f.View != nil {
-		in.scroll.draw(a, columns{left: in.controllerFacts(f)})
+		in.scroll.Draw(a, columns{Left: in.controllerFacts(f)})
 		return
 	}
 	if in.subject.Kind == model.NoSubject {
@@ -128,8 +128,8 @@ func (in *inspector) drawSubject(a area, f *model.Frame) {
 		if f.Mode.Beside() {
 			text = "kstate cannot read the memory of the cluster's own controller. " + text
 		}
-		in.scroll.draw(a, columns{left: wrapText(faint, " "+text, a.w, 1)})
+		in.scroll.Draw(a, columns{Left: wrapText(faint, " "+text, a.W, 1)})
 		return
 	}
-	in.scroll.draw(a, columns{left: in.memory(f), right: in.znodes(f)})
+	in.scroll.Draw(a, columns{Left: in.memory(f), Right: in.znodes(f)})
 }

@@ -36,8 +36,8 @@ func (fs *facts) fact(name, value, znode string, known bool) {
 	l := line{{faint, pad(name, factWidth)}, {plain, value}}
 	switch {
 	case !known:
-	case value == znode && width(l.text())+2 > fs.w:
-		l[0].text = pad(name, factWidth-2) + "= " // no room after the value
+	case value == znode && width(l.Text())+2 > fs.w:
+		l[0].Text = pad(name, factWidth-2) + "= " // no room after the value
 	case value == znode:
 		l = append(l, span{faint, " ="})
 	default:
@@ -50,8 +50,8 @@ func (fs *facts) fact(name, value, znode string, known bool) {
 // differ adds a line and what the znode says instead.
 func (fs *facts) differ(l line, difference string) {
 	fs.differs++
-	if width(l.text())+1+width(difference) > fs.w {
-		if strings.TrimSpace(l.text()) != "" {
+	if width(l.Text())+1+width(difference) > fs.w {
+		if strings.TrimSpace(l.Text()) != "" {
 			fs.lines = append(fs.lines, l)
 		}
 		fs.lines = append(fs.lines, line{{bad, "  " + difference}})

@@ -18,11 +18,11 @@ func (in *inspector) stepColumns(f *model.Frame) columns {
 		return columns{}
 	}
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {
-		return columns{left: changeLines(z.Changes, &in.payloads)}
+		return columns{Left: changeLines(z.Changes, &in.payloads)}
 	}
 	var c columns
 	for _, l := range stepLines(f.At, nil, &in.payloads) {
-		c.left = append(c.left, wrap(l, in.stepWidth, ownIndent)...)
+		c.Left = append(c.Left, wrap(l, in.stepWidth, ownIndent)...)
 	}
 	return c
 }

@@ -90,17 +90,17 @@ func TestPayloads(t *testing.T) {
 		var p payloads
 		var rows []string
 		for _, l := range p.lines([]byte(c.data)) {
-			rows = append(rows, l.text())
+			rows = append(rows, l.Text())
 		}
 		if got := strings.Join(rows, "\n"); got != c.want {
 			t.Errorf("%q is shown as\n%s\nwant\n%s", c.data, got, c.want)
 		}
 	}
 	var p payloads
-	if got := p.lines(nil)[0].text(); got != "null" {
+	if got := p.lines(nil)[0].Text(); got != "null" {
 		t.Errorf("null data is shown as %q", got)
 	}
-	if st := p.lines([]byte(`{"a":1}`))[1][1]; st.st != jsonName || st.text != `"a"` {
+	if st := p.lines([]byte(`{"a":1}`))[1][1]; st.Style != jsonName || st.Text != `"a"` {
 		t.Errorf("a name is not coloured: %+v", st)
 	}
 }
@@ -131,12 +131,12 @@ func TestSecretsAreNotShown(t *testing.T) {
 	var in inspector
 	var texts []string
 	for _, l := range in.appendZnode(nil, &model.Znode{Path: path, Data: data}) {
-		texts = append(texts, l.text())
+		texts = append(texts, l.Text())
 	}
 	var p payloads
 	for _, l := range callLines(&model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: data}, {Kind: model.OpGet, Path: path}}},
 		&model.Result{Ops: []model.OpResult{{}, {Data: data}}}, &p) {
-		texts = append(texts, l.text())
+		texts = append(texts, l.Text())
 	}
 	text := strings.Join(texts, "\n")
 	if strings.Contains(text, "hunter2") || strings.Count(text, `"***"`) != 3 || strings.Count(text, `"retention.ms": "1"`) != 3 {

@@ -8,7 +8,7 @@ import (
 const causesShown = 200
 
 func (in *inspector) title(a area, f *model.Frame, focused bool) area {
-	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.w-width("─ Inspector ─  ─")).text()
+	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.W-width("─ Inspector ─  ─")).Text()
 	if !in.why {
 		return a.Title("Inspector", focused, name)
 	}

@@ -73,16 +73,16 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 	}
 	a = a.Title("Records", focused, info+h.scrolledBack())
 	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
-	if a.h >= 8 && known && h.scope == nil {
+	if a.H >= 8 && known && h.scope == nil {
 		a = h.drawQueue(a, f)
 	}
 	if h.x > 0 {
 		longest := 0
-		for _, n := range h.rows(s, a.h) {
+		for _, n := range h.rows(s, a.H) {
 			r := h.kind.row(of, n)
-			longest = max(longest, width(recordLine(r.Record).text)+1+width(h.outcome(r.Result)))
+			longest = max(longest, width(recordLine(r.Record).Text)+1+width(h.outcome(r.Result)))
 		}
-		h.x = max(0, min(h.x, longest-(a.w-recordMargin)))
+		h.x = max(0, min(h.x, longest-(a.W-recordMargin)))
 	}
 	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record, ahead(f, n)) })
 	h.drawEmpty(a, "nothing has happened yet")
@@ -108,7 +108,7 @@ func (h *recordList) drawQueue(a area, f *model.Frame) area {
 	}
 	a.Put(x, 1, st, itoa(f.QueueLen))
 	y := 2
-	shown := a.h / 5
+	shown := a.H / 5
 	if f.Past != nil { // the records must not jump while the cursor moves through time
 		return h.drawPastQueue(a, x, f)
 	}
@@ -125,7 +125,7 @@ func (h *recordList) drawQueue(a area, f *model.Frame) area {
 		a.Put(8, y, faint, "and "+itoa(more)+" more")
 		y++
 	}
-	a.Fill(0, y, a.w, border, "╌")
+	a.Fill(0, y, a.W, border, "╌")
 	return a.Below(y + 1)
 }
 
@@ -134,7 +134,7 @@ func (h *recordList) drawPastQueue(a area, x int, f *model.Frame) area {
 	for i := range f.Queue {
 		x = a.Put(x+2, 1, plain, f.Queue[i].Event.String())
 	}
-	a.Fill(0, 2, a.w, border, "╌")
+	a.Fill(0, 2, a.W, border, "╌")
 	return a.Below(3)
 }
 
@@ -171,12 +171,12 @@ func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 		mark = "~"
 	}
 	if ahead {
-		l.st = faint
+		l.Style = faint
 	}
 	x = a.putNumber(x+1, y, 7, faint, r.Position)
 	x = a.Put(x+1, y, faint, mark)
-	rest := a.Sub(x+1, y, a.w-x-1, 1)
-	x = rest.Put(0, 0, l.st, cutLeft(l.text, h.x))
+	rest := a.Sub(x+1, y, a.W-x-1, 1)
+	x = rest.Put(0, 0, l.Style, cutLeft(l.Text, h.x))
 	if s := h.outcome(r.Result); s != "" {
 		rest.Put(x+1, 0, outcomeStyle(r), s)
 	}

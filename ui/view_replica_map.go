@@ -31,11 +31,11 @@ func (m *replicaMap) chosen(f *model.Frame) model.Subject { return partitionSubj
 
 func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	s, f := m.shown(f)
-	v, body := f.Cluster(), a.Sub(0, 2, a.w, a.h-3)
-	for _, tp := range m.rows(s, body.h) {
+	v, body := f.Cluster(), a.Sub(0, 2, a.W, a.H-3)
+	for _, tp := range m.rows(s, body.H) {
 		m.names = max(m.names, width(tp.String()))
 	}
-	g, info := fitGrid(a.w, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
+	g, info := fitGrid(a.W, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
 	fit := len(g.brokers)
 	m.from = max(0, min(m.from, len(f.Brokers)-fit))
 	g.brokers = f.Brokers[m.from : m.from+fit]
@@ -48,10 +48,10 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	m.drawRows(body, s, focused, func(y int, tp model.TopicPartition) {
 		p := m.kind.row(f, tp)
 		g.drawRow(body, y, f, gridRowOf(f, p))
-		if x := g.names + g.cell*fit + 2; a.w-x >= len("Offline") {
+		if x := g.names + g.cell*fit + 2; a.W-x >= len("Offline") {
 			body.Put(x, y, faint, p.StateName())
 		}
 	})
 	m.drawEmpty(body, "no partitions")
-	a.putLine(a.h-1, signsLegend(usualSigns, a.w))
+	a.PutLine(a.H-1, signsLegend(usualSigns, a.W))
 }

@@ -38,7 +38,7 @@ func (r requestRow) text() string {
 	case r.entry != nil:
 		return r.entry.Kind.String() + " " + r.entry.Text
 	}
-	return r.heading.text
+	return r.heading.Text
 }
 
 var requestRows = &rowKind[int, requestRow]{
@@ -57,7 +57,7 @@ var requestRows = &rowKind[int, requestRow]{
 	columns:  []gridColumn[requestRow]{{"BROKER", "broker", nil}, {"QUEUED", "queued", nil}, {"SENT", "sent", nil}},
 	unsorted: func(r requestRow) bool { return r.channel == nil },
 	bad:      func(r requestRow) bool { return r.bad },
-	heading:  func(r requestRow) bool { return r.heading.text != "" },
+	heading:  func(r requestRow) bool { return r.heading.Text != "" },
 }
 
 func requestAt(f *model.Frame, i int) requestRow {
@@ -88,8 +88,8 @@ func (r *requests) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-var channelTable = table{{title: "BROKER", width: 6, right: true}, {title: "LINK", width: 4}, {title: "QUEUED", width: 6, right: true},
-	{title: "AGE", width: 6, right: true}, {title: "SENT", width: 7, right: true}, {title: "FIRST IN QUEUE", width: math.MaxInt16}}
+var channelTable = table{{Title: "BROKER", Width: 6, Right: true}, {Title: "LINK", Width: 4}, {Title: "QUEUED", Width: 6, Right: true},
+	{Title: "AGE", Width: 6, Right: true}, {Title: "SENT", Width: 7, Right: true}, {Title: "FIRST IN QUEUE", Width: math.MaxInt16}}
 
 func (r *requests) draw(a area, f *model.Frame, focused bool) {
 	s, f := r.shown(f)
@@ -97,15 +97,15 @@ func (r *requests) draw(a area, f *model.Frame, focused bool) {
 	for i := range f.Channels {
 		queued += f.Channels[i].Depth
 	}
-	a = channelTable.header(a.Title("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
+	a = channelTable.Header(a.Title("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
 	r.drawRows(a, s, focused, func(y, i int) {
-		switch row, a := requestAt(f, i), a.Sub(0, y, a.w, 1); {
+		switch row, a := requestAt(f, i), a.Sub(0, y, a.W, 1); {
 		case row.channel != nil:
 			drawChannel(a, row.channel, f.Now)
 		case row.entry != nil:
 			drawBatchEntry(a, row.entry)
 		default:
-			a.putLine(0, line{row.heading})
+			a.PutLine(0, line{row.heading})
 		}
 	})
 }
@@ -128,7 +128,7 @@ func drawChannel(a area, c *model.Channel, now int64) {
 	if c.Depth > 0 && c.HeadSince > 0 {
 		age = duration(now - c.HeadSince)
 	}
-	channelTable.row(a, 0, st, itoa(c.Broker), link, itoa(c.Depth), age, itoa(c.Sent), c.Head)
+	channelTable.Row(a, 0, st, itoa(c.Broker), link, itoa(c.Depth), age, itoa(c.Sent), c.Head)
 }
 
 // cells is the request: the columns are only for sorting.

@@ -26,7 +26,7 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	f := d.frame
 	title := marked("Election of "+electorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
-	stages[0].text = " "
+	stages[0].Text = " "
 	switch {
 	case r != nil && r.Kind == story.Elects:
 		stages = nil
@@ -38,9 +38,9 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	if stages == nil {
 		title += strategyText(e)
 	}
-	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.w/2, a.w-frameWidth-width(stages.text()))).text()
-	a.Title(title, false, "").putLines(electionLines(f, e, a.w, a.h-1))
-	a.Sub(width(title)+frameWidth, 0, a.w, 1).putLine(0, stages)
+	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-width(stages.Text()))).Text()
+	a.Title(title, false, "").PutLines(electionLines(f, e, a.W, a.H-1))
+	a.Sub(width(title)+frameWidth, 0, a.W, 1).PutLine(0, stages)
 	if d.listsElection() {
 		onClick(a, open(newChoices))
 	}

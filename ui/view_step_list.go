@@ -16,7 +16,7 @@ const timesWidth = 56
 func (d *dashboard) drawSteps(a area) {
 	f, s := d.frame, d.following.Story()
 	of := s.Topic
-	if width("─ Steps ─  ─"+of) > a.w {
+	if width("─ Steps ─  ─"+of) > a.W {
 		of = "of this topic"
 	}
 	first := 0
@@ -46,18 +46,18 @@ func (d *dashboard) drawSteps(a area) {
 
 	// The window ends a third of its height behind the next step, or with the last one.
 	var entries [][]line
-	top := min(n, done+1+a.h/6)
+	top := min(n, done+1+a.H/6)
 	for rows := 0; top > first; top-- {
-		entry := d.stepEntry(phase(top-1), top-1-done, a.w)
+		entry := d.stepEntry(phase(top-1), top-1-done, a.W)
 		rows += len(entry)
-		if rows > a.h && top <= done+1 {
+		if rows > a.H && top <= done+1 {
 			break
 		}
 		entries = append(entries, entry)
 	}
 	for i, entry := range slices.Backward(entries) {
 		rows := a.Take(len(entry))
-		rows.putLines(entry)
+		rows.PutLines(entry)
 		if at := top + len(entries) - 1 - i; at < len(s.Phases) {
 			onClick(rows, sends(model.LookAt{Record: s.Phases[at].First}))
 		}
@@ -80,7 +80,7 @@ func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
 	if w >= timesWidth {
 		l = append(l, span{faint, d.clock(cmp.Or(p.At, d.frame.Now)) + " "})
 	}
-	margin := width(l.text())
+	margin := width(l.Text())
 	text := line{{st, phaseBrief(p, when, d.following.Topic(), w-margin)}}
 	rows := wrap(append(l, fitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
 	if len(rows) > mostRows {

@@ -64,13 +64,13 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
 		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
 	}
-	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.w-frameWidth-width(info)-keyGap)
-	a = a.Title(title.text(), true, info)
+	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-width(info)-keyGap)
+	a = a.Title(title.Text(), true, info)
 	switch {
 	case r.Kind == story.Elects:
-		a.putLine(0, electionStages(f, e, "written to ZooKeeper"))
+		a.PutLine(0, electionStages(f, e, "written to ZooKeeper"))
 	case r.Tasks() != nil:
-		a.putLine(0, requestStages(f, r, d.following.Stage(f, r), e))
+		a.PutLine(0, requestStages(f, r, d.following.Stage(f, r), e))
 	case r.Kind == story.BrokerKilled:
 		a.Put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
 	case r.Kind == story.ChangesISRs:
@@ -164,12 +164,12 @@ func reassignmentTitle(r *story.Request) string {
 func drawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
 	var rows []gridRow
 	for _, p := range r.Partitions {
-		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.h {
+		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.H {
 			row.change = p.Leaders(f)
 			rows = append(rows, row)
 		}
 	}
-	if last := a.h - listChrome - 1; e != nil && last >= 0 && last < len(rows) {
+	if last := a.H - listChrome - 1; e != nil && last >= 0 && last < len(rows) {
 		selected := func(row gridRow) bool { return row.Name == e.Selected.TopicPartition }
 		if at := slices.IndexFunc(rows, selected); at > last {
 			rows[last], rows[at] = rows[at], rows[last]

@@ -89,7 +89,7 @@ func (d *dashboard) showNext(by int) {
 // drawTabs draws the first row: the name, the tabs, and the pages of the open one.
 func (d *dashboard) drawTabs(a area) {
 	gap, open := 1, d.currentTab()
-	if a.w >= roomy {
+	if a.W >= roomy {
 		gap = 2
 	}
 	x := a.Put(1, 0, heading, "kstate") + 2
@@ -103,7 +103,7 @@ func (d *dashboard) drawTabs(a area) {
 		onClick(a.Sub(from, 0, x-from, 1), t.open)
 		x += gap
 	}
-	d.drawPages(a.Sub(x, 0, a.w-x, 1), &d.tabs[open])
+	d.drawPages(a.Sub(x, 0, a.W-x, 1), &d.tabs[open])
 }
 
 // drawPages says where the key of the open tab leads next.
@@ -116,7 +116,7 @@ func (d *dashboard) drawPages(a area, t *tab) {
 	for i, p := range others {
 		names[i] = p.name
 	}
-	x := a.w - len("press "+t.key+" for "+strings.Join(names, ", "))
+	x := a.W - len("press "+t.key+" for "+strings.Join(names, ", "))
 	if x < 0 {
 		return
 	}

@@ -45,12 +45,12 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		st = faint
 		verdict = "↓ " + model.Plural(len(f.Attention.Concerns), "note")
 	}
-	if len(title)+width(verdict)+2*frameWidth <= a.w {
-		a.PutRight(a.w-1, 0, st, " "+verdict+" ")
+	if len(title)+width(verdict)+2*frameWidth <= a.W {
+		a.PutRight(a.W-1, 0, st, " "+verdict+" ")
 	}
 
 	margin := 0
-	if a.h >= welcomeHeight+3 {
+	if a.H >= welcomeHeight+3 {
 		margin = 1
 	}
 	list.Take(margin)
@@ -71,8 +71,8 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	}
 	list.Take(margin)
 	own := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
-	if width(own.text()) > a.w {
-		own[0].text = "   Your own: "
+	if width(own.Text()) > a.W {
+		own[0].Text = "   Your own: "
 	}
-	list.putLine(0, own)
+	list.PutLine(0, own)
 }
