@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // action is what a key, a click or a menu item does. The functions in this file build the common ones.
@@ -40,7 +41,7 @@ func showNext(by int) action {
 }
 
 // move returns an action that moves the cursor. In a log, the screen then shows the cluster as it was at that row.
-func move(m movement) action {
+func move(m canvas.Movement) action {
 	return func(d *dashboard) {
 		d.view.move(d.frame, m)
 		d.lookAtCursor(d.view)
@@ -49,7 +50,7 @@ func move(m movement) action {
 
 // sideways returns an action that scrolls left or right, or says that there is nothing more. The width of a view is
 // known only once it is drawn, so the action compares the screen before and after.
-func sideways(m movement) action {
+func sideways(m canvas.Movement) action {
 	return func(d *dashboard) {
 		d.render()
 		before := d.canvas.Text()

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
 
@@ -37,7 +38,7 @@ func (s *screen) picture() picture {
 		if c.Text == "┌" {
 			p.boxes += fmt.Sprint(i%s.w, ",", i/s.w, " ")
 		}
-		if origin < 0 && i%s.w == 0 && c == (cell{"P", heading}) {
+		if origin < 0 && i%s.w == 0 && c == (canvas.Cell{Text: "P", Style: heading}) {
 			origin = i
 		}
 	}

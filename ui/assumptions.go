@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // assumptionLines say, below the health strip, what its counts rest on. While nothing is wrong, Home says that.
@@ -31,7 +32,7 @@ func assumptionLines(f *model.Frame, w int) []line {
 	if text == "" {
 		return nil
 	}
-	lines := wrapText(warn, " "+capitalized(text), w, 1)
+	lines := canvas.WrapText(warn, " "+capitalized(text), w, 1)
 	if len(lines) > 2 {
 		return []line{lines[0], slices.Concat(lines[1:]...)}
 	}

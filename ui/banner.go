@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // bannerRows is the most that a goal gets.
@@ -31,11 +32,11 @@ func drawBanner(a *area, f *model.Frame) {
 	}
 	w := a.W - len(" H hints")
 	// The goal alone decides on the height, so that nothing below moves while the scenario goes on.
-	rows := min(len(wrap(reached, w, keyGap)), bannerRows)
+	rows := min(len(canvas.Wrap(reached, w, keyGap)), bannerRows)
 	if s.Failed != "" {
 		rows = bannerRows
 	}
 	banner := a.Take(rows)
-	banner.Sub(0, 0, w, rows).PutLines(wrap(l, w, keyGap))
+	banner.Sub(0, 0, w, rows).PutLines(canvas.Wrap(l, w, keyGap))
 	banner.Sub(w+1, 0, a.W, 1).PutLine(0, more)
 }

@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+)
 
 const leadersTitle = "Leaders by broker"
 
@@ -25,7 +28,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 	for i, b := range worstBrokers(f, f.Brokers, n) {
 		row, broker := a.Sub(i/a.H*w, i%a.H, w, 1), newBrokerRow(f, &b)
 		st := broker.style()
-		x := row.Put(1, 0, st, "broker "+pad(itoa(b.ID), ids+1))
+		x := row.Put(1, 0, st, "broker "+canvas.Pad(itoa(b.ID), ids+1))
 		if st != plain || b.Behavior != "" {
 			row.Put(x, 0, st, brokerTrouble(broker))
 		} else {

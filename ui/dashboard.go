@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -66,7 +67,7 @@ type dashboard struct {
 	seenDrop      *model.Notice // the last Frame.Dropped at which a key was pressed
 	terminal      terminalControl
 	w, h          int // the size of the terminal, in cells
-	canvas        canvas
+	canvas        canvas.Canvas
 	front         area   // of the view or dialog that has the keyboard, as last drawn
 	content       string // the canvas as last encoded for the terminal
 	dirty         bool   // content is out of date
@@ -92,7 +93,7 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 		records:   recordList{zone: zone},
 		episodes:  episodeList{zone: zone},
 		stepSize:  model.EffectGrain,
-		canvas:    canvas{Theme: newTheme("", false)},
+		canvas:    canvas.Canvas{Theme: canvas.NewTheme("", false)},
 		dirty:     true,
 	}
 	d.home.init(concernRows, onSearchDone)

@@ -5,6 +5,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // dialog lies over the views and has the keyboard until it is closed. It can open
@@ -64,7 +65,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		}
 		d.front = a
 	} else {
-		w = max(w, width(g.title())+2, keysWidth(g.keys(d))+2)
+		w = max(w, canvas.Width(g.title())+2, keysWidth(g.keys(d))+2)
 		w, h = min(w+frameWidth, a.W), min(h+2, a.H)
 		x, y := (a.W-w)/2, (a.H-h)/2
 		top.Dim()

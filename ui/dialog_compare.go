@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/compare"
 )
 
@@ -54,7 +55,7 @@ func (c *comparison) lay(x *compare.Differences, head compare.Row, room int) {
 	widths := [3]int{narrowest, narrowest, narrowest}
 	for _, row := range slices.Concat(x.Rows[:]...) {
 		for i, cell := range row {
-			widths[i] = max(widths[i], width(cell))
+			widths[i] = max(widths[i], canvas.Width(cell))
 		}
 	}
 	spare := func() int { return room - widths[0] - widths[1] - widths[2] - 2*gap }
@@ -62,24 +63,24 @@ func (c *comparison) lay(x *compare.Differences, head compare.Row, room int) {
 		widths[slices.Index(widths[:], slices.Max(widths[:]))]--
 	}
 	for i, cell := range head { // it is broken rather than a name
-		widths[i] += min(spare(), max(0, width(cell)-widths[i]))
+		widths[i] += min(spare(), max(0, canvas.Width(cell)-widths[i]))
 	}
 	c.width = room - spare() + 1
 	c.lines, c.rows = nil, nil
 	put := func(row compare.Row, styles ...style) { // a cell that is too long is broken within its column
 		top, x := len(c.lines), 0
 		for i, cell := range row {
-			for y, part := range wrapText(styles[i], cell, widths[i], 0) {
+			for y, part := range canvas.WrapText(styles[i], cell, widths[i], 0) {
 				if top+y == len(c.lines) {
 					c.lines = append(c.lines, nil)
 				}
 				l := &c.lines[top+y]
-				*l = append(append(*l, span{plain, strings.Repeat(" ", x-width(l.Text()))}), part...)
+				*l = append(append(*l, span{plain, strings.Repeat(" ", x-canvas.Width(l.Text()))}), part...)
 			}
 			x += widths[i] + gap
 		}
 	}
-	say := func(st style, text string) { c.lines = append(c.lines, wrapText(st, text, c.width-1, 0)...) }
+	say := func(st style, text string) { c.lines = append(c.lines, canvas.WrapText(st, text, c.width-1, 0)...) }
 	put(head, heading, heading, heading)
 	for rank, rows := range x.Rows {
 		for _, row := range rows {

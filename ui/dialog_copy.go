@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // newCopy lists what can be copied here, the most likely first.
@@ -19,27 +20,27 @@ func newCopy(d *dashboard) dialog {
 	if e := d.inspector.explanation(f); e != nil && d.view == &d.inspector && d.inspector.why {
 		var lines []string
 		for _, l := range d.inspector.withFlags(e, f).Lines(0) {
-			lines = append(lines, clean(l.Text))
+			lines = append(lines, canvas.Clean(l.Text))
 		}
 		add("explanation", strings.Join(lines, "\n"))
 	}
-	add("name", clean(d.chosen().Name()))
+	add("name", canvas.Clean(d.chosen().Name()))
 	if v, ok := d.view.(searchable); ok {
 		cells := v.cells(f)
-		add("row", clean(strings.TrimSpace(strings.Join(cells, "  "))))
+		add("row", canvas.Clean(strings.TrimSpace(strings.Join(cells, "  "))))
 		for i, title := range v.titles() {
 			if i > 0 && i < len(cells) {
-				add(title, clean(cells[i]))
+				add(title, canvas.Clean(cells[i]))
 			}
 		}
 	}
 	if c := d.fixable(); c != nil {
 		for i := range c.Fix {
-			add("command", clean(d.commandLine(&c.Fix[i].Remedy)))
+			add("command", canvas.Clean(d.commandLine(&c.Fix[i].Remedy)))
 		}
 	}
 	if f.At != nil {
-		add("next step", clean(f.At.String()))
+		add("next step", canvas.Clean(f.At.String()))
 	}
 	d.render()
 	add("screen", d.canvas.Text())

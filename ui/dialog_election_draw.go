@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 const (
@@ -48,14 +49,14 @@ func (e *election) head(d *dashboard, w, h int) []line {
 		}
 	}
 	lines := e.forecast.rescueLines(d.frame, w)
-	lines = append(lines, wrap(slices.Concat(e.forecast.outcome, risk), w, 0)...)
+	lines = append(lines, canvas.Wrap(slices.Concat(e.forecast.outcome, risk), w, 0)...)
 	if remark := e.remark(d); remark.Text != "" {
-		lines = append(lines, wrapText(remark.Style, remark.Text, w, 0)...)
+		lines = append(lines, canvas.WrapText(remark.Style, remark.Text, w, 0)...)
 	}
 	if !canStepThrough(d) && e.forecast.run != nil {
-		lines = append(lines, wrapText(faint, stepElsewhere("L"), w, 0)...)
+		lines = append(lines, canvas.WrapText(faint, stepElsewhere("L"), w, 0)...)
 	} else if e.planReady() && e.consent.asking() {
-		lines = append(lines, wrapText(faint, d.stepNote(e.consent.command, e.consent.plan), w, 0)...)
+		lines = append(lines, canvas.WrapText(faint, d.stepNote(e.consent.command, e.consent.plan), w, 0)...)
 	}
 	room, more := h/2, ""
 	if e.planReady() { // they matter more than the bars
@@ -63,7 +64,7 @@ func (e *election) head(d *dashboard, w, h int) []line {
 	}
 	e.hidden = len(warnings)
 	for _, text := range warnings {
-		warning := wrapText(warn, "! "+strings.TrimSuffix(text, ".")+".", w, 2)
+		warning := canvas.WrapText(warn, "! "+strings.TrimSuffix(text, ".")+".", w, 2)
 		if len(lines)+len(warning) > room {
 			return append(lines, line{{warn, "and " + model.Plural(e.hidden, "more warning") + more}})
 		}
@@ -199,7 +200,7 @@ func (e *election) drawGroups(a area, d *dashboard) {
 			if g.waitsFor != model.NoBroker && g.waitsFor == e.startable(d) {
 				x = a.Put(a.Put(x, 0, keyName, "f"), 0, plain, " starts it") + keyGap
 			}
-			if x+width(hint) <= a.W {
+			if x+canvas.Width(hint) <= a.W {
 				a.Put(x, 0, faint, hint)
 			}
 			onClick(a.Sub(0, 0, a.W, 1), open)
@@ -220,11 +221,11 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 	names, details := 0, 0
 	for _, i := range places {
 		r := g.row(f, i)
-		rows, names, details = append(rows, r), max(names, width(r.name(f.Cluster(), a.W))), max(details, width(r.detail))
+		rows, names, details = append(rows, r), max(names, canvas.Width(r.name(f.Cluster(), a.W))), max(details, canvas.Width(r.detail))
 	}
-	room := a.W - width("   ") - keyGap - width("1001 → 1002")
+	room := a.W - canvas.Width("   ") - keyGap - canvas.Width("1001 → 1002")
 	if g.byTopic {
-		room -= len("100 partitions") - width("1001 → 1002")
+		room -= len("100 partitions") - canvas.Width("1001 → 1002")
 	}
 	names = min(names, room)
 	if names+details+keyGap > room { // the reasons have them whole
@@ -234,7 +235,7 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		leader := fmt.Sprintf("%4s → %-4s", model.LeaderName(r.from), model.LeaderName(r.to))
 		switch {
 		case r.partitions > 0:
-			leader = pad(model.Plural(r.partitions, "partition"), len("100 partitions"))
+			leader = canvas.Pad(model.Plural(r.partitions, "partition"), len("100 partitions"))
 		case r.from != r.to:
 		case r.to == model.NoLeader:
 			leader = "  no leader"
@@ -244,7 +245,7 @@ func (e *election) drawRows(a area, f *model.Frame, g *forecastGroup) {
 		if details == 0 {
 			r.detail = ""
 		}
-		a.PutLine(y, line{{plain, "   " + pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, pad("  "+r.detail, details+4)}, {bad, r.warning}})
+		a.PutLine(y, line{{plain, "   " + canvas.Pad(r.name(f.Cluster(), names), names+2)}, {strong, leader}, {faint, canvas.Pad("  "+r.detail, details+4)}, {bad, r.warning}})
 		if places[y] == e.rows.cursor {
 			a.Put(1, y, plain, "►")
 			a.Select(y)
@@ -271,7 +272,7 @@ func drawReasons(a area, r *forecastRow) {
 	a = a.Title(withoutTopic(line{{plain, title}}, r.Topic, a.W-frameWidth).Text(), false, "")
 	var lines []line
 	for _, l := range r.why {
-		lines = append(lines, wrap(append(line{{plain, " "}}, l...), a.W, 3)...)
+		lines = append(lines, canvas.Wrap(append(line{{plain, " "}}, l...), a.W, 3)...)
 	}
 	a.PutLines(lines)
 }
@@ -299,7 +300,7 @@ const (
 // change most, and sums up the others.
 func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
 	title := "Leaders per broker: " + times
-	if width(title)+frameWidth > a.W {
+	if canvas.Width(title)+frameWidth > a.W {
 		title = "Leaders: " + times
 	}
 	a = a.Title(title, false, "")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // What the election dialog says and offers before records are given up.
@@ -96,7 +97,7 @@ func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
 // rescueLines come before all else.
 func (c *forecast) rescueLines(f *model.Frame, w int) (lines []line) {
 	for _, x := range c.rescues(f) {
-		lines = append(lines, wrapText(good, "To lose nothing, "+fixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
+		lines = append(lines, canvas.WrapText(good, "To lose nothing, "+fixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
 	}
 	return lines
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // fixable is what f is about: the explanation that is shown, the worst concern of the selected row, or
@@ -188,7 +189,7 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 // newFix lists the remedies. What this mode can't do is copied as a command, or explained.
 func newFix(d *dashboard, c *model.Concern) dialog {
 	flags := d.flags.of(d.frame)
-	m := &menu{name: "Fix", yes: "apply", about: wrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
+	m := &menu{name: "Fix", yes: "apply", about: canvas.WrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
 		cost := fixCost(x, c)

@@ -11,6 +11,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // form is a dialog with text fields. They make one command.
@@ -54,10 +55,10 @@ func (f *form) title() string { return f.name }
 func (f *form) size(d *dashboard) (w, h int) {
 	w = labelWidth + inputWidth
 	for _, l := range f.about {
-		w = max(w, min(width(l), menuWidth))
+		w = max(w, min(canvas.Width(l), menuWidth))
 	}
 	for i := range f.fields {
-		w = max(w, labelWidth+inputWidth+2+width(f.fields[i].hint))
+		w = max(w, labelWidth+inputWidth+2+canvas.Width(f.fields[i].hint))
 	}
 	if slices.ContainsFunc(f.fields, func(x formField) bool { return x.long || x.picker != nil }) {
 		w = max(w, menuWidth)
@@ -77,7 +78,7 @@ func (f *form) size(d *dashboard) (w, h int) {
 // aboutLines end in an empty one, if there are any.
 func (f *form) aboutLines(w int) (lines []line) {
 	for _, l := range f.about {
-		lines = append(lines, wrapText(plain, l, w, 0)...)
+		lines = append(lines, canvas.WrapText(plain, l, w, 0)...)
 	}
 	if lines != nil {
 		lines = append(lines, nil)
@@ -112,7 +113,7 @@ func (f *form) draw(a area, d *dashboard) {
 	if f.err == "" && f.below != nil {
 		a.Below(y + 1).PutLines(f.below(d, f.values()))
 	}
-	for i, l := range wrapText(bad, f.err, a.W, 0) {
+	for i, l := range canvas.WrapText(bad, f.err, a.W, 0) {
 		if i < errorRows {
 			a.PutLine(y+i, l)
 		}
@@ -230,7 +231,7 @@ func knownTopic(d *dashboard, topic string) error {
 	case topic == "":
 		return errors.New("enter the name of a topic")
 	case !d.frame.Cluster().KnowsTopic(topic):
-		return fmt.Errorf("there is no topic %s", clean(topic))
+		return fmt.Errorf("there is no topic %s", canvas.Clean(topic))
 	}
 	return nil
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/ui/internal/canvas"
+
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 )
@@ -81,7 +83,7 @@ func newHelp(d *dashboard) dialog {
 	if v, ok := d.view.(searchable); ok {
 		lines := []line{{{faint, "Press / and type: word  field:value  field<3  field~regex  not  or  ( )"}}, nil}
 		for _, f := range v.fieldHelp() {
-			lines = append(lines, line{{keyName, pad(f[0], factWidth)}, {plain, f[1]}})
+			lines = append(lines, line{{keyName, canvas.Pad(f[0], factWidth)}, {plain, f[1]}})
 		}
 		add("Filters", factWidth, lines)
 	}
@@ -96,7 +98,7 @@ func keyLines(d *dashboard) []line {
 		for _, g := range groups {
 			sides[i] = append(sides[i], line{{heading, g.name}})
 			for _, k := range g.keys {
-				l := line{{keyName, pad(k.keys, helpKey)}, {plain, k.does}}
+				l := line{{keyName, canvas.Pad(k.keys, helpKey)}, {plain, k.does}}
 				if k.lacking(d) {
 					l = line{{faint, l.Text()}}
 				}
@@ -108,7 +110,7 @@ func keyLines(d *dashboard) []line {
 	lines := sides[0]
 	for y, right := range sides[1] {
 		if d.w >= 2*helpColumn+frameWidth && y < len(sides[0]) {
-			lines[y] = append(append(lines[y], span{plain, pad("", helpColumn-width(lines[y].Text()))}), right...)
+			lines[y] = append(append(lines[y], span{plain, canvas.Pad("", helpColumn-canvas.Width(lines[y].Text()))}), right...)
 		} else {
 			lines = append(lines, right)
 		}
@@ -118,7 +120,7 @@ func keyLines(d *dashboard) []line {
 
 func symbolLines() (lines []line) {
 	explain := func(st style, sign, means string) {
-		lines = append(lines, line{{st, pad(sign, factWidth)}, {plain, means}})
+		lines = append(lines, line{{st, canvas.Pad(sign, factWidth)}, {plain, means}})
 	}
 	explain(plain, "✗ ! ·", "an error, a warning, worth knowing")
 	explain(plain, ">5m00s", "for at least that long; it began before kstate looked")

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // menu is a dialog with a list of commands.
@@ -65,7 +66,7 @@ const itemIndent = 2
 func (m *menu) notesColumn(w int) (x int) {
 	for i := range m.items {
 		if item := &m.items[i]; item.note != "" {
-			x = max(x, itemIndent+width(item.text)+keyGap)
+			x = max(x, itemIndent+canvas.Width(item.text)+keyGap)
 		}
 	}
 	if m.terse && len(m.items) > paletteRows { // a few long names must not push all notes out
@@ -78,18 +79,18 @@ func (m *menu) notesColumn(w int) (x int) {
 func (m *menu) lines(i, w, notes int) []line {
 	x := &m.items[i]
 	if x.heading {
-		return wrapText(heading, x.text, w, 0)
+		return canvas.WrapText(heading, x.text, w, 0)
 	}
 	more := x.more
 	if x.folded && i != m.at {
 		more = nil
 	}
-	text, note := line{{plain, pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
-	used := width(text.Text())
-	if gap := max(keyGap, notes-used); m.terse || used+gap+width(x.note) <= w {
-		return append([]line{append(text, span{plain, pad("", gap)}, note)}, underItem(w, more...)...)
+	text, note := line{{plain, canvas.Pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
+	used := canvas.Width(text.Text())
+	if gap := max(keyGap, notes-used); m.terse || used+gap+canvas.Width(x.note) <= w {
+		return append([]line{append(text, span{plain, canvas.Pad("", gap)}, note)}, underItem(w, more...)...)
 	}
-	lines := wrap(text, w, itemIndent)
+	lines := canvas.Wrap(text, w, itemIndent)
 	if x.note != "" {
 		lines = append(lines, underItem(w, line{note})...)
 	}
@@ -98,7 +99,7 @@ func (m *menu) lines(i, w, notes int) []line {
 
 func underItem(w int, lines ...line) (out []line) {
 	for _, l := range lines {
-		out = append(out, wrap(append(line{{plain, pad("", 2*itemIndent)}}, l...), w, 2*itemIndent)...)
+		out = append(out, canvas.Wrap(append(line{{plain, canvas.Pad("", 2*itemIndent)}}, l...), w, 2*itemIndent)...)
 	}
 	return out
 }
@@ -195,21 +196,21 @@ func (m *menu) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	}
 	m.settle()
 	switch movementOf(k) {
-	case moveUp:
+	case canvas.MoveUp:
 		m.step(-1)
-	case moveDown:
+	case canvas.MoveDown:
 		m.step(+1)
-	case moveHome:
+	case canvas.MoveHome:
 		m.at = 0
 		m.settle()
-	case moveEnd:
+	case canvas.MoveEnd:
 		m.at = 0
 		m.step(-1)
-	case movePageUp:
+	case canvas.MovePageUp:
 		for range min(m.shown, m.at) {
 			m.step(-1)
 		}
-	case movePageDown:
+	case canvas.MovePageDown:
 		for range min(m.shown, len(m.items)-1-m.at) {
 			m.step(+1)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // styleOf is that of the first cell of a text on the screen.
@@ -12,7 +13,7 @@ func (s *screen) styleOf(t *testing.T, text string) style {
 	t.Helper()
 	for y, row := range strings.Split(s.text(), "\n") {
 		if before, _, found := strings.Cut(row, text); found {
-			return s.canvas.All().At(width(before), y).Style
+			return s.canvas.All().At(canvas.Width(before), y).Style
 		}
 	}
 	t.Fatalf("no %q in\n%s", text, s.text())

@@ -3,6 +3,8 @@ package ui
 import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+
+	"kstate/ui/internal/canvas"
 )
 
 // pages is a dialog with text to read.
@@ -10,7 +12,7 @@ type pages struct {
 	name   string
 	indent int // of the rows after the first of a broken line
 	width  int // the width that it would like to have
-	scroll scroll
+	scroll canvas.Scroll
 	lines  []line // before they are broken
 
 	rows     []line // the lines broken at rowWidth, nil after a change
@@ -22,7 +24,7 @@ func (h *pages) broken(w int) []line {
 	if h.rows == nil || h.rowWidth != w {
 		h.rows, h.rowWidth = h.rows[:0], w
 		for _, l := range h.lines {
-			h.rows = append(h.rows, wrap(l, w, h.indent)...)
+			h.rows = append(h.rows, canvas.Wrap(l, w, h.indent)...)
 		}
 	}
 	return h.rows
@@ -34,7 +36,7 @@ func (h *pages) size(d *dashboard) (int, int) {
 	return h.width, len(h.broken(min(h.width, d.w-frameWidth))) + 1
 }
 
-func (h *pages) draw(a area, _ *dashboard) { h.scroll.Draw(a, columns{Left: h.broken(a.W)}) }
+func (h *pages) draw(a area, _ *dashboard) { h.scroll.Draw(a, canvas.Columns{Left: h.broken(a.W)}) }
 
 func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {

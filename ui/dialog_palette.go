@@ -10,6 +10,7 @@ import (
 	"github.com/sahilm/fuzzy"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // palette is a menu of everything, which typing narrows down.
@@ -40,7 +41,7 @@ func newPalette(d *dashboard) dialog {
 	listed := map[*binding]bool{}
 	addKey := func(b *binding) {
 		if !listed[b] && b.group != moveGroup && b.Keys()[0] != ":" {
-			add(b.Help().Desc, pad(shownKey(b.Keys()[0]), helpKey)+b.does, b.why(d), b.try)
+			add(b.Help().Desc, canvas.Pad(shownKey(b.Keys()[0]), helpKey)+b.does, b.why(d), b.try)
 		}
 		listed[b] = true
 	}
@@ -66,11 +67,11 @@ func newPalette(d *dashboard) dialog {
 	}
 	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {
 		item := demoItem(d.frame, x)
-		item.text, item.note = "demo "+itoa(int(x)+1), pad("x", helpKey)+lowerFirst(item.text)
+		item.text, item.note = "demo "+itoa(int(x)+1), canvas.Pad("x", helpKey)+lowerFirst(item.text)
 		p.all = append(p.all, item)
 	}
 	for _, c := range d.healthCounts() {
-		add(c.text, pad("", helpKey)+"list these "+itoa(c.n), "", c.open)
+		add(c.text, canvas.Pad("", helpKey)+"list these "+itoa(c.n), "", c.open)
 	}
 	for i := range d.keys {
 		addKey(&d.keys[i])
@@ -119,7 +120,7 @@ func ranked(items []menuItem, text string) []menuItem {
 	var rest []menuItem
 	var names []string
 	for _, x := range items {
-		name := strings.ToLower(clean(x.text))
+		name := strings.ToLower(canvas.Clean(x.text))
 		all := name + " " + strings.ToLower(x.note)
 		lacks := func(word string) bool { return !strings.Contains(all, word) }
 		fits := []bool{name == text || name == "topic "+text, strings.HasPrefix(name, text), strings.Contains(name, text), !slices.ContainsFunc(strings.Fields(text), lacks)}

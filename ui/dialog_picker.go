@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // choice is a value that a field offers.
@@ -88,7 +89,7 @@ func (p *picker) accept(in *input) {
 	if in.proposed {
 		kept = ""
 	}
-	*in = newInput(kept + clean(p.choices[p.at].value))
+	*in = newInput(kept + canvas.Clean(p.choices[p.at].value))
 }
 
 func (p *picker) draw(a area, v *model.View) {
@@ -103,11 +104,11 @@ func (p *picker) draw(a area, v *model.View) {
 	top := max(0, p.at-a.H+1)
 	shown, names := p.choices[top:min(len(p.choices), top+a.H)], 0
 	for _, c := range shown {
-		names = max(names, width(c.value))
+		names = max(names, canvas.Width(c.value))
 	}
 	for y, c := range shown {
 		name := fitNames(v, line{{plain, c.value}}, a.W-1).Text()
-		a.PutLine(y, line{{plain, " " + pad(name, names+keyGap)}, c.note})
+		a.PutLine(y, line{{plain, " " + canvas.Pad(name, names+keyGap)}, c.note})
 		onRow(a.Sub(0, y, a.W, 1), top+y == p.at, func() { p.at = top + y })
 		if top+y == p.at {
 			a.Select(y)

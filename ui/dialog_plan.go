@@ -10,6 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // consent shows the plan of a change, asks for y or a name, and then shows how the change
@@ -144,7 +145,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 }
 
 func planPages(lines []model.PlanText) pages {
-	p := pages{indent: ownIndent}
+	p := pages{indent: canvas.OwnIndent}
 	for _, l := range lines {
 		p.lines = append(p.lines, line{{planStyle(l.Kind), l.Text}})
 	}
@@ -214,9 +215,9 @@ func (c *consent) name() string {
 		scope = command.Scope
 	}
 	if scope.Subject.Kind == model.PartitionSubject {
-		return clean(scope.Subject.Name())
+		return canvas.Clean(scope.Subject.Name())
 	}
-	return clean(c.plan.Confirm)
+	return canvas.Clean(c.plan.Confirm)
 }
 
 // verb is what agreeing does.
@@ -252,11 +253,11 @@ func (c *consent) footRows(d *dashboard, w int) int {
 // question has what stepping means, and the whole name to type, however long it is.
 func (c *consent) question(d *dashboard, w int) (lines []line) {
 	if note := d.stepNote(c.command, c.plan); note != "" && c.answer != atOnce {
-		lines = wrapText(plain, note, w, 0)
+		lines = canvas.WrapText(plain, note, w, 0)
 	}
 	switch {
 	case c.needsName():
-		return append(lines, wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)...)
+		return append(lines, canvas.Wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)...)
 	case c.named:
 		choice := line{{strong, "Press "}, {keyName, "s"}, {strong, " to step through it, or "}, {keyName, "y"}, {strong, " to " + c.verb() + " at once."}}
 		return append(lines, choice)
@@ -306,7 +307,7 @@ func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 		if text == "" {
 			return []line{{{faint, "writing …"}}}
 		}
-		return wrapText(bad, text, w, 0)
+		return canvas.WrapText(bad, text, w, 0)
 	}
 	var out []line
 	for i := range p.Lines {
@@ -320,7 +321,7 @@ func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
 		case p.Done && i == len(p.Lines)-1:
 			st = good
 		}
-		out = append(out, wrap(line{{faint, d.clock(l.At) + " "}, {st, l.Text}}, w, noticeIndent)...)
+		out = append(out, canvas.Wrap(line{{faint, d.clock(l.At) + " "}, {st, l.Text}}, w, noticeIndent)...)
 	}
 	return out[max(0, len(out)-h):]
 }

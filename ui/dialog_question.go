@@ -3,6 +3,8 @@ package ui
 import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+
+	"kstate/ui/internal/canvas"
 )
 
 // question asks before a change, and only y agrees. s agrees too, and steps through the change.
@@ -17,14 +19,14 @@ func (q *question) title() string { return q.name }
 
 func (q *question) size(d *dashboard) (w, h int) {
 	for _, l := range q.lines {
-		w = max(w, width(l))
+		w = max(w, canvas.Width(l))
 	}
 	return w, len(q.broken(d.w - frameWidth))
 }
 
 func (q *question) broken(w int) (out []line) {
 	for _, l := range q.lines {
-		out = append(out, wrapText(plain, l, w, 0)...)
+		out = append(out, canvas.WrapText(plain, l, w, 0)...)
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 const detailWidth = 110
@@ -14,7 +15,7 @@ const detailWidth = 110
 // newRecordDetail shows the selected record of the log in full.
 func newRecordDetail(d *dashboard) dialog {
 	r, _ := d.records.current(d.frame)
-	p := &pages{name: "Record " + itoa(r.Position), indent: ownIndent, width: detailWidth}
+	p := &pages{name: "Record " + itoa(r.Position), indent: canvas.OwnIndent, width: detailWidth}
 	at := time.UnixMilli(r.At).In(d.zone).Format("2006-01-02 15:04:05.000")
 	if r.EventSeq > 0 {
 		at += ", in event #" + itoa(r.EventSeq)
@@ -50,7 +51,7 @@ type stepDetail struct {
 }
 
 func newStepDetail(*dashboard) dialog {
-	return &stepDetail{pages: pages{name: "Next step", indent: ownIndent, width: detailWidth}}
+	return &stepDetail{pages: pages{name: "Next step", indent: canvas.OwnIndent, width: detailWidth}}
 }
 
 // follow shows a newer frame.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // recordsFrame has one record of each kind that has details.
@@ -161,18 +162,18 @@ func TestWrap(t *testing.T) {
 		w, own int
 		want   string
 	}{
-		{"one two three", 8, ownIndent, "one two\n  three"},
+		{"one two three", 8, canvas.OwnIndent, "one two\n  three"},
 		{"one two three", 7, 0, "one two\nthree"},
-		{"/brokers/topics/orders", 10, ownIndent, "/brokers/t\n  opics/or\n  ders"},
-		{"    in already", 13, ownIndent, "    in\n      already"},
+		{"/brokers/topics/orders", 10, canvas.OwnIndent, "/brokers/t\n  opics/or\n  ders"},
+		{"    in already", 13, canvas.OwnIndent, "    in\n      already"},
 		{"字字字字", 5, 0, "字字\n字字"},
 		{"exact fit", 9, 0, "exact fit"},
 		{"exact fi t", 8, 0, "exact fi\nt"},
 		{"", 5, 0, ""},
 	} {
 		var rows []string
-		for _, l := range wrap(line{{plain, c.text}}, c.w, c.own) {
-			if n := width(strings.TrimRight(l.Text(), " ")); n > c.w {
+		for _, l := range canvas.Wrap(line{{plain, c.text}}, c.w, c.own) {
+			if n := canvas.Width(strings.TrimRight(l.Text(), " ")); n > c.w {
 				t.Errorf("%q in %d: a row is %d wide: %q", c.text, c.w, n, l.Text())
 			}
 			rows = append(rows, strings.TrimRight(l.Text(), " "))

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // exercise is the dialog about the scenario: its goal, what is left to do, and on request
@@ -80,7 +81,7 @@ func (e *exercise) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	default:
 		return e.pages.press(d, k)
 	}
-	e.scroll.Move(moveEnd)
+	e.scroll.Move(canvas.MoveEnd)
 	return outcome{}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // settingsMenu lists the settings that can be changed in the lab. Those of the selected topic come first.
@@ -14,7 +15,7 @@ func settingsMenu(d *dashboard) *menu {
 	}
 	topic := d.row().Topic
 	if topic != "" {
-		m.head("topic " + clean(topic))
+		m.head("topic " + canvas.Clean(topic))
 		name := model.UncleanSetting
 		for _, v := range []string{"true", "false"} {
 			m.add(name+": "+v, "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: v})

@@ -3,6 +3,8 @@ package ui
 import (
 	"slices"
 
+	"kstate/ui/internal/canvas"
+
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 )
@@ -61,7 +63,7 @@ func drawChoices(a area, names []string, chosen int, numbers []int) area {
 		if i == chosen {
 			l = line{{heading, "[" + name + "]"}}
 		}
-		w := width(l.Text())
+		w := canvas.Width(l.Text())
 		if x > 0 && x+w > a.W {
 			a, x = a.Below(1), 0
 		}

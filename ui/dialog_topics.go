@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // brokerIDs reads a list like 1,2,3.
@@ -109,7 +110,7 @@ func layoutLines(d *dashboard, v []string) (out []line) {
 	for i, replicas := range topic.Assignment {
 		parts = append(parts, itoa(i)+"→"+model.JoinIDs(replicas))
 	}
-	return append(out, wrapText(plain, "layout: "+model.FirstOf(parts, shown, "  "), minWidth-frameWidth, 0)...)
+	return append(out, canvas.WrapText(plain, "layout: "+model.FirstOf(parts, shown, "  "), minWidth-frameWidth, 0)...)
 }
 
 func buildCreateTopic(d *dashboard, v []string) (model.Command, error) {
@@ -221,7 +222,7 @@ func deleteTopic(d *dashboard) {
 		d.applyOutcome(outcome{open: &form{name: "Delete a topic", yes: enterDoes(d, toQuestion), about: []string{deletionMeans},
 			fields: []formField{newField("topic", topic, "a part of its name").picking(offerTopics)},
 			build: func(d *dashboard, v []string) (model.Command, error) {
-				if v[0] == clean(topic) {
+				if v[0] == canvas.Clean(topic) {
 					v[0] = topic
 				}
 				return model.DeleteTopic{Topic: v[0]}, knownTopic(d, v[0])
@@ -252,7 +253,7 @@ func buildReassign(d *dashboard, v []string) (model.Command, error) {
 	}
 	p := d.frame.Cluster().Partition(tp)
 	if p == nil || p.Assignment == nil {
-		return nil, fmt.Errorf("there is no partition %s", clean(v[0]))
+		return nil, fmt.Errorf("there is no partition %s", canvas.Clean(v[0]))
 	}
 	if v[1] == "" {
 		if !p.Reassigning && !p.Assignment.IsBeingReassigned() {

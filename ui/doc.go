@@ -17,8 +17,8 @@
 // of the dashboard: story reads the history for the graphs, the deletion queue and the Step view, graph
 // has the state machines and their drawings, and compare holds a copy against its original.
 //
-// Everything is drawn into a canvas of cells (canvas.go). That is why only the text
-// fields and key bindings are from Bubbles: the rest of it draws text.
+// Everything is drawn into a canvas of cells (ui/internal/canvas, with short names in drawing.go). That is why only the
+// text fields and key bindings are from Bubbles: the rest of it draws text.
 //
 // Package ui may import model, internal/query, internal/term and modules for terminals, and
 // never engine or internal/debug/debugger.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -151,7 +152,7 @@ func standingLines(list []standing, n int, inferred bool) (lines []line) {
 		ids = max(ids, len(itoa(x.broker)))
 	}
 	for _, x := range list {
-		mark, name := span{plain, "     "}, span{plain, "broker " + pad(itoa(x.broker), ids+keyGap)}
+		mark, name := span{plain, "     "}, span{plain, "broker " + canvas.Pad(itoa(x.broker), ids+keyGap)}
 		if x.wins {
 			mark, name.Style = span{heading, "   ► "}, strong
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // drawEnsemble lists ZooKeeper's servers at the bottom of an area, and returns the rest. e may be nil.
@@ -14,7 +15,7 @@ func drawEnsemble(a area, e *model.Ensemble) area {
 	}
 	height := min(len(e.Servers)+listChrome, a.H/2)
 	info := fmt.Sprintf("%d of %d known to be serving", e.Count(model.ServerServing), len(e.Servers))
-	t := table{{Title: "SERVER", Width: len("SERVER"), Gap: 1}, {Title: "ROLE", Width: 24}, {Title: "LATENCY AVG / MAX", Width: 20}}
+	t := canvas.Table{{Title: "SERVER", Width: len("SERVER"), Gap: 1}, {Title: "ROLE", Width: 24}, {Title: "LATENCY AVG / MAX", Width: 20}}
 	for _, s := range e.Servers {
 		t[0].Width = max(t[0].Width, min(len(s.Address), a.W/2))
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // Each row: keys, then what the screen must show, and after ! what it must not.
@@ -89,7 +90,7 @@ func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
 		if !found {
 			t.Fatalf("no %q in\n%s", text, s.text())
 		}
-		s.click(width(before[strings.LastIndex(before, "\n")+1:]), strings.Count(before, "\n"))
+		s.click(canvas.Width(before[strings.LastIndex(before, "\n")+1:]), strings.Count(before, "\n"))
 	}
 	return s
 }

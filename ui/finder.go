@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // rowKind describes the rows of a list. K is the key of a row, which stays the same from frame to
@@ -303,10 +304,10 @@ func (l *finder[K, R]) unscope() (undo func()) {
 	return l.narrow(nil)
 }
 
-func (l *finder[K, R]) move(f *model.Frame, m movement) {
+func (l *finder[K, R]) move(f *model.Frame, m canvas.Movement) {
 	s, _ := l.shown(f)
 	l.list.move(s, m)
-	if m == moveHome && l.kind.rank != nil {
+	if m == canvas.MoveHome && l.kind.rank != nil {
 		l.moved = false
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/ui/internal/canvas"
+
 	"charm.land/bubbles/v2/key"
 )
 
@@ -24,7 +26,7 @@ func (d *dashboard) drawFooter(a area) {
 
 // drawPrompt shows the filter being typed, and what is wrong with it or which fields there are.
 func (d *dashboard) drawPrompt(a area) {
-	x, w := a.Put(0, 0, keyName, "/"), min(max(width(d.prompt.value())+1, 20), a.W*2/3)
+	x, w := a.Put(0, 0, keyName, "/"), min(max(canvas.Width(d.prompt.value())+1, 20), a.W*2/3)
 	d.prompt.draw(a.Sub(x, 0, w, 1), true)
 	hint := span{faint, "enter keeps, esc clears; fields:"}
 	for _, f := range d.view.(searchable).fieldHelp()[1:] {
@@ -106,7 +108,7 @@ func (b *binding) shown(d *dashboard) key.Help {
 	return key.Help{Key: cmp.Or(b.shownAs, shownKey(b.Keys()[0])), Desc: b.word(d)}
 }
 
-func helpWidthOf(h key.Help) int { return width(h.Key) + 1 + width(h.Desc) }
+func helpWidthOf(h key.Help) int { return canvas.Width(h.Key) + 1 + canvas.Width(h.Desc) }
 
 // keysWidth is the width of several keys in a row.
 func keysWidth(keys []key.Help) int {

@@ -13,6 +13,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // Most tests of this package make a frame, draw it and compare the text with a file (golden),
@@ -338,7 +339,7 @@ func (s *screen) text() string {
 }
 
 // cellsOf copies the cells of a canvas, row by row.
-func cellsOf(c *canvas) (cells []cell) {
+func cellsOf(c *canvas.Canvas) (cells []canvas.Cell) {
 	a := c.All()
 	for y := range a.H {
 		for x := range a.W {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
@@ -180,13 +181,13 @@ func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
 	if head == "◄" {
 		text = head + rounded(x.N)
 	} else {
-		at.X -= width(text) - 1
+		at.X -= canvas.Width(text) - 1
 	}
-	a.Put(max(from, min(at.X, to-width(text))), at.Y, moving, text)
+	a.Put(max(from, min(at.X, to-canvas.Width(text))), at.Y, moving, text)
 }
 
 func (s *scene) topicName(w int) string {
-	if width(s.of) > w && s.Deleting { // the queue above has its name
+	if canvas.Width(s.of) > w && s.Deleting { // the queue above has its name
 		return "this topic"
 	}
 	return shortName(s.view, s.of, w)
@@ -242,7 +243,7 @@ const countsHeight = 2
 // drawCounts replaces the graph of a machine by one row, in a small terminal.
 func (s *scene) drawCounts(a area, m model.Machine, offer func(graphItem, []area)) {
 	title, remark := s.titleOf(m)
-	x := a.Put(0, 0, heading, pad(title, len("Partitions")+1))
+	x := a.Put(0, 0, heading, canvas.Pad(title, len("Partitions")+1))
 	if !s.Known {
 		a.Put(x, 0, faint, "not known")
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
 
@@ -30,19 +31,19 @@ var graphItems = func() []graphItem {
 }()
 
 // moved is the item that a key selects. The page keys go from state to state.
-func (x graphItem) moved(m movement) graphItem {
+func (x graphItem) moved(m canvas.Movement) graphItem {
 	n, by := len(graphItems), 1
 	switch m {
-	case moveHome:
+	case canvas.MoveHome:
 		return graphItems[1]
-	case moveEnd:
+	case canvas.MoveEnd:
 		return graphItems[n-1]
-	case moveUp, movePageUp:
+	case canvas.MoveUp, canvas.MovePageUp:
 		by = n - 1
 	}
 	for i := slices.Index(graphItems, x) + by; ; i += by {
 		x = graphItems[i%n]
-		if x.isState() || m == moveUp || m == moveDown {
+		if x.isState() || m == canvas.MoveUp || m == canvas.MoveDown {
 			return x
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
 
@@ -289,7 +290,7 @@ func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
 		for _, step := range transitions() {
 			x, _ := graph.TransitionOf(step)
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
-				c := canvas{}
+				c := canvas.Canvas{}
 				c.Reset(pair.Width(), pair.Height())
 				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.All(), pair, func(graphItem, []area) {})
 				if text := c.Text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {

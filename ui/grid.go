@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // gridColumn is a column of a list. It is as wide as its texts need.
@@ -91,15 +92,15 @@ func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name strin
 
 // fit shares w cells among the columns. They only grow, so that they don't jump while the list
 // scrolls. If there is not enough room, the spare ones go, and then the widest give way.
-func (l *finder[K, R]) fit(rows [][]string, w int) table {
-	t := make(table, len(l.kind.columns))
+func (l *finder[K, R]) fit(rows [][]string, w int) canvas.Table {
+	t := make(canvas.Table, len(l.kind.columns))
 	if l.widths == nil {
 		l.widths = make([]int, len(t))
 	}
 	over := len(t) - 1 - w
 	for i, c := range l.kind.columns {
 		field := l.kind.fields.Find(c.field)
-		t[i] = column{Title: c.title, Right: field.Number != nil && c.text == nil} // or it runs into the next
+		t[i] = canvas.Column{Title: c.title, Right: field.Number != nil && c.text == nil} // or it runs into the next
 		if field == l.by {
 			t[i].Title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}
@@ -107,9 +108,9 @@ func (l *finder[K, R]) fit(rows [][]string, w int) table {
 			over--
 			continue
 		}
-		l.widths[i] = max(l.widths[i], width(t[i].Title))
+		l.widths[i] = max(l.widths[i], canvas.Width(t[i].Title))
 		for _, row := range rows {
-			l.widths[i] = max(l.widths[i], min(width(row[i]), w))
+			l.widths[i] = max(l.widths[i], min(canvas.Width(row[i]), w))
 		}
 		over += l.widths[i]
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // This file has what the screen says and offers when the operator does not want the step at which the controller is
@@ -66,16 +67,16 @@ func (d *dashboard) heldStepLines(w int) []line {
 	switch f := d.frame; {
 	case f.Outdated != nil:
 		o := f.Outdated
-		rows = wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, w, keyGap)
+		rows = canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, w, keyGap)
 		if mustDrop(f) {
-			rows = append(rows, wrap(newTermLine(f), w, keyGap)...)
+			rows = append(rows, canvas.Wrap(newTermLine(f), w, keyGap)...)
 		}
 	case f.Dropped != nil && f.Dropped != d.seenDrop:
 		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
-		rows = wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, w, keyGap)
+		rows = canvas.Wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, w, keyGap)
 	}
 	if len(rows) > heldStepRows {
-		rows = append(rows[:heldStepRows-1], line{{faint, "  " + ellipsis + " a larger terminal shows the rest"}})
+		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " a larger terminal shows the rest"}})
 	}
 	return rows
 }

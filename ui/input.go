@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 
+	"kstate/ui/internal/canvas"
+
 	"charm.land/bubbles/v2/key"
 	"charm.land/bubbles/v2/textinput"
 	tea "charm.land/bubbletea/v2"
@@ -99,7 +101,7 @@ func (in *input) draw(a area, focused bool) {
 	text, at := []rune(in.value()), in.field.Position()
 	from := at
 	for w := 0; from > 0; from-- {
-		w += width(string(text[from-1]))
+		w += canvas.Width(string(text[from-1]))
 		if w >= a.W {
 			break
 		}
@@ -109,7 +111,7 @@ func (in *input) draw(a area, focused bool) {
 		st |= selected
 	}
 	a.Put(0, 0, st, string(text[from:]))
-	if x := width(string(text[from:at])); focused && x < a.W {
+	if x := canvas.Width(string(text[from:at])); focused && x < a.W {
 		a.Sub(x, 0, 1, 1).Restyle(field | selected)
 	}
 	if in.full {

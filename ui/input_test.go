@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/ui/internal/canvas"
+
 	tea "charm.land/bubbletea/v2"
 )
 
@@ -78,7 +80,7 @@ func TestProposedText(t *testing.T) {
 // The cursor stays visible if the field is too narrow for the text.
 func TestInputShowsTheCursor(t *testing.T) {
 	in := newInput("abcdefghijklmnopqrstuvwxyz")
-	var c canvas
+	var c canvas.Canvas
 	c.Reset(10, 1)
 	in.draw(c.All(), true)
 	if got := c.Text(); got != "rstuvwxyz\n" {
@@ -128,7 +130,7 @@ func TestInputIsBounded(t *testing.T) {
 
 // Drawing must not look at the whole text for each character of it.
 func TestALongTextCostsNoMore(t *testing.T) {
-	var c canvas
+	var c canvas.Canvas
 	c.Reset(20, 1)
 	cost := func(n int) float64 {
 		in := newInput(strings.Repeat("x", n))

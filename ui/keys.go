@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // binding is one key. The footer, the palette and docs/keys.md are made from those in keys_common.go
@@ -52,8 +53,8 @@ func bind(name string, keys ...string) key.Binding {
 
 // scrollLeft and scrollRight are for views with long lines.
 var (
-	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll to the left", run: sideways(moveLeft)}
-	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll to the right", footer: viewing, run: sideways(moveRight)}
+	scrollLeft  = binding{Binding: bind("scroll left", "left", "h"), does: "scroll to the left", run: sideways(canvas.MoveLeft)}
+	scrollRight = binding{Binding: bind("scroll right", "right", "l"), does: "scroll to the right", footer: viewing, run: sideways(canvas.MoveRight)}
 )
 
 // keysIn lists the keys that work in a view. The view's own keys replace common
@@ -74,27 +75,27 @@ func keysIn(v view, common []binding) []binding {
 
 // movements are the keys that move a cursor, or scroll.
 var movements = []struct {
-	movement
+	movement canvas.Movement
 	key.Binding
 	does string
 }{
-	{moveUp, bind("up", "up", "k"), "move up one row"},
-	{moveDown, bind("down", "down", "j"), "move down one row"},
-	{movePageUp, bind("page up", "pgup", "ctrl+b"), "move up one page"},
-	{movePageDown, bind("page down", "pgdown", "ctrl+f"), "move down one page"},
-	{moveHome, bind("first", "home", "g"), "go to the first row"},
-	{moveEnd, bind("last", "end", "G"), "go to the last row"},
+	{canvas.MoveUp, bind("up", "up", "k"), "move up one row"},
+	{canvas.MoveDown, bind("down", "down", "j"), "move down one row"},
+	{canvas.MovePageUp, bind("page up", "pgup", "ctrl+b"), "move up one page"},
+	{canvas.MovePageDown, bind("page down", "pgdown", "ctrl+f"), "move down one page"},
+	{canvas.MoveHome, bind("first", "home", "g"), "go to the first row"},
+	{canvas.MoveEnd, bind("last", "end", "G"), "go to the last row"},
 }
 
 // movementOf is what a key moves in a dialog, 0 if it moves nothing.
-func movementOf(k tea.KeyPressMsg) movement {
+func movementOf(k tea.KeyPressMsg) canvas.Movement {
 	for _, m := range movements {
 		if key.Matches(k, m.Binding) {
 			return m.movement
 		}
 	}
 	if k.String() == "space" {
-		return movePageDown
+		return canvas.MovePageDown
 	}
 	return 0
 }

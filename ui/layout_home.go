@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/ui/internal/graph"
+import (
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/graph"
+)
 
 // homeLayout is where the panes of Home are. It follows from the size of the screen alone: what happens in the cluster
 // changes only their contents. A pane that does not fit has no rows.
@@ -105,7 +108,7 @@ func (d *dashboard) drawHome(a area) {
 	if f.Past != nil {
 		d.drawTimeline(l.findings.TakeLast(1))
 	}
-	remarks := cutLines(d.remarks(l.findings.W), l.findings.H-leastFindings)
+	remarks := canvas.CutLines(d.remarks(l.findings.W), l.findings.H-leastFindings)
 	l.findings.TakeLast(len(remarks)).PutLines(remarks)
 	migration := d.migrationPane(l.findings.W, a.H)
 	if migration.height() <= l.findings.H-leastFindings {

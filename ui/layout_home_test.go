@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // landmark is the title of a pane, or the name of a graph or of a state.
@@ -26,7 +27,7 @@ func landmarks(text string) (found []string) {
 		for _, at := range landmark.FindAllStringSubmatchIndex(row, -1) {
 			for i := 2; i < len(at); i += 2 {
 				if at[i] >= 0 {
-					found = append(found, fmt.Sprintf("%s at %d,%d", row[at[i]:at[i+1]], width(row[:at[i]]), y))
+					found = append(found, fmt.Sprintf("%s at %d,%d", row[at[i]:at[i+1]], canvas.Width(row[:at[i]]), y))
 				}
 			}
 		}

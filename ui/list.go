@@ -2,6 +2,8 @@ package ui
 
 import (
 	"slices"
+
+	"kstate/ui/internal/canvas"
 )
 
 // rowSource is the rows of a list, in order. There may be very many, so a list asks only
@@ -146,7 +148,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 			if !wanted(k, len(b)) {
 				return
 			}
-			b = cutLines(b, room)
+			b = canvas.CutLines(b, room)
 			l.visible, blocks, room = slices.Insert(l.visible, 0, k), slices.Insert(blocks, 0, b), room-len(b)
 		}
 	}
@@ -199,7 +201,7 @@ func (l *list[K]) stepBack(s rowSource[K], k K, n int) K {
 }
 
 // move moves the cursor.
-func (l *list[K]) move(s rowSource[K], m movement) {
+func (l *list[K]) move(s rowSource[K], m canvas.Movement) {
 	if !l.settle(s) {
 		return
 	}
@@ -209,17 +211,17 @@ func (l *list[K]) move(s rowSource[K], m movement) {
 	}()
 	step, n := s.after, 1
 	switch m {
-	case moveUp:
+	case canvas.MoveUp:
 		step = s.before
-	case moveDown:
-	case movePageUp:
+	case canvas.MoveDown:
+	case canvas.MovePageUp:
 		step, n = s.before, l.page
-	case movePageDown:
+	case canvas.MovePageDown:
 		n = l.page
-	case moveHome:
+	case canvas.MoveHome:
 		l.cursor, _ = s.first()
 		return
-	case moveEnd:
+	case canvas.MoveEnd:
 		l.cursor, _ = s.last()
 		return
 	}

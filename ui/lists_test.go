@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // shown returns the partitions in a window of h rows.
@@ -23,16 +24,16 @@ func TestPartitionWindow(t *testing.T) {
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-00000-0", "topic-00000-1", "topic-00000-2"}) {
 		t.Errorf("the first rows are %v", got)
 	}
-	l.list.move(partitionSource{v: v}, moveEnd)
+	l.list.move(partitionSource{v: v}, canvas.MoveEnd)
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-01999-97", "topic-01999-98", "topic-01999-99"}) {
 		t.Errorf("the last rows are %v", got)
 	}
-	l.list.move(partitionSource{v: v}, movePageUp)
+	l.list.move(partitionSource{v: v}, canvas.MovePageUp)
 	if got := shown(l, v, 3); l.cursor != model.TP("topic-01999", 96) || got[0] != "topic-01999-96" {
 		t.Errorf("a page up: cursor %s, rows %v", l.cursor, got)
 	}
 	l.choose(model.TP("topic-01000", 99))
-	l.list.move(partitionSource{v: v}, moveDown)
+	l.list.move(partitionSource{v: v}, canvas.MoveDown)
 	if got := shown(l, v, 2); l.cursor != model.TP("topic-01001", 0) || !slices.Equal(got, []string{"topic-01001-0", "topic-01001-1"}) {
 		t.Errorf("down over the end of a topic: cursor %s, rows %v", l.cursor, got)
 	}
@@ -44,7 +45,7 @@ func TestCursorStaysWhereItIs(t *testing.T) {
 	c := labCluster()
 	l := &topicList{}
 	v := c.Freeze()
-	l.list.move(topicSource{v: v}, moveDown)
+	l.list.move(topicSource{v: v}, canvas.MoveDown)
 	l.rows(topicSource{v: v}, 2)
 	addTopic(c, "aaa", []int32{1})
 	c.DropTopic("orders")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // subjectNamed is the topic, partition or replica of that name, or no subject.
@@ -34,7 +35,7 @@ func subjectCut(v *model.View, name string) (only model.Subject) {
 	for _, suffix := range slices.Compact([]string{"", partitionSuffix.FindString(name)}) {
 		short := strings.TrimSuffix(name, suffix)
 		head, tail := short[:strings.Index(short, cutMark)], short[strings.LastIndex(short, cutMark)+1:]
-		shown := strings.ReplaceAll(short, cutMark, ellipsis)
+		shown := strings.ReplaceAll(short, cutMark, canvas.Ellipsis)
 		for t := range v.Topics() {
 			if head == "" || !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, tail) || shortName(v, t.Name, len(short)) != shown {
 				continue
@@ -66,7 +67,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 			switch text := a.At(x, y).Text; {
 			case len(text) == 1:
 				row[x] = text[0]
-			case text == ellipsis:
+			case text == canvas.Ellipsis:
 				row[x] = cutMark[0]
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
 
@@ -28,11 +29,11 @@ func (d *dashboard) migrationPane(w, h int) migrationPane {
 		return migrationPane{}
 	}
 	p := migrationPane{Migration: m, info: strings.Join(m.Phases, " or ")}
-	p.next = wrap(line{{faint, "Next: "}, {plain, m.Next}}, w, len("Next: "))
+	p.next = canvas.Wrap(line{{faint, "Next: "}, {plain, m.Next}}, w, len("Next: "))
 	if most := max(2, h/4); len(p.next) > most {
 		p.next = append(p.next[:most-1], line{{faint, "      … kstate migrate status says the rest"}})
 	}
-	if width(m.Text) <= w && d.h >= usualHeight { // otherwise the title has its name
+	if canvas.Width(m.Text) <= w && d.h >= usualHeight { // otherwise the title has its name
 		p.phase = []line{{{strong, m.Text}}}
 	}
 	if isStale(f) {
@@ -73,11 +74,11 @@ func (d *dashboard) drawMigration(a area) area {
 
 func drawModes(a area, m *model.Migration) {
 	const arrow, aside = "──►", 8
-	w := min((a.W-aside-2*width(arrow))/len(brokerModes), 36)
+	w := min((a.W-aside-2*canvas.Width(arrow))/len(brokerModes), 36)
 	for i, mode := range brokerModes {
-		x, ids := i*(w+width(arrow)), m.Brokers[mode[0]]
+		x, ids := i*(w+canvas.Width(arrow)), m.Brokers[mode[0]]
 		if i > 0 {
-			a.Put(x-width(arrow), 1, border, arrow)
+			a.Put(x-canvas.Width(arrow), 1, border, arrow)
 		}
 		switch box := a.Sub(x, 0, w, modeBoxRows).Frame(mode[1], nil); {
 		case m.Brokers["unknown"] != nil:
@@ -89,6 +90,6 @@ func drawModes(a area, m *model.Migration) {
 		}
 	}
 	if down := m.Brokers["down"]; down != nil {
-		a.Put(len(brokerModes)*(w+width(arrow))-2, 1, bad, itoa(len(down))+" down")
+		a.Put(len(brokerModes)*(w+canvas.Width(arrow))-2, 1, bad, itoa(len(down))+" down")
 	}
 }

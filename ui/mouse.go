@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // spot is what the mouse finds over a cell. Either part may be nil.
@@ -89,9 +90,9 @@ const wheelRows = 3
 // wheel scrolls the dialog, or else the view under the pointer.
 func (d *dashboard) wheel(x, y int, up bool) {
 	d.extendPause()
-	m, k := moveDown, tea.KeyDown
+	m, k := canvas.MoveDown, tea.KeyDown
 	if up {
-		m, k = moveUp, tea.KeyUp
+		m, k = canvas.MoveUp, tea.KeyUp
 	}
 	switch v := d.spotAt(x, y).view; {
 	case d.tooSmall() || !d.hasFrame():

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // shortName fits the name of a topic into w columns, with one ellipsis. That goes where the rest still tells the
@@ -14,8 +15,8 @@ import (
 func shortName(v *model.View, name string, w int) string {
 	const leastTail = len(".v1")
 	kept := w - 1
-	if width(name) <= w || width(name) != len(name) || kept <= leastTail {
-		return shortMiddle(name, w)
+	if canvas.Width(name) <= w || canvas.Width(name) != len(name) || kept <= leastTail {
+		return canvas.ShortMiddle(name, w)
 	}
 	similar := similarNames(v, name)
 	cost := func(head int) int {
@@ -33,7 +34,7 @@ func shortName(v *model.View, name string, w int) string {
 			best = head
 		}
 	}
-	return name[:best] + ellipsis + name[len(name)-kept+best:]
+	return name[:best] + canvas.Ellipsis + name[len(name)-kept+best:]
 }
 
 // shortPartition is shortName with the number of a partition.
@@ -89,7 +90,7 @@ var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, leastName))
 
 // fitNames cuts the long names of a line, but only as far as it is wider than w.
 func fitNames(v *model.View, l line, w int) line {
-	over := width(l.Text()) - w
+	over := canvas.Width(l.Text()) - w
 	if over <= 0 {
 		return l
 	}
@@ -101,7 +102,7 @@ func fitNames(v *model.View, l line, w int) line {
 			}
 			suffix := partitionSuffix.FindString(name)
 			short := shortName(v, strings.TrimSuffix(name, suffix), max(1, max(leastName*2/3, len(name)-over)-len(suffix))) + suffix
-			over -= len(name) - width(short)
+			over -= len(name) - canvas.Width(short)
 			return short
 		})
 	}
@@ -110,7 +111,7 @@ func fitNames(v *model.View, l line, w int) line {
 
 // withoutTopic fits a line into w columns by not repeating the long name that the title has.
 func withoutTopic(l line, topic string, w int) line {
-	if width(l.Text()) <= w || width(topic) <= leastName {
+	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= leastName {
 		return l
 	}
 	l = slices.Clone(l)

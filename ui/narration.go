@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -179,7 +180,7 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 		next.Text = "Handle the event: reorder requested"
 	}
 	ending := func(long, short string) {
-		if width(next.Text+long) < w {
+		if canvas.Width(next.Text+long) < w {
 			short = long
 		}
 		next.Text += short
@@ -305,7 +306,7 @@ func (d *dashboard) awaitedText() string {
 
 // drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
 func (d *dashboard) drawNarration(a area) {
-	margin := width(" Last ━  ")
+	margin := canvas.Width(" Last ━  ")
 	row := func(y int, st style, label string, l line) {
 		a.Put(1, y, st, label)
 		rest := a.Sub(margin, y, a.W, 1)
@@ -331,7 +332,7 @@ func (d *dashboard) drawNarration(a area) {
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.deletionOutcome(); {
 	case loss != "":
-		if margin+width(noReturn+" "+loss+".") > a.W {
+		if margin+canvas.Width(noReturn+" "+loss+".") > a.W {
 			loss = loss[:strings.IndexAny(loss+":", ":;")]
 		}
 		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})

@@ -7,6 +7,7 @@ import (
 	"charm.land/bubbles/v2/key"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // notify shows a notice, which is a one-line message to the operator, until the next key or until it expires.
@@ -37,13 +38,13 @@ func (d *dashboard) drawAwaited(a area, what string, seq uint64) {
 func (d *dashboard) drawNotice(a area) {
 	more := key.Help{Key: "N", Desc: "shows it all"}
 	text := d.notices.current().text
-	if p := d.frame.Batches; p != nil && width(text) > a.W { // the result matters more than what was asked for
+	if p := d.frame.Batches; p != nil && canvas.Width(text) > a.W { // the result matters more than what was asked for
 		text = strings.TrimPrefix(text, p.What+": ")
 	}
 	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
 		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.W).Text()
 	}
-	if width(text) > a.W && d.dialogs.len() == 0 {
+	if canvas.Width(text) > a.W && d.dialogs.len() == 0 {
 		w := a.W - helpWidthOf(more) - 1
 		a.PutIn(0, 0, w, d.notices.current().style(), text)
 		drawKey(a, w+1, more)
@@ -59,11 +60,11 @@ const noticeIndent = 9
 func newNotices(d *dashboard) dialog {
 	p := &pages{name: "Messages", indent: noticeIndent, width: helpWidth}
 	for _, n := range d.notices.recent() {
-		p.lines = append(p.lines, line{{faint, pad(d.clock(n.postedAt), noticeIndent)}, {n.style(), n.text}})
+		p.lines = append(p.lines, line{{faint, canvas.Pad(d.clock(n.postedAt), noticeIndent)}, {n.style(), n.text}})
 	}
 	if len(p.lines) == 0 {
 		p.lines = []line{{{faint, "no messages yet"}}}
 	}
-	p.scroll.Move(moveEnd)
+	p.scroll.Move(canvas.MoveEnd)
 	return p
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // The pictures of README.md and docs/tour.md are what the screen draws.
@@ -92,7 +93,7 @@ func TestTheFirstPictureTellsItsStory(t *testing.T) {
 	withMarks := 0
 	for _, x := range film {
 		length += x.lasts
-		if slices.ContainsFunc(x.cells, func(c cell) bool { return c.Style == moving }) {
+		if slices.ContainsFunc(x.cells, func(c canvas.Cell) bool { return c.Style == moving }) {
 			withMarks++
 		}
 	}
@@ -149,8 +150,8 @@ const (
 // shot is one picture of a film.
 type shot struct {
 	w, h  int
-	cells []cell
-	theme *theme
+	cells []canvas.Cell
+	theme *canvas.Theme
 	text  string
 	lasts time.Duration
 }
@@ -196,7 +197,7 @@ func svg(shots []shot) string {
 }
 
 // svgRow gives each run of cells its exact width, so that any font keeps the columns.
-func svgRow(theme *theme, row []cell) string {
+func svgRow(theme *canvas.Theme, row []canvas.Cell) string {
 	var b strings.Builder
 	colours := map[string]string{"2": "#868b96", "31": "#ff6b6b", "32": "#7ecb83", "33": "#e5c76b", "35": "#d694f0", "36": "#63c9d8"}
 	for from, to := 0, 0; from < len(row); from = to {

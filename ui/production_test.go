@@ -10,6 +10,7 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // productionStage is the cluster of the shipped scenario, before its broker dies.
@@ -79,13 +80,13 @@ func TestCutNamesStayDistinct(t *testing.T) {
 		seen := map[string]string{}
 		for topic := range v.Topics() {
 			short := shortName(v, topic.Name, w)
-			if width(short) != min(w, len(topic.Name)) || strings.Count(short, ellipsis) > 1 || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
+			if canvas.Width(short) != min(w, len(topic.Name)) || strings.Count(short, canvas.Ellipsis) > 1 || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
 				t.Fatalf("in %d columns, %s is %s; the same as %q", w, topic.Name, short, seen[short])
 			}
 			seen[short] = topic.Name
 		}
 	}
-	short := strings.ReplaceAll(shortName(v, cartTopic, leastName), ellipsis, cutMark)
+	short := strings.ReplaceAll(shortName(v, cartTopic, leastName), canvas.Ellipsis, cutMark)
 	if got := subjectNamed(v, short+"-0"); got.Name() != cartTopic+"-0" {
 		t.Errorf("a click on %q leads to %v", short, got)
 	}

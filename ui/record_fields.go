@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // fieldsShown is the most lines of one list. A request may have 100,000 partitions.
@@ -36,7 +37,7 @@ func appendFields(out []line, v reflect.Value, margin string) []line {
 		switch {
 		case f.Kind() == reflect.Pointer && f.IsNil(): // not set
 		case plainValue:
-			out = append(out, line{{plain, margin}, {faint, pad(name, factWidth)}, {plain, text}})
+			out = append(out, line{{plain, margin}, {faint, canvas.Pad(name, factWidth)}, {plain, text}})
 		case t.Field(i).Anonymous:
 			out = appendFields(out, f, margin)
 		case f.Kind() == reflect.Slice:

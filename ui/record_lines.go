@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
 
@@ -69,8 +70,8 @@ func withOrigin(lines []line, o *model.Origin) []line {
 
 func eventLines(e *model.QueuedEvent) []line {
 	out := []line{
-		{{faint, pad("event", factWidth)}, {plain, "#" + itoa(e.Seq)}},
-		{{faint, pad("caused by", factWidth)}, {plain, orNone(e.Cause)}},
+		{{faint, canvas.Pad("event", factWidth)}, {plain, "#" + itoa(e.Seq)}},
+		{{faint, canvas.Pad("caused by", factWidth)}, {plain, orNone(e.Cause)}},
 	}
 	return append(out, fieldLines(e.Event)...)
 }
@@ -103,7 +104,7 @@ func callLines(s *model.Call, r *model.Result, p *payloads) []line {
 		op := &s.Ops[i]
 		out = append(out, line{{faint, itoa(i+1) + " "}, {strong, op.Kind.String() + " " + op.Path}, {faint, versionText(op)}})
 		if op.Kind.Writes() && op.Kind != model.OpDelete {
-			out = append(out, indented("    ", p.ofZnode(op.Path, op.Data))...)
+			out = append(out, canvas.Indented("    ", p.ofZnode(op.Path, op.Data))...)
 		}
 		if r != nil && i < len(r.Ops) {
 			out = append(out, resultLines(op, &r.Ops[i], p)...)
@@ -123,7 +124,7 @@ func resultLines(op *model.Op, r *model.OpResult, p *payloads) []line {
 	out := []line{{{good, "  → OK"}, {faint, resultStat(op, r)}}}
 	switch op.Kind {
 	case model.OpGet:
-		out = append(out, indented("    ", p.ofZnode(op.Path, r.Data))...)
+		out = append(out, canvas.Indented("    ", p.ofZnode(op.Path, r.Data))...)
 	case model.OpChildren:
 		out = append(out, line{{plain, "    " + orNone(strings.Join(r.Children, ", "))}})
 	}

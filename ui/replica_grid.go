@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -35,7 +36,7 @@ var usualSigns = []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, 
 // signsLegend explains as many of some symbols as fit into w columns.
 func signsLegend(signs []replicaSign, w int) (l line) {
 	for _, s := range signs {
-		w -= width(" " + s.symbol + " " + s.word + " ")
+		w -= canvas.Width(" " + s.symbol + " " + s.word + " ")
 		if w >= -1 {
 			l = append(l, span{s.st, " " + s.symbol}, span{faint, " " + s.word + " "})
 		}

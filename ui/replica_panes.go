@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // drawGridPane shows the first of some partitions, of which there are total, in a pane that has no keys.
@@ -13,7 +14,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	const title = "By broker"
 	names := len(title) + 3
 	for _, p := range rows {
-		names = max(names, width(p.Name.String()))
+		names = max(names, canvas.Width(p.Name.String()))
 	}
 	if numbered {
 		names = len("partition " + itoa(total))
@@ -45,7 +46,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	if !g.hasWords {
 		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
-		rest = append(rest, signsLegend(g.signs, a.W-width(rest.Text()))...)
+		rest = append(rest, signsLegend(g.signs, a.W-canvas.Width(rest.Text()))...)
 	}
 	a.PutLine(n, rest)
 }
@@ -89,7 +90,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 		}
 	}
 	brokers := slices.DeleteFunc(slices.Clone(f.Brokers), func(b model.BrokerStatus) bool { return !hosts[b.ID] && searched == t.PartitionCount() })
-	drawGridPane(a, f, rows, t.PartitionCount(), brokers, width(t.Name) > leastName)
+	drawGridPane(a, f, rows, t.PartitionCount(), brokers, canvas.Width(t.Name) > leastName)
 }
 
 // drawWorstPartitions shows those of the worst findings, and then the first ones. In a larger

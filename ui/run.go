@@ -14,6 +14,7 @@ import (
 
 	"kstate/internal/term"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // ErrHangup means that the terminal was closed.
@@ -149,7 +150,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 	p.terminal = terminalControl{mouse: !o.NoMouse}
 	p.canvas.ASCII = o.ASCII
 	p.motion.on = !o.NoMotion
-	p.canvas.Theme = newTheme(o.Palette, o.Background == "light")
+	p.canvas.Theme = canvas.NewTheme(o.Palette, o.Background == "light")
 	p.flags = clusterFlags(o.ClusterFlags)
 	return p
 }
@@ -224,7 +225,7 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 		p.setFrame(new(*p.frame)) // a list picks up its search result only when the frame pointer changes
 		return p.nextFrame
 	case tea.BackgroundColorMsg:
-		p.canvas.Theme, p.dirty = newTheme(p.options.Palette, !m.IsDark()), true
+		p.canvas.Theme, p.dirty = canvas.NewTheme(p.options.Palette, !m.IsDark()), true
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
 			p.click(m.X, m.Y)
@@ -289,5 +290,5 @@ func (d *dashboard) windowTitle() string {
 	if !d.hasFrame() {
 		return "kstate"
 	}
-	return "kstate " + string(d.frame.Mode) + " " + clean(d.frame.Source)
+	return "kstate " + string(d.frame.Mode) + " " + canvas.Clean(d.frame.Source)
 }

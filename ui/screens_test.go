@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 var sizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
@@ -182,8 +183,8 @@ func checkOutside(t *testing.T, what, content string, w, h int) {
 
 // Escape sequences in names do not reach the terminal.
 func TestForeignSequencesStayOut(t *testing.T) {
-	known := map[string]bool{resetSequence: true}
-	for _, s := range newTheme("", false) {
+	known := map[string]bool{canvas.ResetSequence: true}
+	for _, s := range canvas.NewTheme("", false) {
 		known[s] = true
 	}
 	for _, v := range viewNames() {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // drawStatus draws the second row: the mode, the source, the controller and the
@@ -23,7 +24,7 @@ func (d *dashboard) drawStatus(a area) {
 	}
 	x := a.Put(0, 0, look, " "+strings.ToUpper(string(mode))+" ")
 	if f.Context != "" {
-		x = a.Put(x, 0, strong, " "+clean(f.Context)+" ")
+		x = a.Put(x, 0, strong, " "+canvas.Clean(f.Context)+" ")
 	}
 	if f.ReadOnly && !mode.Replays() {
 		x = a.Put(x, 0, good, " READ-ONLY ")
@@ -39,17 +40,17 @@ func (d *dashboard) drawStatus(a area) {
 	}
 	link, st := d.linkText(false)
 	controller := controllerText(f, "controller")
-	crowded := func() bool { return x+width(f.Source)+width(controller)+width(link)+4 > a.W }
+	crowded := func() bool { return x+canvas.Width(f.Source)+canvas.Width(controller)+canvas.Width(link)+4 > a.W }
 	if crowded() { // say the same in fewer words
 		controller = controllerText(f, "ctl")
 	}
 	if crowded() {
 		link, _ = d.linkText(true)
 	}
-	w := a.W - width(link)
+	w := a.W - canvas.Width(link)
 	a.Put(w, 0, st, link)
-	source := shortSource(f, w-width(controller)-x-4)
-	at := max(w-width(controller)-2, x+1+width(source)+1)
+	source := shortSource(f, w-canvas.Width(controller)-x-4)
+	at := max(w-canvas.Width(controller)-2, x+1+canvas.Width(source)+1)
 	a.Sub(0, 0, w-1, 1).Put(at, 0, controllerStyle(&f.Controller), controller)
 	a.Sub(0, 0, w-1, 1).Put(x+1, 0, plain, source)
 }
@@ -62,19 +63,19 @@ const leastSource = 12
 // server and ends with the chroot. Of "COPY of ADDRESS at TIME, here ADDRESS" the
 // second address goes first, and the time never.
 func shortSource(f *model.Frame, n int) string {
-	s := clean(f.Source)
-	if width(s) <= n {
+	s := canvas.Clean(f.Source)
+	if canvas.Width(s) <= n {
 		return s
 	}
 	if f.ForkOf == nil {
-		return shortMiddle(s, max(n, leastSource))
+		return canvas.ShortMiddle(s, max(n, leastSource))
 	}
 	at := " at " + f.ForkOf.Time()
-	n -= width("COPY of ") + width(at)
+	n -= canvas.Width("COPY of ") + canvas.Width(at)
 	if n < leastSource/2 {
 		return "COPY" + at
 	}
-	return "COPY of " + shortMiddle(clean(f.ForkOf.Source), n) + at
+	return "COPY of " + canvas.ShortMiddle(canvas.Clean(f.ForkOf.Source), n) + at
 }
 
 // linkText says how current the screen is.

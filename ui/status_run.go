@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // drawRunStatus draws the last but one row: whether the controller runs, what must not be forgotten, a
@@ -24,7 +25,7 @@ func (d *dashboard) drawRunStatus(a area) {
 	told := d.notices.current().text != "" && d.dialogs.len() == 0
 	if told {
 		d.drawNotice(a.Sub(x, 0, a.W-x, 1))
-		x += width(d.notices.current().text) + reasonGap
+		x += canvas.Width(d.notices.current().text) + reasonGap
 	}
 	if f.Copying != "" || told && a.W-x < besideNotice {
 		return
@@ -36,7 +37,7 @@ func (d *dashboard) drawRunStatus(a area) {
 		put(span{warn, progressText(f.Progress)})
 	}
 	x = d.drawActivity(a, x)
-	if w := width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.W {
+	if w := canvas.Width(f.StopReason); f.Run == model.Paused && x+reasonGap+w <= a.W {
 		a.Put(a.W-w, 0, warn, f.StopReason)
 	}
 }
@@ -116,7 +117,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		return a.Put(x, 0, faint, new(model.ReplayEnd).String())
 	case d.showsSteps() && f.Past != nil:
 		x = d.drawSizes(a, x)
-		d.drawTimeline(a.Sub(x, 0, a.W-x-width(f.StopReason)-reasonGap, 1))
+		d.drawTimeline(a.Sub(x, 0, a.W-x-canvas.Width(f.StopReason)-reasonGap, 1))
 		return x
 	case d.showsSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
 		return d.drawSizes(a, x)

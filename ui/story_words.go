@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
@@ -221,7 +222,7 @@ func phaseBrief(p *story.Phase, when tense, topic string, w int) string {
 	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
 	text = marked(text, p.Inferred)
 	for _, short := range []string{text, strings.Replace(text, "Deletion", "", 1)} {
-		if on := ", " + brokersText(p.Brokers); p.Brokers != nil && width(short+on) <= w {
+		if on := ", " + brokersText(p.Brokers); p.Brokers != nil && canvas.Width(short+on) <= w {
 			return short + on
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
 
@@ -135,15 +136,15 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	for i, c := range d.healthCounts()[:len(counts)] {
 		text := itoa(c.n) + " " + texts[i]
-		if x+width(text) > a.W && i > 0 {
-			text = ellipsis
+		if x+canvas.Width(text) > a.W && i > 0 {
+			text = canvas.Ellipsis
 		}
 		if c.n == 0 || d.midEvent() {
 			c.st = faint
 		}
 		end := a.Put(x, 0, c.st, text)
 		onClick(a.Sub(x, 0, end-x, 1), c.open)
-		if text == ellipsis {
+		if text == canvas.Ellipsis {
 			return
 		}
 		x = end + keyGap
@@ -153,7 +154,7 @@ func (d *dashboard) drawStrip(a area) {
 			x = a.Put(x, 0, severitySigns[list[0].Severity].Style, list[0].Text)
 		}
 	}
-	if size := sizeText(f); x+width(size) < a.W {
+	if size := sizeText(f); x+canvas.Width(size) < a.W {
 		a.PutRight(a.W, 0, faint, size)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -45,15 +46,15 @@ const (
 func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColumns) {
 	for i := range rows {
 		x := &rows[i]
-		c.topic, c.count = max(c.topic, width(x.Topic)), max(c.count, width(countText(x)))
-		c.stage, c.waits = max(c.stage, len(stageWords[x.Stage][0])), max(c.waits, width(waitsText(x)))
+		c.topic, c.count = max(c.topic, canvas.Width(x.Topic)), max(c.count, canvas.Width(countText(x)))
+		c.stage, c.waits = max(c.stage, len(stageWords[x.Stage][0])), max(c.waits, canvas.Width(waitsText(x)))
 		c.age, c.retries = max(c.age, len(deletionAge(f, x)), len("59s")), max(c.retries, len(retriesText(x)))
 	}
-	room := w - width(" ► ") - c.count - max(c.stage, c.waits) - 2*keyGap
+	room := w - canvas.Width(" ► ") - c.count - max(c.stage, c.waits) - 2*keyGap
 	if c.topic+c.age+c.retries+2*keyGap > room && c.topic > w/4 { // the name matters more
 		c.topic, c.age, c.retries = min(c.topic, max(room, w/4)), 0, 0
 	}
-	w -= width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
+	w -= canvas.Width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
 	w -= c.waits + keyGap
 	if slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
 		c.fix, w = true, w-fixWidth
@@ -117,7 +118,7 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	put(c.retries, faint, retriesText(x))
 	if c.fix && x.Waits != nil {
 		fix := fixLine(f, x.Topic)
-		if last := len(fix) - 1; fix != nil && fix[last].Style == good && at+width(fix.Text()) > a.W {
+		if last := len(fix) - 1; fix != nil && fix[last].Style == good && at+canvas.Width(fix.Text()) > a.W {
 			fix = fix[:last] // good news can be left out, but not a warning
 		}
 		a.Sub(at, 0, a.W, 1).PutLine(0, fix)
@@ -126,10 +127,10 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 
 // drawNarrowDeletion has the name and the count in one row, and the progress in the next.
 func drawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
-	room, count := first.W-width(" ► "), width(countText(x))
+	room, count := first.W-canvas.Width(" ► "), canvas.Width(countText(x))
 	deletionColumns{topic: room - keyGap - count, count: count}.draw(first, f, x, followed)
 	progress := deletionColumns{bar: barWidth, waits: room - barWidth - 1}
-	if width(waitsText(x)) > progress.waits { // what it waits for matters more
+	if canvas.Width(waitsText(x)) > progress.waits { // what it waits for matters more
 		progress = deletionColumns{waits: room}
 	}
 	progress.draw(second, f, x, false)

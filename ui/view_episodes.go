@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // episodeList is the folded log: a line for each cause, with its outcome.
@@ -77,8 +78,8 @@ func (e episodeRow) summary() line {
 func (e episodeRow) brief(w int) line {
 	whole := e.summary()
 	l := whole
-	for n := len(whole) - 1; n > 1 && width(l.Text()) > w; n-- {
-		l = append(slices.Clip(whole[:n]), span{faint, ellipsis})
+	for n := len(whole) - 1; n > 1 && canvas.Width(l.Text()) > w; n-- {
+		l = append(slices.Clip(whole[:n]), span{faint, canvas.Ellipsis})
 	}
 	return l
 }
@@ -145,12 +146,12 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		if a.W < narrowPane { // beside other panes
 			const mostRows = 3
 			text := fitNames(f.Cluster(), e.summary(), 2*a.W)
-			return cutLines(wrap(append(line{clock}, text...), a.W, keyGap), mostRows)
+			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), mostRows)
 		}
 		if a.H < effectsHeight {
-			return wrap(append(line{clock}, e.brief(a.W-len(clock.Text))...), a.W, len(clock.Text))
+			return canvas.Wrap(append(line{clock}, e.brief(a.W-len(clock.Text))...), a.W, len(clock.Text))
 		}
-		return wrap(append(line{clock}, e.summary()...), a.W, len(clock.Text))
+		return canvas.Wrap(append(line{clock}, e.summary()...), a.W, len(clock.Text))
 	})
 	if f.Mode.Replays() {
 		l.drawEmpty(a, "no event was recorded")

@@ -6,15 +6,16 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
 type home struct {
 	finder[string, *model.Concern]
-	worst   string // the key of the worst finding so far
-	demo    demo   // the selected one, while the lab offers them
-	onNotes bool   // the cursor is on the findings below them
-	summary scroll // of Kafka's logs
+	worst   string        // the key of the worst finding so far
+	demo    demo          // the selected one, while the lab offers them
+	onNotes bool          // the cursor is on the findings below them
+	summary canvas.Scroll // of Kafka's logs
 }
 
 var concernRows = &rowKind[string, *model.Concern]{
@@ -60,7 +61,7 @@ func (h *home) keys() []binding {
 		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it; in a new lab, start the selected demo", footer: viewing,
 			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
 		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing,
-			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(moveDown)})
+			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(canvas.MoveDown)})
 }
 
 func homeEnterLabel(d *dashboard) string {
@@ -85,20 +86,20 @@ func homeEnter(d *dashboard) {
 	}
 }
 
-func (h *home) move(f *model.Frame, m movement) {
+func (h *home) move(f *model.Frame, m canvas.Movement) {
 	switch {
 	case showsSummary(f):
 		h.summary.Move(m)
 	case !h.inMenu(f):
 		before := h.concern(f)
 		h.finder.move(f, m)
-		h.onNotes = welcomes(f) && (m != moveUp || h.concern(f) != before)
-	case m == moveDown:
+		h.onNotes = welcomes(f) && (m != canvas.MoveUp || h.concern(f) != before)
+	case m == canvas.MoveDown:
 		h.onNotes = h.demo == moreExercises && hasConcerns(f)
 		h.demo = min(h.demo+1, moreExercises)
-	case m == moveUp:
+	case m == canvas.MoveUp:
 		h.demo = max(h.demo-1, 0)
-	case m == moveHome || m == movePageUp:
+	case m == canvas.MoveHome || m == canvas.MovePageUp:
 		h.demo = 0
 	default:
 		h.demo = moreExercises

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/term"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // concernBlock makes the lines of a concern.
@@ -42,21 +43,21 @@ func (b *concernBlock) head() []line {
 	if b.folded && b.Effects != nil {
 		text = b.Headline + " ▸ " + b.Effects[0].Headline
 	}
-	if b.Partitions != nil && b.Count > 1 && width(text) > w-width(sign.Text) && !b.selected {
+	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > w-canvas.Width(sign.Text) && !b.selected {
 		text = b.Headline + topicsText(b.Partitions)
 	}
-	switch room := w - width(sign.Text); {
+	switch room := w - canvas.Width(sign.Text); {
 	case b.whole:
 	case b.selected:
 		text = fitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
 	default:
 		text = fitNames(b.frame.Cluster(), line{{plain, text}}, room).Text()
-		if width(text) > room {
-			text = cutRight(text, room-1) + ellipsis
+		if canvas.Width(text) > room {
+			text = canvas.CutRight(text, room-1) + canvas.Ellipsis
 		}
 	}
-	lines := wrap(line{sign, {plain, text}}, w, width(sign.Text))
-	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-width(lines[0].Text())-len(age))) + age})
+	lines := canvas.Wrap(line{sign, {plain, text}}, w, canvas.Width(sign.Text))
+	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-canvas.Width(lines[0].Text())-len(age))) + age})
 	return lines
 }
 
@@ -77,8 +78,8 @@ func (b *concernBlock) selectedLines(paneHeight int) []line {
 	if len(head)+len(seen)+len(fix) <= paneHeight/3 {
 		head = append(head, seen...)
 	}
-	fix = cutLines(fix, rows-1)
-	return append(cutLines(head, rows-len(fix)), fix...)
+	fix = canvas.CutLines(fix, rows-1)
+	return append(canvas.CutLines(head, rows-len(fix)), fix...)
 }
 
 func (b *concernBlock) indent() span { return span{plain, b.margin + "   "} }
@@ -87,7 +88,7 @@ func (b *concernBlock) note(text string) []line {
 	if text == "" {
 		return nil
 	}
-	return wrap(line{b.indent(), {faint, text}}, b.w, len(b.indent().Text))
+	return canvas.Wrap(line{b.indent(), {faint, text}}, b.w, len(b.indent().Text))
 }
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
@@ -116,7 +117,7 @@ func (b *concernBlock) fix() []line {
 	default:
 		l = append(l, span{keyName, "w "}, span{faint, "details"})
 	}
-	return wrap(l, b.w, len(b.indent().Text)+2)
+	return canvas.Wrap(l, b.w, len(b.indent().Text)+2)
 }
 
 // topicsText says in which topics some sorted partitions are: one by its name, several by their number.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // showsSummary tells whether Home has the conclusion of Kafka's logs. An earlier moment has its own findings and
@@ -18,13 +19,13 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 	for _, e := range entries {
 		text := model.Printable(e.Text)
 		if e.Severity == "" {
-			lines = append(lines, wrap(line{{plain, " "}, {strong, text}}, w, 1)...)
+			lines = append(lines, canvas.Wrap(line{{plain, " "}, {strong, text}}, w, 1)...)
 			continue
 		}
-		lines = append(lines, wrap(line{{plain, " "}, severitySigns[e.Severity], {plain, text}}, w, len(margin))...)
+		lines = append(lines, canvas.Wrap(line{{plain, " "}, severitySigns[e.Severity], {plain, text}}, w, len(margin))...)
 		for _, detail := range e.Details {
 			label, rest, _ := strings.Cut(model.Printable(detail), ": ")
-			lines = append(lines, wrap(line{{plain, margin}, {faint, label + ": "}, {plain, rest}}, w, len(margin)+2)...)
+			lines = append(lines, canvas.Wrap(line{{plain, margin}, {faint, label + ": "}, {plain, rest}}, w, len(margin)+2)...)
 		}
 	}
 	return lines
@@ -32,7 +33,7 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "of the whole log, worst first")
-	h.summary.Draw(a, columns{Left: summaryLines(f.Summary, a.W)})
+	h.summary.Draw(a, canvas.Columns{Left: summaryLines(f.Summary, a.W)})
 }
 
 // drawHomeOfLogs gives the summary all the room that it needs, and the events what is left.

@@ -2,12 +2,13 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // inspector is the view that compares what the controller remembers of something with its
 // znodes, and shows what the next step would write. It can also explain what is wrong (why).
 type inspector struct {
-	scroll
+	scroll   canvas.Scroll
 	subject  model.Subject
 	why      bool // explains the subject instead
 	unfolded bool // shows the steps of the explanation's long remedies
@@ -26,7 +27,7 @@ type inspector struct {
 const factsKept = 6
 
 func (in *inspector) choose(s model.Subject) {
-	in.subject, in.scroll, in.why, in.seen = s, scroll{}, false, nil
+	in.subject, in.scroll, in.why, in.seen = s, canvas.Scroll{}, false, nil
 	in.unfolded = false
 }
 
@@ -52,7 +53,7 @@ func isControllerShown(d *dashboard) bool { return d.inspector.subject.Kind == m
 // isInspected tells that the inspector shows the selected row already.
 func isInspected(d *dashboard) bool { return d.view == &d.inspector }
 
-func (in *inspector) move(_ *model.Frame, m movement) { in.scroll.Move(m) }
+func (in *inspector) move(_ *model.Frame, m canvas.Movement) { in.scroll.Move(m) }
 
 func (in *inspector) chosen(*model.Frame) model.Subject { return in.subject }
 
@@ -87,12 +88,12 @@ func (in *inspector) draw(a area, f *model.Frame, focused bool) {
 	a = in.title(a, f, focused)
 	in.scroll.Hidden = 0
 	if in.why {
-		in.scroll.Draw(a, columns{Left: in.whyLines(f, a.W)})
+		in.scroll.Draw(a, canvas.Columns{Left: in.whyLines(f, a.W)})
 		return
 	}
 	in.lineWidth, in.stepWidth = a.W, a.W
-	if a.W >= twoColumns {
-		in.lineWidth = a.W - leftColumn(a.W) - 2
+	if a.W >= canvas.TwoColumns {
+		in.lineWidth = a.W - canvas.LeftColumn(a.W) - 2
 	}
 	step := in.stepColumns(f)
 	if step.Empty() {
@@ -115,12 +116,12 @@ func (in *inspector) draw(a area, f *model.Frame, focused bool) {
 		info = "waiting for its result"
 	}
 	s := a.Below(a.H-h).Title("Next step", focused, info)
-	step.Draw(s, scroll{X: in.X})
+	step.Draw(s, canvas.Scroll{X: in.scroll.X})
 }
 
 func (in *inspector) drawSubject(a area, f *model.Frame) {
 	if in.subject.Kind == model.NoSubject && (f.Term != nil || f.Past != nil && !f.Mode.Beside()) && f.View != nil {
-		in.scroll.Draw(a, columns{Left: in.controllerFacts(f)})
+		in.scroll.Draw(a, canvas.Columns{Left: in.controllerFacts(f)})
 		return
 	}
 	if in.subject.Kind == model.NoSubject {
@@ -128,8 +129,8 @@ func (in *inspector) drawSubject(a area, f *model.Frame) {
 		if f.Mode.Beside() {
 			text = "kstate cannot read the memory of the cluster's own controller. " + text
 		}
-		in.scroll.Draw(a, columns{Left: wrapText(faint, " "+text, a.W, 1)})
+		in.scroll.Draw(a, canvas.Columns{Left: canvas.WrapText(faint, " "+text, a.W, 1)})
 		return
 	}
-	in.scroll.Draw(a, columns{Left: in.memory(f), Right: in.znodes(f)})
+	in.scroll.Draw(a, canvas.Columns{Left: in.memory(f), Right: in.znodes(f)})
 }

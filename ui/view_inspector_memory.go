@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // facts collects lines about what the controller remembers.
@@ -20,7 +21,7 @@ const factWidth = 17
 
 // plainFact adds a value that no znode has.
 func (fs *facts) plainFact(name, value string) {
-	fs.lines = append(fs.lines, line{{faint, pad(name, factWidth)}, {plain, value}})
+	fs.lines = append(fs.lines, line{{faint, canvas.Pad(name, factWidth)}, {plain, value}})
 }
 
 // countIndent leaves room for the longest name of a state.
@@ -33,11 +34,11 @@ func (fs *facts) count(state string, n int) {
 
 // fact adds a value and compares it with the znode, if that was read.
 func (fs *facts) fact(name, value, znode string, known bool) {
-	l := line{{faint, pad(name, factWidth)}, {plain, value}}
+	l := line{{faint, canvas.Pad(name, factWidth)}, {plain, value}}
 	switch {
 	case !known:
-	case value == znode && width(l.Text())+2 > fs.w:
-		l[0].Text = pad(name, factWidth-2) + "= " // no room after the value
+	case value == znode && canvas.Width(l.Text())+2 > fs.w:
+		l[0].Text = canvas.Pad(name, factWidth-2) + "= " // no room after the value
 	case value == znode:
 		l = append(l, span{faint, " ="})
 	default:
@@ -50,7 +51,7 @@ func (fs *facts) fact(name, value, znode string, known bool) {
 // differ adds a line and what the znode says instead.
 func (fs *facts) differ(l line, difference string) {
 	fs.differs++
-	if width(l.Text())+1+width(difference) > fs.w {
+	if canvas.Width(l.Text())+1+canvas.Width(difference) > fs.w {
 		if strings.TrimSpace(l.Text()) != "" {
 			fs.lines = append(fs.lines, l)
 		}
@@ -62,7 +63,7 @@ func (fs *facts) differ(l line, difference string) {
 
 // derived adds a state and compares it with the one that follows from the znodes.
 func (fs *facts) derived(name, value, tree string) {
-	l := line{{faint, pad(name, factWidth)}, {strong, value}}
+	l := line{{faint, canvas.Pad(name, factWidth)}, {strong, value}}
 	if tree != "" && value != tree {
 		fs.differ(l, "≠ znodes "+tree)
 		return
@@ -80,7 +81,7 @@ func (fs *facts) member(in bool, set, why string) {
 	switch {
 	case why == "":
 		fs.note(warn, text)
-	case width(text)+2+width(why) > fs.w:
+	case canvas.Width(text)+2+canvas.Width(why) > fs.w:
 		fs.note(warn, text+":")
 		fs.note(warn, "  "+why)
 	default:
@@ -113,7 +114,7 @@ func (in *inspector) memory(f *model.Frame) []line {
 		brokerFacts(fs, f, d, s.Broker)
 	}
 	for _, e := range d.errors {
-		fs.lines = append(fs.lines, wrapText(bad, e, fs.w, 2)...)
+		fs.lines = append(fs.lines, canvas.WrapText(bad, e, fs.w, 2)...)
 	}
 	if fs.differs > 0 {
 		fs.note(bad, "differences: "+itoa(fs.differs))

@@ -6,23 +6,24 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // stepColumns shows the next step: what it writes, before and after, or else its fields. It
 // is empty while the controller runs, because nobody could read it.
-func (in *inspector) stepColumns(f *model.Frame) columns {
+func (in *inspector) stepColumns(f *model.Frame) canvas.Columns {
 	if !in.pace.held {
 		in.stepRows = 0
 	}
 	if f.At == nil || !in.pace.held {
-		return columns{}
+		return canvas.Columns{}
 	}
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {
-		return columns{Left: changeLines(z.Changes, &in.payloads)}
+		return canvas.Columns{Left: changeLines(z.Changes, &in.payloads)}
 	}
-	var c columns
+	var c canvas.Columns
 	for _, l := range stepLines(f.At, nil, &in.payloads) {
-		c.Left = append(c.Left, wrap(l, in.stepWidth, ownIndent)...)
+		c.Left = append(c.Left, canvas.Wrap(l, in.stepWidth, canvas.OwnIndent)...)
 	}
 	return c
 }

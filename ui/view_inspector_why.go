@@ -2,13 +2,14 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // causesShown is the most causes of an explanation on the screen.
 const causesShown = 200
 
 func (in *inspector) title(a area, f *model.Frame, focused bool) area {
-	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.W-width("─ Inspector ─  ─")).Text()
+	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.W-canvas.Width("─ Inspector ─  ─")).Text()
 	if !in.why {
 		return a.Title("Inspector", focused, name)
 	}
@@ -46,9 +47,9 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 			out = append(out, line{{st, l.Text}})
 			continue
 		}
-		out = append(out, wrapText(st, withAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
+		out = append(out, canvas.WrapText(st, withAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
 		if seen := lastSeen(f, brokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
-			out = append(out, wrapText(plain, sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
+			out = append(out, canvas.WrapText(plain, sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
 		}
 	}
 	return out

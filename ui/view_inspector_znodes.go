@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // decoded is the content of the znodes that were inspected.
@@ -167,8 +168,8 @@ func (s *seenZnodes) before(z *model.Znode) (model.Znode, bool) {
 
 // path cuts the beginning of a path that is too long, because its end says more.
 func (in *inspector) path(p string) string {
-	if w := width(p); w > in.lineWidth {
-		return ellipsis + cutLeft(p, w-in.lineWidth+1)
+	if w := canvas.Width(p); w > in.lineWidth {
+		return canvas.Ellipsis + canvas.CutLeft(p, w-in.lineWidth+1)
 	}
 	return p
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // partitionList is the view of partitions. Left and right also select a replica of the
@@ -100,7 +101,7 @@ func (l *partitionList) replicaOf(p query.Partition) int {
 	return slices.Index(p.Assignment.Replicas, l.replica.Broker)
 }
 
-func (l *partitionList) move(f *model.Frame, m movement) {
+func (l *partitionList) move(f *model.Frame, m canvas.Movement) {
 	l.replica = nil
 	l.finder.move(f, m)
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // recordList is the view of the event queue and of every record. The cursor follows the
@@ -37,7 +38,7 @@ func (h *recordList) keys() []binding {
 
 func followKey(l *list[int]) binding {
 	return binding{Binding: bind("follow", "end", "G"), does: "go to the end and follow", footer: viewing,
-		idle: func(*dashboard) bool { return !l.moved }, run: move(moveEnd)}
+		idle: func(*dashboard) bool { return !l.moved }, run: move(canvas.MoveEnd)}
 }
 
 func noRecord(d *dashboard) string {
@@ -49,15 +50,15 @@ func noRecord(d *dashboard) string {
 
 func (h *recordList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
-func (h *recordList) move(f *model.Frame, m movement) {
+func (h *recordList) move(f *model.Frame, m canvas.Movement) {
 	switch m {
-	case moveLeft:
-		h.x = max(0, h.x-sideStep)
+	case canvas.MoveLeft:
+		h.x = max(0, h.x-canvas.SideStep)
 		return
-	case moveRight:
-		h.x += sideStep
+	case canvas.MoveRight:
+		h.x += canvas.SideStep
 		return
-	case moveHome, moveEnd:
+	case canvas.MoveHome, canvas.MoveEnd:
 		h.x = 0
 	}
 	h.finder.move(f, m)
@@ -80,7 +81,7 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 		longest := 0
 		for _, n := range h.rows(s, a.H) {
 			r := h.kind.row(of, n)
-			longest = max(longest, width(recordLine(r.Record).Text)+1+width(h.outcome(r.Result)))
+			longest = max(longest, canvas.Width(recordLine(r.Record).Text)+1+canvas.Width(h.outcome(r.Result)))
 		}
 		h.x = max(0, min(h.x, longest-(a.W-recordMargin)))
 	}
@@ -173,10 +174,10 @@ func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	if ahead {
 		l.Style = faint
 	}
-	x = a.putNumber(x+1, y, 7, faint, r.Position)
+	x = putNumber(a, x+1, y, 7, faint, r.Position)
 	x = a.Put(x+1, y, faint, mark)
 	rest := a.Sub(x+1, y, a.W-x-1, 1)
-	x = rest.Put(0, 0, l.Style, cutLeft(l.Text, h.x))
+	x = rest.Put(0, 0, l.Style, canvas.CutLeft(l.Text, h.x))
 	if s := h.outcome(r.Result); s != "" {
 		rest.Put(x+1, 0, outcomeStyle(r), s)
 	}
@@ -197,7 +198,7 @@ func stepMark(r *model.Record) string {
 }
 
 // putNumber writes a number into w columns, to the right. A long one takes more.
-func (a area) putNumber(x, y, w int, st style, n uint64) int {
+func putNumber(a area, x, y, w int, st style, n uint64) int {
 	s := itoa(n)
 	return a.Put(max(x, x+w-len(s)), y, st, s)
 }

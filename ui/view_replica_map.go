@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // replicaMap is the view with a row for each partition and a column for each broker.
@@ -16,12 +17,12 @@ type replicaMap struct {
 
 func (m *replicaMap) keys() []binding { return []binding{scrollLeft, scrollRight} }
 
-func (m *replicaMap) move(f *model.Frame, to movement) {
+func (m *replicaMap) move(f *model.Frame, to canvas.Movement) {
 	switch to {
-	case moveLeft:
-		m.from -= sideStep
-	case moveRight:
-		m.from += sideStep
+	case canvas.MoveLeft:
+		m.from -= canvas.SideStep
+	case canvas.MoveRight:
+		m.from += canvas.SideStep
 	default:
 		m.finder.move(f, to)
 	}
@@ -33,7 +34,7 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	s, f := m.shown(f)
 	v, body := f.Cluster(), a.Sub(0, 2, a.W, a.H-3)
 	for _, tp := range m.rows(s, body.H) {
-		m.names = max(m.names, width(tp.String()))
+		m.names = max(m.names, canvas.Width(tp.String()))
 	}
 	g, info := fitGrid(a.W, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
 	fit := len(g.brokers)

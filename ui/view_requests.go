@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // requests is the view of what goes to the brokers: the queue of each, and the request
@@ -88,7 +89,7 @@ func (r *requests) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-var channelTable = table{{Title: "BROKER", Width: 6, Right: true}, {Title: "LINK", Width: 4}, {Title: "QUEUED", Width: 6, Right: true},
+var channelTable = canvas.Table{{Title: "BROKER", Width: 6, Right: true}, {Title: "LINK", Width: 4}, {Title: "QUEUED", Width: 6, Right: true},
 	{Title: "AGE", Width: 6, Right: true}, {Title: "SENT", Width: 7, Right: true}, {Title: "FIRST IN QUEUE", Width: math.MaxInt16}}
 
 func (r *requests) draw(a area, f *model.Frame, focused bool) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
@@ -23,7 +24,7 @@ func (g *graphs) keys() []binding {
 	return append(stepKeys(),
 		binding{Binding: bind("details", "enter"), does: "open the next step, or list the partitions of an election, or the members of the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
-		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(moveDown)})
+		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})
 }
 
 func (g *graphs) hasSelection() bool { return g.selected != graphItem{} }
@@ -67,7 +68,7 @@ func noStep(d *dashboard) string {
 	return ""
 }
 
-func (g *graphs) move(_ *model.Frame, m movement) { g.selected = g.selected.moved(m) }
+func (g *graphs) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.moved(m) }
 
 func (g *graphs) chosen(f *model.Frame) model.Subject {
 	if e := g.Election(f); e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {

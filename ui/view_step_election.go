@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -38,9 +39,9 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	if stages == nil {
 		title += strategyText(e)
 	}
-	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-width(stages.Text()))).Text()
+	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-canvas.Width(stages.Text()))).Text()
 	a.Title(title, false, "").PutLines(electionLines(f, e, a.W, a.H-1))
-	a.Sub(width(title)+frameWidth, 0, a.W, 1).PutLine(0, stages)
+	a.Sub(canvas.Width(title)+frameWidth, 0, a.W, 1).PutLine(0, stages)
 	if d.listsElection() {
 		onClick(a, open(newChoices))
 	}

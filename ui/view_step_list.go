@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -16,7 +17,7 @@ const timesWidth = 56
 func (d *dashboard) drawSteps(a area) {
 	f, s := d.frame, d.following.Story()
 	of := s.Topic
-	if width("─ Steps ─  ─"+of) > a.W {
+	if canvas.Width("─ Steps ─  ─"+of) > a.W {
 		of = "of this topic"
 	}
 	first := 0
@@ -80,11 +81,11 @@ func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
 	if w >= timesWidth {
 		l = append(l, span{faint, d.clock(cmp.Or(p.At, d.frame.Now)) + " "})
 	}
-	margin := width(l.Text())
+	margin := canvas.Width(l.Text())
 	text := line{{st, phaseBrief(p, when, d.following.Topic(), w-margin)}}
-	rows := wrap(append(l, fitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
+	rows := canvas.Wrap(append(l, fitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
 	if len(rows) > mostRows {
-		return []line{rows[0], append(rows[1], span{st, ellipsis})}
+		return []line{rows[0], append(rows[1], span{st, canvas.Ellipsis})}
 	}
 	return rows
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -64,7 +65,7 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
 		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
 	}
-	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-width(info)-keyGap)
+	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
 	a = a.Title(title.Text(), true, info)
 	switch {
 	case r.Kind == story.Elects:

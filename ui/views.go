@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // view is something that the screen can show: a list, a picture, a log. To add one, write
@@ -14,7 +15,7 @@ type view interface {
 	// draw fills the area. The focused view has the keyboard.
 	draw(a area, f *model.Frame, focused bool)
 	// move moves the cursor, or scrolls.
-	move(f *model.Frame, m movement)
+	move(f *model.Frame, m canvas.Movement)
 	// chosen is what the cursor is on. Keys such as enter, w and D act on it.
 	chosen(f *model.Frame) model.Subject
 	// keys are those that work only in this view, or do something else here.

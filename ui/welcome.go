@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // demoEntry is a row of the menu.
@@ -45,7 +46,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 		st = faint
 		verdict = "↓ " + model.Plural(len(f.Attention.Concerns), "note")
 	}
-	if len(title)+width(verdict)+2*frameWidth <= a.W {
+	if len(title)+canvas.Width(verdict)+2*frameWidth <= a.W {
 		a.PutRight(a.W-1, 0, st, " "+verdict+" ")
 	}
 
@@ -57,7 +58,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	all := demoMenu(f)
 	for i, x := range all {
 		item := list.Take(1)
-		end := item.Put(3, 0, strong, pad(x.name, len(all[electionDemo].name)+keyGap))
+		end := item.Put(3, 0, strong, canvas.Pad(x.name, len(all[electionDemo].name)+keyGap))
 		item.Put(end+1, 0, plain, x.about)
 		chosen := demo(i) == h.demo && h.inMenu(f)
 		onRow(item, focused && chosen, func() {
@@ -71,7 +72,7 @@ func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	}
 	list.Take(margin)
 	own := line{{plain, "   Your own cluster, read-only: "}, {heading, ownCluster}}
-	if width(own.Text()) > a.W {
+	if canvas.Width(own.Text()) > a.W {
 		own[0].Text = "   Your own: "
 	}
 	list.PutLine(0, own)

@@ -26,11 +26,12 @@ var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
 	"zkwatch": {own: []string{"model", "internal/cow", "internal/progress"}, modules: []string{zookeeper}},
-	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
+	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
 	}},
+	"ui/internal/canvas":  {own: []string{"internal/term"}, modules: []string{"charm.land/lipgloss/v2", "github.com/charmbracelet/x/ansi"}},
 	"ui/internal/graph":   {own: []string{"model"}},
 	"ui/internal/story":   {own: []string{"model", "ui/internal/graph"}},
 	"ui/internal/compare": {own: []string{"model"}},

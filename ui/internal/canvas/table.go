@@ -1,18 +1,18 @@
-package ui
+package canvas
 
-// column is one column of a table.
-type column struct {
+// Column is one column of a table.
+type Column struct {
 	Title string
 	Width int
 	Right bool
 	Gap   int // cells behind it, besides the usual one
 }
 
-// table draws rows of text under titles.
-type table []column
+// Table draws rows of text under titles.
+type Table []Column
 
 // Place calls put with the place of each column.
-func (t table) Place(put func(i, x, w int)) {
+func (t Table) Place(put func(i, x, w int)) {
 	x := 0
 	for i, c := range t {
 		put(i, x, c.Width)
@@ -21,13 +21,13 @@ func (t table) Place(put func(i, x, w int)) {
 }
 
 // Header draws the titles and returns the area below.
-func (t table) Header(a area) area {
-	t.Place(func(i, x, w int) { t.put(a, i, x, 0, w, faint, t[i].Title) })
+func (t Table) Header(a Area) Area {
+	t.Place(func(i, x, w int) { t.put(a, i, x, 0, w, Faint, t[i].Title) })
 	return a.Below(1)
 }
 
 // Row draws one text in each column.
-func (t table) Row(a area, y int, st style, values ...string) {
+func (t Table) Row(a Area, y int, st Style, values ...string) {
 	t.Place(func(i, x, w int) {
 		if i < len(values) {
 			t.put(a, i, x, y, w, st, values[i])
@@ -35,7 +35,7 @@ func (t table) Row(a area, y int, st style, values ...string) {
 	})
 }
 
-func (t table) put(a area, i, x, y, w int, st style, s string) {
+func (t Table) put(a Area, i, x, y, w int, st Style, s string) {
 	cut := a.Sub(x, y, w, 1)
 	if t[i].Right {
 		cut.PutRight(cut.W, 0, st, s)

@@ -1,4 +1,4 @@
-package ui
+package canvas
 
 import (
 	"strings"
@@ -12,7 +12,7 @@ const (
 	controlPictures = '\u2400' // the block of visible pictures of control characters
 	deletePicture   = "\u2421"
 	replacement     = "\uFFFD"
-	ellipsis        = "…"
+	Ellipsis        = "…"
 )
 
 // asciiGlyphs has all one-byte strings, so that a cell of ASCII text needs no memory of
@@ -64,8 +64,8 @@ func sticky(cluster string) bool {
 	return front != "a" || whole != cluster
 }
 
-// clean makes any text safe to print and to cut, see glyph.
-func clean(s string) string {
+// Clean makes any text safe to print and to cut, see glyph.
+func Clean(s string) string {
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] >= 0x7f {
 			return cleanSlow(s)
@@ -84,8 +84,8 @@ func cleanSlow(s string) string {
 	return b.String()
 }
 
-// width is the number of cells that a text needs.
-func width(s string) int {
+// Width is the number of cells that a text needs.
+func Width(s string) int {
 	w := 0
 	for len(s) > 0 {
 		_, gw, n := glyph(s)
@@ -95,8 +95,8 @@ func width(s string) int {
 	return w
 }
 
-// cutRight keeps the first n columns of a text.
-func cutRight(s string, n int) string {
+// CutRight keeps the first n columns of a text.
+func CutRight(s string, n int) string {
 	end := 0
 	for end < len(s) {
 		_, w, size := glyph(s[end:])
@@ -109,8 +109,8 @@ func cutRight(s string, n int) string {
 	return s[:end]
 }
 
-// cutLeft drops the first n columns of a text.
-func cutLeft(s string, n int) string {
+// CutLeft drops the first n columns of a text.
+func CutLeft(s string, n int) string {
 	for n > 0 && len(s) > 0 {
 		_, w, size := glyph(s)
 		n, s = n-w, s[size:]
@@ -118,19 +118,19 @@ func cutLeft(s string, n int) string {
 	return s
 }
 
-// shortMiddle fits a text into n columns, with an ellipsis in its middle.
-func shortMiddle(s string, n int) string {
-	w := width(s)
+// ShortMiddle fits a text into n columns, with an ellipsis in its middle.
+func ShortMiddle(s string, n int) string {
+	w := Width(s)
 	if w <= n {
 		return s
 	}
-	head := cutRight(s, n/2)
-	return head + ellipsis + cutLeft(s, w-(n-width(head)-1))
+	head := CutRight(s, n/2)
+	return head + Ellipsis + CutLeft(s, w-(n-Width(head)-1))
 }
 
-// pad fills a text up to w columns. A longer one gets a space.
-func pad(s string, w int) string {
-	if n := width(s); n < w {
+// Pad fills a text up to w columns. A longer one gets a space.
+func Pad(s string, w int) string {
+	if n := Width(s); n < w {
 		return s + strings.Repeat(" ", w-n)
 	}
 	return s + " "

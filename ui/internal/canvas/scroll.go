@@ -1,51 +1,51 @@
-package ui
+package canvas
 
-// movement is a way to move a cursor or to scroll.
-type movement uint8
+// Movement is a way to move a cursor or to scroll.
+type Movement uint8
 
 const (
-	moveUp movement = iota + 1
-	moveDown
-	movePageUp
-	movePageDown
-	moveHome
-	moveEnd
-	moveLeft
-	moveRight
+	MoveUp Movement = iota + 1
+	MoveDown
+	MovePageUp
+	MovePageDown
+	MoveHome
+	MoveEnd
+	MoveLeft
+	MoveRight
 )
 
-// scroll is a window over numbered lines.
-type scroll struct {
+// Scroll is a window over numbered lines.
+type Scroll struct {
 	Y, X   int // first line, first column
 	page   int
 	Hidden int // columns that can be scrolled to besides those of its own lines
 }
 
-const sideStep = 8 // columns
+const SideStep = 8 // columns
 
-func (s *scroll) Move(m movement) {
+func (s *Scroll) Move(m Movement) {
 	switch m {
-	case moveUp:
+	case MoveUp:
 		s.Y--
-	case moveDown:
+	case MoveDown:
 		s.Y++
-	case movePageUp:
+	case MovePageUp:
 		s.Y -= max(1, s.page)
-	case movePageDown:
+	case MovePageDown:
 		s.Y += max(1, s.page)
-	case moveHome:
+	case MoveHome:
 		s.Y, s.X = 0, 0
-	case moveEnd:
+	case MoveEnd:
 		s.Y = 1 << 30
-	case moveLeft:
-		s.X = max(0, s.X-sideStep)
-	case moveRight:
-		s.X += sideStep
+	case MoveLeft:
+		s.X = max(0, s.X-SideStep)
+	case MoveRight:
+		s.X += SideStep
 	}
 }
 
 // Draw shows the lines from y on. If not all fit, the last row counts the missing ones.
-func (s *scroll) Draw(a area, c columns) {
+func (s *Scroll) Draw(a Area, c Columns) {
 	n := c.Height(a.W)
 	s.fit(n, a.H)
 	if s.X > 0 {
@@ -58,7 +58,7 @@ func (s *scroll) Draw(a area, c columns) {
 }
 
 // fit keeps a window of h lines within n lines.
-func (s *scroll) fit(n, h int) {
+func (s *Scroll) fit(n, h int) {
 	s.page = h
 	s.Y = max(0, min(s.Y, n-h))
 }

@@ -1,39 +1,39 @@
-package ui
+package canvas
 
 import (
 	"cmp"
 	"strings"
 )
 
-// cell is one character on the screen. A wide character takes two cells, and the second
+// Cell is one character on the screen. A wide character takes two cells, and the second
 // has an empty text.
-type cell struct {
+type Cell struct {
 	Text  string
-	Style style
+	Style Style
 }
 
-var blank = cell{Text: " "}
+var blank = Cell{Text: " "}
 
-// canvas is the screen while it is drawn. It is always w by h cells, so that no line
+// Canvas is the screen while it is drawn. It is always w by h cells, so that no line
 // can be wider than the terminal.
-type canvas struct {
+type Canvas struct {
 	w, h  int
-	cells []cell
+	cells []Cell
 	out   strings.Builder
 
-	Theme *theme
+	Theme *Theme
 	ASCII bool
 
 	targets []placedTarget // in the order in which they were drawn
 }
 
 // Reset clears the canvas and sets its size.
-func (c *canvas) Reset(w, h int) {
+func (c *Canvas) Reset(w, h int) {
 	c.w = w
 	c.h = h
 	c.ForgetTargets()
 	if cap(c.cells) < w*h {
-		c.cells = make([]cell, w*h)
+		c.cells = make([]Cell, w*h)
 	}
 	c.cells = c.cells[:w*h]
 	for i := range c.cells {
@@ -41,11 +41,11 @@ func (c *canvas) Reset(w, h int) {
 	}
 }
 
-func (c *canvas) All() area { return area{c: c, W: c.w, H: c.h} }
+func (c *Canvas) All() Area { return Area{c: c, W: c.w, H: c.h} }
 
 // set writes one cell. If it covers half of a wide character, the other half becomes
 // blank.
-func (c *canvas) set(x, y int, k cell) {
+func (c *Canvas) set(x, y int, k Cell) {
 	i := y*c.w + x
 	if c.cells[i].Text == "" && x > 0 && k.Text != "" {
 		c.cells[i-1].Text = " "
@@ -58,7 +58,7 @@ func (c *canvas) set(x, y int, k cell) {
 
 // Encode returns the canvas as text with escape sequences, without blanks at the end of
 // rows.
-func (c *canvas) Encode() string {
+func (c *Canvas) Encode() string {
 	c.out.Reset()
 	c.out.Grow(4 * len(c.cells))
 	for y := range c.h {
@@ -70,16 +70,16 @@ func (c *canvas) Encode() string {
 	return c.out.String()
 }
 
-func (c *canvas) encodeRow(row []cell) {
+func (c *Canvas) encodeRow(row []Cell) {
 	end := len(row)
 	for end > 0 && row[end-1] == blank {
 		end--
 	}
-	at := plain
+	at := Plain
 	for _, k := range row[:end] {
 		if k.Style != at {
-			if at != plain {
-				c.out.WriteString(resetSequence)
+			if at != Plain {
+				c.out.WriteString(ResetSequence)
 			}
 			c.out.WriteString(c.Theme[k.Style])
 			at = k.Style
@@ -89,13 +89,13 @@ func (c *canvas) encodeRow(row []cell) {
 		}
 		c.out.WriteString(k.Text)
 	}
-	if at != plain {
-		c.out.WriteString(resetSequence)
+	if at != Plain {
+		c.out.WriteString(ResetSequence)
 	}
 }
 
 // Text returns the canvas without styles.
-func (c *canvas) Text() string {
+func (c *Canvas) Text() string {
 	var b strings.Builder
 	for y := range c.h {
 		var row strings.Builder

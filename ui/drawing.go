@@ -1,0 +1,38 @@
+package ui
+
+import "kstate/ui/internal/canvas"
+
+// Nearly every line that draws names one of these types or styles, so they have short names here.
+
+type (
+	area  = canvas.Area
+	line  = canvas.Line
+	span  = canvas.Span
+	style = canvas.Style
+)
+
+const (
+	plain      = canvas.Plain
+	faint      = canvas.Faint
+	strong     = canvas.Strong
+	heading    = canvas.Heading
+	border     = canvas.Border
+	good       = canvas.Good
+	warn       = canvas.Warn
+	bad        = canvas.Bad
+	badge      = canvas.Badge
+	alarm      = canvas.Alarm
+	current    = canvas.Current
+	keyName    = canvas.KeyName
+	lastEdge   = canvas.LastEdge
+	nextEdge   = canvas.NextEdge
+	moving     = canvas.Moving
+	jsonName   = canvas.JSONName
+	jsonText   = canvas.JSONText
+	jsonNumber = canvas.JSONNumber
+	jsonWord   = canvas.JSONWord
+	added      = canvas.Added
+	removed    = canvas.Removed
+	field      = canvas.Field
+	selected   = canvas.Selected
+)
