@@ -9,10 +9,15 @@ type Area struct {
 
 // Sub is a rectangle within the area. Parts outside are cut off.
 func (a Area) Sub(x, y, w, h int) Area {
-	x, y = min(max(x, 0), a.W), min(max(y, 0), a.H)
-	w, h = min(max(w, 0), a.W-x), min(max(h, 0), a.H-y)
+	x = clamp(x, a.W)
+	y = clamp(y, a.H)
+	w = clamp(w, a.W-x)
+	h = clamp(h, a.H-y)
 	return Area{c: a.c, X: a.X + x, Y: a.Y + y, W: w, H: h}
 }
+
+// clamp keeps n between 0 and most.
+func clamp(n, most int) int { return min(max(n, 0), most) }
 
 // Has reports whether the area contains a cell of the canvas.
 func (a Area) Has(x, y int) bool { return x >= a.X && x < a.X+a.W && y >= a.Y && y < a.Y+a.H }
@@ -30,7 +35,7 @@ func (a *Area) Take(n int) Area {
 	return first
 }
 
-// TakeLast is take for the last rows.
+// TakeLast is Take for the last rows.
 func (a *Area) TakeLast(n int) Area {
 	last := a.Below(a.H - n)
 	a.H -= last.H
@@ -44,16 +49,17 @@ func (a Area) Put(x, y int, st Style, s string) int {
 		return x
 	}
 	for len(s) > 0 {
-		g, gw, n := glyph(s)
-		if x+gw > a.W {
+		text, width, size := glyph(s)
+		if x+width > a.W {
 			a.c.set(a.X+a.W-1, a.Y+y, Cell{Ellipsis, st})
 			return a.W
 		}
-		a.c.set(a.X+x, a.Y+y, Cell{g, st})
-		if gw == 2 {
+		a.c.set(a.X+x, a.Y+y, Cell{text, st})
+		if width == 2 {
 			a.c.set(a.X+x+1, a.Y+y, Cell{"", st})
 		}
-		x, s = x+gw, s[n:]
+		x += width
+		s = s[size:]
 	}
 	return x
 }
@@ -95,49 +101,6 @@ func (a Area) Select(y int) {
 	for x := range a.W {
 		a.c.cells[(a.Y+y)*a.c.w+a.X+x].Style |= Selected
 	}
-}
-
-// Frame draws a border with a title above and a legend below, and returns the area inside.
-func (a Area) Frame(title string, legend Line) Area {
-	if a.W < 2 || a.H < 2 {
-		return a.Sub(0, 0, 0, 0)
-	}
-	a.Clear()
-	a.Fill(1, 0, a.W-2, Border, "─")
-	a.Fill(1, a.H-1, a.W-2, Border, "─")
-	for y := 1; y < a.H-1; y++ {
-		a.Put(0, y, Border, "│")
-		a.Put(a.W-1, y, Border, "│")
-	}
-	a.Put(0, 0, Border, "╭")
-	a.Put(a.W-1, 0, Border, "╮")
-	a.Put(0, a.H-1, Border, "╰")
-	a.Put(a.W-1, a.H-1, Border, "╯")
-	a.Sub(2, 0, a.W-4, 1).Put(0, 0, Heading, " "+title+" ")
-	a.Sub(2, a.H-1, a.W-4, 1).PutLine(0, legend)
-	return a.Sub(2, 1, a.W-4, a.H-2)
-}
-
-// Split draws a line behind w columns, and returns both sides.
-func (a Area) Split(w int) (left, right Area) {
-	for y := range a.H {
-		a.Put(w, y, Border, "│")
-	}
-	return a.Sub(0, 0, w, a.H), a.Sub(w+1, 0, a.W-w-1, a.H)
-}
-
-// Title draws the title of a view and returns the area below.
-func (a Area) Title(name string, focused bool, info string) Area {
-	st := Plain
-	if focused {
-		st = Heading
-	}
-	a.Fill(0, 0, a.W, Border, "─")
-	x := a.Put(1, 0, st, " "+name+" ")
-	if info != "" {
-		a.Sub(x+1, 0, a.W-x-2, 1).Put(0, 0, Faint, " "+info+" ")
-	}
-	return a.Below(1)
 }
 
 // Dim takes the colours out of what lies behind a dialog.

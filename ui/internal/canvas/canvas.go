@@ -22,7 +22,7 @@ type Canvas struct {
 	out   strings.Builder
 
 	Theme *Theme
-	ASCII bool
+	ASCII bool // the terminal has no other characters
 
 	targets []placedTarget // in the order in which they were drawn
 }
@@ -41,6 +41,7 @@ func (c *Canvas) Reset(w, h int) {
 	}
 }
 
+// All is the whole canvas as an area.
 func (c *Canvas) All() Area { return Area{c: c, W: c.w, H: c.h} }
 
 // set writes one cell. If it covers half of a wide character, the other half becomes

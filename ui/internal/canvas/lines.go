@@ -1,7 +1,6 @@
 package canvas
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -14,6 +13,7 @@ type Span = struct {
 	Text  string
 }
 
+// Line is a row of text in several styles.
 type Line []Span
 
 // Text is the line without styles.
@@ -59,7 +59,7 @@ func CutLines(lines []Line, n int) []Line {
 // PutText draws a text in as many rows as it needs.
 func (a Area) PutText(st Style, text string) { a.PutLines(WrapText(st, text, a.W, 0)) }
 
-// from is a line without its first columns.
+// from is the line without its first columns.
 func (l Line) from(column int) Line {
 	if column == 0 {
 		return l
@@ -71,118 +71,6 @@ func (l Line) from(column int) Line {
 	}
 	return rest
 }
-
-// OwnIndent tells wrap to indent by two more columns than the line itself.
-const OwnIndent = -1
-
-// Wrap breaks a line at spaces, and indents the rows after the first. Words longer than
-// a row are broken too.
-func Wrap(l Line, w, indent int) []Line {
-	if indent == OwnIndent {
-		text := l.Text()
-		indent = min(len(text)-len(strings.TrimLeft(text, " "))+2, w/2)
-	}
-	var out []Line
-	row, used := Line{}, 0
-	put := func(st Style, word string) { row, used = append(row, Span{st, word}), used+Width(word) }
-	next := func() {
-		out = append(out, row)
-		row, used = Line{{Plain, strings.Repeat(" ", indent)}}, indent
-	}
-	for _, s := range l {
-		for word := range strings.SplitAfterSeq(s.Text, " ") {
-			short := strings.TrimRight(word, " ")
-			if used+Width(short) > w && used > indent {
-				next()
-			}
-			if used+Width(word) > w { // a space at the end of a row needs no room
-				word = short
-			}
-			for Width(word) > w-used {
-				head := CutRight(word, w-used)
-				if head == "" {
-					break
-				}
-				put(s.Style, head)
-				next()
-				word = word[len(head):]
-			}
-			put(s.Style, word)
-		}
-	}
-	return append(out, row)
-}
-
-// WrapText breaks a text in one style.
-func WrapText(st Style, text string, w, indent int) []Line {
-	return Wrap(Line{{st, text}}, w, indent)
-}
-
-// TwoColumns is the width from which columns are side by side.
-const TwoColumns = 70
-
-// Columns are two lists of lines, side by side or, on a narrow screen, one above the
-// other.
-type Columns struct{ Left, Right []Line }
-
-func (c Columns) Empty() bool { return len(c.Left)+len(c.Right) == 0 }
-
-// beside tells that they are side by side.
-func (c Columns) beside(w int) bool { return w >= TwoColumns && len(c.Right) > 0 }
-
-func (c Columns) Height(w int) int {
-	if c.beside(w) {
-		return max(len(c.Left), len(c.Right))
-	}
-	return len(c.stacked())
-}
-
-// stacked returns them one above the other.
-func (c Columns) stacked() []Line {
-	if len(c.Left) == 0 || len(c.Right) == 0 {
-		return append(slices.Clip(c.Left), c.Right...)
-	}
-	return append(append(slices.Clip(c.Left), nil), c.Right...)
-}
-
-// Hidden is how many columns of the longest line do not fit into w columns.
-func (c Columns) Hidden(w int) int {
-	if !c.beside(w) {
-		return max(longest(c.Left), longest(c.Right)) - w
-	}
-	half := LeftColumn(w)
-	return max(longest(c.Left)-half, longest(c.Right)-(w-half-2))
-}
-
-func longest(lines []Line) int {
-	n := 0
-	for _, l := range lines {
-		n = max(n, Width(l.Text()))
-	}
-	return n
-}
-
-// Draw shows the lines from s on. If not all fit, the last row counts the missing ones.
-func (c Columns) Draw(a Area, s Scroll) {
-	if rest := c.Height(a.W) - s.Y - a.H; rest > 0 && a.H > 0 {
-		a.Put(0, a.H-1, Faint, fmt.Sprintf("↓ %d more lines", rest+1))
-		a = a.Sub(0, 0, a.W, a.H-1)
-	}
-	if !c.beside(a.W) {
-		drawLines(a, c.stacked(), s)
-		return
-	}
-	half := LeftColumn(a.W)
-	for y := range a.H {
-		a.Put(half, y, Border, "│")
-	}
-	drawLines(a.Sub(0, 0, half, a.H), c.Left, s)
-	drawLines(a.Sub(half+2, 0, a.W-half-2, a.H), c.Right, s)
-}
-
-// LeftColumn is the width of the left column. The right one has two cells less, for the
-// line between them.
-func LeftColumn(w int) int { return w / 2 }
 
 func drawLines(a Area, lines []Line, s Scroll) {
 	for y := 0; y < a.H && s.Y+y < len(lines); y++ {

@@ -17,12 +17,16 @@ const (
 // Scroll is a window over numbered lines.
 type Scroll struct {
 	Y, X   int // first line, first column
-	page   int
+	page   int // lines of one movement by a page
 	Hidden int // columns that can be scrolled to besides those of its own lines
 }
 
-const SideStep = 8 // columns
+const (
+	SideStep   = 8       // columns of one movement to the left or right
+	pastTheEnd = 1 << 30 // a line that the next Draw replaces with the last one
+)
 
+// Move changes the window. Draw brings it back within the lines.
 func (s *Scroll) Move(m Movement) {
 	switch m {
 	case MoveUp:
@@ -34,9 +38,10 @@ func (s *Scroll) Move(m Movement) {
 	case MovePageDown:
 		s.Y += max(1, s.page)
 	case MoveHome:
-		s.Y, s.X = 0, 0
+		s.Y = 0
+		s.X = 0
 	case MoveEnd:
-		s.Y = 1 << 30
+		s.Y = pastTheEnd
 	case MoveLeft:
 		s.X = max(0, s.X-SideStep)
 	case MoveRight:
@@ -44,7 +49,7 @@ func (s *Scroll) Move(m Movement) {
 	}
 }
 
-// Draw shows the lines from y on. If not all fit, the last row counts the missing ones.
+// Draw shows the lines from Y on. If not all fit, the last row counts the missing ones.
 func (s *Scroll) Draw(a Area, c Columns) {
 	n := c.Height(a.W)
 	s.fit(n, a.H)

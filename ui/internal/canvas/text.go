@@ -41,14 +41,15 @@ func glyph(s string) (text string, width, size int) {
 	}
 	cluster, width := ansi.FirstGraphemeCluster(s, ansi.GraphemeWidth)
 	size = max(len(cluster), 1)
-	if strange(cluster) || sticky(cluster) || width != ansi.StringWidthWc(cluster) || width < 1 || width > 2 {
+	widthIsCertain := width == ansi.StringWidthWc(cluster) && (width == 1 || width == 2)
+	if hasControl(cluster) || joinsNeighbour(cluster) || !widthIsCertain {
 		return replacement, 1, size
 	}
 	return cluster, width, size
 }
 
-// strange tells that a cluster has a control, format, private or broken character.
-func strange(cluster string) bool {
+// hasControl reports whether a cluster has a control, format, private or broken character.
+func hasControl(cluster string) bool {
 	for _, r := range cluster {
 		if r == utf8.RuneError || unicode.In(r, unicode.Cc, unicode.Cf, unicode.Co, unicode.Cs, unicode.Zl, unicode.Zp) {
 			return true
@@ -57,8 +58,8 @@ func strange(cluster string) bool {
 	return cluster == ""
 }
 
-// sticky tells that a cluster would merge with the character before or after it.
-func sticky(cluster string) bool {
+// joinsNeighbour reports whether a cluster would merge with the character before or after it.
+func joinsNeighbour(cluster string) bool {
 	front, _ := ansi.FirstGraphemeCluster("a"+cluster, ansi.GraphemeWidth)
 	whole, _ := ansi.FirstGraphemeCluster(cluster+"a", ansi.GraphemeWidth)
 	return front != "a" || whole != cluster
@@ -113,7 +114,8 @@ func CutRight(s string, n int) string {
 func CutLeft(s string, n int) string {
 	for n > 0 && len(s) > 0 {
 		_, w, size := glyph(s)
-		n, s = n-w, s[size:]
+		n -= w
+		s = s[size:]
 	}
 	return s
 }

@@ -1,0 +1,44 @@
+package canvas
+
+// Frame draws a border with a title above and a legend below, and returns the area inside.
+func (a Area) Frame(title string, legend Line) Area {
+	if a.W < 2 || a.H < 2 {
+		return a.Sub(0, 0, 0, 0)
+	}
+	a.Clear()
+	a.Fill(1, 0, a.W-2, Border, "─")
+	a.Fill(1, a.H-1, a.W-2, Border, "─")
+	for y := 1; y < a.H-1; y++ {
+		a.Put(0, y, Border, "│")
+		a.Put(a.W-1, y, Border, "│")
+	}
+	a.Put(0, 0, Border, "╭")
+	a.Put(a.W-1, 0, Border, "╮")
+	a.Put(0, a.H-1, Border, "╰")
+	a.Put(a.W-1, a.H-1, Border, "╯")
+	a.Sub(2, 0, a.W-4, 1).Put(0, 0, Heading, " "+title+" ")
+	a.Sub(2, a.H-1, a.W-4, 1).PutLine(0, legend)
+	return a.Sub(2, 1, a.W-4, a.H-2)
+}
+
+// Split draws a line behind w columns, and returns both sides.
+func (a Area) Split(w int) (left, right Area) {
+	for y := range a.H {
+		a.Put(w, y, Border, "│")
+	}
+	return a.Sub(0, 0, w, a.H), a.Sub(w+1, 0, a.W-w-1, a.H)
+}
+
+// Title draws the title of a view and returns the area below.
+func (a Area) Title(name string, focused bool, info string) Area {
+	st := Plain
+	if focused {
+		st = Heading
+	}
+	a.Fill(0, 0, a.W, Border, "─")
+	x := a.Put(1, 0, st, " "+name+" ")
+	if info != "" {
+		a.Sub(x+1, 0, a.W-x-2, 1).Put(0, 0, Faint, " "+info+" ")
+	}
+	return a.Below(1)
+}

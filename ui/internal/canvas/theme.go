@@ -1,0 +1,93 @@
+package canvas
+
+import (
+	"strings"
+
+	"charm.land/lipgloss/v2"
+
+	"kstate/internal/term"
+)
+
+// ResetSequence ends a style.
+const ResetSequence = "\x1b[m"
+
+// Theme has the escape sequence that starts each style.
+type Theme [256]string
+
+// NewTheme takes its colours from a palette of package term, for a dark or a light background.
+func NewTheme(palette string, light bool) *Theme {
+	ink := term.InksOf(palette, light)
+	normal := lipgloss.NewStyle()
+	bold := normal.Bold(true)
+	inverse := bold.Reverse(true)
+	dim := normal.Faint(true)
+	if light {
+		dim = normal.Foreground(lipgloss.ANSIColor(242))
+	}
+	looks := [styleCount]lipgloss.Style{
+		Plain:      normal,
+		Faint:      dim,
+		Strong:     bold,
+		Heading:    bold.Foreground(ink.Accent),
+		Border:     dim,
+		Good:       normal.Foreground(ink.Good),
+		Warn:       normal.Foreground(ink.Warn),
+		Bad:        bold.Foreground(ink.Bad),
+		Badge:      inverse,
+		Alarm:      inverse.Foreground(ink.Bad),
+		Current:    inverse.Foreground(ink.Accent),
+		KeyName:    bold.Foreground(ink.Accent),
+		LastEdge:   bold.Foreground(ink.Warn),
+		NextEdge:   bold.Foreground(ink.Next),
+		Moving:     inverse.Foreground(ink.Warn),
+		JSONName:   normal.Foreground(ink.Accent),
+		JSONText:   normal.Foreground(ink.Good),
+		JSONNumber: normal.Foreground(ink.Warn),
+		JSONWord:   normal.Foreground(ink.Next),
+		Added:      normal.Foreground(ink.Good),
+		Removed:    normal.Foreground(ink.Bad),
+		Field:      normal.Underline(true),
+	}
+	var t Theme
+	for st := range styleCount {
+		t[st] = opening(looks[st])
+		t[st|Selected] = opening(normal.Reverse(true)) // one bar, whatever the cells' colours
+	}
+	return &t
+}
+
+// opening is the escape sequence that starts a look.
+func opening(look lipgloss.Style) string {
+	before, _, _ := strings.Cut(look.Render("x"), "x")
+	return before
+}
+
+// symbolsByASCII lists kstate's own symbols under what replaces them on a terminal that has only ASCII.
+var symbolsByASCII = map[string]string{
+	"-": "▱─╌◌",
+	"|": "│",
+	"+": "┌┐└┘╭╮╯╰├┤┬┴✓",
+	"#": "▇━┃┓┛┏┗┝┥┰┸≠▰",
+	"=": "═║╗╝╔╚╞╡╥╨",
+	">": "►→»▸",
+	"<": "◄←",
+	"v": "▼↓▾",
+	"^": "▲↑",
+	"x": "✗",
+	"X": "◆",
+	"O": "◇",
+	"*": "●",
+	"o": "○",
+	".": "·░",
+	"~": "…",
+}
+
+var asciiOf = func() map[string]string {
+	m := map[string]string{}
+	for ascii, symbols := range symbolsByASCII {
+		for _, symbol := range symbols {
+			m[string(symbol)] = ascii
+		}
+	}
+	return m
+}()

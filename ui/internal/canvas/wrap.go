@@ -1,0 +1,71 @@
+package canvas
+
+import "strings"
+
+// OwnIndent makes Wrap indent by two more columns than the line itself.
+const OwnIndent = -1
+
+// Wrap breaks a line at spaces into rows of w columns, and indents the rows after the first. Words longer than a row
+// are broken too.
+func Wrap(l Line, w, indent int) []Line {
+	if indent == OwnIndent {
+		text := l.Text()
+		margin := len(text) - len(strings.TrimLeft(text, " "))
+		indent = min(margin+2, w/2)
+	}
+	out := wrapper{width: w, indent: indent}
+	for _, s := range l {
+		for word := range strings.SplitAfterSeq(s.Text, " ") {
+			out.addWord(s.Style, word)
+		}
+	}
+	return append(out.rows, out.row)
+}
+
+// WrapText breaks a text in one style.
+func WrapText(st Style, text string, w, indent int) []Line {
+	return Wrap(Line{{st, text}}, w, indent)
+}
+
+// wrapper fills rows with words.
+type wrapper struct {
+	width, indent int
+
+	rows []Line // that are complete
+	row  Line
+	used int // columns of that row
+}
+
+// addWord takes a word with the space that follows it. At the end of a row, that space is dropped.
+func (w *wrapper) addWord(st Style, word string) {
+	if w.used+Width(word) > w.width {
+		bare := strings.TrimRight(word, " ")
+		if w.used+Width(bare) > w.width && w.used > w.indent {
+			w.beginRow()
+		}
+		if w.used+Width(word) > w.width {
+			word = bare
+		}
+	}
+	for Width(word) > w.width-w.used {
+		head := CutRight(word, w.width-w.used)
+		if head == "" { // not even one character fits
+			break
+		}
+		w.add(st, head)
+		w.beginRow()
+		word = word[len(head):]
+	}
+	w.add(st, word)
+}
+
+func (w *wrapper) add(st Style, text string) {
+	w.row = append(w.row, Span{st, text})
+	w.used += Width(text)
+}
+
+func (w *wrapper) beginRow() {
+	w.rows = append(w.rows, w.row)
+	w.row = Line{{Plain, strings.Repeat(" ", w.indent)}}
+	w.used = w.indent
+}
