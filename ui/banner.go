@@ -12,7 +12,8 @@ const bannerRows = 2
 
 // drawBanner takes the first rows of an area for the goal of the scenario, or for what it is doing.
 func drawBanner(a *area, f *model.Frame) {
-	s, more := f.Scenario, line{{keyName, "H"}, {faint, " hints"}}
+	s := f.Scenario
+	more := line{{keyName, "H"}, {faint, " hints"}}
 	l := line{{heading, "Goal: "}, {strong, s.Goal}}
 	reached := line{{good, "✓ Goal reached: "}, {good, s.Goal}}
 	switch {

@@ -12,7 +12,8 @@ func barColumns(w int) int { return max(1, w/30) }
 
 // drawBrokerBars shows how many partitions each broker leads, those in trouble first.
 func drawBrokerBars(a area, f *model.Frame) {
-	n, info := min(len(f.Brokers), max(0, a.H-1)*barColumns(a.W)), ""
+	n := min(len(f.Brokers), max(0, a.H-1)*barColumns(a.W))
+	info := ""
 	if n < len(f.Brokers) {
 		info = itoa(n) + " of " + itoa(len(f.Brokers))
 	}
@@ -21,7 +22,8 @@ func drawBrokerBars(a area, f *model.Frame) {
 		return
 	}
 	columns := (n + a.H - 1) / a.H
-	most, ids, w := 1, 0, a.W/columns
+	w := a.W / columns
+	most, ids := 1, 0
 	for _, b := range f.Brokers {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
 	}

@@ -69,6 +69,17 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	d.drawView(a, &d.graphs)
 }
 
+// drawGraphsPane centres the graphs, below a title if the area has a row for it.
+func (d *dashboard) drawGraphsPane(a area, pair *graph.Pair) {
+	if pair != nil && a.H > pair.Height() {
+		a = a.Title("State machines", false, "")
+	}
+	if pair != nil {
+		a = a.Sub((a.W-pair.Width())/2, 0, a.W, a.H)
+	}
+	d.drawGraphs(a, pair)
+}
+
 // partitionRemark counts the partitions that are in no state.
 func partitionRemark(v *model.View) string {
 	if _, n := v.UnreadableCounts(); n > 0 {

@@ -164,6 +164,9 @@ func graphsBeside(need graph.Need, w, h int) (*graph.Pair, int) {
 }
 
 func (d *dashboard) drawView(a area, v view) {
+	if a.H == 0 {
+		return
+	}
 	if v == d.view {
 		d.front = a
 	}

@@ -56,7 +56,8 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 	if eventsBelow {
 		d.drawView(a.TakeLast(a.H-mostStepRows), &d.episodes)
 	}
-	r, room := d.request(), a.H-narrationHeight
+	r := d.request()
+	room := a.H - narrationHeight
 	head, need, below := requestHeight, graphsFor(r), leastGrid
 	if d.showsQueue() {
 		head = d.queueHeight(room)

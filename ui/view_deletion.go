@@ -111,7 +111,9 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 
 	columns := fitDeletions(now, rows, a.W)
 	for i := range rows {
-		x, c, first := &rows[i], columns, a.Take(1)
+		x := &rows[i]
+		first := a.Take(1)
+		c := columns
 		c.fix = c.fix && (x.Topic != followed || details < 2) // or it has a row of its own
 		if a.W < narrowPane {
 			drawNarrowDeletion(first, a.Take(1), now, x, x.Topic == followed)

@@ -127,7 +127,8 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 
 // drawNarrowDeletion has the name and the count in one row, and the progress in the next.
 func drawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
-	room, count := first.W-canvas.Width(" ► "), canvas.Width(countText(x))
+	room := first.W - canvas.Width(" ► ")
+	count := canvas.Width(countText(x))
 	deletionColumns{topic: room - keyGap - count, count: count}.draw(first, f, x, followed)
 	progress := deletionColumns{bar: barWidth, waits: room - barWidth - 1}
 	if canvas.Width(waitsText(x)) > progress.waits { // what it waits for matters more

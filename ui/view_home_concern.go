@@ -66,8 +66,10 @@ func (b *concernBlock) head() []line {
 func (b *concernBlock) selectedLines(paneHeight int) []line {
 	const mostRows = 4 // unless the pane is tall
 	b.selected = true
-	head, fix := b.head(), b.fix()
-	example, seen := b.note(b.First), b.note(b.lastSeen())
+	head := b.head()
+	fix := b.fix()
+	example := b.note(b.First)
+	seen := b.note(b.lastSeen())
 	if b.whole {
 		return slices.Concat(head, example, seen, fix)
 	}
