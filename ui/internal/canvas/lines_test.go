@@ -11,6 +11,7 @@ func TestWrap(t *testing.T) {
 		"12345678 next":    {"12345678", "  next"},
 		"a 123456 next":    {"a 123456", "  next"},
 		"abc 123456 next":  {"abc ", "  123456", "  next"},
+		"1234567890 a":     {"12345678", "  90 a"},
 		"1234567890abcdef": {"12345678", "  90abcd", "  ef"},
 	} {
 		var got []string

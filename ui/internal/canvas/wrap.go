@@ -38,23 +38,24 @@ type wrapper struct {
 
 // addWord takes a word with the space that follows it. At the end of a row, that space is dropped.
 func (w *wrapper) addWord(st Style, word string) {
-	if w.used+Width(word) > w.width {
-		bare := strings.TrimRight(word, " ")
-		if w.used+Width(bare) > w.width && w.used > w.indent {
-			w.beginRow()
-		}
-		if w.used+Width(word) > w.width {
-			word = bare
-		}
-	}
 	for Width(word) > w.width-w.used {
-		head := CutRight(word, w.width-w.used)
-		if head == "" { // not even one character fits
-			break
+		room := w.width - w.used
+		bare := strings.TrimRight(word, " ")
+		head := CutRight(word, room)
+		switch {
+		case Width(bare) <= room:
+			w.add(st, bare)
+			return
+		case w.used > w.indent:
+			w.beginRow()
+		case head == "": // not even one character fits
+			w.add(st, word)
+			return
+		default:
+			w.add(st, head)
+			w.beginRow()
+			word = word[len(head):]
 		}
-		w.add(st, head)
-		w.beginRow()
-		word = word[len(head):]
 	}
 	w.add(st, word)
 }
