@@ -14,11 +14,11 @@ const bannerRows = 2
 func drawBanner(a *area, f *model.Frame) {
 	s := f.Scenario
 	more := line{{keyName, "H"}, {faint, " hints"}}
-	l := line{{heading, "Goal: "}, {strong, s.Goal}}
-	reached := line{{good, "✓ Goal reached: "}, {good, s.Goal}}
+	goal := line{{heading, "Goal: "}, {strong, s.Goal}}
+	l := goal
 	switch {
 	case s.Reached && f.Past == nil:
-		l = reached
+		l = line{{good, "✓ Goal reached: "}, {good, s.Goal}}
 		if f.Scenarios != nil {
 			more = line{{keyName, "x"}, {faint, " next"}}
 		}
@@ -33,7 +33,7 @@ func drawBanner(a *area, f *model.Frame) {
 	}
 	w := a.W - len(" H hints")
 	// The goal alone decides on the height, so that nothing below moves while the scenario goes on.
-	rows := min(len(canvas.Wrap(reached, w, keyGap)), bannerRows)
+	rows := min(len(canvas.Wrap(goal, w, keyGap)), bannerRows)
 	if s.Failed != "" {
 		rows = bannerRows
 	}

@@ -125,7 +125,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		"lost-reply":                   "~missed that.*f move the controller|f|y",
 		"migration-left-behind":        "~f remove /migration|f|y",
 		"migration-back-by-hand":       `~1 offline.*f write \d+|>Partitions|w|~2. write \d+|f|y`,
-		"deaf-broker":                  "~broker 3 does not hear from the controller.*refused by its leader|down|down|~f reconnect broker 3|f|y",
+		"deaf-broker":                  "~4 findings.*broker 3 does not hear from the controller.*f reconnect broker 3|f|y",
 		"unclean-choice":               "V|~Make broker 2 the leader.*will change|y",
 		"stray-log":                    "~orders-0 is refused by its leader|2|D|y|~orders is deleted|C|'orders|tab|tab|'3|enter|y",
 		"production":                   "2|~refuse acks=all|1|~f start broker 5|f|y",

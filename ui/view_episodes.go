@@ -145,7 +145,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		}
 		if a.W < narrowPane { // beside other panes
 			const mostRows = 3
-			text := fitNames(f.Cluster(), e.summary(), 2*a.W)
+			text := fitNames(f.Cluster(), e.summary(), a.W)
 			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), mostRows)
 		}
 		if a.H < effectsHeight {

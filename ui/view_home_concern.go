@@ -15,11 +15,13 @@ import (
 type concernBlock struct {
 	*model.Concern
 	frame    *model.Frame
+	topics   topicsTexts
 	w        int
 	margin   string
 	whole    bool // it may take several rows
 	selected bool
 	focused  bool // the keys are about it
+	rows     int  // the most that its text may take; 0 for no limit
 	folded   bool // its effects have no rows of their own
 }
 
@@ -44,7 +46,7 @@ func (b *concernBlock) head() []line {
 		text = b.Headline + " ▸ " + b.Effects[0].Headline
 	}
 	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > w-canvas.Width(sign.Text) && !b.selected {
-		text = b.Headline + topicsText(b.Partitions)
+		text = b.Headline + b.topics.of(b.Concern)
 	}
 	switch room := w - canvas.Width(sign.Text); {
 	case b.whole:
@@ -57,6 +59,9 @@ func (b *concernBlock) head() []line {
 		}
 	}
 	lines := canvas.Wrap(line{sign, {plain, text}}, w, canvas.Width(sign.Text))
+	if b.rows > 0 {
+		lines = canvas.CutLines(lines, b.rows)
+	}
 	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-canvas.Width(lines[0].Text())-len(age))) + age})
 	return lines
 }
@@ -66,22 +71,23 @@ func (b *concernBlock) head() []line {
 func (b *concernBlock) selectedLines(paneHeight int) []line {
 	const mostRows = 4 // unless the pane is tall
 	b.selected = true
-	head := b.head()
 	fix := b.fix()
 	example := b.note(b.First)
 	seen := b.note(b.lastSeen())
 	if b.whole {
-		return slices.Concat(head, example, seen, fix)
+		return slices.Concat(b.head(), example, seen, fix)
 	}
 	rows := min(paneHeight, max(mostRows, paneHeight/2))
+	fix = canvas.CutLines(fix, rows-1)
+	b.rows = rows - len(fix)
+	head := b.head()
 	if len(head)+len(example)+len(fix) <= rows {
 		head = append(head, example...)
 	}
 	if len(head)+len(seen)+len(fix) <= paneHeight/3 {
 		head = append(head, seen...)
 	}
-	fix = canvas.CutLines(fix, rows-1)
-	return append(canvas.CutLines(head, rows-len(fix)), fix...)
+	return append(head, fix...)
 }
 
 func (b *concernBlock) indent() span { return span{plain, b.margin + "   "} }
@@ -120,6 +126,16 @@ func (b *concernBlock) fix() []line {
 		l = append(l, span{keyName, "w "}, span{faint, "details"})
 	}
 	return canvas.Wrap(l, b.w, len(b.indent().Text)+2)
+}
+
+// topicsTexts keeps each topicsText of one picture, because the lines of a concern are made several times.
+type topicsTexts map[*model.Concern]string
+
+func (t topicsTexts) of(c *model.Concern) string {
+	if t[c] == "" {
+		t[c] = topicsText(c.Partitions)
+	}
+	return t[c]
 }
 
 // topicsText says in which topics some sorted partitions are: one by its name, several by their number.

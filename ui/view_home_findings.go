@@ -16,6 +16,7 @@ type findingsPane struct {
 
 	whole   bool                   // all fit with their whole texts
 	effects map[*model.Concern]int // how many effects of each cause have rows; nil if all have
+	topics  topicsTexts
 }
 
 // fold decides what is left out. The effects of the selected cause come first, but leave a row for each other cause.
@@ -23,7 +24,7 @@ func (p *findingsPane) fold() {
 	all := p.frame.Attention
 	spare := p.h - len(all.Concerns) - (len(p.lines(p.selected)) - 1)
 	selected := causeOf(all, p.selected)
-	p.effects = map[*model.Concern]int{selected: max(1, spare)}
+	p.effects = map[*model.Concern]int{selected: spare}
 	spare -= len(selected.Effects)
 	for i := range all.Concerns {
 		if cause := &all.Concerns[i]; cause != selected && spare > 0 {
@@ -47,7 +48,7 @@ func (p *findingsPane) fits() bool {
 
 // lines are those of a finding; none if it is folded away.
 func (p *findingsPane) lines(c *model.Concern) []line {
-	b := concernBlock{Concern: c, frame: p.frame, w: p.w, whole: p.whole, focused: p.focused}
+	b := concernBlock{Concern: c, frame: p.frame, w: p.w, whole: p.whole, focused: p.focused, topics: p.topics}
 	cause := causeOf(p.frame.Attention, c)
 	if cause != c {
 		b.margin = "  "
@@ -59,7 +60,7 @@ func (p *findingsPane) lines(c *model.Concern) []line {
 	case folds && place >= p.effects[cause]:
 		return nil
 	case folds && cause == c:
-		b.folded = p.effects[cause] == 0
+		b.folded = p.effects[cause] <= 0
 	}
 	return b.head()
 }
@@ -77,7 +78,7 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	}
 
 	list := a.Title(title, focused, h.info(total)+", worst first")
-	pane := findingsPane{frame: f, w: list.W, h: list.H, focused: focused, selected: f.Attention.Find(h.cursor), whole: true}
+	pane := findingsPane{frame: f, w: list.W, h: list.H, focused: focused, selected: f.Attention.Find(h.cursor), whole: true, topics: topicsTexts{}}
 	pane.whole = pane.fits()
 	if !pane.fits() && pane.selected != nil && h.query == "" {
 		pane.fold()
