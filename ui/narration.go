@@ -30,7 +30,7 @@ func (d *dashboard) lastPhase(s *story.Story) story.Phase {
 		return s.Single(lastRecord(f))
 	case d.stepSize == model.EventGrain:
 		return d.lastEventPhase(s, last)
-	case s.Topic == "" && !byLastKey && wasOverBefore(&last, r):
+	case s.Topic == "" && !byLastKey && (wasOverBefore(&last, r) || d.hasOnlyRead(&last)):
 		return story.Phase{}
 	case d.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
 		single := s.Single(s.LastMember(f, &last))
@@ -38,6 +38,14 @@ func (d *dashboard) lastPhase(s *story.Story) story.Phase {
 		return single
 	}
 	return last
+}
+
+// hasOnlyRead reports whether the last key has begun an event after a phase, and stopped before its first effect.
+func (d *dashboard) hasOnlyRead(last *story.Phase) bool {
+	f := d.frame
+	event, runs := lastEvent(f)
+	isLater := last.Last >= f.History.First && last.Exists() && f.History.Record(last.Last).EventSeq != event.Seq
+	return f.Past == nil && d.pace.held && runs && isLater && d.following.Cluster.WasPaused(last.Last+1)
 }
 
 // wasOverBefore reports whether a phase was over before a request came, which may be nil.

@@ -100,6 +100,8 @@ func isrSentence(x *model.Intent, partitions int, when tense) string {
 	isrs := model.Plural(c.Count, "ISR")
 	if partitions == 1 {
 		isrs = "the ISR of " + x.First.String()
+	} else if partitions == c.Count { // several leaders may report as many, one after the other
+		isrs = "the ISRs of " + x.First.String() + " and " + itoa(partitions-1) + " more"
 	}
 	text := when.of("Expanded ", "Expand ") + isrs + ": broker " + itoa(c.Broker) + " has caught up"
 	if c.Left {
@@ -131,9 +133,12 @@ func requestsSentence(first *model.Send, p *story.Phase, when tense) string {
 		case 1:
 			x := &r.Entries[0]
 			if p.Reported {
-				return text + " the ISR of " + x.TopicPartition.String() + ", after a leader's report: " + model.IDsOrNone(x.Leadership.ISR)
+				return text + " that the ISR of " + x.TopicPartition.String() + " is " + model.IDsOrNone(x.Leadership.ISR) + ", after a leader's report"
 			}
 			return text + " about " + x.TopicPartition.String() + ": replicas " + model.JoinIDs(x.Replicas) + ", ISR " + model.IDsOrNone(x.Leadership.ISR)
+		}
+		if p.Reported { // several leaders may report as many partitions, one after the other
+			return text + " the ISRs of " + r.Entries[0].TopicPartition.String() + " and " + itoa(len(r.Entries)-1) + " more"
 		}
 		return text + " the leaders and replicas of " + model.Plural(len(r.Entries), "partition")
 	}

@@ -178,7 +178,11 @@ func drawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 			rows[last] = row
 		}
 	}
-	drawGridPane(a, f, rows, max(r.Count, len(rows)), f.Brokers, false)
+	total := max(r.Count, len(rows))
+	if e != nil { // until it is written, the request has counted only its first partitions
+		total = max(total, e.Count())
+	}
+	drawGridPane(a, f, rows, total, f.Brokers, false)
 }
 
 func existingRow(f *model.Frame, tp model.TopicPartition) (gridRow, bool) {
