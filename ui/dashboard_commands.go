@@ -29,12 +29,19 @@ func (d *dashboard) sendCommand(c model.Command) {
 	case model.DeleteTopic:
 		if !needsPlan(d, c) { // the deletion starts now, so show its progress
 			d.following.AwaitDeletion(d.frame, c.Topic)
-			d.show(&d.graphs)
+			d.showDeletion()
 		}
 	case model.Travel, model.LookAt, model.Continue: // these change the time on the screen, and the logs must follow
 		d.drivingLog = nil
 	}
 	d.onCommand(c)
+}
+
+// showDeletion opens the Step view for a deletion that has begun. Home has the queue and the graphs itself.
+func (d *dashboard) showDeletion() {
+	if d.view != &d.home || d.frame.Run == model.Paused {
+		d.show(&d.graphs)
+	}
 }
 
 // letsRun reports whether a command lets a paused controller take steps.
@@ -64,6 +71,7 @@ func (d *dashboard) applyOutcome(o outcome) {
 	}
 	o = d.withDialogForCommand(o)
 	if o.steps {
+		d.dialogs.pop(d.dialogs.len())
 		d.stepThrough(o.command)
 	} else {
 		d.endStepping(o.command)

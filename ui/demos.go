@@ -96,7 +96,10 @@ func (d *dashboard) advanceDemo() {
 	case run == nil || f.Past != nil:
 	case !run.begun:
 		d.beginDemo()
-	case run.asks && d.dialogs.len() == 0, run.over && !d.showsSteps():
+	case run.asks && d.dialogs.len() == 0: // it was cancelled
+		d.demo = nil
+		d.show(&d.home)
+	case run.over && !d.showsSteps():
 		d.demo = nil
 	case run.asks, run.over:
 	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
@@ -174,6 +177,8 @@ func (d *dashboard) demoHint() line {
 		return press("→", "for the next step, until the topic is gone")
 	case run.act > 0 && f.Past != nil:
 		return press(".", "to return to the present")
+	case run.act == brokerDies && !d.pace.held:
+		return line{title, {strong, broker + " dies …"}}
 	case run.act == brokerDies:
 		return press("→", "for each step after the death of "+broker)
 	case run.act == brokerIsDead:

@@ -344,7 +344,7 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 		o.open = newFix(d, e.forecast.rescues(d.frame)[0])
 		return o
 	case s == "f" && e.startable(d) != model.NoBroker:
-		return outcome{command: model.StartBroker{Broker: e.startable(d)}}
+		return outcome{open: newChangeQuestion(outcome{command: model.StartBroker{Broker: e.startable(d)}})}
 	case s == "enter" && len(e.forecast.groups) > 1:
 		e.list((e.group + 1) % len(e.forecast.groups))
 	case movementOf(k) != 0 && e.group < len(e.forecast.groups):

@@ -55,7 +55,7 @@ func newConsent(d *dashboard, c model.Command) *consent {
 // payloadLimit is the most bytes of a payload on the screen.
 const payloadLimit = 4000
 
-// follow shows a newer frame. Once a deletion is written, the Step view shows the rest.
+// follow shows a newer frame. Once a deletion is written, the deletion queue shows the rest.
 func (c *consent) follow(d *dashboard) {
 	c.takePlan(d.frame)
 	o := outcomeOf(d.frame, c.plan)
@@ -64,7 +64,7 @@ func (c *consent) follow(d *dashboard) {
 	}
 	c.done = o.Done
 	if _, deletes := c.command.(model.DeleteTopic); deletes && o.Written() {
-		d.applyOutcome(outcome{close: 1, then: show(&d.graphs)})
+		d.applyOutcome(outcome{close: 1, then: (*dashboard).showDeletion})
 	}
 }
 

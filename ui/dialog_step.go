@@ -92,9 +92,15 @@ func (o outcome) stepped() outcome {
 func (d *dashboard) stepThrough(c model.Command) {
 	d.sendCommand(model.Pause{})
 	d.pausedForStep = true
-	d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
-	if topic := d.topicDeletedBy(c); topic != "" {
+	_, consents := c.(model.Consent)
+	isRequest := consents || model.IsPlanned(c)
+	switch topic := d.topicDeletedBy(c); {
+	case topic != "":
 		d.following.AwaitDeletion(d.frame, topic)
+	case !isRequest && d.showsSteps() && d.frame.Cluster().IsQueued(d.following.Topic()): // it may unblock that deletion
+		d.following.Follow(d.frame, d.following.Topic(), false)
+	default:
+		d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
 	}
 	d.show(&d.graphs)
 	d.graphs.selected = graphItem{}

@@ -97,10 +97,9 @@ func TestAPickedTopicNeedsOnlyY(t *testing.T) {
 	if len(s.commands) > 0 {
 		t.Fatalf("without y: %#v", s.commands)
 	}
-	if s.typed("y"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || !s.showsSteps() {
+	if s.typed("y"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || s.view != &s.home {
 		t.Errorf("y gives %#v:\n%s", s.commands, s.text())
 	}
-	holds(t, "before its first step", s.text(), "No step yet")
 }
 
 func TestAnIncidentShowsItsAssumptions(t *testing.T) {
