@@ -245,6 +245,10 @@ func (h *episodes) note(r *Record, n int) {
 		h.outcome.before = r.Before.View
 		h.learnAddresses(r.Before.View)
 	}
+	if change, ok := r.Input.(*ZnodeSeen); ok && change.Missed {
+		h.extendRemark(n)
+		return
+	}
 	if begin, ok := r.Step.(*Begin); ok {
 		fresh.Event = begin.Event.Event
 		h.start(fresh)
@@ -283,6 +287,17 @@ func (h *episodes) note(r *Record, n int) {
 	h.outcome.note(&h.open, r)
 	if _, end := r.Step.(*End); end {
 		h.start(Episode{})
+	}
+}
+
+// extendRemark makes a record a part of the remark before it, which sums up all that a lost connection has missed.
+func (h *episodes) extendRemark(n int) {
+	list := h.remarks
+	if len(list) == 0 {
+		list = h.recent
+	}
+	if len(list) > 0 {
+		list[len(list)-1].Last = n
 	}
 }
 

@@ -50,6 +50,7 @@ type (
 		Version int32
 		Gone    bool
 		Zxid    int64
+		Missed  bool `json:",omitempty"` // it happened at an unknown time, while the connection was lost
 	}
 	// UncleanEnabled: unclean election was switched on for a topic, or without Topic for
 	// all brokers.
@@ -97,10 +98,14 @@ func (s *WatchFired) String() string {
 	return fmt.Sprintf("watch fired: %s %s", s.Kind, s.Path)
 }
 func (s *ZnodeSeen) String() string {
+	text := fmt.Sprintf("znode %s v%d", s.Path, s.Version)
 	if s.Gone {
-		return "znode deleted: " + s.Path
+		text = "znode deleted: " + s.Path
 	}
-	return fmt.Sprintf("znode %s v%d", s.Path, s.Version)
+	if s.Missed {
+		text += " (while the connection was lost)"
+	}
+	return text
 }
 
 func (*SessionExpired) String() string { return "ZooKeeper session expired" }

@@ -25,7 +25,7 @@ func watchCommand() *cobra.Command {
 - controller: who the controller is; status, controller, controller_epoch.
 - not_answering: what is on or off; reason says what the controller has not reacted to for 90 seconds.
 - flapping: what is broker or replica; it has registered, or dropped out of the ISR, three times within ten minutes.
-- connection: what is lost or synced.
+- connection: what is lost or synced; since is when the last data came before the loss. What changed in the gap is reported right before synced, also with since: it happened at some time between since and at.
 - following: what is on or off; transitions are reported only while it is on.
 - migration: what is the phase in words; migration has phases, brokers by mode, next and dangers, and is missing once nothing is left of it. The modes need --bootstrap-server.
 - notice: anything else.

@@ -29,15 +29,16 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 			updates = append(updates, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
 		case zkwatch.Lost:
 			updates = append(updates, shadow.Update{Mark: shadow.Lost})
-			o.conn.noteLost(&o.out, now, c.Err)
+			o.beginGap(now, c.Err)
 		default:
 			o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
-			if !o.conn.isLoaded() {
+			switch {
+			case !o.conn.isLoaded():
 				o.loadZnode(c, now)
-				continue
-			}
-			o.applyZnode(c, now)
-			if !o.conn.isLost() { // after a lost connection, the shadow gets the whole tree instead
+			case o.conn.isLost(): // the shadow gets the whole tree when that is over
+				o.conn.outage.missed = append(o.conn.outage.missed, *c)
+			default:
+				o.applyZnode(c, now)
 				updates = append(updates, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
 			}
 		}
@@ -55,6 +56,9 @@ func (o *Observer) handleSynced(now int64) {
 	if first {
 		o.reportInitialZnodeErrors(now)
 	}
+	if o.conn.isLost() {
+		o.endGap(now)
+	}
 	o.conn.noteSynced(&o.out, now)
 	o.alarm = alarm{} // if the znodes still do not show the cluster, the operator is told again at once
 	if first {
@@ -62,6 +66,7 @@ func (o *Observer) handleSynced(now int64) {
 	}
 	o.cluster.Interrupt() // restart the timing of the controller's pending work, which could not be watched
 	o.controller.reportChange(&o.out, o.cluster, now)
+	o.out.gapSince = 0
 }
 
 // loadZnode stores a znode of the first read. It is not reported, because it is no change.
@@ -125,10 +130,10 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 	old := o.tree.Znode(c.Path)
 	// Moving the leaders off a broker reorders many replica lists. A line of text before the first such change lets the
 	// log show them as one event. If this kstate is moving the leaders itself, it has written that line already.
-	if o.admin.moving == nil {
+	if o.admin.moving == nil && !o.conn.isLost() {
 		o.remark(o.reorders.Note(c.Path, old.Data, z.Data, now))
 	}
-	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid}}
+	r := model.Record{At: now, Input: &model.ZnodeSeen{Path: c.Path, Version: c.Stat.Version, Gone: c.Deleted, Zxid: c.Zxid, Missed: o.conn.isLost()}}
 	r.Keep(old, z)
 	o.record(r)
 }

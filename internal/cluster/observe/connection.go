@@ -15,13 +15,15 @@ import (
 type connectionWatch struct {
 	loaded    bool    // all znodes have been read once
 	outage    *outage // nil unless changes are being missed
+	heard     int64   // when the last data came that left the copy current
 	anonymous bool    // the operator was told that the connection is not authenticated
 }
 
 // outage lasts from the loss of the connection until the missed changes have been read.
 type outage struct {
-	since       int64
-	loginFailed bool // the operator was told that kstate cannot log in again
+	since       int64            // when the last data came before it
+	missed      []zkwatch.Change // that have been read so far
+	loginFailed bool             // the operator was told that kstate cannot log in again
 }
 
 func (w *connectionWatch) isLoaded() bool { return w.loaded }
@@ -32,11 +34,11 @@ func (w *connectionWatch) isCurrent() bool { return w.loaded && w.outage == nil 
 
 // noteLost begins an outage. why may be nil.
 func (w *connectionWatch) noteLost(out *reporter, now int64, why error) {
-	w.outage = &outage{since: now}
-	reportLost(out, now, why)
+	w.outage = &outage{since: cmp.Or(w.heard, now)}
+	w.outage.report(out, now, why)
 }
 
-func reportLost(out *reporter, now int64, why error) {
+func (g *outage) report(out *reporter, now int64, why error) {
 	reason := ""
 	if why != nil {
 		reason = why.Error()
@@ -47,7 +49,7 @@ func reportLost(out *reporter, now int64, why error) {
 		shown = fmt.Sprintf("cannot authenticate: %v", login.Unwrap())
 	}
 	out.notify(model.Error, "kstate is missing changes: "+shown)
-	out.emit(Event{Type: ConnectionEvent, At: now, What: "lost", Reason: reason})
+	out.emit(Event{Type: ConnectionEvent, At: now, Since: g.since, What: "lost", Reason: reason})
 }
 
 // noteSynced is called when all znodes have been read, at the start or after an outage.
@@ -67,7 +69,7 @@ func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	state := conn.State()
 	if w.outage != nil && !w.outage.loginFailed && state.Phase == zkwatch.AuthFailed {
 		w.outage.loginFailed = true
-		reportLost(out, time.Now().UnixMilli(), state.Err)
+		w.outage.report(out, time.Now().UnixMilli(), state.Err)
 	}
 	why := state.Anonymous
 	switch {
@@ -84,16 +86,24 @@ func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 func (w *connectionWatch) status(conn *zkwatch.Conn) model.Connection {
 	state := conn.State()
 	connected := state.Phase == zkwatch.Connected
-	c := model.Connection{Connected: connected && w.outage == nil, Since: state.Since.UnixMilli(), Heard: conn.Heard(), Text: state.Phase.String()}
+	if connected && w.outage == nil {
+		w.heard = conn.Heard()
+	}
+	// A computer that has slept notices only some time later that its connection is gone.
+	silent := connected && time.Since(time.UnixMilli(conn.Heard())) > state.Timeout
+	isCurrent := connected && !silent && w.outage == nil
+	c := model.Connection{Connected: isCurrent, Since: state.Since.UnixMilli(), Heard: conn.Heard(), Text: state.Phase.String()}
 	c.Ensemble = conn.Ensemble()
 	if state.Err != nil && !connected {
 		c.Text += ": " + state.Err.Error()
 	}
-	if w.outage == nil {
+	if isCurrent {
 		return c
 	}
-	c.Since = w.outage.since
-	if connected {
+	c.Since = cmp.Or(w.heard, c.Since)
+	if silent {
+		c.Text = "ZooKeeper has not answered since then"
+	} else if connected {
 		c.Text = "connected again, reading what was missed"
 	}
 	return c

@@ -24,11 +24,13 @@ const (
 )
 
 // Event is one thing that happened, as kstate watch prints it. At is in ms since 1970.
+// Since is set if it happened at some time between then and At, while the connection was lost.
 // Zxid is the newest transaction seen by then. Fields that a type does not use are left
 // out.
 type Event struct {
 	Type       string   `json:"type"`
 	At         int64    `json:"at"`
+	Since      int64    `json:"since,omitempty"`
 	Zxid       int64    `json:"zxid"`
 	What       string   `json:"what"`
 	Path       string   `json:"path,omitempty"`

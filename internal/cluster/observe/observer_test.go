@@ -196,7 +196,7 @@ func TestNothingIsPolled(t *testing.T) {
 func TestALostConnectionAgesTheFrame(t *testing.T) {
 	t.Parallel()
 	s := newStage(t)
-	before := time.Now().UnixMilli()
+	before := s.frame.Connection.Heard
 	s.away.Store(true)
 	s.server.Cut(s.conn.State().SessionID)
 	s.await("the connection is lost", func(f *model.Frame) bool { return !f.Connection.Connected })

@@ -13,6 +13,7 @@ type recorder struct {
 	keepMoments bool
 	listeners   []func(model.Record)
 	position    uint64        // of the last record
+	lastAt      int64         // its time
 	moment      *model.Moment // shared by all records until the cluster changes; nil until one needs it
 }
 
@@ -23,6 +24,7 @@ func newRecorder(historyBytes int64, listeners []func(model.Record)) recorder {
 // add appends a record to the history, and passes it to the listeners. It calls takeMoment if it needs a snapshot.
 func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
 	rec.position++
+	rec.lastAt = r.At
 	r.Position = rec.position
 	kept := r
 	if rec.keepMoments && rec.history.NeedsMoment(&r) {

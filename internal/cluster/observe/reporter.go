@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"time"
 
 	"kstate/model"
@@ -12,6 +13,7 @@ import (
 type reporter struct {
 	onEvent   func(Event) // nil if nobody wants events
 	zxid      int64       // the newest ZooKeeper transaction seen so far
+	gapSince  int64       // while the changes of a gap are reported: when it began
 	notices   model.Notices
 	dirty     bool // something has changed since the last frame
 	lastFrame time.Time
@@ -26,6 +28,7 @@ func (r *reporter) wantsEvents() bool { return r.onEvent != nil }
 func (r *reporter) emit(e Event) {
 	if r.onEvent != nil {
 		e.Zxid = r.zxid
+		e.Since = cmp.Or(e.Since, r.gapSince)
 		r.onEvent(e)
 	}
 }

@@ -120,6 +120,10 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	urgent := s != j.Subjects
 	if !sameMoment(j.frame, f) {
 		*j, urgent = job{moment: j.moment + 1}, true
+	} else if hasReconnected(j.frame, f) { // the questions stand, but the answers are about the cluster before the gap
+		j.moment++
+		j.answers = Answers{}
+		urgent = true
 	}
 	if s.Inspect != j.Inspect {
 		j.answers.Inspection = nil
@@ -173,6 +177,12 @@ func sameMoment(a, b *model.Frame) bool {
 		return a.Past == b.Past
 	}
 	return a.Past.Record == b.Past.Record && a.Now == b.Now
+}
+
+// hasReconnected reports whether an observer has caught up after a lost connection. The frames of the gap itself may
+// have been dropped.
+func hasReconnected(before, f *model.Frame) bool {
+	return f.Mode.Beside() && f.Past == nil && f.Connection.Connected && f.Connection.Since != before.Connection.Since
 }
 
 // wake tells the lanes of a new job. The caller holds mu.

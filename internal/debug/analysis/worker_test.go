@@ -238,3 +238,33 @@ func TestFindingsDoNotWaitForTrials(t *testing.T) {
 		}
 	})
 }
+
+// On a large cluster the new findings take long. Until then, there are none.
+func TestFindingsDoNotOutliveAGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t, model.ObserveMode)
+		submit := func(c model.Connection) {
+			f := b.frame(nil)
+			f.Connection = c
+			b.Submit(f, analysis.Subjects{})
+		}
+		submit(model.Connection{Connected: true, Since: 1})
+		b.settled()
+		submit(model.Connection{Since: 2})
+		if b.settled().Attention == nil {
+			t.Error("a stale screen has no findings")
+		}
+
+		hold := make(chan struct{})
+		b.change(func() { b.hold = hold })
+		b.apply(model.Znode{Path: "/brokers/ids/2", Missing: true})
+		submit(model.Connection{Connected: true, Since: 3})
+		if a := b.settled().Attention; a != nil {
+			t.Errorf("the old findings count as current: %+v", a)
+		}
+		close(hold)
+		if a := b.settled().Attention; a.BrokersDown != 1 || len(a.Departed) > 0 || !a.Concerns[0].Earlier {
+			t.Errorf("the death is missing, or has a time: %+v", a)
+		}
+	})
+}
