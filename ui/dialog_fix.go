@@ -92,11 +92,14 @@ func advised(e *model.Explanation) *model.Concern {
 }
 
 func noFix(d *dashboard) string {
+	if d.frame.Past == nil && isStale(d.frame) {
+		return staleReason
+	}
 	if d.fixable() != nil {
 		return ""
 	}
 	a, s := d.frame.Attention, d.row()
-	if a == nil || a.Unknown != "" || isStale(d.frame) {
+	if a == nil || a.Unknown != "" {
 		return "the cluster's health is not known"
 	}
 	for c := range a.All {

@@ -388,6 +388,10 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 	if _, drops := c.command.(model.DropStep); drops {
 		return outcome{close: 1, command: c.command, confirmed: true}
 	}
+	if isStale(d.frame) {
+		c.err = "Nothing was written: " + staleReason + "."
+		return outcome{}
+	}
 	c.given = true
 	typed := "y"
 	if c.named {

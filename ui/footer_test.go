@@ -105,7 +105,7 @@ func TestObserveCannotHold(t *testing.T) {
 	f := disconnectedFrame()
 	f.Notices = nil
 	s := newScreen(f, 160, 50)
-	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "LIVE") {
+	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "\n STALE ") {
 		t.Errorf("observe mode looks like a controller of one's own:\n%s", text)
 	}
 	s.typed("space", "c", "e", "t")

@@ -48,7 +48,7 @@ func cannotWrite(d *dashboard) string {
 // cannotChange is cannotWrite for the keys that would open a question.
 func cannotChange(d *dashboard) string {
 	why := cannotWrite(d)
-	if d.frame.ReadOnly && d.frame.Past == nil {
+	if d.frame.ReadOnly && d.frame.Past == nil && !isStale(d.frame) {
 		return why + "; to try it or step through it, press L for a copy"
 	}
 	return why
@@ -58,8 +58,13 @@ func cannotKnow(d *dashboard) string {
 	if d.frame.OnStandby() {
 		return standbyText(d.frame) + ", or run kstate admin"
 	}
+	if d.frame.Past == nil && isStale(d.frame) {
+		return staleReason
+	}
 	return inPast(d)
 }
+
+const staleReason = "the connection to ZooKeeper is lost, so the screen may be out of date"
 
 func cannotMoveController(d *dashboard) string {
 	switch f := d.frame; {

@@ -4,6 +4,7 @@ import (
 	"image/color"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -159,5 +160,22 @@ func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 	s := newScreen(f, 80, 24).typed("L")
 	if holds(t, "without a connection", s.text(), "health not known", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
+	}
+}
+
+// The connection is lost while a plan is open.
+func TestAStaleScreenTakesNoChange(t *testing.T) {
+	plan := samplePlan(1)
+	plan.Risk = model.NoDataLoss
+	s := newScreen(adminFrame(), 80, 24).typed("M")
+	stale := with(s.frame, plan, nil)
+	stale.Connection.Connected = false
+	s.setFrame(stale)
+	holds(t, "y", s.typed("y").text(), "Nothing was written: the connection")
+	for _, key := range []string{"D", "V", "f"} {
+		holds(t, key, s.typed("esc", key).text(), "\n STALE  "+key+": the connection to ZooKeeper is lost")
+	}
+	if want := []model.Command{model.MoveController{}, model.Withdraw{Number: 1}}; !slices.Equal(s.commands, want) {
+		t.Errorf("commands %#v", s.commands)
 	}
 }

@@ -57,6 +57,8 @@ func (d *dashboard) runBadge() span {
 		return span{st, " PAST "}
 	case f.Past != nil:
 		run = "PLAYING"
+	case f.Mode.Beside() && isStale(f) && f.Progress == nil:
+		return span{alarm, " STALE "}
 	case f.Mode.Beside(): // the controller is the cluster's own
 		run = "LIVE"
 	}
