@@ -104,7 +104,7 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 
 // noSuchBrokers describes ids that are mistyped, or whose brokers have been replaced and stopped already.
 func noSuchBrokers(ids []int32, v *model.View) string {
-	return fmt.Sprintf("%s: no such broker is registered or assigned a replica (registered: %s)",
+	return fmt.Sprintf("%s: no such broker is registered or assigned a replica. Either it is already replaced, or the id is wrong (registered: %s)",
 		state.NameBrokers(ids), model.IDsOrNone(v.Live()))
 }
 
