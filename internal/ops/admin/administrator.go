@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/probe"
@@ -40,6 +41,11 @@ type Administrator struct {
 	asked   atomic.Pointer[client.Client]    // see throughAsked; nil until it is needed
 	running atomic.Pointer[background]       // the last batches of the screen
 	saved   atomic.Pointer[model.SavedOrder] // by the last of them that has saved one, or see FollowOrders
+
+	// linkTimeout is how long a write waits for the connection after its response was lost. The dashboard
+	// leaves it 0, for no limit, so that it never keeps showing an outcome as unknown that could be read.
+	linkTimeout time.Duration
+	writing     sync.RWMutex // is read-locked until a write has its outcome in the audit log
 }
 
 // Connect connects to the cluster that is to be changed. With dryRun, it can only be read.
@@ -69,6 +75,8 @@ func (a *Administrator) Close() {
 	if a.Conn != nil {
 		a.Conn.Close()
 	}
+	a.writing.Lock()
+	defer a.writing.Unlock()
 	if a.Audit != nil {
 		a.Audit.Close()
 	}

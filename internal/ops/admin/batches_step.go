@@ -165,7 +165,7 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 	} else {
 		d.holdEpoch()
 	}
-	if _, err := step.send(); err != nil {
+	if _, err := step.send(r.work); err != nil {
 		return err
 	}
 	if !r.wrote {
@@ -209,7 +209,7 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 		switch code {
 		case model.CodeNoNode:
 			return true, nil
-		case model.CodeOK:
+		case model.CodeOK, model.CodeSessionExpired: // the next session may see the end
 		default:
 			return false, source.Unknown(fmt.Errorf("cannot read %s: %s", path, code))
 		}

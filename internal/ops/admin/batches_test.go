@@ -115,7 +115,7 @@ func TestAReorderThatMayHaveBeenWrittenIsNotRepeated(t *testing.T) {
 	r.cut.Store(int32(server.CutAfter))
 	r.then.Store(new(func() { r.apply(server.Delete(model.ReassignPartitionsPath, -1)) }))
 	_, err := r.operation.Run(r.options)
-	wantError(t, err, "check it before you try again", true)
+	wantError(t, err, "the cluster does not show whether", true)
 	if r.there(model.ReassignPartitionsPath) {
 		t.Error("the request was written again")
 	}

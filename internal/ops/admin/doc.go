@@ -4,6 +4,8 @@
 // versions that it expects, what was checked, and what will happen. Execute writes it in
 // one transaction, and a Follower then watches the tree until the change has finished.
 //
+// A write is never sent twice. If its response is lost, Execute reads from the znodes whether it was applied.
+//
 // An Administrator tries each plan on a copy (the preflight), and makes an Operation of it, which
 // is confirmed, planned again and compared (the recheck), recorded, written and followed.
 //

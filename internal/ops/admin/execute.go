@@ -24,14 +24,11 @@ func (e *WriteError) Error() string {
 	return fmt.Sprintf("%s: %s: %s", e.Op.String(), e.Code, e.Why)
 }
 
-// verifyTimeout is how long to find out whether a write was applied after its connection
-// broke.
-const verifyTimeout = 30 * time.Second
-
 // Execute records a plan, then writes it once, in one transaction. If it returns an error,
 // nothing was written, unless the error is a *WriteError with Unknown set. The Conn's gate
-// is zkwatch.Admin.
-func Execute(conn *zkwatch.Conn, p *Plan, log *Audit) error {
+// is zkwatch.Admin. If the response is lost, it reads what was written; for that it waits until
+// the connection returns, ctx ends, or a timeout other than 0 is over.
+func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeout time.Duration) error {
 	if why := p.Refused(); why != "" || len(p.Writes) == 0 {
 		return fmt.Errorf("%s: there is nothing to write: %s", p.What, why)
 	}
@@ -39,7 +36,7 @@ func Execute(conn *zkwatch.Conn, p *Plan, log *Audit) error {
 	if err := log.Intent(&p.Plan, session); err != nil {
 		return fmt.Errorf("nothing was written, because it could not be recorded first: %w", err)
 	}
-	err := write(conn, p)
+	err := write(ctx, conn, p, timeout)
 	outcome := "written"
 	if err != nil {
 		outcome = err.Error()
@@ -50,7 +47,7 @@ func Execute(conn *zkwatch.Conn, p *Plan, log *Audit) error {
 	return err
 }
 
-func write(conn *zkwatch.Conn, p *Plan) error {
+func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Duration) error {
 	var ops, writes []model.Op
 	for i := range p.Writes {
 		ops = append(ops, p.Writes[i].Op)
@@ -61,7 +58,7 @@ func write(conn *zkwatch.Conn, p *Plan) error {
 	if err := conn.Gate().Permit(writes...); err != nil {
 		return err
 	}
-	since := conn.Zxid()
+	sent := &sentWrite{conn: conn, plan: p, at: time.Now(), session: conn.State(), zxid: conn.Zxid()}
 	r, err := conn.DoCopyingACLs(context.Background(), &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}, p.ACLs)
 	if refused, ok := errors.AsType[*zkwatch.PathError](err); ok && refused.Code == model.CodeNoAuth {
 		return &WriteError{Op: writes[0], Code: refused.Code, Why: whyRefused(conn, writes[0])}
@@ -83,7 +80,8 @@ func write(conn *zkwatch.Conn, p *Plan) error {
 	e := &WriteError{Op: ops[at], Code: r.Ops[at].Code, Why: whyNot(ops[at].Kind, r.Ops[at].Code)}
 	switch e.Code {
 	case model.CodeConnectionLoss, model.CodeSessionExpired:
-		return verify(conn, p, since, e)
+		e.Op = writes[0] // the first operation may be a check, which has not failed
+		return sent.verify(ctx, timeout, e)
 	case model.CodeNoAuth:
 		e.Why = whyRefused(conn, e.Op)
 	case model.CodeInvalidACL:
@@ -115,77 +113,6 @@ func whyNot(kind model.OpKind, code model.Code) string {
 	return "check the cluster before you try again"
 }
 
-// verify finds out whether a write was applied although no answer came.
-func verify(conn *zkwatch.Conn, p *Plan, since int64, e *WriteError) error {
-	found := make(chan int, 1)
-	go func() { found <- applied(conn, p, since) }()
-	e.Unknown, e.Why = true, "the connection broke before the answer came, and ZooKeeper does not respond: it may have been written"
-	select {
-	case <-time.After(verifyTimeout):
-		return e
-	case n := <-found:
-		switch n {
-		case yes:
-			return nil
-		case no:
-			e.Unknown, e.Why = false, "the connection broke before the answer came, but the cluster shows that nothing was written"
-		default:
-			e.Why = "the connection broke before the answer came, and the cluster does not show whether it was written: check it before you try again"
-		}
-	}
-	return e
-}
-
-const (
-	unclear = iota
-	yes
-	no
-)
-
-// applied compares the znodes with those before and after the write. since is the newest
-// transaction known before it.
-func applied(conn *zkwatch.Conn, p *Plan, since int64) int {
-	read := func(path string) (model.Znode, bool) {
-		z, err := model.ReadZnodes(conn.Do, "verify", path)
-		return z[0], err == nil
-	}
-	all, none := true, true
-	for i := range p.Writes {
-		w := &p.Writes[i]
-		if !w.Op.Kind.Writes() {
-			continue
-		}
-		now, ok := read(w.Op.Path)
-		if !ok {
-			return unclear
-		}
-		there := !now.Missing
-		after, before := false, there != w.Before.Missing
-		switch w.Op.Kind {
-		case model.OpCreate:
-			after = there && string(now.Data) == string(w.Op.Data)
-			if !there { // or the controller has already done it, and removed the request
-				parent, ok := read(model.ParentPath(w.Op.Path))
-				before = ok && parent.Stat.Pzxid <= since
-			}
-		case model.OpSet:
-			after = there && now.Stat.Version == w.Op.Version+1 && string(now.Data) == string(w.Op.Data)
-			before = there && now.Stat.Version == w.Op.Version
-		case model.OpDelete:
-			after = !there || now.Stat.Czxid != w.Before.Stat.Czxid
-			before = !after
-		}
-		all, none = all && after, none && before
-	}
-	switch {
-	case all:
-		return yes
-	case none:
-		return no
-	}
-	return unclear
-}
-
 // Watcher keeps a survey of that part of the tree that a plan changes.
 type Watcher struct {
 	mirror *zkwatch.Mirror
@@ -195,8 +122,7 @@ type Watcher struct {
 // alwaysWatched is what every survey needs: it takes a znode that it never got for one that is missing.
 var alwaysWatched = []string{model.ControllerPath, model.ControllerEpochPath, model.BrokerIDsPath, model.DeleteTopicsPath}
 
-// Watch begins to watch. Call it before Execute, so that nothing is missed. The Conn must
-// have no other mirror.
+// Watch begins to watch. The Conn must have no other mirror.
 func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
 	m, err := conn.Mirror(zkwatch.MirrorOptions{Paths: slices.Concat(alwaysWatched, p.Watch)})
 	if err != nil {

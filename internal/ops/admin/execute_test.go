@@ -124,7 +124,7 @@ func (s *stage) records() (out []auditRecord) {
 func TestAPlanIsWrittenAndRecorded(t *testing.T) {
 	s := newStage(t, world())
 	p := s.plan(grows(model.AddPartitions{Topic: "t", Total: 3}))
-	if err := Execute(s.conn, p, s.audit); err != nil {
+	if err := Execute(t.Context(), s.conn, p, s.audit, 0); err != nil {
 		t.Fatal(err)
 	}
 	if data, st, _ := s.store.Get("/brokers/topics/t"); string(data) != string(p.Writes[0].Op.Data) || st.Version != 5 {
@@ -141,7 +141,7 @@ func TestAPlanIsWrittenAndRecorded(t *testing.T) {
 	if w := r[0].Writes; len(w) != 2 || w[0].Op != "set" || *w[0].Version != 4 || *w[0].Old != string(p.Writes[0].Before.Data) || *w[0].New != string(p.Writes[0].Op.Data) {
 		t.Errorf("recorded: %+v", w)
 	}
-	if err := Execute(s.conn, p, s.audit); err == nil || !strings.Contains(err.Error(), "BADVERSION: somebody else has changed it in the meantime; nothing was written") {
+	if err := Execute(t.Context(), s.conn, p, s.audit, 0); err == nil || !strings.Contains(err.Error(), "BADVERSION: somebody else has changed it in the meantime; nothing was written") {
 		t.Errorf("written twice: %v", err)
 	}
 }
@@ -166,7 +166,7 @@ func TestRaces(t *testing.T) {
 			s := newStage(t, world())
 			p := s.plan(c.plan)
 			s.apply(c.change)
-			err := Execute(s.conn, p, s.audit)
+			err := Execute(t.Context(), s.conn, p, s.audit, 0)
 			if e, ok := errors.AsType[*WriteError](err); !ok || e.Unknown || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), "nothing was written") {
 				t.Errorf("error %v, want %q", err, c.want)
 			}
@@ -191,7 +191,7 @@ func TestALostAnswerIsLookedUp(t *testing.T) {
 			s := newStage(t, world())
 			p := s.plan(plan)
 			s.cut.Store(int32(cut))
-			err := Execute(s.conn, p, s.audit)
+			err := Execute(t.Context(), s.conn, p, s.audit, 0)
 			if written && err != nil || !written && (err == nil || !strings.Contains(err.Error(), "the cluster shows that nothing was written")) {
 				t.Errorf("%s, written %v: error %v", name, written, err)
 			}
@@ -202,7 +202,7 @@ func TestALostAnswerIsLookedUp(t *testing.T) {
 // The controller has carried a request out and removed it before its write can be
 // looked up: what is missing then is no sign that nothing was written.
 func TestALostAnswerOfARequestThatIsOver(t *testing.T) {
-	for cut, want := range map[server.Cut]string{server.CutBefore: "the cluster shows that nothing was written", server.CutAfter: "check it before you try again"} {
+	for cut, want := range map[server.Cut]string{server.CutBefore: "the cluster shows that nothing was written", server.CutAfter: "the cluster does not show whether"} {
 		s := newStage(t, world())
 		p := s.plan(deletes("t"))
 		s.cut.Store(int32(cut))
@@ -210,7 +210,7 @@ func TestALostAnswerOfARequestThatIsOver(t *testing.T) {
 			controller := func() { s.apply(server.Delete("/admin/delete_topics/t", -1)) }
 			s.then.Store(&controller)
 		}
-		err := Execute(s.conn, p, s.audit)
+		err := Execute(t.Context(), s.conn, p, s.audit, 0)
 		if e, ok := errors.AsType[*WriteError](err); !ok || e.Unknown != (cut == server.CutAfter) || !strings.Contains(e.Why, want) {
 			t.Errorf("error %v, want %q", err, want)
 		}
@@ -223,7 +223,7 @@ func TestAMissingRequestProvesNothingIfItsParentIsHidden(t *testing.T) {
 	p := s.plan(deletes("t"))
 	writeOnly := []server.ACL{{Perms: server.PermWrite, Scheme: "world", ID: "anyone"}}
 	s.apply(server.Op{Kind: server.OpSetACL, Path: model.DeleteTopicsPath, ACL: writeOnly, Version: -1})
-	if got := applied(s.conn, p, s.conn.Zxid()); got != unclear {
+	if got := s.verdictOn(p, s.conn.Zxid()); got != unclear {
 		t.Errorf("%d, want %d", got, unclear)
 	}
 }
@@ -235,13 +235,13 @@ func TestAnotherClientsWriteIsNotTakenForOurs(t *testing.T) {
 	for name, c := range map[string]struct {
 		kind  model.OpKind
 		since []server.Op
-		want  int
+		want  verdict
 	}{
 		"created with other data":    {model.OpCreate, []server.Op{remove, server.Create(path, theirs, 0)}, unclear},
 		"set to other data":          {model.OpSet, []server.Op{server.Set(path, theirs, -1)}, unclear},
 		"set twice":                  {model.OpSet, []server.Op{server.Set(path, theirs, -1), server.Set(path, ours, -1)}, unclear},
 		"deleted instead of set":     {model.OpSet, []server.Op{remove}, unclear},
-		"deleted, and created again": {model.OpDelete, []server.Op{remove, server.Create(path, theirs, 0)}, yes},
+		"deleted, and created again": {model.OpDelete, []server.Op{remove, server.Create(path, theirs, 0)}, applied},
 	} {
 		s := newStage(t, world(path, absent))
 		s.apply(server.Create(path, nil, 0))
@@ -256,7 +256,7 @@ func TestAnotherClientsWriteIsNotTakenForOurs(t *testing.T) {
 		for _, op := range c.since {
 			s.apply(op)
 		}
-		if got := applied(s.conn, p, 0); got != c.want {
+		if got := s.verdictOn(p, 0); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
@@ -267,7 +267,7 @@ func TestARefusedOrEmptyPlanIsNotExecuted(t *testing.T) {
 	refused := s.plan(deletes("t"))
 	refused.Checks = append(refused.Checks, model.PlanCheck{Saw: "it would do harm"})
 	for _, p := range []*Plan{refused, {}} {
-		err := Execute(s.conn, p, s.audit)
+		err := Execute(t.Context(), s.conn, p, s.audit, 0)
 		if err == nil || s.records() != nil {
 			t.Errorf("%v; records: %+v", err, s.records())
 		}
@@ -278,7 +278,7 @@ func TestWithoutARecordNothingIsWritten(t *testing.T) {
 	s := newStage(t, world())
 	p := s.plan(deletes("t"))
 	s.audit.Close()
-	if err := Execute(s.conn, p, s.audit); err == nil || !strings.Contains(err.Error(), "nothing was written, because it could not be recorded") || s.there("/admin/delete_topics/t") {
+	if err := Execute(t.Context(), s.conn, p, s.audit, 0); err == nil || !strings.Contains(err.Error(), "nothing was written, because it could not be recorded") || s.there("/admin/delete_topics/t") {
 		t.Errorf("error %v", err)
 	}
 	if _, err := OpenAudit(filepath.Join(s.log, "below-a-file")); err == nil {
@@ -311,7 +311,7 @@ func TestAWitnessSeesTheEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer w.Close()
-	if err := Execute(s.conn, p, s.audit); err != nil {
+	if err := Execute(t.Context(), s.conn, p, s.audit, 0); err != nil {
 		t.Fatal(err)
 	}
 	var states []string

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -98,6 +99,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 			return nil, err
 		}
 	}
+	c.a.linkTimeout = cmp.Or(opt.Timeout, batchTimeout)
 	if c.plan.batches != nil {
 		return c.newRun(c.a.Ctx, opt).run()
 	}
@@ -113,15 +115,7 @@ func partlyDone(left string) (*Progress, error) {
 }
 
 func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
-	var w *Watcher
-	if opt.Timeout > 0 && c.plan.Follower() != nil {
-		var err error
-		if w, err = Watch(c.a.Conn, c.plan); err != nil {
-			return nil, err
-		}
-		defer w.Close()
-	}
-	if _, err := c.send(); err != nil {
+	if _, err := c.send(c.a.Ctx); err != nil {
 		return nil, err
 	}
 	opt.Wrote()
@@ -130,13 +124,13 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 			return end, errors.New(end.Text)
 		}
 	}
-	if w == nil {
+	if opt.Timeout == 0 || c.follower == nil {
 		if opt.Timeout == 0 {
 			opt.Tell(Progress{State: "requested", Text: notFollowed})
 		}
 		return nil, nil
 	}
-	end, err := c.follow(w, opt, "written")
+	end, err := c.follow(opt, "written")
 	if end != nil {
 		if failed := c.a.Audit.End(c.Plan(), c.a.Conn.State().SessionID, end.State+": "+end.Text); failed != nil {
 			err = errors.Join(err, failed)
@@ -146,7 +140,12 @@ func (c *Operation) carryOut(opt *RunOptions) (*Progress, error) {
 }
 
 // follow reports the progress until the change has ended or the time is over. begun says how it has started.
-func (c *Operation) follow(w *Watcher, opt *RunOptions, begun string) (*Progress, error) {
+func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
+	w, err := Watch(c.a.Conn, c.plan)
+	if err != nil {
+		return nil, source.Unknown(err)
+	}
+	defer w.Close()
 	ctx, cancel := context.WithTimeout(c.a.Ctx, opt.Timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
@@ -173,6 +172,18 @@ func (c *Operation) follow(w *Watcher, opt *RunOptions, begun string) (*Progress
 // Plan is what the operator has to confirm.
 func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
 
+// StatusCommand is the command line that shows what has become of the change, without the connection flags.
+func (c *Operation) StatusCommand() string {
+	p := c.plan
+	switch {
+	case len(p.Topics) == 0:
+		return "kstate why controller"
+	case len(p.Topics) > 1, p.batches != nil && len(p.batches.list) > 1: // Topics may lack those of later batches
+		return "kstate topics describe"
+	}
+	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
+}
+
 // Write checks a confirmed plan again, and then carries it out. It returns a message for the operator.
 func (c *Operation) Write() (string, error) {
 	if err := c.recheck(); err != nil {
@@ -181,18 +192,20 @@ func (c *Operation) Write() (string, error) {
 	if c.plan.batches != nil {
 		return c.startBatches()
 	}
-	text, err := c.send()
+	text, err := c.send(c.a.Ctx)
 	if err == nil && c.follower != nil {
 		c.a.open.Store(c, nil)
 	}
 	return text, err
 }
 
-// send records the plan, and writes its znodes or sends its request.
-func (c *Operation) send() (string, error) {
+// send records the plan, and writes its znodes or sends its request. ctx ends the wait for a lost response.
+func (c *Operation) send(ctx context.Context) (string, error) {
 	c.follower = c.plan.Follower()
 	if c.ask == nil {
-		err := Execute(c.a.Conn, c.plan, c.a.Audit)
+		c.a.writing.RLock()
+		defer c.a.writing.RUnlock()
+		err := Execute(ctx, c.a.Conn, c.plan, c.a.Audit, c.a.linkTimeout)
 		if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 			err = source.Unknown(err)
 		}

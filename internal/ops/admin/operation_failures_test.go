@@ -91,7 +91,7 @@ func TestFailuresAroundAWrite(t *testing.T) {
 		"the write is not allowed": {want: "NOAUTH", unknown: true, fail: func(r *confirmedRun) {
 			r.onWrite.Store(new(func() server.Verdict { return server.Verdict{Code: server.NoAuth} }))
 		}},
-		"the answer is lost, and the request is gone": {want: "check it before you try again", unknown: true, fail: func(r *confirmedRun) {
+		"the answer is lost, and the request is gone": {want: "the cluster does not show whether", unknown: true, fail: func(r *confirmedRun) {
 			r.cut.Store(int32(server.CutAfter))
 			r.then.Store(new(func() { r.apply(server.Delete(marker, -1)) }))
 		}},
@@ -212,7 +212,7 @@ func TestTheConnectionOfADryRunCannotWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	wantError(t, Execute(a.Conn, s.plan(deletes("t")), s.audit), "write gate: read-only", false)
+	wantError(t, Execute(t.Context(), a.Conn, s.plan(deletes("t")), s.audit, 0), "write gate: read-only", false)
 }
 
 // The dashboard follows a change through Look.

@@ -25,13 +25,8 @@ func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
 	case opt.DryRun:
 		return &Progress{State: "running", Text: c.plan.Nothing}, source.Unknown(errors.New("not finished: " + c.plan.Nothing))
 	}
-	w, err := Watch(c.a.Conn, c.plan)
-	if err != nil {
-		return nil, err
-	}
-	defer w.Close()
 	c.follower = c.plan.Follower()
-	return c.follow(w, opt, "requested earlier")
+	return c.follow(opt, "requested earlier")
 }
 
 // awaitMoves makes a plan of moves that are all running already.

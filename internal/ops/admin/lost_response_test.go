@@ -1,0 +1,148 @@
+package admin_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/lab"
+	"kstate/internal/ops/admin"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/server"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// outage is what follows the cut of the link.
+type outage string
+
+const (
+	linkReturns    outage = "returns"
+	sessionExpires outage = "expires"
+	linkStaysDown  outage = "stays down"
+)
+
+// interruptedChanges are for a lab in which broker 2 leads t-0 and t-1 in place of broker 1.
+var interruptedChanges = []model.Command{
+	model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 2},
+	model.AddPartitions{Topic: "t", Total: 3},
+	model.DeleteTopic{Topic: "t"},
+	model.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{2, 3}},
+	model.RunElection{Strategy: model.PreferredStrategy},
+	model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}},
+	model.MoveController{},
+}
+
+func TestLostResponsesGetATrueOutcome(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	var running sync.WaitGroup
+	slots := make(chan struct{}, 3*len(interruptedChanges)) // a round mostly waits
+	for seed := range rounds.Of(3, 12) * len(interruptedChanges) {
+		random := rand.New(rand.NewPCG(uint64(seed), 0))
+		change := interruptedChanges[seed%len(interruptedChanges)]
+		pass := seed / len(interruptedChanges)
+		arrives := pass%2 == 0
+		then := []outage{linkReturns, linkReturns, sessionExpires, linkStaysDown}[random.IntN(4)]
+		if pass == 0 { // each change once with a controller that finishes during the outage
+			then = linkReturns
+		}
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			t.Run(fmt.Sprintf("%d %T arrives=%t %s", seed, change, arrives, then), func(t *testing.T) { loseResponse(t, change, arrives, then) })
+		})
+	}
+	running.Wait()
+}
+
+// connectThroughLink connects to a lab through a server of its own, to which the outage happens at the first cut.
+func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) *admin.Administrator {
+	store := d.Cluster().Store()
+	link := server.NewServer(store, server.ServerOptions{})
+	addr, err := link.Listen("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { link.Close() })
+	var once sync.Once
+	onState := func(s zkwatch.State) {
+		if s.Phase != zkwatch.Disconnected {
+			return
+		}
+		once.Do(func() {
+			link.PartitionSession(s.SessionID)
+			if then == sessionExpires {
+				store.Expire(s.SessionID)
+			}
+			if then != linkStaysDown {
+				time.AfterFunc(300*time.Millisecond, func() { link.HealSession(s.SessionID) })
+			}
+		})
+	}
+	a := &admin.Administrator{Ctx: t.Context()}
+	if err := a.Connect(zkwatch.Options{Servers: addr.String(), SessionTimeout: 4 * time.Second, OnState: onState}, admin.Settings{}, false); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(a.Close)
+	a.Planner.Pace = leaders.Pace{BatchSize: 1}
+	return a
+}
+
+func loseResponse(t *testing.T, change model.Command, arrives bool, then outage) {
+	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout,
+		Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}}})
+	d.Online(2, 4)
+	d.Cut(1)
+	d.Back(1)
+	d.Await("broker 1 is in sync", func(*model.Frame) bool {
+		return len(d.State(model.TP("t", 0)).ISR) == 2 && len(d.State(model.TP("t", 1)).ISR) == 2
+	})
+	a := connectThroughLink(t, d, then)
+	planned, err := a.Plan(change)
+	if err != nil {
+		t.Fatal(err)
+	}
+	op := planned.(*admin.Operation)
+	writes := op.Plan().Writes
+	first := slices.IndexFunc(writes, func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() })
+	d.Cluster().Lose(a.Conn.State().SessionID, writes[first].Op, arrives)
+
+	wrote := false
+	opt := admin.RunOptions{AuditLog: filepath.Join(t.TempDir(), "audit.log"), Timeout: labtest.Timeout,
+		Show: func(*model.Plan) error { return nil }, Wrote: func() { wrote = true }, Tell: func(admin.Progress) {}}
+	if then == linkStaysDown {
+		opt.Timeout = 100 * time.Millisecond
+	}
+	_, err = op.Run(opt)
+	data, _ := os.ReadFile(opt.AuditLog)
+	log := strings.Split(string(data), "\n")
+	_, unknown := errors.AsType[*source.UnknownError](err)
+	_, movesController := change.(model.MoveController)
+	mayBeUnknown := then == linkStaysDown || (movesController && then == sessionExpires) // the lab's controller is a kstate
+
+	var recorded string
+	switch {
+	case unknown && mayBeUnknown && strings.HasPrefix(op.StatusCommand(), "kstate "):
+		recorded = "whether the change was written"
+	case arrives && wrote && err == nil:
+		recorded = `"outcome":"written"`
+	case !arrives && !wrote && !unknown && strings.Contains(fmt.Sprint(err), "nothing was written"):
+		recorded = "nothing was written"
+	default:
+		t.Fatalf("wrote: %t, unknown: %t, error: %v", wrote, unknown, err)
+	}
+	sentAgain := !wrote && len(log) != 3
+	if sentAgain || !strings.Contains(log[1], recorded) {
+		t.Errorf("the audit log should have one write, with %q:\n%s", recorded, data)
+	}
+}
