@@ -254,6 +254,12 @@ func (a *Administration) Follow() {
 	if a.wanted != nil && a.busy == "" && a.host.Survey() != nil {
 		a.startPlan(a.wanted)
 	}
+	onlySaysWriting := a.outcome != nil && a.outcome.State == model.PlanWriting && len(a.outcome.Lines) == 1
+	if onlySaysWriting && a.host.Survey() == nil {
+		line := model.PlanLine{Text: "the connection is lost; when it returns, kstate reads what was written"}
+		a.outcome = a.progress(a.plan.Number, a.outcome, model.PlanWriting, line, false)
+		a.host.Changed()
+	}
 	now := time.Now()
 	if len(a.followed) == 0 || a.host.Survey() == nil || now.Sub(a.looked) < changePeriod {
 		return

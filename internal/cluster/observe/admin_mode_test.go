@@ -118,6 +118,21 @@ func TestAChangeNeedsConsent(t *testing.T) {
 	}
 }
 
+func TestAWriteSaysOnceThatItWaitsForTheConnection(t *testing.T) {
+	d := newDesk(t)
+	d.command(model.DeleteTopic{Topic: "t"})
+	d.settle()
+	d.command(model.Consent{Number: 1, Typed: "t"})
+	d.conn.loaded = false
+	d.admin.Follow()
+	d.admin.Follow()
+	d.settle()
+	lines := d.admin.outcome.Lines
+	if len(lines) != 3 || !strings.Contains(lines[1].Text, "connection is lost") || lines[2].Text != "written" {
+		t.Errorf("%+v", lines)
+	}
+}
+
 func TestAWrittenChangeIsFollowed(t *testing.T) {
 	d := newDesk(t)
 	d.command(model.DeleteTopic{Topic: "t"})
