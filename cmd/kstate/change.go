@@ -243,7 +243,7 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 type change struct {
 	inv    *invocation
 	report changeReport
-	moving *progress.Task // counts the partitions of a large reassignment; may be nil
+	moving *progress.Task // counts the partitions of a large reassignment, or of batches; may be nil
 }
 
 // run carries out a change and decides on the exit code.
@@ -347,6 +347,7 @@ func (c *change) ask(plan *model.Plan) (string, error) {
 	}()
 	select {
 	case typed = <-read:
+		c.inv.status.Answered()
 	case <-c.inv.ctx.Done():
 	}
 	switch {

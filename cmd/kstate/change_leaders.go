@@ -71,15 +71,14 @@ func (c *change) tell(o admin.Progress) {
 	}
 	p, now := term.NewPrinter(out), time.Now().Format("15:04:05")
 	defer p.Flush()
-	b := o.Batches
-	if b != nil && b.Of > 1 && !b.Over {
-		p.Progress(b.Done, b.Total, fmt.Sprintf("%s %d of %d batches, %d of %d partitions", now, b.Batch, b.Of, b.Done, b.Total))
+	if b := o.Batches; b != nil && b.Of > 1 && !b.Over {
+		c.count(fmt.Sprintf("%d of %d batches done", b.Batch, b.Of), b.Done, b.Total)
+		if !p.OnTerminal() || c.moving == nil {
+			p.Line(term.Plain.Sprintf("%s %d of %d batches, %d of %d partitions", now, b.Batch, b.Of, b.Done, b.Total))
+		}
 		return
 	}
-	if b != nil && b.Of > 1 {
-		p.EndProgress()
-	}
-	if p.OnTerminal() && o.Moves > movesTold && c.countMoves(&o) {
+	if p.OnTerminal() && o.Moves > movesTold && c.count("reassigning", o.Moved, o.Moves) {
 		return
 	}
 	p.Line(term.Faint.Of(now+" "), progressStyle(&o).Of(o.State+": "), term.Plain.Of(o.Text))
@@ -88,14 +87,15 @@ func (c *change) tell(o admin.Progress) {
 // movesTold is up to how many partitions a terminal gets a line for each one that has moved.
 const movesTold = 10
 
-// countMoves shows a large reassignment on the status line. It returns false for the first progress, which is
-// printed too, and if there is no status line.
-func (c *change) countMoves(o *admin.Progress) (counted bool) {
+// count shows on the status line how many partitions are done. It returns false for the first progress, and if
+// there is no status line.
+func (c *change) count(what string, done, total int) (counted bool) {
 	counted = c.moving != nil
 	if !counted {
-		c.moving = progress.Begin(c.inv.ctx, "reassigning", progress.Partitions)
+		c.moving = progress.Begin(c.inv.ctx, what, progress.Partitions)
 	}
-	c.moving.Set(o.Moved, o.Moves)
+	c.moving.Rename(what)
+	c.moving.Set(done, total)
 	return counted
 }
 

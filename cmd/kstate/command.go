@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kstate/internal/progress"
 	"kstate/internal/spell"
 	"kstate/internal/term"
 	"kstate/zkwatch"
@@ -53,6 +54,7 @@ func running(run func(*invocation) error) func(*cobra.Command, []string) error {
 			return err
 		}
 		inv.showProgress()
+		defer inv.working.End()
 		defer inv.status.Close()
 		inv.sayUnknownOverrides()
 		inv.sayZone()
@@ -122,6 +124,7 @@ type invocation struct {
 	doubted bool                // doubt has printed a reason
 	files   loginFiles
 	status  *term.StatusLine // nil without a terminal
+	working *progress.Task   // see showProgress; may be nil
 
 	briefPlan bool // --dry-run was not typed, but follows from --out, so a terminal does not get the whole plan
 

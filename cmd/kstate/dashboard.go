@@ -89,6 +89,7 @@ func show(inv *invocation, s app.Screen) error {
 // draw runs the dashboard until the operator quits or ctx ends.
 func draw(ctx context.Context, inv *invocation, s app.Screen) error {
 	inv.status.Close()
+	inv.working.End()
 	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
 		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), NoMotion: inv.has("no-motion"),
 		ClusterFlags: clusterFlagsOf(inv)})

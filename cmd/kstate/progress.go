@@ -10,12 +10,17 @@ import (
 	"kstate/internal/term"
 )
 
-// showProgress lets the work of a command show how far it is, if a person waits for it.
+// showProgress lets the work of a command show how far it is, if a person waits for it. So that no command is
+// silent, inv.working is shown while there is no other task.
 func (inv *invocation) showProgress() {
 	c := &inv.console
 	if inv.status = term.NewStatusLine(c.out, c.err); inv.status != nil {
 		c.out, c.err = inv.status.Share(c.out), inv.status.Share(c.err)
 		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.status.Show})
+	}
+	runsUntilStopped := inv.has("headless") || nameOf(inv.command) == "watch"
+	if !runsUntilStopped {
+		inv.working = progress.Begin(inv.ctx, "working", progress.Nothing)
 	}
 }
 

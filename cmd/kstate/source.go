@@ -238,6 +238,7 @@ func checkChroot(inv *invocation) error {
 // file is the one with this name. The name - stands for standard input.
 func (inv *invocation) file(name string) userfile.Source {
 	if name == "-" {
+		inv.working.End() // it would overwrite what is pasted, or the password prompt of an ssh before the pipe
 		return userfile.Stream("standard input", inv.console.in).Counted(inv.ctx)
 	}
 	return userfile.Path(name).Counted(inv.ctx)

@@ -55,7 +55,7 @@ func (l *StatusLine) Show(s progress.Status, busy bool) {
 		return
 	}
 	p := NewPrinter(l.terminal)
-	p.Progress(min(s.Done, s.Total), s.Total, statusText(s, quiet, p.terminal.Width))
+	p.drawBar(min(s.Done, s.Total), s.Total, statusText(s, quiet, p.terminal.Width))
 	p.Flush() // the command's own output will meet the same error
 	l.drawn = true
 }
@@ -75,10 +75,22 @@ func statusText(s progress.Status, quiet time.Duration, width int) string {
 func (l *StatusLine) erase() {
 	if l.drawn {
 		p := NewPrinter(l.terminal)
-		p.EndProgress()
+		p.eraseBar()
 		p.Flush()
 		l.drawn = false
 	}
+}
+
+// Answered notes that the operator has ended the line of a question. The terminal echoes that by itself, so Share
+// does not see it. l may be nil.
+func (l *StatusLine) Answered() {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.quietSince = time.Now()
+	l.midLine = false
 }
 
 // Close removes the line for good. It may be nil.

@@ -37,11 +37,15 @@ func TestTheStatusLineGivesWayToOutput(t *testing.T) {
 		time.Sleep(time.Minute)
 		line.Show(status, true)
 		shows("with a question", "Go on? ")
+		line.Answered()
+		time.Sleep(time.Second)
+		line.Show(status, true)
+		shows("after the answer", erase+"##########.......... reading: 5 of 10 znodes (1 s; Ctrl-C quits)")
 		fmt.Fprintln(out)
 		line.Close()
 		time.Sleep(time.Minute)
 		line.Show(status, true)
-		shows("closed", "\n")
+		shows("closed", erase+"\n")
 	})
 }
 
