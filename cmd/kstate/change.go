@@ -268,8 +268,12 @@ func (c *change) run(ch *admin.Operation) error {
 	if err != nil && ch.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
 	}
-	if (c.report.Written || admin.UnderWay(ch.Plan())) && hasType[*source.UnknownError](err) {
+	unknown := hasType[*source.UnknownError](err)
+	if unknown && (c.report.Written || admin.UnderWay(ch.Plan())) {
 		err = source.Tag(errUnfinished, err)
+	}
+	if unknown && !opt.DryRun && !isPermissionDenied(err) {
+		err = fmt.Errorf("%w\nTo see what the cluster has now:\n  %s%s", err, ch.StatusCommand(), clusterFlagsOf(c.inv))
 	}
 	if end == nil {
 		return err
