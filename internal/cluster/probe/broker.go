@@ -57,8 +57,7 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 func (p *Prober) newBrokerAt(id int32, address string) *broker {
 	b := &broker{id: id, clock: p.Clock, timeout: p.requestTimeout(), look: newLook()}
 	b.Address, b.Contact = address, state.Answered
-	// Dialling ends before the request does, so that its error tells a lost packet from a silent broker.
-	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout()*9/10)
+	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
 	if b.node = node; err != nil {
 		b.Contact, b.Err = state.Unreachable, "that is not a valid address"
 	}
@@ -98,17 +97,16 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	versions, err := b.node.APIVersions(limited)
-	failed, _ := errors.AsType[*net.OpError](err)
 	b.refused = errors.Is(err, syscall.ECONNREFUSED)
 	switch {
 	case err == nil:
 		b.versions = versions.ApiKeys
 		release := releaseOf(versions)
 		b.Contact, b.Err, b.Oldest, b.Newest = state.Answered, "", release.Oldest, release.Newest
-	case failed != nil && failed.Op == "dial":
-		b.Contact, b.Err = state.Unreachable, describe(err)
-	case isTimeout(err):
+	case isTimeout(err) && b.node.HasConnected():
 		b.Contact, b.Err = state.Silent, fmt.Sprintf("no answer within %v", r.contactTimeout())
+	case isTimeout(err) || isDialFailure(err):
+		b.Contact, b.Err = state.Unreachable, describe(err)
 	default:
 		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Describe(err))
 	}
@@ -122,6 +120,11 @@ func (b *broker) supports(request kmsg.Key, version int16) bool {
 
 func isTimeout(err error) bool {
 	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+}
+
+func isDialFailure(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "dial"
 }
 
 // describe is an error of the network, without the words of the libraries that it came through.
@@ -173,6 +176,9 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 		if vital {
 			return b.ask(ctx, about, send)
 		}
+	case isDialFailure(err) || !b.node.HasConnected():
+		b.Contact = state.Unreachable
+		b.Err = describe(err)
 	case isTimeout(err):
 		b.Contact, b.Err = state.Silent, fmt.Sprintf("it answers ApiVersions, and then nothing within %v", b.timeout)
 	default:

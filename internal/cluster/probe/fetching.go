@@ -31,6 +31,9 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 		if len(open) == 0 || !p.Clock.Sleep(ctx, verifyPause) {
 			return ""
 		}
+		if b := r.byID[open[0].Leader]; b.ConnectTimedOut() {
+			return b.describeNoConnection()
+		}
 		if p.Clock.Now().After(deadline) {
 			return fmt.Sprintf("broker %d has stopped fetching %s, and would lose records as its leader", open[0].Leader, open[0].TopicPartition)
 		}

@@ -37,16 +37,25 @@ func (p *Prober) Lost(ctx context.Context, earlier state.BrokerAnswers, ids []in
 	r := p.roundAgain(earlier, ids)
 	defer r.close()
 	r.each(func(b *broker) {
-		if r.greet(ctx, b); b.Contact == state.Silent { // it may be busy with the last batch
+		r.greet(ctx, b)
+		if b.Contact == state.Silent || b.ConnectTimedOut() { // it may be busy with the last batch
 			r.greet(ctx, b)
 		}
 	})
 	for _, b := range r.brokers {
-		if b.Contact != state.Answered && ctx.Err() == nil {
+		switch {
+		case b.Contact == state.Answered || ctx.Err() != nil:
+		case b.ConnectTimedOut():
+			return b.describeNoConnection()
+		default:
 			return fmt.Sprintf("broker %d has stopped answering (%s: %s)", b.id, b.Address, b.Err)
 		}
 	}
 	return ""
+}
+
+func (b *broker) describeNoConnection() string {
+	return fmt.Sprintf("kstate can no longer connect to broker %d (%s: %s)", b.id, b.Address, b.Err)
 }
 
 // NotLeading asks new leaders whether they lead, again and again until all do or the time is over. earlier has
@@ -73,7 +82,7 @@ func (p *Prober) NotLeading(ctx context.Context, earlier state.BrokerAnswers, le
 		for _, l := range open[b.id] {
 			switch _, refuses := doubts[l.TopicPartition]; {
 			case refuses || len(b.Gaps) == 0:
-			case b.look.unanswered && ctx.Err() == nil:
+			case b.look.unanswered && !b.ConnectTimedOut() && ctx.Err() == nil:
 				doubts[l.TopicPartition] = Doubt{Silent: true, Why: fmt.Sprintf("broker %d does not say whether it leads: %s", b.id, b.Gaps[0].Why)}
 			default:
 				doubts[l.TopicPartition] = Doubt{Why: fmt.Sprintf("broker %d could not be asked: %s", b.id, b.Gaps[0].Why)}

@@ -94,7 +94,8 @@ type Gap struct {
 	Why   string   `json:"why"`
 }
 
-// TimedOut is the Why of a request that a broker has accepted, and never answered.
+// TimedOut is the Why of a request that a broker has accepted, and never answered. It is also the Err of a
+// connection that was neither accepted nor refused.
 const TimedOut = "timed out"
 
 // Unknown stands for an offset, an epoch or a size that a broker has not given.
@@ -178,6 +179,10 @@ func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, foun
 func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
+
+// ConnectTimedOut reports whether nothing came back when kstate tried to connect. A firewall before a healthy broker
+// has that effect, so it is no evidence about the broker.
+func (b *BrokerAnswer) ConnectTimedOut() bool { return b.Contact == Unreachable && b.Err == TimedOut }
 
 // FindLog finds the broker's log of a partition.
 func (b *BrokerAnswer) FindLog(tp model.TopicPartition) (log Log, found bool) {

@@ -25,7 +25,7 @@ const (
 	NotAnswering         // it answers nothing that clients need
 	NotConnecting        // its address, TLS or authentication fails, and those of other brokers work
 	StaleMetadata        // it does not hear from the controller
-	TimingOut            // it answers clients, and another request has timed out, as with a hanging disk
+	TimingOut            // it answers clients and another request times out, as with a hanging disk; or connecting times out
 	Stopping             // it is shutting down, or may be
 	Leaving              // it stopped, or began to, while it was asked
 	NotFetching          // it counts as in sync, and lacks records
@@ -61,6 +61,8 @@ func (s *Cluster) MayLead(id int32) Fitness {
 		return unfit(Stopping, "broker %d may be shutting down", id)
 	case b.Contact == Silent:
 		return unfit(NotAnswering, "broker %d does not answer", id)
+	case b.ConnectTimedOut():
+		return Fitness{Undecided, TimingOut, fmt.Sprintf("kstate cannot connect to broker %d at %s", id, b.Address)}
 	case b.Contact == Unreachable:
 		return unfit(NotConnecting, "broker %d can't be reached at %s", id, b.Address)
 	case b.Contact == Rejected:

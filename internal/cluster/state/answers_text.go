@@ -13,7 +13,9 @@ const NotAsked = "the brokers were not asked (--ask-brokers)"
 // Unasked says which brokers kstate has failed to ask for a reason that may be on its own side. It is empty
 // if there are none.
 func (a BrokerAnswers) Unasked() string {
-	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool { return !a.failedToAsk(a.Brokers[id]) })
+	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
+		return !a.failedToAsk(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()
+	})
 	if len(ids) == 0 {
 		return ""
 	}
@@ -22,7 +24,7 @@ func (a BrokerAnswers) Unasked() string {
 	if first.Address != "" {
 		text += first.Address + ": "
 	}
-	if first.Contact != Unreachable {
+	if first.Contact != Unreachable || a.Reached() {
 		return text + first.Err
 	}
 	return text + first.Err + noneReached

@@ -59,6 +59,8 @@ type Lack struct {
 	Facts  Facts
 	Reason Reason
 	Path   string // of the znode that could not be read, if that is the reason
+
+	brokersAsked bool // so asking them is no way to supply the facts
 }
 
 // Why is the reason in words.
@@ -95,7 +97,7 @@ func (l *Lack) Supply() string {
 		return "give all brokers the same value"
 	case l.Reason == NotGiven:
 		return "give --properties"
-	case l.Facts == BrokerSettings:
+	case l.Facts == BrokerSettings && !l.brokersAsked:
 		return "give --ask-brokers"
 	}
 	return "authenticate to ZooKeeper with --properties and --jaas"

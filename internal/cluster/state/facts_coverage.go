@@ -41,7 +41,14 @@ func (s *Cluster) Coverage() Coverage {
 }
 
 // Lacks finds a reason why one of these facts is not known, of the cluster or of any topic. It is nil if all are.
-func (s *Cluster) Lacks(facts Facts) *Lack { return s.Coverage().Lacks(facts) }
+func (s *Cluster) Lacks(facts Facts) *Lack {
+	lack := s.Coverage().Lacks(facts)
+	if lack != nil && s.answers.Asked() {
+		lack = new(*lack)
+		lack.brokersAsked = true
+	}
+	return lack
+}
 
 // LacksOf is Lacks for a question to which no other topic matters.
 func (s *Cluster) LacksOf(topic string, facts Facts) *Lack { return s.Coverage().LacksOf(topic, facts) }

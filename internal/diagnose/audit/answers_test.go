@@ -105,6 +105,31 @@ func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
 	says(t, c.Brokers.Unasked(), "no path to them", "advertised.listeners")
 }
 
+func behindFirewall(c *cluster, id int32) {
+	*c.ask(id) = state.BrokerAnswer{Epoch: 1, Address: "a:1", Contact: state.Unreachable, Err: state.TimedOut}
+}
+
+func TestFirewallBeforeOneBrokerIsNoFinding(t *testing.T) {
+	c := healthy()
+	c.needing("1")
+	behindFirewall(c, 2)
+	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || c.Brokers.Unasked() != "broker 2 could not be asked: a:1: timed out" {
+		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
+	}
+	if o, err := ifDown(t, c, 3); err == nil {
+		t.Errorf("it is known whether broker 3 may stop: %+v", o)
+	}
+	damage[rules.HighWatermarkStuck](c)
+	a := auditOf(t, c.Snapshot)
+	list := a.Check()
+	a.AddRemedies(list)
+	for _, r := range rules.Advice(list) {
+		if strings.Contains(r.Do, "stop broker") || strings.Contains(r.Do, "restart") {
+			t.Errorf("the advice is to %s", r.Do)
+		}
+	}
+}
+
 func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
 	for kind, topic := range map[rules.Kind]string{rules.LeaderNotServing: "t", rules.BrokerSilent: "u", rules.ListenerUnreachable: "u"} {
 		e, err := auditOf(t, damaged(kind)).Explain(model.Subject{Kind: model.PartitionSubject, Topic: topic})

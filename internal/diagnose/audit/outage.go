@@ -82,7 +82,11 @@ func (a *Result) IfDown(ctx context.Context, brokers ...int32) (*Outage, error) 
 		return nil, source.Unknown(fmt.Errorf("cannot tell whether %s may be stopped: %s; ask again", state.NameBrokers(brokers), changing))
 	}
 	a.noteExceptions(o)
-	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(ctx, up), o.assume(d.Unsure, "--ask-brokers, ")); err != nil {
+	ask := "--ask-brokers, "
+	if a.Cluster.BrokerAnswers().Asked() {
+		ask = ""
+	}
+	if err := cmp.Or(a.unseen(brokers), a.lossIfAssumedWrong(ctx, up), o.assume(d.Unsure, ask)); err != nil {
 		return nil, source.Unknown(err)
 	}
 	return o, nil
@@ -237,7 +241,7 @@ func (a *Result) noteHopeless(o *Outage, d *whatif.Difference) {
 }
 
 // assume says in the reason how many in-sync replicas it takes to be enough. If one would have to be,
-// there is no answer: most clusters ask for two. ask is the flag that asks the brokers, if that is possible.
+// there is no answer: most clusters ask for two. ask is the flag that asks the brokers, if that can help.
 func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 	if len(unsure) == 0 {
 		return nil
@@ -254,11 +258,14 @@ func (o *Outage) assume(unsure []whatif.Shrunk, ask string) error {
 			alone = append(alone, p.TopicPartition)
 		}
 	}
-	why := fmt.Sprintf("ZooKeeper does not show %s. Give %s--properties,", config.MinISR, ask)
+	why := fmt.Sprintf("ZooKeeper does not show %s. Give %s--properties, or", config.MinISR, ask)
 	if path := fewest.Lack.Path; path != "" {
-		why = fmt.Sprintf("%s cannot be read, which may set %s. Give --ask-brokers,", path, config.MinISR)
+		why = fmt.Sprintf("%s cannot be read, which may set %s. Give", path, config.MinISR)
+		if ask != "" {
+			why += " " + ask + "or"
+		}
 	}
-	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and %s or --override %s=N",
+	return fmt.Errorf("cannot tell whether %s may be stopped: %s would be left with one replica in sync (%s), and %s --override %s=N",
 		state.NameBrokers(o.Brokers), model.Plural(len(alone), "partition"), model.FirstOf(alone, outageNames, ", "), why, config.MinISR)
 }
 

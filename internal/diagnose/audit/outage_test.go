@@ -140,3 +140,21 @@ func TestNoBrokerMayStopIfAnUnknownSettingCouldLoseRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestIfDownDoesNotAdviseAskingAgain(t *testing.T) {
+	for name, change := range map[string]func(*cluster){
+		"the setting is not in ZooKeeper": func(c *cluster) { c.lead("t", 1, 1, "1,3") },
+		"its znode is hidden":             refuse(model.BrokerConfigPath(1)),
+		"all znodes are hidden":           inOrder(refuse(model.ConfigBrokersPath), func(c *cluster) { c.lead("t", 1, 1, "1,3") }),
+	} {
+		c := healthy()
+		c.Config.Settings = nil
+		change(c)
+		for id := int32(1); id <= 3; id++ {
+			behindFirewall(c, id)
+		}
+		if _, err := ifDown(t, c, 3); err == nil || strings.Contains(err.Error(), "--ask-brokers") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

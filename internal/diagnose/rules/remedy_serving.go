@@ -42,6 +42,9 @@ func (adv *adviser) endStall(f *model.Finding) []Plan {
 		return nil
 	}
 	repair := repairFetching(follower, leader)
+	if !adv.answers().HasAnswered(follower) { // it may be healthy, so it must not be stopped
+		return []Plan{repair}
+	}
 	if limits := adv.limitsInSync(partitionOf(f), follower); limits != nil {
 		return []Plan{
 			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),

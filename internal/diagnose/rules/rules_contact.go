@@ -48,7 +48,7 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: no connection can be made to the address that a registered broker advertises, it leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
+		Means: "asked: the address that a registered broker advertises refuses connections, cannot be resolved or routed, leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session ends")
 			switch {

@@ -26,8 +26,9 @@ const nodeTimeout = 5 * time.Second
 
 // Node only reads, from one broker or KRaft controller. It connects at the first request.
 type Node struct {
-	cl      *kgo.Client
-	traffic atomic.Int64
+	cl        *kgo.Client
+	traffic   atomic.Int64
+	connected atomic.Bool
 }
 
 // NewNode makes a Node for one host:port. A connection with its handshake may take dialTimeout.
@@ -38,6 +39,7 @@ func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*
 // NewNodeOn is NewNode for a broker of a lab: the timeouts of its connections run on that clock.
 func NewNodeOn(own *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
+	how.OnConnect = func() { n.connected.Store(true) }
 	oldest := new(kversion.Versions)
 	oldest.SetMaxKeyVersion(kmsg.Metadata.Int16(), firstHarmlessMetadata)
 	cl, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("kstate"), kgo.MinVersions(oldest), kgo.DisableClientMetrics(),
@@ -67,6 +69,9 @@ func (n *Node) Request(ctx context.Context, q kmsg.Request) (kmsg.Response, erro
 
 // Traffic is how many bytes were sent and received so far.
 func (n *Node) Traffic() int64 { return n.traffic.Load() }
+
+// HasConnected reports whether a connection was ever established, even if its handshake then failed.
+func (n *Node) HasConnected() bool { return n.connected.Load() }
 
 // Close closes the connections.
 func (n *Node) Close() { n.cl.Close() }

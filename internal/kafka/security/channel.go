@@ -37,6 +37,7 @@ type Channel struct {
 	Protocol   Protocol
 	TLS        *tls.Config // nil without TLS; Dial sets the ServerName
 	Credential *Credential // nil without SASL
+	OnConnect  func()      // called when a connection is established, before any handshake; may be nil
 
 	certificate string // whose it is; "" if there is none
 }

@@ -65,6 +65,9 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.OnConnect != nil {
+		c.OnConnect()
+	}
 	secured, err := c.secure(ctx, conn, host, l)
 	if err != nil {
 		conn.Close()
