@@ -6,6 +6,9 @@
 // again after a pause, and then its znodes are read again. Only what still differs, with znodes that have
 // not changed, is in the answers. If nothing differs, there is no pause.
 //
+// A request that is answered in time makes no broker log a warning or an error. The exception is DescribeLogDirs
+// while a directory has failed. Before adding a request, read its handler in the oldest and the newest release.
+//
 // Readers is a question of its own, for a topic that is to be deleted: which consumer groups read it.
 //
 // The cost grows with the number of replicas, not with brokers times partitions: see sample.go. Questions

@@ -117,8 +117,6 @@ func (r *round) listenerAt(addresses []string) string {
 // listenerOfBootstrap asks the bootstrap servers, all at once, where they send their clients.
 func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	r.Channel.FetchTickets(ctx, r.Bootstrap...)
-	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
-	defer cancel()
 	type result struct {
 		metadata *kmsg.MetadataResponse
 		err      error
@@ -156,7 +154,11 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 	return r.listenerOfProtocol("") // a proxy may have rewritten the addresses
 }
 
+// askBootstrap waits for its answer even if another server was faster: a broker logs a warning if a client leaves
+// before it has answered. Kafka: Processor.sendResponse.
 func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {
+	ctx, cancel := p.Clock.WithTimeout(ctx, p.contactTimeout())
+	defer cancel()
 	node, err := client.NewNode(address, p.Channel, p.contactTimeout())
 	if err != nil {
 		return nil, err

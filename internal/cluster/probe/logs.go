@@ -39,7 +39,6 @@ func (b *broker) describeLogDirs(ctx context.Context, only []model.TopicPartitio
 	if !ok {
 		return nil
 	}
-	b.look.measured = b.clock.Now()
 	return a
 }
 
@@ -65,6 +64,7 @@ func (b *broker) askLogs(ctx context.Context) {
 	if a == nil {
 		return
 	}
+	b.look.measured = b.clock.Now()
 	for i := range a.Dirs {
 		d := &a.Dirs[i]
 		code := model.KafkaError(d.ErrorCode)
@@ -97,7 +97,7 @@ func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) 
 	if a == nil {
 		return nil
 	}
-	there, seconds := map[model.TopicPartition]bool{}, b.look.measured.Sub(b.first.measured).Seconds()
+	there, seconds := map[model.TopicPartition]bool{}, b.clock.Now().Sub(b.first.measured).Seconds()
 	for topic, now := range logsOf(a) {
 		tp := model.TP(topic, now.Partition)
 		log := b.log(tp)

@@ -26,6 +26,21 @@ func metadataRequest(topics []string) *kmsg.MetadataRequest {
 
 // metadata is nil if the request fails.
 func (b *broker) metadata(ctx context.Context, q *kmsg.MetadataRequest) (a *kmsg.MetadataResponse) {
+	// Before Kafka 2.8, a broker tries to create an internal topic that it does not know, whatever the request allows.
+	// Until it has heard from a controller, that fails with an error in its log. Kafka: KafkaApis.getTopicMetadata.
+	isInternal := func(t kmsg.MetadataRequestTopic) bool { return model.IsInternalTopic(*t.Topic) }
+	if b.Oldest < model.IBP_2_8_IV0 && slices.ContainsFunc(q.Topics, isInternal) {
+		a = b.metadata(ctx, metadataRequest(nil))
+		if a == nil {
+			return nil
+		}
+		if len(a.Brokers) == 0 { // so it knows no topic either
+			for _, t := range q.Topics {
+				a.Topics = append(a.Topics, kmsg.MetadataResponseTopic{Topic: t.Topic, ErrorCode: int16(model.ErrUnknownTopicOrPartition)})
+			}
+			return a
+		}
+	}
 	if !b.ask(ctx, state.AboutLeaders, func(ctx context.Context) (err error) {
 		a, err = q.RequestWith(ctx, b.node)
 		return err

@@ -62,8 +62,8 @@ func (q offsetsRequest) add(l lead, timestamp int64) {
 	t.Partitions = append(t.Partitions, p)
 }
 
-func latestOffsets(as int32, list []lead) offsetsRequest {
-	q := newOffsetsRequest(as)
+func latestOffsets(list []lead) offsetsRequest {
+	q := newOffsetsRequest(asConsumer)
 	for _, l := range list {
 		q.add(l, latestOffset)
 	}
@@ -95,18 +95,21 @@ func (b *broker) listOffsets(ctx context.Context, about state.Question, q offset
 
 // askEnds asks where the broker's logs end.
 func (b *broker) askEnds(ctx context.Context, list []lead) {
-	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(asDebugger, list), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-		if p.ErrorCode == 0 && p.Offset >= 0 {
-			log := b.log(tp)
-			log.End, log.Epoch = p.Offset, p.LeaderEpoch
-		}
-	})
+	var queries []offsetQuery
+	for _, l := range list {
+		queries = append(queries, offsetQuery{l.TopicPartition, latestOffset})
+	}
+	for tp, found := range b.searchLogs(ctx, state.AboutOffsets, queries) {
+		log := b.log(tp)
+		log.End = found.Offset
+		log.Epoch = found.LeaderEpoch
+	}
 }
 
 // askLeader asks for the high watermarks, as a consumer does. Call askEnds first: on a busy partition, the high
 // watermark has mostly passed the earlier end by then.
 func (b *broker) askLeader(ctx context.Context, list []lead) {
-	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(asConsumer, list), b.noteWatermark)
+	b.listOffsets(ctx, state.AboutOffsets, latestOffsets(list), b.noteWatermark)
 }
 
 func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
@@ -129,7 +132,7 @@ func (b *broker) noteWatermark(tp model.TopicPartition, p *kmsg.ListOffsetsRespo
 // askStable asks for the last stable offsets, after askEnds. Where one has reached the end, so has the high watermark.
 // It returns the other partitions, for askLeader.
 func (b *broker) askStable(ctx context.Context, list []lead) (open []lead) {
-	q := latestOffsets(asConsumer, list)
+	q := latestOffsets(list)
 	q.IsolationLevel = readCommitted
 	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		switch {
@@ -190,14 +193,43 @@ type foundOffsets map[model.TopicPartition]kmsg.ListOffsetsResponseTopicPartitio
 
 // findOffsets searches the broker's own logs, whether it leads or not. The queries are sorted.
 func (b *broker) findOffsets(ctx context.Context, queries []offsetQuery) foundOffsets {
-	q, found := newOffsetsRequest(asDebugger), foundOffsets{}
-	for _, query := range queries {
+	return b.searchLogs(ctx, state.AboutHistory, queries)
+}
+
+// searchLogs is the only place that asks as the debugger.
+func (b *broker) searchLogs(ctx context.Context, about state.Question, queries []offsetQuery) foundOffsets {
+	q := newOffsetsRequest(asDebugger)
+	found := foundOffsets{}
+	for _, query := range b.withoutAbsentLogs(ctx, queries) {
 		q.add(lead{TopicPartition: query.TopicPartition}, query.timestamp)
 	}
-	b.listOffsets(ctx, state.AboutHistory, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+	b.listOffsets(ctx, about, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		if p.ErrorCode == 0 && p.Offset >= 0 {
 			found[tp] = *p
 		}
 	})
 	return found
+}
+
+// withoutAbsentLogs keeps the queries for logs that the broker serves at this moment. Before Kafka 2.6, it logs an
+// error for each other one that the debugger asks about, with or without a leader epoch. If the broker does not list
+// its logs, all queries are kept. Kafka: ReplicaManager.getPartitionOrError, Partition.getLocalLog.
+func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) []offsetQuery {
+	listingFailed := slices.ContainsFunc(b.Gaps, func(g state.Gap) bool { return g.About == state.AboutLogs })
+	if len(queries) == 0 || b.Oldest >= model.IBP_2_6_IV0 || listingFailed {
+		return queries
+	}
+	var partitions []model.TopicPartition
+	for _, query := range queries {
+		partitions = append(partitions, query.TopicPartition)
+	}
+	a := b.describeLogDirs(ctx, partitions)
+	if a == nil {
+		return queries
+	}
+	served := map[model.TopicPartition]bool{}
+	for topic, log := range logsOf(a) {
+		served[model.TP(topic, log.Partition)] = !log.Unserved
+	}
+	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return !served[query.TopicPartition] })
 }

@@ -70,8 +70,6 @@ func (r *round) isMissing(id int32) bool {
 
 // askOtherBootstrapServers asks those that no registration has which brokers they know.
 func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataResponse {
-	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
-	defer cancel()
 	return inParallel(r.Bootstrap, func(address string) []*kmsg.MetadataResponse {
 		if r.listenerAt([]string{address}) != "" {
 			return nil

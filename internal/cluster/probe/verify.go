@@ -18,8 +18,12 @@ func (p *Prober) roundAgain(earlier state.BrokerAnswers, ids []int32) *round {
 	r := &round{Prober: p, byID: map[int32]*broker{}}
 	for _, id := range ids {
 		if earlier.HasAnswered(id) {
-			r.byID[id] = p.newBrokerAt(id, earlier.Brokers[id].Address)
-			r.brokers = append(r.brokers, r.byID[id])
+			was := earlier.Brokers[id]
+			b := p.newBrokerAt(id, was.Address)
+			b.Oldest = was.Oldest
+			b.Newest = was.Newest
+			r.byID[id] = b
+			r.brokers = append(r.brokers, b)
 		}
 	}
 	return r
