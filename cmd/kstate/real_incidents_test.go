@@ -35,6 +35,7 @@ func startRealIncidents(t *testing.T, version string, conf map[string]string) *r
 		OfBroker: map[int32]map[string]string{2: {"log.dirs": strings.Join(x.disks[:], ",")}}})
 	x.ch = newChanger(t, x.c.Connect())
 	x.create("steady", []int32{1, 2, 3})
+	x.keepAsking()
 	return x
 }
 
