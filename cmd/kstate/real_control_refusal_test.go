@@ -114,7 +114,7 @@ func (x *pausing) abandonAndQuit() {
 
 // confirmAbandonment answers the question of Q, and waits until the controller is paused again.
 func (x *pausing) confirmAbandonment() {
-	x.await(testTimeout, "the question", holding("o confirm"))
+	x.await(testTimeout, "the question", holding("─ Confirm ─", "esc cancel"))
 	question, _ := x.capture()
 	x.confirm(question)
 	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
