@@ -242,6 +242,8 @@ var routineWarnings = []*problemKind{
 			"ReplicaAlterLogDirsThread*leader's latest offset", // its leader is the broker's own replica
 			"ephemeral at /controller, node already exists",    // in 1.1 and 2.0, each broker that loses the election
 			"out of range; reset offset to",                    // before 1.1; the warning before it tells what has happened
+			// Before 2.6, a tool has asked about a replica that the broker does not have, or not yet.
+			"Error while responding to offset request*ReplicaNotAvailableException",
 		},
 		course: routine,
 	},

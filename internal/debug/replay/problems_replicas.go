@@ -14,7 +14,7 @@ var (
 	droppedFollower = &problemKind{
 		title:    "{peer} dropped out of the ISR of {partitions}",
 		cause:    "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
-		next:     "read the follower's server.log with kstate replay; if that shows nothing, it is too slow: check its network, disk and load",
+		next:     "read the follower's server.log with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
 		recurs:   "it drops out again and again",
 		reword:   blameLeader,
 		severity: model.SeverityWarning, course: passes, outcome: inSyncSince,

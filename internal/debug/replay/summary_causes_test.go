@@ -52,6 +52,12 @@ func TestATruncationToTheHighWatermarkLosesNothing(t *testing.T) {
 	says(t, "3.9.2", summaryOf(log), "nothing to act on")
 }
 
+func TestOffsetRequestForAMissingReplicaIsHarmless(t *testing.T) {
+	log := logOf(hasStarted, "ERROR [KafkaApi-3] Error while responding to offset request\n"+
+		"org.apache.kafka.common.errors.ReplicaNotAvailableException: no log of a-1")
+	says(t, "2.4.1", summaryOf(log), "nothing to act on")
+}
+
 // Each of these logs has one fault, which is its only problem.
 func TestOneFaultIsOneProblem(t *testing.T) {
 	const (
