@@ -106,7 +106,8 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	case isTimeout(err) && b.node.HasConnected():
 		b.Contact, b.Err = state.Silent, fmt.Sprintf("no answer within %v", r.contactTimeout())
 	case isTimeout(err) || isDialFailure(err):
-		b.Contact, b.Err = state.Unreachable, describe(err)
+		b.Contact = state.Unreachable
+		b.Err = describe(err)
 	default:
 		b.Contact, b.Err = state.Rejected, fmt.Sprintf("%s (kstate uses %s; see --command-config)", describe(err), r.Channel.Describe(err))
 	}
@@ -264,6 +265,7 @@ type look struct {
 	uncommitted map[model.TopicPartition]int64            // the ends of its logs that are above the high watermark
 	strays      []model.TopicPartition
 	measured    time.Time // when it gave the sizes of its logs
+	endsKnown   time.Time // after it gave the ends of its logs, and before it gave the high watermarks
 	unanswered  bool      // a request has got no answer at all
 
 	otherController *int32 // that it names in place of the one in ZooKeeper

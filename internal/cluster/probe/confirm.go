@@ -194,6 +194,7 @@ func (r *round) confirmLeader(leader *broker, tp model.TopicPartition, decided *
 		return
 	}
 	stall := state.Stall{Observed: decided.Observed, HighWatermark: watermark, End: leader.log(tp).End}
+	stall.Seconds = int64(leader.look.endsKnown.Sub(leader.first.endsKnown).Seconds())
 	for _, id := range decided.ISR {
 		if f := r.byID[id]; f != nil && f != leader && f.endsBefore(tp, waiting) {
 			stall.Followers = append(stall.Followers, id)

@@ -73,7 +73,7 @@ func (r *round) findStandstills(ctx context.Context, unchanged map[model.TopicPa
 			leader := r.view.Partition(tp).Leader()
 			byLeader[leader] = append(byLeader[leader], tp)
 		}
-		tooSlow := r.isTooSlow(b, sorted(b.look.distances)) // it may be using its link to gain on another leader
+		tooSlow := r.isTooSlow(b, sorted(b.look.distances)) // over all leaders, because they share its link and its disks
 		for _, leader := range r.brokers {
 			list = append(list, r.standstills(ctx, b, leader, byLeader[leader.id], tooSlow)...)
 		}
@@ -110,7 +110,7 @@ func (r *round) standstills(ctx context.Context, b, leader *broker, behind []mod
 		}
 	}
 	switch {
-	case tooSlow && r.isTooSlow(b, behind):
+	case tooSlow:
 		add(state.FetchesNothing, lagging)
 	case busy: // a fetcher with a backlog takes its partitions in turn
 	case lagging == nil || fetches || r.hasFetchedSince(ctx, b, leader.id, since):

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"testing"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -65,10 +66,36 @@ func TestWhenAFollowerInSyncHoldsUpWrites(t *testing.T) {
 		leader.first.uncommitted[tp] = waiting
 		leader.look.uncommitted[tp] = 200
 		leader.look.leading[tp] = test.watermark
+		leader.look.endsKnown = leader.first.endsKnown.Add(3900 * time.Millisecond)
 		r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
 		r.confirmLeader(leader, tp, &state.Belief{ISR: []int32{1, 2}})
-		if (len(leader.Stalls) == 1) != test.want {
+		if (len(leader.Stalls) == 1 && leader.Stalls[0].Seconds == 3) != test.want {
 			t.Errorf("%s: %+v", name, leader.Stalls)
 		}
+	}
+}
+
+func TestSlowFollowerIsJudgedOverAllItsLeaders(t *testing.T) {
+	r, snap := roundOf(&Prober{}, 3, 1)
+	r.snap = snap
+	r.byID = map[int32]*broker{}
+	for _, b := range r.brokers {
+		b.first = newLook()
+		b.look = newLook()
+		r.byID[b.id] = b
+	}
+	follower := r.byID[0]
+	unchanged := map[model.TopicPartition]bool{}
+	for leader, copied := range map[int32]int64{1: 40, 2: 0} { // it gains on the first, and loses more to the second
+		tp := model.TP("t0", leader)
+		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}}}
+		r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l)})
+		follower.first.distances[tp] = distance{10, 100, 100}
+		follower.look.distances[tp] = distance{10 + copied, 130, 130}
+		unchanged[tp] = true
+	}
+	r.view = r.cluster.View()
+	if list := r.findStandstills(t.Context(), unchanged); len(list) != 2 {
+		t.Errorf("%+v", list)
 	}
 }

@@ -97,7 +97,8 @@ func (b *broker) measureAgain(ctx context.Context, list []model.TopicPartition) 
 	if a == nil {
 		return nil
 	}
-	there, seconds := map[model.TopicPartition]bool{}, b.clock.Now().Sub(b.first.measured).Seconds()
+	there := map[model.TopicPartition]bool{}
+	seconds := b.clock.Now().Sub(b.first.measured).Seconds()
 	for topic, now := range logsOf(a) {
 		tp := model.TP(topic, now.Partition)
 		log := b.log(tp)

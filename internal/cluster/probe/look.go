@@ -52,6 +52,7 @@ func (r *round) newQuestions() map[int32]*offsetQuestions {
 func (r *round) askOffsets(ctx context.Context, questions map[int32]*offsetQuestions) {
 	r.each(func(b *broker) {
 		b.askEnds(ctx, questions[b.id].ends)
+		b.look.endsKnown = r.Clock.Now()
 		b.askLeader(ctx, b.askStable(ctx, questions[b.id].leads))
 	})
 }

@@ -156,6 +156,8 @@ type Stall struct {
 	Observed
 	HighWatermark int64 `json:"high_watermark"`
 	End           int64 `json:"end_offset"`
+	// Seconds is how long those records have waited at least; 0 if that is less than one, or unknown.
+	Seconds int64 `json:"waited_seconds,omitempty"`
 	// Followers are in sync, and lack some of those records, or do not answer.
 	Followers []int32 `json:"followers"`
 }

@@ -152,6 +152,34 @@ func TestAFollowerThatCopiesAndFallsBehindIsCalledSlow(t *testing.T) {
 	}
 }
 
+func TestSlowFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
+	for _, kind := range []state.StandstillKind{state.FetchesNothing, state.FetchesOthers} {
+		c := healthy()
+		c.needing("1")
+		losingGround(c)
+		c.lead("t", 1, 1, "1,2")
+		c.symptoms().Standstills = append(c.symptoms().Standstills, state.Standstill{Observed: observedT0, Follower: 3, Kind: kind})
+		var texts []string
+		for _, f := range auditOf(t, c.Snapshot).Check() {
+			if f.Is(rules.FollowerNotFetching, rules.LogNotReplicating) {
+				texts = append(texts, f.Text)
+			}
+		}
+		if len(texts) != 1 || !strings.HasPrefix(texts[0], "broker 3 fetches too slowly from brokers 1 and 2") {
+			t.Errorf("%s: %q", kind, texts)
+		}
+		if o, err := ifDown(t, c, 1); err != nil || o.Safe {
+			t.Errorf("%s: one of its leaders may stop: %+v, %v", kind, o, err)
+		}
+	}
+}
+
+func TestStallSaysHowLongWritesWait(t *testing.T) {
+	c := &cluster{damaged(rules.HighWatermarkStuck)}
+	c.ask(1).Stalls[0].Seconds = 3
+	says(t, rules.First(auditOf(t, c.Snapshot).Check(), rules.HighWatermarkStuck).Text, "acks=all wait 3 s or longer")
+}
+
 // A look may catch a slow follower in a burst, between two, or with only some of its logs moving.
 func TestEveryLookAtASlowFollowerNamesSlownessFirst(t *testing.T) {
 	behind := func(growth int64) func(*cluster) {

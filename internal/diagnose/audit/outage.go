@@ -365,7 +365,7 @@ func (a *Result) nobodyActs(brokers []int32) string {
 		if f.Is(rules.BrokerOutOfAction...) && !stops(*f.Broker) {
 			return "another broker is already in trouble: " + f.Text
 		}
-		if f.Is(rules.FollowerNotFetching, rules.ISRNotExpanding) && !slices.ContainsFunc(f.Brokers, stops) {
+		if f.Is(rules.FollowerNotFetching, rules.ISRNotExpanding) && connectionRemains(f.Brokers, brokers) {
 			return "the brokers that would take over don't replicate as they should: " + f.Text
 		}
 	}
@@ -381,6 +381,12 @@ func (a *Result) nobodyActs(brokers []int32) string {
 		return "another broker would become the controller, which would do harm: " + f.Text
 	}
 	return ""
+}
+
+// connectionRemains reports whether the first of ends still runs after the stop, and so does another, if there is one.
+func connectionRemains(ends, stopped []int32) bool {
+	left := model.Without(ends, stopped)
+	return slices.Contains(left, ends[0]) && len(left) >= min(len(ends), 2)
 }
 
 func (o *Outage) judge(d *whatif.Difference) {

@@ -23,13 +23,8 @@ const (
 // connectionFaults are why one broker's requests fail at another. From outside, all look the same.
 const connectionFaults = "the network connection, TLS, authentication or a missing ClusterAction ACL"
 
-// slowness is why a follower stays behind without an error. Between two looks, it may seem to stand still.
+// slowness is the commonest cause of a follower's lag. Between two looks, it may seem to stand still.
 const slowness = "a slow link, disk or broker"
-
-// slowOr puts the commonest cause of a follower's lag before those that leave an error in its log.
-func slowOr(faults string) string {
-	return "if it has no error, " + slowness + "; otherwise " + faults
-}
 
 // readLogs is a look at the conclusion that kstate replay draws from a broker's logs.
 func readLogs(words string, files ...logFile) Plan {

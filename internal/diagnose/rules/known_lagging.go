@@ -135,14 +135,21 @@ func (c *knownCluster) limitEvidence(tp model.TopicPartition, limits []limit) (o
 	return append(out, c.at(model.TopicConfigPath(tp.Topic), tp.String()+" is in "+strings.Join(slices.Compact(lists), " and "), ""))
 }
 
-// blockage is one reason for which followers of one leader stay out of sync.
+// blockage is one reason for which followers of one leader stay out of sync, or one slow follower does.
 type blockage struct {
 	kind       Kind
-	ends       []int32 // of the connection; the first opens it
-	leader     int32
+	ends       []int32 // of the connection; the first opens it. A slow follower is followed by all its leaders
+	leader     int32   // the first, if there are several
 	followers  []int32
 	partitions []model.TopicPartition
 	copies     bool // a log of the follower grows, so it is only slow
+}
+
+func (b *blockage) leaders() []int32 {
+	if b.copies {
+		return b.ends[1:]
+	}
+	return []int32{b.leader}
 }
 
 type blockages struct {
@@ -161,10 +168,14 @@ func blockageRoot(kind Kind, ends []int32) string {
 
 func (c *knownCluster) findBlockages() blockages {
 	all := blockages{byRoot: map[string]*blockage{}, byReplica: map[model.Replica]*blockage{}}
+	slow := c.findSlowFollowers()
 	for _, seen := range c.answers().Symptoms.Standstills {
 		b := c.classifyStandstill(seen)
 		if b == nil {
 			continue
+		}
+		if leaders := slow[seen.Follower]; leaders != nil && b.kind != ISRNotExpanding {
+			b = &blockage{kind: FollowerNotFetching, ends: append([]int32{seen.Follower}, leaders...), leader: leaders[0], copies: true}
 		}
 		root := blockageRoot(b.kind, b.ends)
 		if all.byRoot[root] == nil {
@@ -174,9 +185,6 @@ func (c *knownCluster) findBlockages() blockages {
 		b = all.byRoot[root]
 		b.followers = model.Distinct(append(b.followers, seen.Follower))
 		b.partitions = append(b.partitions, seen.TopicPartition())
-		if log, _ := c.answers().Log(seen.Follower, seen.TopicPartition()); log.Growth > 0 {
-			b.copies = b.kind == FollowerNotFetching
-		}
 		all.byReplica[model.Replica{TopicPartition: seen.TopicPartition(), Broker: seen.Follower}] = b
 	}
 	for _, b := range all.list {
@@ -184,6 +192,28 @@ func (c *knownCluster) findBlockages() blockages {
 		b.partitions = slices.Compact(b.partitions)
 	}
 	return all
+}
+
+// findSlowFollowers maps each follower that copies and still falls behind to all leaders that it lags behind, sorted.
+// It gets its records in bursts, so with some of them it may seem to stand still.
+func (c *knownCluster) findSlowFollowers() map[int32][]int32 {
+	leaders := map[int32][]int32{}
+	copies := map[int32]bool{}
+	for _, seen := range c.answers().Symptoms.Standstills {
+		b := c.classifyStandstill(seen)
+		if b == nil || b.kind == ISRNotExpanding {
+			continue
+		}
+		leaders[seen.Follower] = append(leaders[seen.Follower], b.leader)
+		if log, _ := c.answers().Log(seen.Follower, seen.TopicPartition()); log.Growth > 0 && b.kind == FollowerNotFetching {
+			copies[seen.Follower] = true
+		}
+	}
+	slow := map[int32][]int32{}
+	for id := range copies {
+		slow[id] = slices.Compact(slices.Sorted(slices.Values(leaders[id])))
+	}
+	return slow
 }
 
 // classifyStandstill is nil if it is over, or if something else explains it.
@@ -246,7 +276,7 @@ func (c *knownCluster) describeBlockage(b *blockage) (headline, details string) 
 	followers, partitions := brokers(b.followers), NamePartitions(b.partitions)
 	switch {
 	case b.copies:
-		return fmt.Sprintf("%s fetches too slowly from broker %d", followers, b.leader), "it falls further behind with " + partitions
+		return fmt.Sprintf("%s fetches too slowly from %s", followers, brokers(b.leaders())), "it falls further behind with " + partitions
 	case b.kind == FollowerNotFetching:
 		return fmt.Sprintf("%s does not fetch from broker %d, or too slowly", followers, b.leader), "it makes no progress with " + partitions
 	case b.kind == LogNotReplicating:

@@ -114,7 +114,7 @@ func (adv *adviser) cureBlockage(b *blockage) (plans []Plan) {
 func (adv *adviser) cureSlowness(b *blockage) []Plan {
 	follower := b.followers[0]
 	find := look("find out what slows broker %d: %s, which may also be the leader's. If none is at its limit, raise num.replica.fetchers", follower, slowness)
-	relieve := repairNetwork("relieve that, or write less", follower, b.leader)
+	relieve := repairNetwork("relieve that, or write less", b.ends...)
 	return append([]Plan{then(find, relieve)}, adv.electOthers(b)...)
 }
 
@@ -128,7 +128,7 @@ func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
 	if adv.hasTopicID(b.partitions[0].Topic) {
 		causes += ", or a changed topic id"
 	}
-	find := findCause(follower, slowOr(causes), serverLog)
+	find := findCause(follower, slowness+"; or "+causes, serverLog)
 	for _, elect := range adv.electOthers(b) {
 		plans = append(plans, then(find, elect))
 	}
@@ -144,7 +144,7 @@ func replaceLogs(b *blockage) Plan {
 // repairFetching is for a follower that gets nothing from a leader.
 func repairFetching(follower, leader int32) Plan {
 	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d can fetch from the leader, broker %d", follower, leader), follower, leader)
-	return then(findCause(follower, slowOr(connectionFaults), serverLog), repair)
+	return then(findCause(follower, slowness+"; or "+connectionFaults, serverLog), repair)
 }
 
 // repairISRWrites is for a leader whose changes of the ISR do not arrive.
@@ -163,7 +163,7 @@ func (adv *adviser) electOthers(b *blockage) []Plan {
 	for _, tp := range term.First(b.partitions, maxCommands) {
 		p := adv.view.Partition(tp)
 		i := slices.IndexFunc(p.ISR(), func(id int32) bool {
-			troubled := slices.ContainsFunc(adv.blockages().list, func(other *blockage) bool { return other.leader == id })
+			troubled := slices.ContainsFunc(adv.blockages().list, func(other *blockage) bool { return slices.Contains(other.leaders(), id) })
 			return !troubled && adv.flapRoot(tp, id) == "" && adv.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
 		})
 		if i >= 0 && !p.Reassigning {

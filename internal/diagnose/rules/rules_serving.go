@@ -55,14 +55,18 @@ var servingRules = []Rule{
 	},
 	{
 		Kind: HighWatermarkStuck, Severity: model.SeverityError, Needs: state.Znodes | state.LiveBrokers | state.States,
-		Means: "asked: a follower counts as in sync and does not fetch, or too slowly, so producers with acks=all hang", Many: "in-sync replicas hold up producers with acks=all",
+		Means: "asked: a follower counts as in sync and does not fetch, or too slowly, so producers with acks=all wait", Many: "in-sync replicas hold up producers with acks=all",
 		Cluster: eachAnswer(func(r *finder, leader int32, b *state.BrokerAnswer) {
 			for _, stall := range b.Stalls {
 				if !r.znodes.Holds(stall.Observed) {
 					continue
 				}
+				howLong := ""
+				if stall.Seconds > 0 {
+					howLong = fmt.Sprintf(" %d s or longer", stall.Seconds)
+				}
 				for _, follower := range stall.Followers {
-					f := r.add(ofReplica(stall.TopicPartition(), follower), "writes to %s with acks=all hang", stall.TopicPartition())
+					f := r.add(ofReplica(stall.TopicPartition(), follower), "writes to %s with acks=all wait%s", stall.TopicPartition(), howLong)
 					detailed(f, ": broker %d counts as in sync, and does not fetch the last %s, or too slowly", follower, model.Plural(int(stall.End-stall.HighWatermark), "record"))
 					if r.limitsInSync(stall.TopicPartition(), follower) != nil {
 						f.Text += "; it is throttled"

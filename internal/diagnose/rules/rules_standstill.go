@@ -13,8 +13,8 @@ const (
 )
 
 var standstillRules = []Rule{
-	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and came no closer to one leader between two looks. It is slow, unless it got no records and its server.log names the network, TLS, authentication or an ACL"),
-	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. It is slow, unless its server.log shows that its log or the leader's is damaged"),
+	standstillRule(FollowerNotFetching, "asked: a follower is out of sync, and came no closer to its leaders between two looks. If it got records, it is too slow. If not, the cause may also be the network, TLS, authentication or an ACL"),
+	standstillRule(LogNotReplicating, "asked: some logs of a follower stand still, while it fetches others from the same leader. It is slow, or its log or the leader's is damaged"),
 	standstillRule(ISRNotExpanding, "asked: a follower has caught up, and the leader does not add it to the ISR. Usually the leader can't reach the controller"),
 }
 
