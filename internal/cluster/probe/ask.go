@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -46,6 +47,13 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 			return state.BrokerAnswers{}, err
 		}
 	}
+	if r.hasLostTheLink(ctx) {
+		answers.Symptoms = state.Symptoms{}
+		answers.Bootstrapped = false
+		for _, b := range r.brokers {
+			b.dropAnswers("the brokers stopped answering while they were asked")
+		}
+	}
 	if err := ctx.Err(); err != nil { // the brokers would seem to be silent
 		return state.BrokerAnswers{}, err
 	}
@@ -53,4 +61,21 @@ func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.C
 		r.suggestListeners()
 	}
 	return answers, nil
+}
+
+// hasLostTheLink reports whether some broker has failed to answer, and those that had answered no longer do. The link
+// from kstate to all of them has then failed during the round, and which one met that first says nothing.
+func (r *round) hasLostTheLink(ctx context.Context) bool {
+	const witnesses = 2
+	answered := slices.DeleteFunc(slices.Clone(r.brokers), func(b *broker) bool { return b.Contact != state.Answered })
+	someFailed := len(answered) < len(r.brokers) || slices.ContainsFunc(answered, func(b *broker) bool { return b.failed })
+	if !someFailed || len(answered) == 0 || len(r.brokers) == 1 {
+		return false
+	}
+	return !slices.ContainsFunc(answered[:min(len(answered), witnesses)], func(b *broker) bool {
+		limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
+		defer cancel()
+		_, err := b.node.APIVersions(limited)
+		return err == nil
+	})
 }

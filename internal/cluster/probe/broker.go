@@ -195,8 +195,8 @@ func isDisconnect(err error) bool {
 	return network || errors.Is(err, io.EOF)
 }
 
-// leadsElsewhere drops all that was said at the broker's address, because another one has said it.
-func (b *broker) leadsElsewhere(why string) {
+// dropAnswers drops all that was said at the broker's address, and makes it unreachable.
+func (b *broker) dropAnswers(why string) {
 	b.BrokerAnswer = state.BrokerAnswer{Epoch: b.Epoch, Listener: b.Listener, Address: b.Address, Contact: state.Unreachable, Err: why}
 }
 
@@ -232,7 +232,7 @@ func (b *broker) askSettings(ctx context.Context) {
 	b.ask(ctx, state.AboutSettings, func(ctx context.Context) error {
 		all, err := b.node.Settings(ctx, b.id)
 		if other, ok := errors.AsType[*client.OtherBrokerError](err); ok {
-			b.leadsElsewhere(other.Error())
+			b.dropAnswers(other.Error())
 			return nil
 		}
 		b.Settings, b.controlPlane = config.WorthKeeping(all), all["control.plane.listener.name"]

@@ -57,7 +57,7 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 		return
 	}
 	if other := r.otherCluster(a); other != "" {
-		b.leadsElsewhere(other)
+		b.dropAnswers(other)
 		return
 	}
 	b.peers = a.Brokers

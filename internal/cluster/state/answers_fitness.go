@@ -123,8 +123,10 @@ func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 // failedToAsk tells that a broker has not answered for a reason that may be on kstate's side.
 func (a BrokerAnswers) failedToAsk(b *BrokerAnswer) bool {
 	switch b.Contact {
-	case Answered, Silent:
+	case Answered:
 		return false
+	case Silent: // a tunnel or a proxy accepts connections even if it cannot pass them on
+		return len(a.Brokers) > 1 && !a.Reached()
 	case Unreachable:
 		return !a.Reached()
 	case Rejected:

@@ -24,6 +24,9 @@ func (a BrokerAnswers) Unasked() string {
 	if first.Address != "" {
 		text += first.Address + ": "
 	}
+	if first.Contact == Silent {
+		return text + first.Err + ". As none answers, the cause may be a tunnel or a proxy between kstate and them"
+	}
 	if first.Contact != Unreachable || a.Reached() {
 		return text + first.Err
 	}
