@@ -10,14 +10,14 @@ const ZooKeeperServerOut Kind = "zookeeper-server-out"
 
 var ensembleRules = []Rule{{
 	Kind: ZooKeeperServerOut, Severity: model.SeverityWarning, Needs: state.Znodes,
-	Means:   "a ZooKeeper server of the connection string refuses connections, or says that it is not part of a quorum",
+	Means:   "a ZooKeeper server of the connection string refuses connections, or says that it is not part of a quorum. If all refuse, kstate only says that it has no connection",
 	Cluster: func(r *finder) { r.serversOut(r.znodes.Ensemble()) },
 	Frame:   func(r *finder, f *model.Frame) { r.serversOut(f.Connection.Ensemble) },
 	Advice:  "start that ZooKeeper server; if it runs, check its log and its connections to the other servers. Stop no other ZooKeeper server until it is back",
 }}
 
 func (r *finder) serversOut(e *model.Ensemble) {
-	if e == nil {
+	if e == nil || e.Count(model.ServerRefusing) == len(e.Servers) { // a closed tunnel refuses connections, too
 		return
 	}
 	for _, s := range e.Servers {
