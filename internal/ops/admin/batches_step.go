@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -166,6 +167,9 @@ func (r *batchRun) send(d *draft, ask func() (string, error)) error {
 		d.holdEpoch()
 	}
 	if _, err := step.send(r.work); err != nil {
+		if failure, ok := errors.AsType[*WriteError](err); ok && r.wrote {
+			failure.Why = strings.Replace(failure.Why, "nothing was written", "this step was not written, only those before it", 1)
+		}
 		return err
 	}
 	if !r.wrote {
@@ -192,6 +196,8 @@ func (r *batchRun) await(path string, last bool) (look, error) {
 	switch gone, err := awaitGone(ctx, r.planner.Source, path); {
 	case err != nil:
 		return look{}, err
+	case !gone && r.a.isCutOff():
+		return look{}, source.Unknown(errCutOff)
 	case !gone:
 		return look{}, fmt.Errorf("%w the request in %s", errUnfinished, path)
 	}

@@ -66,7 +66,7 @@ func TestLostResponsesGetATrueOutcome(t *testing.T) {
 }
 
 // connectThroughLink connects to a lab through a server of its own, to which the outage happens at the first cut.
-func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) *admin.Administrator {
+func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) (*admin.Administrator, *server.Server) {
 	store := d.Cluster().Store()
 	link := server.NewServer(store, server.ServerOptions{})
 	addr, err := link.Listen("127.0.0.1:0")
@@ -95,10 +95,11 @@ func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) *admin.Admini
 	}
 	t.Cleanup(a.Close)
 	a.Planner.Pace = leaders.Pace{BatchSize: 1}
-	return a
+	return a, link
 }
 
-func loseResponse(t *testing.T, change model.Command, arrives bool, then outage) {
+// startUnbalancedLab starts the lab of interruptedChanges.
+func startUnbalancedLab(t *testing.T) *labtest.Lab {
 	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout,
 		Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}}})
 	d.Online(2, 4)
@@ -107,23 +108,62 @@ func loseResponse(t *testing.T, change model.Command, arrives bool, then outage)
 	d.Await("broker 1 is in sync", func(*model.Frame) bool {
 		return len(d.State(model.TP("t", 0)).ISR) == 2 && len(d.State(model.TP("t", 1)).ISR) == 2
 	})
-	a := connectThroughLink(t, d, then)
+	return d
+}
+
+func planOperation(t *testing.T, a *admin.Administrator, change model.Command) *admin.Operation {
 	planned, err := a.Plan(change)
 	if err != nil {
 		t.Fatal(err)
 	}
-	op := planned.(*admin.Operation)
+	return planned.(*admin.Operation)
+}
+
+func runOptions(t *testing.T, timeout time.Duration, wrote func()) admin.RunOptions {
+	return admin.RunOptions{AuditLog: filepath.Join(t.TempDir(), "audit.log"), Timeout: timeout,
+		Show: func(*model.Plan) error { return nil }, Wrote: wrote, Tell: func(admin.Progress) {}}
+}
+
+func TestALinkThatDiesAfterTheWriteLeavesTheOutcomeUnknown(t *testing.T) {
+	for _, change := range []model.Command{model.DeleteTopic{Topic: "t"}, model.RunElection{Strategy: model.PreferredStrategy}} {
+		t.Run(fmt.Sprintf("%T", change), func(t *testing.T) {
+			t.Parallel()
+			a, link := connectThroughLink(t, startUnbalancedLab(t), linkStaysDown)
+			cut := func() { link.PartitionSession(a.Conn.State().SessionID) }
+			_, err := planOperation(t, a, change).Run(runOptions(t, 2*time.Second, cut))
+			_, unknown := errors.AsType[*source.UnknownError](err)
+			if !unknown || strings.Contains(err.Error(), "not finished") {
+				t.Errorf("unknown: %t, error: %v", unknown, err)
+			}
+		})
+	}
+}
+
+func TestALostLaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
+	d := startUnbalancedLab(t)
+	a, _ := connectThroughLink(t, d, linkReturns)
+	election := model.Op{Kind: model.OpCreate, Path: model.PreferredReplicaElectionPath}
+	loseNext := func() { d.Cluster().Lose(a.Conn.State().SessionID, election, false) }
+	_, err := planOperation(t, a, model.RunElection{Strategy: model.PreferredStrategy}).Run(runOptions(t, labtest.Timeout, loseNext))
+	if text := fmt.Sprint(err); strings.Contains(text, "nothing was written") || !strings.Contains(text, "this step was not written") {
+		t.Errorf("error: %v", err)
+	}
+}
+
+func loseResponse(t *testing.T, change model.Command, arrives bool, then outage) {
+	d := startUnbalancedLab(t)
+	a, _ := connectThroughLink(t, d, then)
+	op := planOperation(t, a, change)
 	writes := op.Plan().Writes
 	first := slices.IndexFunc(writes, func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() })
 	d.Cluster().Lose(a.Conn.State().SessionID, writes[first].Op, arrives)
 
 	wrote := false
-	opt := admin.RunOptions{AuditLog: filepath.Join(t.TempDir(), "audit.log"), Timeout: labtest.Timeout,
-		Show: func(*model.Plan) error { return nil }, Wrote: func() { wrote = true }, Tell: func(admin.Progress) {}}
+	opt := runOptions(t, labtest.Timeout, func() { wrote = true })
 	if then == linkStaysDown {
 		opt.Timeout = 100 * time.Millisecond
 	}
-	_, err = op.Run(opt)
+	_, err := op.Run(opt)
 	data, _ := os.ReadFile(opt.AuditLog)
 	log := strings.Split(string(data), "\n")
 	_, unknown := errors.AsType[*source.UnknownError](err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/progress"
 	"kstate/model"
+	"kstate/zkwatch"
 )
 
 // Operation is a planned change of a cluster. A command carries it out with Run. The screen
@@ -153,6 +155,9 @@ func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
+	if end.Result == Open && c.a.isCutOff() {
+		return &Progress{State: end.State, Text: errCutOff.Error()}, source.Unknown(fmt.Errorf("%s, but %w", begun, errCutOff))
+	}
 	text := end.State + ": " + end.Text
 	switch {
 	case end.Result == Done:
@@ -169,6 +174,11 @@ func (c *Operation) follow(opt *RunOptions, begun string) (*Progress, error) {
 	return &end, err
 }
 
+// errCutOff replaces the last progress of a change, which is out of date.
+var errCutOff = errors.New("the connection to ZooKeeper is lost, so the outcome is not known")
+
+func (a *Administrator) isCutOff() bool { return a.Conn.State().Phase != zkwatch.Connected }
+
 // Plan is what the operator has to confirm.
 func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
 
@@ -180,6 +190,8 @@ func (c *Operation) StatusCommand() string {
 		return "kstate why controller"
 	case len(p.Topics) > 1, p.batches != nil && len(p.batches.list) > 1: // Topics may lack those of later batches
 		return "kstate topics describe"
+	case slices.Contains(p.effects.erased, p.Topics[0]):
+		return "kstate why topic " + model.QuoteTopic(p.Topics[0])
 	}
 	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
 }
