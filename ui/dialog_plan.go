@@ -296,6 +296,10 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 	if c.needsName() {
 		c.typed.draw(a.Take(1), true)
 	}
+	if _, drops := c.command.(model.DropStep); !drops && isStale(d.frame) {
+		a.Put(0, 0, bad, "Nothing can be written: "+staleReason+".")
+		return
+	}
 	a.Put(0, 0, bad, c.err)
 }
 
@@ -389,7 +393,6 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 		return outcome{close: 1, command: c.command, confirmed: true}
 	}
 	if isStale(d.frame) {
-		c.err = "Nothing was written: " + staleReason + "."
 		return outcome{}
 	}
 	c.given = true

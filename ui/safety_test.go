@@ -171,7 +171,8 @@ func TestAStaleScreenTakesNoChange(t *testing.T) {
 	stale := with(s.frame, plan, nil)
 	stale.Connection.Connected = false
 	s.setFrame(stale)
-	holds(t, "y", s.typed("y").text(), "Nothing was written: the connection")
+	holds(t, "the open plan", s.text(), "Nothing can be written: the connection")
+	holds(t, "y", s.typed("y").text(), "Nothing can be written: the connection")
 	for _, key := range []string{"D", "V", "f"} {
 		holds(t, key, s.typed("esc", key).text(), "\n STALE  "+key+": the connection to ZooKeeper is lost")
 	}

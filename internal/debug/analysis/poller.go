@@ -43,6 +43,7 @@ type Poller struct {
 	cancel    context.CancelFunc // of the present round
 	resets    int                // of the last frame
 	reached   bool               // the goal of the last frame's scenario
+	cutOff    bool               // the last frame is stale, so newer answers would not fit its screen
 	unsettled bool               // of the last frame; see isUnsettled
 	disturbed bool               // a frame of the present round was unsettled
 }
@@ -80,6 +81,7 @@ func (p *Poller) Switch(on bool) {
 func (p *Poller) See(f *model.Frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.cutOff = f.Mode.Beside() && !f.Connection.Connected
 	p.unsettled = isUnsettled(f)
 	p.disturbed = p.disturbed || p.unsettled
 	if f.Resets != p.resets { // these are other brokers, with the same ids and epochs
@@ -137,7 +139,7 @@ func (p *Poller) round(ctx context.Context, now func() (*state.Snapshot, error))
 	defer cancel()
 	p.mu.Lock()
 	p.cancel, p.disturbed = cancel, p.unsettled
-	on := p.status.On
+	on := p.status.On && !p.cutOff
 	p.mu.Unlock()
 	snap, err := now()
 	if err != nil || !on {

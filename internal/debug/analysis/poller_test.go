@@ -109,6 +109,25 @@ func TestAPausedControllerMakesNoBrokerStale(t *testing.T) {
 	})
 }
 
+func TestAStaleScreenGetsNoNewAnswers(t *testing.T) {
+	withPoller(t, true, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
+		time.Sleep(2 * time.Second)
+		f := model.Frame{Mode: model.ObserveMode}
+		p.See(&f)
+		b.change(func() { b.answer.Dirs = []state.LogDir{{Failed: true}} })
+		time.Sleep(time.Minute)
+		if dirs := p.Answers().Brokers[1].Dirs; dirs != nil {
+			t.Errorf("without a connection: %+v", dirs)
+		}
+		f.Connection.Connected = true
+		p.See(&f)
+		time.Sleep(time.Minute)
+		if p.Answers().Brokers[1].Dirs == nil {
+			t.Error("the brokers are not asked after the reconnect")
+		}
+	})
+}
+
 func TestOldAnswersGoIfTheBrokersCannotBeAsked(t *testing.T) {
 	withPoller(t, true, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
 		time.Sleep(2 * time.Second)
