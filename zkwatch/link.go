@@ -358,7 +358,7 @@ func (l *link) cut(err error) error {
 	var slow net.Error
 	late := errors.As(err, &slow) && slow.Timeout()
 	if !l.shook && late {
-		err = fmt.Errorf("%s accepted the connection, but did not answer (%w). This may be a Kafka broker, or a ZooKeeper port that does not use %s",
+		err = fmt.Errorf("%s accepted the connection, but did not answer (%w). This may be a Kafka broker, a tunnel that has stalled, or a ZooKeeper port that does not use %s",
 			l.server, err, l.s.c.opt.transport())
 		l.close(err)
 		return err

@@ -38,13 +38,14 @@ func (o *Observer) describeMissed(changes []zkwatch.Change) string {
 		newest[changes[i].Path] = &changes[i]
 	}
 	var brokers, topics []string
-	partitions, others := 0, 0
+	var partitions, others int
 	for i := range changes {
 		c := &changes[i]
 		if newest[c.Path] != c {
 			continue
 		}
-		was, ref := o.tree.Znode(c.Path), model.ParsePath(c.Path)
+		was := o.tree.Znode(c.Path)
+		ref := model.ParsePath(c.Path)
 		isNew := !c.Deleted && c.Stat.Czxid != was.Stat.Czxid
 		switch {
 		case ref.Kind == model.BrokerZnode && c.Deleted:

@@ -34,8 +34,8 @@ func (a BrokerAnswers) Unasked() string {
 }
 
 // noneReached continues the error of a broker when no other one can be reached either.
-const noneReached = ". Either no broker runs, this machine has no path to them, or advertised.listeners is wrong, " +
-	"and then the controller and the clients cannot connect either"
+const noneReached = ". Either this machine has no path to them, as behind a firewall, or no broker runs, " +
+	"or advertised.listeners is wrong, which would keep the controller and the clients out too"
 
 var questionTexts = map[Question]string{
 	AboutLeaders:  "what clients are told by",
