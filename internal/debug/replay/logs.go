@@ -87,5 +87,5 @@ func matters(level model.Level, text string) bool {
 	if bare := strings.TrimPrefix(text, "["); level >= model.Warn || strings.HasPrefix(bare, "Controller ") || strings.HasPrefix(bare, "Partition ") {
 		return true
 	}
-	return lineRules.mention(text) || brokerRules.mention(text) || serverEvent(text) != ""
+	return lineRules.Mention(text) || brokerRules.Mention(text) || serverEvent(text) != ""
 }

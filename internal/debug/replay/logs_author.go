@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -36,7 +37,7 @@ func (k *kafka) authorOf(text string) *author {
 	if m[1] == "Broker" {
 		a.who = seenByBroker + m[2]
 	} else if m[3] != "" {
-		a.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(m[2]), Epoch: number(m[3])}
+		a.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(m[2]), Epoch: logtext.Number(m[3])}
 	}
 	if a.length == end && len(k.authors) < mostAuthors {
 		k.authors[strings.Clone(head)] = a

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -28,11 +29,11 @@ var (
 // readFailure gets the text of the line without its author.
 func (k *kafka) readFailure(text string) {
 	l := k.line
-	f := &failure{level: l.Level, logged: text, what: shortened(text)}
+	f := &failure{level: l.Level, logged: text, what: logtext.Shown(text)}
 	essence := gist(l.Text)
 	if l.Exception != "" {
 		f.logged += ": " + l.Exception
-		f.what = strings.TrimRight(f.what, ":") + ": " + shortened(l.Exception)
+		f.what = strings.TrimRight(f.what, ":") + ": " + logtext.Shown(l.Exception)
 		essence += ": " + l.Exception
 	}
 	f.partition, _ = partitionIn(essence)
@@ -135,7 +136,7 @@ type quotation struct {
 }
 
 func quote(l *kafkalog.Line) quotation {
-	return quotation{strings.Clone(shortened(cmp.Or(l.Exception, l.Text))), l.Exception != ""}
+	return quotation{strings.Clone(logtext.Shown(cmp.Or(l.Exception, l.Text))), l.Exception != ""}
 }
 
 // yieldsTo tells whether a later quotation is the better example of a problem.
@@ -163,7 +164,7 @@ func refuses(why string) func(*kafka, model.TopicPartition, string) string {
 			return ""
 		case strings.Contains(logged, "StopReplica"), strings.Contains(logged, "stop replica"):
 			return fmt.Sprintf("broker %s cannot stop or delete its replica of %s: %s", broker, tp, why)
-		case strings.Contains(logged, "become-leader"), known != nil && known.Leader == number(broker) && !strings.Contains(logged, "become-follower"):
+		case strings.Contains(logged, "become-leader"), known != nil && known.Leader == logtext.Number(broker) && !strings.Contains(logged, "become-follower"):
 			return fmt.Sprintf("broker %s was elected and refused to lead, so nobody serves %s: %s", broker, tp, why)
 		}
 		return fmt.Sprintf("broker %s refused its replica of %s: %s", broker, tp, why)
@@ -176,7 +177,7 @@ func (*kafka) tooFewInSync(tp model.TopicPartition, logged string) string {
 		return fmt.Sprintf("%s (%s, and it needs %s)", text, m[1], m[2])
 	}
 	if m := tooFewByList.FindStringSubmatch(logged); m != nil {
-		return fmt.Sprintf("%s (%d, and it needs %s)", text, len(numbers(m[1])), m[2])
+		return fmt.Sprintf("%s (%d, and it needs %s)", text, len(logtext.Numbers(m[1])), m[2])
 	}
 	return text
 }

@@ -3,6 +3,7 @@ package replay
 import (
 	"strings"
 
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -72,9 +73,9 @@ func (f *fields) take(kind fieldKind, rest string) {
 		unsigned = strings.TrimPrefix(rest, "-")
 	}
 	switch isList := kind == isrField || kind == replicasField; {
-	case !isList && leading(unsigned, decimal) == "":
+	case !isList && logtext.Leading(unsigned, logtext.Digits) == "":
 	case kind == memberField:
-		f.members = append(f.members, number(leading(rest, decimal)))
+		f.members = append(f.members, logtext.Number(logtext.Leading(rest, logtext.Digits)))
 	case f.behind[kind] == "":
 		f.behind[kind] = rest
 	}
@@ -86,7 +87,7 @@ func (f *fields) number(kind fieldKind) int32 {
 	if rest == "" {
 		return unknown
 	}
-	return number(rest[:1+len(leading(rest[1:], decimal))])
+	return logtext.Number(rest[:1+len(logtext.Leading(rest[1:], logtext.Digits))])
 }
 
 // leadership is nil if there is no leader with its epoch and ISR. What else it lacks is -1.
@@ -108,12 +109,12 @@ func (f *fields) isr() []int32 {
 	if list == "" && !strings.Contains(f.text, "isr") && !strings.Contains(f.text, "ISR") {
 		return nil
 	}
-	if inner, ok := strings.CutPrefix(list[len(leading(list, wordCharacters)):], "("); ok {
+	if inner, ok := strings.CutPrefix(list[len(logtext.Leading(list, logtext.WordCharacters)):], "("); ok {
 		list = inner
 	} else {
 		list = strings.TrimPrefix(list, "[")
 	}
-	return append(numbers(leading(list, listCharacters)), f.members...)
+	return append(logtext.Numbers(logtext.Leading(list, logtext.ListCharacters)), f.members...)
 }
 
 func (f *fields) replicas() []int32 {
@@ -121,36 +122,7 @@ func (f *fields) replicas() []int32 {
 	if i := strings.Index(f.text[:len(f.text)-len(list)], assignedReplicas); i >= 0 {
 		list = f.text[i+len(assignedReplicas):]
 	}
-	return numbers(leading(strings.TrimPrefix(list, "["), listCharacters))
+	return logtext.Numbers(logtext.Leading(strings.TrimPrefix(list, "["), logtext.ListCharacters))
 }
 
 const assignedReplicas = "assigned replicas "
-
-// characters is a set of bytes.
-type characters [256]bool
-
-func charactersOf(all string) *characters {
-	var set characters
-	for i := range len(all) {
-		set[all[i]] = true
-	}
-	return &set
-}
-
-var (
-	decimal         = charactersOf("0123456789")
-	listCharacters  = charactersOf("0123456789, ")
-	wordCharacters  = charactersOf(inWords)
-	topicCharacters = charactersOf(inWords + ".-")
-)
-
-const inWords = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-
-// leading is the beginning of a text, as far as it has only these characters.
-func leading(text string, set *characters) string {
-	n := 0
-	for n < len(text) && set[text[n]] {
-		n++
-	}
-	return text[:n]
-}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/debug/logtext"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
@@ -29,9 +30,9 @@ func TestFieldsAreReadAsByTheirExpressions(t *testing.T) {
 			text += names[r.IntN(len(names))] + values[r.IntN(len(values))] + ", "[:r.IntN(3)]
 		}
 		want := &model.LeaderIsrAndControllerEpoch{ControllerEpoch: -1,
-			LeaderAndIsr: model.LeaderAndIsr{Leader: number(leader(text)), LeaderEpoch: number(epoch(text)), PartitionEpoch: number(version(text)), ISR: numbers(isr(text))}}
+			LeaderAndIsr: model.LeaderAndIsr{Leader: logtext.Number(leader(text)), LeaderEpoch: logtext.Number(epoch(text)), PartitionEpoch: logtext.Number(version(text)), ISR: logtext.Numbers(isr(text))}}
 		for _, m := range member.FindAllStringSubmatch(text, -1) {
-			want.ISR = append(want.ISR, number(m[1]))
+			want.ISR = append(want.ISR, logtext.Number(m[1]))
 		}
 		if leader(text) == "" || want.LeaderEpoch < 0 || want.ISR == nil || !strings.Contains(strings.ToLower(text), "isr") {
 			want = nil
@@ -39,45 +40,11 @@ func TestFieldsAreReadAsByTheirExpressions(t *testing.T) {
 			found++
 		}
 		f := fieldsIn(text)
-		if got := f.leadership(); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(f.replicas(), numbers(replicas(text))) {
+		if got := f.leadership(); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(f.replicas(), logtext.Numbers(replicas(text))) {
 			t.Fatalf("%s: %+v on %v, want %+v on %s", text, got, f.replicas(), want, replicas(text))
 		}
 	}
 	if found < 100 {
 		t.Errorf("only %d texts had a leadership", found)
-	}
-}
-
-func TestAWordIsFoundAtEveryPlace(t *testing.T) {
-	for _, rules := range []*textRules{lineRules, brokerRules} {
-		for _, rule := range rules.list {
-			for before := range 8 {
-				if text := strings.Repeat("?", before) + rule.word; !rules.mention(text) || rules.mention(text[:before+3]) {
-					t.Errorf("%q", text)
-				}
-			}
-		}
-	}
-}
-
-func TestAFormatMatchesAsItsExpression(t *testing.T) {
-	pieces := []string{"a", "b.c", "_", "-", "-", "1", "23", ",", "[", "]", " from ", "a-1", "[a,1]", " "}
-	r, groups := rand.New(rand.NewPCG(1, 2)), strings.NewReplacer("%d", `(\d+)`, "%w", `(\w+)`, "%p", partitionName)
-	for _, source := range []string{"%p", "%p from %w", "%d from %p", " from %p "} {
-		fast, plain, found := format(source), expression("^"+groups.Replace(source)), 0
-		for range rounds.Of(20_000, 1_000_000) {
-			text := ""
-			for range r.IntN(7) {
-				text += pieces[r.IntN(len(pieces))]
-			}
-			if got, want := fast(text), plain(text); !reflect.DeepEqual(got, want) {
-				t.Fatalf("%q in %q: %q, want %q", source, text, got, want)
-			} else if got != nil {
-				found++
-			}
-		}
-		if found == 0 {
-			t.Errorf("%q has matched nothing", source)
-		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -18,7 +19,7 @@ import (
 
 var (
 	// leaderLine is the head of a line of a leader's Partition.
-	leaderLine  = regexp.MustCompile(`^\[?Partition ` + partitionName + `(?: broker=| on broker )(\d+)[\]:] *`)
+	leaderLine  = regexp.MustCompile(`^\[?Partition ` + logtext.PartitionName + `(?: broker=| on broker )(\d+)[\]:] *`)
 	isrProposed = regexp.MustCompile(`^(?:Shrinking|Expanding) ISR (?:for partition \S+ )?from ([\d,]+) to ([\d,]+)`)
 	followerLag = regexp.MustCompile(`^\. Leader: \(highWatermark: \d+, endOffset: (\d+)|brokerId: (\d+), endOffset: (\d+)`)
 	isrWritten  = regexp.MustCompile(`^ISR updated (?:from AlterIsr )?to \[?([\d,]+)\]? .*ersion updated to \[?(\d+)`)
@@ -42,7 +43,7 @@ func noteConfirming(confirming map[int32]bool, text string) {
 	}
 	head, rest, _ := strings.Cut(text, "] ")
 	if _, id, ok := strings.Cut(head, " broker="); ok && len(confirming) < mostAuthors && (isRefusal(rest) || strings.HasPrefix(rest, "ISR updated ")) {
-		confirming[number(id)] = true
+		confirming[logtext.Number(id)] = true
 	}
 }
 
@@ -77,7 +78,7 @@ func announcementIn(from []int32, rest string) *announcement {
 		if m[1] != "" {
 			leaderEnd, s.behind = end, map[int32]int64{}
 		} else if leaderEnd > end {
-			s.behind[number(m[2])] = leaderEnd - end
+			s.behind[logtext.Number(m[2])] = leaderEnd - end
 		}
 	}
 	return s
@@ -105,7 +106,7 @@ func (k *kafka) leadership(tp model.TopicPartition) *model.LeaderIsrAndControlle
 }
 
 func (k *kafka) isrUpdated(_ string, m []string) {
-	c := &isrChange{entry: k.entry, line: k.line, tp: partitionOf(m[1]), leader: unnamedLeader, to: numbers(m[2]), version: number(m[3])}
+	c := &isrChange{entry: k.entry, line: k.line, tp: logtext.Partition(m[1]), leader: unnamedLeader, to: logtext.Numbers(m[2]), version: logtext.Number(m[3])}
 	if p := k.unanswered[c.tp]; p != nil && sameMembers(p.to, c.to) {
 		c.announced = p.announced
 	}
@@ -124,10 +125,10 @@ func (k *kafka) readLeaderLine(text string) bool {
 		return false
 	}
 	text, k.entry.Who = text[len(head[0]):], "broker "+head[2]
-	c := &isrChange{entry: k.entry, line: k.line, tp: partitionOf(head[1]), leader: number(head[2]), version: unknown}
+	c := &isrChange{entry: k.entry, line: k.line, tp: logtext.Partition(head[1]), leader: logtext.Number(head[2]), version: unknown}
 	proposed, written := isrProposed.FindStringSubmatch(text), isrWritten.FindStringSubmatch(text)
 	if proposed != nil {
-		c.from, c.to = numbers(proposed[1]), numbers(proposed[2])
+		c.from, c.to = logtext.Numbers(proposed[1]), logtext.Numbers(proposed[2])
 		c.announced = announcementIn(c.from, text[len(proposed[0]):])
 		k.propose(c)
 		return true
@@ -139,7 +140,7 @@ func (k *kafka) readLeaderLine(text string) bool {
 	answered := k.takeProposal(c)
 	switch {
 	case written != nil:
-		c.to, c.version = numbers(written[1]), number(written[2])
+		c.to, c.version = logtext.Numbers(written[1]), logtext.Number(written[2])
 		if answered != nil && sameMembers(answered.to, c.to) {
 			c.announced = answered.announced
 		}

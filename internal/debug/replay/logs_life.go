@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -209,7 +210,7 @@ func (l *life) setProgress(dir string, p loadProgress) {
 }
 
 func (k *kafka) cleanDirFound(_ string, m []string) {
-	k.whileLoading().setProgress(m[2], loadProgress{total: int(number(m[1]))})
+	k.whileLoading().setProgress(m[2], loadProgress{total: int(logtext.Number(m[1]))})
 }
 
 func (k *kafka) uncleanDirFound(who string, m []string) {
@@ -251,7 +252,7 @@ func (k *kafka) logLoaded(_ string, m []string) {
 	case m[1] != "":
 		l = k.whileLoading()
 		l.segments = ""
-		l.setProgress(m[3], loadProgress{done: max(l.dirs[m[3]].done, int(number(m[1]))), total: int(number(m[2]))})
+		l.setProgress(m[3], loadProgress{done: max(l.dirs[m[3]].done, int(logtext.Number(m[1]))), total: int(logtext.Number(m[2]))})
 	case l.phase == loading:
 		l.setProgress("", loadProgress{done: l.dirs[""].done + 1})
 	}
@@ -275,8 +276,8 @@ func (k *kafka) fetchersReset(_ string, m []string) {
 	}
 	writer := k.line.Writer()
 	for name := range strings.FieldsFuncSeq(m[1], func(r rune) bool { return strings.ContainsRune("(), ", r) }) {
-		if leadingPartition(name) == name {
-			delete(k.stoppedFetchers, fetcherKey{writer, partitionOf(name)})
+		if logtext.LeadingPartition(name) == name {
+			delete(k.stoppedFetchers, fetcherKey{writer, logtext.Partition(name)})
 		}
 	}
 }

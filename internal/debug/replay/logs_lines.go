@@ -5,11 +5,11 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -54,46 +54,42 @@ func newKafka(p *Player, confirming map[int32]bool) *kafka {
 	}
 }
 
-// partitionName is orders-0, or before Kafka 1.0 [orders,0].
-const partitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
+var rule = logtext.NewRule[*kafka]
 
-var lineRules = newTextRules([]textRule{
-	{"hanged state of replica ", format("%d for partition %p from %w to %w"), (*kafka).replicaMoved},
-	{"hanged partition ", format("%p from %w to %w"), (*kafka).partitionMoved},
-	{"hanged partition ", format("%p state from %w to %w"), (*kafka).partitionMoved},
-	{"all live brokers: ", expression(`^([\d,]*)`), (*kafka).brokersListed},
-	{"Currently active brokers in the cluster: ", expression(`^\w*\(([\d, ]*)`), (*kafka).brokersListed},
-	{"successfully elected as the controller", expression(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected},
-	{"Starting topic deletion for topics ", expression(`^([\w.,-]+)`), (*kafka).deletionsQueued},
-	{"List of topics to be deleted: ", expression(`^([\w.,-]+)`), (*kafka).deletionsQueued},
-	{"Halted deletion of topics ", expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted},
-	{"Not retrying deletion of topic ", expression(`^([\w.-]+)`), (*kafka).deletionPutOff},
-	{"List of topics ineligible for deletion: ", expression(`^[\w.-]`), (*kafka).remark},
-	{"Retrying delete topic for topic ", expression(`^[\w.-]`), (*kafka).remark},
-	{"since delete topic is disabled", expression(`^`), (*kafka).deletionRefused},
-	{"Error processing create topic request", expression(`^ \w+\(name='__`), (*kafka).failedAtInfo},
-	{"Skipping reassignment of", expression(`^`), (*kafka).failedAtInfo},
-	{"Stopping serving replicas in dir", expression(`^`), (*kafka).failedAtInfo},
-	{"as the leader reported an error: ", expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*kafka).failedAtInfo},
-	{"Retrying controlled shutdown", expression(`^`), (*kafka).failedAtInfo},
-	{"] Truncating to offset ", expression(`^(\d+)`), (*kafka).truncated},
-	{"Deletion of topic ", expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone},
-	{"eleted partition ", format("%p from metadata cache"), (*kafka).uncached},
-	{"Shutting down broker ", expression(`^\d`), (*kafka).remark},
-	{"New topics: ", expression(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }},
-	{"replica leader election ", expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark},
-	{"updated assignment of partition ", expression(`^` + partitionName), (*kafka).reassigned},
-	{"Topics not in preferred replica for broker ", expression(`^\d+ \w*\((.+)`), (*kafka).replicasListed},
-	{"ISR for partition ", expression(`^` + partitionName + ` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated},
-	{" for sending state change requests", expression(`^`), (*kafka).reached},
-	{"esigned", expression(`^(?: as the controller)?$`), (*kafka).resigned},
-	{"Partition ", format("%p state changed to"), (*kafka).leadershipNamed},
-	{"for partition ", format("%p"), (*kafka).leadershipNamed},
-	{"for partition ", format("being reassigned %p"), (*kafka).leadershipNamed},
+var lineRules = logtext.NewRules([]logtext.Rule[*kafka]{
+	rule("hanged state of replica ", logtext.Format("%d for partition %p from %w to %w"), (*kafka).replicaMoved),
+	rule("hanged partition ", logtext.Format("%p from %w to %w"), (*kafka).partitionMoved),
+	rule("hanged partition ", logtext.Format("%p state from %w to %w"), (*kafka).partitionMoved),
+	rule("all live brokers: ", logtext.Expression(`^([\d,]*)`), (*kafka).brokersListed),
+	rule("Currently active brokers in the cluster: ", logtext.Expression(`^\w*\(([\d, ]*)`), (*kafka).brokersListed),
+	rule("successfully elected as the controller", logtext.Expression(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected),
+	rule("Starting topic deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*kafka).deletionsQueued),
+	rule("List of topics to be deleted: ", logtext.Expression(`^([\w.,-]+)`), (*kafka).deletionsQueued),
+	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted),
+	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*kafka).deletionPutOff),
+	rule("List of topics ineligible for deletion: ", logtext.Expression(`^[\w.-]`), (*kafka).remark),
+	rule("Retrying delete topic for topic ", logtext.Expression(`^[\w.-]`), (*kafka).remark),
+	rule("since delete topic is disabled", logtext.Expression(`^`), (*kafka).deletionRefused),
+	rule("Error processing create topic request", logtext.Expression(`^ \w+\(name='__`), (*kafka).failedAtInfo),
+	rule("Skipping reassignment of", logtext.Expression(`^`), (*kafka).failedAtInfo),
+	rule("Stopping serving replicas in dir", logtext.Expression(`^`), (*kafka).failedAtInfo),
+	rule("as the leader reported an error: ", logtext.Expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*kafka).failedAtInfo),
+	rule("Retrying controlled shutdown", logtext.Expression(`^`), (*kafka).failedAtInfo),
+	rule("] Truncating to offset ", logtext.Expression(`^(\d+)`), (*kafka).truncated),
+	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone),
+	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*kafka).uncached),
+	rule("Shutting down broker ", logtext.Expression(`^\d`), (*kafka).remark),
+	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
+	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark),
+	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*kafka).reassigned),
+	rule("Topics not in preferred replica for broker ", logtext.Expression(`^\d+ \w*\((.+)`), (*kafka).replicasListed),
+	rule("ISR for partition ", logtext.Expression(`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated),
+	rule(" for sending state change requests", logtext.Expression(`^`), (*kafka).reached),
+	rule("esigned", logtext.Expression(`^(?: as the controller)?$`), (*kafka).resigned),
+	rule("Partition ", logtext.Format("%p state changed to"), (*kafka).leadershipNamed),
+	rule("for partition ", logtext.Format("%p"), (*kafka).leadershipNamed),
+	rule("for partition ", logtext.Format("being reassigned %p"), (*kafka).leadershipNamed),
 })
-
-// longestText is how much of a line a record keeps.
-const longestText = 400
 
 func (k *kafka) read(l *kafkalog.Line) {
 	k.line, k.entry = l, Entry{Record: model.Record{At: l.At}}
@@ -118,51 +114,10 @@ func (k *kafka) read(l *kafkalog.Line) {
 		k.readFailure(text)
 		return
 	}
-	if rule, m := lineRules.match(text); rule != nil {
+	if rule, m := lineRules.Match(text); rule != nil {
 		k.settleProposal()
-		rule.read(k, text, m)
+		rule.Read(k, text, m)
 	}
-}
-
-var secretWords = []string{"password", "secret", "jaas", "token", "credential"}
-
-// secretValue is a setting that an exception may quote.
-var secretValue = regexp.MustCompile(`(?i)(` + strings.Join(secretWords, "|") + `)[\w.]*["']? ?[=:].*`)
-
-func shortened(text string) string {
-	if len(text) > longestText {
-		text = text[:longestText] + " ..."
-	}
-	lower := strings.ToLower(text)
-	if !slices.ContainsFunc(secretWords, func(word string) bool { return strings.Contains(lower, word) }) {
-		return text // the expression would take most of the time of a log that is full of warnings
-	}
-	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
-}
-
-// number is -1 if the text is none.
-func number(text string) int32 {
-	n, err := strconv.ParseInt(text, 10, 32)
-	if err != nil {
-		return -1
-	}
-	return int32(n)
-}
-
-func numbers(list string) (ids []int32) {
-	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
-		if ids == nil {
-			ids = make([]int32, 0, strings.Count(list, ",")+1)
-		}
-		ids = append(ids, number(text))
-	}
-	return ids
-}
-
-func partitionOf(name string) model.TopicPartition {
-	name = strings.TrimSuffix(strings.TrimPrefix(name, "["), "]")
-	i := max(strings.LastIndexByte(name, ','), strings.LastIndexByte(name, '-'))
-	return model.TP(strings.Clone(name[:i]), number(name[i+1:]))
 }
 
 func (k *kafka) step(s model.Step) {
@@ -174,12 +129,12 @@ func (k *kafka) step(s model.Step) {
 
 func (k *kafka) remark(text string, _ []string) {
 	e := k.entry
-	e.Input = &model.Remarked{Text: shortened(text)}
+	e.Input = &model.Remarked{Text: logtext.Shown(text)}
 	k.p.emit(e)
 }
 
 func (k *kafka) replicaMoved(_ string, m []string) {
-	tp := partitionOf(m[2])
+	tp := logtext.Partition(m[2])
 	known := k.KnowsTopic(tp.Topic)
 	if k.step(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
 		k.DropTopic(tp.Topic) // the other log was quicker to say that the deletion is complete
@@ -187,7 +142,7 @@ func (k *kafka) replicaMoved(_ string, m []string) {
 }
 
 func (k *kafka) partitionMoved(text string, m []string) {
-	tp := partitionOf(m[1])
+	tp := logtext.Partition(m[1])
 	move, ok := journal.Transition(tp.String(), m[2], m[3], "").(*model.MovePartition)
 	if !ok {
 		return
@@ -224,17 +179,17 @@ func (k *kafka) assign(tp model.TopicPartition, replicas []int32) {
 func (k *kafka) reassigned(text string, m []string) {
 	k.remark(text, nil)
 	f := fieldsIn(text)
-	k.assign(partitionOf(m[1]), f.replicas())
+	k.assign(logtext.Partition(m[1]), f.replicas())
 }
 
 // listedReplicas is an entry of a map from partitions to their replicas, such as orders-0 -> List(1, 2).
-var listedReplicas = regexp.MustCompile(partitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
+var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
 
 // replicasListed may be the only line that says where the replicas of an offline partition are.
 func (k *kafka) replicasListed(_ string, m []string) {
 	for _, entry := range listedReplicas.FindAllStringSubmatch(m[1], -1) {
-		if tp := partitionOf(entry[1]); k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
-			k.assign(tp, numbers(entry[2]))
+		if tp := logtext.Partition(entry[1]); k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
+			k.assign(tp, logtext.Numbers(entry[2]))
 		}
 	}
 }
@@ -251,7 +206,7 @@ func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 }
 
 func (k *kafka) leadershipNamed(text string, m []string) {
-	tp, f := partitionOf(m[1]), fieldsIn(text)
+	tp, f := logtext.Partition(m[1]), fieldsIn(text)
 	l := f.leadership()
 	switch {
 	case l == nil:
@@ -292,7 +247,7 @@ func (k *kafka) brokersListed(text string, m []string) {
 	for _, id := range k.LiveOrShuttingDown() {
 		k.RemoveBroker(id)
 	}
-	for _, id := range numbers(m[1]) {
+	for _, id := range logtext.Numbers(m[1]) {
 		k.PutBroker(model.Broker{ID: id})
 	}
 	k.listed = true
@@ -302,7 +257,7 @@ func (k *kafka) brokersListed(text string, m []string) {
 
 func (k *kafka) elected(text string, m []string) {
 	k.remark(text, nil)
-	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: number(strings.Fields(text)[0]), Epoch: number(m[1])}
+	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(strings.Fields(text)[0]), Epoch: logtext.Number(m[1])}
 	k.stopTrying(func(l link) bool { return l.controller != k.controller.ID })
 }
 
@@ -345,7 +300,7 @@ func (k *kafka) deletionDone(text string, m []string) {
 
 // uncached is all that a broker's own log says of a deletion.
 func (k *kafka) uncached(text string, m []string) {
-	if topic := partitionOf(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
+	if topic := logtext.Partition(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
 		k.deletionDone(text, []string{text, topic})
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kstate/internal/debug/logtext"
 )
 
 // Whether a controller has reached a broker after it has warned of it. Kafka: RequestSendThread.
@@ -24,7 +26,7 @@ func linkIn(text string) (l link, ok bool) {
 	if m == nil {
 		return l, false
 	}
-	return link{number(m[1]), number(m[2])}, true
+	return link{logtext.Number(m[1]), logtext.Number(m[2])}, true
 }
 
 // noteUnreached takes any warning.
@@ -63,7 +65,7 @@ func (k *kafka) reportUnreached() {
 // fetcherEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
 // Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
 func (k *kafka) fetcherEnded(_ string, m []string) {
-	if t := k.problems.tallies[tallyKey{kind: failedFetch, writer: k.line.Writer(), peer: number(m[1])}]; t != nil {
+	if t := k.problems.tallies[tallyKey{kind: failedFetch, writer: k.line.Writer(), peer: logtext.Number(m[1])}]; t != nil {
 		t.endsUnanswered = false
 	}
 }

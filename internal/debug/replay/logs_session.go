@@ -4,41 +4,42 @@ import (
 	"fmt"
 	"strings"
 
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
 // What a broker's server.log says of its session with ZooKeeper. The lines of its start are read in logs_life.go.
 
 // brokerRules are for lines of any level. In place of the text they get who has written it.
-var brokerRules = newTextRules([]textRule{
-	{"have not heard from server in ", expression(`^(\d+)ms`), (*kafka).silence},
-	{"Unable to reconnect to ZooKeeper service, session ", expression(`^\w+ has expired`), (*kafka).expired},
-	{"zookeeper state changed ", expression(`^\(Expired\)`), (*kafka).expired},
-	{"] Session expired", expression(`^\.`), (*kafka).expired},
-	{"Session establishment complete on server", expression(`^`), (*kafka).reconnected},
-	{"re-registering broker info in ZK for broker ", expression(`^(\d+)`), (*kafka).registersAgain},
-	{"Registered broker ", expression(`^(\d+) at path`), (*kafka).registered},
-	{"Socket error occurred: ", expression(`^`), (*kafka).connectionLost},
-	{"Unable to read additional data from server", expression(`^`), (*kafka).connectionLost},
-	{"Loading logs", expression(`^(?:\.$| from log dirs)`), (*kafka).loadingBegins},
-	{"Skipping recovery of ", expression(`^(\d+) logs from (.+) since `), (*kafka).cleanDirFound},
-	{"Recovering ", expression(`^([1-9]\d*) logs from (.+) since no `), (*kafka).uncleanDirFound},
-	{"Attempting recovery for all logs", expression(`^`), (*kafka).unmarkedDirFound},
-	{"Recovering unflushed segment ", expression(`^\d+(?:\. (\d+)/(\d+) recovered for ([\w.-]+)\.)?`), (*kafka).segmentRecovered},
-	{"Completed load of ", expression(`^[Ll]og(?:.* \((\d+)/(\d+) (?:completed|loaded) in (.+)\)$)?`), (*kafka).logLoaded},
-	{"Logs loading complete", expression(`^`), (*kafka).loadingDone},
-	{"Loaded ", expression(`^\d+ logs in \d`), (*kafka).loadingDone},
-	{"Removed fetcher for partitions ", expression(`^(.*)`), (*kafka).fetchersReset},
-	{"[ReplicaFetcher ", expression(`^replicaId=\d+, leaderId=(\d+), fetcherId=\d+\] Shutdown completed`), (*kafka).fetcherEnded},
-	{"[SocketServer ", expression(`^[^\]]*\] Failed authentication with `), (*kafka).countFailedLogin},
+var brokerRules = logtext.NewRules([]logtext.Rule[*kafka]{
+	rule("have not heard from server in ", logtext.Expression(`^(\d+)ms`), (*kafka).silence),
+	rule("Unable to reconnect to ZooKeeper service, session ", logtext.Expression(`^\w+ has expired`), (*kafka).expired),
+	rule("zookeeper state changed ", logtext.Expression(`^\(Expired\)`), (*kafka).expired),
+	rule("] Session expired", logtext.Expression(`^\.`), (*kafka).expired),
+	rule("Session establishment complete on server", logtext.Expression(`^`), (*kafka).reconnected),
+	rule("re-registering broker info in ZK for broker ", logtext.Expression(`^(\d+)`), (*kafka).registersAgain),
+	rule("Registered broker ", logtext.Expression(`^(\d+) at path`), (*kafka).registered),
+	rule("Socket error occurred: ", logtext.Expression(`^`), (*kafka).connectionLost),
+	rule("Unable to read additional data from server", logtext.Expression(`^`), (*kafka).connectionLost),
+	rule("Loading logs", logtext.Expression(`^(?:\.$| from log dirs)`), (*kafka).loadingBegins),
+	rule("Skipping recovery of ", logtext.Expression(`^(\d+) logs from (.+) since `), (*kafka).cleanDirFound),
+	rule("Recovering ", logtext.Expression(`^([1-9]\d*) logs from (.+) since no `), (*kafka).uncleanDirFound),
+	rule("Attempting recovery for all logs", logtext.Expression(`^`), (*kafka).unmarkedDirFound),
+	rule("Recovering unflushed segment ", logtext.Expression(`^\d+(?:\. (\d+)/(\d+) recovered for ([\w.-]+)\.)?`), (*kafka).segmentRecovered),
+	rule("Completed load of ", logtext.Expression(`^[Ll]og(?:.* \((\d+)/(\d+) (?:completed|loaded) in (.+)\)$)?`), (*kafka).logLoaded),
+	rule("Logs loading complete", logtext.Expression(`^`), (*kafka).loadingDone),
+	rule("Loaded ", logtext.Expression(`^\d+ logs in \d`), (*kafka).loadingDone),
+	rule("Removed fetcher for partitions ", logtext.Expression(`^(.*)`), (*kafka).fetchersReset),
+	rule("[ReplicaFetcher ", logtext.Expression(`^replicaId=\d+, leaderId=(\d+), fetcherId=\d+\] Shutdown completed`), (*kafka).fetcherEnded),
+	rule("[SocketServer ", logtext.Expression(`^[^\]]*\] Failed authentication with `), (*kafka).countFailedLogin),
 })
 
 // readBrokerLine is false for any other line. who has written it.
 func (k *kafka) readBrokerLine(text, who string) bool {
-	rule, m := brokerRules.match(text)
+	rule, m := brokerRules.Match(text)
 	if rule != nil {
 		k.settleProposal()
-		rule.read(k, who, m)
+		rule.Read(k, who, m)
 	}
 	return rule != nil
 }
@@ -57,7 +58,7 @@ func (k *kafka) remarkOnce(text string) {
 func (k *kafka) silence(who string, m []string) {
 	k.cutOff[who] = true
 	k.count(silentZooKeeper)
-	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: either it stalled (a garbage collection, for example), or ZooKeeper or the network did", who, float64(number(m[1]))/1000))
+	k.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: either it stalled (a garbage collection, for example), or ZooKeeper or the network did", who, float64(logtext.Number(m[1]))/1000))
 }
 
 // connectionLost is a warning in some releases of ZooKeeper's client, and INFO in others.
@@ -97,7 +98,7 @@ func (k *kafka) noteRegistration() {
 
 // resigned is also logged by brokers that were not the controller, when they stop or lose their session.
 func (k *kafka) resigned(text string, _ []string) {
-	switch id := number(strings.TrimPrefix(k.entry.Who, "controller ")); {
+	switch id := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller ")); {
 	case k.controller.Status != model.ControllerActive:
 		k.remark(text, nil)
 	case k.controller.ID == id:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -171,12 +172,12 @@ func (kind *problemKind) subjectsIn(logged string, broker int32) subjects {
 func peerIn(text string) int32 {
 	if _, rest, ok := strings.Cut(text, "ReplicaFetcherThread-"); ok { // the fetcher's number, then the leader
 		if _, leader, ok := strings.Cut(rest, "-"); ok {
-			return number(leading(leader, decimal))
+			return logtext.Number(logtext.Leading(leader, logtext.Digits))
 		}
 	}
 	for _, before := range [...]string{", leaderId=", "targetBrokerId=", " (id: ", " to node ", " from broker ", " to broker "} {
-		if _, rest, ok := strings.Cut(text, before); ok && leading(rest, decimal) != "" {
-			return number(leading(rest, decimal))
+		if _, rest, ok := strings.Cut(text, before); ok && logtext.Leading(rest, logtext.Digits) != "" {
+			return logtext.Number(logtext.Leading(rest, logtext.Digits))
 		}
 	}
 	return unknown
@@ -186,9 +187,9 @@ func peerIn(text string) int32 {
 func partitionIn(text string) (model.TopicPartition, bool) {
 	for _, before := range [...]string{"artition ", "artition=", " for ", "runcating ", "truncate ", " of "} {
 		for _, rest, ok := strings.Cut(text, before); ok; _, rest, ok = strings.Cut(rest, before) {
-			name := leadingPartition(rest)
-			if name != "" && strings.Trim(leading(rest[len(name):], topicCharacters), ".") == "" {
-				return partitionOf(name), true
+			name := logtext.LeadingPartition(rest)
+			if name != "" && strings.Trim(logtext.Leading(rest[len(name):], logtext.TopicCharacters), ".") == "" {
+				return logtext.Partition(name), true
 			}
 		}
 	}

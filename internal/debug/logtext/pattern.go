@@ -1,0 +1,65 @@
+package logtext
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Pattern returns the beginning of a text that it matches, and then its groups; nil if there is none.
+type Pattern func(text string) []string
+
+// Expression is the Pattern of a regular expression.
+func Expression(source string) Pattern {
+	return regexp.MustCompile(source).FindStringSubmatch
+}
+
+// Format is the Pattern for lines that come by the million, for which an expression is too slow. %d stands for
+// digits, %w for a word and %p for a PartitionName. Each takes as much as it can, and is a group.
+func Format(source string) Pattern {
+	parts := strings.Split(source, "%")
+	return func(text string) []string {
+		rest, ok := strings.CutPrefix(text, parts[0])
+		if !ok {
+			return nil
+		}
+		m := make([]string, 1, len(parts))
+		for _, part := range parts[1:] {
+			group := leadingGroup(part[0], rest)
+			if rest, ok = strings.CutPrefix(rest[len(group):], part[1:]); group == "" || !ok {
+				return nil
+			}
+			m = append(m, group)
+		}
+		m[0] = text[:len(text)-len(rest)]
+		return m
+	}
+}
+
+func leadingGroup(verb byte, text string) string {
+	switch verb {
+	case 'd':
+		return Leading(text, Digits)
+	case 'w':
+		return Leading(text, WordCharacters)
+	}
+	return LeadingPartition(text)
+}
+
+// LeadingPartition is the PartitionName at the beginning of a text, or empty.
+func LeadingPartition(text string) string {
+	if inner, ok := strings.CutPrefix(text, "["); ok {
+		topic := Leading(inner, TopicCharacters)
+		rest, comma := strings.CutPrefix(inner[len(topic):], ",")
+		if number := Leading(rest, Digits); topic != "" && comma && number != "" && strings.HasPrefix(rest[len(number):], "]") {
+			return text[:len("[,]")+len(topic)+len(number)]
+		}
+		return ""
+	}
+	name := Leading(text, TopicCharacters)
+	for i := strings.LastIndexByte(name, '-'); i > 0; i = strings.LastIndexByte(name[:i], '-') {
+		if number := Leading(name[i+1:], Digits); number != "" {
+			return name[:i+1+len(number)]
+		}
+	}
+	return ""
+}

@@ -1,0 +1,80 @@
+package logtext
+
+import (
+	"math/bits"
+	"strings"
+)
+
+// Rule makes a reader of type R take the lines of one kind.
+type Rule[R any] struct {
+	Word string  // of at least seven bytes; it saves trying the pattern
+	Rest Pattern // for the text behind the word
+	Read func(reader R, text string, m []string)
+}
+
+// NewRule is for tables of rules.
+func NewRule[R any](word string, rest Pattern, read func(R, string, []string)) Rule[R] {
+	return Rule[R]{word, rest, read}
+}
+
+// Rules are up to 64 rules, which are tried in their order. To search a line for one word after the
+// other would be a third of a replay, so one pass finds the few that it may have: wherever a word stands,
+// one of its first four runs of four bytes begins at a multiple of four.
+type Rules[R any] struct {
+	list  []Rule[R]
+	byRun [1 << runBits]uint64 // by the hash of such a run: a bit for each rule
+}
+
+const (
+	mostRules = 64
+	runBits   = 11
+)
+
+func hashOfRun(s string) uint32 {
+	const golden = 0x9e3779b1 // Fibonacci hashing
+	return (uint32(s[0]) | uint32(s[1])<<8 | uint32(s[2])<<16 | uint32(s[3])<<24) * golden >> (32 - runBits)
+}
+
+// NewRules indexes a list.
+func NewRules[R any](list []Rule[R]) *Rules[R] {
+	r := &Rules[R]{list: list}
+	for i, rule := range list {
+		for from := range 4 {
+			r.byRun[hashOfRun(rule.Word[from:])] |= 1 << i
+		}
+	}
+	return r
+}
+
+// first is the first rule whose word a text has, and for which fits is true; nil if there is none.
+func (r *Rules[R]) first(text string, fits func(rule *Rule[R], rest string) bool) *Rule[R] {
+	var candidates uint64
+	var earliest [mostRules]int32 // where the word of each can begin
+	for s := text; len(s) >= 4; s = s[4:] {
+		for fresh := r.byRun[hashOfRun(s)] &^ candidates; fresh != 0; fresh &= fresh - 1 {
+			earliest[bits.TrailingZeros64(fresh)] = int32(max(0, len(text)-len(s)-3))
+			candidates |= fresh
+		}
+	}
+	for ; candidates != 0; candidates &= candidates - 1 {
+		i := bits.TrailingZeros64(candidates)
+		if _, rest, ok := strings.Cut(text[earliest[i]:], r.list[i].Word); ok && fits(&r.list[i], rest) {
+			return &r.list[i]
+		}
+	}
+	return nil
+}
+
+// Mention reports whether a text has the word of a rule.
+func (r *Rules[R]) Mention(text string) bool {
+	return r.first(text, func(*Rule[R], string) bool { return true }) != nil
+}
+
+// Match finds the rule for a text, and the matches of its pattern. The rule is nil if there is none.
+func (r *Rules[R]) Match(text string) (rule *Rule[R], m []string) {
+	rule = r.first(text, func(rule *Rule[R], rest string) bool {
+		m = rule.Rest(rest)
+		return m != nil
+	})
+	return rule, m
+}
