@@ -47,8 +47,6 @@ const (
 // inAct tells that the screen shows the present of an act.
 func (d *dashboard) inAct(x act) bool { return d.demo != nil && d.demo.act == x && d.frame.Past == nil }
 
-func (d *dashboard) inDemo(x demo) bool { return d.demo != nil && d.demo.demo == x }
-
 // demoIsStarting tells that a demo waits for its new lab.
 func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.begun }
 

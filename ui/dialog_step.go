@@ -109,7 +109,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 		d.demo.act = brokerIsElected
 	}
 	if kill, ok := c.(model.KillBroker); ok { // nothing could be stepped until its session expires
-		c = model.Sequence{Commands: []model.Command{kill, model.ExpireSession{Broker: kill.Broker}}}
+		c = model.Sequence{Commands: []model.Command{kill, model.ExpireSession(kill)}}
 	}
 	d.sendCommand(c)
 }
