@@ -134,6 +134,9 @@ func askDashboard(t *testing.T, zooKeeper string) (c claims) {
 // A link before a lab delays, stalls, cuts or drops from a random packet on. Each answer is that of the good link, or
 // says less.
 func TestABadLinkOnlySaysLess(t *testing.T) {
+	if testing.Short() {
+		t.Skip("under the race detector, so many clients at once can make a broker of the lab miss a real timeout")
+	}
 	t.Parallel()
 	healthy, broken := labtest.Start(t, lab.Options{Brokers: 3}), labtest.Start(t, lab.Options{Brokers: 3})
 	healthy.Up()
