@@ -2,7 +2,6 @@ package kafkalog
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"kstate/model"
@@ -10,34 +9,69 @@ import (
 
 // The reason for a warning or an error is mostly in the exception below it.
 
-// exceptionLine has what stands before an exception, "Caused by: ", and the class without its package with the message.
-var exceptionLine = regexp.MustCompile(`^(|.*?[\s:|\]-])(Caused by: )?(?:[a-z]\w*\.)+(?:\w+\$)*(\w*(?:Exception|Error)(?::.*)?)$`)
+// thrown is the line of a stack trace that names an exception.
+type thrown struct {
+	prefix  string // what a container or a collector has put before it
+	isCause bool   // it begins with "Caused by: "
+	text    string // the class without its package, and the message
+}
 
 const keptOfException = 1000
 
-// matchException is nil for any other line, such as a frame of the stack.
-func matchException(line string) []string {
-	line = line[:min(len(line), keptOfException)]
-	if !strings.Contains(line, "Exception") && !strings.Contains(line, "Error") {
+// isFrame reports whether a line is a frame of a stack trace, without a prefix. Those are most of an outage's log.
+func isFrame(line string) bool { return strings.HasPrefix(line, "at ") && strings.HasSuffix(line, ")") }
+
+// matchException is nil for any other line, such as a frame of the stack. It is a loop, because an expression would
+// take a quarter of the time of an outage's log.
+func matchException(line string) *thrown {
+	line = strings.TrimSpace(line[:min(len(line), keptOfException)])
+	if isFrame(line) || (!strings.Contains(line, "Exception") && !strings.Contains(line, "Error")) {
 		return nil
 	}
-	return exceptionLine.FindStringSubmatch(strings.TrimSpace(line))
+	for i := range len(line) {
+		if i > 0 && !strings.ContainsRune(" \t:|]-", rune(line[i-1])) {
+			continue
+		}
+		rest, isCause := strings.CutPrefix(line[i:], "Caused by: ")
+		if text := withoutPackage(rest); text != "" {
+			return &thrown{prefix: line[:i], isCause: isCause, text: text}
+		}
+	}
+	return nil
+}
+
+// withoutPackage returns "" unless a text begins with the full name of an exception, which a colon or nothing follows.
+func withoutPackage(text string) string {
+	end := 0
+	for end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '.' || text[end] == '$' || text[end] == '_') {
+		end++
+	}
+	name := text[:end]
+	isException := strings.HasSuffix(name, "Exception") || strings.HasSuffix(name, "Error")
+	if !isException || (end < len(text) && text[end] != ':') {
+		return ""
+	}
+	if hasPackage := strings.Contains(name, ".") && isLetter(name[0]) && !isUpper(name[0]); !hasPackage {
+		return ""
+	}
+	return text[strings.LastIndexAny(name, ".$")+1:]
 }
 
 // exception is the first of a stack trace, and its root cause.
 type exception struct {
 	first, root string
 	over        bool // another stack trace has begun
+	short       bool // a collector has dropped its causes
 }
 
 // add takes a result of matchException.
-func (x *exception) add(m []string) {
+func (x *exception) add(m *thrown) {
 	switch {
 	case m == nil || x.over:
 	case x.first == "":
-		x.first = m[3]
-	case m[2] != "":
-		x.root = m[3]
+		x.first = m.text
+	case m.isCause:
+		x.root = m.text
 	default:
 		x.over = true
 	}
@@ -52,7 +86,7 @@ func (x exception) String() string {
 
 // What log4j's layouts and the collectors call the parts of an exception.
 var (
-	traceNames  = []string{"stack_trace", "stacktrace", "exception.stacktrace", "error.stack_trace", "error.stack", "exception", "throwable", "full_message"}
+	traceNames  = []string{"stack_trace", "stacktrace", "exception.stacktrace", "error.stack_trace", "error.stack", "exception", "throwable", "full_message", "kafka.log.trace.full"}
 	classNames  = []string{"thrown.name", "exception.exception_class", "exception.type", "error.type", "kafka.log.trace.class"}
 	reasonNames = []string{"thrown.message", "exception.exception_message", "exception.message", "error.message", "kafka.log.trace.message"}
 )
@@ -61,7 +95,8 @@ var (
 func (f fields) exception(further string) (x exception) {
 	x = exceptionIn(cmp.Or(f.first(traceNames), further))
 	if x.first == "" {
-		x.add(matchException(f.first(classNames) + ": " + f.first(reasonNames)))
+		x = exceptionIn(f.first(classNames) + ": " + f.first(reasonNames))
+		x.short = x.root == "" && f["kafka.log.trace.class"] != ""
 	}
 	if x.first != "" && x.root == "" && f[rootCauseName] != "" {
 		x.add(matchException("Caused by: " + f[rootCauseName]))
@@ -85,7 +120,8 @@ var lineBreaks = strings.NewReplacer("#012", "\n", `\r\n`, "\n", `\n`, "\n", "\u
 // cutTrace cuts a line at the escaped line break before its stack trace. trace is empty if there is none.
 func cutTrace(line string) (message, trace string) {
 	for _, escaped := range escapedBreaks {
-		if message, trace, _ = strings.Cut(line, escaped); exceptionIn(trace).first != "" {
+		message, trace, found := strings.Cut(line, escaped)
+		if found && exceptionIn(trace).first != "" {
 			return message, trace
 		}
 	}
@@ -94,6 +130,9 @@ func cutTrace(line string) (message, trace string) {
 
 // parseWithTrace is parsePattern for a line that may have its stack trace in it.
 func parseWithTrace(line string) entry {
+	if isFrame(line) || withoutPackage(line) != "" { // saves looking for a time in all of it
+		return entry{text: line}
+	}
 	e := parsePattern(line)
 	if e.level < model.Warn {
 		return e
@@ -118,6 +157,37 @@ func rootCauseOf(cause map[string]any) string {
 	return f.first([]string{"name", "classname", "class", "type", "exception_class"}) + ": " + f.first([]string{"message", "exception_message"})
 }
 
+// traceAbove reads the lines before a message as a stack trace that is written backwards, as by journalctl -r.
+type traceAbove struct {
+	root  string // the first cause that was read
+	first string // the exception of the last line, if that may begin a trace
+}
+
+// add takes a line that has no level.
+func (t *traceAbove) add(text string, o *order) {
+	t.first = ""
+	if o.ascents > o.descents+longStreak {
+		return
+	}
+	switch m := matchException(text); {
+	case m == nil:
+	case !m.isCause:
+		t.first = m.text
+	case t.root == "":
+		t.root = m.text
+	}
+}
+
+// take returns the exception, or "" if the lines were no such trace. It begins anew.
+func (t *traceAbove) take() string {
+	x := exception{first: t.first, root: t.root}
+	*t = traceAbove{}
+	if x.first == "" {
+		return ""
+	}
+	return x.String()
+}
+
 // warning is a record that waits for the next line of its origin, because an exception may come first.
 type warning struct {
 	record
@@ -130,10 +200,10 @@ func (r *fileReader) takeException(e *entry) bool {
 		return false
 	}
 	m := matchException(e.text)
-	if m == nil || e.bare && m[1] != "" { // a collector may give a level to each line
+	if m == nil || (e.bare && m.prefix != "") { // a collector may give a level to each line
 		return false
 	}
-	index, known := r.origins[label(cmp.Or(e.origin, m[1]))]
+	index, known := r.origins[label(cmp.Or(e.origin, m.prefix))]
 	if !known {
 		index = r.lastOrigin
 	}

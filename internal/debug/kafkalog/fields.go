@@ -23,6 +23,7 @@ var (
 	messageNames = []string{"message", "log", "msg", "_raw", "line", "textpayload", "short_message", "content", "body", "@message", "text"}
 	timeNames    = []string{"timemillis", "@timestamp", "timestamp", "time", "_time", "ts", "date", "datetime", "timegenerated", "__realtime_timestamp"}
 	levelNames   = []string{"level", "log.level", "loglevel", "log_level", "severity", "severity_text", "priority", "status"}
+	loggerNames  = []string{"logger", "logger_name", "loggername", "log.logger", "kafka.log.class"}
 	originNames  = []string{"kubernetes.pod_name", "kubernetes.pod.name", "pod", "container_name", "container.name", "source_host", "host.name", "hostname", "_hostname", "host"}
 )
 
@@ -92,6 +93,7 @@ func (f fields) entry() entry {
 	if e.level >= model.Warn && e.thrown.first == "" {
 		e.thrown = f.exception(further)
 	}
+	e.logger = cmp.Or(e.logger, f.first(loggerNames))
 	e.origin = cmp.Or(f.first(originNames), e.origin)
 	return e
 }
@@ -197,8 +199,8 @@ func parseLogfmt(line string) (f fields) {
 	return f
 }
 
-// deepestField is that of kubernetes.pod.name.
-const deepestField = 3
+// deepestField is that of kafka.log.trace.class.
+const deepestField = 4
 
 func (f fields) add(prefix string, object map[string]any) {
 	for name, value := range object {

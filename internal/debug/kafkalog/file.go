@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"regexp"
 	"strings"
 
@@ -59,10 +60,15 @@ type fileReader struct {
 	warnings   map[int64]*warning // by origin
 	lastOrigin int64
 	lastTimed  entry // gives its time and its origin to a line of the JVM
+	afterOther bool  // the last line with a time is of another program
+	above      traceAbove
 
 	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
 	lost, unleveled       tally // of those that matter
+	ofOthers              tally // lines of other programs
+	othersWarn            bool  // some of those are warnings or errors
 	collector             bool  // it is the log of the garbage collector
+	shortTraces           bool  // a collector has kept only the first exception of a stack trace
 }
 
 func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
@@ -201,23 +207,6 @@ func looksLikeController(text string) bool {
 		strings.Contains(text, "hanged partition ") || strings.Contains(text, "hanged state of replica ")
 }
 
-// jvmPhrases begin the last words of a JVM. They are in a broker's standard output, and have no time.
-var jvmPhrases = []string{
-	"Terminating due to java.", "Aborting due to java.", "A fatal error has been detected by the Java Runtime",
-	"There is insufficient memory for the Java Runtime",
-}
-
-// asJVMError makes the last words of a JVM an error at the time of the line before. Other entries stay as they are.
-func (r *fileReader) asJVMError(e entry) entry {
-	for i := 0; i < len(jvmPhrases) && !e.leveled && r.entries > 0; i++ {
-		if at := strings.Index(e.text, jvmPhrases[i]); at >= 0 {
-			last := &r.lastTimed
-			return entry{time: last.time, outer: last.outer, origin: last.origin, level: model.Error, leveled: true, logged: true, text: e.text[at:]}
-		}
-	}
-	return e
-}
-
 // awaitsException tells whether a stack trace may follow an entry. Kafka logs some failures at INFO.
 func awaitsException(e *entry) bool {
 	return e.level >= model.Warn || strings.Contains(e.text[:min(len(e.text), longestBetween)], "Error processing")
@@ -225,6 +214,9 @@ func awaitsException(e *entry) bool {
 
 func (r *fileReader) add(e entry) error {
 	e = r.asJVMError(e)
+	if !e.leveled {
+		r.above.add(e.text, &r.order)
+	}
 	if r.takeException(&e) {
 		return nil
 	}
@@ -234,31 +226,47 @@ func (r *fileReader) add(e entry) error {
 			r.lost.add(r.lines.Number)
 		}
 		r.nameBySetting(e.text)
+		r.takeCrashReport(e.text)
 		r.ends.takeRest(e.text, r.lines.Number)
 		return nil
 	}
 	r.entries++
-	r.lastTimed = e
-	r.ends.loggerLast, r.ends.lastOpen = r.ends.loggerLast || e.ended, false
+	r.ends.lastOpen = false
 	origins := len(r.origins)
 	index, o := r.originOf(e.origin)
 	r.lastOrigin = index
+	above := r.above.take()
+	if w := r.warnings[index]; w != nil && above == "" {
+		w.apart = false // a trace that is written backwards would end with its first line
+	}
 	if err := r.release(index); err != nil {
 		return err
 	}
 	named := o.name(e.text)
 	at := r.timeOf(&e, &o.clock)
+	r.order.takeRun(at, len(r.origins) > origins)
+	r.order.take(at, e.text)
+	r.afterOther = o.isOfOtherProgram(&e)
+	if r.afterOther {
+		r.ofOthers.add(r.lines.Number)
+		r.othersWarn = r.othersWarn || e.level >= model.Warn
+		return nil
+	}
+	r.lastTimed = e
+	r.ends.loggerLast = r.ends.loggerLast || e.ended
+	r.shortTraces = r.shortTraces || e.thrown.short
 	o.noteEnd(named, at)
 	o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
 	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
-	r.order.takeRun(at, len(r.origins) > origins)
-	r.order.take(at, e.text)
 	if len(e.text) > keptOfText {
 		e.text = wholeWords(e.text[:keptOfText])
 	}
 	matters := r.log.opt.Matters(e.level, e.text)
-	if (matters || beginsWithSpeaker(e.text)) && r.ends.isCut(&e, r.lines.Number) || !matters {
+	if (matters || beginsWithSpeaker(e.text)) && r.ends.isCut(&e, r.lines.Number) {
 		return nil
+	}
+	if !matters {
+		return r.keepSignOfLife(o, record{at: at, source: index, level: e.level, text: e.text})
 	}
 	if !e.leveled {
 		r.unleveled.add(r.lines.Number)
@@ -275,14 +283,34 @@ func (r *fileReader) add(e entry) error {
 		x.wentBack = e.time.wall
 	}
 	if awaitsException(&e) {
+		x.above = above
 		r.warnings[index] = &warning{x, e.thrown}
 		return nil
 	}
 	return r.keep(x)
 }
 
+// signOfLife is how often a line is kept although it does not matter.
+const signOfLife = 30 * second
+
+// numberOfSign makes such a line the last of its millisecond.
+const numberOfSign = math.MaxInt64
+
+// keepSignOfLife keeps the head of a line now and then, which shows until when a broker ran that was killed. Lines
+// without a head may already be of its next process.
+func (r *fileReader) keepSignOfLife(o *origin, x record) error {
+	isDue := max(x.at-o.lastSign, o.lastSign-x.at) >= signOfLife
+	if !isDue || r.log.opt.About != "" || !strings.HasPrefix(x.text, "[") {
+		return nil
+	}
+	o.lastSign = x.at
+	x.text = x.text[:strings.IndexByte(x.text, ']')+1]
+	x.number = numberOfSign
+	return r.keep(x)
+}
+
 func (r *fileReader) keep(x record) error {
-	if about := r.log.opt.About; r.narrows() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception, about) {
+	if about := r.log.opt.About; r.narrows() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.above, about) {
 		return nil
 	}
 	x.text = strings.Clone(x.text)
@@ -354,10 +382,21 @@ func (r *fileReader) report(named bool) {
 		l.doubt(Unreadable, r.name+" has no line with a time and a level, as in "+lineExample)
 	case r.entries == 0:
 		l.skip(r.name, "no line with a time and a level")
+	case r.ofOthers.count == r.entries:
+		l.skip(r.name, "of a ZooKeeper server or Kafka Connect")
+		if named {
+			l.unread = r.name + " is the log of a ZooKeeper server or of Kafka Connect; give a broker's server.log, controller.log or state-change.log"
+		}
 	case r.lost.count > 0:
 		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
 	case r.kept == 0 && r.ends.doubt() == "":
 		l.skip(r.name, "no warning, and nothing about the controller")
+	}
+	if r.othersWarn && r.ofOthers.count < r.entries {
+		l.skip(r.name, "only the lines of a ZooKeeper server or Kafka Connect")
+	}
+	if r.shortTraces {
+		l.Notes = append(l.Notes, r.name+": Filebeat has kept only the first exception of each stack trace, so root causes may be missing")
 	}
 	if doubt := r.ends.doubt(); doubt != "" {
 		l.doubt(Unreadable, r.name+": "+doubt)

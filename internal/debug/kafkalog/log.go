@@ -48,7 +48,7 @@ const (
 // Options say how to read.
 type Options struct {
 	Zone    *time.Location                            // of times that show none
-	Matters func(level model.Level, text string) bool // other lines are not kept
+	Matters func(level model.Level, text string) bool // of other lines, only a head is kept now and then
 	About   string                                    // if set, lines that lack this text need not be kept
 	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 32 MB
 
@@ -60,8 +60,10 @@ type Options struct {
 type Log struct {
 	// Notes say what was skipped or guessed, where that is no reason for doubt.
 	Notes []string
-	// Untimed is the first warning or error that has no time, with its exception. It is not played.
-	Untimed Line
+	// Untimed is the beginning of logs whose lines have no time, without the frames of stack traces. It is not played.
+	Untimed string
+	// UntimedWarning is true if one of those lines has the level of a warning or an error.
+	UntimedWarning bool
 
 	opt     Options
 	sorter  sorter
@@ -103,13 +105,14 @@ func (l *Log) doubt(kind DoubtKind, text string) {
 	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})
 }
 
+// keptUntimed is more than anybody pastes into a question, in bytes.
+const keptUntimed = 16 << 10
+
 // noteUntimed takes an entry that has no time.
 func (l *Log) noteUntimed(e *entry) {
-	switch u := &l.Untimed; {
-	case u.Text == "" && e.level >= model.Warn:
-		u.Level, u.Text = e.level, strings.Clone(e.text)
-	case u.Text != "" && u.Exception == "" && l.lines == 0:
-		u.Exception = exceptionIn(e.text).String()
+	if l.lines == 0 && len(l.Untimed) < keptUntimed && !isFrame(e.text) {
+		l.Untimed += e.text[:min(len(e.text), keptUntimed)] + "\n"
+		l.UntimedWarning = l.UntimedWarning || e.level >= model.Warn
 	}
 }
 
@@ -188,6 +191,13 @@ const largestGroup = 32 << 20
 
 func (p *player) take(r *record) error {
 	p.task.Add(1)
+	if r.number == numberOfSign { // it has no part in the order of the others, and is no copy
+		if err := p.flush(); err != nil {
+			return err
+		}
+		o := p.log.origins[r.source]
+		return p.line(&Line{At: r.at, Level: r.level, Text: r.text, Author: o.author(), origin: o})
+	}
 	if len(p.group) > 0 && (r.at != p.group[0].at || p.bytes > largestGroup) {
 		if r.at == p.group[0].at {
 			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find duplicates")
@@ -207,8 +217,8 @@ func (p *player) flush() error {
 		if o := &x.file.order; x.wentBack != 0 && !o.jumbled() && o.ascents > o.descents {
 			p.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s seems to come twice, as when daylight saving time ends, so its lines may be mixed up: set TZ to the brokers' zone", x.file.name, hourOf(x.wentBack)))
 		}
-		if x.apart && x.file.order.reversed() { // it may as well belong to the line after it
-			x.exception = ""
+		if (x.apart || x.exception == "") && x.file.order.reversed() {
+			x.exception = x.above
 		}
 		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author(), Exception: x.exception, origin: x.origin}); err != nil {
 			return err

@@ -14,7 +14,9 @@ type origin struct {
 	log    string // its name, which the files of a rotated log share
 
 	earliest, latest int64 // of all its lines; ms since 1970
+	lastSign         int64 // see keepSignOfLife
 	storesLogs       bool  // see isAboutSegments
+	hasConnect       bool  // Kafka Connect has written into it
 
 	clock   clock
 	spans   map[writer]*span
@@ -32,7 +34,7 @@ func (o *origin) author() string {
 }
 
 // ownID finds the id of the broker that writes a log.
-var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
 
 // mostRemembered bounds each of the maps that grow with the content of a file.
 const mostRemembered = 1000

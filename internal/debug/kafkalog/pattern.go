@@ -14,11 +14,14 @@ type entry struct {
 	level   model.Level
 	leveled bool
 	logged  bool   // the name of the logger has been found
+	logger  string // that name, if it is whole
 	ended   bool   // that was after the message, which is therefore whole
 	bare    bool   // the message had a field of its own, and no layout
 	origin  string // the pod, host or file that the line is from
 	text    string
 	thrown  exception // if it has come in the same record
+
+	ofZooKeeper bool // the layout is that of a ZooKeeper server
 }
 
 var levels = map[string]model.Level{"TRACE": model.Trace, "DEBUG": model.Debug, "INFO": model.Info,
@@ -88,6 +91,7 @@ func parsePattern(line string) entry {
 			continue
 		}
 		e.level, e.leveled = level, n > 0
+		e.ofZooKeeper = strings.Contains(line[:i], zooKeeperLayout)
 		before := e.time
 		rest := line[i+n:]
 		if e.time.wall == 0 {
@@ -160,7 +164,9 @@ func (e *entry) withoutHead(s string) string {
 		switch name := strings.Trim(word, "[]()<>:,"); {
 		case word == "", strings.HasPrefix(word, "[ZooKeeperClient"), strings.HasPrefix(word, "[KafkaApi-"):
 		case isLogger(name) && !e.logged:
-			e.logged, s = true, rest
+			e.logged = true
+			e.logger = name
+			s = rest
 			continue
 		case name != "main" && (strings.HasSuffix(word, "]:") || strings.HasSuffix(word, "],")): // a thread names itself that way in its messages
 		case name == "", isThread(name), word[0] == '[' && word[len(word)-1] == ']' && !strings.ContainsAny(name, " ="),
@@ -245,6 +251,7 @@ func (e *entry) withoutTail(s string) string {
 			e.level, e.leveled = level, true
 		case !e.logged && (enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")) && isLogger(name):
 			e.logged, e.ended = true, true
+			e.logger = name
 		case enclosed && isThread(name), word == "[]", word[0] == '[' && endsWithLogger(s[:i]):
 		case !e.logged && kafkasLoggerIn(s) >= 0: // more columns follow, or its name is cut off
 			e.logged, e.ended, i = true, true, kafkasLoggerIn(s)

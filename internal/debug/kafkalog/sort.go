@@ -24,7 +24,8 @@ type record struct {
 	text     string
 
 	exception string
-	apart     bool // the exception had a line of its own
+	apart     bool   // the exception had a line of its own, and may belong to the message below it
+	above     string // the exception, should the file be newest first
 }
 
 func compareRecords(a, b *record) int {
@@ -39,15 +40,17 @@ func bit(set bool) int64 {
 }
 
 func (r *record) appendTo(out []byte) []byte {
-	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), bit(r.opens), bit(r.apart), r.wentBack, int64(len(r.text)), int64(len(r.exception))} {
+	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), bit(r.opens), bit(r.apart), r.wentBack, int64(len(r.text)), int64(len(r.exception)), int64(len(r.above))} {
 		out = binary.AppendVarint(out, n)
 	}
-	return append(append(out, r.text...), r.exception...)
+	out = append(out, r.text...)
+	out = append(out, r.exception...)
+	return append(out, r.above...)
 }
 
 func (r *record) readFrom(in *bufio.Reader) (err error) {
-	var level, opens, apart, textLength, exceptionLength int64
-	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &opens, &apart, &r.wentBack, &textLength, &exceptionLength} {
+	var level, opens, apart, textLength, exceptionLength, aboveLength int64
+	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &opens, &apart, &r.wentBack, &textLength, &exceptionLength, &aboveLength} {
 		if *n, err = binary.ReadVarint(in); err != nil {
 			return err
 		}
@@ -56,7 +59,10 @@ func (r *record) readFrom(in *bufio.Reader) (err error) {
 	if r.text, err = readText(in, textLength); err != nil {
 		return err
 	}
-	r.exception, err = readText(in, exceptionLength)
+	if r.exception, err = readText(in, exceptionLength); err != nil {
+		return err
+	}
+	r.above, err = readText(in, aboveLength)
 	return err
 }
 
@@ -67,7 +73,7 @@ func readText(in *bufio.Reader, length int64) (string, error) {
 }
 
 // recordBytes is about the memory of a record without its text.
-const recordBytes = 120
+const recordBytes = 136
 
 // sorter is an external merge sort.
 type sorter struct {
@@ -85,7 +91,7 @@ func (s *sorter) add(r record) error {
 	}
 	s.records = append(s.records, r)
 	s.count++
-	if s.used += recordBytes + len(r.text) + len(r.exception); s.used > s.memory {
+	if s.used += recordBytes + len(r.text) + len(r.exception) + len(r.above); s.used > s.memory {
 		return s.spill()
 	}
 	return nil

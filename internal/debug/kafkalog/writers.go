@@ -1,6 +1,7 @@
 package kafkalog
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,28 +24,50 @@ func (l *Line) Writer() Writer {
 			id = m[1]
 		}
 	}
-	if n, err := strconv.ParseInt(id, 10, 32); err == nil {
-		return Writer{Broker: int32(n)}
+	return l.origin.writer(id)
+}
+
+func (o *origin) writer(id string) Writer {
+	if id != "" {
+		if n, err := strconv.ParseInt(id, 10, 32); err == nil {
+			return Writer{Broker: int32(n)}
+		}
 	}
-	return l.UnnamedWriter()
+	return Writer{Broker: -1, Log: o.log}
 }
 
 // UnnamedWriter is the Writer of those lines in the same log that do not show a broker's id.
-func (l *Line) UnnamedWriter() Writer { return Writer{Broker: -1, Log: l.origin.log} }
+func (l *Line) UnnamedWriter() Writer { return l.origin.writer("") }
 
-// LogEnds is the time of the last line in the same log, also if that line does not matter; ms since 1970. In a file
-// with the lines of several brokers, only those count that name the same one.
-func (l *Line) LogEnds() int64 {
-	if w := l.origin; w.mixed && l.Writer().Broker >= 0 {
-		return max(l.At, w.ends[strconv.Itoa(int(l.Writer().Broker))])
+// LogEnd is where the log of one writer ends.
+type LogEnd struct {
+	At       int64 // the time of its last line, also if that does not matter; ms since 1970
+	OfBroker bool  // some line shows that the writer is a broker
+}
+
+// Ends has every Writer. In a file with the lines of several brokers, only those count that name the same one.
+func (l *Log) Ends() map[Writer]LogEnd {
+	ends := map[Writer]LogEnd{}
+	note := func(w Writer, at int64, ofBroker bool) {
+		ends[w] = LogEnd{At: max(ends[w].At, at), OfBroker: ends[w].OfBroker || ofBroker}
 	}
-	return l.origin.latest
+	for _, o := range l.origins {
+		if !o.mixed {
+			note(o.writer(o.broker), o.latest, o.broker != "" || o.storesLogs)
+			continue
+		}
+		note(o.writer(""), o.latest, false)
+		for id, at := range o.ends {
+			note(o.writer(id), at, true)
+		}
+	}
+	return ends
 }
 
 // Extent is the time of the first and the last line of all logs, in ms since 1970; 0 if no line has a time.
 func (l *Log) Extent() (from, to int64) {
 	for _, o := range l.origins {
-		if from == 0 || o.earliest < from {
+		if o.earliest != 0 && (from == 0 || o.earliest < from) {
 			from = o.earliest
 		}
 		to = max(to, o.latest)
@@ -79,23 +102,49 @@ func logName(file, label string) string {
 	return rotation.ReplaceAllString(strings.TrimSpace(file+" "+label), ".log")
 }
 
+// kafkasFiles are the logs that a broker writes into one directory, by Kafka's log4j.properties.
+var kafkasFiles = regexp.MustCompile(`\b(?:server|controller|state-change|log-cleaner|kafka-authorizer|kafka-request)\.log$`)
+
 // joinRotations gives each file of a rotated log the end of the newest one, and the broker's id if only others have it.
+// A log that never shows an id gets that of the other logs in its directory.
 func (l *Log) joinRotations() {
-	whole := map[string]origin{}
+	logs := l.joinedBy(func(log string) string { return log })
 	for _, o := range l.origins {
-		w := whole[o.log]
-		w.latest = max(w.latest, o.latest)
-		w.mixed = w.mixed || o.mixed
+		o.latest = logs[o.log].latest
+		o.inheritBroker(logs[o.log])
+	}
+	directoryOf := func(log string) string { return kafkasFiles.ReplaceAllString(log, "") }
+	directories := l.joinedBy(directoryOf)
+	for _, o := range l.origins {
+		o.inheritBroker(directories[directoryOf(o.log)])
+	}
+}
+
+// joinedBy sums up the origins whose logs have the same key.
+func (l *Log) joinedBy(key func(log string) string) map[string]*origin {
+	joined := map[string]*origin{}
+	for _, o := range l.origins {
+		whole := cmp.Or(joined[key(o.log)], &origin{})
+		joined[key(o.log)] = whole
+		whole.latest = max(whole.latest, o.latest)
+		whole.mixed = whole.mixed || o.mixed
 		if o.broker != "" {
-			w.setBroker(o.broker)
-		}
-		whole[o.log] = w
-	}
-	for _, o := range l.origins {
-		w := whole[o.log]
-		o.latest = w.latest
-		if o.broker == "" && !w.mixed {
-			o.broker = w.broker
+			whole.setBroker(o.broker)
 		}
 	}
+	return joined
+}
+
+func (o *origin) inheritBroker(whole *origin) {
+	if o.broker == "" && !whole.mixed {
+		o.broker = whole.broker
+	}
+}
+
+// LogEnds is the time of the last line in the same log, also if that line does not matter; ms since 1970.
+func (l *Line) LogEnds() int64 {
+	if w := l.origin; w.mixed && l.Writer().Broker >= 0 {
+		return max(l.At, w.ends[strconv.Itoa(int(l.Writer().Broker))])
+	}
+	return l.origin.latest
 }

@@ -74,12 +74,11 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 // whyNoLines is nil if nothing more is known than that the file has no line of Kafka's. An error that was copied without
 // its time can't be replayed, but it can be explained.
 func whyNoLines(logs *logsRead) error {
-	u := &logs.Untimed
-	logged := gist(u.Text) + ": " + u.Exception
+	logged := logs.Untimed
 	switch kind := kindOf(logged); {
 	case logs.Unread() != "":
 		return errors.New(logs.Unread())
-	case u.Text == "":
+	case kind == nil && !logs.UntimedWarning:
 		return nil
 	case kind == nil || kind.course == routine:
 		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
