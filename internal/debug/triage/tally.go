@@ -1,0 +1,202 @@
+package triage
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/model"
+)
+
+// tallyKey tells apart the problems that can end on their own.
+type tallyKey struct {
+	kind      *problemKind
+	broker    *broker
+	peer      int32  // or unknown
+	dir       string // may be empty
+	topic     string // only for a problem of a whole topic
+	exception string // its class, where that tells problems of one kind apart
+}
+
+// tally counts the lines of one problem in one run, until it pauses for long.
+type tally struct {
+	tallyKey
+	run         *run
+	lines       int
+	first, last int64
+	ended       int64 // the first line after the last one that shows its end
+	spell       spell
+
+	partitions map[model.TopicPartition]int32 // with the leader epoch at the last line, or unknown
+	clients    []string
+	details    map[string]string
+	example    quotation
+	fatal      bool  // it has ended its run
+	behind     int64 // the largest lag of a follower, in offsets
+
+	connection
+	endsUnanswered bool // its last line is of a connection that was open
+}
+
+// spell is the last series of a tally's lines that has no pause.
+type spell struct {
+	number     int // the first is 0
+	began      int64
+	pause      time.Duration // before it
+	longestGap time.Duration // between two of its lines
+	relapsed   bool          // a line has shown its end, and it has gone on
+}
+
+// connection is what the lines of failed connections show of their cause.
+type connection struct {
+	unanswered int  // lines of a connection that was open
+	loopback   bool // another broker was dialled at a loopback address
+}
+
+// quotation is the part of a line that says most: its exception, if it has one.
+type quotation struct {
+	text        string
+	isException bool
+}
+
+// offer keeps the better example of a problem: the first, unless only a later one is an exception.
+func (q *quotation) offer(other quotation) {
+	if q.text == "" || (other.isException && !q.isException) {
+		*q = other
+	}
+}
+
+// unexplained counts the warnings and errors that kstate does not know.
+type unexplained struct {
+	warnings, errors int
+	example          string // the first error, or else the first warning
+	at               int64
+}
+
+func (u *unexplained) add(other unexplained) {
+	if u.example == "" || (u.errors == 0 && other.errors > 0) {
+		u.example = strings.Clone(other.example)
+		u.at = other.at
+	}
+	u.warnings += other.warnings
+	u.errors += other.errors
+}
+
+func (u *unexplained) lines() int { return u.warnings + u.errors }
+
+// mostTallies is more than the pairs of brokers and the kinds of many real incidents. Past it, a line joins the
+// newest tally of its problem, also if that is of an earlier run, and new problems are told apart only by their kind.
+const mostTallies = 20_000
+
+// count returns the tally of a line, to which the caller may add.
+func (h *history) count(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
+	if at < h.from {
+		return &tally{tallyKey: tallyKey{kind: kind, broker: r.broker}, partitions: map[model.TopicPartition]int32{}}
+	}
+	t := h.tallyFor(keyOf(r.broker, kind, s, exception), r, at)
+	if t.lines == 0 {
+		t.first = at
+		t.spell.began = at
+		t.details = s.details
+	} else {
+		t.continueAt(at)
+	}
+	t.lines++
+	t.last = at
+	t.ended = 0
+	for _, client := range s.clients {
+		if len(t.clients) < mostNames && !slices.Contains(t.clients, client) {
+			t.clients = append(t.clients, client)
+		}
+	}
+	return t
+}
+
+func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey {
+	key := tallyKey{kind: kind, broker: b, peer: unknown}
+	if len(s.peers) > 0 {
+		key.peer = s.peers[0]
+	}
+	if len(s.topics) > 0 {
+		key.topic = s.topics[0]
+	}
+	if len(s.dirs) > 0 {
+		key.dir = s.dirs[0]
+	}
+	if kind.quoted && kind.causes&(failedConnection|failedStorage) == 0 { // these are logged with several exceptions, or none
+		key.exception, _, _ = strings.Cut(exception, ":")
+	}
+	return key
+}
+
+func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
+	isFull := len(h.tallies) >= mostTallies
+	if isFull && h.latest[key] == nil {
+		key = tallyKey{kind: key.kind, broker: key.broker, peer: unknown}
+	}
+	t := h.latest[key]
+	goesOn := t != nil && t.run == r && millis(at-t.last) <= key.kind.longestPause()
+	if t == nil || (!goesOn && !isFull) {
+		t = &tally{tallyKey: key, partitions: map[model.TopicPartition]int32{}}
+		h.latest[key] = t
+		h.tallies = append(h.tallies, t)
+	}
+	if t.run != r {
+		t.run = r
+		r.tallies = append(r.tallies, t)
+	}
+	return t
+}
+
+// continueAt takes the time of another line.
+func (t *tally) continueAt(at int64) {
+	const shortestPause = time.Minute
+	gap := millis(at - t.last)
+	if gap > max(shortestPause, 2*t.every()) {
+		t.spell = spell{number: t.spell.number + 1, began: at, pause: gap}
+		return
+	}
+	t.spell.longestGap = max(t.spell.longestGap, gap)
+	t.spell.relapsed = t.spell.relapsed || t.ended != 0
+}
+
+// noteEnd takes a line that shows the end of a broker's problem.
+func (h *history) noteEnd(b *broker, kind *problemKind, peer int32, at int64) {
+	if t := h.latest[tallyKey{kind: kind, broker: b, peer: peer}]; t != nil && t.ended == 0 {
+		t.ended = at
+	}
+}
+
+func (t *tally) noteConnection(c connection) {
+	t.endsUnanswered = c.unanswered > 0
+	t.unanswered += c.unanswered
+	t.loopback = t.loopback || (c.loopback && t.peer != t.broker.Broker)
+}
+
+// every is the time within which Kafka would log it again, while it lasts.
+func (t *tally) every() time.Duration {
+	if t.endsUnanswered {
+		return max(t.kind.every, unansweredFor)
+	}
+	return t.kind.every
+}
+
+func (t *tally) subjects() subjects {
+	s := subjects{partitions: slices.Collect(maps.Keys(t.partitions)), clients: t.clients, details: t.details}
+	if t.broker.Broker != unknown {
+		s.brokers = []int32{t.broker.Broker}
+	}
+	if t.peer != unknown {
+		s.peers = []int32{t.peer}
+	}
+	if t.topic != "" {
+		s.topics = []string{t.topic}
+	}
+	if t.dir != "" {
+		s.dirs = []string{t.dir}
+	}
+	return s
+}
+
+func millis(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
