@@ -32,7 +32,7 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 }
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
-	a = a.Title("Summary", focused, "of the whole log, worst first")
+	a = a.Title("Summary", focused, "of the whole log, the present first")
 	h.summary.Draw(a, canvas.Columns{Left: summaryLines(f.Summary, a.W)})
 }
 

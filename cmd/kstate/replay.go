@@ -13,6 +13,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
+	"kstate/internal/debug/triage"
 	"kstate/internal/jsonout"
 	"kstate/internal/term"
 	"kstate/internal/zk/datadir"
@@ -27,7 +28,7 @@ func replayCommand() *cobra.Command {
 
 With --headless, with --json or in a pipe, the records are listed. ! marks what is damaged, missing or uncertain, and ~ what is inferred.
 
-Kafka's logs get a summary, on which the dashboard opens and with which the text ends: how each log ends, and each problem once, worst first, with its cause and the next step. It does not change the exit code, and --json leaves it out.
+Kafka's logs get a summary, on which the dashboard opens and with which the text ends: first how each log ends and the problems of the present, each with its cause and the next step; then the earlier ones, a line each. It does not change the exit code, and --json leaves it out.
 
 ZooKeeper's data is listed as transactions, unless you give --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users; requests of admin tools that go through a broker count as that broker's. Refused requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
 		Annotations: exits{
@@ -139,7 +140,7 @@ func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
 	p := newReplayPrinter(inv)
 	summary, err := list(r, func(l *replay.Line) error { return p.line(l, l) })
 	if err == nil && !p.json {
-		replay.PrintSummary(p.text, summary)
+		triage.Print(p.text, summary)
 	}
 	err = cmp.Or(err, p.flush())
 	if err == nil && p.unknown {

@@ -140,11 +140,3 @@ func (o *origin) inheritBroker(whole *origin) {
 		o.broker = whole.broker
 	}
 }
-
-// LogEnds is the time of the last line in the same log, also if that line does not matter; ms since 1970.
-func (l *Line) LogEnds() int64 {
-	if w := l.origin; w.mixed && l.Writer().Broker >= 0 {
-		return max(l.At, w.ends[strconv.Itoa(int(l.Writer().Broker))])
-	}
-	return l.origin.latest
-}

@@ -37,25 +37,25 @@ func newFailureList(tp model.TopicPartition, print func(*Line) error) *failureLi
 func (l *failureList) concerns(e *Entry) bool {
 	f := e.failure
 	switch {
-	case f == nil || !strings.Contains(f.logged, l.tp.Topic):
+	case f == nil || !strings.Contains(f.Logged, l.tp.Topic):
 		return false
-	case f.level == model.Error:
-		return l.name.MatchString(f.logged)
+	case f.Level == model.Error:
+		return l.name.MatchString(f.Logged)
 	}
-	return f.partition == l.tp
+	return f.Partition == l.tp
 }
 
 // counter is what differs from one repetition to the next.
 var counter = regexp.MustCompile(`(?i)(?:correlation ?id|offset|position|size)[ =:]*\d+`)
 
 func (l *failureList) add(e *Entry) error {
-	line := Line{At: e.At, Type: "failure", Subject: l.tp.String(), Who: e.Who, What: e.failure.what}
+	line := Line{At: e.At, Type: "failure", Subject: l.tp.String(), Who: e.Who, What: e.failure.What}
 	key := e.Who + counter.ReplaceAllString(line.What, "")
 	for _, r := range l.open {
 		if r.key == key {
 			r.count++
 			r.last = line
-			r.last.What = cmp.Or(e.failure.meaning, line.What)
+			r.last.What = cmp.Or(e.failure.Meaning, line.What)
 			return nil
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/triage"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -51,10 +52,10 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 	}
 	var once sync.Once
 	return &Source{Name: r.name, Mode: model.TraceMode, Play: func(p *Player) error {
-		k := newKafka(p, r.confirming)
+		k := newLogCluster(p, r.confirming)
 		p.stage, p.remark = k, strings.Join(r.Notes, "; ")
 		first, last := r.Extent()
-		k.extent = Span{From: max(first, p.from), To: min(last, cmp.Or(p.to, last))}
+		k.extent = triage.Extent{From: max(first, p.from), To: min(last, cmp.Or(p.to, last))}
 		copies, err := r.Play(ctx, func(l *kafkalog.Line) error { k.read(l); return p.err }, func(d kafkalog.Doubt) {
 			if p.to == 0 || d.At <= p.to {
 				p.Doubt(string(d.Kind), d.Text)
@@ -76,16 +77,16 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 		}
 		whole := err == nil || errors.Is(err, errEnough) && p.to != 0 && k.line != nil && k.line.At > p.to // else the memory for a screen is full
 		if whole && first != 0 && k.extent.From <= k.extent.To {
-			p.summary = k.summary()
+			p.summary = k.triage.Summary(triage.Coverage{Extent: k.extent, Ends: r.Ends(), StateChanges: k.stateChanges, Damaged: p.doubts > 0})
 		}
 		return err
 	}}
 }
 
-// matters is false for a line that kafka.read would do nothing with.
+// matters is false for a line that logCluster.read would do nothing with.
 func matters(level model.Level, text string) bool {
-	if bare := strings.TrimPrefix(text, "["); level >= model.Warn || strings.HasPrefix(bare, "Controller ") || strings.HasPrefix(bare, "Partition ") {
+	if bare := strings.TrimPrefix(text, "["); strings.HasPrefix(bare, "Controller ") || strings.HasPrefix(bare, "Partition ") {
 		return true
 	}
-	return lineRules.Mention(text) || brokerRules.Mention(text) || serverEvent(text) != ""
+	return triage.Matters(level, text) || lineRules.Mention(text)
 }

@@ -19,15 +19,24 @@ var authorHead = regexp.MustCompile(`^\[?(Controller|Broker|Topic Deletion Manag
 
 const seenByBroker = "seen by broker "
 
+// mayHaveAuthor spares most lines of a server.log the expression.
+func mayHaveAuthor(text string) bool {
+	first, rest, _ := strings.Cut(strings.TrimPrefix(text, "["), " ")
+	return first == "Controller" || first == "Broker" || first == "Topic" || strings.HasPrefix(rest, "state machine ")
+}
+
 // mostAuthors is more than the brokers and epochs of a real log.
 const mostAuthors = 1000
 
 // authorOf is nil if the line names none. A log has few heads, so each is worked out once.
-func (k *kafka) authorOf(text string) *author {
+func (k *logCluster) authorOf(text string) *author {
 	end := strings.Index(text, "] ") + len("] ")
 	head := text[:min(len(text), end+1)] // what follows shows whether it ends there
 	if a := k.authors[head]; a != nil {
 		return a
+	}
+	if !mayHaveAuthor(text) {
+		return nil
 	}
 	m := authorHead.FindStringSubmatch(text)
 	if m == nil {

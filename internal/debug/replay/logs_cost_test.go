@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -141,44 +140,4 @@ func BenchmarkHistoryInALog(b *testing.B) {
 			b.Fatal(got)
 		}
 	}
-}
-
-// The same for the summary of a server.log that repeats one warning.
-func BenchmarkSummaryOfALog(b *testing.B) {
-	const fetch = "WARN " + fetcher + "Error in response for fetch request (type=FetchRequest, replicaId=3, maxWait=500, minBytes=1, " +
-		"maxBytes=10485760, fetchData={orders-1=PartitionData(fetchOffset=7, logStartOffset=0, maxBytes=1048576)})\n" +
-		"java.io.IOException: Connection to 2 was disconnected before the response was read"
-	log := during(1, 20_000, fetch)
-	b.SetBytes(int64(len(log)))
-	b.ReportAllocs()
-	for b.Loop() {
-		summaryOf(log)
-	}
-}
-
-// Most of a server.log is about segments and groups. grep shows what it costs only to look at each line.
-func BenchmarkAServerLogBesideGrep(b *testing.B) {
-	lines := []string{
-		"INFO [LocalLog partition=orders-%d, dir=/data] Rolled new log segment at offset %d in 1 ms. (kafka.log.LocalLog)",
-		"INFO [ProducerStateManager partition=orders-%d] Wrote producer snapshot at offset %d with 3 producer ids in 2 ms. (org.apache.kafka.storage.internals.log.ProducerStateManager)",
-		"INFO Deleted log /data/orders-%d/%020d.log.deleted. (org.apache.kafka.storage.internals.log.LogSegment)",
-		"INFO [GroupCoordinator 3]: Stabilized group shop-%d generation %d (__consumer_offsets-12) with 3 members (kafka.coordinator.group.GroupCoordinator)",
-	}
-	var log strings.Builder
-	for i := 0; log.Len() < 50e6; i++ {
-		log.WriteString(once(i/10, fmt.Sprintf(lines[i%len(lines)], i%2001, i)))
-	}
-	log.WriteString(once(100_000, "WARN "+fetcher+"something unheard of"))
-	grep := exec.Command("grep", "-c", "-E", "WARN|ERROR")
-	grep.Stdin = strings.NewReader(log.String())
-	if _, err := grep.Output(); err != nil {
-		b.Skip(err)
-	}
-	b.SetBytes(int64(log.Len()))
-	for b.Loop() {
-		if summary := summaryOf(log.String()); !strings.Contains(summary, "unheard of") {
-			b.Fatal(summary)
-		}
-	}
-	b.ReportMetric(float64(log.Len())/1e6/(grep.ProcessState.UserTime()+grep.ProcessState.SystemTime()).Seconds(), "grep-MB/s")
 }

@@ -9,8 +9,10 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/debug/kafkalog"
 	"kstate/internal/debug/logtext"
+	"kstate/internal/debug/triage"
 	"kstate/model"
 )
 
@@ -101,11 +103,11 @@ func (s *announcement) text(was, is *model.LeaderIsrAndControllerEpoch) string {
 }
 
 // leadership includes partitions whose leader no line has named. The view can't have those.
-func (k *kafka) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
 }
 
-func (k *kafka) isrUpdated(_ string, m []string) {
+func (k *logCluster) isrUpdated(_ string, m []string) {
 	c := &isrChange{entry: k.entry, line: k.line, tp: logtext.Partition(m[1]), leader: unnamedLeader, to: logtext.Numbers(m[2]), version: logtext.Number(m[3])}
 	if p := k.unanswered[c.tp]; p != nil && sameMembers(p.to, c.to) {
 		c.announced = p.announced
@@ -116,7 +118,7 @@ func (k *kafka) isrUpdated(_ string, m []string) {
 // readLeaderLine is false for any other line. A leader announces a change before it tries to write
 // it, and older ones say nothing more unless that fails. So their change waits for the next line that
 // matters. It is also false for a refusal that is a warning, which is read as any other.
-func (k *kafka) readLeaderLine(text string) bool {
+func (k *logCluster) readLeaderLine(text string) bool {
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
 	}
@@ -146,7 +148,7 @@ func (k *kafka) readLeaderLine(text string) bool {
 		}
 		k.changeISR(c)
 	case stale:
-		k.countAbout(staleZnodeVersion, subjects{partitions: []model.TopicPartition{c.tp}}, "")
+		k.triage.NoteStaleVersion(k.line, c.tp)
 		k.remarkOnFailure(c.tp, "ZooKeeper refused a change of the ISR, because somebody else had written the state")
 	case answered != nil:
 		k.remarkOnFailure(c.tp, answered.request()+", and the controller did not accept that: the ISR is still "+model.JoinIDs(answered.from))
@@ -157,19 +159,19 @@ func (k *kafka) readLeaderLine(text string) bool {
 // request is a proposal in words.
 func (c *isrChange) request() string {
 	if dropped := model.Without(c.from, c.to); len(dropped) > 0 {
-		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, brokersText(dropped, ""))
+		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, state.NameBrokers(dropped))
 	}
 	return fmt.Sprintf("leader %d asked for the ISR %s", c.leader, model.JoinIDs(c.to))
 }
 
 // remarkOnFailure makes a record that the history of the partition has too.
-func (k *kafka) remarkOnFailure(tp model.TopicPartition, text string) {
+func (k *logCluster) remarkOnFailure(tp model.TopicPartition, text string) {
 	what := tp.String() + ": " + text
-	k.entry.failure = &failure{logged: what, partition: tp, what: what, meaning: what}
+	k.entry.failure = &triage.Failure{Logged: what, Partition: tp, What: what, Meaning: what}
 	k.remark(what, nil)
 }
 
-func (k *kafka) propose(c *isrChange) {
+func (k *logCluster) propose(c *isrChange) {
 	k.settleProposal()
 	if k.confirming[c.leader] {
 		k.unanswered[c.tp] = c
@@ -179,7 +181,7 @@ func (k *kafka) propose(c *isrChange) {
 }
 
 // takeProposal returns the proposal that a line answers, or nil.
-func (k *kafka) takeProposal(answer *isrChange) (c *isrChange) {
+func (k *logCluster) takeProposal(answer *isrChange) (c *isrChange) {
 	if p := k.proposed; p != nil && p.tp == answer.tp && p.leader == answer.leader {
 		c, k.proposed = p, nil
 	} else if p := k.unanswered[answer.tp]; p != nil && p.leader == answer.leader {
@@ -191,28 +193,28 @@ func (k *kafka) takeProposal(answer *isrChange) (c *isrChange) {
 }
 
 // reportUnanswered is for the end of the logs.
-func (k *kafka) reportUnanswered() {
+func (k *logCluster) reportUnanswered() {
 	for _, tp := range slices.SortedFunc(maps.Keys(k.unanswered), model.TopicPartition.Compare) {
 		c, known := k.unanswered[tp], k.leadership(tp)
-		if !k.isGone(tp) && (known == nil || known.Leader == c.leader && sameMembers(known.ISR, c.from)) {
+		if !k.isGone(tp.Topic) && (known == nil || (known.Leader == c.leader && sameMembers(known.ISR, c.from))) {
 			k.entry = Entry{Record: model.Record{At: max(k.p.at, c.entry.At)}, Who: c.entry.Who}
-			k.remarkOnFailure(tp, c.request()+" at "+k.clock(c.entry.At)+", and the logs do not show that the controller accepted that")
+			k.remarkOnFailure(tp, c.request()+" at "+k.extent.Clock(c.entry.At)+", and the logs do not show that the controller accepted that")
 		}
 	}
 }
 
 // settleProposal takes a change that no line has denied as written.
-func (k *kafka) settleProposal() {
+func (k *logCluster) settleProposal() {
 	if c := k.proposed; c != nil {
 		k.proposed = nil
 		k.changeISR(c)
 	}
 }
 
-func (k *kafka) changeISR(c *isrChange) {
+func (k *logCluster) changeISR(c *isrChange) {
 	known := k.leadership(c.tp)
 	l := c.after(known)
-	if l == nil || k.deleted[c.tp.Topic] && !k.KnowsTopic(c.tp.Topic) {
+	if l == nil || k.isGone(c.tp.Topic) {
 		return
 	}
 	if known == nil || l.Leader != known.Leader || !sameMembers(l.ISR, known.ISR) {
@@ -222,7 +224,9 @@ func (k *kafka) changeISR(c *isrChange) {
 		}
 		c.entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: c.tp.String() + ": " + text}
 		k.take(k.p, c.entry)
-		k.countDropped(c)
+		if c.announced != nil {
+			k.triage.NoteISRChange(c.line, c.tp, c.announced.from, c.to, c.announced.behind)
+		}
 	} else {
 		l.ISR = known.ISR // the same change again, perhaps with its version now
 	}
@@ -233,20 +237,6 @@ func (k *kafka) changeISR(c *isrChange) {
 	if k.PutLeadership(c.tp, l); !k.IsQueued(c.tp.Topic) {
 		k.PutPartitionState(c.tp, model.OnlinePartition)
 	}
-}
-
-// countDropped counts the followers that a leader has dropped, at the time of its line.
-func (k *kafka) countDropped(c *isrChange) {
-	if c.announced == nil {
-		return
-	}
-	line, entry := k.line, k.entry
-	k.line, k.entry = c.line, c.entry
-	for _, id := range model.Without(c.announced.from, c.to) {
-		t := k.countAbout(droppedFollower, subjects{peers: []int32{id}, partitions: []model.TopicPartition{c.tp}}, "")
-		t.behind = max(t.behind, c.announced.behind[id])
-	}
-	k.line, k.entry = line, entry
 }
 
 // after is the leadership that follows from a change; nil if the change is outdated.

@@ -10,88 +10,80 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/kafkalog"
 	"kstate/internal/debug/logtext"
+	"kstate/internal/debug/triage"
 	"kstate/model"
 )
 
-// kafka is a cluster as the logs of Kafka 0.11 to 3.9 tell of it.
-type kafka struct {
+// logCluster is a cluster as the logs of Kafka 0.11 to 3.9 tell of it. What they tell of a broker's own life and of
+// failures is left to its triage.
+type logCluster struct {
 	*partialCluster
 	p       *Player
-	extent  Span               // of the logs, as far as they are asked for
+	triage  *triage.Reader
+	extent  triage.Extent      // of the logs, as far as they are asked for
 	line    *kafkalog.Line     // that is being read
 	entry   Entry              // of the line that is being read
 	authors map[string]*author // by the heads of lines
 	deleted map[string]bool    // topics whose leader epochs may begin at 0 again
 
-	unreached map[link]int64  // since when, in ms since 1970
-	reachedAt map[link]int64  // when a warning was last over
-	cutOff    map[string]bool // the authors that have lost contact with ZooKeeper
-
-	lives           map[kafkalog.Writer]*life
-	stoppedFetchers map[fetcherKey]bool
-	truncations     map[fetcherKey]truncation // the last of each log
-	problems        problemLog
-	stateChanges    bool // some line is of state.change.logger
+	unreached    map[link]int64 // since when, in ms since 1970
+	stateChanges bool           // some line is of state.change.logger
 
 	confirming map[int32]bool                      // see noteConfirming
 	unanswered map[model.TopicPartition]*isrChange // what those leaders have proposed
 
 	proposed *isrChange                                                  // see readLeaderLine
 	isrOnly  map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
-	lastSaid struct {                                                    // see remarkOnce
-		text string
-		at   int64
-	}
 }
 
-func newKafka(p *Player, confirming map[int32]bool) *kafka {
-	return &kafka{
+func newLogCluster(p *Player, confirming map[int32]bool) *logCluster {
+	k := &logCluster{
 		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
-		unreached: map[link]int64{}, reachedAt: map[link]int64{}, cutOff: map[string]bool{},
-		lives: map[kafkalog.Writer]*life{}, stoppedFetchers: map[fetcherKey]bool{}, problems: problemLog{tallies: map[tallyKey]*tally{}},
-		truncations: map[fetcherKey]truncation{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
+		unreached: map[link]int64{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
 		isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
+	k.triage = triage.NewReader(k, p.from)
+	return k
 }
 
-var rule = logtext.NewRule[*kafka]
+// LoggedLeadership implements triage.Cluster.
+func (k *logCluster) LoggedLeadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return k.leadership(tp)
+}
 
-var lineRules = logtext.NewRules([]logtext.Rule[*kafka]{
-	rule("hanged state of replica ", logtext.Format("%d for partition %p from %w to %w"), (*kafka).replicaMoved),
-	rule("hanged partition ", logtext.Format("%p from %w to %w"), (*kafka).partitionMoved),
-	rule("hanged partition ", logtext.Format("%p state from %w to %w"), (*kafka).partitionMoved),
-	rule("all live brokers: ", logtext.Expression(`^([\d,]*)`), (*kafka).brokersListed),
-	rule("Currently active brokers in the cluster: ", logtext.Expression(`^\w*\(([\d, ]*)`), (*kafka).brokersListed),
-	rule("successfully elected as the controller", logtext.Expression(`^(?:. Epoch incremented to (\d+))?`), (*kafka).elected),
-	rule("Starting topic deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*kafka).deletionsQueued),
-	rule("List of topics to be deleted: ", logtext.Expression(`^([\w.,-]+)`), (*kafka).deletionsQueued),
-	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*kafka).deletionsHalted),
-	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*kafka).deletionPutOff),
-	rule("List of topics ineligible for deletion: ", logtext.Expression(`^[\w.-]`), (*kafka).remark),
-	rule("Retrying delete topic for topic ", logtext.Expression(`^[\w.-]`), (*kafka).remark),
-	rule("since delete topic is disabled", logtext.Expression(`^`), (*kafka).deletionRefused),
-	rule("Error processing create topic request", logtext.Expression(`^ \w+\(name='__`), (*kafka).failedAtInfo),
-	rule("Skipping reassignment of", logtext.Expression(`^`), (*kafka).failedAtInfo),
-	rule("Stopping serving replicas in dir", logtext.Expression(`^`), (*kafka).failedAtInfo),
-	rule("as the leader reported an error: ", logtext.Expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*kafka).failedAtInfo),
-	rule("Retrying controlled shutdown", logtext.Expression(`^`), (*kafka).failedAtInfo),
-	rule("] Truncating to offset ", logtext.Expression(`^(\d+)`), (*kafka).truncated),
-	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*kafka).deletionDone),
-	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*kafka).uncached),
-	rule("Shutting down broker ", logtext.Expression(`^\d`), (*kafka).remark),
-	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *kafka, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
-	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*kafka).remark),
-	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*kafka).reassigned),
-	rule("Topics not in preferred replica for broker ", logtext.Expression(`^\d+ \w*\((.+)`), (*kafka).replicasListed),
-	rule("ISR for partition ", logtext.Expression(`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*kafka).isrUpdated),
-	rule(" for sending state change requests", logtext.Expression(`^`), (*kafka).reached),
-	rule("esigned", logtext.Expression(`^(?: as the controller)?$`), (*kafka).resigned),
-	rule("Partition ", logtext.Format("%p state changed to"), (*kafka).leadershipNamed),
-	rule("for partition ", logtext.Format("%p"), (*kafka).leadershipNamed),
-	rule("for partition ", logtext.Format("being reassigned %p"), (*kafka).leadershipNamed),
+func (k *logCluster) isGone(topic string) bool { return k.deleted[topic] && !k.KnowsTopic(topic) }
+
+var rule = logtext.NewRule[*logCluster]
+
+var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
+	rule("hanged state of replica ", logtext.Format("%d for partition %p from %w to %w"), (*logCluster).replicaMoved),
+	rule("hanged partition ", logtext.Format("%p from %w to %w"), (*logCluster).partitionMoved),
+	rule("hanged partition ", logtext.Format("%p state from %w to %w"), (*logCluster).partitionMoved),
+	rule("all live brokers: ", logtext.Expression(`^([\d,]*)`), (*logCluster).brokersListed),
+	rule("Currently active brokers in the cluster: ", logtext.Expression(`^\w*\(([\d, ]*)`), (*logCluster).brokersListed),
+	rule("successfully elected as the controller", logtext.Expression(`^(?:. Epoch incremented to (\d+))?`), (*logCluster).elected),
+	rule("Starting topic deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsQueued),
+	rule("List of topics to be deleted: ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsQueued),
+	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*logCluster).deletionsHalted),
+	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*logCluster).deletionPutOff),
+	rule("List of topics ineligible for deletion: ", logtext.Expression(`^[\w.-]`), (*logCluster).remark),
+	rule("Retrying delete topic for topic ", logtext.Expression(`^[\w.-]`), (*logCluster).remark),
+	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*logCluster).deletionDone),
+	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*logCluster).uncached),
+	rule("Shutting down broker ", logtext.Expression(`^\d`), (*logCluster).remark),
+	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *logCluster, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
+	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*logCluster).remark),
+	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*logCluster).reassigned),
+	rule("Topics not in preferred replica for broker ", logtext.Expression(`^\d+ \w*\((.+)`), (*logCluster).replicasListed),
+	rule("ISR for partition ", logtext.Expression(`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*logCluster).isrUpdated),
+	rule(" for sending state change requests", logtext.Expression(`^`), (*logCluster).reached),
+	rule("esigned", logtext.Expression(`^(?: as the controller)?$`), (*logCluster).resigned),
+	rule("Partition ", logtext.Format("%p state changed to"), (*logCluster).leadershipNamed),
+	rule("for partition ", logtext.Format("%p"), (*logCluster).leadershipNamed),
+	rule("for partition ", logtext.Format("being reassigned %p"), (*logCluster).leadershipNamed),
 })
 
-func (k *kafka) read(l *kafkalog.Line) {
+func (k *logCluster) read(l *kafkalog.Line) {
 	k.line, k.entry = l, Entry{Record: model.Record{At: l.At}}
 	if k.p.to != 0 && l.At > k.p.to {
 		k.settleProposal()
@@ -99,7 +91,8 @@ func (k *kafka) read(l *kafkalog.Line) {
 		return
 	}
 	text, inferred := strings.CutSuffix(l.Text, " (inferred)") // kstate's own --state-change-log has that
-	if k.entry.Inferred = inferred; k.readLeaderLine(text) || k.readBrokerLine(text, l.Author) || k.readServerLine(text) {
+	k.entry.Inferred = inferred
+	if k.readLeaderLine(text) {
 		return
 	}
 	if a := k.authorOf(text); a != nil {
@@ -109,9 +102,9 @@ func (k *kafka) read(l *kafkalog.Line) {
 			k.controller = a.controller
 		}
 	}
-	if l.Level >= model.Warn {
+	if reading, taken := k.triage.Read(l, text); taken {
 		k.settleProposal()
-		k.readFailure(text)
+		k.list(reading)
 		return
 	}
 	if rule, m := lineRules.Match(text); rule != nil {
@@ -120,20 +113,38 @@ func (k *kafka) read(l *kafkalog.Line) {
 	}
 }
 
-func (k *kafka) step(s model.Step) {
+// list makes records of what the triage has read.
+func (k *logCluster) list(reading triage.Reading) {
+	for _, text := range reading.Remarks {
+		k.remark(text, nil)
+	}
+	f := reading.Failure
+	if f == nil {
+		return
+	}
+	if f.Offline {
+		k.meet(f.Partition)
+		k.PutPartitionState(f.Partition, model.OfflinePartition)
+	}
+	k.noteUnreached(f.Logged)
+	k.entry.failure = f
+	k.step(&model.Log{Logger: "kafka", Level: f.Level, Text: f.What})
+}
+
+func (k *logCluster) step(s model.Step) {
 	if e := k.entry; s != nil {
 		e.Step = s
 		k.take(k.p, e)
 	}
 }
 
-func (k *kafka) remark(text string, _ []string) {
+func (k *logCluster) remark(text string, _ []string) {
 	e := k.entry
 	e.Input = &model.Remarked{Text: logtext.Shown(text)}
 	k.p.emit(e)
 }
 
-func (k *kafka) replicaMoved(_ string, m []string) {
+func (k *logCluster) replicaMoved(_ string, m []string) {
 	tp := logtext.Partition(m[2])
 	known := k.KnowsTopic(tp.Topic)
 	if k.step(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
@@ -141,7 +152,7 @@ func (k *kafka) replicaMoved(_ string, m []string) {
 	}
 }
 
-func (k *kafka) partitionMoved(text string, m []string) {
+func (k *logCluster) partitionMoved(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	move, ok := journal.Transition(tp.String(), m[2], m[3], "").(*model.MovePartition)
 	if !ok {
@@ -158,6 +169,7 @@ func (k *kafka) partitionMoved(text string, m []string) {
 	k.noteUnclean(tp, before, move.Leadership)
 	switch {
 	case move.To == model.NonExistentPartition:
+		k.triage.NoteDeletion(k.line, tp.Topic)
 		k.deleted[tp.Topic] = true
 	case move.To == model.NewPartition:
 		delete(k.deleted, tp.Topic)
@@ -169,14 +181,14 @@ func (k *kafka) partitionMoved(text string, m []string) {
 	}
 }
 
-func (k *kafka) assign(tp model.TopicPartition, replicas []int32) {
+func (k *logCluster) assign(tp model.TopicPartition, replicas []int32) {
 	if replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
 		k.meet(tp)
 		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}
 }
 
-func (k *kafka) reassigned(text string, m []string) {
+func (k *logCluster) reassigned(text string, m []string) {
 	k.remark(text, nil)
 	f := fieldsIn(text)
 	k.assign(logtext.Partition(m[1]), f.replicas())
@@ -186,11 +198,18 @@ func (k *kafka) reassigned(text string, m []string) {
 var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
 
 // replicasListed may be the only line that says where the replicas of an offline partition are.
-func (k *kafka) replicasListed(_ string, m []string) {
+func (k *logCluster) replicasListed(_ string, m []string) {
 	for _, entry := range listedReplicas.FindAllStringSubmatch(m[1], -1) {
 		if tp := logtext.Partition(entry[1]); k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
 			k.assign(tp, logtext.Numbers(entry[2]))
 		}
+	}
+}
+
+// noteUnclean takes two states of a partition, each of which may be nil.
+func (k *logCluster) noteUnclean(tp model.TopicPartition, was, is *model.LeaderIsrAndControllerEpoch) {
+	if isUnclean(was, is) && was.PartitionEpoch != unknown {
+		k.triage.NoteUncleanElection(k.line, tp)
 	}
 }
 
@@ -205,7 +224,7 @@ func isNewer(l, known *model.LeaderIsrAndControllerEpoch) bool {
 	return !slices.Equal(l.ISR, known.ISR)
 }
 
-func (k *kafka) leadershipNamed(text string, m []string) {
+func (k *logCluster) leadershipNamed(text string, m []string) {
 	tp, f := logtext.Partition(m[1]), fieldsIn(text)
 	l := f.leadership()
 	switch {
@@ -217,7 +236,7 @@ func (k *kafka) leadershipNamed(text string, m []string) {
 	case k.deleted[tp.Topic] && l.LeaderEpoch == 0 && !k.IsQueued(tp.Topic): // it was created again
 		delete(k.deleted, tp.Topic)
 		k.DropTopic(tp.Topic)
-	case k.deleted[tp.Topic] && !k.KnowsTopic(tp.Topic):
+	case k.isGone(tp.Topic):
 		return
 	}
 	known := k.Leadership(tp)
@@ -242,7 +261,7 @@ func (k *kafka) leadershipNamed(text string, m []string) {
 	}
 }
 
-func (k *kafka) brokersListed(text string, m []string) {
+func (k *logCluster) brokersListed(text string, m []string) {
 	k.remark(text, nil)
 	for _, id := range k.LiveOrShuttingDown() {
 		k.RemoveBroker(id)
@@ -252,16 +271,28 @@ func (k *kafka) brokersListed(text string, m []string) {
 	}
 	k.listed = true
 	live := k.LiveOrShuttingDown()
+	k.triage.NoteLiveBrokers(k.line, live)
 	k.stopTrying(func(l link) bool { return !slices.Contains(live, l.broker) })
 }
 
-func (k *kafka) elected(text string, m []string) {
+func (k *logCluster) elected(text string, m []string) {
 	k.remark(text, nil)
 	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(strings.Fields(text)[0]), Epoch: logtext.Number(m[1])}
 	k.stopTrying(func(l link) bool { return l.controller != k.controller.ID })
 }
 
-func (k *kafka) deletionsQueued(text string, m []string) {
+// resigned is also logged by brokers that were not the controller, when they stop or lose their session.
+func (k *logCluster) resigned(text string, _ []string) {
+	switch id := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller ")); {
+	case k.controller.Status != model.ControllerActive:
+		k.remark(text, nil)
+	case k.controller.ID == id:
+		k.remark(text, nil)
+		k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoLeader, Epoch: k.controller.Epoch}
+	}
+}
+
+func (k *logCluster) deletionsQueued(text string, m []string) {
 	k.remark(text, nil)
 	for topic := range strings.SplitSeq(m[1], ",") {
 		k.AddTopic(topic)
@@ -269,37 +300,34 @@ func (k *kafka) deletionsQueued(text string, m []string) {
 	}
 }
 
-func (k *kafka) deletionsHalted(text string, m []string) {
+func (k *logCluster) deletionsHalted(text string, m []string) {
 	k.deletionsQueued(text, m)
 	why := cmp.Or(map[string]model.IneligibleReason{"offline": model.OfflineReplicas, "": model.ReplicaDeletionFailed}[m[2]], model.ReassignmentInProgress)
 	for topic := range strings.SplitSeq(m[1], ",") {
 		k.MarkIneligible(topic, why)
-		k.countHalted(topic)
+		k.triage.NoteHaltedDeletion(k.line, topic)
 	}
 }
 
 // deletionPutOff may be the only sign of a deletion that was requested before the log begins. It has no reason.
-func (k *kafka) deletionPutOff(_ string, m []string) {
+func (k *logCluster) deletionPutOff(_ string, m []string) {
 	k.remark("the deletion of "+m[1]+" is put off, because the topic is marked as ineligible: "+
 		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
 	k.AddTopic(m[1])
 	k.QueueTopicDeletion(m[1])
-	k.countHalted(m[1])
+	k.triage.NoteHaltedDeletion(k.line, m[1])
 }
 
-func (k *kafka) countHalted(topic string) {
-	k.countAbout(haltedDeletion, subjects{topics: []string{strings.Clone(topic)}}, "")
-}
-
-func (k *kafka) deletionDone(text string, m []string) {
+func (k *logCluster) deletionDone(text string, m []string) {
 	k.remark(text, nil)
 	k.deleted[m[1]] = true
+	k.triage.NoteDeletion(k.line, m[1])
 	maps.DeleteFunc(k.isrOnly, func(tp model.TopicPartition, _ *model.LeaderIsrAndControllerEpoch) bool { return tp.Topic == m[1] })
 	k.DropTopic(m[1])
 }
 
 // uncached is all that a broker's own log says of a deletion.
-func (k *kafka) uncached(text string, m []string) {
+func (k *logCluster) uncached(text string, m []string) {
 	if topic := logtext.Partition(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
 		k.deletionDone(text, []string{text, topic})
 	}

@@ -19,7 +19,7 @@ type link struct{ controller, broker int32 }
 var linkLine = regexp.MustCompile(`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
 
 func linkIn(text string) (l link, ok bool) {
-	if !strings.Contains(text, " (id: ") {
+	if !strings.Contains(text, "(id: ") {
 		return l, false
 	}
 	m := linkLine.FindStringSubmatch(text)
@@ -30,28 +30,28 @@ func linkIn(text string) (l link, ok bool) {
 }
 
 // noteUnreached takes any warning.
-func (k *kafka) noteUnreached(text string) {
+func (k *logCluster) noteUnreached(text string) {
 	if l, ok := linkIn(text); ok && k.unreached[l] == 0 {
 		k.unreached[l] = k.entry.At
 	}
 }
 
-func (k *kafka) reached(text string, _ []string) {
+func (k *logCluster) reached(text string, _ []string) {
 	if l, ok := linkIn(text); ok && k.unreached[l] != 0 {
 		took := time.Duration(k.entry.At-k.unreached[l]) * time.Millisecond
 		delete(k.unreached, l)
-		k.reachedAt[l] = k.entry.At
+		k.triage.NoteReached(k.line, l.broker)
 		k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over", l.controller, l.broker, took), nil)
 	}
 }
 
 // stopTrying forgets links that are no longer needed.
-func (k *kafka) stopTrying(gone func(link) bool) {
+func (k *logCluster) stopTrying(gone func(link) bool) {
 	maps.DeleteFunc(k.unreached, func(l link, _ int64) bool { return gone(l) })
 }
 
 // reportUnreached is for the end of the logs.
-func (k *kafka) reportUnreached() {
+func (k *logCluster) reportUnreached() {
 	k.entry = Entry{}
 	k.entry.At = k.p.at
 	byIDs := func(a, b link) int {
@@ -59,13 +59,5 @@ func (k *kafka) reportUnreached() {
 	}
 	for _, l := range slices.SortedFunc(maps.Keys(k.unreached), byIDs) {
 		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning", l.controller, l.broker), nil)
-	}
-}
-
-// fetcherEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
-// Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
-func (k *kafka) fetcherEnded(_ string, m []string) {
-	if t := k.problems.tallies[tallyKey{kind: failedFetch, writer: k.line.Writer(), peer: logtext.Number(m[1])}]; t != nil {
-		t.endsUnanswered = false
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/triage"
 	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -74,22 +75,15 @@ func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options,
 // whyNoLines is nil if nothing more is known than that the file has no line of Kafka's. An error that was copied without
 // its time can't be replayed, but it can be explained.
 func whyNoLines(logs *logsRead) error {
-	logged := logs.Untimed
-	switch kind := kindOf(logged); {
+	switch explanation := triage.Explain(logs.Untimed); {
 	case logs.Unread() != "":
 		return errors.New(logs.Unread())
-	case kind == nil && !logs.UntimedWarning:
-		return nil
-	case kind == nil || kind.course == routine:
+	case explanation != "":
+		return errors.New(model.Printable(logs.name + " has no line with a time, so it can't be replayed. " + explanation))
+	case logs.UntimedWarning:
 		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
-	default:
-		s := kind.subjectsIn(logged, unknown)
-		text := fmt.Sprintf("%s has no line with a time, so it can't be replayed. Its first problem: %s. Cause: %s", logs.name, s.fill(kind.title), s.fill(kind.cause))
-		if kind.next != "" {
-			text += ". Next: " + s.fill(kind.next)
-		}
-		return errors.New(model.Printable(text))
 	}
+	return nil
 }
 
 // ErrNotAlone refuses a journal or a bundle among other files.

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/debug/kafkalog"
+	"kstate/internal/debug/triage"
 	"kstate/internal/progress"
 	"kstate/internal/query"
 	"kstate/internal/zk/znodes"
@@ -30,8 +31,8 @@ type Entry struct {
 	Who   string // empty if that is not known
 	Doubt string // the kind, if the record says what is damaged or missing: torn, damaged, missing, ...
 
-	failure   *failure      // if it is a warning or an error in Kafka's logs
-	announced *announcement // if a leader has logged which ISR it changes
+	failure   *triage.Failure // if it is a warning or an error in Kafka's logs
+	announced *announcement   // if a leader has logged which ISR it changes
 }
 
 // clusterState is the cluster while a source is played.

@@ -31,9 +31,14 @@ type problemKind struct {
 	course       course
 	every        time.Duration // Kafka logs it again within this time while it lasts; 0 if it logs it once
 	patience     time.Duration // how long it may take to pass; 0 for usualPatience
+	outcome      outcome       // may be nil
 
 	causes   effect // problems that are its effects, if they begin at the same time
 	effectOf effect
+
+	// reword gives a cause and a next step that fit the lines of one problem better; empty if the usual ones do. It may
+	// be nil.
+	reword func(p *problem) (cause, next string)
 
 	// explain words the meaning of one line about a partition, where that says more than the title. It may be nil.
 	explain func(tp model.TopicPartition, logged string) string
@@ -93,9 +98,10 @@ func means(format string) func(model.TopicPartition, string) string {
 // restart keeps a step that stops a broker behind the check that protects its partitions.
 const restart = "restart the broker, once kstate check --if-down {id} allows it"
 
-const unknown = -1
-
-const shortRun = 5 * time.Minute
+// problemKinds are tried in their order. An exception that names a cause comes before the lines that carry it.
+var problemKinds = slices.Concat(resourceProblems, []*problemKind{interruptedWork}, startProblems, zooKeeperProblems, listenerProblems, securityProblems,
+	electionProblems, controllerProblems, []*problemKind{leaderlessClient},
+	replicaProblems, connectionProblems, diskProblems, exitProblems, routineWarnings)
 
 // gist leaves out the middle of a long message, which is a request or a list of partitions.
 func gist(text string) string {
@@ -104,6 +110,20 @@ func gist(text string) string {
 		return text
 	}
 	return text[:head] + " ... " + text[len(text)-tail:]
+}
+
+// kindOf is nil if kstate does not know a message.
+func kindOf(logged string) *problemKind {
+	ofClient := isOfClient(logged)
+	for _, kind := range problemKinds {
+		if kind.matches(logged) {
+			if ofClient && kind.course != routine && kind != leaderlessClient && !slices.Contains(resourceProblems, kind) {
+				return nil
+			}
+			return kind
+		}
+	}
+	return nil
 }
 
 func (kind *problemKind) matches(logged string) bool {

@@ -1,4 +1,4 @@
-package replay
+package triage
 
 import (
 	"regexp"
@@ -23,13 +23,13 @@ var controllerMoved = &problemKind{
 	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedSession,
 }
 
-// uncleanElection is a warning only before Kafka 1.1. Later it is told from two states, see noteUnclean.
+// uncleanElection is a warning only before Kafka 1.1. Later it is told from two states, see NoteUncleanElection.
 var uncleanElection = &problemKind{
 	logged:   []string{"No broker in ISR is alive for *potential data loss"},
 	title:    "the controller elected a leader of {partitions} that was not in sync: possible DATA LOSS",
 	cause:    "no in-sync replica was up, and unclean.leader.election.enable is true, or somebody has asked for that election",
 	next:     "copy the logs of the former leader before you start it: it drops the records that the new leader lacks",
-	severity: model.SeverityError,
+	severity: model.SeverityError, losesRecords: true,
 }
 
 // leaderlessClient is the commonest line in a client's log.
@@ -40,6 +40,15 @@ var leaderlessClient = &problemKind{
 	cause:    "that is normal while a topic is created. If it lasts, the topic has no leader, or the controller cannot reach the broker that the client has asked",
 	next:     "a client's log does not tell which: run kstate why topic {topic} --ask-brokers",
 	severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+}
+
+var offlinePartition = &problemKind{
+	logged:   []string{"from OfflinePartition to OnlinePartition", "NoReplicaOnlineException", "under strategy OfflinePartition"},
+	title:    "{partitions} went offline, and the controller could not elect a leader",
+	cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, or came back with another id",
+	next:     "start those brokers with their data and their ids; kstate audit names them, and finds a changed id",
+	severity: model.SeverityError, outcome: ledSince,
+	explain: means("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 }
 
 // electionProblems are the partitions that the controller could not give a leader. Kafka: ZkPartitionStateMachine,
@@ -80,13 +89,7 @@ var electionProblems = []*problemKind{
 		severity: model.SeverityWarning, outcome: ledSince,
 		explain: means("the reassignment of %s found no leader: no target replica is up and in sync"),
 	},
-	{
-		logged:   []string{"from OfflinePartition to OnlinePartition", "NoReplicaOnlineException", "under strategy OfflinePartition"},
-		title:    "{partitions} went offline, and the controller could not elect a leader",
-		cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, or came back with another id",
-		next:     "start those brokers with their data and their ids; kstate audit names them, and finds a changed id",
-		severity: model.SeverityError, outcome: ledSince, explain: (*kafka).staysOffline,
-	},
+	offlinePartition,
 	{
 		logged:   []string{"from NewPartition to OnlinePartition", "from New to Online"},
 		title:    "the controller could not give the new {partitions} a leader",
@@ -119,16 +122,18 @@ var haltedDeletion = &problemKind{
 	severity: model.SeverityWarning, course: passes, outcome: deletedSince,
 }
 
+var noLiveBroker = &problemKind{
+	logged:   []string{"Number of alive brokers '0'", "larger than available brokers: 0"},
+	title:    "{broker} knew of no live broker, not even itself",
+	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
+	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers tells which",
+	severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
+}
+
 // controllerProblems are its other failures, and what brokers lack without it. Kafka: KafkaController,
 // ControllerEventManager, ZkReplicaStateMachine, KafkaApis.
 var controllerProblems = []*problemKind{
-	{
-		logged:   []string{"Number of alive brokers '0'", "larger than available brokers: 0"},
-		title:    "{broker} knew of no live broker, not even itself",
-		cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
-		next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers tells which",
-		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
-	},
+	noLiveBroker,
 	{
 		logged: []string{"Number of alive brokers", "larger than available brokers"},
 		details: regexp.MustCompile(`alive brokers '(?P<live>\d+)'.*?factor '(?P<needed>\d+)|` +

@@ -1,4 +1,4 @@
-package replay_test
+package triage_test
 
 import "testing"
 

@@ -1,6 +1,8 @@
-package replay_test
+package triage_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -18,21 +20,43 @@ func TestALayoutKeepsTheRootCause(t *testing.T) {
 		`"name":"javax.net.ssl.SSLHandshakeException","message":"no","cause":{` +
 		`"name":"java.security.cert.CertificateExpiredException","message":"NotAfter: Tue Mar 04"}}}}` + "\n"
 	for name, log := range map[string]string{
-		"plain":        logOf(message + trace),
-		"rsyslog":      logOf(message + strings.NewReplacer("\n", "#012", "\t", "#011").Replace(trace)),
-		"escaped":      logOf(message + strings.NewReplacer("\n", `\n`, "\t", `\t`).Replace(trace)),
-		"from Windows": logOf(message + strings.ReplaceAll(trace, "\n", `\r\n`)),
-		"log4j 2":      nested,
+		"plain":             logOf(message + trace),
+		"rsyslog":           logOf(message + strings.NewReplacer("\n", "#012", "\t", "#011").Replace(trace)),
+		"escaped":           logOf(message + strings.NewReplacer("\n", `\n`, "\t", `\t`).Replace(trace)),
+		"newest line first": backwards(once(0, hasStarted) + during(1, 9, message+trace)),
+		"Filebeat":          fmt.Sprintf(`{"@timestamp":"2025-03-04T14:00:00.000Z","log":{"level":"WARN"},"message":%q,"kafka":{"log":{"trace":{"full":%q}}}}`, message, trace),
+		"from Windows":      logOf(message + strings.ReplaceAll(trace, "\n", `\r\n`)),
+		"log4j 2":           nested,
 	} {
 		says(t, name, summaryOf(log), "broker 2 presented an expired certificate", "NotAfter")
 	}
+}
+
+// backwards is a log as journalctl -r prints it.
+func backwards(log string) string {
+	lines := slices.Collect(strings.Lines(log))
+	slices.Reverse(lines)
+	return strings.Join(lines, "")
+}
+
+func TestThreadsThatDieWithoutATimeAreErrors(t *testing.T) {
+	for line, want := range map[string]string{
+		`Exception: java.lang.OutOfMemoryError thrown from the UncaughtExceptionHandler in thread "kafka-request-handler-2"`: "-Xmx",
+		`Exception in thread "kafka-scheduler-1" java.lang.OutOfMemoryError: Java heap space`:                                "-Xmx",
+		"java.lang.OutOfMemoryError: Java heap space":                                                                        "-Xmx",
+		`Exception in thread "x" java.lang.StrangeError`:                                                                     "cannot explain 1 line",
+	} {
+		says(t, line, summaryOf(logOf(hasStarted, idleLine)+line+"\n"), want, "!stopped by an error")
+	}
+	crash := "#\n# A fatal error has been detected by the Java Runtime Environment:\n#\n# It is saved as:\n# /var/log/hs_err_pid7.log\n"
+	says(t, "a crash", summaryOf(logOf(hasStarted)+crash), "/var/log/hs_err_pid7.log")
 }
 
 func TestTheLastWordsOfTheJVMAreAnError(t *testing.T) {
 	for line, want := range map[string]string{
 		"Terminating due to java.lang.OutOfMemoryError: Java heap space":        "-Xmx",
 		"kafka-1 | Aborting due to java.lang.OutOfMemoryError: Java heap space": "-Xmx",
-		"# A fatal error has been detected by the Java Runtime Environment:":    "exited with an error",
+		"# A fatal error has been detected by the Java Runtime Environment:":    "hs_err",
 	} {
 		says(t, line, summaryOf(once(0, hasStarted)+once(1, noConnection)+line+"\n"), "to act on", "stopped by an error at 14:00:01", want)
 	}
@@ -68,6 +92,8 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		exits     = "ERROR Shutdown broker because all log dirs in /d have failed"
 		unsafe    = "\njava.lang.InternalError: a fault occurred in a recent unsafe memory access operation"
 		overtaken = "WARN " + fetcher + "Reset fetch offset for partition a-1 from 5 to current leader's start offset 9"
+		noBroker  = "INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='a')\n" +
+			"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: 1 larger than available brokers: 0."
 		noOffsets = "INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='__consumer_offsets')\n" +
 			"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: 3 larger than available brokers: 1."
 	)
@@ -79,13 +105,22 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		log  string
 		want []string
 	}{
-		"a truncation": {logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 40", falls), []string{"dropped records of a-1", "DATA LOSS"}},
+		"a truncation":                {logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 40", falls), []string{"dropped records of a-1", "DATA LOSS"}},
+		"a truncation of a large log": {once(0, "INFO "+ofLog+"Truncating to offset 40") + once(90, falls), []string{"DATA LOSS"}},
 		"an unclean election": {logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=2)"),
 			[]string{"a-1 that was not in sync"}},
 		"no offsets topic": {during(0, 100, noOffsets), []string{"needs 3 brokers"}},
-		"a loop":           {loop, []string{"started again and again (5 times, 14:00:00 to", "probe"}},
-		"retention":        {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart does not help"}},
-		"a client":         {during(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"), []string{"kstate why topic a "}},
+		"no live broker":   {during(0, 100, noBroker), []string{"knew of no live broker", "advertised"}},
+		"its own name": {logOf("ERROR Processor got uncaught exception.\njava.lang.ExceptionInInitializerError\nCaused by: java.net.UnknownHostException: k3: not known",
+			"ERROR Processor got uncaught exception.\njava.lang.NoClassDefFoundError: Could not initialize class kafka.network.RequestChannel$"), []string{"its own name, k3", "/etc/hosts"}},
+		"its own name, at the start": {logOf("ERROR Fatal error during KafkaServer startup.\njava.net.UnknownHostException: k3: k3: not known"), []string{"its own name, k3"}},
+		"stopped while it starts": {logOf("INFO starting", "INFO Recovering 3 logs from /d since no clean shutdown file was found", shuttingDown,
+			"ERROR Fatal error during KafkaServer shutdown.\njava.lang.IllegalStateException: Kafka server is still starting up, cannot shut down!", "ERROR Halting Kafka."),
+			[]string{"stopped from outside", "probe"}},
+		"one exit, logged twice": {logOf("ERROR Fatal error during KafkaServer startup.\njava.lang.StrangeException: no", "ERROR Exiting Kafka."), []string{"StrangeException"}},
+		"a loop":                 {loop, []string{"started again and again (5 times, 14:00:00 to", "probe"}},
+		"retention":              {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart does not help"}},
+		"a client":               {during(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"), []string{"kstate why topic a "}},
 		"a directory with two exceptions": {logOf("ERROR Error while writing to checkpoint file /d/x\njava.io.FileNotFoundException: /d/x.tmp (Not a directory)",
 			"ERROR Error while writing to highwatermark file in directory /d\norg.apache.kafka.common.errors.KafkaStorageException: Error"), []string{"read or write in /d", "Not a directory"}},
 		"a directory": {logOf(offline, exits), []string{"took /d offline", "Effects: broker 3 shut down"}},
@@ -103,11 +138,13 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		says(t, name, summaryOf(c.log), append([]string{"1 problem to act on"}, c.want...)...)
 	}
 	for name, log := range map[string]string{
-		"a high watermark falls by itself": once(0, "INFO "+ofLog+"Truncating to offset 40") + once(60, falls),
-		"a change of the ISR was missed":   logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=3)"),
-		"deletion is off":                  logOf(hasStarted, "INFO [Topic Deletion Manager 3] Removing Set() since delete topic is disabled"),
-		"a new replica":                    logOf(hasStarted, overtaken),
-		"a loop has ended":                 loop + once(300, "INFO starting") + once(305, hasStarted) + once(2000, idleLine),
+		"a high watermark falls after a new state": logOf("INFO "+ofLog+"Truncating to offset 40", "INFO [ReplicaFetcherManager on broker 3] Removed fetcher for partitions Set(a-1)", falls),
+		"it stays above the last truncation":       logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 30", falls),
+		"a change of the ISR was missed":           logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=3)"),
+		"deletion is off":                          logOf(hasStarted, "INFO [Topic Deletion Manager 3] Removing Set() since delete topic is disabled"),
+		"a client asks for too many replicas":      once(0, hasStarted) + during(0, 100, strings.Replace(noOffsets, "__consumer_offsets", "a", 1)),
+		"a new replica":                            logOf(hasStarted, overtaken),
+		"a loop has ended":                         loop + once(300, "INFO starting") + once(305, hasStarted) + once(2000, idleLine),
 	} {
 		says(t, name, summaryOf(log), "nothing to act on")
 	}
@@ -125,7 +162,7 @@ func TestAnAllClearIsEarned(t *testing.T) {
 		"an unknown warning":  {logOf(hasStarted, "WARN something new"), []string{never, "cannot explain 1 line", "something new", "Next: read"}},
 		"it is still loading": {logOf("INFO Loading logs."), []string{never, "not serving"}},
 		"it may go on":        {during(0, 5, noConnection), []string{never, "not known to be over"}},
-		"after what is over":  {during(0, 5, noConnection) + once(60, "ERROR something new"), []string{never, "Not explained", "Over:"}},
+		"after what is over":  {during(0, 5, noConnection) + once(60, "ERROR something new"), []string{never, "Not explained", "Earlier:"}},
 	} {
 		says(t, name, summaryOf(c.log), c.want...)
 	}
@@ -137,17 +174,4 @@ func TestARecoveryIsNoEffectOfWhatFollowsIt(t *testing.T) {
 		once(3, hasStarted+" (kafka.server.KafkaServer)") +
 		once(9, "ERROR [KafkaApi-3] Unexpected error handling request (kafka.server.KafkaApis)\njava.lang.OutOfMemoryError: Java heap space")
 	says(t, "the summary", summaryOf(log), "ran out of heap", "had to recover logs", "!Effects")
-}
-
-func TestAFaultOfAnEarlierStart(t *testing.T) {
-	const (
-		noHeap  = "ERROR Fatal error during KafkaServer startup. Prepare to shutdown\njava.lang.OutOfMemoryError: Java heap space"
-		damaged = "ERROR Error while reading checkpoint file /d/x\njava.io.IOException: Malformed line in checkpoint file (/d/x)"
-		fenced  = "WARN " + fetcher + "Partition a-1 marked as failed"
-	)
-	for name, first := range map[string]string{"heap": once(1, noHeap), "checkpoint": once(1, hasStarted) + once(2, damaged)} {
-		restarted := once(0, "INFO starting") + first + once(10, "INFO starting") + once(15, hasStarted) + once(20, fenced)
-		says(t, name+", just restarted", summaryOf(restarted), "To act on", "!Effects")
-		says(t, name+", later", summaryOf(restarted+once(50, idleLine)), "has run for 35 s without it", "!Effects")
-	}
 }

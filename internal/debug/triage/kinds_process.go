@@ -1,4 +1,4 @@
-package replay
+package triage
 
 import (
 	"regexp"
@@ -56,6 +56,20 @@ var resourceProblems = []*problemKind{
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
+		logged:   []string{"A fatal error has been detected by the Java Runtime"},
+		title:    "the JVM of {broker} crashed",
+		cause:    "a fault in the JVM or in native code; SIGBUS may also come from an index that is mapped from a full or failed disk",
+		next:     "read the signal and the problematic frame in the JVM's report, an hs_err file; then start the broker",
+		severity: model.SeverityError, quoted: true,
+	},
+	{
+		logged:   []string{"There is insufficient memory for the Java Runtime"},
+		title:    "the JVM of {broker} got no more memory from the machine",
+		cause:    "the heap is larger than the free memory of the machine or the container, or the process reached vm.max_map_count",
+		next:     "read the JVM's report, an hs_err file; lower -Xmx in KAFKA_HEAP_OPTS or add memory, then start the broker",
+		severity: model.SeverityError,
+	},
+	{
 		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
 		title:    "{broker} got an I/O error from the disk of {dir}",
 		cause:    "the disk, its file system or its mount has failed",
@@ -81,13 +95,41 @@ var resourceProblems = []*problemKind{
 		title:    "{broker} may not use a file or a directory",
 		cause:    "it belongs to another user, as after a start as root or with a new volume; this is no fault of the disk",
 		next:     "give the path to the user that runs the broker (chown -R, or fsGroup in Kubernetes), then start the broker",
-		severity: model.SeverityError, causes: anyFailure, quoted: true, outcome: startedSince,
+		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
+}
+
+// stoppedAtStart is how Kafka answers SIGTERM before it has started. Kafka: KafkaServer.shutdown.
+var stoppedAtStart = &problemKind{
+	logged: []string{"still starting up, cannot shut down"},
+	title:  "{broker} was told to stop before it had started",
+	cause:  "something outside sent SIGTERM while it loaded its logs or waited for ZooKeeper, such as a liveness probe or the service manager's timeout",
+	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; " +
+		"otherwise the next start ends alike, because a recovery begins anew",
+	severity: model.SeverityError, causes: failedProcess,
 }
 
 // startProblems are why a broker exits at its start. Kafka: KafkaZkClient.CheckedEphemeral, KafkaServer.startup,
 // MetaPropertiesEnsemble.verify, LogManager, SocketServer.
 var startProblems = []*problemKind{
+	stoppedAtStart,
+	{ // InetAddress.getLocalHost gives the name twice
+		logged: []string{"UnknownHostException: "},
+		details: regexp.MustCompile(`UnknownHostException: (?P<host>[\w.-]+): [\w.-]+: |` +
+			`ExceptionInInitializerError.*UnknownHostException: (?P<host>[\w.-]+)`),
+		strict:   true,
+		title:    "the machine of {broker} cannot resolve its own name, {host}",
+		cause:    "that name is in neither /etc/hosts nor DNS; until it is, the broker does not start, or handles no request",
+		next:     "add {host} to /etc/hosts or DNS, and start the broker anew",
+		severity: model.SeverityError, causes: failedProcess | failedLookup,
+	},
+	{
+		logged:   []string{"Could not initialize class kafka.network.RequestChannel"},
+		title:    "{broker} could not handle requests",
+		cause:    "a class failed to load at the first request, most often because the machine cannot resolve its own name",
+		next:     "add the output of hostname to /etc/hosts or DNS, and start the broker anew",
+		severity: model.SeverityError, every: timedOut, effectOf: failedLookup,
+	},
 	{
 		logged: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
 			"Fatal error during KafkaServer*NodeExistsException"},
@@ -161,12 +203,28 @@ var startProblems = []*problemKind{
 	},
 }
 
+// exitPhrases are logged by a broker that exits because of an error.
+var exitPhrases = []string{
+	"Fatal error during KafkaServer", "Exiting Kafka", "Halting Kafka", "Shutdown broker because", "Halting broker because",
+	"Halting due to", "because log truncation is not allowed", "Disk error while replicating data", "Error writing to highwatermark file",
+	"Error deleting the log for partition", "still starting up, cannot shut down",
+	"Terminating due to java.", "Aborting due to java.", "by the Java Runtime Environment", "for the Java Runtime Environment",
+}
+
 // unknownExit is for the exitPhrases whose exception kstate does not know.
 var unknownExit = &problemKind{
 	title:    "{broker} exited with an error",
 	cause:    "the exception that Kafka logged",
 	next:     "correct what it names, and start the broker",
 	severity: model.SeverityError, effectOf: failedProcess, outcome: startedSince, quoted: true,
+}
+
+var forcedShutdown = &problemKind{
+	logged:   []string{"Proceeding to do an unclean shutdown"},
+	title:    "{broker} shut down without handing over all leaders",
+	cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
+	next:     "start the broker again; before the next stop, ask kstate check --if-down {id}",
+	severity: model.SeverityWarning, outcome: startedSince,
 }
 
 // exitProblems are a configuration that Kafka refuses, and the problems of a shutdown. Kafka: KafkaConfig.validateValues,
@@ -189,13 +247,7 @@ var exitProblems = []*problemKind{
 		next:     "start it; it recovers its logs first, which takes longer",
 		severity: model.SeverityWarning, effectOf: failedProcess, outcome: startedSince, quoted: true,
 	},
-	{
-		logged:   []string{"Proceeding to do an unclean shutdown"},
-		title:    "{broker} shut down without handing over all leaders",
-		cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
-		next:     "start the broker again; before the next stop, ask kstate check --if-down {id}",
-		severity: model.SeverityWarning, outcome: startedSince,
-	},
+	forcedShutdown,
 	{
 		logged:   []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
 		title:    "{broker} had to repeat the request for a controlled shutdown",
@@ -210,10 +262,10 @@ var uncleanStop = &problemKind{
 	cause: "the run before was killed, crashed, had too little time to stop, or had a failed log directory",
 	next: "if the recovery still runs, let it finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
 		"out-of-memory killer; a service or a pod needs enough time to stop",
-	severity: model.SeverityWarning, effectOf: failedStorage, outcome: recoveredSince,
+	severity: model.SeverityWarning, outcome: recoveredSince,
 }
 
-// startLoop is told from the starts, see kafka.countStart.
+// startLoop is told from the starts, see judge.findLoops.
 var startLoop = &problemKind{
 	title:    "{broker} was started again and again",
 	cause:    "something outside stops it soon after each start, such as a liveness probe, the service manager, or the out-of-memory killer",
@@ -244,6 +296,20 @@ var routineWarnings = []*problemKind{
 			"out of range; reset offset to",                    // before 1.1; the warning before it tells what has happened
 			// Before 2.6, a tool has asked about a replica that the broker does not have, or not yet.
 			"Error while responding to offset request*ReplicaNotAvailableException",
+		},
+		course: routine,
+	},
+	{ // what clients cause, mostly while leaders and coordinators move; they try again
+		logged: []string{
+			"Failed to write empty metadata for group", "Failed to persist metadata for group", "Sending empty assignment to member",
+			"Setting empty assignments for members", "has received offset commits from consumers as well", "Attempt to add rejoining member",
+			"Attempted to load offsets and group metadata from*but found no log", "Attempted to load transaction metadata from*but found no log",
+			"with buffer larger", "to dead queue for txn partition", "Unloaded transaction metadata",
+			"The coordinator failed to write an epoch fence transition", "Rollback of ongoing transaction*was cancelled due to",
+			"AddPartitionsToTxnRequest failed for node*with a network exception", "Timed out when requesting AllocateProducerIds",
+			"Our broker ID is not yet known by the controller", "Our broker currentBlockCount was stale",
+			"caused truncation of conflicting entries", "Error registering AppInfo mbean", "Error unregistering AppInfo mbean",
+			"Unexpected error from*Connection reset by peer", "Unexpected error from*Broken pipe", "Failed to send SSL Close message",
 		},
 		course: routine,
 	},

@@ -1,8 +1,10 @@
-package replay
+package triage
 
 import (
+	"fmt"
 	"regexp"
 
+	"kstate/internal/debug/logtext"
 	"kstate/model"
 )
 
@@ -17,13 +19,13 @@ var (
 		next:     "read the follower's server.log with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
 		recurs:   "it drops out again and again",
 		reword:   blameLeader,
-		severity: model.SeverityWarning, course: passes, outcome: inSyncSince,
+		severity: model.SeverityWarning, course: passes, effectOf: stalledBroker, outcome: inSyncSince,
 	}
 	staleZnodeVersion = &problemKind{
 		title:    "{broker} could not write the ISR of {partitions}",
 		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
 		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move has it sent again",
-		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut,
+		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut, effectOf: failedSession,
 	}
 )
 
@@ -33,17 +35,17 @@ var stoppedFollower = &problemKind{
 	title:    "{broker} stopped fetching {partitions}",
 	cause:    "the leader has a newer epoch, or the fetcher met an error; it goes on when the controller sends the partition's next state",
 	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers says whether the replica is still behind",
-	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage, outcome: toldSince,
+	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage | stalledBroker, outcome: toldSince,
 	explain: means("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
 }
 
-// droppedRecords is also told from a high watermark that falls right after a truncation, see kafka.truncated.
+// droppedRecords is also told from a high watermark that falls right after a truncation, see Reader.truncated.
 var droppedRecords = &problemKind{
 	logged:   []string{"Truncating *below high watermark", "ReplicaFetcher*eset*fetch offset*leader*s latest offset"},
 	title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
 	cause:    "the leader had a shorter log, as after an unclean election, a crash, or a start with an empty disk",
 	next:     "kstate history partition {partition} shows the election; copy the log of any replica that has not started since",
-	severity: model.SeverityError, quoted: true,
+	severity: model.SeverityError, losesRecords: true, quoted: true,
 }
 
 // replicaProblems are those of leaders and followers. Kafka: ReplicaManager, Partition, AbstractFetcherThread,
@@ -54,7 +56,7 @@ var replicaProblems = []*problemKind{
 		title:    "{broker} refused {partitions}: the log has another topic id than the controller sends",
 		cause:    "the topic id in ZooKeeper has changed, as when an old tool rewrites the znode, or the log is that of an earlier topic with this name",
 		next:     compareTopicIDs,
-		severity: model.SeverityError, explain: refuses("its log has another topic ID, as from an earlier topic with this name"),
+		severity: model.SeverityError, eachStart: true, refusal: "its log has another topic ID, as from an earlier topic with this name",
 	},
 	{
 		logged: []string{"INCONSISTENT_TOPIC_ID", "UNKNOWN_TOPIC_ID", "InconsistentTopicIdException", "UnknownTopicIdException", "FetchSessionTopicIdException"},
@@ -69,7 +71,7 @@ var replicaProblems = []*problemKind{
 		title:    "{partitions} refused writes with acks=all: too few replicas were in sync",
 		cause:    "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
 		next:     "kstate why partition {partition} names the missing replicas, and what brings them back",
-		severity: model.SeverityError, every: timedOut, explain: (*kafka).tooFewInSync,
+		severity: model.SeverityError, every: timedOut, explain: tooFewInSync,
 	},
 	{
 		logged:   []string{"Exiting because log truncation is not allowed"},
@@ -121,7 +123,7 @@ var replicaProblems = []*problemKind{
 		title:    "{broker} refused the controller's requests for {partitions}",
 		cause:    "their log directory has failed, so they get no role here, and a deletion waits",
 		next:     findDiskError,
-		severity: model.SeverityError, effectOf: failedStorage, outcome: startedSince, explain: refuses("a log directory has failed"),
+		severity: model.SeverityError, effectOf: failedStorage, refusal: "a log directory has failed",
 	},
 	{
 		logged: []string{"Skipped the become-leader state change", "Skipped the become-follower state change", "Error while processing LeaderAndIsr request",
@@ -129,14 +131,14 @@ var replicaProblems = []*problemKind{
 		title:    "{broker} could not apply the controller's request for {partitions}",
 		cause:    "the exception that Kafka logged; the controller does not send the request again",
 		next:     "kstate audit --ask-brokers finds the partitions that this broker does not serve",
-		severity: model.SeverityError, outcome: startedSince, quoted: true, explain: refuses("it could not apply the controller's request"),
+		severity: model.SeverityError, quoted: true, refusal: "it could not apply the controller's request",
 	},
 	{
 		logged:   []string{"cannot become follower since the new leader"},
 		title:    "{broker} could not follow {partitions}",
 		cause:    "the broker knew no live leader: the partition is offline, or the leader has just stopped",
 		next:     "kstate why partition {partition} says whether it has a leader now",
-		severity: model.SeverityWarning, course: passes, outcome: ledSince,
+		severity: model.SeverityWarning, course: passes, outcome: followedSince,
 		explain: means("the broker cannot follow %s: it knows no live leader"),
 	},
 	{
@@ -170,14 +172,14 @@ var replicaProblems = []*problemKind{
 		title:    "the thread with which {broker} changes ISRs died",
 		cause:    "the exception that Kafka logged, as after the rollback of a migration; no follower joins or leaves the ISRs that it leads",
 		next:     "only a new process has that thread again: " + restart,
-		severity: model.SeverityError, outcome: startedSince, quoted: true,
+		severity: model.SeverityError, quoted: true,
 	},
 	{
 		logged:   []string{"ReplicaFetcher*Error due to"},
 		title:    "a fetcher thread of {broker} died",
 		cause:    "the exception that Kafka logged; all partitions of that thread fall behind, and it is not started again",
 		next:     restart,
-		severity: model.SeverityError, effectOf: failedReplica, outcome: startedSince, quoted: true,
+		severity: model.SeverityError, effectOf: failedReplica, quoted: true,
 	},
 	{
 		logged:   []string{"Unexpected error occurred while processing data", "Unexpected error occurred during truncation"},
@@ -211,4 +213,20 @@ func blameLeader(p *problem) (cause, next string) {
 	}
 	return "they dropped out together, so probably their leader, {broker}, stalled or was cut off",
 		"look at {broker} first: its GC log, its disk and its network. Then read the followers' server.log with kstate replay"
+}
+
+var (
+	tooFewByCount = regexp.MustCompile(`is \[(\d+)\], below required minimum \[(\d+)`)
+	tooFewByList  = regexp.MustCompile(`ISR \w*[(\[]([\d, ]*)[)\]] is insufficient to satisfy the min.isr requirement of (\d+)`)
+)
+
+func tooFewInSync(tp model.TopicPartition, logged string) string {
+	text := tp.String() + " refuses writes with acks=all: too few replicas are in sync"
+	if m := tooFewByCount.FindStringSubmatch(logged); m != nil {
+		return fmt.Sprintf("%s (%s, and it needs %s)", text, m[1], m[2])
+	}
+	if m := tooFewByList.FindStringSubmatch(logged); m != nil {
+		return fmt.Sprintf("%s (%d, and it needs %s)", text, len(logtext.Numbers(m[1])), m[2])
+	}
+	return text
 }

@@ -1,4 +1,4 @@
-package replay
+package triage
 
 import (
 	"regexp"
@@ -12,14 +12,15 @@ var (
 		title:    "{broker} heard nothing from ZooKeeper for a while",
 		cause:    "the broker stalled, as in a garbage collection, or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
-		severity: model.SeverityWarning, course: passes, outcome: reconnectedSince,
+		severity: model.SeverityWarning, course: passes, causes: stalledBroker, effectOf: failedSession, outcome: reconnectedSince,
 	}
 	expiredSession = &problemKind{
 		title: "the ZooKeeper session of {broker} expired",
 		cause: "ZooKeeper heard nothing for zookeeper.session.timeout.ms, so the cluster counted the broker as down and moved its leaders",
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
-		severity: model.SeverityError, causes: failedSession, outcome: registeredSince,
+		recurs:   "it expires again and again",
+		severity: model.SeverityError, causes: failedSession | stalledBroker, outcome: registeredSince,
 	}
 )
 
@@ -78,6 +79,29 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} could not finish some work, because the ZooKeeper session had expired",
 		cause:    "the broker opens a new session, and the next controller takes the work up again",
 		severity: model.SeverityInfo, course: passes, effectOf: failedSession,
+	},
+}
+
+// refusedClient finds the address in a line such as "Failed authentication with k1/10.0.0.1 (reason)".
+var refusedClient = regexp.MustCompile(`Failed authentication with [^/\s]*/?(?P<client>[\w.:%\[\]-]+) `)
+
+// listenerProblems are incoming connections that a broker has refused. Kafka: Selector.pollSelectionKeys.
+var listenerProblems = []*problemKind{
+	{
+		logged:   []string{"[SocketServer *Failed authentication with *(SSL handshake failed"},
+		details:  refusedClient,
+		title:    "{clients} failed the TLS handshake with {broker}",
+		cause:    "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has none that is accepted; it may also be a scanner",
+		next:     "read the log of the program at that address, which has the reason, and check its security.protocol, truststore and keystore",
+		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut,
+	},
+	{
+		logged:   []string{"[SocketServer *Failed authentication with "},
+		details:  refusedClient,
+		title:    "{clients} failed to log in to {broker}",
+		cause:    "that client or broker has a wrong user name, password or SASL mechanism, or does not use SASL",
+		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
+		severity: model.SeverityWarning, course: passes, every: timedOut, patience: timedOut, quoted: true,
 	},
 }
 
@@ -207,7 +231,17 @@ var failedFetch = &problemKind{
 	title:    "{broker} could not fetch from {peer}",
 	cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
 	next:     checkPeer,
-	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, reword: byConnection,
+	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection | stalledBroker, outcome: peerStartedSince,
+	reword: byConnection,
+}
+
+var unreachedBroker = &problemKind{
+	logged:   []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
+	title:    "the controller could not reach {peer}",
+	cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
+	next:     checkPeer,
+	severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection | stalledBroker, outcome: reachedSince,
+	reword: byConnection,
 }
 
 // connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
@@ -240,21 +274,15 @@ var connectionProblems = []*problemKind{
 		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",
 		severity: model.SeverityError, quoted: true,
 	},
-	{
-		logged:   []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
-		title:    "the controller could not reach {peer}",
-		cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
-		next:     checkPeer,
-		severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection, outcome: reachedSince,
-		reword: byConnection,
-	},
+	unreachedBroker,
 	failedFetch,
 	{
 		logged:   []string{"Connection to node *could not be established", "Error connecting to node", "(channelId=*handshake is not completed"},
 		title:    "{broker} could not connect to {peer}",
 		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:     checkPeer,
-		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, reword: byConnection,
+		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, outcome: peerStartedSince,
+		reword: byConnection,
 	},
 	{
 		logged:   []string{"InvalidReceiveException"},

@@ -1,4 +1,4 @@
-package replay
+package triage
 
 import (
 	"regexp"
@@ -77,7 +77,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} cut off the damaged end of {partitions}",
 		cause:    "the last writes had not reached the disk at a crash, or files were deleted. The broker fetches them again if another replica leads",
 		next:     "if this was the only in-sync replica, these records are lost: kstate history partition {partition} shows who led",
-		severity: model.SeverityWarning, quoted: true,
+		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
 	},
 	{
 		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
@@ -98,7 +98,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} stopped compacting a log",
 		cause:    "the exception that Kafka logged; the log now grows until the disk is full",
 		next:     "correct what it names, then " + restart,
-		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
+		severity: model.SeverityWarning, quoted: true,
 	},
 	{
 		logged:   []string{"Error while changing replica dir", "Unable to alter log dirs"},

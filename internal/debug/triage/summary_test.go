@@ -1,6 +1,7 @@
-package replay_test
+package triage_test
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
@@ -10,16 +11,41 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
+	"kstate/internal/debug/triage"
 	"kstate/internal/limit"
 	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/userfile"
 )
 
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// logsOf reads logs as kstate replay does.
+func logsOf(texts ...string) *replay.Source {
+	var logs []userfile.Source
+	for i, text := range texts {
+		logs = append(logs, userfile.Stream(fmt.Sprint("log", i), strings.NewReader(text)))
+	}
+	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
+}
+
+// logOf puts a time before each line, one second after the other.
+func logOf(lines ...string) (log string) {
+	for i, line := range lines {
+		log += once(i, line)
+	}
+	return log
+}
+
 func summaryIn(span replay.Span, s *replay.Source) string {
 	var b strings.Builder
 	p := term.NewPrinter(&b)
-	replay.PrintSummary(p, must(s.LinesAndSummary(span, func(*replay.Line) error { return nil })))
+	triage.Print(p, must(s.LinesAndSummary(span, func(*replay.Line) error { return nil })))
 	must(0, p.Flush())
 	return b.String()
 }
@@ -79,7 +105,7 @@ func TestHowALogEnds(t *testing.T) {
 		"forced":                     {[]string{shuttingDown, "WARN [KafkaServer id=3] Proceeding to do an unclean shutdown as all the controlled shutdown attempts failed", hasShutDown}, []string{"still led partitions", "!down cleanly"}},
 		"failed":                     {[]string{"INFO starting", fatal, shuttingDown, hasShutDown}, []string{"1 problem to act on", "stopped by an error", "no such thing", "!cleanly"}},
 		"failed after another error": {[]string{noACL, fatal}, []string{"2 problems to act on", "no such thing", "ClusterAction"}},
-		"mended":                     {[]string{"INFO starting", fatal, hasShutDown, "INFO starting", hasStarted}, []string{"nothing to act on", "broker 3 started at", "Over:", "no such thing"}},
+		"mended":                     {[]string{"INFO starting", fatal, hasShutDown, "INFO starting", hasStarted}, []string{"nothing to act on", "broker 3 started at", "Earlier:", "exited with an error"}},
 		"recovering two directories": {[]string{"INFO KafkaConfig values:\n\tbroker.id = 7", "INFO Loading logs from log dirs ArrayBuffer(/a, /b)",
 			"INFO Recovering 8 logs from /a since no clean shutdown file was found", "INFO Recovering 4 logs from /b since no clean shutdown file was found",
 			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 completed in /a)", "INFO Completed load of Log(dir=/b/x-2) with 1 segments in 9ms (1/4 completed in /b)",
@@ -90,7 +116,7 @@ func TestHowALogEnds(t *testing.T) {
 		"a first start of 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found", hasStarted}, []string{"nothing to act on"}},
 		"recovering in 2.8": {[]string{"INFO Attempting recovery for all logs in /a since no clean shutdown file was found",
 			"INFO Completed load of Log(dir=/a/x-1) with 1 segments in 9ms (2/8 loaded in /a)"}, []string{"is recovering", "2 of 8 logs"}},
-		"recovered": {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "the recovery is done", "dmesg"}},
+		"recovered": {[]string{"INFO [Log partition=x-1, dir=/a] Recovering unflushed segment 0", hasStarted}, []string{"broker 3 started", "unclean shutdown", "dmesg", "the broker started at"}},
 		"KRaft's own log": {[]string{"INFO starting", "INFO [LogLoader partition=__cluster_metadata-0, dir=/a] Recovering unflushed segment 0. 0/1 recovered for __cluster_metadata-0.", hasStarted},
 			[]string{"nothing to act on", "!unclean"}},
 		"in KRaft mode": {[]string{"INFO Loading logs.", "INFO [KafkaRaftServer nodeId=3] Kafka Server started"}, []string{"started at", "!loading"}},
@@ -177,7 +203,7 @@ func TestASummaryIsOfItsSpan(t *testing.T) {
 func TestLikeProblemsAreOneEntry(t *testing.T) {
 	const halted = "INFO [Topic Deletion Manager 1] Halted deletion of topics a,b,c due to offline replicas"
 	got := summaryOf(logOf(halted, "INFO [Topic Deletion Manager 1] Deletion of topic b successfully completed"))
-	says(t, "deletions", got, "Not known to be over", "deletion of a, c was put off", "why topic a ", "Over:", "deletion of b was put off")
+	says(t, "deletions", got, "Not known to be over", "deletion of a, c was put off", "why topic a ", "Earlier:", "deletion of b was put off")
 }
 
 // A screen that has no room for the end of a log must not conclude from the rest.
@@ -247,7 +273,7 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 }
 
 func realLogs(pattern string) (texts []string) {
-	for _, name := range must(filepath.Glob("testdata/server-logs/" + pattern + ".log.gz")) {
+	for _, name := range must(filepath.Glob("testdata/" + pattern + ".log.gz")) {
 		texts = append(texts, must(userfile.Read(userfile.Path(name), limit.Tree)))
 	}
 	return texts
@@ -290,7 +316,7 @@ func TestWhatGoesOnComesBeforeTheProblemsOfAnEarlierRun(t *testing.T) {
 	says(t, "both go on", summaryOf(restarted+once(9, hasStarted)+during(10, 20, wrongPassword)+once(21, noACL)),
 		"ClusterAction", "refused the login")
 	says(t, "a recovery", summaryOf(restarted+once(8, "INFO Recovering unflushed segment 0")+once(9, hasStarted)),
-		"ClusterAction", "unclean shutdown")
+		"ClusterAction", "Earlier:", "unclean shutdown")
 }
 
 func TestAFailedHandshakeIsOneProblem(t *testing.T) {
@@ -320,11 +346,14 @@ func TestAFailedHandshakeIsOneProblem(t *testing.T) {
 func TestAListenerThatRefusesConnectionsPointsToTheOtherEnd(t *testing.T) {
 	const failed = "Failed authentication with /10.0.0.2 (SSL handshake failed)"
 	log := once(0, hasStarted) + during(1, 5, "INFO [SocketServer listenerType=ZK_BROKER, nodeId=3] "+failed) + once(6, "INFO "+fetcher+failed)
-	says(t, "the summary", summaryOf(log), "cannot explain 5 lines", "5 incoming connections", "the end that connects")
+	says(t, "the summary", summaryOf(log), "10.0.0.2 failed the TLS handshake with broker 3 (5 times", "the program at that address")
+	const login = "INFO [SocketServer brokerId=3] Failed authentication with shop/10.0.0.%d (channelId=1-2) (Authentication failed: Invalid username or password)"
+	log = during(1, 70, fmt.Sprintf(login, 7)) + once(71, fmt.Sprintf(login, 8))
+	says(t, "an excerpt", summaryOf(log), "1 problem to act on", "10.0.0.7, 10.0.0.8 failed to log in to broker 3", "Invalid username or password")
 }
 
 func TestOnlyTheSilenceOfARunningBrokerEndsAProblem(t *testing.T) {
-	const act, over = "1 problem to act on", "Over:"
+	const act, over = "1 problem to act on", "Earlier:"
 	recovers := once(300, "INFO starting") + during(301, 500, "INFO Recovering unflushed segment 0")
 	restarts := once(300, shuttingDown) + once(301, hasShutDown) + once(302, "INFO starting") + once(303, hasStarted)
 	for name, c := range map[string]struct{ log, want string }{

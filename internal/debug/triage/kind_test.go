@@ -1,4 +1,4 @@
-package replay
+package triage
 
 import (
 	"regexp"
@@ -11,8 +11,8 @@ import (
 func TestEachPhraseFindsItsKind(t *testing.T) {
 	for _, kind := range problemKinds {
 		for _, phrase := range kind.logged {
-			if got := kindOf(strings.ReplaceAll(phrase, "*", " x ")); got != kind {
-				t.Errorf("%q is taken for %q", phrase, got.logged)
+			if got := kindOf(strings.ReplaceAll(phrase, "*", " x ")); got != kind && !kind.strict {
+				t.Errorf("%q is taken for %+v", phrase, got)
 			}
 		}
 	}
@@ -29,7 +29,7 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 		if kind.title == "" || kind.cause == "" || kind.severity == "" || kind.next == "" && !overAtOnce {
 			t.Errorf("%q lacks a title, a cause, a severity or a next step", kind.title)
 		}
-		names := []string{"broker", "id", "peer", "partitions", "partition", "topics", "topic", "dir"}
+		names := []string{"broker", "id", "peer", "partitions", "partition", "topics", "topic", "dir", "clients"}
 		if kind.details != nil {
 			names = append(names, kind.details.SubexpNames()[1:]...)
 		}

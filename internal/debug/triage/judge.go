@@ -1,0 +1,217 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"kstate/internal/debug/kafkalog"
+)
+
+// judge decides which problems are of the present, once all lines are read.
+type judge struct {
+	*history
+	cluster Cluster
+	extent  Extent
+	ends    map[kafkalog.Writer]kafkalog.LogEnd
+
+	effects  map[*tally][]*tally   // by their cause; see findCauses
+	endedBy  map[*run]*problemKind // the cause of a failure or a kill
+	repeated map[*run]bool         // see findStreak
+}
+
+// status is how a problem stands at the end of the logs, worst first.
+type status uint8
+
+const (
+	needsAction status = iota
+	mayPass            // it usually ends by itself, and the log ends too early to show that
+	earlier
+)
+
+// status also returns what the status rests on, or "" if the kind says it all.
+func (j *judge) status(t *tally) (status, string) {
+	if t.kind.losesRecords {
+		return needsAction, ""
+	}
+	if evidence := j.recurrence(t); evidence != "" {
+		return needsAction, evidence
+	}
+	ended, evidence := j.hasEnded(t)
+	if ended {
+		return earlier, evidence
+	}
+	if t.kind.course == passes && !j.isFatal(t) {
+		return j.statusOfTransient(t, evidence)
+	}
+	if start := j.startAfter(t.run); start != 0 && evidence == "" {
+		evidence = "the broker was started again at " + j.clock(start) + ", and has not logged it since"
+	}
+	return needsAction, evidence
+}
+
+const (
+	// manySpells is more than a rolling restart causes between two brokers.
+	manySpells = 5
+	// flaps is how often a problem comes for the same partitions before its end is no reassurance.
+	flaps = 3
+)
+
+// recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
+func (j *judge) recurrence(t *tally) string {
+	quiet := j.quietAfter(t)
+	isFlapping := t.kind.recurs != "" && t.lines >= flaps*max(1, len(t.partitions))
+	switch {
+	case j.isFatal(t) && j.repeated[t.run]:
+		return "run after run has ended by it"
+	case t.kind.every > 0 && t.spell.number >= manySpells && quiet < 2*t.spell.pause:
+		return "it keeps coming back, last after " + roughly(t.spell.pause)
+	case isFlapping && t.run.next == nil && quiet < t.kind.longestPause():
+		return t.kind.recurs
+	}
+	return ""
+}
+
+// firstRequests is by when a broker that has started has got its replicas from the controller.
+const firstRequests = 30 * time.Second
+
+// hasEnded looks for the end of a problem: a line that shows it, the silence of a running broker that would repeat it,
+// or, for the broker's own problem, its next start.
+func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
+	kind := t.kind
+	if kind.outcome != nil {
+		ended, evidence = kind.outcome(j, t)
+	}
+	quiet := j.quietAfter(t)
+	start := j.startAfter(t.run)
+	endsWithRun := j.isFatal(t) || (kind.course == lasts && kind.outcome == nil && kind.every == 0)
+	switch {
+	case ended:
+		return true, evidence
+	case endsWithRun && start != 0 && (!kind.eachStart || quiet >= firstRequests):
+		return true, "the broker started at " + j.clock(start)
+	case kind.every > 0 && quiet > max(t.every(), 2*t.spell.longestGap):
+		return true, "the log goes on for " + roughly(quiet) + " without it"
+	}
+	return false, evidence
+}
+
+// statusOfTransient is for a problem that ends by itself, and of whose end there is no sign.
+func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
+	kind := t.kind
+	timeout := cmp.Or(kind.patience, usualPatience)
+	if kind.every == 0 {
+		quiet := j.quietAfter(t)
+		wouldShowEnd := t.run.next == nil && t.run.left == 0
+		switch {
+		case kind.outcome == nil:
+			return earlier, "it ends by itself"
+		case wouldShowEnd && quiet >= timeout:
+			return needsAction, evidence + ", " + roughly(quiet) + " later"
+		}
+		return mayPass, evidence
+	}
+	switch lasted := millis(t.last - t.spell.began); {
+	case lasted >= timeout:
+		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
+	case t.run.next != nil, t.run.phase >= stopped:
+		return earlier, "it was brief, and that run of the broker has ended"
+	case evidence == "" && lasted < kind.every:
+		return mayPass, "Kafka repeats it within " + roughly(t.every()) + " while it lasts, so it is over if the broker runs and has logged no more"
+	}
+	return mayPass, evidence
+}
+
+// findStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
+// stopped starts; the others are over once the broker has run for much longer than it did then.
+func (j *judge) findStreak(b *broker) {
+	r := b.last
+	if j.endedBy[r] == nil {
+		r = r.previous
+	}
+	kind := j.endedBy[r]
+	var streak []*run
+	var served int
+	var longest time.Duration
+	for ; kind != nil && j.endedBy[r] == kind; r = r.previous {
+		streak = append(streak, r)
+		if r.started != 0 && r.next != nil {
+			served++
+			longest = max(longest, millis(cmp.Or(r.left, r.next.launched)-r.started))
+		}
+	}
+	isPattern := served >= flaps || (served > 1 && kind != uncleanStop) // an operator may well kill a broker twice
+	mayEndAlike := isPattern && b.last.left == 0 && j.uptime(b.last) < 2*longest
+	if len(streak) > 1 && (j.endedBy[b.last] == kind || mayEndAlike) {
+		for _, r := range streak {
+			j.repeated[r] = true
+		}
+	}
+}
+
+// logEnd is where a broker's log ends, or the span that is asked for.
+func (j *judge) logEnd(b *broker) int64 {
+	return min(max(j.ends[b.Writer].At, b.last.lastLine), j.extent.To)
+}
+
+// servedUntil is the last time at which a run is known to have worked.
+func (j *judge) servedUntil(r *run) int64 {
+	switch {
+	case r.left != 0:
+		return r.left
+	case r.next != nil: // it was killed, which no line records
+		return r.lastLine
+	}
+	return j.logEnd(r.broker)
+}
+
+func (j *judge) uptime(r *run) time.Duration {
+	if r.started == 0 {
+		return 0
+	}
+	return millis(j.servedUntil(r) - r.started)
+}
+
+// quietAfter is the longest that a run has gone on without a problem. While a broker is down, its silence proves nothing.
+func (j *judge) quietAfter(t *tally) time.Duration {
+	quiet := max(0, millis(j.servedUntil(t.run)-t.last))
+	for r := t.run.next; r != nil && quiet < time.Hour; r = r.next { // no judgement needs more
+		quiet = max(quiet, j.uptime(r))
+	}
+	return quiet
+}
+
+// startAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
+// controller may have seen that.
+func (j *judge) startAfter(r *run) int64 {
+	for later := r.next; later != nil; later = later.next {
+		if later.started != 0 {
+			return later.started
+		}
+	}
+	return j.seenAgain(r.broker)
+}
+
+// seenAgain is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
+func (j *judge) seenAgain(b *broker) int64 {
+	m := j.memberships[b.Broker]
+	if m == nil || b.last.phase < stopped || m.registered <= j.logEnd(b) {
+		return 0
+	}
+	if mayBeOldSession := m.lost == 0 && m.registered < j.logEnd(b)+sameTime; mayBeOldSession {
+		return 0
+	}
+	return m.registered
+}
+
+func (j *judge) clock(at int64) string { return j.extent.Clock(at) }
+
+func roughly(d time.Duration) string {
+	switch {
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%.0f s", d.Seconds())
+	case d < 2*time.Hour:
+		return fmt.Sprintf("%.0f min", d.Minutes())
+	}
+	return fmt.Sprintf("%.0f h", d.Hours())
+}

@@ -1,0 +1,115 @@
+package triage
+
+import (
+	"slices"
+	"time"
+)
+
+// How far apart a cause and its effect may be logged, in ms.
+const (
+	sameTime = 60_000
+	aMoment  = 5_000 // if the effect comes first, and healthy brokers log it too
+)
+
+// findCauses returns the tallies that are no effect of another, and notes the effects of each.
+func (j *judge) findCauses() (causes []*tally) {
+	for _, t := range j.tallies {
+		cause := causeOf(t)
+		if cause == t {
+			causes = append(causes, t)
+		} else {
+			j.effects[cause] = append(j.effects[cause], t)
+		}
+		if t.fatal && j.endedBy[t.run] == nil {
+			j.endedBy[t.run] = cause.kind
+		}
+	}
+	return causes
+}
+
+// isFatal reports whether a problem or one of its effects has ended a run.
+func (j *judge) isFatal(t *tally) bool {
+	return t.fatal || slices.ContainsFunc(j.effects[t], func(effect *tally) bool { return effect.fatal })
+}
+
+// causeOf is the tally from which another one follows, or else that one itself.
+func causeOf(t *tally) *tally {
+	for t.kind.effectOf != 0 { // the table has no cycles, see its test
+		cause := directCause(t)
+		if cause == nil {
+			break
+		}
+		t = cause
+	}
+	return t
+}
+
+// directCause looks in the same run. A start that fails may also do so by what has ended the run before.
+func directCause(t *tally) *tally {
+	candidates := t.run.tallies
+	if t.run.started == 0 && t.run.previous != nil {
+		candidates = slices.Concat(t.run.previous.tallies, candidates)
+	}
+	for _, cause := range candidates {
+		if cause.explains(t) {
+			return cause
+		}
+	}
+	return nil
+}
+
+// explains reports whether another tally of the same broker is an effect of this one.
+func (t *tally) explains(other *tally) bool {
+	otherPeer := t.peer != unknown && other.peer != unknown && t.peer != other.peer
+	otherDir := t.dir != "" && other.dir != "" && t.dir != other.dir
+	switch {
+	case t.kind.causes&other.kind.effectOf == 0, t.kind == other.kind:
+		return false
+	case otherPeer && !t.sharesOwnCertificate(other), otherDir && !other.fatal:
+		return false
+	case t.kind.course == passes && other.fatal:
+		return false
+	case t.kind.causes&other.kind.effectOf == stalledBroker && other.spell.began > t.last+aMoment: // it wakes up to all at once
+		return false
+	case other.kind.course == passes: // healthy brokers log it too, and if it outlives the cause, it has another one
+		return other.spell.began >= t.first-aMoment && other.last <= t.last+sameTime
+	case other.kind.every > 0:
+		return other.spell.began >= t.first-sameTime && other.last <= t.last+sameTime
+	}
+	return other.first >= t.first-sameTime && other.first <= t.last+sameTime
+}
+
+// sharesOwnCertificate reports whether one of two failed handshakes is a controller's with its own broker. The
+// certificate that fails there is also the one that it shows to all others.
+func (t *tally) sharesOwnCertificate(other *tally) bool {
+	self := t.broker.Broker
+	return other.kind.effectOf&failedHandshake != 0 && (t.peer == self || other.peer == self)
+}
+
+// A broker is in a loop once so many starts have each come within shortRun of the one before.
+const (
+	startsOfALoop = 4
+	shortRun      = 5 * time.Minute
+)
+
+// findLoops counts the series of short runs. If an error has ended a run, that is the problem instead.
+func (j *judge) findLoops(b *broker) (loops []*tally) {
+	followsShortRun := func(r *run) bool {
+		before := r.previous
+		if before == nil || before.launched <= j.from || before.phase == failed || before.phase == noPhase {
+			return false
+		}
+		return millis(r.launched-before.launched) <= shortRun
+	}
+	for r := b.last; r != nil; r = r.previous {
+		loop := tally{tallyKey: tallyKey{kind: startLoop, broker: b, peer: unknown}, run: r, lines: 1, last: r.launched}
+		for ; followsShortRun(r); r = r.previous {
+			loop.lines++
+		}
+		loop.first = r.launched
+		if loop.lines >= startsOfALoop {
+			loops = append(loops, &loop)
+		}
+	}
+	return loops
+}

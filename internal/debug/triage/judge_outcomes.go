@@ -1,0 +1,156 @@
+package triage
+
+import (
+	"slices"
+
+	"kstate/internal/debug/kafkalog"
+	"kstate/model"
+)
+
+// outcome looks for what later lines show of a problem. The text is empty if they show nothing.
+type outcome func(j *judge, t *tally) (over bool, text string)
+
+// startedSince is for a problem of a start, which that same start may still overcome.
+func startedSince(j *judge, t *tally) (bool, string) {
+	start := t.run.started
+	if start <= t.last {
+		start = j.startAfter(t.run)
+	}
+	if start == 0 {
+		return false, ""
+	}
+	return true, "the broker started at " + j.clock(start)
+}
+
+// recoveredSince leaves a single recovery to the line that says how the log ends.
+func recoveredSince(j *judge, t *tally) (bool, string) {
+	const cause = "the run before was killed or crashed (see dmesg), or had a failed log directory"
+	if started, text := startedSince(j, t); started {
+		return true, cause + "; " + text
+	}
+	if j.endedBy[t.run.previous] == t.kind || j.endedBy[t.run.next] == t.kind {
+		return false, "the broker has not finished a start since"
+	}
+	return true, cause
+}
+
+func reconnectedSince(j *judge, t *tally) (bool, string) {
+	if t.ended != 0 {
+		return true, "the broker was connected again at " + j.clock(t.ended)
+	}
+	if started, text := startedSince(j, t); started {
+		return true, text
+	}
+	return false, "the log does not show a new connection"
+}
+
+// registeredSince waits a little, because a stall that has just ended may come again.
+func registeredSince(j *judge, t *tally) (bool, string) {
+	started, text := startedSince(j, t)
+	if t.ended != 0 {
+		return started || j.quietAfter(t) >= usualPatience, "the broker registered again at " + j.clock(t.ended)
+	}
+	if started {
+		return true, text
+	}
+	return false, "the log does not show that the broker registered again; kstate why broker tells"
+}
+
+// reachedSince does not trust a connection after which the request has failed before: the controller logs one before
+// each retry. Nor does it trust one after a request got no answer, as the next may get none either.
+// Kafka: RequestSendThread.brokerReady.
+func reachedSince(j *judge, t *tally) (bool, string) {
+	if t.ended != 0 && !t.spell.relapsed && !t.endsUnanswered {
+		return true, "the controller connected at " + j.clock(t.ended)
+	}
+	return peerStartedSince(j, t)
+}
+
+// peerStartedSince looks into the log of the broker that could not be reached, if that was given.
+func peerStartedSince(j *judge, t *tally) (bool, string) {
+	peer := j.brokers[kafkalog.Writer{Broker: t.peer}]
+	if t.peer == unknown || peer == nil {
+		return false, ""
+	}
+	if start := j.startAfter(peer.runAt(t.last)); start != 0 {
+		return true, peer.name() + " started at " + j.clock(start)
+	}
+	return false, ""
+}
+
+// remaining are the partitions of a problem for which it has not ended, and which still exist.
+func (j *judge) remaining(t *tally, ended func(model.TopicPartition) bool) []model.TopicPartition {
+	var left []model.TopicPartition
+	for tp := range t.partitions {
+		if j.gone[tp.Topic] < t.last && !ended(tp) {
+			left = append(left, tp)
+		}
+	}
+	slices.SortFunc(left, model.TopicPartition.Compare)
+	return left
+}
+
+func ledSince(j *judge, t *tally) (bool, string) {
+	left := j.remaining(t, func(tp model.TopicPartition) bool {
+		l := j.cluster.LoggedLeadership(tp)
+		return l != nil && l.Leader >= 0 && l.LeaderEpoch > t.partitions[tp]
+	})
+	if len(left) == 0 && len(t.partitions) > 0 {
+		return true, "a leader was elected later, or the topic is gone"
+	}
+	var hosts []int32
+	for _, tp := range left {
+		hosts = append(hosts, model.Without(j.cluster.Assignment(tp).Replicas, hosts)...)
+	}
+	slices.Sort(hosts)
+	text := "the log shows no new leader"
+	if len(left) < len(t.partitions) {
+		text += " for " + model.FirstOf(left, namesShown, ", ")
+	}
+	if len(hosts) > 0 {
+		text += ", and replicas on " + brokersText(hosts, "")
+	}
+	return false, text
+}
+
+// followedSince is for a broker's own replica, which it sets up anew at a start.
+func followedSince(j *judge, t *tally) (bool, string) {
+	if started, text := startedSince(j, t); started {
+		return true, text
+	}
+	return ledSince(j, t)
+}
+
+// inSyncSince also accepts another ISR once the leader has restarted: its log has only the partitions that it leads.
+func inSyncSince(j *judge, t *tally) (bool, string) {
+	left := j.remaining(t, func(tp model.TopicPartition) bool {
+		l := j.cluster.LoggedLeadership(tp)
+		return l != nil && slices.Contains(l.ISR, t.peer)
+	})
+	if len(left) == 0 {
+		return true, "it is in sync again"
+	}
+	if m := j.memberships[t.peer]; m != nil && t.run.next != nil && m.joined > t.run.next.launched {
+		return true, "it has joined other ISRs since"
+	}
+	const notBack = "the log does not show it back in sync"
+	if t.behind > 0 {
+		return false, "it was up to " + model.Plural(int(t.behind), "offset") + " behind when it dropped out, and " + notBack
+	}
+	return false, notBack
+}
+
+func toldSince(j *judge, t *tally) (bool, string) {
+	left := j.remaining(t, func(tp model.TopicPartition) bool { return !t.broker.stoppedFetchers[tp] })
+	if len(left) == 0 || t.run.next != nil || t.run.phase >= stopped {
+		return true, "the controller has sent a new state, or the broker has stopped since"
+	}
+	return false, "the log shows no new state for " + model.FirstOf(left, namesShown, ", ")
+}
+
+func deletedSince(j *judge, t *tally) (bool, string) {
+	if t.topic != "" && (j.gone[t.topic] >= t.last || !j.cluster.IsQueued(t.topic)) {
+		return true, "the deletion was completed"
+	}
+	return false, "the log does not show its end"
+}

@@ -1,0 +1,10 @@
+package triage_test
+
+import (
+	"os"
+	"testing"
+
+	"kstate/internal/testkit/testmain"
+)
+
+func TestMain(m *testing.M) { os.Exit(testmain.Run(m, 6)) }

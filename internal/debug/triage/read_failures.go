@@ -1,0 +1,246 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/debug/logtext"
+	"kstate/model"
+)
+
+// Failure is a warning or an error of Kafka's.
+type Failure struct {
+	Level     model.Level
+	Logged    string               // the whole message, with its exception
+	Partition model.TopicPartition // that it is about; zero if it names none as such
+	Meaning   string               // empty if kstate does not know it
+	What      string               // both, as they are shown
+	Offline   bool                 // it shows that the partition is offline; below TRACE, no other line does
+}
+
+// message is a line's text and its exception.
+type message struct{ text, exception string }
+
+// meaning is what a message says, wherever it stands.
+type meaning struct {
+	failure     Failure      // without its level and its meaning
+	essence     string       // see gist
+	kind        *problemKind // nil if it is not known
+	subjects    subjects
+	explanation string // see problemKind.explain
+	example     quotation
+	exits       bool // the broker exits by it
+	connection
+}
+
+// An outage repeats a few messages many thousand times. So many are remembered, if they are no longer than that.
+const (
+	mostMeanings   = 4096
+	longestMeaning = 2048
+)
+
+// meaningOf takes the text of the line that is being read, without its author.
+func (r *Reader) meaningOf(text string) *meaning {
+	key := message{r.line.Text, r.line.Exception}
+	if m := r.meanings[key]; m != nil {
+		return m
+	}
+	m := newMeaning(key, text)
+	if len(r.meanings) == mostMeanings {
+		clear(r.meanings)
+	}
+	if len(key.text) <= longestMeaning {
+		r.meanings[key] = m
+	}
+	return m
+}
+
+func newMeaning(line message, text string) *meaning {
+	m := &meaning{failure: Failure{Logged: text, What: logtext.Shown(text)}, essence: gist(line.text)}
+	if line.exception != "" {
+		m.failure.Logged += ": " + line.exception
+		m.failure.What = strings.TrimRight(m.failure.What, ":") + ": " + logtext.Shown(line.exception)
+		m.essence += ": " + line.exception
+	}
+	m.failure.Partition, _ = partitionIn(m.essence)
+	m.exits = slices.ContainsFunc(exitPhrases, func(phrase string) bool { return strings.Contains(m.essence, phrase) })
+	m.kind = kindOf(m.essence)
+	if m.kind == nil && m.exits {
+		m.kind = unknownExit
+	}
+	if m.kind == nil {
+		return m
+	}
+	m.subjects = m.kind.subjectsIn(m.essence)
+	if m.kind.explain != nil && m.subjects.partitions != nil {
+		m.explanation = m.kind.explain(m.failure.Partition, m.essence)
+	}
+	m.example = quotation{strings.Clone(logtext.Shown(cmp.Or(line.exception, line.text))), line.exception != ""}
+	if m.kind.effectOf&failedConnection != 0 {
+		m.connection = connectionIn(m.essence)
+	}
+	return m
+}
+
+func connectionIn(logged string) (c connection) {
+	if strings.Contains(logged, "disconnected before the response was read") {
+		c.unanswered = 1
+	}
+	c.loopback = strings.Contains(logged, "127.0.0.1:") || strings.Contains(logged, " localhost:")
+	return c
+}
+
+func (r *Reader) readFailure(text string, _ []string) {
+	m := r.meaningOf(text)
+	f := m.failure
+	f.Level = r.line.Level
+	r.reading.Failure = &f
+
+	kind := m.kind
+	if r.dropsCommitted(&f) {
+		kind = droppedRecords
+	}
+	run := r.broker.last
+	switch {
+	case r.line.At < r.history.from:
+	case kind == nil:
+		run.unexplained.add(unexplainedLine(r.line.At, &f))
+	case kind.course == routine:
+		r.history.harmless++
+	case kind == unknownExit && run.phase == failed && r.line.At-run.since < sameTime: // Kafka says twice that it exits
+	default:
+		r.countFailure(kind, m)
+	}
+	if kind != nil && kind.course != routine {
+		r.explain(&f, kind, m)
+	}
+	run.forced = run.forced || kind == forcedShutdown
+	if m.exits {
+		run.enter(failed, r.line.At)
+	}
+}
+
+func unexplainedLine(at int64, f *Failure) unexplained {
+	if f.Level >= model.Error {
+		return unexplained{errors: 1, example: f.What, at: at}
+	}
+	return unexplained{warnings: 1, example: f.What, at: at}
+}
+
+func (r *Reader) countFailure(kind *problemKind, m *meaning) {
+	t := r.count(r.line, kind, m.subjects)
+	t.fatal = t.fatal || m.exits
+	t.example.offer(m.example)
+	t.noteConnection(m.connection)
+	if kind == stoppedFollower && m.subjects.partitions != nil {
+		r.broker.stoppedFetchers[m.failure.Partition] = true
+	}
+}
+
+// explain puts the meaning of a line before Kafka's words.
+func (r *Reader) explain(f *Failure, kind *problemKind, m *meaning) {
+	f.Meaning = m.explanation
+	if m.subjects.partitions != nil {
+		f.Offline = kind == offlinePartition
+		if kind.refusal != "" {
+			f.Meaning = r.explainRefusal(f.Partition, m.essence, kind.refusal)
+		}
+	}
+	if f.Meaning == "" {
+		s := m.subjects
+		if r.broker.Broker != unknown {
+			s.brokers = []int32{r.broker.Broker}
+		}
+		f.Meaning = s.fill(kind.title)
+	}
+	f.What = f.Meaning + ". Kafka logged: " + f.What
+}
+
+// readKnownFailure passes over a line at INFO that the table does not have.
+func (r *Reader) readKnownFailure(text string, _ []string) {
+	if r.line.Level >= model.Warn || r.meaningOf(text).kind != nil {
+		r.readFailure(text, nil)
+	}
+}
+
+// creationRefused passes over a client's mistake. It is the cluster's problem if the topic is one of Kafka's own, or if
+// the broker knows no broker at all. Kafka: ZkAdminManager.createTopics.
+func (r *Reader) creationRefused(text string, _ []string) {
+	isInternal := strings.Contains(text, "(name='__") || strings.Contains(text, "for topic __")
+	if isInternal || r.line.Level >= model.Warn || r.meaningOf(text).kind == noLiveBroker {
+		r.readKnownFailure(text, nil)
+	}
+}
+
+// deletionRefused passes over the line without a topic, which every new controller logs if deletion is off.
+// Kafka: TopicDeletionManager.init.
+func (r *Reader) deletionRefused(text string, _ []string) {
+	if !strings.Contains(text, "Set() since") {
+		r.readFailure(text, nil)
+	}
+}
+
+// truncated notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.7 on,
+// nothing else shows that committed records were dropped. Kafka: UnifiedLog.truncateTo, AbstractFetcherThread.truncate.
+func (r *Reader) truncated(text string, m []string) {
+	offset, err := strconv.ParseInt(m[1], 10, 64)
+	if tp, ok := partitionIn(text); ok && err == nil {
+		r.broker.truncations[tp] = offset
+	}
+}
+
+var fallingWatermark = regexp.MustCompile(`Non-monotonic update of high watermark from \(offset=(\d+).* to \(offset=(\d+)`)
+
+// dropsCommitted pairs a warning with the partition's last truncation. Between the two, Kafka rebuilds the state of
+// the producers, which may take long. After a clean election, a former leader also lowers its high watermark, to that
+// of the new leader. But then it has kept all records below it.
+func (r *Reader) dropsCommitted(f *Failure) bool {
+	cut, isTruncated := r.broker.truncations[f.Partition]
+	if !isTruncated || !strings.Contains(f.Logged, "Non-monotonic") {
+		return false
+	}
+	m := fallingWatermark.FindStringSubmatch(f.Logged)
+	if m == nil {
+		return false
+	}
+	from, _ := strconv.ParseInt(m[1], 10, 64)
+	to, _ := strconv.ParseInt(m[2], 10, 64)
+	return from > cut && to <= cut
+}
+
+// Explain says what a message means that was copied without its time. It returns "" if kstate does not know it.
+func Explain(logged string) string {
+	kind := kindOf(logged)
+	if kind == nil {
+		return ""
+	}
+	if kind.course == routine {
+		return "Healthy brokers log this too"
+	}
+	s := kind.subjectsIn(logged)
+	text := fmt.Sprintf("Its problem: %s. Cause: %s", s.fill(kind.title), s.fill(kind.cause))
+	if kind.next != "" {
+		text += ". Next: " + s.fill(kind.next)
+	}
+	return text
+}
+
+// explainRefusal returns "" if it is not known who has refused.
+func (r *Reader) explainRefusal(tp model.TopicPartition, logged, why string) string {
+	id := r.broker.Broker
+	known := r.cluster.LoggedLeadership(tp)
+	wasElected := known != nil && known.Leader == id && !strings.Contains(logged, "become-follower")
+	switch {
+	case id == unknown:
+		return ""
+	case strings.Contains(logged, "StopReplica"), strings.Contains(logged, "stop replica"):
+		return fmt.Sprintf("broker %d cannot stop or delete its replica of %s: %s", id, tp, why)
+	case strings.Contains(logged, "become-leader"), wasElected:
+		return fmt.Sprintf("broker %d was elected and refused to lead, so nobody serves %s: %s", id, tp, why)
+	}
+	return fmt.Sprintf("broker %d refused its replica of %s: %s", id, tp, why)
+}

@@ -1,0 +1,142 @@
+package triage
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/debug/logtext"
+)
+
+var rule = logtext.NewRule[*Reader]
+
+// rules are for lines of any level. Other warnings and errors are looked up in the table of problems.
+var rules = logtext.NewRules([]logtext.Rule[*Reader]{
+	rule("have not heard from server in ", logtext.Expression(`^(\d+)ms`), (*Reader).silence),
+	rule("Unable to reconnect to ZooKeeper service, session ", logtext.Expression(`^\w+ has expired`), (*Reader).expired),
+	rule("zookeeper state changed ", logtext.Expression(`^\(Expired\)`), (*Reader).expired),
+	rule("] Session expired", logtext.Expression(`^\.`), (*Reader).expired),
+	rule("Session establishment complete on server", logtext.Expression(`^`), (*Reader).reconnected),
+	rule("re-registering broker info in ZK for broker ", logtext.Expression(`^(\d+)`), (*Reader).registersAgain),
+	rule("Registered broker ", logtext.Expression(`^(\d+) at path`), (*Reader).registered),
+
+	rule("Loading logs", logtext.Expression(`^(?:\.$| from log dirs)`), (*Reader).loadingBegins),
+	rule("Skipping recovery of ", logtext.Expression(`^(\d+) logs from (.+) since `), (*Reader).cleanDirFound),
+	rule("Recovering ", logtext.Expression(`^([1-9]\d*) logs from (.+) since no `), (*Reader).uncleanDirFound),
+	rule("Attempting recovery for all logs", logtext.Expression(`^`), (*Reader).unmarkedDirFound),
+	rule("Recovering unflushed segment ", logtext.Expression(`^\d+(?:\. (\d+)/(\d+) recovered for ([\w.-]+)\.)?`), (*Reader).segmentRecovered),
+	rule("Completed load of ", logtext.Expression(`^[Ll]og(?:.* \((\d+)/(\d+) (?:completed|loaded) in (.+)\)$)?`), (*Reader).logLoaded),
+	rule("Logs loading complete", logtext.Expression(`^`), (*Reader).loadingDone),
+	rule("Loaded ", logtext.Expression(`^\d+ logs in \d`), (*Reader).loadingDone),
+
+	rule("Removed fetcher for partitions ", logtext.Expression(`^`), (*Reader).fetchersReset),
+	rule("] Shutdown completed", logtext.Expression(`^`), (*Reader).threadEnded),
+	rule("] Truncating to offset ", logtext.Format("%d"), (*Reader).truncated),
+	rule("Current list of topics in the cluster: ", logtext.Expression(`^\w*\((.*)\)$`), (*Reader).topicsListed),
+
+	// Failures that some releases log at INFO.
+	rule("Socket error occurred: ", logtext.Expression(`^`), (*Reader).readFailure),
+	rule("Unable to read additional data from server", logtext.Expression(`^`), (*Reader).readFailure),
+	rule("] Failed authentication with ", logtext.Expression(`^`), (*Reader).readKnownFailure),
+	rule("since delete topic is disabled", logtext.Expression(`^`), (*Reader).deletionRefused),
+	rule("Error processing create topic request", logtext.Expression(`^`), (*Reader).creationRefused),
+	rule("Skipping reassignment of", logtext.Expression(`^`), (*Reader).readKnownFailure),
+	rule("Stopping serving replicas in dir", logtext.Expression(`^`), (*Reader).readKnownFailure),
+	rule("as the leader reported an error: ", logtext.Expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*Reader).readKnownFailure),
+	rule("Retrying controlled shutdown", logtext.Expression(`^`), (*Reader).readKnownFailure),
+})
+
+// A broker's session with ZooKeeper. Kafka: ZooKeeperClient; ZooKeeper: ClientCnxn.
+
+// sameEvent is for how many ms several loggers go on to report one event.
+const sameEvent = 2_000
+
+// remarkOnce leaves out what was said a moment ago. It reports whether the remark is new.
+func (r *Reader) remarkOnce(text string) bool {
+	isNew := text != r.lastSaid.text || r.line.At-r.lastSaid.at > sameEvent
+	if isNew {
+		r.remark(text)
+	}
+	r.lastSaid.text = text
+	r.lastSaid.at = r.line.At
+	return isNew
+}
+
+func (r *Reader) silence(_ string, m []string) {
+	r.cutOff[r.line.Author] = true
+	r.count(r.line, silentZooKeeper, subjects{})
+	r.remarkOnce(fmt.Sprintf("%s heard nothing from ZooKeeper for %.1f s: either it stalled (a garbage collection, for example), or ZooKeeper or the network did",
+		r.line.Author, float64(logtext.Number(m[1]))/1000))
+}
+
+func (r *Reader) expired(string, []string) {
+	r.cutOff[r.line.Author] = true
+	if r.remarkOnce("the ZooKeeper session of " + r.line.Author + " expired, so the cluster counts it as down") {
+		r.count(r.line, expiredSession, subjects{})
+	}
+}
+
+func (r *Reader) reconnected(string, []string) {
+	r.history.noteEnd(r.broker, silentZooKeeper, unknown, r.line.At)
+	if r.cutOff[r.line.Author] {
+		delete(r.cutOff, r.line.Author)
+		r.remark(r.line.Author + " is connected to ZooKeeper again")
+	}
+}
+
+func (r *Reader) registersAgain(_ string, m []string) {
+	r.noteRegistration()
+	r.remark("broker " + m[1] + " registers again")
+}
+
+func (r *Reader) registered(_ string, m []string) {
+	r.noteRegistration()
+	r.remark("broker " + m[1] + " is registered")
+}
+
+// noteRegistration also looks at the unnamed lines: in a log of several brokers, those of a session show no id.
+func (r *Reader) noteRegistration() {
+	for _, b := range []*broker{r.broker, r.history.brokers[r.line.UnnamedWriter()]} {
+		r.history.noteEnd(b, silentZooKeeper, unknown, r.line.At)
+		r.history.noteEnd(b, expiredSession, unknown, r.line.At)
+	}
+}
+
+// topicsListed reads a new controller's line. It may be the only sign that a topic is gone: the end of a deletion may
+// be in another broker's log, and a ZooKeeper that has lost its data logs none. Kafka: KafkaController.onControllerFailover.
+func (r *Reader) topicsListed(_ string, m []string) {
+	listed := map[string]bool{}
+	for topic := range strings.SplitSeq(m[1], ", ") {
+		listed[topic] = true
+	}
+	for topic := range r.history.gone {
+		if !listed[topic] {
+			r.history.gone[topic] = r.line.At
+		}
+	}
+}
+
+// A follower's fetchers.
+
+// fetchersReset reads the line that a broker logs for each new state from the controller. That ends a failure.
+// Kafka: AbstractFetcherManager.removeFetcherForPartitions.
+func (r *Reader) fetchersReset(text string, _ []string) {
+	if len(r.broker.stoppedFetchers) == 0 && len(r.broker.truncations) == 0 {
+		return
+	}
+	for name := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("(), ", c) }) {
+		if logtext.LeadingPartition(name) == name {
+			tp := logtext.Partition(name)
+			delete(r.broker.stoppedFetchers, tp)
+			delete(r.broker.truncations, tp)
+		}
+	}
+}
+
+// threadEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
+// Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
+func (r *Reader) threadEnded(text string, _ []string) {
+	t := r.history.latest[tallyKey{kind: failedFetch, broker: r.broker, peer: peerIn(text)}]
+	if t != nil && strings.HasPrefix(text, "[ReplicaFetcher ") {
+		t.endsUnanswered = false
+	}
+}

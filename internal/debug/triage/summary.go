@@ -1,0 +1,181 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/debug/kafkalog"
+	"kstate/model"
+)
+
+// Extent is the time that a summary covers, in ms since 1970.
+type Extent struct{ From, To int64 }
+
+// Clock shows a time, without the day if the extent has only one.
+func (e Extent) Clock(at int64) string {
+	day := func(ms int64) string { return time.UnixMilli(ms).Format(time.DateOnly) }
+	if day(e.From) == day(e.To) {
+		return time.UnixMilli(at).Format(time.TimeOnly)
+	}
+	return time.UnixMilli(at).Format(time.DateTime)
+}
+
+// Coverage is what the logs have, and what they lack.
+type Coverage struct {
+	Extent
+	Ends         map[kafkalog.Writer]kafkalog.LogEnd
+	StateChanges bool // some line is of state.change.logger
+	Damaged      bool // a part could not be read
+}
+
+// The headings of a summary.
+const (
+	nowHeading     = "Now:"
+	earlierHeading = "Earlier:"
+)
+
+var statusHeadings = [...]string{needsAction: "To act on:", mayPass: "Not known to be over when the log ends:"}
+
+// summary is what the judge has found.
+type summary struct {
+	Coverage
+	endings  []ending
+	problems [earlier + 1][]*problem // by status
+
+	unexplained, unexplainedEarlier unexplained
+	harmless                        int
+}
+
+// Summary concludes the lines that were read: first how things are now, and then what was earlier.
+func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
+	j := &judge{history: r.history, cluster: r.cluster, extent: c.Extent, ends: c.Ends,
+		effects: map[*tally][]*tally{}, endedBy: map[*run]*problemKind{}, repeated: map[*run]bool{}}
+	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
+		j.broker(writer).noteAlive(min(end.At, c.To))
+	}
+	brokers := slices.SortedFunc(maps.Values(j.brokers), func(a, b *broker) int {
+		return cmp.Or(cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Log, b.Log))
+	})
+	s := &summary{Coverage: c, harmless: j.harmless}
+	causes := j.findCauses()
+	for _, b := range brokers {
+		j.findStreak(b)
+		causes = append(causes, j.findLoops(b)...)
+		s.addUnexplained(j, b)
+	}
+	for _, p := range j.problemsOf(causes) {
+		s.problems[p.status] = append(s.problems[p.status], p)
+	}
+	s.endings = j.endings(brokers)
+	return slices.Concat([]model.SummaryEntry{s.verdict()}, s.now(), s.earlier(), s.leftovers())
+}
+
+// addUnexplained counts a line as earlier once the broker has finished a later start.
+func (s *summary) addUnexplained(j *judge, b *broker) {
+	r := b.last
+	for r.previous != nil {
+		r = r.previous
+	}
+	for ; r != nil; r = r.next {
+		switch {
+		case r.unexplained.lines() == 0:
+		case j.startAfter(r) == 0:
+			s.unexplained.add(r.unexplained)
+		default:
+			s.unexplainedEarlier.add(r.unexplained)
+		}
+	}
+}
+
+// verdict says "nothing to act on" only if each warning is known to be harmless or over, and no broker has failed.
+func (s *summary) verdict() model.SummaryEntry {
+	text := "nothing to act on"
+	switch {
+	case len(s.problems[needsAction]) > 0:
+		text = model.Plural(len(s.problems[needsAction]), "problem") + " to act on"
+	case len(s.endings) > 0 && s.endings[0].Severity != model.SeverityInfo:
+		text = "a broker is not serving when its log ends"
+	case len(s.problems[mayPass]) > 0:
+		text = model.Plural(len(s.problems[mayPass]), "problem") + " not known to be over"
+	case s.unexplained.lines() > 0:
+		text = "no known problem, but kstate cannot explain " + model.Plural(s.unexplained.lines(), "line")
+	case s.Damaged:
+		text = "no known problem, but a part could not be read"
+	case s.unexplainedEarlier.lines() > 0:
+		text = "no problem since the last start, but kstate cannot explain " + model.Plural(s.unexplainedEarlier.lines(), "line") + " before it"
+	case slices.ContainsFunc(s.endings, func(e ending) bool { return e.open }):
+		text += ", if no broker has died since"
+	}
+	from := time.UnixMilli(s.From).Format(time.DateTime)
+	return model.SummaryEntry{Text: fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), text)}
+}
+
+func (s *summary) now() []model.SummaryEntry {
+	entries := append([]model.SummaryEntry{{Text: nowHeading}}, endingEntries(s.endings)...)
+	for status, heading := range statusHeadings {
+		if len(s.problems[status]) > 0 {
+			entries = append(entries, model.SummaryEntry{Text: heading})
+		}
+		for _, p := range s.problems[status] {
+			entries = append(entries, p.entry(s.Extent))
+		}
+	}
+	if s.unexplained.lines() == 0 {
+		return entries
+	}
+	entries = append(entries, model.SummaryEntry{Text: "Not explained: " + s.unexplained.text(s.Extent)})
+	if len(s.problems[needsAction]) == 0 {
+		entries = append(entries, model.SummaryEntry{Text: "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."})
+	}
+	return entries
+}
+
+func (s *summary) earlier() (entries []model.SummaryEntry) {
+	for _, p := range s.problems[earlier] {
+		entries = append(entries, p.entry(s.Extent))
+	}
+	if s.unexplainedEarlier.lines() > 0 {
+		entries = append(entries, model.SummaryEntry{Severity: model.SeverityInfo, Text: "not explained: " + s.unexplainedEarlier.text(s.Extent)})
+	}
+	if entries == nil {
+		return nil
+	}
+	entries = slices.Insert(entries, 0, model.SummaryEntry{Text: earlierHeading})
+	if slices.ContainsFunc(s.problems[earlier], func(p *problem) bool { return p.kind.course == lasts }) {
+		entries = append(entries, model.SummaryEntry{Text: "For the cause of an earlier problem, give --to with a time just after it."})
+	}
+	return entries
+}
+
+func (u *unexplained) text(e Extent) string {
+	var counts []string
+	if u.errors > 0 {
+		counts = append(counts, model.Plural(u.errors, "error"))
+	}
+	if u.warnings > 0 {
+		counts = append(counts, model.Plural(u.warnings, "warning"))
+	}
+	return fmt.Sprintf("%s, such as at %s: %s", strings.Join(counts, " and "), e.Clock(u.at), u.example)
+}
+
+// leftovers count the harmless warnings, and say what the logs cannot show.
+func (s *summary) leftovers() (entries []model.SummaryEntry) {
+	if s.harmless > 0 {
+		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(s.harmless, "line") + " that healthy brokers log too."})
+	}
+	var lacking []string
+	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != noPhase }) {
+		lacking = append(lacking, "a broker's start or stop (server.log)")
+	}
+	if !s.StateChanges {
+		lacking = append(lacking, "elections, and the partitions that a broker refuses (state-change.log)")
+	}
+	if lacking != nil {
+		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(lacking, "; ") + "."})
+	}
+	return entries
+}

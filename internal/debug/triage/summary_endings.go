@@ -1,0 +1,165 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// ending says how the last run of a broker ends.
+type ending struct {
+	model.SummaryEntry
+	phase phase
+	open  bool // the log just ends, so the broker may run or be dead
+}
+
+// endings are those of all brokers, the worst first. Other writers get one only if there is no broker.
+func (j *judge) endings(writers []*broker) (endings []ending) {
+	brokers := slices.DeleteFunc(slices.Clone(writers), func(b *broker) bool {
+		return b.last.phase == noPhase && (b.Broker == unknown || !j.ends[b.Writer].OfBroker)
+	})
+	if len(brokers) == 0 {
+		text := "the log ends at " + j.clock(j.extent.To)
+		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, open: !j.isCutShort(writers...)}}
+	}
+	for _, b := range brokers {
+		name := b.name()
+		if b.Broker == unknown && len(brokers) > 1 {
+			name += " of " + b.Log
+		}
+		e := ending{SummaryEntry: j.endingOf(name, b.last), phase: b.last.phase}
+		mayRun := e.phase == noPhase || e.phase == running
+		e.open = mayRun && e.Severity == model.SeverityInfo && !j.isCutShort(b)
+		endings = append(endings, e)
+	}
+	slices.SortStableFunc(endings, func(a, b ending) int { return cmp.Compare(rankOf(a.Severity), rankOf(b.Severity)) })
+	return endings
+}
+
+// isCutShort reports whether a log goes on after the span that is asked for.
+func (j *judge) isCutShort(brokers ...*broker) bool {
+	return slices.ContainsFunc(brokers, func(b *broker) bool { return j.ends[b.Writer].At > j.extent.To })
+}
+
+const (
+	ifItGrows = "Next: if the log still grows, wait. "
+	ifItHangs = "If the log stands still, check that the process runs, and look in its standard error and in dmesg"
+	ifItDied  = "it was killed, or its JVM died. Look in dmesg, and at its standard error and exit code"
+)
+
+func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
+	since := j.clock(r.since)
+	unfinished := func(text, next string) model.SummaryEntry {
+		return model.SummaryEntry{Severity: model.SeverityWarning, Text: "the log ends while " + name + " " + text, Details: []string{ifItGrows + next}}
+	}
+	switch r.phase {
+	case starting:
+		return unfinished("is starting, since "+since+": it connects to ZooKeeper, and then loads its logs", ifItHangs)
+	case loading:
+		if r.recovery.needed || r.recovery.unmarked {
+			return unfinished("is recovering its logs after an unclean shutdown, since "+since+r.recovery.progress(),
+				"The broker registers only afterwards, and a restart begins the recovery again. "+ifItHangs)
+		}
+		return unfinished("is loading its logs, since "+since+r.recovery.progress(), "The broker registers only afterwards. "+ifItHangs)
+	case loaded:
+		return unfinished("is starting: it had loaded its logs at "+since, ifItHangs)
+	case stopping:
+		return unfinished("is shutting down, since "+since, "If it is killed now, its next start has to recover its logs")
+	case stopped, failed:
+		return j.endingOfStopped(name, r)
+	}
+	return j.endingOfRunning(name, r)
+}
+
+func (j *judge) endingOfStopped(name string, r *run) model.SummaryEntry {
+	since := j.clock(r.since)
+	e := model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " shut down cleanly at " + since}
+	switch {
+	case j.endedBy[r] == stoppedAtStart:
+		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped from outside at " + since}
+	case r.phase == failed:
+		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped by an error at " + since}
+	case r.forced:
+		e = model.SummaryEntry{Severity: model.SeverityWarning, Text: name + " shut down at " + since + ", while it still led partitions"}
+	}
+	back := j.seenAgain(r.broker)
+	if back == 0 {
+		e.Text += ", and has not started since"
+		return e
+	}
+	e.Severity = model.SeverityInfo
+	e.Text += "; the controller saw it come back at " + j.clock(back)
+	if m := j.memberships[r.broker.Broker]; !m.live {
+		e.Severity = model.SeverityWarning
+		e.Text += ", and go again at " + j.clock(m.lost)
+	}
+	e.Text += "; its own log of that time is missing"
+	return e
+}
+
+func (j *judge) endingOfRunning(name string, r *run) model.SummaryEntry {
+	end := j.logEnd(r.broker)
+	e := model.SummaryEntry{Severity: model.SeverityInfo}
+	switch {
+	case r.phase == noPhase:
+		e.Text = "the log of " + name + " ends at " + j.clock(end)
+	case j.isCutShort(r.broker):
+		e.Text = name + " started at " + j.clock(r.since) + ", and has not stopped by " + j.clock(end)
+	default:
+		e.Text = name + " started at " + j.clock(r.since) + "; its log ends at " + j.clock(end) + " without a shutdown"
+	}
+	if m := j.memberships[r.broker.Broker]; m != nil && !m.live && m.lost >= end {
+		e.Severity = model.SeverityWarning
+		e.Text += "; the controller lost it at " + j.clock(m.lost)
+		e.Details = []string{"Next: if its process is gone and its server.log has no shutdown, " + ifItDied}
+	}
+	return e
+}
+
+// progress describes how many logs are loaded. It returns "" if that is unknown.
+func (r *recovery) progress() string {
+	var sum loadProgress
+	for _, p := range r.dirs {
+		sum.done += p.done
+		sum.total += p.total
+	}
+	var text string
+	switch {
+	case sum.total > 0:
+		text = fmt.Sprintf(": %d of %s done", sum.done, model.Plural(sum.total, "log"))
+	case sum.done > 0:
+		text = ": " + model.Plural(sum.done, "log") + " done, of a number that this release does not log"
+	}
+	if r.segments != "" {
+		text += ", and " + r.segments
+	}
+	return text
+}
+
+// endingsShown is how many brokers get an entry of their own.
+const endingsShown = 5
+
+// endingEntries say once that a killed broker logs no shutdown.
+func endingEntries(endings []ending) (entries []model.SummaryEntry) {
+	for _, e := range endings {
+		entries = append(entries, e.SummaryEntry)
+	}
+	if len(entries) > endingsShown {
+		rest := entries[endingsShown-1:]
+		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", len(rest))
+		if rest[0].Severity != model.SeverityInfo {
+			text = fmt.Sprintf("%d more brokers are not listed, of which some are not running: give fewer logs", len(rest))
+		}
+		entries = append(entries[:endingsShown-1], model.SummaryEntry{Severity: rest[0].Severity, Text: text})
+	}
+	for i, e := range slices.Backward(endings) {
+		if e.open {
+			last := &entries[min(i, len(entries)-1)]
+			last.Details = append(last.Details, "If the process is gone: "+ifItDied)
+			break
+		}
+	}
+	return entries
+}

@@ -1,0 +1,159 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// problem is an entry of a summary: the tallies of one kind that stand the same way.
+type problem struct {
+	problemKey
+	subjects
+	connection
+	lines       int
+	first, last int64
+	example     quotation
+	evidence    string // of the last tally
+	effects     []*tally
+	fatal       bool // a broker has exited by it, or by one of its effects
+	current     bool // see isCurrent
+}
+
+type problemKey struct {
+	kind      *problemKind
+	status    status
+	exception string
+}
+
+// problemsOf has each problem once, in the order of a summary.
+func (j *judge) problemsOf(causes []*tally) (list []*problem) {
+	byKey := map[problemKey]*problem{}
+	for _, t := range causes {
+		status, evidence := j.status(t)
+		key := problemKey{t.kind, status, t.exception}
+		if status == earlier {
+			key.exception = "" // its one line would not show the difference
+		}
+		p := byKey[key]
+		if p == nil {
+			p = &problem{problemKey: key, first: t.first}
+			byKey[key] = p
+			list = append(list, p)
+		}
+		p.addTally(t, evidence)
+		p.effects = append(p.effects, j.effects[t]...)
+		p.fatal = p.fatal || j.isFatal(t)
+		p.current = p.current || j.isCurrent(t)
+	}
+	for _, p := range list {
+		p.sort()
+	}
+	slices.SortStableFunc(list, compareProblems)
+	return list
+}
+
+func (p *problem) addTally(t *tally, evidence string) {
+	p.add(t.subjects())
+	p.example.offer(t.example)
+	p.lines += t.lines
+	p.unanswered += t.unanswered
+	p.loopback = p.loopback || t.loopback
+	p.first = min(p.first, t.first)
+	if t.last >= p.last {
+		p.last = t.last
+		p.evidence = evidence
+	}
+}
+
+// isCurrent reports whether a problem is of the present by its time, and not only by what it has left behind.
+func (j *judge) isCurrent(t *tally) bool {
+	isOldLoss := t.kind.losesRecords && j.quietAfter(t) > t.kind.longestPause()
+	return j.startAfter(t.run) == 0 && !isOldLoss
+}
+
+// compareProblems puts the worst first. Among those to act on, the oldest may be the cause of the others; of the rest,
+// the newest matters most.
+func compareProblems(a, b *problem) int {
+	byStatus := cmp.Compare(a.status, b.status)
+	newest := cmp.Compare(b.last, a.last)
+	switch a.status {
+	case needsAction:
+		return cmp.Or(byStatus, term.TrueLast(!a.current, !b.current), cmp.Compare(a.rank(), b.rank()))
+	case mayPass:
+		return cmp.Or(byStatus, cmp.Compare(a.rank(), b.rank()), newest)
+	}
+	return cmp.Or(byStatus, term.TrueLast(a.kind.course == passes, b.kind.course == passes), newest)
+}
+
+// rank is lower for a worse problem.
+func (p *problem) rank() int {
+	if p.fatal {
+		return -1
+	}
+	return rankOf(p.kind.severity)
+}
+
+func rankOf(s model.Severity) int {
+	return slices.Index([]model.Severity{model.SeverityError, model.SeverityWarning, model.SeverityInfo}, s)
+}
+
+// entry gives a problem of the present its cause and its next step, and an earlier one a line.
+func (p *problem) entry(extent Extent) model.SummaryEntry {
+	kind := p.kind
+	first, last := extent.Clock(p.first), extent.Clock(p.last)
+	when := "at " + first
+	if last != first {
+		when = first + " to " + last
+	}
+	headline := fmt.Sprintf("%s (%s, %s)", p.fill(kind.title), model.Plural(p.lines, "time"), when)
+	if p.status == earlier {
+		return model.SummaryEntry{Severity: model.SeverityInfo, Text: headline + ": " + p.evidence}
+	}
+
+	e := model.SummaryEntry{Severity: kind.severity, Text: headline}
+	detail := func(label, text string) {
+		if text != "" {
+			e.Details = append(e.Details, label+": "+text) // no full stop, which would be copied with a command
+		}
+	}
+	var cause, next string
+	if kind.reword != nil {
+		cause, next = kind.reword(p)
+	}
+	detail("Cause", p.fill(cmp.Or(cause, kind.cause)))
+	if kind.quoted {
+		detail("Kafka logged", p.example.text)
+	}
+	detail("Effects", model.FirstOf(titlesOf(p.effects), namesShown, "; "))
+	detail("Status", p.evidence)
+	next = p.fill(cmp.Or(next, kind.next))
+	if p.status == mayPass {
+		e.Severity = model.SeverityWarning
+		detail("It usually ends by itself. If it goes on", next)
+	} else {
+		detail("Next", next)
+	}
+	return e
+}
+
+// titlesOf has one title for each kind.
+func titlesOf(tallies []*tally) (titles []string) {
+	var kinds []*problemKind
+	named := map[*problemKind]*subjects{}
+	for _, t := range tallies {
+		if named[t.kind] == nil {
+			named[t.kind] = &subjects{}
+			kinds = append(kinds, t.kind)
+		}
+		named[t.kind].add(t.subjects())
+	}
+	for _, kind := range kinds {
+		named[kind].sort()
+		titles = append(titles, named[kind].fill(kind.title))
+	}
+	return titles
+}
