@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -99,7 +100,11 @@ var internalRules = []Rule{
 				own, up := internalTopics[name], len(r.view.Live())
 				if need, known := r.internalFactor(name); known && 0 < up && up < need && r.isAbsent(name) {
 					f := r.add(model.Finding{Topic: name}, "no %s can start", own.client)
-					detailed(f, ": %s cannot be created, because %s is %d and only %s %s up", name, own.factor, need, model.Plural(up, "broker"), is(up))
+					factor := strconv.Itoa(need)
+					if _, given := r.given().Lookup(own.factor); !given { // an image may bring a value of its own
+						factor += " (assumed: the given settings lack it, and this is Kafka's default)"
+					}
+					detailed(f, ": %s cannot be created, because %s is %s and only %s %s up", name, own.factor, factor, model.Plural(up, "broker"), is(up))
 					if down := r.downBrokers(); up+len(down) >= need {
 						f.Because = r.firstDown(down)
 					} else {
