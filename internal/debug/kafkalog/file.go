@@ -60,12 +60,13 @@ type fileReader struct {
 	warnings   map[int64]*warning // by origin
 	lastOrigin int64
 	lastTimed  entry // gives its time and its origin to a line of the JVM
-	afterOther bool  // the last line with a time is of another program
+	afterOther bool  // the last line with a time is of a ZooKeeper server
 	above      traceAbove
+	deaths     []death // whose time depends on the order of the file
 
 	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
 	lost, unleveled       tally // of those that matter
-	ofOthers              tally // lines of other programs
+	ofOthers              tally // lines of a ZooKeeper server
 	othersWarn            bool  // some of those are warnings or errors
 	collector             bool  // it is the log of the garbage collector
 	shortTraces           bool  // a collector has kept only the first exception of a stack trace
@@ -213,8 +214,10 @@ func awaitsException(e *entry) bool {
 }
 
 func (r *fileReader) add(e entry) error {
-	e = r.asJVMError(e)
 	if !e.leveled {
+		if taken, err := r.takeDeath(&e); taken || err != nil {
+			return err
+		}
 		r.above.add(e.text, &r.order)
 	}
 	if r.takeException(&e) {
@@ -246,13 +249,17 @@ func (r *fileReader) add(e entry) error {
 	at := r.timeOf(&e, &o.clock)
 	r.order.takeRun(at, len(r.origins) > origins)
 	r.order.take(at, e.text)
-	r.afterOther = o.isOfOtherProgram(&e)
+	o.noteLogger(&e)
+	r.afterOther = e.isOfZooKeeper()
 	if r.afterOther {
 		r.ofOthers.add(r.lines.Number)
 		r.othersWarn = r.othersWarn || e.level >= model.Warn
 		return nil
 	}
 	r.lastTimed = e
+	for i := len(r.deaths) - 1; i >= 0 && r.deaths[i].below.time.wall == 0; i-- {
+		r.deaths[i].below = e
+	}
 	r.ends.loggerLast = r.ends.loggerLast || e.ended
 	r.shortTraces = r.shortTraces || e.thrown.short
 	o.noteEnd(named, at)
@@ -383,9 +390,9 @@ func (r *fileReader) report(named bool) {
 	case r.entries == 0:
 		l.skip(r.name, "no line with a time and a level")
 	case r.ofOthers.count == r.entries:
-		l.skip(r.name, "of a ZooKeeper server or Kafka Connect")
+		l.skip(r.name, "of a ZooKeeper server")
 		if named {
-			l.unread = r.name + " is the log of a ZooKeeper server or of Kafka Connect; give a broker's server.log, controller.log or state-change.log"
+			l.unread = r.name + " is the log of a ZooKeeper server; give a broker's server.log, controller.log or state-change.log"
 		}
 	case r.lost.count > 0:
 		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
@@ -393,7 +400,7 @@ func (r *fileReader) report(named bool) {
 		l.skip(r.name, "no warning, and nothing about the controller")
 	}
 	if r.othersWarn && r.ofOthers.count < r.entries {
-		l.skip(r.name, "only the lines of a ZooKeeper server or Kafka Connect")
+		l.skip(r.name, "only the lines of a ZooKeeper server")
 	}
 	if r.shortTraces {
 		l.Notes = append(l.Notes, r.name+": Filebeat has kept only the first exception of each stack trace, so root causes may be missing")

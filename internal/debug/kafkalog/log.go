@@ -87,6 +87,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 	}
 	l.sorter.sort()
 	l.joinRotations()
+	l.skipOtherPrograms()
 	l.reportSkipped()
 	l.reportZones()
 	l.reportOrder()
@@ -191,6 +192,9 @@ const largestGroup = 32 << 20
 
 func (p *player) take(r *record) error {
 	p.task.Add(1)
+	if p.log.origins[r.source].skipped {
+		return nil
+	}
 	if r.number == numberOfSign { // it has no part in the order of the others, and is no copy
 		if err := p.flush(); err != nil {
 			return err

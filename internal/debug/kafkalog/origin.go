@@ -16,7 +16,9 @@ type origin struct {
 	earliest, latest int64 // of all its lines; ms since 1970
 	lastSign         int64 // see keepSignOfLife
 	storesLogs       bool  // see isAboutSegments
-	hasConnect       bool  // Kafka Connect has written into it
+	kafkaLogger      bool  // a line names one of a broker's loggers
+	otherLogger      bool  // a line names another
+	skipped          bool  // see skipOtherPrograms
 
 	clock   clock
 	spans   map[writer]*span

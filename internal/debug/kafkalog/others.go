@@ -1,6 +1,7 @@
 package kafkalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,81 +11,129 @@ import (
 // Other programs write into a broker's files: Kafka's script for ZooKeeper uses the same server.log, and the JVM
 // the same standard output.
 
-const connectLogger = "org.apache.kafka.connect."
-
-// otherLoggers begin the names of loggers that no broker has. A ZooKeeper server and Kafka Connect embed Jetty.
-var otherLoggers = []string{
+// zooKeeperLoggers begin the names of loggers that a ZooKeeper server has, and no broker. It embeds Jetty.
+var zooKeeperLoggers = []string{
 	"org.apache.zookeeper.server.", "org.apache.zookeeper.audit.", "org.apache.zookeeper.metrics.", "org.apache.zookeeper.util.ServiceUtils",
-	"o.a.z.s.", "o.a.zookeeper.server.", "org.eclipse.jetty.", "org.glassfish.", "org.reflections.", connectLogger,
+	"o.a.z.s.", "o.a.zookeeper.server.", "org.eclipse.jetty.",
 }
 
 // zooKeeperLayout is in each line of a ZooKeeper server that has its own settings for logging.
 const zooKeeperLayout = "[myid:"
 
-// isOfOtherProgram reports whether a ZooKeeper server or Kafka Connect has written an entry.
-func (o *origin) isOfOtherProgram(e *entry) bool {
-	if strings.HasPrefix(e.logger, connectLogger) {
-		o.hasConnect = true
-	}
-	switch {
-	case e.ofZooKeeper:
-		return true
-	case o.hasConnect && o.broker == "": // its clients log as those in a broker do
-		return true
-	case strings.HasPrefix(e.logger, "org.apache.zookeeper.common."): // both log it, so it does not show that the broker runs
+// isOfZooKeeper reports whether a ZooKeeper server has written an entry.
+func (e *entry) isOfZooKeeper() bool {
+	if strings.HasPrefix(e.logger, "org.apache.zookeeper.common.") { // both log it, so it does not show that the broker runs
 		return e.level < model.Warn
 	}
-	return slices.ContainsFunc(otherLoggers, func(prefix string) bool { return strings.HasPrefix(e.logger, prefix) })
+	return e.inZooKeeperLayout || slices.ContainsFunc(zooKeeperLoggers, func(prefix string) bool { return strings.HasPrefix(e.logger, prefix) })
+}
+
+func (o *origin) noteLogger(e *entry) {
+	isKafkas := strings.HasPrefix(e.logger, "kafka.") || strings.HasPrefix(e.logger, "k.") || strings.HasPrefix(e.logger, "state.")
+	o.kafkaLogger = o.kafkaLogger || isKafkas
+	o.otherLogger = o.otherLogger || e.inZooKeeperLayout || (!isKafkas && strings.Contains(e.logger, "."))
+}
+
+// skipOtherPrograms leaves out the files and containers beside a broker's that have none of Kafka's loggers, such as
+// those of Kafka Connect or of an application. Their clients log the same words as a broker does.
+func (l *Log) skipOtherPrograms() {
+	if !l.OfBroker() {
+		return
+	}
+	for _, o := range l.origins {
+		o.skipped = o.otherLogger && !o.kafkaLogger && o.broker == "" && !o.storesLogs && !kafkasFiles.MatchString(o.log)
+		if o.skipped && o.latest != 0 {
+			l.skip(o.log, "not of a broker")
+			o.earliest = 0
+			o.latest = 0
+		}
+	}
 }
 
 // jvmCrash begins the report of a crash, of which a later line names the file with the details.
 const jvmCrash = "A fatal error has been detected by the Java Runtime"
 
-// jvmPhrases begin what a JVM says when it dies, or one of its threads does. These lines have no time.
-var jvmPhrases = []string{
+// deathPhrases begin what a JVM says when it dies or one of its threads does, and what systemd and Docker Compose say
+// of its death. These lines have no level.
+var deathPhrases = []string{
 	"Terminating due to java.", "Aborting due to java.", jvmCrash, "There is insufficient memory for the Java Runtime",
-	`Exception in thread "`, "Exception: java.lang.OutOfMemoryError thrown from",
+	`Exception in thread "`, "Exception: java.lang.OutOfMemoryError thrown from", "Could not create the Java Virtual Machine",
+	"kafka.service: Main process exited, code=killed, status=9", "exited with code 137",
 }
 
 // outOfMemory is also printed by itself, if the JVM has no memory left to say more.
 const outOfMemory = "java.lang.OutOfMemoryError"
 
-// asJVMError makes such a line an error just after the line before. Other entries stay as they are.
-func (r *fileReader) asJVMError(e entry) entry {
-	if e.leveled || r.lastTimed.time.wall == 0 {
-		return e
-	}
-	at := r.jvmPhraseIn(e.text)
-	if at < 0 {
-		return e
-	}
-	last := &r.lastTimed
-	fault := entry{time: last.time, outer: last.outer, origin: last.origin, level: model.Error, leveled: true, logged: true, text: e.text[at:]}
-	fault.time.wall++ // within a millisecond, it would be sorted before that line
-	prefix := e.origin + e.text[:at]
-	if _, known := r.origins[label(prefix)]; known { // the line before may be of another container
-		fault.origin = prefix
-	}
-	return fault
+// death is such a line.
+type death struct {
+	prefix, text string
+	below        entry // the next line with a time; zero until that is read
 }
 
-// jvmPhraseIn returns where the words of a JVM begin in a line, or -1.
-func (r *fileReader) jvmPhraseIn(text string) int {
+// takeDeath makes such a line an error just after the line before it. It reports false for any other line.
+func (r *fileReader) takeDeath(e *entry) (taken bool, err error) {
+	at := r.deathPhraseIn(e.text)
+	if at < 0 {
+		return false, nil
+	}
+	d := death{prefix: e.origin + strings.TrimRight(e.text[:at], "# "), text: e.text[at:]}
+	mayBeReversed := r.lastTimed.time.wall == 0 || r.order.descents > r.order.ascents
+	if !mayBeReversed {
+		return true, r.addDeath(d, &r.lastTimed, 1)
+	}
+	if len(r.deaths) < mostRemembered {
+		r.deaths = append(r.deaths, d)
+	}
+	return r.entries > 0, nil // otherwise it may be all that was pasted
+}
+
+// addWaitingDeaths is for the end of a file, whose order is known by then.
+func (r *fileReader) addWaitingDeaths() (err error) {
+	offset := int64(-1)
+	if r.order.reversed() {
+		offset = 1
+	}
+	waiting := r.deaths
+	r.deaths = nil
+	for _, d := range waiting {
+		if d.below.time.wall != 0 {
+			err = cmp.Or(err, r.addDeath(d, &d.below, offset))
+		}
+	}
+	return err
+}
+
+// addDeath gives it the time of another line, moved by some ms: within one, the order would be lost.
+func (r *fileReader) addDeath(d death, beside *entry, offset int64) error {
+	e := entry{time: beside.time, outer: beside.outer, origin: beside.origin, level: model.Error, leveled: true, logged: true, text: d.text}
+	e.time.wall += offset
+	isOfContainer := strings.HasSuffix(beside.origin, "| [") // the line beside it may be of another one
+	if _, known := r.origins[label(d.prefix)]; known {
+		e.origin = d.prefix
+	} else if isOfContainer {
+		e.origin = strings.TrimRight(d.prefix, "| ") + " |"
+		if _, known := r.origins[label(e.origin)]; !known {
+			return nil
+		}
+	}
+	return r.add(e)
+}
+
+// deathPhraseIn returns where such words begin in a line, or -1.
+func (r *fileReader) deathPhraseIn(text string) int {
 	if isFrame(text) {
 		return -1
 	}
-	for _, phrase := range jvmPhrases {
+	for _, phrase := range deathPhrases {
 		if at := strings.Index(text, phrase); at >= 0 {
 			return at
 		}
 	}
-	if inTrace := r.afterOther || r.warnings[r.lastOrigin] != nil; inTrace {
+	mayBeInTrace := r.afterOther || r.warnings[r.lastOrigin] != nil || r.order.descents >= r.order.ascents
+	if mayBeInTrace || matchException(text) == nil {
 		return -1
 	}
-	if m := matchException(text); m != nil {
-		return strings.Index(text, outOfMemory)
-	}
-	return -1
+	return strings.Index(text, outOfMemory)
 }
 
 // takeCrashReport makes the name of a JVM's report the exception of its crash.

@@ -21,7 +21,7 @@ type entry struct {
 	text    string
 	thrown  exception // if it has come in the same record
 
-	ofZooKeeper bool // the layout is that of a ZooKeeper server
+	inZooKeeperLayout bool
 }
 
 var levels = map[string]model.Level{"TRACE": model.Trace, "DEBUG": model.Debug, "INFO": model.Info,
@@ -91,7 +91,7 @@ func parsePattern(line string) entry {
 			continue
 		}
 		e.level, e.leveled = level, n > 0
-		e.ofZooKeeper = strings.Contains(line[:i], zooKeeperLayout)
+		e.inZooKeeperLayout = strings.Contains(line[:i], zooKeeperLayout)
 		before := e.time
 		rest := line[i+n:]
 		if e.time.wall == 0 {

@@ -98,6 +98,7 @@ func (r *fileReader) finish() (err error) {
 	for _, stream := range slices.Sorted(maps.Keys(r.pieces)) {
 		err = cmp.Or(err, r.giveUp(stream))
 	}
+	err = cmp.Or(err, r.addWaitingDeaths())
 	for origin := range r.warnings {
 		err = cmp.Or(err, r.release(origin))
 	}
