@@ -29,14 +29,14 @@ func TestRealIncidentsHaveTheirCauseInTheLog(t *testing.T) {
 			x.logs(x.cutLink)
 			x.logs(x.killedBroker)
 			x.logs(x.damagedCheckpoint, `broker 3 found a damaged checkpoint file`)
-			x.logs(func() { x.lackOfHeap(conf) }, `broker 3 ran out of heap`)
+			x.logs(func() { x.lackOfHeap(conf) }) // it ends with a start, after which that is over
 			x.logs(x.fullDisk, `broker 2 ran out of disk space`)
 		})
 	}
 }
 
 // firstProblem is the beginning of a regular expression for the headline of a summary's first problem.
-const firstProblem = `^[^\n]*\n(?:[^\n]*[^:]\n)*[^\n]*:\n  - [^\n]*`
+const firstProblem = `Now:\n(?: [^\n]*\n)*(?:To act on|Not known to be over)[^\n]*\n  - [^\n]*`
 
 // logMark is a place in a broker's log.
 type logMark struct {

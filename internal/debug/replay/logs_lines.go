@@ -70,7 +70,7 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Retrying delete topic for topic ", logtext.Expression(`^[\w.-]`), (*logCluster).remark),
 	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*logCluster).deletionDone),
 	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*logCluster).uncached),
-	rule("Shutting down broker ", logtext.Expression(`^\d`), (*logCluster).remark),
+	rule("Shutting down broker ", logtext.Expression(`^\d+`), (*logCluster).shutdownBegun),
 	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *logCluster, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
 	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*logCluster).remark),
 	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*logCluster).reassigned),
@@ -281,8 +281,14 @@ func (k *logCluster) elected(text string, m []string) {
 	k.stopTrying(func(l link) bool { return l.controller != k.controller.ID })
 }
 
+func (k *logCluster) shutdownBegun(text string, m []string) {
+	k.remark(text, nil)
+	k.triage.NoteControlledShutdown(logtext.Number(m[0]))
+}
+
 // resigned is also logged by brokers that were not the controller, when they stop or lose their session.
 func (k *logCluster) resigned(text string, _ []string) {
+	k.triage.NoteResignation(k.line)
 	switch id := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller ")); {
 	case k.controller.Status != model.ControllerActive:
 		k.remark(text, nil)

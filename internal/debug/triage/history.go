@@ -2,6 +2,7 @@ package triage
 
 import (
 	"strings"
+	"time"
 
 	"kstate/internal/debug/kafkalog"
 	"kstate/model"
@@ -16,8 +17,9 @@ type history struct {
 	latest   map[tallyKey]*tally // the newest tally of each problem
 	harmless int                 // lines that healthy brokers log too
 
-	memberships map[int32]*membership // by broker id
-	gone        map[string]int64      // has the topics that problems name, with the last time at which one did not exist
+	memberships  map[int32]*membership // by broker id
+	firstListing int64                 // of the live brokers, by a controller
+	gone         map[string]int64      // has the topics that problems name, with the last time at which one did not exist
 }
 
 // broker is the writer of a log.
@@ -33,6 +35,8 @@ type broker struct {
 type membership struct {
 	registered, lost int64 // when the controller last saw it come, and go
 	live             bool
+	lostBy           *run  // of the controller that has lost it without a controlled shutdown, while that stays in charge
+	stopping         bool  // it has asked for a controlled shutdown
 	joined           int64 // when it last entered an ISR
 }
 
@@ -56,13 +60,15 @@ type run struct {
 	broker         *broker
 	previous, next *run
 
-	phase    phase
-	since    int64 // when the phase began
-	launched int64 // when the process began
-	started  int64 // when the broker became ready
-	left     int64 // when it began to stop, or failed
-	lastLine int64
-	forced   bool // it stops without having handed over all leaders
+	phase          phase
+	since          int64 // when the phase began
+	launched       int64 // when the process began
+	started        int64 // when the broker became ready
+	left           int64 // when it began to stop, or failed
+	lastLine       int64
+	halted         bool // it has failed, and its process has ended at once
+	startIsMissing bool // see noteAlive
+	forced         bool // it stops without having handed over all leaders
 
 	recovery    recovery
 	tallies     []*tally
@@ -137,12 +143,34 @@ func (b *broker) beginRun(at int64) {
 	clear(b.truncations)
 }
 
-// noteAlive takes the time of a line that is not the first of a start. Long after a stop, it shows that the start is
-// missing, as with a rotated file that was not given.
+// noteAlive takes the time of a line that is not the first of a start. If the process must be gone by then, it shows that
+// a start is missing, as with a rotated file that was not given, or a log that was filtered.
 func (b *broker) noteAlive(at int64) {
-	if b.last.phase >= stopped && millis(at-b.last.since) > shortRun {
-		b.beginRun(at)
+	const longestShutdown = time.Hour
+	var lingers time.Duration
+	switch r := b.last; {
+	case r.phase == stopped, r.halted:
+		lingers = millis(aMoment)
+	case r.phase == failed:
+		lingers = shortRun
+	case r.phase == stopping:
+		lingers = longestShutdown
+	default:
+		return
 	}
+	if millis(at-b.last.since) > lingers {
+		b.beginRun(at)
+		b.last.startIsMissing = true
+	}
+}
+
+// launch begins a run at the line with which a start does, unless the new process has logged another one first.
+func (b *broker) launch(at int64) {
+	if r := b.last; r.startIsMissing && r.phase == noPhase && at-r.launched < sameTime {
+		r.startIsMissing = false
+		return
+	}
+	b.beginRun(at)
 }
 
 // runAt returns the run to which a line of that time belongs.

@@ -45,7 +45,7 @@ func (j *judge) status(t *tally) (status, string) {
 		return j.statusOfTransient(t, evidence)
 	}
 	if start := j.startAfter(t.run); start != 0 && evidence == "" {
-		evidence = "the broker was started again at " + j.clock(start) + ", and has not logged it since"
+		evidence = j.startText(t.broker, start) + ", and has not logged it since"
 	}
 	return needsAction, evidence
 }
@@ -62,7 +62,7 @@ func (j *judge) recurrence(t *tally) string {
 	quiet := j.quietAfter(t)
 	isFlapping := t.kind.recurs != "" && t.lines >= flaps*max(1, len(t.partitions))
 	switch {
-	case j.isFatal(t) && j.repeated[t.run]:
+	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
 		return "run after run has ended by it"
 	case t.kind.every > 0 && t.spell.number >= manySpells && quiet < 2*t.spell.pause:
 		return "it keeps coming back, last after " + roughly(t.spell.pause)
@@ -89,9 +89,9 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	case ended:
 		return true, evidence
 	case endsWithRun && start != 0 && (!kind.eachStart || quiet >= firstRequests):
-		return true, "the broker started at " + j.clock(start)
+		return true, j.startText(t.broker, start)
 	case kind.every > 0 && quiet > max(t.every(), 2*t.spell.longestGap):
-		return true, "the log goes on for " + roughly(quiet) + " without it"
+		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
 	}
 	return false, evidence
 }
@@ -114,7 +114,7 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 	switch lasted := millis(t.last - t.spell.began); {
 	case lasted >= timeout:
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
-	case t.run.next != nil, t.run.phase >= stopped:
+	case t.run.next != nil, t.run.phase >= stopped, j.lostAt(t.broker) != 0:
 		return earlier, "it was brief, and that run of the broker has ended"
 	case evidence == "" && lasted < kind.every:
 		return mayPass, "Kafka repeats it within " + roughly(t.every()) + " while it lasts, so it is over if the broker runs and has logged no more"
@@ -192,13 +192,38 @@ func (j *judge) startAfter(r *run) int64 {
 	return j.seenAgain(r.broker)
 }
 
+// startText does not invent the time of a start that is missing.
+func (j *judge) startText(b *broker, start int64) string {
+	if b.runAt(start).startIsMissing {
+		return "the broker was running again by " + j.clock(start)
+	}
+	return "the broker started at " + j.clock(start)
+}
+
+// assumeStarts takes a run whose start is missing for one that has started, once it has gone on for long enough.
+func (j *judge) assumeStarts(b *broker) {
+	for r := b.last; r != nil; r = r.previous {
+		if r.startIsMissing && r.started == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launched) > shortRun {
+			r.started = r.launched
+		}
+	}
+}
+
+// lostAt is when a controller lost a broker after the end of its log; 0 if none did, or it has come back.
+func (j *judge) lostAt(b *broker) int64 {
+	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lost >= j.logEnd(b) {
+		return m.lost
+	}
+	return 0
+}
+
 // seenAgain is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
 func (j *judge) seenAgain(b *broker) int64 {
 	m := j.memberships[b.Broker]
 	if m == nil || b.last.phase < stopped || m.registered <= j.logEnd(b) {
 		return 0
 	}
-	if mayBeOldSession := m.lost == 0 && m.registered < j.logEnd(b)+sameTime; mayBeOldSession {
+	if mayBeOldSession := m.registered == j.firstListing && m.registered < j.logEnd(b)+sameTime; mayBeOldSession {
 		return 0
 	}
 	return m.registered

@@ -20,11 +20,18 @@ func (j *judge) findCauses() (causes []*tally) {
 		} else {
 			j.effects[cause] = append(j.effects[cause], t)
 		}
-		if t.fatal && j.endedBy[t.run] == nil {
+		isFirst := j.endedBy[t.run] == nil
+		if isFirst && (t.fatal || j.precedesEnd(t)) {
 			j.endedBy[t.run] = cause.kind
 		}
 	}
 	return causes
+}
+
+// precedesEnd reports whether a run was stopped or killed right after a problem that can end one, such as a lack of heap.
+func (j *judge) precedesEnd(t *tally) bool {
+	hasEnded := t.run.next != nil || t.run.left != 0
+	return t.kind.causes&anyFailure == anyFailure && hasEnded && millis(j.servedUntil(t.run)-t.last) < shortRun
 }
 
 // isFatal reports whether a problem or one of its effects has ended a run.
@@ -96,10 +103,11 @@ const (
 func (j *judge) findLoops(b *broker) (loops []*tally) {
 	followsShortRun := func(r *run) bool {
 		before := r.previous
-		if before == nil || before.launched <= j.from || before.phase == failed || before.phase == noPhase {
+		if before == nil || before.launched <= j.from || before.phase == noPhase {
 			return false
 		}
-		return millis(r.launched-before.launched) <= shortRun
+		byError := j.endedBy[before] != nil && j.endedBy[before] != uncleanStop
+		return !byError && millis(r.launched-before.launched) <= shortRun
 	}
 	for r := b.last; r != nil; r = r.previous {
 		loop := tally{tallyKey: tallyKey{kind: startLoop, broker: b, peer: unknown}, run: r, lines: 1, last: r.launched}

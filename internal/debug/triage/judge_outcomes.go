@@ -19,7 +19,7 @@ func startedSince(j *judge, t *tally) (bool, string) {
 	if start == 0 {
 		return false, ""
 	}
-	return true, "the broker started at " + j.clock(start)
+	return true, j.startText(t.broker, start)
 }
 
 // recoveredSince leaves a single recovery to the line that says how the log ends.
@@ -143,7 +143,7 @@ func inSyncSince(j *judge, t *tally) (bool, string) {
 func toldSince(j *judge, t *tally) (bool, string) {
 	left := j.remaining(t, func(tp model.TopicPartition) bool { return !t.broker.stoppedFetchers[tp] })
 	if len(left) == 0 || t.run.next != nil || t.run.phase >= stopped {
-		return true, "the controller has sent a new state, or the broker has stopped since"
+		return true, "the controller has set up these replicas anew, or the broker has stopped"
 	}
 	return false, "the log shows no new state for " + model.FirstOf(left, namesShown, ", ")
 }

@@ -70,6 +70,20 @@ var resourceProblems = []*problemKind{
 		severity: model.SeverityError,
 	},
 	{
+		logged:   []string{"Could not create the Java Virtual Machine"},
+		title:    "the JVM of {broker} did not start",
+		cause:    "it refused an option, as after an upgrade of Java; the lines before this one name it",
+		next:     "correct KAFKA_OPTS, KAFKA_HEAP_OPTS or KAFKA_JVM_PERFORMANCE_OPTS, and start the broker",
+		severity: model.SeverityError,
+	},
+	{
+		logged:   []string{"Main process exited, code=killed, status=9", "exited with code 137"},
+		title:    "{broker} was killed",
+		cause:    "the kernel's out-of-memory killer, a container's memory limit, or the end of the time that it had to stop",
+		next:     "look in dmesg, and at the memory limit and the stop timeout of the service or the container; then start the broker",
+		severity: model.SeverityError,
+	},
+	{
 		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
 		title:    "{broker} got an I/O error from the disk of {dir}",
 		cause:    "the disk, its file system or its mount has failed",
@@ -203,13 +217,18 @@ var startProblems = []*problemKind{
 	},
 }
 
-// exitPhrases are logged by a broker that exits because of an error.
-var exitPhrases = []string{
-	"Fatal error during KafkaServer", "Exiting Kafka", "Halting Kafka", "Shutdown broker because", "Halting broker because",
-	"Halting due to", "because log truncation is not allowed", "Disk error while replicating data", "Error writing to highwatermark file",
-	"Error deleting the log for partition", "still starting up, cannot shut down",
-	"Terminating due to java.", "Aborting due to java.", "by the Java Runtime Environment", "for the Java Runtime Environment",
-}
+// exitPhrases are logged by a broker that exits because of an error. After haltPhrases, it does not even shut down.
+var (
+	exitPhrases = append([]string{
+		"Fatal error during KafkaServer", "Exiting Kafka", "because log truncation is not allowed", "Disk error while replicating data",
+		"Error deleting the log for partition", "still starting up, cannot shut down",
+	}, haltPhrases...)
+	haltPhrases = []string{
+		"Halting Kafka", "Shutdown broker because", "Halting broker because", "Halting due to", "Error writing to highwatermark file",
+		"Terminating due to java.", "Aborting due to java.", "by the Java Runtime Environment", "for the Java Runtime Environment",
+		"Could not create the Java Virtual Machine", "code=killed, status=9", "exited with code 137",
+	}
+)
 
 // unknownExit is for the exitPhrases whose exception kstate does not know.
 var unknownExit = &problemKind{
@@ -256,9 +275,9 @@ var exitProblems = []*problemKind{
 	},
 }
 
-// uncleanStop is told from the recovery at the next start.
+// uncleanStop is told from the next start.
 var uncleanStop = &problemKind{
-	title: "{broker} had to recover logs after an unclean shutdown",
+	title: "{broker} started after an unclean shutdown",
 	cause: "the run before was killed, crashed, had too little time to stop, or had a failed log directory",
 	next: "if the recovery still runs, let it finish. To find out why it stopped, read the end of that run's log, and look in dmesg for the " +
 		"out-of-memory killer; a service or a pod needs enough time to stop",

@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/internal/debug/kafkalog"
@@ -136,18 +137,33 @@ func (r *Reader) NoteReached(l *kafkalog.Line, broker int32) {
 	r.history.noteEnd(r.history.broker(l.Writer()), unreachedBroker, broker, l.At)
 }
 
+// NoteControlledShutdown takes a line in which a controller begins to move a broker's leaders.
+func (r *Reader) NoteControlledShutdown(broker int32) { r.history.membership(broker).stopping = true }
+
+// NoteResignation takes a line after which a controller no longer sees brokers come back.
+func (r *Reader) NoteResignation(l *kafkalog.Line) {
+	for _, m := range r.history.memberships {
+		if m.lostBy != nil && m.lostBy.broker.Writer == l.Writer() {
+			m.lostBy = nil
+		}
+	}
+}
+
 // NoteLiveBrokers takes a line in which a controller lists all brokers that are up.
 func (r *Reader) NoteLiveBrokers(l *kafkalog.Line, live []int32) {
+	r.history.firstListing = cmp.Or(r.history.firstListing, l.At)
 	for id, m := range r.history.memberships {
 		if m.live && !slices.Contains(live, id) {
 			m.live = false
 			m.lost = l.At
+			if !m.stopping {
+				m.lostBy = r.history.broker(l.Writer()).last
+			}
 		}
 	}
 	for _, id := range live {
 		if m := r.history.membership(id); !m.live {
-			m.live = true
-			m.registered = l.At
+			*m = membership{registered: l.At, lost: m.lost, live: true, joined: m.joined}
 		}
 	}
 }

@@ -34,6 +34,7 @@ type meaning struct {
 	explanation string // see problemKind.explain
 	example     quotation
 	exits       bool // the broker exits by it
+	halts       bool // at once
 	connection
 }
 
@@ -67,7 +68,9 @@ func newMeaning(line message, text string) *meaning {
 		m.essence += ": " + line.exception
 	}
 	m.failure.Partition, _ = partitionIn(m.essence)
-	m.exits = slices.ContainsFunc(exitPhrases, func(phrase string) bool { return strings.Contains(m.essence, phrase) })
+	has := func(phrase string) bool { return strings.Contains(m.essence, phrase) }
+	m.exits = slices.ContainsFunc(exitPhrases, has)
+	m.halts = m.exits && slices.ContainsFunc(haltPhrases, has)
 	m.kind = kindOf(m.essence)
 	if m.kind == nil && m.exits {
 		m.kind = unknownExit
@@ -121,6 +124,7 @@ func (r *Reader) readFailure(text string, _ []string) {
 	run.forced = run.forced || kind == forcedShutdown
 	if m.exits {
 		run.enter(failed, r.line.At)
+		run.halted = m.halts
 	}
 }
 

@@ -2,6 +2,7 @@ package triage
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"kstate/internal/debug/logtext"
@@ -41,7 +42,7 @@ func (r *Reader) readServerEvent(event serverEvent) {
 	phase := r.broker.last.phase
 	switch event {
 	case serverStarting:
-		r.broker.beginRun(r.line.At)
+		r.broker.launch(r.line.At)
 		r.enter(starting, "is starting")
 	case serverStarted:
 		if phase >= running { // the beginning of this start is missing, or shows no id
@@ -120,8 +121,13 @@ func (r *Reader) uncleanDirFound(text string, m []string) {
 }
 
 func (r *Reader) unmarkedDirFound(string, []string) {
-	if recovery := r.whileLoading(); recovery != nil {
-		recovery.unmarked = true
+	recovery := r.whileLoading()
+	if recovery == nil {
+		return
+	}
+	recovery.unmarked = true
+	if r.broker.last.previous.phase == running { // so this is not its first start
+		r.countUncleanStop()
 	}
 }
 
@@ -148,7 +154,13 @@ func (r *Reader) noteRecovery() {
 	}
 	recovery.needed = true
 	r.remark(r.broker.name() + " is recovering its logs after an unclean shutdown")
-	if before := r.broker.last.previous; before.phase != failed {
+	r.countUncleanStop()
+}
+
+func (r *Reader) countUncleanStop() {
+	before := r.broker.last.previous
+	isKnown := before.phase == failed || slices.ContainsFunc(before.tallies, func(t *tally) bool { return t.kind == uncleanStop })
+	if !isKnown {
 		r.history.count(before, r.line.At, uncleanStop, subjects{}, "").fatal = true
 	}
 }

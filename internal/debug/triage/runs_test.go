@@ -38,6 +38,8 @@ func TestWhatIsOfThePresent(t *testing.T) {
 		act, clear = "1 problem to act on", "nothing to act on"
 		lost       = "WARN " + fetcher + "Truncating a-1 to offset 5 below high watermark 9"
 		damaged    = "ERROR Error while reading checkpoint file /d/x\njava.io.IOException: Malformed line in checkpoint file (/d/x)"
+		unmarked   = "INFO Attempting recovery for all logs in /d since no clean shutdown file was found"
+		noHeap     = "ERROR [KafkaApi-3] Unexpected error\njava.lang.OutOfMemoryError: Java heap space"
 		failsEarly = "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup.\njava.io.IOException: No space left on device"
 	)
 	failedStarts := once(100, "INFO starting") + once(101, failsEarly) + once(110, "INFO starting") + once(111, failsEarly)
@@ -53,6 +55,11 @@ func TestWhatIsOfThePresent(t *testing.T) {
 		"a start after those":                   {diskFills(10) + failedStarts + start(200), []string{clear}},
 		"run after run":                         {twice, []string{act, "disk space (2 times", "run after run"}},
 		"a much longer run after those":         {twice + once(9000, idleLine), []string{clear}},
+		"kills with nothing to recover":         {start(600, unmarked) + start(1200, unmarked) + start(1800, unmarked), []string{act, "unclean shutdown (3 times"}},
+		"a lack of heap before each stop":       {once(600, noHeap) + stop(601) + start(610) + once(1200, noHeap) + stop(1201) + start(1210), []string{act, "heap (2 times", "run after run"}},
+		"a filtered log goes on":                {diskFills(10) + during(30, 35, noConnection), []string{"!has not started since", "disk space", "Not known to be over", "could not fetch"}},
+		"and goes on for long":                  {diskFills(10) + once(30, idleLine) + once(900, idleLine), []string{clear, "was running again by 14:00:30"}},
+		"a warning before the start":            {diskFills(10) + once(99, "WARN supplied but isn't a known config") + start(100, recovers), []string{clear, "!unclean"}},
 		"two kills":                             {start(1000, recovers) + start(2000, recovers), []string{clear}},
 		"kill after kill":                       {start(1000, recovers) + start(2000, recovers) + start(3000, recovers), []string{act, "unclean shutdown (3 times", "dmesg"}},
 		"lost records stay":                     {once(10, lost) + stop(20) + start(100) + once(9000, idleLine), []string{act, "DATA LOSS"}},
@@ -96,9 +103,14 @@ func TestAControllerTellsWhatBecameOfABroker(t *testing.T) {
 		return once(second, "INFO [Controller id=1] Newly added brokers: , deleted brokers: , all live brokers: "+ids)
 	}
 	says(t, "back", summaryOf(start(0)+diskFills(10), live(5, "1,3")+live(30, "1")+live(100, "1,3")), "nothing to act on", "saw it come back at 14:01:40")
+	says(t, "back soon", summaryOf(start(0)+diskFills(10), live(15, "1")+live(20, "1,3")), "nothing to act on")
 	says(t, "not back", summaryOf(start(0)+diskFills(10), live(5, "1,3")+live(15, "1,2,3")), "1 problem to act on", "has not started since")
 	says(t, "only listed late", summaryOf(start(0)+diskFills(10), live(15, "1,2,3")), "1 problem to act on", "has not started since")
-	says(t, "killed", summaryOf(start(0), live(5, "1,3")+live(30, "1")), "not serving", "the controller lost it at 14:00:30", "it was killed")
+	says(t, "killed", summaryOf(start(0), live(5, "1,3")+live(30, "1")), "has lost a broker", "the controller lost it at 14:00:30", "it was killed")
+	says(t, "without its log", summaryOf(live(5, "1,3")+live(30, "1")), "has lost a broker", "lost broker 3 at 14:00:30")
+	stops := once(20, "INFO [Controller id=1] Shutting down broker 3")
+	says(t, "a controlled shutdown", summaryOf(live(5, "1,3")+stops+live(30, "1")), "nothing to act on")
+	says(t, "it cannot know", summaryOf(live(5, "1,3")+live(30, "1")+once(40, "INFO [Controller id=1] Resigned")), "nothing to act on")
 }
 
 func TestATopicThatIsGoneHasNoProblem(t *testing.T) {
@@ -140,5 +152,13 @@ func TestOtherProgramsAreNotJudged(t *testing.T) {
 	says(t, "its heap", summaryOf(start(0)+once(10, taken)+"java.lang.OutOfMemoryError: Java heap space\n"), "nothing to act on")
 	says(t, "its own layout", summaryOf(start(0)+"2025-03-04 14:00:10,000 [myid:1] - WARN  [main:Quorum@1] - no quorum\n"), "nothing to act on")
 	says(t, "no sign of life", summaryOf(start(0)+during(10, 15, noACL)+once(900, taken)), "1 problem to act on", "its log ends at 14:00:15")
+	compose := func(name, log string) string {
+		return name + " | " + strings.ReplaceAll(strings.TrimSpace(log), "\n", "\n"+name+" | ") + "\n"
+	}
+	const dies = "Terminating due to java.lang.OutOfMemoryError: Java heap space"
+	broker := compose("kafka-1", start(0))
+	says(t, "another container", summaryOf(broker+compose("app-1", dies)), "nothing to act on")
+	says(t, "one with a log", summaryOf(broker+compose("zk-1", once(10, taken)+dies)), "nothing to act on")
+	says(t, "the broker's", summaryOf(broker+compose("zk-1", once(10, taken))+"kafka-1 exited with code 137\n"), "broker 3 was killed")
 	says(t, "Connect", summaryOf(start(0), logOf(connect, "WARN [Producer clientId=x] something new (org.apache.kafka.clients.NetworkClient:7)")), "nothing to act on")
 }

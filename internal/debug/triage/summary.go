@@ -61,6 +61,9 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 		return cmp.Or(cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Log, b.Log))
 	})
 	s := &summary{Coverage: c, harmless: j.harmless}
+	for _, b := range brokers {
+		j.assumeStarts(b)
+	}
 	causes := j.findCauses()
 	for _, b := range brokers {
 		j.findStreak(b)
@@ -93,10 +96,16 @@ func (s *summary) addUnexplained(j *judge, b *broker) {
 
 // verdict says "nothing to act on" only if each warning is known to be harmless or over, and no broker has failed.
 func (s *summary) verdict() model.SummaryEntry {
+	isOneLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
 	text := "nothing to act on"
 	switch {
 	case len(s.problems[needsAction]) > 0:
 		text = model.Plural(len(s.problems[needsAction]), "problem") + " to act on"
+		if isOneLost {
+			text = "the controller has lost a broker, and " + text
+		}
+	case isOneLost:
+		text = "the controller has lost a broker"
 	case len(s.endings) > 0 && s.endings[0].Severity != model.SeverityInfo:
 		text = "a broker is not serving when its log ends"
 	case len(s.problems[mayPass]) > 0:

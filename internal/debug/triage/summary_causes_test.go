@@ -48,6 +48,9 @@ func TestThreadsThatDieWithoutATimeAreErrors(t *testing.T) {
 	} {
 		says(t, line, summaryOf(logOf(hasStarted, idleLine)+line+"\n"), want, "!stopped by an error")
 	}
+	const dies = "Terminating due to java.lang.OutOfMemoryError: Java heap space\n"
+	says(t, "newest first", summaryOf(backwards(start(0)+during(6, 20, idleLine)+dies)), "stopped by an error at 14:00:20", "-Xmx")
+	says(t, "newest first, and over", summaryOf(backwards(start(0)+dies+start(100)+during(106, 120, idleLine))), "nothing to act on", "Earlier", "heap")
 	crash := "#\n# A fatal error has been detected by the Java Runtime Environment:\n#\n# It is saved as:\n# /var/log/hs_err_pid7.log\n"
 	says(t, "a crash", summaryOf(logOf(hasStarted)+crash), "/var/log/hs_err_pid7.log")
 }
@@ -173,5 +176,5 @@ func TestARecoveryIsNoEffectOfWhatFollowsIt(t *testing.T) {
 		once(2, "INFO Recovering 2 logs from /data since no clean shutdown file was found (kafka.log.LogManager)") +
 		once(3, hasStarted+" (kafka.server.KafkaServer)") +
 		once(9, "ERROR [KafkaApi-3] Unexpected error handling request (kafka.server.KafkaApis)\njava.lang.OutOfMemoryError: Java heap space")
-	says(t, "the summary", summaryOf(log), "ran out of heap", "had to recover logs", "!Effects")
+	says(t, "the summary", summaryOf(log), "ran out of heap", "unclean shutdown", "!Effects")
 }

@@ -3,8 +3,10 @@ package triage
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
+	"kstate/internal/debug/kafkalog"
 	"kstate/model"
 )
 
@@ -12,6 +14,7 @@ import (
 type ending struct {
 	model.SummaryEntry
 	phase phase
+	lost  bool // it just ends, or was not given, and the controller has lost the broker
 	open  bool // the log just ends, so the broker may run or be dead
 }
 
@@ -31,10 +34,29 @@ func (j *judge) endings(writers []*broker) (endings []ending) {
 		}
 		e := ending{SummaryEntry: j.endingOf(name, b.last), phase: b.last.phase}
 		mayRun := e.phase == noPhase || e.phase == running
-		e.open = mayRun && e.Severity == model.SeverityInfo && !j.isCutShort(b)
+		e.open = mayRun && !j.isCutShort(b)
+		if lost := j.lostAt(b); mayRun && lost != 0 {
+			e.lost = true
+			e.Severity = model.SeverityWarning
+			e.Text += "; the controller lost it at " + j.clock(lost)
+		}
 		endings = append(endings, e)
 	}
+	endings = append(endings, j.lostWithoutLog()...)
 	slices.SortStableFunc(endings, func(a, b ending) int { return cmp.Compare(rankOf(a.Severity), rankOf(b.Severity)) })
+	return endings
+}
+
+// lostWithoutLog are the brokers whose own log was not given, and which an active controller has not seen come back.
+func (j *judge) lostWithoutLog() (endings []ending) {
+	for _, id := range slices.Sorted(maps.Keys(j.memberships)) {
+		m := j.memberships[id]
+		isWatched := m.lostBy != nil && m.lostBy.next == nil && m.lostBy.left == 0
+		if isWatched && j.brokers[kafkalog.Writer{Broker: id}] == nil {
+			text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back", id, j.clock(m.lost))
+			endings = append(endings, ending{SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text}, lost: true, open: true})
+		}
+	}
 	return endings
 }
 
@@ -46,7 +68,7 @@ func (j *judge) isCutShort(brokers ...*broker) bool {
 const (
 	ifItGrows = "Next: if the log still grows, wait. "
 	ifItHangs = "If the log stands still, check that the process runs, and look in its standard error and in dmesg"
-	ifItDied  = "it was killed, or its JVM died. Look in dmesg, and at its standard error and exit code"
+	ifItDied  = "If the process is gone: it was killed, or its JVM died. Look in dmesg, and at its standard error and exit code"
 )
 
 func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
@@ -110,11 +132,6 @@ func (j *judge) endingOfRunning(name string, r *run) model.SummaryEntry {
 	default:
 		e.Text = name + " started at " + j.clock(r.since) + "; its log ends at " + j.clock(end) + " without a shutdown"
 	}
-	if m := j.memberships[r.broker.Broker]; m != nil && !m.live && m.lost >= end {
-		e.Severity = model.SeverityWarning
-		e.Text += "; the controller lost it at " + j.clock(m.lost)
-		e.Details = []string{"Next: if its process is gone and its server.log has no shutdown, " + ifItDied}
-	}
 	return e
 }
 
@@ -154,12 +171,9 @@ func endingEntries(endings []ending) (entries []model.SummaryEntry) {
 		}
 		entries = append(entries[:endingsShown-1], model.SummaryEntry{Severity: rest[0].Severity, Text: text})
 	}
-	for i, e := range slices.Backward(endings) {
-		if e.open {
-			last := &entries[min(i, len(entries)-1)]
-			last.Details = append(last.Details, "If the process is gone: "+ifItDied)
-			break
-		}
+	if i := slices.IndexFunc(endings, func(e ending) bool { return e.open }); i >= 0 {
+		first := &entries[min(i, len(entries)-1)]
+		first.Details = append(first.Details, ifItDied)
 	}
 	return entries
 }
