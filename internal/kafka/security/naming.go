@@ -1,6 +1,8 @@
 package security
 
 import (
+	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,4 +68,24 @@ func mappingRuleTexts(text string) (texts []string) {
 		texts = append(texts, groups[1])
 	}
 	return texts
+}
+
+// CertificateUser is the user as whom a node with some settings connects to another one's listener. It reads the key store.
+func CertificateUser(from, to Settings, listener string) (string, error) {
+	certificates, _, err := keyStore(from.forListener(listener))
+	if err != nil {
+		return "", err
+	}
+	if len(certificates) != 1 {
+		return "", errors.New("the key store does not have exactly one key")
+	}
+	own, err := x509.ParseCertificate(certificates[0].Certificate[0])
+	if err != nil {
+		return "", err
+	}
+	mapper, err := newPrincipalMapper(to.forListener(listener).rules(mappingRulesSetting))
+	if err != nil {
+		return "", err
+	}
+	return mapper.userOf(SubjectName(own))
 }
