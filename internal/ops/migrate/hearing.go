@@ -3,6 +3,7 @@ package migrate
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -21,10 +22,11 @@ type Hearing int
 const (
 	NotAsked   Hearing = iota
 	Unanswered         // a request for metadata has failed
-	Hears              // or it is up to date, and knows no other broker that it could name
+	Hears              // it lists a topic that the present controller has created
 	NeverHeard         // since it has started
 	Behind             // it lacks a change that ZooKeeper has had for usualDelay
 	Outdated           // the same for hearingTime
+	Unproven           // it is up to date, but nothing shows that it has heard from the present controller
 )
 
 const (
@@ -44,10 +46,32 @@ const (
 type leaderEpochs map[string]map[int32]int32
 
 // witnesses are the changes that brokers are asked about.
-type witnesses struct{ recent, settled leaderEpochs }
+type witnesses struct {
+	recent, settled leaderEpochs
+	created         leaderEpochs // since the present controller has taken over
+}
 
 func witnessesOf(s *state.Cluster) *witnesses {
-	return &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, hearingTime)}
+	return &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, hearingTime), created: createdInThisEpoch(s)}
+}
+
+// createdInThisEpoch takes the newest topics. Only they prove that a broker hears from the present controller: a broker
+// keeps what an earlier one has sent, and a new one may write a state znode again without a change.
+// Kafka: KRaftMigrationDriver.MetadataChangeEvent, KRaftMigrationZkWriter.handleTopicsSnapshot.
+func createdInThisEpoch(s *state.Cluster) leaderEpochs {
+	claim, _ := s.Znode(model.ControllerPath)
+	var names []string
+	for t := range s.View().Topics() {
+		if s.TopicCzxid(t.Name) > claim.Stat.Mzxid {
+			names = append(names, t.Name)
+		}
+	}
+	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(s.TopicCzxid(b), s.TopicCzxid(a)) })
+	created := leaderEpochs{}
+	for _, name := range names[:min(len(names), witnessTopics)] {
+		created[name] = map[int32]int32{}
+	}
+	return created
 }
 
 // lastChanged takes the topics that have changed last, among those that have not for some time.
@@ -92,7 +116,7 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 		return Unanswered
 	}
 	defer node.Close()
-	first, err := metadataOf(w.recent, w.settled).RequestWith(ctx, node)
+	first, err := metadataOf(w.recent, w.settled, w.created).RequestWith(ctx, node)
 	switch {
 	case err != nil:
 		return Unanswered
@@ -100,24 +124,33 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 		return NeverHeard
 	case w.settled.areAheadOf(first):
 		return Outdated
-	case len(first.Brokers) < 2 && w.recent.areAheadOf(first):
-		return Behind
 	case len(first.Brokers) < 2:
-		return Hears
+		return w.hearingOf(first)
 	}
 	for range draws - 1 {
 		next, err := metadataOf().RequestWith(ctx, node)
 		switch {
 		case err != nil:
 			return Unanswered
-		case next.ControllerID == first.ControllerID:
-		case w.recent.areAheadOf(first):
-			return Behind
-		default:
-			return Hears
+		case next.ControllerID != first.ControllerID:
+			return w.hearingOf(first)
 		}
 	}
 	return NeverHeard
+}
+
+// hearingOf judges a broker that has heard from some KRaft controller. An error for a topic, such as a denial, is no proof.
+func (w *witnesses) hearingOf(told *kmsg.MetadataResponse) Hearing {
+	isProof := func(t kmsg.MetadataResponseTopic) bool {
+		return t.Topic != nil && w.created[*t.Topic] != nil && t.ErrorCode == 0
+	}
+	switch {
+	case w.recent.areAheadOf(told):
+		return Behind
+	case slices.ContainsFunc(told.Topics, isProof):
+		return Hears
+	}
+	return Unproven
 }
 
 // metadataOf creates no topic.
@@ -159,12 +192,15 @@ func (j *judge) hearing() {
 	if !j.is(DualWrite) {
 		return
 	}
+	j.st.proofTopic = fmt.Sprintf("migration-check-%d", j.owner.KRaftEpoch)
 	overdue := false
 	for _, name := range j.brokers(ZooKeeperMode, HybridMode) {
 		id, _ := model.ParseID(name)
 		switch h := j.Nodes[id].Hearing; h {
 		case Unanswered:
 			j.notKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
+		case Unproven:
+			j.st.Unproven = append(j.st.Unproven, name)
 		case NeverHeard, Behind, Outdated:
 			j.st.NotTold = append(j.st.NotTold, name)
 			overdue = overdue || h != Behind && j.hasLasted(hearingTime, j.writtenAt(model.ControllerPath), j.Cluster.RegisteredAt(id))
@@ -173,6 +209,12 @@ func (j *judge) hearing() {
 	if overdue {
 		j.suspect(NotHeard)
 	}
+}
+
+// howToProve is for brokers of which it is not known whether they follow the controller.
+func (st *Status) howToProve(brokers []string) string {
+	return "create a topic that kstate may describe, to see whether the active KRaft controller reaches " + naming(brokers) +
+		": kafka-topics.sh --bootstrap-server HOST:PORT --create --topic " + st.proofTopic + " --partitions 1"
 }
 
 // notTold says which brokers do not follow the controller.

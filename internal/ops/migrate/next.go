@@ -28,7 +28,7 @@ func (st *Status) Next() string {
 	switch {
 	case slices.Contains(problems, CopySkipped), slices.Contains(problems, LeftBehind): // more controllers would do harm
 		return ""
-	case slices.Contains(problems, QuorumLost):
+	case slices.Contains(problems, QuorumLost) && st.stall != otherCluster:
 		return st.restoreQuorum()
 	case slices.Contains(problems, FlagMissing):
 		return st.restoreFlags()
@@ -103,6 +103,8 @@ func (st *Status) nextInDualWrite() string {
 		return st.completeQuorum()
 	case len(st.Brokers(Down)) > 0:
 		return "start " + naming(st.Brokers(Down))
+	case len(old) > 0 && len(without(st.Unproven, old[:1])) > 0:
+		return "before you restart a broker, " + st.howToProve(st.Unproven)
 	case len(old) > 0:
 		return "restart " + naming(old[:1]) + " in KRaft mode, once kstate check --if-down " + old[0] + " allows it. Check its new file first, with kstate migrate check"
 	case !*st.Finalize.Safe:

@@ -27,8 +27,9 @@ type Controller struct {
 	Active  bool    `json:"active"`            // it is known to be the active controller
 	Problem string  `json:"problem,omitempty"` // why it did not tell everything
 
-	seesNoLeader bool
-	unready      bool // it has not read the metadata log since it started
+	ofOtherCluster bool // it was formatted with another cluster id than ZooKeeper has
+	seesNoLeader   bool
+	unready        bool // it has not read the metadata log since it started
 }
 
 func (c Controller) runs() bool      { return c.Contact != NoAnswer || c.Active }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
@@ -187,11 +188,8 @@ func (k *Controller) knowsNoLeader(ctx context.Context, c *client.Client) (bool,
 // leaderKnownTo tries two requests, because they need different rights: DescribeCluster needs Alter, which
 // operators have, and Fetch needs ClusterAction, which brokers have. Kafka: ControllerApis.
 func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32, error) {
-	const ofControllers = 2 // Kafka: EndpointType.CONTROLLER
-	describe := kmsg.NewPtrDescribeClusterRequest()
-	describe.EndpointType = ofControllers
-	if r, err := c.AskAt(ctx, address, describe); err == nil && r.(*kmsg.DescribeClusterResponse).ErrorCode == 0 {
-		return r.(*kmsg.DescribeClusterResponse).ControllerID, nil
+	if described := describeClusterAt(ctx, c, address); described != nil {
+		return described.ControllerID, nil
 	}
 	r, err := c.AskAt(ctx, address, fetchLog(0, logPosition{})) // the refusal of the old epoch names the leader
 	if err != nil {
@@ -206,6 +204,37 @@ func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32
 		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(p.ErrorCode)}
 	}
 	return p.CurrentLeader.LeaderID, nil
+}
+
+// describeClusterAt returns nil if a controller does not answer that.
+func describeClusterAt(ctx context.Context, c *client.Client, address string) *kmsg.DescribeClusterResponse {
+	const ofControllers = 2 // Kafka: EndpointType.CONTROLLER
+	describe := kmsg.NewPtrDescribeClusterRequest()
+	describe.EndpointType = ofControllers
+	r, err := c.AskAt(ctx, address, describe)
+	if err != nil || r.(*kmsg.DescribeClusterResponse).ErrorCode != 0 {
+		return nil
+	}
+	return r.(*kmsg.DescribeClusterResponse)
+}
+
+// compareClusterID tries the same two requests as leaderKnownTo. Kafka: KafkaRaftClient.hasValidClusterId.
+func (q *Quorum) compareClusterID(ctx context.Context, c *client.Client, id string) {
+	for i := range q.Controllers {
+		k := &q.Controllers[i]
+		if k.Contact != Answered {
+			continue
+		}
+		if described := describeClusterAt(ctx, c, k.Address); described != nil {
+			k.ofOtherCluster = described.ClusterID != id
+			continue
+		}
+		fetch := fetchLog(0, logPosition{})
+		fetch.ClusterID = &id
+		if r, err := c.AskAt(ctx, k.Address, fetch); err == nil {
+			k.ofOtherCluster = r.(*kmsg.FetchResponse).ErrorCode == kerr.InconsistentClusterID.Code
+		}
+	}
 }
 
 // askThroughBroker asks the first broker in KRaft mode for the leader. That works with the login for the

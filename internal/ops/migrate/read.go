@@ -3,6 +3,7 @@ package migrate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -150,6 +151,7 @@ type cues struct {
 	noTopics  bool
 	written   *model.MigrationState // nil if there is no /migration, or it can't be read
 	given     map[string]string     // the settings of the operator's files
+	clusterID string                // in ZooKeeper; empty once a KRaft controller has taken over, or if it is not known
 	witnesses *witnesses            // nil unless a KRaft controller keeps ZooKeeper up to date
 }
 
@@ -157,6 +159,9 @@ func cuesOf(s *state.Cluster) cues {
 	c := cues{noTopics: s.View().TopicCount == 0, given: s.Config().Settings.Texts()}
 	if s.View().KRaft && s.Config().DualWrite {
 		c.witnesses = witnessesOf(s)
+	}
+	if z, ok := s.Znode(model.ClusterIDPath); ok && !s.View().KRaft {
+		c.clusterID, _ = model.DecodeClusterID(z.Path, z.Data) // migrate check reports the error
 	}
 	if z, ok := s.Znode(model.MigrationPath); ok {
 		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
@@ -174,6 +179,9 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 		return source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
 	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.given, from.written)
+	if from.clusterID != "" {
+		seen.Quorum.compareClusterID(ctx, brokers, from.clusterID)
+	}
 	if from.witnesses != nil {
 		askHearing(ctx, brokers, seen.Nodes, from.witnesses)
 	}
@@ -194,8 +202,12 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 		delete(nodes, id)
 	}
 	askHearing(ctx, brokers, nodes, witnessesOf(s))
-	if st := StatusOf(Observation{Cluster: s, Nodes: nodes}); len(st.NotTold) > 0 {
+	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
+	if len(st.NotTold) > 0 {
 		return st.notTold() + ", so no new leader would take over. See: kstate migrate status", nil
+	}
+	if len(st.Unproven) > 0 {
+		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.howToProve(st.Unproven)))
 	}
 	for _, b := range s.View().Brokers() {
 		inZooKeeperMode := len(b.Endpoints) > 0

@@ -28,6 +28,7 @@ type stall int
 
 const (
 	noStall stall = iota
+	otherCluster
 	oldLogs
 	noZnode
 	neverBegins
@@ -38,7 +39,8 @@ const (
 // stallTexts have the possible causes, and stallSteps what tells them apart.
 var (
 	stallTexts = map[stall]string{
-		oldLogs: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
+		otherCluster: "KRaft controllers were formatted with another cluster id than ZooKeeper has, so they refuse every broker, and will never begin",
+		oldLogs:      "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
 		noZnode: "The KRaft controllers run, but have not created /migration. They may lack the brokers' ZooKeeper login (NoAuth), " +
 			"a zookeeper.connect that works, or the migration flag",
 		neverBegins: "Every broker is ready, and the migration does not begin. The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
@@ -49,11 +51,12 @@ var (
 			"The active KRaft controller may lack a permission in ZooKeeper (NoAuth), or fail at a znode",
 	}
 	stallSteps = map[stall]string{
-		oldLogs:     "stop the controllers, delete their log directories, format them again, and start them",
-		noZnode:     "find the cause in the server.log of a controller, and restart them once it is removed. If one has started without the flag, format all again",
-		neverBegins: "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
-		notWriting:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
-		notCopying:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
+		otherCluster: "stop the controllers, delete their log directories, format them with the cluster.id in the brokers' meta.properties, and start them",
+		oldLogs:      "stop the controllers, delete their log directories, format them again, and start them",
+		noZnode:      "find the cause in the server.log of a controller, and restart them once it is removed. If one has started without the flag, format all again",
+		neverBegins:  "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
+		notWriting:   "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
+		notCopying:   "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
 	}
 )
 
@@ -101,6 +104,8 @@ func (j *judge) hasLasted(d time.Duration, times ...int64) bool {
 // findStall needs the brokers' answers. It leaves out what another danger explains.
 func (j *judge) findStall() stall {
 	switch {
+	case !j.byKRaft && j.Quorum.Controllers.has(func(c Controller) bool { return c.ofOtherCluster }):
+		return otherCluster
 	case j.Nodes == nil || j.unclear || j.st.leaderless || j.skipped() || slices.Contains(j.st.Dangers, LeftBehind):
 		return noStall
 	case j.is(Waiting):

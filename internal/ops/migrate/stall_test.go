@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
@@ -34,13 +35,23 @@ const (
 	copied   = `{"version":0,"kraft_controller_id":3001,"kraft_controller_epoch":4,"kraft_metadata_offset":100,"kraft_metadata_epoch":4}`
 )
 
+// claimZxid is that of /controller.
+const claimZxid = 50
+
+// inDualWrite has a topic that was created at some zxid.
+func inDualWrite(czxid int64) *state.Cluster {
+	s := moment{owner: 3001, migration: copied, writing: true}.seen().Cluster
+	s.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1]}}`), Stat: model.Stat{Czxid: czxid}})
+	return s
+}
+
 var hybrids = [2]Mode{HybridMode, HybridMode}
 
 func (m moment) seen() Observation {
 	const written = 1_700_000_000_000
 	s := state.NewCluster(state.DefaultConfig())
 	put := func(path, data string) {
-		s.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Ctime: written, Mtime: written, EphemeralOwner: 1}})
+		s.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Ctime: written, Mtime: written, Mzxid: claimZxid, EphemeralOwner: 1}})
 	}
 	epoch := map[bool]int{true: 4, false: -1}[m.owner > 1]
 	put("/controller", fmt.Sprintf(`{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`, m.owner, epoch))
@@ -86,6 +97,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"dual-write":           {moment{3001, copied, old, true, first, hybrids, Hears, Answered}, "", "Next: restart broker 1"},
 		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, NeverHeard, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
 		"a change is late":     {moment{3001, copied, old, true, first, hybrids, Behind, Answered}, "", "Next: wait, and stop no broker"},
+		"no proof":             {moment{3001, copied, old, true, first, hybrids, Unproven, Answered}, "", "Next: before you restart a broker|--create --topic migration-check-4"},
 		"no answer":            {moment{3001, copied, old, true, first, hybrids, Unanswered, Answered}, "", "Not known: whether broker 1 hears|not:|Next:"},
 		"never heard":          {moment{3001, copied, old, true, first, hybrids, NeverHeard, Answered}, NotHeard, "super.users|Next: stop no broker"},
 		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, Outdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
@@ -182,18 +194,59 @@ func TestWhatABrokerShowsOfItsController(t *testing.T) {
 		{listeningBroker(t, 3, -1), NeverHeard},
 		{listeningBroker(t, 2, 1, 2), Outdated},
 	} {
-		if got := hearingAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &witnesses{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}}); got != c.want {
+		if got := hearingAt(t.Context(), plainClient(t, c.broker.address), c.broker.address, &witnesses{settled: leaderEpochs{"t": {0: 3}}, recent: leaderEpochs{"u": {0: 4}}, created: leaderEpochs{"u": {}}}); got != c.want {
 			t.Errorf("%d: %d, want %d", i, got, c.want)
 		}
 	}
 }
 
 func TestNoBrokerMayStopWhileAnotherDoesNotHear(t *testing.T) {
-	cluster := moment{owner: 3001, migration: copied, writing: true}.seen().Cluster
+	cluster := inDualWrite(claimZxid + 1)
 	for want, broker := range map[string]*fakeNode{"": listeningBroker(t, 0, 1, 2), "broker 2 does not hear": listeningBroker(t, 0, 1)} {
 		got, err := AgainstAStop(t.Context(), cluster, plainClient(t, broker.address), []int32{1})
 		if err != nil || !strings.HasPrefix(got, want) || want == "" && got != "" {
 			t.Errorf("%q, %v; want %q", got, err, want)
+		}
+	}
+}
+
+func TestWhatAnEarlierControllerHasSentAllowsNoStop(t *testing.T) {
+	_, err := AgainstAStop(t.Context(), inDualWrite(claimZxid-1), plainClient(t, listeningBroker(t, 0, 1, 2).address), []int32{1})
+	if err == nil || !strings.Contains(err.Error(), "kafka-topics.sh") {
+		t.Errorf("error: %v", err)
+	}
+}
+
+func TestADeniedTopicIsNoProof(t *testing.T) {
+	told := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("t"), ErrorCode: kerr.TopicAuthorizationFailed.Code}}}
+	if got := witnessesOf(inDualWrite(claimZxid + 1)).hearingOf(told); got != Unproven {
+		t.Errorf("hearing %d", got)
+	}
+}
+
+func TestControllersOfAnotherCluster(t *testing.T) {
+	for _, describes := range []bool{true, false} {
+		controller := startNode(t, func(q kmsg.Request, r kmsg.Response) {
+			switch r := r.(type) {
+			case *kmsg.ApiVersionsResponse:
+				knows(r, kmsg.ApiVersions, kmsg.DescribeCluster, kmsg.Fetch)
+			case *kmsg.DescribeClusterResponse:
+				r.ClusterID = "theirs"
+				if !describes {
+					r.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+				}
+			case *kmsg.FetchResponse:
+				if *q.(*kmsg.FetchRequest).ClusterID != "theirs" {
+					r.ErrorCode = kerr.InconsistentClusterID.Code
+				}
+			}
+		})
+		for id, want := range map[string]string{"theirs": "wait|not:|another cluster id", "ours": "another cluster id|Next: stop the controllers"} {
+			seen := moment{1, uncopied, time.Second, false, nil, hybrids, 0, ""}.seen()
+			seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller.address, Contact: Answered}}
+			seen.Quorum.compareClusterID(t.Context(), plainClient(t, controller.address), id)
+			seen.Suspected = []Danger{Stalled}
+			inOrder(t, textOf(t, StatusOf(seen)), want)
 		}
 	}
 }
@@ -237,7 +290,7 @@ func TestControllersOfAFileThatHaveNeverHadALeader(t *testing.T) {
 }
 
 func TestNoBrokerMayStopWhileAnotherDoesNotAnswer(t *testing.T) {
-	cluster := moment{owner: 3001, migration: copied, writing: true}.seen().Cluster
+	cluster := inDualWrite(claimZxid + 1)
 	cluster.Apply(model.Znode{Path: "/brokers/ids/3", Stat: model.Stat{EphemeralOwner: 1},
 		Data: []byte(`{"version":2,"host":"h","port":1,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:1"]}`)})
 	brokers := plainClient(t, listeningBroker(t, 0, 1, 2).address)

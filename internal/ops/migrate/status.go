@@ -71,6 +71,7 @@ type Status struct {
 	Dangers     []Danger        `json:"dangers"`
 	WaitsFor    []string        `json:"waits_for"`            // brokers that are not ready, while the new controllers wait
 	NotTold     []string        `json:"not_told,omitempty"`   // brokers in ZooKeeper mode that do not hear from the KRaft controller, or not yet
+	Unproven    []string        `json:"unproven,omitempty"`   // those of which nothing shows that they hear from the active one
 	Since       int64           `json:"since,omitempty"`      // when the phase began, in ms since 1970; 0 if that is not known
 	Deletes     *int64          `json:"deletes_in,omitempty"` // seconds until topics are deleted, at least, if the copy was skipped
 	NotKnown    []string        `json:"not_known"`            // what could not be found out, and why
@@ -81,6 +82,7 @@ type Status struct {
 	silent         bool  // a KRaft controller has /controller, and no KRaft node answers
 	asked          bool  // the brokers were asked
 	stall          stall
+	proofTopic     string   // a name for howToProve
 	suspected      []Danger // see Observation.Suspected
 }
 
