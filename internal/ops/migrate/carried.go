@@ -73,7 +73,7 @@ var carriedSettings = []carried{
 		effect: "which user a Kerberos principal stands for"},
 	{name: config.SetACL, typ: boolValue, byKafka: "false", readers: byControllers,
 		effect: "whether anybody may change the znodes that it creates, also those of ACLs and SCRAM users"},
-	{name: "zookeeper.ssl.client.enable", typ: boolValue, byKafka: "false", readers: byControllers,
+	{name: zooKeeperTLSSetting, typ: boolValue, byKafka: "false", readers: byControllers,
 		effect: "whether it connects to ZooKeeper with TLS, and with the other settings in zookeeper.ssl.*"},
 
 	{name: "default.replication.factor", typ: numberValue, byKafka: "1", readers: byBoth,

@@ -40,7 +40,8 @@ type Report struct {
 	Controllers []int32   `json:"controller_ids"`       // ids that are free for the KRaft controllers
 	NotChecked  []string  `json:"not_checked"`          // what kstate could not look at, and how it could
 
-	untried string // the one of them that stands beside the verdict; or empty
+	untried  string // the one of them that stands beside the verdict; or empty
+	hasFiles bool   // so kafkasOwnCheck is among them
 }
 
 // checker collects findings.
@@ -97,10 +98,17 @@ func Check(f *state.Snapshot, also Inputs) *Report {
 	if r.untried = c.untried(); r.untried != "" {
 		r.NotChecked = append(r.NotChecked, r.untried)
 	}
+	r.hasFiles = slices.ContainsFunc(also.Processes, func(p Process) bool { return p.Secrets })
+	if r.hasFiles {
+		r.NotChecked = append(r.NotChecked, kafkasOwnCheck)
+	}
 	r.sort()
 	r.Outcome = outcome(r.Findings)
 	return r
 }
+
+// kafkasOwnCheck stands for the many rules of KafkaConfig that are not repeated here.
+const kafkasOwnCheck = "whether Kafka accepts all other settings. It checks a file itself: kafka-storage.sh info --config FILE"
 
 // untried is what shows only when the nodes connect, or empty.
 func (c *checker) untried() string {

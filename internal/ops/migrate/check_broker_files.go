@@ -9,15 +9,28 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"kstate/internal/config"
 )
 
 // changedByMigration matches the settings in which a broker's two files must or may differ.
-var changedByMigration = regexp.MustCompile(`^(?:zookeeper\.|controller\.|metadata\.|password\.encoder\.|broker\.(?:id|session|heartbeat)|` +
+var changedByMigration = regexp.MustCompile(`^(?:kraft\.|zookeeper\.|controller\.|metadata\.|password\.encoder\.|broker\.(?:id|session|heartbeat)|` +
 	`node\.id$|process\.roles$|reserved\.broker\.max\.id$|control\.plane\.|inter\.broker\.protocol\.version$|log\.message\.format\.version$|` +
 	`sasl\.mechanism\.controller\.|listener\.security\.protocol\.map$|delegation\.token\.master\.key$|leader\.imbalance\.|controlled\.shutdown\.(?:max|retry))`)
 
 // recordDefaults are Kafka's, for the settings that decide whether a broker keeps its records.
 var recordDefaults = map[string]string{"log.dirs": "/tmp/kafka-logs", "log.cleanup.policy": "delete", "log.retention.hours": "168", "log.retention.bytes": "-1"}
+
+// spelledDefaults are those of Kafka's defaults that files often spell out.
+var spelledDefaults = map[string]string{
+	"num.network.threads": "3", "num.io.threads": "8", "num.replica.fetchers": "1", "num.recovery.threads.per.data.dir": "1",
+	"socket.send.buffer.bytes": "102400", "socket.receive.buffer.bytes": "102400", "socket.request.max.bytes": "104857600",
+	"log.segment.bytes": "1073741824", "log.retention.check.interval.ms": "300000", "log.cleaner.enable": "true",
+	"offsets.topic.replication.factor": "3", "transaction.state.log.replication.factor": "3", "transaction.state.log.min.isr": "2",
+	"group.initial.rebalance.delay.ms": "3000", "message.max.bytes": "1048588", "compression.type": "producer",
+	"replica.lag.time.max.ms": "30000", "controlled.shutdown.enable": "true",
+	"sasl.enabled.mechanisms": "GSSAPI", "sasl.mechanism.inter.broker.protocol": "GSSAPI", clientAuthSetting: "none",
+}
 
 // sameBroker compares a broker's file for KRaft mode with that for ZooKeeper mode, whole.
 func (c *checker) sameBroker(p *Process, list []Process) {
@@ -39,7 +52,7 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 	names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		switch {
-		case before[name] == after[name], c.reported(p, name), p.isOfQuorumListener(name):
+		case before[name] == after[name], c.reported(p, name), p.isOfControllerListener(name), old.isOfControllerListener(name):
 			continue
 		case isRetentionTime(name) && retention(before) == retention(after):
 			continue
@@ -51,7 +64,7 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 			s.typ = secretValue
 		}
 		kind, what := "broker-files-differ", fmt.Sprintf("%s is %s there, and %s in %s", name, s.shown(after[name]), s.shown(before[name]), old.Name)
-		if s.shown(after[name]) == s.shown(before[name]) {
+		if s.typ == secretValue { // also a setting that Kafka does not know, which need be none
 			what = name + " is not as in " + old.Name
 		}
 		if losesRecords(name, before, after) {
@@ -107,6 +120,12 @@ func (p *Process) comparable() map[string]string {
 			out[name] = strings.Join(listed(value), ",")
 		}
 	}
+	maps.DeleteFunc(out, func(name, value string) bool { return value != "" && strings.EqualFold(value, spelledDefaults[name]) })
+	delete(out, config.ListenerProtocol)
+	out[config.ListenerName] = p.interBrokerListener()
+	for _, name := range []string{listenersSetting, advertisedSetting} { // KRaft refuses a control plane listener
+		out[name] = strings.Join(slices.DeleteFunc(listed(out[name]), p.isControlPlaneEndpoint), ",")
+	}
 	if dir, set := out["log.dir"]; set && !p.has("log.dirs") {
 		out["log.dirs"] = dir
 	}
@@ -120,9 +139,17 @@ func (p *Process) comparable() map[string]string {
 	return out
 }
 
-// isOfQuorumListener tells that a setting is for the connection to the controllers.
-func (p *Process) isOfQuorumListener(setting string) bool {
-	return slices.ContainsFunc(p.listenerNames(controllerListenersSetting), func(listener string) bool {
+const controlPlaneSetting = "control.plane.listener.name"
+
+func (p *Process) isControlPlaneEndpoint(endpoint string) bool {
+	name, _, _ := strings.Cut(endpoint, ":")
+	return slices.Contains(p.listenerNames(controlPlaneSetting), strings.ToUpper(name))
+}
+
+// isOfControllerListener reports whether a setting is for a connection with the controller, of either mode.
+func (p *Process) isOfControllerListener(setting string) bool {
+	listeners := slices.Concat(p.listenerNames(controllerListenersSetting), p.listenerNames(controlPlaneSetting))
+	return slices.ContainsFunc(listeners, func(listener string) bool {
 		return strings.HasPrefix(setting, "listener.name."+strings.ToLower(listener)+".")
 	})
 }

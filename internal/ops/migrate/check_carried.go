@@ -32,6 +32,8 @@ func (c *checker) carriedOver(list []Process) {
 				c.compare(s, p, today)
 			}
 		}
+		c.zooKeeperTLS(p, today)
+		c.keptProtocols(p, today)
 		if p.isKRaftBroker() && p.Secrets {
 			c.sameBroker(p, list)
 		}
@@ -310,6 +312,8 @@ func (c *checker) controllersNeed(today []*Process) {
 		case len(values) == 0 && s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer):
 			lines = append(lines, s.line("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>")) // see ownSuperUsers
 		case len(values) == 0:
+		case s.name == zooKeeperTLSSetting:
+			lines = append(lines, zooKeeperTLSLines(brokerWithZooKeeperTLS(today))...)
 		case s.name == authorizerSetting && slices.Contains(zooKeeperAuthorizers, values[0]):
 			lines = append(lines, s.line(standardAuthorizer))
 		default:

@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"bytes"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -137,6 +138,7 @@ func TestTheFixesMakeTheFilesAgree(t *testing.T) {
 				} else {
 					delete(file, f.Setting)
 				}
+				maps.Copy(file, with(file, f.Lines...))
 			}
 		}
 		if r := compared(t, false, list); len(r.Findings) > 0 {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/kafka/jaas"
+	"kstate/internal/kafka/kerberos"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
@@ -23,8 +25,8 @@ const (
 	unknownUser = ""
 )
 
-// links checks that the nodes can talk to each other, as far as their files show it. Key stores and JAAS files are on
-// other hosts, so it does not open them.
+// links checks that the nodes can talk to each other, as far as their files show it. JAAS files are on other hosts, so
+// it does not open them. A key store mostly is too, and is read only if this machine has it.
 func (c *checker) links(list []Process) {
 	for i := range list {
 		for k := range list {
@@ -45,15 +47,18 @@ func (c *checker) links(list []Process) {
 }
 
 func (c *checker) link(l link) {
-	protocol := l.protocol(l.to)
-	if protocol == "" || protocol != l.protocol(l.from) { // see protocolMap and sameProtocols
+	protocol := l.to.effectiveProtocol(l.listener)
+	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) { // see protocolMap and sameProtocols
 		return
 	}
 	c.secured = c.secured || protocol != "PLAINTEXT"
 	if l.from.partial || l.to.partial {
 		return
 	}
-	if strings.HasSuffix(protocol, "SSL") && !c.handshake(l, protocol) || strings.HasPrefix(protocol, "SASL") && !c.mechanism(l) {
+	if strings.HasSuffix(protocol, "SSL") && !c.handshake(l, protocol) {
+		return
+	}
+	if strings.HasPrefix(protocol, "SASL") && (!c.mechanism(l) || !c.login(l)) {
 		return
 	}
 	switch user := l.user(protocol); {
@@ -91,19 +96,6 @@ func (l link) stage() stage {
 		return restarts
 	}
 	return preparation
-}
-
-// protocol is empty if it is not known.
-func (l link) protocol(p *Process) string {
-	switch {
-	case p.has(protocolMapSetting):
-		return p.protocolOf(l.listener)
-	case slices.Contains(securityProtocols, l.listener):
-		return l.listener
-	case slices.Contains(p.mappedListeners(), l.listener):
-		return "PLAINTEXT"
-	}
-	return ""
 }
 
 // own is a setting that one end has for this listener alone, or empty.
@@ -171,6 +163,48 @@ func (c *checker) mechanism(l link) bool {
 	return false
 }
 
+// jaasEntry is the login of the connecting end. It has no options if that is in a JAAS file.
+func (l link) jaasEntry() jaas.Entry {
+	chosen, _ := l.chosenMechanism()
+	e, _ := jaas.ParseEntry(l.own(l.from, strings.ToLower(chosen)+".sasl.jaas.config"), "") // parses reports the error
+	return e
+}
+
+// login is false if the connecting end cannot log in with its mechanism.
+func (c *checker) login(l link) bool {
+	const serviceSetting = "sasl.kerberos.service.name"
+	chosen, setting := l.chosenMechanism()
+	options := l.jaasEntry().Options
+	hasService := options["serviceName"] != "" || l.setting(l.from, serviceSetting) != "" || l.own(l.from, "gssapi."+serviceSetting) != ""
+	hasOwnStore := l.own(l.to, strings.ToLower(chosen)+".sasl.server.callback.handler.class") != ""
+	switch {
+	case chosen == "GSSAPI" && options != nil && !hasService: // Kafka: KerberosLogin.getServiceName
+		f := c.broken(l, l.from, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
+		f.set(serviceSetting, cmp.Or(l.setting(l.to, serviceSetting), "kafka"))
+	case strings.HasPrefix(chosen, "SCRAM") && l.from.isController() && l.to.isController() && !hasOwnStore:
+		f := c.broken(l, l.from, setting, setting+" is "+chosen+", and a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)")
+		f.First = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
+	default:
+		return true
+	}
+	return false
+}
+
+// kerberosUser applies the rules of the other end to the principal in the file. Its realm is taken for the default one.
+func (l link) kerberosUser() string {
+	principal := kerberos.ParsePrincipal(l.jaasEntry().Options["principal"])
+	rules, known := carriedNamed("sasl.kerberos.principal.to.local.rules").ofListener(l.listener, l.to)
+	namer, err := kerberos.NewShortNamer(principal.Realm, listed(rules))
+	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
+		return unknownUser
+	}
+	name, err := namer.ShortName(principal)
+	if err != nil {
+		return unknownUser
+	}
+	return security.Principal(name)
+}
+
 var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
 
 // user is as whom the connecting end is known to the other.
@@ -181,7 +215,14 @@ func (l link) user(protocol string) string {
 	case class != builder.byKafka:
 	case protocol == "PLAINTEXT", protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
 		return anonymous
-	case protocol != "SSL" && (chosen == "PLAIN" || strings.HasPrefix(chosen, "SCRAM")):
+	case protocol == "SSL":
+		from, to := security.Settings{Values: l.from.Settings}, security.Settings{Values: l.to.Settings}
+		if name, err := security.CertificateUser(from, to, l.listener); err == nil {
+			return security.Principal(name)
+		}
+	case chosen == "GSSAPI":
+		return l.kerberosUser()
+	case chosen == "PLAIN", strings.HasPrefix(chosen, "SCRAM"):
 		if m := jaasUser.FindStringSubmatch(l.own(l.from, strings.ToLower(chosen)+".sasl.jaas.config")); m != nil {
 			return "User:" + m[1]
 		}

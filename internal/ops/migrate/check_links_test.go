@@ -2,11 +2,15 @@ package migrate
 
 import (
 	"bytes"
+	"crypto/x509/pkix"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/testkit/testcert"
 )
 
 func TestTheNodesCanTalkToEachOther(t *testing.T) {
@@ -15,6 +19,17 @@ func TestTheNodesCanTalkToEachOther(t *testing.T) {
 	tls := []string{protocolMapSetting + "=PLAINTEXT:SSL,CONTROLLER:SSL", "ssl.keystore.location=k", "ssl.client.auth=required"}
 	sasl := []string{protocolMapSetting + "=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT", "sasl.enabled.mechanisms=PLAIN",
 		"sasl.mechanism.controller.protocol=PLAIN", "sasl.mechanism.inter.broker.protocol=PLAIN"}
+	const krb = ".gssapi.sasl.jaas.config=Krb5LoginModule required principal=\"steward/c@X\";"
+	const service = "sasl.kerberos.service.name=kafka"
+	kerberos := []string{protocolMapSetting + "=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT"}
+	scram := []string{kerberos[0], "sasl.enabled.mechanisms=SCRAM-SHA-256,GSSAPI", "sasl.mechanism.controller.protocol=SCRAM-SHA-256"}
+	zooKeeperTLS := []string{zooKeeperTLSSetting + "=true", zooKeeperSocketSetting + "=" + nettySocket, "zookeeper.ssl.truststore.location=t", "zookeeper.ssl.truststore.password=hush"}
+	cert, key := testcert.NewAuthority(t).Issue(t, pkix.Name{CommonName: "ctl"}, "localhost")
+	file := filepath.Join(t.TempDir(), "ctl.pem")
+	if err := os.WriteFile(file, []byte(key+cert), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	store := []string{"ssl.keystore.type=PEM", "ssl.keystore.location=" + file}
 	for name, c := range map[string]struct {
 		both, broker, controller, znodes []string
 		outcome                          Outcome
@@ -34,8 +49,19 @@ func TestTheNodesCanTalkToEachOther(t *testing.T) {
 			want: "error    B keeps|lack User:ctl|Add User:ctl|not:|hush"},
 		"an ACL does not let a controller vote": {both: sasl, controller: []string{"listener.name.controller" + strings.Replace(jaas, "ctl", "c", 1)},
 			znodes: []string{clusterAction}, outcome: Waits, want: "error    C keeps|lack User:c,"},
-		"open znodes":      {broker: []string{"zookeeper.set.acl=true"}, outcome: LosesACLs, want: "error    C lacks zookeeper.set.acl|Set zookeeper.set.acl=true"},
-		"protected znodes": {both: []string{"zookeeper.set.acl=true"}, outcome: GoesThrough, want: "goes through|the brokers' ZooKeeper login"},
+		"a key store that is here":       {both: tls, controller: store, outcome: Waits, want: "error    C keeps|lack User:CN=ctl"},
+		"and a rule for its name":        {both: append(tls, `ssl.principal.mapping.rules=RULE:^CN=ctl$/kafka/`), controller: store, outcome: GoesThrough, want: "goes through|not:|error"},
+		"a Kerberos principal":           {both: kerberos, controller: []string{service, "listener.name.plaintext" + krb}, outcome: Breaks, want: "error    B keeps|lack User:steward"},
+		"no service name":                {both: kerberos, controller: []string{"listener.name.plaintext" + krb}, outcome: Breaks, want: "no sasl.kerberos.service.name for PLAINTEXT"},
+		"a JAAS file may have it":        {both: kerberos, outcome: GoesThrough, want: "goes through|not:|error"},
+		"SCRAM between controllers":      {both: scram, outcome: Waits, want: "KAFKA-15513"},
+		"TLS to ZooKeeper":               {both: zooKeeperTLS, outcome: GoesThrough, want: "goes through|not:|warning|error"},
+		"without Netty":                  {both: zooKeeperTLS, controller: []string{zooKeeperSocketSetting + "="}, outcome: Waits, want: "missing: zookeeper.clientCnxnSocket"},
+		"Netty may be a system property": {both: zooKeeperTLS[:1], outcome: GoesThrough, want: "goes through|not:|error"},
+		"without any of it":              {broker: zooKeeperTLS, outcome: GoesThrough, want: "warning|Give it these lines|Netty|truststore.location=t|not:|hush"},
+		"no role":                        {controller: []string{rolesSetting + "="}, outcome: Waits, want: "Set process.roles=controller|not:|inter-broker"},
+		"open znodes":                    {broker: []string{"zookeeper.set.acl=true"}, outcome: LosesACLs, want: "error    C lacks zookeeper.set.acl|Set zookeeper.set.acl=true"},
+		"protected znodes":               {both: []string{"zookeeper.set.acl=true"}, outcome: GoesThrough, want: "goes through|the brokers' ZooKeeper login"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			broker := fileOf("B", with(with(hybridFile, c.both...), c.broker...))
@@ -65,11 +91,35 @@ func TestABrokersTwoFilesAreComparedWhole(t *testing.T) {
 		{"", "log.retention.ms=604800000", "goes through|not:|warning|error"},
 		{"log.dirs=/a", "node.id=2", "Not checked: whether K keeps|not:|warning|error"},
 		{"log.retention.hours=-1", "node.id=7", "error    K changes|log.retention.hours|has no such broker"},
+		{"num.io.threads=8", "inter.broker.listener.name=PLAINTEXT", "goes through|kafka-storage.sh info|not:|warning|error"},
+		{"", "kraft.mode=true", "goes through|not:|warning|error"},
+		{"", "my.plugin.mode=true", "my.plugin.mode is not as in B|not:|secret"},
 		{"", "zookeeper.connect=zk:2181", "goes through|not:|error"},
 		{votersSetting + "=3000@a:2,3001@b:1,3002@c:1", "", "only if the nodes reach|B looks for a controller at another port: 3000@a:2"},
 	} {
 		inOrder(t, reportText(t, compared(t, false, files(with(hybridFile, c.old), controllerFile, with(kraftFile, c.kraft)))), c.want)
 	}
+}
+
+func TestAListenerKeepsItsProtocol(t *testing.T) {
+	const both = listenersSetting + "=PLAINTEXT://:1,CLIENT://:2"
+	mapped := func(protocol string) string {
+		return protocolMapSetting + "=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL,CLIENT:" + protocol
+	}
+	hybrid := fileOf("B", with(hybridFile, both, mapped("SASL_PLAINTEXT")))
+	running := Process{Name: "Broker 1", Settings: with(hybridFile, both, mapped("SASL_SSL"))}
+	for want, list := range map[string][]Process{
+		"error    K changes the security protocol|CLIENT is PLAINTEXT there, and SASL_PLAINTEXT in B": {hybrid, fileOf("K", with(kraftFile, both, mapped("PLAINTEXT")))},
+		"error    B changes the security protocol|SASL_SSL in Broker 1":                               {hybrid, running},
+		"goes through|not:|security protocol of":                                                      {hybrid, fileOf("K", with(kraftFile, both, mapped("sasl_plaintext")))},
+	} {
+		inOrder(t, reportText(t, compared(t, false, list)), want)
+	}
+}
+
+func TestKRaftNeedsNoControlPlaneListener(t *testing.T) {
+	old := with(hybridFile, listenersSetting+"=PLAINTEXT://:1,CONTROLLER://:2", controlPlaneSetting+"=CONTROLLER")
+	inOrder(t, reportText(t, compared(t, false, files(old, controllerFile, with(kraftFile, listenersSetting+"=PLAINTEXT://:1")))), "goes through|not:|listeners is")
 }
 
 func TestAnImageMayAddTheKeyStore(t *testing.T) {

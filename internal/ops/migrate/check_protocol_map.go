@@ -71,6 +71,45 @@ func (p *Process) protocolOf(listener string) string {
 	return ""
 }
 
+// effectiveProtocol is protocolOf with Kafka's defaults. It is empty if it is not known.
+func (p *Process) effectiveProtocol(listener string) string {
+	switch {
+	case p.has(protocolMapSetting):
+		return p.protocolOf(listener)
+	case slices.Contains(securityProtocols, listener):
+		return listener
+	case slices.Contains(p.mappedListeners(), listener):
+		return "PLAINTEXT"
+	}
+	return ""
+}
+
+// keptProtocols compares the listeners in a broker's file with those that it has before: while it runs, or in a file
+// for ZooKeeper mode. That of another broker will do, because a listener is the same on all.
+func (c *checker) keptProtocols(p *Process, today []*Process) {
+	if !p.Secrets || p.isController() {
+		return
+	}
+	for _, listener := range p.listenerNames(listenersSetting) {
+		i := slices.IndexFunc(today, func(b *Process) bool {
+			return b != p && b.precedes(p) && slices.Contains(b.listenerNames(listenersSetting), listener)
+		})
+		if i < 0 {
+			continue
+		}
+		before, after := today[i].effectiveProtocol(listener), p.effectiveProtocol(listener)
+		if before != "" && after != "" && before != after {
+			what := listener + " is " + after + " there, and " + before + " in " + today[i].Name
+			c.add("listener-protocol-changed", p.Name).because(what).Setting = protocolMapSetting
+		}
+	}
+}
+
+// precedes reports whether a broker has these settings at an earlier step of a migration than the others.
+func (p *Process) precedes(other *Process) bool {
+	return !p.Secrets || other.isKRaft() || (other.hasFlag() && !p.hasFlag())
+}
+
 // sameProtocols checks that the files agree with a controller's on the listeners over which they talk to it, and it
 // to them.
 func (c *checker) sameProtocols(list []Process) {

@@ -122,6 +122,9 @@ func (c *checker) parses(p *Process) bool {
 		}
 		f.Then, f.First = "Kafka misses the setting, or does not start.", "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
 	}
+	if p.lacksControllerRole() {
+		c.refused(p, rolesSetting, "missing: %s, in what seems to be a controller's file", rolesSetting).set(rolesSetting, "controller")
+	}
 	for i := range nodeSettings {
 		s := &nodeSettings[i]
 		if value, set := p.value(s.name); set && !placeholder.MatchString(value) && !s.accepts(value) {
@@ -138,6 +141,13 @@ func (c *checker) parses(p *Process) bool {
 		}
 	}
 	return len(c.list) == before
+}
+
+// lacksControllerRole reports whether a file without roles is that of a voter, which listens only to the quorum.
+func (p *Process) lacksControllerRole() bool {
+	own := p.listenerNames(listenersSetting)
+	onlyForQuorum := own != nil && len(without(own, p.listenerNames(controllerListenersSetting))) == 0
+	return !p.isKRaft() && !p.partial && onlyForQuorum && slices.Contains(p.voters(), p.id())
 }
 
 // required finds the settings that a file lacks. Those of an image or a template may be added later.
@@ -195,8 +205,8 @@ func (c *checker) ownListeners(p *Process) {
 	if p.has(config.ListenerName) && p.has(config.ListenerProtocol) {
 		c.refused(p, config.ListenerProtocol, "it has both %s and %s", config.ListenerName, config.ListenerProtocol)
 	}
-	if name := "control.plane.listener.name"; p.isKRaft() && p.has(name) {
-		c.refused(p, name, "KRaft has no %s", name)
+	if p.isKRaft() && p.has(controlPlaneSetting) {
+		c.refused(p, controlPlaneSetting, "KRaft has no %s", controlPlaneSetting)
 	}
 	own := p.listenerNames(listenersSetting)
 	ofQuorum := listed(p.Settings[controllerListenersSetting])                          // Kafka compares these in the case in which they are written

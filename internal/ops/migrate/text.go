@@ -48,6 +48,10 @@ func (r *Report) WriteText(w io.Writer, names int) error {
 	default:
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}
+	if r.hasFiles && r.Outcome == GoesThrough {
+		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(kafkasOwnCheck))
+		notChecked = without(notChecked, []string{kafkasOwnCheck})
+	}
 	cut := false
 	for rest := r.Findings; len(rest) > 0; {
 		n := 1
