@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/ops/migrate"
@@ -113,11 +114,35 @@ func idsIn(text string) (ids []int32) {
 	return ids
 }
 
+var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1`)
+
+// prove creates the topic that an output asks for, unless that exists. It reports whether there was such a request.
+func (m *migration) prove(o output) bool {
+	match := proofCommand.FindStringSubmatch(o.out + o.err)
+	if match != nil {
+		_, err := kadm.NewClient(m.c.Client()).CreateTopic(soon(m.t), 1, -1, nil, match[1])
+		m.t.Logf("created %s: %v", match[1], err)
+	}
+	return match != nil
+}
+
+// awaitWithProof is await for exit code 0, by an operator who does what kstate asks for meanwhile.
+func (m *migration) awaitWithProof(line, text string) {
+	m.t.Helper()
+	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
+		o := m.run(realkafka.Operator, line)
+		if !m.prove(o) && o.code == exitOK && strings.Contains(o.out, text) {
+			return
+		}
+	}
+	m.t.Fatalf("kstate %s never exited with 0 and said %s", line, text)
+}
+
 // roll restarts brokers one after the other, each when kstate allows it, and waits until it is in sync again.
 func (m *migration) roll(mode realkafka.Mode, ids ...int32) {
 	m.t.Helper()
 	for _, id := range ids {
-		m.await(realkafka.Operator, "check --override min.insync.replicas=2 --if-down "+strconv.Itoa(int(id)), exitOK, "")
+		m.awaitWithProof("check --override min.insync.replicas=2 --if-down "+strconv.Itoa(int(id)), "")
 		m.c.Restart(id, mode)
 		m.c.AwaitListening(id)
 		m.await(realkafka.Operator, "topics describe orders", exitOK, `(?s)(Isr: \d,\d,\d.*){3}`)

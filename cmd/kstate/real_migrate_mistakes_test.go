@@ -27,10 +27,19 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.mistakes = regexp.MustCompile(`lacks the ClusterAction ACL`)
 	m.checks(nil, exitOK, "The migration goes through")
 	m.checks(map[string]string{"zookeeper.set.acl": "false"}, exitFound, "lacks zookeeper.set.acl")
+
+	// A new cluster id.
+	m.q.FormatAs("MkU3OEVBNTcwNTJENDM2Qk")
+	m.restartControllers(nil)
+	m.alarm(`(?s)another cluster id.*format them`)
+	m.q.Kill(m.q.IDs()...)
 	m.q.Format()
+	m.run(operator, "migrate back --clean --yes").check(t, exitOK, "", "")
 
 	// No leader.
-	m.restartControllers(map[string]string{"ssl.keystore.location": m.keyStore("stranger")})
+	noSuperUser := map[string]string{"ssl.keystore.location": m.keyStore("stranger")}
+	m.checks(noSuperUser, exitFound, "would never begin")
+	m.restartControllers(noSuperUser)
 	m.alarm(`(?s)none is active.*super\.users`)
 	anonymous := map[string]string{"ssl.client.auth": "none"}
 	m.checks(anonymous, exitFound, "Set ssl.client.auth=required")
@@ -45,7 +54,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 
 	// The brokers refuse the controllers' user.
 	stranger := map[string]string{"ssl.keystore.location": m.keyStore("stranger"), "super.users": superUsers + ";User:CN=stranger"}
-	m.checks(stranger, exitOK, "only if the brokers accept")
+	m.checks(stranger, exitFound, "super.users lack User:CN=stranger")
 	m.restartControllers(stranger)
 	m.alarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
 	m.allowsNoStop()
@@ -60,16 +69,24 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.alarm(`(?s)do not hear.*key store`)
 	m.mend()
 
-	// The same, after the brokers have heard from another controller.
+	// The brokers refuse the user, after they have heard from another controller. Until something changes, they are up to date.
 	before, followers := m.active()
-	m.configure(oneKeyStore)
+	m.configure(stranger)
 	m.failOverTo(before, followers)
 	m.active()
-	m.c.CreateTopic("unheard", [][]int32{{1, 2, 3}}, nil) // until something changes, the brokers are up to date
-	m.await(operator, m.statusLine(), exitOK, `do not hear`)
-	m.alarm(`(?s)do not hear.*key store`)
+	m.allowsNoStop()
+	if !m.prove(m.run(operator, m.statusLine())) {
+		t.Error("no proof is asked for")
+	}
+	m.allowsNoStop()
+	m.alarm(`(?s)do not hear.*super\.users`)
 	m.allowsNoStop()
 	m.mend()
+
+	// A broker's file for KRaft mode loses the TLS of a listener.
+	plain := strings.Replace(string(contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
+	files := " --properties " + m.c.FileFor(1, realkafka.HybridMode) + " --properties " + realkafka.WriteFile(t, m.dir, "plain.properties", plain)
+	m.run(operator, "migrate check"+files).check(t, exitFound, "SSL is PLAINTEXT there", "")
 
 	// A controller without the ZooKeeper login becomes active.
 	before, followers = m.active()
@@ -217,7 +234,7 @@ func (m *securedMigration) allowsNoStop() {
 func (m *securedMigration) mend() {
 	m.t.Helper()
 	m.restartControllers(nil)
-	m.await(realkafka.Operator, m.statusLine(), exitOK, "Next: restart broker 1 in KRaft mode")
+	m.awaitWithProof(m.statusLine(), "Next: restart broker 1 in KRaft mode")
 	m.await(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1", exitOK, "")
 	m.shows(migrate.DualWrite, migrate.HybridMode)
 }

@@ -28,7 +28,7 @@ func TestRealMigration(t *testing.T) {
 	m.run(operator, "migrate back --yes").check(t, exitError, "", "a KRaft controller is running")
 	m.run(operator, "check --if-down 1").check(t, exitUnknown, "", "")
 	m.q.Start(true, idsIn(start)...)
-	m.await(operator, "migrate status", exitOK, "Next: restart broker 1 in KRaft mode")
+	m.awaitWithProof("migrate status", "Next: restart broker 1 in KRaft mode")
 	m.await(operator, "check", exitOK, "")
 
 	m.roll(realkafka.KRaftMode, m.c.IDs()...)

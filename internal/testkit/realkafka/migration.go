@@ -77,10 +77,20 @@ func (q *Quorum) Format() {
 	if err != nil {
 		c.t.Fatalf("read the cluster's id: %v", err)
 	}
+	q.FormatAs(cluster.ID)
+}
+
+// FormatAs is Format with any cluster id. It deletes what the directories had.
+func (q *Quorum) FormatAs(clusterID string) {
+	c := q.c
+	c.t.Helper()
 	var formatting sync.WaitGroup
 	failures := make([]error, len(q.ports))
 	for i, id := range q.IDs() {
-		args := []string{"format", "--cluster-id=" + cluster.ID, "--config", q.File(id)} // the id may begin with a minus
+		if err := os.RemoveAll(filepath.Join(c.work, controllerName(id))); err != nil {
+			c.t.Fatal(err)
+		}
+		args := []string{"format", "--cluster-id=" + clusterID, "--config", q.File(id)} // the id may begin with a minus
 		formatting.Go(func() { _, failures[i] = c.jars.Tool(c.t, "", "kafka.tools.StorageTool", args...) })
 	}
 	formatting.Wait()

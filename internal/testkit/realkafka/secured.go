@@ -90,6 +90,22 @@ func (c *SecuredCluster) StartBroker() {
 	c.AwaitBrokerLog("[KafkaServer id=1] started")
 }
 
+// StartController formats and starts a KRaft controller for the cluster of the broker, which must have started.
+func (c *SecuredCluster) StartController(conf map[string]string) {
+	c.t.Helper()
+	meta, err := os.ReadFile(filepath.Join(c.DataDir, "meta.properties"))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(meta), "cluster.id=")
+	id, _, _ := strings.Cut(rest, "\n")
+	file := WriteProperties(c.t, c.work, "format.properties", conf)
+	if _, err := c.jars.Tool(c.t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+id, "--config", file); err != nil {
+		c.t.Fatal(err)
+	}
+	launchJava(c.t, c.jars, "controller", c.work, "250m", "kafka.Kafka", conf, false)
+}
+
 // AwaitBrokerLog waits until the broker has logged a text.
 func (c *SecuredCluster) AwaitBrokerLog(text string) {
 	c.t.Helper()
