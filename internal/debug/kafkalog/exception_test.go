@@ -52,3 +52,28 @@ func TestIndentedJSON(t *testing.T) {
 		}
 	}
 }
+
+func TestATraceThatIsWrittenBackwards(t *testing.T) {
+	var log string
+	for second := 19; second >= 10; second-- {
+		log += fmt.Sprintf("\tat a.B.c(B.java:2)\nCaused by: a.b.RootException: %d\n\tat a.B.c(B.java:1)\na.b.FirstException: no\n"+
+			"[2026-12-17 14:24:%[1]d,440] ERROR it failed\n", second)
+	}
+	lines, _ := play(t, "UTC", log)
+	if len(lines) != 10 {
+		t.Fatalf("%d lines", len(lines))
+	}
+	for i, l := range lines {
+		if want := fmt.Sprint("FirstException: no; caused by RootException: ", 10+i); l.Exception != want {
+			t.Errorf("%q, want %q", l.Exception, want)
+		}
+	}
+}
+
+func TestAZooKeeperServersLinesAreSkipped(t *testing.T) {
+	lines, _ := play(t, "UTC", "[2026-12-17 14:24:10,000] WARN of the client (org.apache.zookeeper.ClientCnxn)\n"+
+		"[2026-12-17 14:24:11,000] ERROR of the server (org.apache.zookeeper.server.ZooKeeperServerMain)\njava.net.BindException: in use\n")
+	if len(lines) != 1 || lines[0].Text != "of the client" || lines[0].Exception != "" {
+		t.Errorf("%+v", lines)
+	}
+}
