@@ -48,7 +48,7 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 		}
 	}
 	old := &list[i]
-	before, after := old.comparable(), p.comparable()
+	before, after := old.comparable(old), p.comparable(old)
 	names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		switch {
@@ -112,7 +112,8 @@ func limitOf(value string) float64 {
 }
 
 // comparable has the settings that a migration need not change, and that have no rule of their own, in one spelling.
-func (p *Process) comparable() map[string]string {
+// old is the broker's file for ZooKeeper mode.
+func (p *Process) comparable(old *Process) map[string]string {
 	out := maps.Clone(recordDefaults)
 	for name, value := range p.Settings {
 		isCarried := slices.ContainsFunc(carriedSettings, func(s carried) bool { return s.name == name || strings.HasSuffix(name, "."+s.name) })
@@ -123,8 +124,8 @@ func (p *Process) comparable() map[string]string {
 	maps.DeleteFunc(out, func(name, value string) bool { return value != "" && strings.EqualFold(value, spelledDefaults[name]) })
 	delete(out, config.ListenerProtocol)
 	out[config.ListenerName] = p.interBrokerListener()
-	for _, name := range []string{listenersSetting, advertisedSetting} { // KRaft refuses a control plane listener
-		out[name] = strings.Join(slices.DeleteFunc(listed(out[name]), p.isControlPlaneEndpoint), ",")
+	for _, name := range []string{listenersSetting, advertisedSetting} { // KRaft has no use for a control plane listener
+		out[name] = strings.Join(slices.DeleteFunc(listed(out[name]), old.isControlPlaneEndpoint), ",")
 	}
 	if dir, set := out["log.dir"]; set && !p.has("log.dirs") {
 		out["log.dirs"] = dir

@@ -24,7 +24,9 @@ var (
 // compared checks processes on the healthy cluster with some changes.
 func compared(t *testing.T, dualWrite bool, list []Process, changes ...string) *Report {
 	t.Helper()
-	f, err := state.ReadSnapshot(bytes.NewReader(changed(t, changes...)))
+	const withLogin = `/brokers/ids/1 {"version":4,"host":"h","port":1,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:1"],` +
+		`"listener_security_protocol_map":{"PLAINTEXT":"SASL_PLAINTEXT"}}`
+	f, err := state.ReadSnapshot(bytes.NewReader(changed(t, append([]string{withLogin}, changes...)...)))
 	if err != nil {
 		t.Fatal(err)
 	}

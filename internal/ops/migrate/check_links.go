@@ -67,8 +67,12 @@ func (c *checker) link(l link) {
 		c.controllersUsers(l)
 	case c.accepts(l, user):
 	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
-		c.broken(l, l.to, clientAuthSetting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is no super user").
-			set(clientAuthSetting, "required")
+		setting := clientAuthSetting
+		if l.own(l.to, setting) != "" { // that one wins
+			setting = "listener.name." + strings.ToLower(l.listener) + "." + setting
+		}
+		c.broken(l, l.to, setting, "it asks for no certificate on "+l.listener+", so every node is "+anonymous+", who is no super user").
+			set(setting, "required")
 	case user == anonymous && protocol == "SSL":
 		c.lacksKeyStore(l, l.from)
 	default:

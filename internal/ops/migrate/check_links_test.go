@@ -58,10 +58,12 @@ func TestTheNodesCanTalkToEachOther(t *testing.T) {
 		"TLS to ZooKeeper":               {both: zooKeeperTLS, outcome: GoesThrough, want: "goes through|not:|warning|error"},
 		"without Netty":                  {both: zooKeeperTLS, controller: []string{zooKeeperSocketSetting + "="}, outcome: Waits, want: "missing: zookeeper.clientCnxnSocket"},
 		"Netty may be a system property": {both: zooKeeperTLS[:1], outcome: GoesThrough, want: "goes through|not:|error"},
-		"without any of it":              {broker: zooKeeperTLS, outcome: GoesThrough, want: "warning|Give it these lines|Netty|truststore.location=t|not:|hush"},
-		"no role":                        {controller: []string{rolesSetting + "="}, outcome: Waits, want: "Set process.roles=controller|not:|inter-broker"},
-		"open znodes":                    {broker: []string{"zookeeper.set.acl=true"}, outcome: LosesACLs, want: "error    C lacks zookeeper.set.acl|Set zookeeper.set.acl=true"},
-		"protected znodes":               {both: []string{"zookeeper.set.acl=true"}, outcome: GoesThrough, want: "goes through|the brokers' ZooKeeper login"},
+		"without any of it":              {broker: zooKeeperTLS, outcome: GoesThrough, want: "only if the controllers can connect|Give it these lines|Netty|truststore.location=t|not:|hush"},
+		"a listener's own ssl.client.auth": {both: tls, controller: []string{"listener.name.controller.ssl.client.auth=none"}, outcome: Waits,
+			want: "Set listener.name.controller.ssl.client.auth=required"},
+		"no role":          {controller: []string{rolesSetting + "="}, outcome: Waits, want: "Set process.roles=controller|not:|inter-broker"},
+		"open znodes":      {broker: []string{"zookeeper.set.acl=true"}, outcome: LosesACLs, want: "error    C lacks zookeeper.set.acl|Set zookeeper.set.acl=true"},
+		"protected znodes": {both: []string{"zookeeper.set.acl=true"}, outcome: GoesThrough, want: "goes through|the brokers' ZooKeeper login"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			broker := fileOf("B", with(with(hybridFile, c.both...), c.broker...))
@@ -92,6 +94,7 @@ func TestABrokersTwoFilesAreComparedWhole(t *testing.T) {
 		{"log.dirs=/a", "node.id=2", "Not checked: whether K keeps|not:|warning|error"},
 		{"log.retention.hours=-1", "node.id=7", "error    K changes|log.retention.hours|has no such broker"},
 		{"num.io.threads=8", "inter.broker.listener.name=PLAINTEXT", "goes through|kafka-storage.sh info|not:|warning|error"},
+		{"", rolesSetting + "=", "Set process.roles=broker|not:|zookeeper.connect"},
 		{"", "kraft.mode=true", "goes through|not:|warning|error"},
 		{"", "my.plugin.mode=true", "my.plugin.mode is not as in B|not:|secret"},
 		{"", "zookeeper.connect=zk:2181", "goes through|not:|error"},
@@ -104,13 +107,14 @@ func TestABrokersTwoFilesAreComparedWhole(t *testing.T) {
 func TestAListenerKeepsItsProtocol(t *testing.T) {
 	const both = listenersSetting + "=PLAINTEXT://:1,CLIENT://:2"
 	mapped := func(protocol string) string {
-		return protocolMapSetting + "=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL,CLIENT:" + protocol
+		return protocolMapSetting + "=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SSL,CLIENT:" + protocol
 	}
 	hybrid := fileOf("B", with(hybridFile, both, mapped("SASL_PLAINTEXT")))
 	running := Process{Name: "Broker 1", Settings: with(hybridFile, both, mapped("SASL_SSL"))}
 	for want, list := range map[string][]Process{
 		"error    K changes the security protocol|CLIENT is PLAINTEXT there, and SASL_PLAINTEXT in B": {hybrid, fileOf("K", with(kraftFile, both, mapped("PLAINTEXT")))},
 		"error    B changes the security protocol|SASL_SSL in Broker 1":                               {hybrid, running},
+		"PLAINTEXT is SSL there, and SASL_PLAINTEXT in its registration":                              {fileOf("B", with(hybridFile, both, strings.Replace(mapped("SSL"), ":SASL_PLAINTEXT", ":SSL", 1)))},
 		"goes through|not:|security protocol of":                                                      {hybrid, fileOf("K", with(kraftFile, both, mapped("sasl_plaintext")))},
 	} {
 		inOrder(t, reportText(t, compared(t, false, list)), want)

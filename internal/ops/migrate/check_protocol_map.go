@@ -91,18 +91,28 @@ func (c *checker) keptProtocols(p *Process, today []*Process) {
 		return
 	}
 	for _, listener := range p.listenerNames(listenersSetting) {
-		i := slices.IndexFunc(today, func(b *Process) bool {
-			return b != p && b.precedes(p) && slices.Contains(b.listenerNames(listenersSetting), listener)
-		})
-		if i < 0 {
-			continue
-		}
-		before, after := today[i].effectiveProtocol(listener), p.effectiveProtocol(listener)
-		if before != "" && after != "" && before != after {
-			what := listener + " is " + after + " there, and " + before + " in " + today[i].Name
-			c.add("listener-protocol-changed", p.Name).because(what).Setting = protocolMapSetting
+		before, where := c.protocolBefore(p, listener, today)
+		if after := p.effectiveProtocol(listener); before != "" && after != "" && before != after {
+			c.add("listener-protocol-changed", p.Name).because(listener + " is " + after + " there, and " + before + " in " + where).Setting = protocolMapSetting
 		}
 	}
+}
+
+// protocolBefore falls back on the broker's registration. It returns "" if nothing shows the listener.
+func (c *checker) protocolBefore(p *Process, listener string, today []*Process) (protocol, where string) {
+	for _, b := range today {
+		if b != p && b.precedes(p) && slices.Contains(b.listenerNames(listenersSetting), listener) {
+			return b.effectiveProtocol(listener), b.Name
+		}
+	}
+	if registered := c.v.Broker(p.id()); registered != nil {
+		for _, e := range registered.Endpoints {
+			if e.Listener == listener {
+				return e.Protocol, "its registration in ZooKeeper"
+			}
+		}
+	}
+	return "", ""
 }
 
 // precedes reports whether a broker has these settings at an earlier step of a migration than the others.

@@ -28,7 +28,7 @@ func TestEveryListenerNeedsASecurityProtocol(t *testing.T) {
 		delete(file, protocolMapSetting)
 		missing := ""
 		for _, f := range compared(t, false, []Process{fileOf("F", with(file, strings.Fields(c.changes)...))}).Findings {
-			if f.Setting == protocolMapSetting {
+			if f.Setting == protocolMapSetting && f.Kind == "migration-settings-wrong" {
 				_, missing, _ = strings.Cut(f.Text, "no entry for ")
 			}
 		}

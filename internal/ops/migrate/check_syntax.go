@@ -122,8 +122,8 @@ func (c *checker) parses(p *Process) bool {
 		}
 		f.Then, f.First = "Kafka misses the setting, or does not start.", "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
 	}
-	if p.lacksControllerRole() {
-		c.refused(p, rolesSetting, "missing: %s, in what seems to be a controller's file", rolesSetting).set(rolesSetting, "controller")
+	if role := p.missingRole(); role != "" {
+		c.refused(p, rolesSetting, "missing: %s, in what seems to be the file of a KRaft %s", rolesSetting, role).set(rolesSetting, role)
 	}
 	for i := range nodeSettings {
 		s := &nodeSettings[i]
@@ -143,11 +143,18 @@ func (c *checker) parses(p *Process) bool {
 	return len(c.list) == before
 }
 
-// lacksControllerRole reports whether a file without roles is that of a voter, which listens only to the quorum.
-func (p *Process) lacksControllerRole() bool {
+// missingRole is the role that a file without one is meant for, or empty if it seems to be for ZooKeeper mode.
+func (p *Process) missingRole() string {
 	own := p.listenerNames(listenersSetting)
 	onlyForQuorum := own != nil && len(without(own, p.listenerNames(controllerListenersSetting))) == 0
-	return !p.isKRaft() && !p.partial && onlyForQuorum && slices.Contains(p.voters(), p.id())
+	switch {
+	case p.isKRaft(), p.partial:
+	case onlyForQuorum && slices.Contains(p.voters(), p.id()):
+		return "controller"
+	case p.has("node.id") && p.has(votersSetting) && !p.has(config.ZooKeeperConnect) && !p.hasFlag():
+		return "broker"
+	}
+	return ""
 }
 
 // required finds the settings that a file lacks. Those of an image or a template may be added later.
@@ -206,7 +213,7 @@ func (c *checker) ownListeners(p *Process) {
 		c.refused(p, config.ListenerProtocol, "it has both %s and %s", config.ListenerName, config.ListenerProtocol)
 	}
 	if p.isKRaft() && p.has(controlPlaneSetting) {
-		c.refused(p, controlPlaneSetting, "KRaft has no %s", controlPlaneSetting)
+		c.refused(p, controlPlaneSetting, "KRaft has no %s", controlPlaneSetting).First = "Remove that line."
 	}
 	own := p.listenerNames(listenersSetting)
 	ofQuorum := listed(p.Settings[controllerListenersSetting])                          // Kafka compares these in the case in which they are written

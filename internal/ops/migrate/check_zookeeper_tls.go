@@ -46,7 +46,7 @@ func zooKeeperTLSLines(broker *Process) []string {
 // zooKeeperTLS checks that a controller with the flag can connect to ZooKeeper with TLS. Each of these settings may
 // also be a system property, so one is only missed if the brokers have it in their file, or if there is none.
 func (c *checker) zooKeeperTLS(p *Process, today []*Process) {
-	if !p.isController() || !p.hasFlag() || p.partial {
+	if !p.isController() || !p.hasFlag() {
 		return
 	}
 	broker := brokerWithZooKeeperTLS(today)
@@ -62,6 +62,11 @@ func (c *checker) zooKeeperTLS(p *Process, today []*Process) {
 			return
 		}
 		f = &c.list[i]
+	case p.partial: // its image may add the rest
+		if lacks(zooKeeperSocketSetting) {
+			c.add("setting-not-known", p.Name).because(zooKeeperSocketSetting).Setting = zooKeeperSocketSetting
+		}
+		return
 	case lacks(zooKeeperSocketSetting), broker == nil && !p.has(zooKeeperSocketSetting):
 		f = c.refused(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).set(zooKeeperSocketSetting, nettySocket)
 		f.Then = "It connects to ZooKeeper without TLS, and exits."

@@ -245,7 +245,7 @@ var kinds = []rule{
 	{"listener-protocol-changed", Error, restarts, "file",
 		"%s changes the security protocol of a listener", "These change the security protocol of a listener: %s",
 		"Its clients and the other brokers can no longer connect there. If the listener loses its login, anybody can.",
-		"Give the listener the same protocol in listener.security.protocol.map of both files."},
+		"Give the listener its present protocol in listener.security.protocol.map."},
 	{"acl-default-opened", Error, afterwards, "file",
 		"%s has allow.everyone.if.no.acl.found=true, unlike the brokers", "These have allow.everyone.if.no.acl.found=true, unlike the brokers: %s",
 		"Every user may do everything with a resource that has no ACL.",

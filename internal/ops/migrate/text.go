@@ -82,6 +82,8 @@ func (r *Report) outcomeText() string {
 	switch {
 	case r.Outcome == GoesThrough && has("controller-user-refused"):
 		return "The migration would succeed only if the brokers accept the controllers' user."
+	case r.Outcome == GoesThrough && slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Setting == zooKeeperTLSSetting }):
+		return "The migration would succeed only if the controllers can connect to ZooKeeper."
 	case r.Outcome == GoesThrough && has("voter-port-differs"):
 		return "The migration would succeed only if the nodes reach the controllers."
 	case r.Outcome == GoesThrough && has("setting-differs", "broker-files-differ"):
