@@ -114,13 +114,13 @@ func idsIn(text string) (ids []int32) {
 	return ids
 }
 
-var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1`)
+var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1 --replication-factor (\d)`)
 
 // prove creates the topic that an output asks for, unless that exists. It reports whether there was such a request.
 func (m *migration) prove(o output) bool {
 	match := proofCommand.FindStringSubmatch(o.out + o.err)
 	if match != nil {
-		_, err := kadm.NewClient(m.c.Client()).CreateTopic(soon(m.t), 1, -1, nil, match[1])
+		_, err := kadm.NewClient(m.c.Client()).CreateTopic(soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
 		m.t.Logf("created %s: %v", match[1], err)
 	}
 	return match != nil

@@ -104,7 +104,8 @@ func rankOf(s model.Severity) int {
 // entry gives a problem of the present its cause and its next step, and an earlier one a line.
 func (p *problem) entry(extent Extent) model.SummaryEntry {
 	kind := p.kind
-	first, last := extent.Clock(p.first), extent.Clock(p.last)
+	first := extent.Clock(p.first)
+	last := extent.Clock(p.last)
 	when := "at " + first
 	if last != first {
 		when = first + " to " + last

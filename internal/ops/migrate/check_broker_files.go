@@ -48,7 +48,8 @@ func (c *checker) sameBroker(p *Process, list []Process) {
 		}
 	}
 	old := &list[i]
-	before, after := old.comparable(old), p.comparable(old)
+	before := old.comparable(old)
+	after := p.comparable(old)
 	names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		switch {

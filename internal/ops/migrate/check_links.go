@@ -220,7 +220,8 @@ func (l link) user(protocol string) string {
 	case protocol == "PLAINTEXT", protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
 		return anonymous
 	case protocol == "SSL":
-		from, to := security.Settings{Values: l.from.Settings}, security.Settings{Values: l.to.Settings}
+		from := security.Settings{Values: l.from.Settings}
+		to := security.Settings{Values: l.to.Settings}
 		if name, err := security.CertificateUser(from, to, l.listener); err == nil {
 			return security.Principal(name)
 		}

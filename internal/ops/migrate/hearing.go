@@ -213,8 +213,9 @@ func (j *judge) hearing() {
 
 // howToProve is for brokers of which it is not known whether they follow the controller.
 func (st *Status) howToProve(brokers []string) string {
-	return "create a topic that kstate may describe, to see whether the active KRaft controller reaches " + naming(brokers) +
-		": kafka-topics.sh --bootstrap-server HOST:PORT --create --topic " + st.proofTopic + " --partitions 1"
+	replicas := min(len(st.Modes), 3) // with Kafka's default of one, the topic itself would forbid the stop of its broker
+	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
+		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", naming(brokers), st.proofTopic, replicas)
 }
 
 // notTold says which brokers do not follow the controller.

@@ -97,7 +97,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"dual-write":           {moment{3001, copied, old, true, first, hybrids, Hears, Answered}, "", "Next: restart broker 1"},
 		"not heard yet":        {moment{3001, copied, young, true, first, hybrids, NeverHeard, Answered}, "", "brokers 1, 2 do not hear|Next: wait, and stop no broker"},
 		"a change is late":     {moment{3001, copied, old, true, first, hybrids, Behind, Answered}, "", "Next: wait, and stop no broker"},
-		"no proof":             {moment{3001, copied, old, true, first, hybrids, Unproven, Answered}, "", "Next: before you restart a broker|--create --topic migration-check-4"},
+		"no proof":             {moment{3001, copied, old, true, first, hybrids, Unproven, Answered}, "", "Next: before you restart a broker|--create --topic migration-check-4|--replication-factor 2"},
 		"no answer":            {moment{3001, copied, old, true, first, hybrids, Unanswered, Answered}, "", "Not known: whether broker 1 hears|not:|Next:"},
 		"never heard":          {moment{3001, copied, old, true, first, hybrids, NeverHeard, Answered}, NotHeard, "super.users|Next: stop no broker"},
 		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, Outdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
