@@ -74,8 +74,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.configure(stranger)
 	m.failOverTo(before, followers)
 	m.active()
-	m.allowsNoStop()
-	if !m.prove(m.run(operator, m.statusLine())) {
+	if !m.prove(m.allowsNoStop()) {
 		t.Error("no proof is asked for")
 	}
 	m.allowsNoStop()
@@ -223,11 +222,13 @@ func (m *securedMigration) alarm(pattern string) {
 	m.t.Fatalf("the status did not exit with 2 and say %s", pattern)
 }
 
-func (m *securedMigration) allowsNoStop() {
+func (m *securedMigration) allowsNoStop() output {
 	m.t.Helper()
-	if o := m.run(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1"); o.code == exitOK {
+	o := m.run(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1")
+	if o.code == exitOK {
 		m.t.Error("broker 1 may be stopped")
 	}
+	return o
 }
 
 // mend gives the controllers the correct file, after which nothing may raise an alarm.
