@@ -18,7 +18,7 @@ func TestAnUnknownOutcomeNamesTheCommandThatTells(t *testing.T) {
 	d.Pause()
 	c := newChanger(t, d.Cluster().Addr())
 	o := c.with("", "topics delete orders --yes --timeout 50ms")
-	want := "\n  kstate topics describe --topic orders --zookeeper " + c.addr + "\n"
+	want := "\n  kstate why topic orders --zookeeper " + c.addr + "\n"
 	if o.code != exitUnknown || !strings.HasSuffix(o.err, want) {
 		t.Errorf("exit code %d\n%s", o.code, o.err)
 	}
