@@ -24,6 +24,17 @@ func observeHeadless(t *testing.T, span time.Duration, args ...string) output {
 	return output{code, out.String(), errs.String()}
 }
 
+// observeBriefly observes for two seconds, and for longer if a slow machine was still connecting by then.
+func observeBriefly(t *testing.T, zookeeper string) output {
+	t.Helper()
+	for span := 2 * time.Second; ; span *= 2 {
+		o := observeHeadless(t, span, "--zookeeper", zookeeper)
+		if !strings.Contains(o.err, "interrupted") || span > testTimeout {
+			return o
+		}
+	}
+}
+
 // If the chroot is wrong, kstate must not show a healthy, empty cluster.
 func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 	t.Parallel()
@@ -32,7 +43,7 @@ func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
 	addr := serve(t, f)
-	observeHeadless(t, 2*time.Second, "--zookeeper", addr+"/a/b").check(t, exitOK, "", "")
+	observeBriefly(t, addr+"/a/b").check(t, exitOK, "", "")
 	observeHeadless(t, testTimeout, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
 	observeHeadless(t, testTimeout, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
 	observeHeadless(t, testTimeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
@@ -52,7 +63,7 @@ func TestObserveOfAFreshCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	addr := serveStore(t, store)
-	observeHeadless(t, 2*time.Second, "--zookeeper", addr+"/kafka").check(t, exitOK, "", "")
+	observeBriefly(t, addr+"/kafka").check(t, exitOK, "", "")
 	kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").check(t, exitOK, `"partitions": []`, "")
 }
 
