@@ -98,9 +98,10 @@ func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) (*admin.Admin
 	return a, link
 }
 
-// startUnbalancedLab starts the lab of interruptedChanges.
+// startUnbalancedLab starts the lab of interruptedChanges. It has a cluster id of its own, because parallel tests
+// save their earlier orders in one state directory.
 func startUnbalancedLab(t *testing.T) *labtest.Lab {
-	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout,
+	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout, ClusterID: t.Name(),
 		Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}}})
 	d.Online(2, 4)
 	d.Cut(1)
@@ -183,6 +184,6 @@ func loseResponse(t *testing.T, change model.Command, arrives bool, then outage)
 	}
 	sentAgain := !wrote && len(log) != 3
 	if sentAgain || !strings.Contains(log[1], recorded) {
-		t.Errorf("the audit log should have one write, with %q:\n%s", recorded, data)
+		t.Errorf("error: %v\nthe audit log should have one write, with %q:\n%s", err, recorded, data)
 	}
 }
