@@ -11,13 +11,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
+
+// errInconsistentClusterID is how a KRaft controller refuses a fetch with the id of another cluster.
+const errInconsistentClusterID model.KafkaError = 104
 
 // electionTime is the pause between two looks at a quorum without a leader. With Kafka's defaults, an election
 // takes one to two seconds.
@@ -232,7 +234,7 @@ func (q *Quorum) compareClusterID(ctx context.Context, c *client.Client, id stri
 		fetch := fetchLog(0, logPosition{})
 		fetch.ClusterID = &id
 		if r, err := c.AskAt(ctx, k.Address, fetch); err == nil {
-			k.ofOtherCluster = r.(*kmsg.FetchResponse).ErrorCode == kerr.InconsistentClusterID.Code
+			k.ofOtherCluster = model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == errInconsistentClusterID
 		}
 	}
 }
