@@ -206,7 +206,8 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 
 // survivesAbsence makes ZooKeeper hang, stop, and come back.
 func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
-	digest := watchAs(t, r.addr, 4*time.Second, "kafka:secret")
+	const sessionTimeout = 4 * time.Second
+	digest := watchAs(t, r.addr, sessionTimeout, "kafka:secret")
 	digest.await(testTimeout, "the whole tree was read", synced)
 	p := openPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
 	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected"))
@@ -217,9 +218,12 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 
 	before := time.Now()
 	r.zk.Pause()
+	paused := time.Now()
 	digest.await(testTimeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	f := digest.frame()
-	if since := time.UnixMilli(f.Connection.Since); since.Before(before) || since.After(time.Now()) || f.Connection.Text == "" {
+	// The gap begins with ZooKeeper's last answer, and not when kstate notices it.
+	since := time.UnixMilli(f.Connection.Since)
+	if since.Before(before.Add(-sessionTimeout)) || since.After(paused.Add(time.Second)) || f.Connection.Text == "" {
 		t.Errorf("stale since %v (%q), paused at %v", since, f.Connection.Text, before)
 	}
 	p.await(testTimeout, "that it is stale", holding("STALE", "connection"))
