@@ -143,7 +143,7 @@ func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *changer) {
 	p.keys("V")
 	p.await(testTimeout, "the plan", holding("1 leader will change.", "Tested on a copy: no data loss.", "y elect"))
 	p.keys("y")
-	p.await(testTimeout, "its end", holding("Done: 1 of 1 partition elected"))
+	p.await(testTimeout, "its end", holding("done: 1 of 1 partition elected"))
 	p.leaveDialogs()
 	p.asked("D", "Delete a topic", "Enter")
 	p.await(testTimeout, "the plan", holding("Confirm", "all records of the topic are lost", "type changed"))

@@ -26,7 +26,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
 	w.await(testTimeout, "the whole tree was read", synced)
 	p.home()
-	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "OnlinePartition", "Deletion queue"))
+	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
 	headless := runBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
 	headless.awaitSaid(testTimeout, "kstate follows the controller")
@@ -291,7 +291,8 @@ func pictureOfPane(text string) string {
 	return p.String()
 }
 
-var queueRow = regexp.MustCompile(`(?m)^ [► ] (\S+) +[▰▱]+ .* of \d+  (\w+)`)
+// queueRow matches the selected row of the deletion queue. A narrow pane has no progress bar.
+var queueRow = regexp.MustCompile(`► (\S+) [▰▱~ ]*[\d?]+ of \d+ +(\w+)`)
 
 // queuedInPane reads the topics in the deletion queue.
 func queuedInPane(text string) string {
