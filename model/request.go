@@ -42,6 +42,7 @@ const (
 	ErrUnknownTopicID              KafkaError = 100
 	ErrBrokerIDNotRegistered       KafkaError = 102
 	ErrInconsistentTopicID         KafkaError = 103
+	ErrInconsistentClusterID       KafkaError = 104
 	ErrIneligibleReplica           KafkaError = 107
 )
 
@@ -60,7 +61,8 @@ var kafkaErrorNames = map[KafkaError]string{
 	ErrElectionNotNeeded: "ELECTION_NOT_NEEDED", ErrNoReassignmentInProgress: "NO_REASSIGNMENT_IN_PROGRESS",
 	ErrThrottlingQuotaExceeded: "THROTTLING_QUOTA_EXCEEDED", ErrInvalidUpdateVersion: "INVALID_UPDATE_VERSION",
 	ErrFeatureUpdateFailed: "FEATURE_UPDATE_FAILED", ErrUnknownTopicID: "UNKNOWN_TOPIC_ID", ErrBrokerIDNotRegistered: "BROKER_ID_NOT_REGISTERED",
-	ErrInconsistentTopicID: "INCONSISTENT_TOPIC_ID", ErrIneligibleReplica: "INELIGIBLE_REPLICA",
+	ErrInconsistentTopicID: "INCONSISTENT_TOPIC_ID", ErrInconsistentClusterID: "INCONSISTENT_CLUSTER_ID",
+	ErrIneligibleReplica: "INELIGIBLE_REPLICA",
 }
 
 // String is Kafka's name of the code.

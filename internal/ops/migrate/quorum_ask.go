@@ -18,9 +18,6 @@ import (
 	"kstate/model"
 )
 
-// errInconsistentClusterID is how a KRaft controller refuses a fetch with the id of another cluster.
-const errInconsistentClusterID model.KafkaError = 104
-
 // electionTime is the pause between two looks at a quorum without a leader. With Kafka's defaults, an election
 // takes one to two seconds.
 var electionTime = 3 * time.Second
@@ -234,7 +231,7 @@ func (q *Quorum) compareClusterID(ctx context.Context, c *client.Client, id stri
 		fetch := fetchLog(0, logPosition{})
 		fetch.ClusterID = &id
 		if r, err := c.AskAt(ctx, k.Address, fetch); err == nil {
-			k.ofOtherCluster = model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == errInconsistentClusterID
+			k.ofOtherCluster = model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID
 		}
 	}
 }
