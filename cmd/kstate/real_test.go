@@ -291,8 +291,8 @@ func pictureOfPane(text string) string {
 	return p.String()
 }
 
-// queueRow matches the selected row of the deletion queue. A narrow pane has no progress bar.
-var queueRow = regexp.MustCompile(`► (\S+) [▰▱~ ]*[\d?]+ of \d+ +(\w+)`)
+// queueRow matches a row of the deletion queue. A narrow pane has no progress bar.
+var queueRow = regexp.MustCompile(`[► ] (\S+)  [▰▱~ ]*[\d?]+ of \d+  +(\w+)`)
 
 // queuedInPane reads the topics in the deletion queue.
 func queuedInPane(text string) string {
