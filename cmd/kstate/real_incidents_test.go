@@ -141,15 +141,14 @@ func (x *realIncident) start(id int32) {
 
 func TestRealIncidents(t *testing.T) {
 	x := startRealIncidents(t, "3.9.2", map[string]string{})
-	const lostDir = `broker 2 could not read or write in`
 	x.logs(x.calm)
 	x.logs(x.deafBroker)
 	x.logs(x.frozenBroker)
 	x.logs(x.stuckHighWatermark)
 	x.logs(x.slowMove)
 	x.logs(x.uncleanChoice)
-	x.logs(x.failedLogDir, lostDir)
-	x.logs(x.lostLogDir, lostDir, `elected a leader of pair-0 that was not in sync`)
+	x.logs(x.failedLogDir) // these two end with a start, after which the failure is over
+	x.logs(x.lostLogDir, `elected a leader of pair-0 that was not in sync`)
 	x.logs(x.wrongListener)
 	x.logs(x.strayReplica, `broker 3 refused old-0`) // these two move the controller
 	x.logs(x.editedState)
@@ -303,6 +302,9 @@ func (x *realIncident) uncleanChoice() {
 	x.heal("far")
 }
 
+// failedDirComesFirst matches the summary of a log while a directory of broker 2 is failed.
+const failedDirComesFirst = `To act on:\n  - broker 2 could not read or write in`
+
 func (x *realIncident) failedLogDir() {
 	x.create("solo", []int32{2})
 	x.create("shared", slices.Repeat([][]int32{{2, 3, 1}}, 4)...)
@@ -311,12 +313,14 @@ func (x *realIncident) failedLogDir() {
 	for i := range lost {
 		lost[i] = filepath.Base(lost[i])
 	}
+	m := x.mark(2)
 	x.fail(disk)
 	a := x.expect("offline-log-dir broker=2 severity=error dir="+disk+" partitions=["+strings.Join(lost, ",")+"]", "offline-partition partition=solo-0 because=log-dir:2")
 	if commands := a.only("offline-partition").commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		x.t.Errorf("these don't help:\n%s", commands)
 	}
 	x.says(exitFound, "audit", "log directory "+disk+" of broker 2 has failed")
+	x.summarySince(m, failedDirComesFirst)
 	x.c.TermBroker(2)
 	if err := errors.Join(os.Remove(disk), os.Rename(disk+".away", disk)); err != nil {
 		x.t.Fatal(err)
@@ -334,8 +338,10 @@ func (x *realIncident) lostLogDir() {
 	x.c.Link(2).CutFollower(3)
 	x.write("pair", 5, 100)
 	disk := x.diskOf("pair-0")
+	m := x.mark(2)
 	x.fail(disk)
 	x.expect("offline-partition partition=pair-0 because=log-dir:2")
+	x.summarySince(m, failedDirComesFirst)
 	x.c.Link(2).Repair()
 	o := x.run("why broker 2")
 	command := regexp.MustCompile(`(?s)its data is lost.*? kstate (elect run [^\n]*)\n.*remove the directory`).FindStringSubmatch(o.out)
