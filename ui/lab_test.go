@@ -51,7 +51,7 @@ func (o *operator) until(what string, holds func() bool) {
 		case f := <-o.of.Frames:
 			o.setFrame(&f)
 		case <-late:
-			o.t.Fatalf("the screen does not show %s:\n%s", what, o.text())
+			o.t.Fatalf("the screen does not show %s:\n%s\nits messages: %v", what, o.text(), o.notices.recent())
 		}
 	}
 }

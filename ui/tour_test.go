@@ -3,6 +3,7 @@ package ui
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -53,12 +54,10 @@ func (o *operator) followTour(press, see string) {
 	if quotes == nil {
 		o.t.Fatalf("the tour quotes nothing after%s", press)
 	}
+	// They need not be there at once: on a slow machine, a message expires before the brokers have been asked again.
 	o.until(see, func() bool {
-		for _, quote := range quotes {
-			if !strings.Contains(o.text(), quote[1]) {
-				return false
-			}
-		}
-		return true
+		text := o.text()
+		quotes = slices.DeleteFunc(quotes, func(quote []string) bool { return strings.Contains(text, quote[1]) })
+		return len(quotes) == 0
 	})
 }
