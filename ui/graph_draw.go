@@ -229,7 +229,7 @@ func labelEdge(a area, p *graph.Picture, t traffic) {
 			return
 		}
 	}
-	if n := p.Node(t.To); n != nil && n.H > 1 { // the loop at the side of a box
+	if n := p.Node(t.To); t.From == t.To && n != nil && n.H > 1 { // the loop at the side of a box
 		a.Put(n.X+1, n.Y+n.H-1, t.st, number+" again")
 	}
 }

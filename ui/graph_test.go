@@ -301,6 +301,18 @@ func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
 	}
 }
 
+// The smallest drawings have no state New. What comes from there has not been online before.
+func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
+	pair := graph.NoDeletion.Smallest()
+	edge := graph.Edge{From: graph.OfPartitions(model.NewPartition), To: graph.OfPartitions(model.OnlinePartition)}
+	c := canvas.Canvas{}
+	c.Reset(pair.Width(), pair.Height())
+	(&scene{traffic: []traffic{{edge, 7, lastEdge}}}).draw(c.All(), pair, func(graphItem, []area) {})
+	if text := c.Text(); strings.Contains(text, "7") {
+		t.Errorf("another edge has its number:\n%s", text)
+	}
+}
+
 // While the controller runs, Home lights an edge for a moment. The Step view does for as long as Last names its step.
 func TestAnEdgeFades(t *testing.T) {
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
