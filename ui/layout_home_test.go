@@ -185,6 +185,24 @@ func TestHomeHoldsStill(t *testing.T) {
 	}
 }
 
+// An observer sees the znodes go before it has inferred the last steps of their deletion.
+func TestATopicWithoutZnodesIsDeleted(t *testing.T) {
+	stage := newStage()
+	defer stage.engine.Close()
+	blocked := stage.kill(3).deleteTopic("clicks").run(nil)
+	gone := stage.start(3).run(nil)
+	gone.History = blocked.History
+	s := newScreen(nil, 200, 50)
+	for _, f := range []*model.Frame{blocked, gone} {
+		f.Mode = model.ObserveMode
+		f.Following = &model.Following{On: true}
+		s.setFrame(f)
+	}
+	if text := s.text(); shownCounts(text)["Replicas DeletionIneligible"] != 0 || !regexp.MustCompile(`clicks .* deleted`).MatchString(text) {
+		t.Errorf("clicks is still being deleted:\n%s", text)
+	}
+}
+
 // homeFault says what is wrong with a screen; empty if nothing is. still has had the same frames without motion.
 func homeFault(s, still *screen, places []string) string {
 	text, f := s.text(), s.frame

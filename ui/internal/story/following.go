@@ -176,6 +176,9 @@ func (w *Following) States(f *model.Frame, topic string) (t *model.Topic, inferr
 	if f.Cluster().KnowsTopic(topic) {
 		t = f.View.Topic(topic)
 	}
+	if t == nil && isObservedNow(f) {
+		return nil, false
+	}
 	of := &w.own
 	if topic != w.Topic() {
 		of = &w.Cluster
