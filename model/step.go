@@ -319,7 +319,7 @@ func (s *Mark) String() string {
 	return fmt.Sprintf("mark %s %s%s (%s)", s.Topic, sign, s.Set, s.Reason)
 }
 
-func (s *Log) String() string { return fmt.Sprintf("log %s %s %s", s.Logger, s.Level, s.Text) }
+func (s *Log) String() string { return "log " + s.Logger + " " + s.Level.String() + " " + s.Text }
 
 func (s *Watch) String() string {
 	verb, what := "watch", "node"
