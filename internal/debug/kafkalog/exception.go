@@ -79,7 +79,7 @@ func (x *exception) add(m *thrown) {
 
 func (x exception) String() string {
 	if strings.Contains(x.first, x.root) {
-		return strings.Clone(x.first)
+		return x.first
 	}
 	return x.first + "; caused by " + x.root
 }

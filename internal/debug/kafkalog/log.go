@@ -50,7 +50,7 @@ type Options struct {
 	Zone    *time.Location                            // of times that show none
 	Matters func(level model.Level, text string) bool // of other lines, only a head is kept now and then
 	About   string                                    // if set, lines that lack this text need not be kept
-	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 32 MB
+	Memory  int                                       // bytes of lines, past which they are sorted on disk; 0 for 16 MB
 
 	// Divert sees each file first, and may take one that is no log. It may be nil.
 	Divert func(*userfile.File) (taken bool, err error)
@@ -78,7 +78,7 @@ type Log struct {
 
 // Read reads all files in the sources.
 func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, error) {
-	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 32<<20)}, skipped: map[string][]string{}}
+	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 16<<20)}, skipped: map[string][]string{}}
 	for _, s := range sources {
 		if err := userfile.Walk(s, func(f *userfile.File) error { return l.readFile(ctx, f, f.Name == s.Name) }); err != nil {
 			l.Close()
@@ -186,6 +186,9 @@ type player struct {
 	bytes   int      // of the group
 	copies  int
 }
+
+// recordBytes is about the memory of a record without its text.
+const recordBytes = 136
 
 // largestGroup is far more than all brokers write in a millisecond, in bytes.
 const largestGroup = 32 << 20

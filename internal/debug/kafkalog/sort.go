@@ -28,8 +28,13 @@ type record struct {
 	above     string // the exception, should the file be newest first
 }
 
-func compareRecords(a, b *record) int {
-	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.number, b.number))
+// position is a record's place in the order of time.
+type position struct{ at, number int64 }
+
+func (r *record) position() position { return position{r.at, r.number} }
+
+func (p position) compare(other position) int {
+	return cmp.Or(cmp.Compare(p.at, other.at), cmp.Compare(p.number, other.number))
 }
 
 func bit(set bool) int64 {
@@ -72,33 +77,41 @@ func readText(in *bufio.Reader, length int64) (string, error) {
 	return string(text), err
 }
 
-// recordBytes is about the memory of a record without its text.
-const recordBytes = 136
-
-// sorter is an external merge sort.
+// sorter is an external merge sort. Also in memory its records are encoded, so they keep no line alive, and the
+// garbage collector has nothing to scan.
 type sorter struct {
 	memory  int // for records, in bytes
-	used    int
 	count   int // of all records
-	records []record
+	encoded []byte
+	index   []slot
 	disk    *userfile.TempFile
 	runs    []*io.SectionReader
 }
 
+// slot is where a record is in sorter.encoded.
+type slot struct {
+	position
+	from, to int
+}
+
+const slotBytes = 32
+
 func (s *sorter) add(r record) error {
-	if len(s.records) == cap(s.records) { // append would add only a quarter, and so copy all five times
-		s.records = slices.Grow(s.records, len(s.records))
+	from := len(s.encoded)
+	if cap(s.encoded)-from < keptOfText && from > 0 { // append would add only a quarter, and so copy all five times
+		s.encoded = slices.Grow(s.encoded, min(from, s.memory-from)+keptOfText)
 	}
-	s.records = append(s.records, r)
+	s.encoded = r.appendTo(s.encoded)
+	s.index = append(s.index, slot{r.position(), from, len(s.encoded)})
 	s.count++
-	if s.used += recordBytes + len(r.text) + len(r.exception) + len(r.above); s.used > s.memory {
+	if len(s.encoded)+slotBytes*len(s.index) > s.memory {
 		return s.spill()
 	}
 	return nil
 }
 
 func (s *sorter) sort() {
-	slices.SortFunc(s.records, func(a, b record) int { return compareRecords(&a, &b) })
+	slices.SortFunc(s.index, func(a, b slot) int { return a.compare(b.position) })
 }
 
 // spill writes the records in memory as a run.
@@ -109,30 +122,51 @@ func (s *sorter) spill() (err error) {
 		}
 	}
 	s.sort()
-	from, out := s.disk.Size(), bufio.NewWriterSize(s.disk, 256<<10)
-	for i := range s.records {
-		out.Write(s.records[i].appendTo(out.AvailableBuffer())) // Flush has the error
-	}
-	if err := out.Flush(); err != nil {
+	from := s.disk.Size()
+	if _, err := io.CopyBuffer(s.disk, s.inMemory(), make([]byte, 256<<10)); err != nil {
 		return err
 	}
 	run, err := s.disk.Since(from)
-	clear(s.records)
-	s.runs, s.records, s.used = append(s.runs, run), s.records[:0], 0
+	s.runs = append(s.runs, run)
+	s.encoded, s.index = s.encoded[:0], s.index[:0]
 	return err
+}
+
+// inMemory reads the records that have not gone to disk, in the order of the index.
+func (s *sorter) inMemory() io.Reader { return &slotReader{encoded: s.encoded, slots: s.index} }
+
+type slotReader struct {
+	encoded []byte
+	slots   []slot
+	rest    []byte // of the record that is being read
+}
+
+func (r *slotReader) Read(into []byte) (n int, err error) {
+	for n < len(into) {
+		if len(r.rest) == 0 {
+			if len(r.slots) == 0 {
+				return n, io.EOF
+			}
+			r.rest = r.encoded[r.slots[0].from:r.slots[0].to]
+			r.slots = r.slots[1:]
+		}
+		copied := copy(into[n:], r.rest)
+		r.rest = r.rest[copied:]
+		n += copied
+	}
+	return n, nil
 }
 
 // each passes the records in their order, any number of times. Those in memory must be sorted.
 func (s *sorter) each(visit func(*record) error) error {
 	var heads cursors
-	sources := []func(*record) error{s.fromMemory()}
+	runs := []io.Reader{s.inMemory()}
 	for _, run := range s.runs {
-		in := bufio.NewReaderSize(io.NewSectionReader(run, 0, run.Size()), keptOfText)
-		sources = append(sources, func(r *record) error { return r.readFrom(in) })
+		runs = append(runs, io.NewSectionReader(run, 0, run.Size()))
 	}
-	for _, next := range sources {
-		c := &cursor{next: next}
-		if err := next(&c.record); err == nil {
+	for _, run := range runs {
+		c := &cursor{in: bufio.NewReaderSize(run, keptOfText)}
+		if err := c.readFrom(c.in); err == nil {
 			heap.Push(&heads, c)
 		} else if err != io.EOF {
 			return err
@@ -143,7 +177,7 @@ func (s *sorter) each(visit func(*record) error) error {
 		if err := visit(&c.record); err != nil {
 			return err
 		}
-		switch err := c.next(&c.record); err {
+		switch err := c.readFrom(c.in); err {
 		case nil:
 			heap.Fix(&heads, 0)
 		case io.EOF:
@@ -155,29 +189,17 @@ func (s *sorter) each(visit func(*record) error) error {
 	return nil
 }
 
-// fromMemory reads the last run, which need not go to disk.
-func (s *sorter) fromMemory() func(*record) error {
-	rest := s.records
-	return func(r *record) error {
-		if len(rest) == 0 {
-			return io.EOF
-		}
-		*r, rest = rest[0], rest[1:]
-		return nil
-	}
-}
-
 // cursor is at the next record of a run.
 type cursor struct {
 	record
-	next func(*record) error // io.EOF at the end
+	in *bufio.Reader
 }
 
 // cursors implements heap.Interface.
 type cursors []*cursor
 
 func (h cursors) Len() int           { return len(h) }
-func (h cursors) Less(i, j int) bool { return compareRecords(&h[i].record, &h[j].record) < 0 }
+func (h cursors) Less(i, j int) bool { return h[i].position().compare(h[j].position()) < 0 }
 func (h cursors) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
 func (h *cursors) Push(c any)        { *h = append(*h, c.(*cursor)) }
 
