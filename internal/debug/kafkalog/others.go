@@ -124,9 +124,11 @@ func (r *fileReader) deathPhraseIn(text string) int {
 	if isFrame(text) {
 		return -1
 	}
-	for _, phrase := range deathPhrases {
-		if at := strings.Index(text, phrase); at >= 0 {
-			return at
+	if withoutPackage(text) == "" { // the message of an exception only quotes them
+		for _, phrase := range deathPhrases {
+			if at := strings.Index(text, phrase); at >= 0 {
+				return at
+			}
 		}
 	}
 	mayBeInTrace := r.afterOther || r.warnings[r.lastOrigin] != nil || r.order.descents >= r.order.ascents
