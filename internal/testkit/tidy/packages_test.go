@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. Test files may import anything.
@@ -40,6 +40,7 @@ var packages = map[string]rule{
 	"internal/permute":  {},
 	"internal/spell":    {},
 	"internal/spool":    {},
+	"internal/relay":    {},
 	"internal/clock":    {},
 	"internal/cow":      {},
 	"internal/progress": {own: []string{"model"}},

@@ -1,0 +1,2 @@
+// Package relay lets a second processor consume values while the first still produces them.
+package relay

@@ -1,0 +1,70 @@
+package relay
+
+import "cmp"
+
+// Values travel in batches, which makes the cost of a channel small beside theirs. A batch is limited by its size in
+// memory, because single values may be large.
+const (
+	batchBytes = 128 << 10
+	valueBytes = 200 // about the memory of a value without its text
+	batches    = 4   // that exist at a time
+)
+
+// Put passes a value on. textBytes is the length of the text that it refers to.
+type Put[T any] func(value T, textBytes int) error
+
+// Run calls produce, which passes its values to put. Another goroutine calls consume for each of them, in their order.
+// After the first error of consume, the other values are dropped, and put soon returns that error.
+//
+// Run returns when consume is no longer called, with the error of consume, or else that of produce.
+func Run[T any](produce func(Put[T]) error, consume func(T) error) error {
+	r := &relay[T]{full: make(chan []T, batches), empty: make(chan []T, batches)}
+	for range batches - 1 {
+		r.empty <- nil
+	}
+	go r.drain(consume)
+	err := produce(r.put)
+	r.full <- r.batch
+	close(r.full)
+	for range r.empty {
+	}
+	return cmp.Or(r.err, err)
+}
+
+type relay[T any] struct {
+	full  chan []T
+	empty chan []T // closed when the consumer has ended
+	err   error    // of the consumer; may be read once it has ended
+
+	batch []T // that is being filled
+	bytes int // of that batch
+}
+
+func (r *relay[T]) put(value T, textBytes int) error {
+	r.batch = append(r.batch, value)
+	r.bytes += valueBytes + textBytes
+	if r.bytes < batchBytes {
+		return nil
+	}
+	next, consumes := <-r.empty
+	if !consumes {
+		return r.err
+	}
+	r.full <- r.batch
+	r.batch = next
+	r.bytes = 0
+	return nil
+}
+
+func (r *relay[T]) drain(consume func(T) error) {
+	defer close(r.empty)
+	for batch := range r.full {
+		for _, value := range batch {
+			if r.err = consume(value); r.err != nil {
+				return
+			}
+		}
+		clear(batch)
+		r.empty <- batch[:0]
+	}
+}
