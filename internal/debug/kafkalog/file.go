@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"math"
 	"regexp"
 	"strings"
 
-	"kstate/internal/limit"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -47,8 +45,8 @@ type fileReader struct {
 	*file
 	log     *Log
 	zone    zone
-	lines   *userfile.Lines
-	table   *table // nil unless it is CSV
+	line    scanned // that is being taken, or else the last one
+	table   *table  // nil unless it is CSV
 	origins map[string]int64
 	said    map[string]bool
 	last    lastLine
@@ -98,42 +96,30 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		}
 		return nil
 	}
-	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone}, lines: f.Lines(keptOfLine),
+	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone},
 		origins: map[string]int64{}, said: map[string]bool{}, pieces: map[string]*pieces{}, warnings: map[int64]*warning{}}
-	for {
-		line, err := r.lines.Next()
-		switch {
-		case err == io.EOF:
-			err = r.finish()
-			r.report(named)
-			return err
-		case limit.Passed(err):
-			return err
-		case err != nil:
-			failed := r.finish()
-			r.reportDamage(err)
-			return failed
-		case r.skims(line):
-			continue
-		}
-		if err := cmp.Or(ctx.Err(), r.take(plain(r.joinCRI(string(line))))); err != nil {
-			return err
-		}
+	damage, err := r.scan(ctx, f.Lines(keptOfLine))
+	if err != nil {
+		return err
 	}
-}
-
-// plain undoes what browsers and chat programs do to spaces, and rsyslog to colours.
-func plain(text string) string {
-	if strings.Contains(text, "#033[") {
-		text = userfile.Plain(strings.ReplaceAll(text, "#033[", "\x1b["))
+	err = r.finish()
+	if damage != nil {
+		r.reportDamage(damage)
+	} else {
+		r.report(named)
 	}
-	return strings.TrimSpace(strings.ReplaceAll(text, "\u00a0", " "))
+	return err
 }
 
 // collectorLine is one of the JVM's garbage collector, before or since Java 9.
 var collectorLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
 
-func (r *fileReader) take(line string) error {
+func (r *fileReader) take(next scanned) error {
+	r.line = next
+	if joined := r.joinCRI(next.raw); joined != next.raw {
+		r.line.parse(joined)
+	}
+	line := r.line.text
 	if line == "" {
 		return nil
 	}
@@ -163,8 +149,8 @@ func (r *fileReader) take(line string) error {
 	if f := parseLogfmt(line); f != nil {
 		return r.addAllOf(line, f.entry())
 	}
-	e := parseWithTrace(line)
-	if r.lines.Unended && r.ends.loggerLast && !e.logged && e.time.wall != 0 {
+	e := r.line.entry
+	if r.line.unended && r.ends.loggerLast && !e.logged && e.time.wall != 0 {
 		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
 		return nil
 	}
@@ -197,7 +183,7 @@ func (r *fileReader) takeRow(line string) error {
 	case whole: // some exports don't put their fields in quotes
 		return r.add(parsePattern(line))
 	case open != "" && speakerIn(line) >= 0 && parsePattern(line).time.wall != 0: // a stray quote has swallowed it
-		r.lost.add(r.lines.Number)
+		r.lost.add(r.line.number)
 	}
 	return nil
 }
@@ -226,11 +212,11 @@ func (r *fileReader) add(e entry) error {
 	if e.time.wall == 0 || !e.leveled && !beginsWithSpeaker(e.text) {
 		r.log.noteUntimed(&e)
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
-			r.lost.add(r.lines.Number)
+			r.lost.add(r.line.number)
 		}
 		r.nameBySetting(e.text)
 		r.takeCrashReport(e.text)
-		r.ends.takeRest(e.text, r.lines.Number)
+		r.ends.takeRest(e.text, r.line.number)
 		return nil
 	}
 	r.entries++
@@ -252,7 +238,7 @@ func (r *fileReader) add(e entry) error {
 	o.noteLogger(&e)
 	r.afterOther = e.isOfZooKeeper()
 	if r.afterOther {
-		r.ofOthers.add(r.lines.Number)
+		r.ofOthers.add(r.line.number)
 		r.othersWarn = r.othersWarn || e.level >= model.Warn
 		return nil
 	}
@@ -269,17 +255,17 @@ func (r *fileReader) add(e entry) error {
 		e.text = wholeWords(e.text[:keptOfText])
 	}
 	matters := r.log.opt.Matters(e.level, e.text)
-	if (matters || beginsWithSpeaker(e.text)) && r.ends.isCut(&e, r.lines.Number) {
+	if (matters || beginsWithSpeaker(e.text)) && r.ends.isCut(&e, r.line.number) {
 		return nil
 	}
 	if !matters {
 		return r.keepSignOfLife(o, record{at: at, source: index, level: e.level, text: e.text})
 	}
 	if !e.leveled {
-		r.unleveled.add(r.lines.Number)
+		r.unleveled.add(r.line.number)
 	}
 	if hasAnotherLine(e.text) {
-		r.lost.add(r.lines.Number)
+		r.lost.add(r.line.number)
 		return nil
 	}
 	r.kept++
@@ -320,7 +306,6 @@ func (r *fileReader) keep(x record) error {
 	if about := r.log.opt.About; r.narrows() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.above, about) {
 		return nil
 	}
-	x.text = strings.Clone(x.text)
 	return r.log.sorter.add(x)
 }
 
@@ -331,7 +316,7 @@ func wholeWords(text string) string { return text[:strings.LastIndexAny(text, ",
 // has been misread.
 func (r *fileReader) addAllOf(line string, e entry) error {
 	if speakerIn(e.text) < 0 && e.level < model.Warn && speakerIn(line) >= 0 {
-		r.lost.add(r.lines.Number)
+		r.lost.add(r.line.number)
 		return nil
 	}
 	return r.add(e)
@@ -359,7 +344,7 @@ func (o *origin) seemsSetBack(w writer, wall int64) bool {
 }
 
 func (r *fileReader) reportDamage(err error) {
-	d := Doubt{Kind: Damaged, Text: fmt.Sprintf("%s can't be read from line %d on: %v", r.name, r.lines.Number+1, err)}
+	d := Doubt{Kind: Damaged, Text: fmt.Sprintf("%s can't be read from line %d on: %v", r.name, r.line.number+1, err)}
 	if r.order.descents == 0 || mostly(r.order.ascents, r.order.descents) { // all before is whole
 		d.At = r.order.at
 	}
@@ -375,7 +360,7 @@ const lineExample = "[2026-12-17 03:12:00,123] INFO"
 func (r *fileReader) report(named bool) {
 	l := r.log
 	if r.table != nil && looksLikeController(r.table.open) {
-		r.lost.add(r.lines.Number)
+		r.lost.add(r.line.number)
 	}
 	switch {
 	case r.filled == 0:

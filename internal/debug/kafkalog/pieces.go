@@ -82,7 +82,7 @@ func (r *fileReader) giveUp(stream string) (err error) {
 	p := r.pieces[stream]
 	delete(r.pieces, stream)
 	if p.records == nil && looksLikeController(p.text.String()) {
-		r.ends.cut.add(r.lines.Number)
+		r.ends.cut.add(r.line.number)
 	}
 	for _, f := range p.records {
 		err = cmp.Or(err, r.addAllOf(f["log"], f.entry()))

@@ -48,7 +48,7 @@ func (r *fileReader) lastLineOf(line string, e *entry) lastLine {
 // the same origin and second as the last one, and not earlier.
 func (r *fileReader) skims(line []byte) bool {
 	n := len(r.last.second)
-	if n == 0 || len(line) < n+3 || string(line[:n]) != r.last.second || !r.narrows() || r.lines.Unended {
+	if n == 0 || len(line) < n+3 || string(line[:n]) != r.last.second || !r.narrows() {
 		return false
 	}
 	if end := len(line) - len(r.last.logger); end < 0 || string(line[end:]) != r.last.logger || line[len(line)-1] == '>' { // see isCut

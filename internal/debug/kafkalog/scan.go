@@ -1,0 +1,71 @@
+package kafkalog
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"strings"
+
+	"kstate/internal/limit"
+	"kstate/internal/relay"
+	"kstate/internal/userfile"
+)
+
+// scanned is a line of a file, with what can be told without the lines before it.
+type scanned struct {
+	number  int
+	unended bool
+	raw     string
+	text    string // see plain
+	entry   entry  // what it says, should a PatternLayout have written it
+}
+
+func (s *scanned) parse(raw string) {
+	s.raw = raw
+	s.text = plain(raw)
+	s.entry = parseWithTrace(s.text)
+}
+
+// plain undoes what browsers and chat programs do to spaces, and rsyslog to colours.
+func plain(text string) string {
+	if strings.Contains(text, "#033[") {
+		text = userfile.Plain(strings.ReplaceAll(text, "#033[", "\x1b["))
+	}
+	return strings.TrimSpace(strings.ReplaceAll(text, "\u00a0", " "))
+}
+
+// scan takes all lines of a file. damage is why the rest of it could not be read.
+//
+// Parsing is half of the work, so it runs ahead, on another processor. It cannot if lines are skimmed: that depends on
+// the last line that was taken.
+func (r *fileReader) scan(ctx context.Context, lines *userfile.Lines) (damage, err error) {
+	skimming := r.log.opt.About != ""
+	parseAll := func(put relay.Put[scanned]) error {
+		for {
+			raw, err := lines.Next()
+			switch {
+			case err == io.EOF:
+				return nil
+			case limit.Passed(err):
+				return err
+			case err != nil:
+				damage = err
+				return nil
+			case skimming && !lines.Unended && r.skims(raw):
+				continue
+			}
+			line := scanned{number: lines.Number, unended: lines.Unended}
+			line.parse(string(raw))
+			if err := cmp.Or(ctx.Err(), put(line, len(raw))); err != nil {
+				return err
+			}
+		}
+	}
+	if skimming {
+		err = parseAll(func(line scanned, _ int) error { return r.take(line) })
+	} else {
+		err = relay.Run(parseAll, r.take)
+	}
+	r.line.number = lines.Number // the last ones may have been skimmed
+	return damage, err
+}
