@@ -12,6 +12,7 @@ import (
 	"kstate/internal/debug/triage"
 	"kstate/internal/progress"
 	"kstate/internal/query"
+	"kstate/internal/relay"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -120,19 +121,24 @@ func (s *Source) Lines(span Span, print func(*Line) error) error {
 }
 
 // LinesAndSummary is Lines, and returns the conclusion of the span. Only Kafka's logs have one.
+// print runs in a goroutine of its own, because printing an outage's log takes nearly as long as judging it.
 func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.SummaryEntry, error) {
-	p := &Player{from: span.From, to: span.To, visit: func(e *Entry) error {
-		if e.At < span.From && e.Doubt == "" {
-			return nil
-		}
-		return print(lineOf(e))
-	}}
+	p := &Player{from: span.From, to: span.To}
 	p.settled = func(step model.Step, r model.Result) {
 		if x := (query.Record{Record: &model.Record{At: r.At, Step: step, Result: &r}}); x.Bad() {
 			p.emit(Entry{Record: *x.Record})
 		}
 	}
-	err := p.play(s)
+	err := relay.Run(func(put relay.Put[*Line]) error {
+		p.visit = func(e *Entry) error {
+			if e.At < span.From && e.Doubt == "" {
+				return nil
+			}
+			line := lineOf(e)
+			return put(line, len(line.What))
+		}
+		return p.play(s)
+	}, print)
 	return p.summary, err
 }
 
