@@ -133,7 +133,16 @@ type lister func(r *replay.Recording, print func(*replay.Line) error) ([]model.S
 
 // printLines prints what list finds in a past.
 func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
+	var notes []string // they wait while lines are printed, or one could land inside a line
+	opt.Say = func(text string) { notes = append(notes, text) }
+	sayNotes := func() {
+		for _, text := range notes {
+			inv.say(text)
+		}
+		notes = nil
+	}
 	r, err := replay.OpenRecording(inv.ctx, opt)
+	sayNotes()
 	if err != nil {
 		return rangeMisuse(inv, err)
 	}
@@ -143,6 +152,7 @@ func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
 		triage.Print(p.text, summary)
 	}
 	err = cmp.Or(err, p.flush())
+	sayNotes()
 	if err == nil && p.unknown {
 		return &exitCode{code: exitUnknown}
 	} else if err == nil && !p.any {

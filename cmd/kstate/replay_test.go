@@ -184,3 +184,13 @@ func TestHistoryAndBundle(t *testing.T) {
 	kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
 	kstate(t, "replay", logs+"controller.log.gz").check(t, exitOK, "\nSummary of ", "")
 }
+
+// With 2>&1, a note must not land inside a line of the list.
+func TestANoteComesAfterTheList(t *testing.T) {
+	var both strings.Builder
+	args := []string{"replay", "../../internal/debug/triage/testdata/outage.log.gz"}
+	code := run(t.Context(), args, console{strings.NewReader(""), &both, &both})
+	if text := both.String(); code != exitOK || !strings.HasSuffix(text, "\nkstate: skipped (duplicate): 3 lines\n") {
+		t.Errorf("exit code %d, and the output ends with:\n%s", code, text[max(0, len(text)-300):])
+	}
+}
