@@ -26,7 +26,7 @@ func Run[T any](produce func(Put[T]) error, consume func(T) error) error {
 	err := produce(r.put)
 	r.full <- r.batch
 	close(r.full)
-	for range r.empty {
+	for range r.empty { // until the consumer has ended
 	}
 	return cmp.Or(r.err, err)
 }
@@ -60,7 +60,8 @@ func (r *relay[T]) drain(consume func(T) error) {
 	defer close(r.empty)
 	for batch := range r.full {
 		for _, value := range batch {
-			if r.err = consume(value); r.err != nil {
+			r.err = consume(value)
+			if r.err != nil {
 				return
 			}
 		}

@@ -128,7 +128,8 @@ func (s *sorter) spill() (err error) {
 	}
 	run, err := s.disk.Since(from)
 	s.runs = append(s.runs, run)
-	s.encoded, s.index = s.encoded[:0], s.index[:0]
+	s.encoded = s.encoded[:0]
+	s.index = s.index[:0]
 	return err
 }
 
