@@ -63,7 +63,5 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 	if err := f.conn.Delete(f.chroot+model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
-	if there() {
-		t.Error("the advice does not help: the topic is still there")
-	}
+	await(t, "the deletion of the topic, after kstate's advice", func() bool { return !there() })
 }
