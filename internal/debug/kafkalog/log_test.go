@@ -34,6 +34,14 @@ func play(t *testing.T, zone string, texts ...string) (lines []Line, doubts stri
 	return lines, doubts
 }
 
+func TestATextLongerThanTheSortersBuffer(t *testing.T) {
+	path := "/hs_err" + strings.Repeat("x", 2*keptOfText)
+	lines, _ := play(t, "UTC", "[2026-12-17 14:24:16,440] INFO started (kafka.server.KafkaServer)\n# "+jvmCrash+"\n# "+path+"\n")
+	if len(lines) != 2 || !strings.HasSuffix(lines[1].Exception, path) {
+		t.Errorf("%d lines, and the last does not name the report of the crash", len(lines))
+	}
+}
+
 func TestLayouts(t *testing.T) {
 	const day, iso, logger = "2026-12-17 14:24:16,440", "2026-12-17T14:24:16.440Z", "kafka.controller.KafkaController"
 	want := time.Date(2026, 12, 17, 14, 24, 16, 440e6, time.UTC).UnixMilli()

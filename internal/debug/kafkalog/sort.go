@@ -72,12 +72,17 @@ func (r *record) readFrom(in *bufio.Reader) (err error) {
 }
 
 func readText(in *bufio.Reader, length int64) (string, error) {
+	if length > int64(in.Size()) {
+		text := make([]byte, length)
+		_, err := io.ReadFull(in, text)
+		return string(text), err
+	}
 	text, err := in.Peek(int(length))
 	defer in.Discard(len(text))
 	return string(text), err
 }
 
-// sorter is an external merge sort. Also in memory its records are encoded, so they keep no line alive, and the
+// sorter is an external merge sort. Its records are encoded in memory too, so they keep no line alive, and the
 // garbage collector has nothing to scan.
 type sorter struct {
 	memory  int // for records, in bytes
@@ -98,9 +103,6 @@ const slotBytes = 32
 
 func (s *sorter) add(r record) error {
 	from := len(s.encoded)
-	if cap(s.encoded)-from < keptOfText && from > 0 { // append would add only a quarter, and so copy all five times
-		s.encoded = slices.Grow(s.encoded, min(from, s.memory-from)+keptOfText)
-	}
 	s.encoded = r.appendTo(s.encoded)
 	s.index = append(s.index, slot{r.position(), from, len(s.encoded)})
 	s.count++
