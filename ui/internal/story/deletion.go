@@ -158,7 +158,7 @@ func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, i
 		x = Deletion{Topic: topic, Stage: Requested, Retries: -1, Census: Census{t.PartitionCounts, t.ReplicaCounts, true, false}}
 		x.takeNews(f, nil)
 		return x, true
-	case t == nil && records != nil && (records.deleted < n || isObservedNow(f)):
+	case t == nil && records != nil && (records.deleted < n || isGoneNow(f, topic)):
 		x = Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Beside()}
 		x.Census.partitions[model.NonExistentPartition] = records.partitions
 	default:
@@ -177,8 +177,11 @@ func (l *deletionLog) deletionOf(f *model.Frame, topic string, t *model.Topic, i
 	return x, true
 }
 
-// isObservedNow reports whether a frame has the present znodes, which may be ahead of the steps inferred from them.
-func isObservedNow(f *model.Frame) bool { return f.Mode.Beside() && f.Past == nil && f.View != nil }
+// isGoneNow reports whether the present znodes have neither a topic nor the request to delete it. They may be ahead of
+// the steps that an observer infers from them.
+func isGoneNow(f *model.Frame, topic string) bool {
+	return f.Mode.Beside() && f.Past == nil && f.View != nil && !f.View.KnowsTopic(topic) && !f.View.IsQueued(topic)
+}
 
 // takeNews adds what the findings and an observer know.
 func (x *Deletion) takeNews(f *model.Frame, records *deletionRecords) {

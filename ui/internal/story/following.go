@@ -176,7 +176,7 @@ func (w *Following) States(f *model.Frame, topic string) (t *model.Topic, inferr
 	if f.Cluster().KnowsTopic(topic) {
 		t = f.View.Topic(topic)
 	}
-	if t == nil && isObservedNow(f) {
+	if isGoneNow(f, topic) {
 		return nil, false
 	}
 	of := &w.own
