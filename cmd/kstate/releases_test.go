@@ -55,7 +55,7 @@ func hasAll(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	eachStored(t, "tree.json", 7, func(t *testing.T, path string) {
+	eachStored(t, "tree.json", 8, func(t *testing.T, path string) {
 		want, got := readStoredTree(t, string(contents(t, path))), readStoredTree(t, kstate(t, "export", "--tree", path, "--out", "-").out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
@@ -102,7 +102,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func TestStoredJournals(t *testing.T) {
-	eachStored(t, "*.journal", 21, func(t *testing.T, path string) {
+	eachStored(t, "*.journal", 24, func(t *testing.T, path string) {
 		kstate(t, "replay", path).check(t, exitOK, "move replica", "")
 		l := loadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
@@ -118,7 +118,7 @@ func TestStoredJournals(t *testing.T) {
 			}
 		}
 	})
-	eachStored(t, "lab.journal", 7, func(t *testing.T, path string) {
+	eachStored(t, "lab.journal", 8, func(t *testing.T, path string) {
 		l := loadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
@@ -127,7 +127,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 		kstate(t, "history", "partition", "kept-0", path).check(t, exitOK, "leader 1 -> 3", "")
 	})
-	eachStored(t, "scenario.journal", 7, func(t *testing.T, path string) {
+	eachStored(t, "scenario.journal", 8, func(t *testing.T, path string) {
 		l := loadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
@@ -143,6 +143,11 @@ func TestAJournalOfFormat2(t *testing.T) {
 // In this recording, the operator abandons a deletion that has shrunk the ISRs, and then a reassignment.
 func TestAJournalOfFormat3(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format3/abandoned.journal", "you abandoned the reassignment of visits-0")
+}
+
+// In this recording, the operator abandons one deletion, and quits in another whose marker somebody has removed.
+func TestAJournalOfFormat4(t *testing.T) {
+	checkReplaysWhole(t, "testdata/format4/abandoned.journal", "kstate resigns")
 }
 
 // checkReplaysWhole checks that the engine takes every step of a journal again.
@@ -181,7 +186,7 @@ func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 }
 
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	eachStored(t, "lab-data", 7, func(t *testing.T, path string) {
+	eachStored(t, "lab-data", 8, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -211,11 +216,11 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 7, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 8, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
-	eachStored(t, "bundle.zip", 6, func(t *testing.T, path string) {
+	eachStored(t, "bundle.zip", 7, func(t *testing.T, path string) {
 		z, err := zip.OpenReader(path)
 		if err != nil {
 			t.Fatal(err)
@@ -248,7 +253,7 @@ func TestStoredBundles(t *testing.T) {
 }
 
 func TestStoredBreakpoints(t *testing.T) {
-	eachStored(t, "breakpoints.json", 6, func(t *testing.T, path string) {
+	eachStored(t, "breakpoints.json", 7, func(t *testing.T, path string) {
 		saved, copied := contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
