@@ -17,8 +17,13 @@ var ErrDropped = errors.New("dropped: the term ends without the rest of this eve
 // dropStep ends the current event before its next step, and queues a new term in place of the old one's work.
 func (e *Engine) dropStep(in *model.StepDropped, cause string) {
 	e.restoration = restoration{leaders: in.Withdraw.Leaders, gone: in.Withdraw.Gone}
+	if in.Abandons != "" {
+		e.restoration.deletions = in.Withdraw.Deletions
+	}
 	no := newRefusal(in)
 	e.refuseClients(no)
+	waiting := e.queue
+	isLastTerm := slices.ContainsFunc(waiting, func(q model.QueuedEvent) bool { return endsTerm(q.Event) })
 	if t := e.turn; t != nil && !endsTerm(t.event.Event) {
 		t.stop()
 		if reply, held := e.at.(*model.Reply); held {
@@ -28,17 +33,20 @@ func (e *Engine) dropStep(in *model.StepDropped, cause string) {
 		e.psm.clear()
 		e.rsm.clear()
 		e.own.clear()
-		e.refuseRequestOf(t.event.Event)
+		if no.spares(t.event.Event) && !isLastTerm {
+			waiting = append([]model.QueuedEvent{t.event}, waiting...)
+		} else {
+			e.refuseRequestOf(t.event.Event)
+		}
 		e.at = e.start(t.event, func() error { return ErrDropped })
 	}
-	waiting := e.queue
-	if slices.ContainsFunc(waiting, func(q model.QueuedEvent) bool { return endsTerm(q.Event) }) {
-		return // that event has emptied the queue, and no term can begin before it
+	if isLastTerm {
+		return // the event that ends it has emptied the queue, and no term can begin before it
 	}
 	e.queue = nil
 	e.put(&model.NewTerm{Withdraw: in.Withdraw, Abandons: in.Abandons, Pauses: in.Pauses}, cause)
 	for _, q := range waiting {
-		if outlastsTerm(q.Event) {
+		if outlastsTerm(q.Event) || no.spares(q.Event) {
 			e.put(q.Event, q.Cause)
 		} else {
 			e.refuseRequestOf(q.Event)

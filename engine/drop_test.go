@@ -249,3 +249,36 @@ func TestADropDoesNotRefuseAReassignmentThatStands(t *testing.T) {
 		t.Errorf("the answer is %+v, and the assignment %+v", answer, c.engine.View().Assignment(dropped0))
 	}
 }
+
+func TestADropLeavesSparedRequestsToTheNewTerm(t *testing.T) {
+	for _, next := range []string{"begin ApiPartitionReassignment", "call set /brokers/topics/t/partitions/0/state"} {
+		c := newDropCluster(t)
+		move := model.ReassignmentTarget{TopicPartition: dropped0, Target: []int32{3}}
+		c.world.Push(&model.Asked{ID: 1, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
+		c.runTo(next)
+		c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{dropped0}, Spare: []uint64{1}})
+		c.run()
+		answer := c.answer(1).(*model.AlterPartitionReassignmentsResponse)
+		if answer.Error != model.ErrNone || answer.Partitions[0].Error != model.ErrNone || !c.engine.View().IsBeingReassigned(dropped0) {
+			t.Errorf("at %q, the answer is %+v, and the assignment %+v", next, answer, c.engine.View().Assignment(dropped0))
+		}
+	}
+}
+
+func TestQuittingRemovesTheMarkerBeforeItRestoresTheISR(t *testing.T) {
+	c := newDropCluster(t)
+	c.put(model.DeleteTopicPath("t"), nil)
+	c.runTo("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+	epoch := c.engine.Epoch()
+	former := []model.FormerLeader{{TopicPartition: dropped0, Leader: 1, ISR: []int32{1, 2}}}
+	c.world.Push(&model.StepDropped{Abandons: "the deletion of t", Withdraw: model.Withdrawal{Deletions: []string{"t"}, Leaders: former}})
+	c.world.Push(&model.Stopping{})
+	c.runTo("call set /brokers/topics/t/partitions/0/state")
+	if c.has(model.DeleteTopicPath("t")) || c.engine.Epoch() != epoch {
+		t.Errorf("the marker is still there, or epoch %d has followed %d", c.engine.Epoch(), epoch)
+	}
+	c.run()
+	if l := c.storedState(); l.Leader != 1 || !slices.Equal(l.ISR, []int32{1, 2}) {
+		t.Errorf("the state is %+v", l)
+	}
+}

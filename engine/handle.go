@@ -45,7 +45,7 @@ func (e *Engine) process(ev model.Event) error {
 		return e.processExpire()
 	case *model.ShutdownEventThread:
 		e.answerPreempted()
-		err := errors.Join(e.restoreStates(), e.repairAssignments())
+		err := errors.Join(e.restoreBeforeResigning(), e.repairAssignments())
 		e.resign()
 		return err
 	case *model.ReplicaLeaderElection:

@@ -15,7 +15,8 @@ import (
 type refusal struct {
 	partitions     []model.TopicPartition // sorted
 	deletions      []string
-	withdrawsMoves bool // reassignments that have been written are taken back
+	spared         []uint64 // see model.StepDropped.Spare
+	withdrawsMoves bool     // reassignments that have been written are taken back
 	reason         string
 }
 
@@ -30,6 +31,7 @@ func newRefusal(in *model.StepDropped) *refusal {
 	return &refusal{
 		partitions:     sortTPs(slices.Clone(in.Refuse)),
 		deletions:      in.Withdraw.Deletions,
+		spared:         in.Spare,
 		withdrawsMoves: len(in.Withdraw.Reassignments) > 0,
 		reason:         reason,
 	}
@@ -40,10 +42,21 @@ func (r *refusal) covers(tp model.TopicPartition) bool {
 	return found
 }
 
+// spares reports whether an event is a request that is left to the new term.
+func (r *refusal) spares(ev model.Event) bool {
+	switch ev := ev.(type) {
+	case *model.ReplicaLeaderElection:
+		return ev.Request != nil && slices.Contains(r.spared, ev.RequestID)
+	case *model.ApiPartitionReassignment:
+		return slices.Contains(r.spared, ev.RequestID)
+	}
+	return false
+}
+
 // refuseClients answers every waiting request that a refusal is for.
 func (e *Engine) refuseClients(r *refusal) {
 	for _, id := range slices.Sorted(maps.Keys(e.asks)) {
-		if answer := r.answerTo(e.asks[id]); answer != nil {
+		if answer := r.answerTo(e.asks[id]); answer != nil && !slices.Contains(r.spared, id) {
 			e.owe(id, answer)
 			delete(e.asks, id) // so that the end of its event does not answer it again
 		}

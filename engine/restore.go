@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 
@@ -14,8 +15,19 @@ import (
 
 // restoration is what is to be written; see model.Withdrawal.
 type restoration struct {
-	leaders []model.FormerLeader
-	gone    []int32
+	deletions []string
+	leaders   []model.FormerLeader
+	gone      []int32
+}
+
+// restoreBeforeResigning makes the writes of a drop that no new term follows. The markers go first: if the time runs
+// out, a topic with shrunken ISRs is better than a deleted one.
+func (e *Engine) restoreBeforeResigning() error {
+	var err error
+	if e.IsActive() {
+		err = e.withdrawDeletions(e.restoration.deletions)
+	}
+	return errors.Join(err, e.restoreStates())
 }
 
 // restoreStates gives partitions the leaders and ISRs that a deletion has replaced, and takes the brokers that have gone

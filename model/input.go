@@ -83,7 +83,10 @@ type (
 		Abandons string     `json:",omitempty"` // the request that the operator abandons, as in HeldRequest.What
 		// Refuse has the partitions for which waiting clients get POLICY_VIOLATION. They would retry NOT_CONTROLLER.
 		Refuse []TopicPartition `json:",omitempty"`
-		Pauses bool             `json:",omitempty"` // see NewTerm
+		// Spare has the IDs of waiting elections and reassignments that the drop is not about. They are not refused,
+		// and the new term handles them.
+		Spare  []uint64 `json:",omitempty"`
+		Pauses bool     `json:",omitempty"` // see NewTerm
 	}
 	// OperatorElects: kstate's operator runs an election.
 	OperatorElects struct {

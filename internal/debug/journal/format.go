@@ -9,8 +9,9 @@ import (
 
 // FormatVersion is the version that this program writes, and the newest that it can read. Version 2 adds the
 // inputs SettingsLearned and OperatorTakesOver, and the field Leaders of Remarked. Version 3 adds the input
-// StepDropped. Version 4 adds its fields for the brokers that have gone and the clients that are refused.
-const FormatVersion = 4
+// StepDropped. Version 4 adds its fields for the brokers that have gone and the clients that are refused. Version 5
+// adds its field Spare, and a resignation after it removes the markers of abandoned deletions.
+const FormatVersion = 5
 
 // Header is the first line of every file of a recording.
 type Header struct {
