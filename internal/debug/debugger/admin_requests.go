@@ -3,12 +3,9 @@ package debugger
 import (
 	"context"
 
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
-
-// operatorRequestBit is set in the ID of every admin request that the operator makes through the session. The
-// IDs of requests from the network never get so high, so the bit says where a reply must go.
-const operatorRequestBit = 1 << 63
 
 // answer is what Ask returns.
 type answer struct {
@@ -28,7 +25,7 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 			return
 		}
 		s.sendRequest(r)
-		s.replyWaiters[operatorRequestBit|s.lastRequestID] = answered
+		s.replyWaiters[hold.OperatorRequestBit|s.lastRequestID] = answered
 	})
 	select {
 	case a := <-answered:
@@ -53,7 +50,7 @@ func (s *Session) failWaiters(err error) {
 // sendRequest gives the controller a request in the operator's name, with the next free ID.
 func (s *Session) sendRequest(a model.Request) {
 	s.lastRequestID++
-	s.acceptNow(&model.Asked{ID: operatorRequestBit | s.lastRequestID, From: "operator", Request: a})
+	s.acceptNow(&model.Asked{ID: hold.OperatorRequestBit | s.lastRequestID, From: "operator", Request: a})
 }
 
 // reassign sends the controller the request for a reassignment.
@@ -65,7 +62,7 @@ func (s *Session) reassign(c model.Reassign) {
 // the operator.
 func replyToOperator(step model.Step) (*model.Reply, bool) {
 	r, ok := step.(*model.Reply)
-	return r, ok && r.RequestID&operatorRequestBit != 0
+	return r, ok && r.RequestID&hold.OperatorRequestBit != 0
 }
 
 // handleReply passes a reply to the caller of Ask that waits for it. If nobody waits, the outcome of a

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/debug/hold"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
@@ -142,7 +143,7 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	run.step++
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
 		s.sendRequest(leaders.ReorderRequest(list))
-		s.leaders.request = operatorRequestBit | s.lastRequestID
+		s.leaders.request = hold.OperatorRequestBit | s.lastRequestID
 		s.stepper.nextStageQueued()
 	}
 }

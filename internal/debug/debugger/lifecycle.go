@@ -70,7 +70,7 @@ func (s *Session) adoptFork(f *Fork) {
 	s.hold.Adopt(f.begun, linked)
 	s.stepper.setPauseReason("copied here")
 	for id := range f.Engine.Unanswered() { // new requests must not reuse these IDs, with or without the operator's flag
-		s.lastRequestID = max(s.lastRequestID, id&^operatorRequestBit)
+		s.lastRequestID = max(s.lastRequestID, id&^hold.OperatorRequestBit)
 	}
 	s.faults.inherit(f.Faults, f.Held)
 }

@@ -37,7 +37,7 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	}
 	d.workedOnIn = event.Seq
 	h.work.deleting = append(h.work.deleting, mark.Topic)
-	h.stepped = steppedRequest{topics: h.work.deleting}
+	h.last = &request{kind: deletionRequest, event: event.Seq, topics: h.work.deleting}
 	if !d.logsGone {
 		h.addPremise(model.DeleteTopicPath(mark.Topic))
 	}
@@ -99,11 +99,20 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 // topicsListed is how many topics the question before an abandonment names.
 const topicsListed = 12
 
-// describeDeletions describes the deletion of those topics that still exist. It is nil if none does.
-func (h *Hold) describeDeletions(topics []string) *request {
+// describeBegunDeletions leaves out the deletions that are complete. A topic of such a name is another one.
+func (h *Hold) describeBegunDeletions(topics []string) *description {
+	isComplete := func(topic string) bool { return h.deletions[topic] == nil }
+	return h.describeDeletions(h.deletionRequestOf(slices.DeleteFunc(slices.Clone(topics), isComplete)))
+}
+
+// describeDeletions describes the deletion of those topics that exist. It is nil if none does, or if asked is.
+func (h *Hold) describeDeletions(asked *request) *description {
+	if asked == nil {
+		return nil
+	}
 	memory := h.engine.View()
 	var kept, erased []string
-	for _, topic := range topics {
+	for _, topic := range asked.topics {
 		switch {
 		case !memory.KnowsTopic(topic):
 		case h.deletionOf(topic).logsGone:
@@ -116,10 +125,10 @@ func (h *Hold) describeDeletions(topics []string) *request {
 	case kept == nil && erased == nil:
 		return nil
 	case kept == nil:
-		return tooLate("the deletion of "+nameFew(erased, "topic"), "the brokers have been told to delete the logs")
+		return tooLate(asked, "the deletion of "+nameFew(erased, "topic"), "the brokers have been told to delete the logs")
 	}
 
-	r := &request{}
+	r := newDescription(asked)
 	r.What = "the deletion of " + nameFew(kept, "topic")
 	r.Done = "No log has been deleted, and the brokers have not been told."
 	r.Returns = "The request is removed, and every record stays."
@@ -128,7 +137,6 @@ func (h *Hold) describeDeletions(topics []string) *request {
 	}
 	r.Withdrawal.Deletions = kept
 	for _, topic := range kept {
-		r.accepted = r.accepted || h.deletionOf(topic).accepted
 		for n := range memory.Topic(topic).Partitions() {
 			tp := model.TP(topic, n)
 			r.partitions = append(r.partitions, tp)
@@ -138,6 +146,9 @@ func (h *Hold) describeDeletions(topics []string) *request {
 		}
 	}
 	h.describeRescue(r)
+	if slices.ContainsFunc(kept, func(topic string) bool { return h.deletionOf(topic).accepted }) {
+		r.noteAccepted()
+	}
 	return r
 }
 
@@ -147,7 +158,7 @@ func (h *Hold) deletionOf(topic string) *deletion { return cmp.Or(h.deletions[to
 // describeRescue adds what cannot be put back once the brokers have heard of a deletion.
 // Kafka: GroupCoordinator.onPartitionsDeleted, TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue,
 // RemoteLogManager.stopPartitions.
-func (h *Hold) describeRescue(r *request) {
+func (h *Hold) describeRescue(r *description) {
 	forgotten := slices.DeleteFunc(slices.Clone(r.Withdrawal.Deletions), func(topic string) bool { return !h.deletionOf(topic).forgotten })
 	if len(forgotten) == 0 {
 		return

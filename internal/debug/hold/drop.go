@@ -31,7 +31,7 @@ type Drop struct {
 
 	exit    Exit
 	command model.DropStep // if the exit is ByKey
-	request *request       // may be nil
+	request *description   // may be nil
 }
 
 // IsAbandonment reports whether the operator withdraws the request.
@@ -130,7 +130,7 @@ func (h *Hold) IsDropping() bool { return h.dropped != nil }
 func (h *Hold) BeginDrop() *Drop {
 	d := h.due
 	found := h.describe()
-	d.request = found.request
+	d.request = found.held
 	d.Request = h.Request()
 	d.Input = model.StepDropped{Why: h.reasonFor(d), Withdraw: d.Request.Withdrawn(d.command), Pauses: d.exit == ByKey}
 	d.Input.Withdraw.Gone = h.Gone()

@@ -4,58 +4,33 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
-// election is one that somebody has asked for.
-type election struct {
-	strategy   model.Strategy
-	partitions []model.TopicPartition
-	byZnode    bool
-}
-
-// requestedElection returns the election that an event asks for, if any.
-func (h *Hold) requestedElection(event model.Event) (election, bool) {
-	switch event := event.(type) {
-	case *model.OperatorElection:
-		return election{strategy: event.Strategy, partitions: event.Partitions}, true
-	case *model.ReplicaLeaderElection:
-		if event.Request == nil { // the event also follows the removal of the znode
-			z := h.znode(model.PreferredReplicaElectionPath)
-			partitions, _ := model.DecodePreferredReplicaElection(z.Path, z.Data) // the controller reports an invalid one
-			return election{strategy: model.PreferredStrategy, partitions: partitions, byZnode: true}, partitions != nil
-		}
-		e := election{strategy: model.PreferredStrategy, partitions: event.Request.Partitions}
-		if event.Request.Type == model.UncleanElection {
-			e.strategy = model.OfflineUncleanStrategy
-		}
-		if e.partitions == nil {
-			e.partitions = engine.PartitionsOf(h.engine.View(), model.Subject{})
-		}
-		return e, true
-	}
-	return election{}, false
-}
-
-// undecidedElection is requestedElection for an event that has not chosen a leader yet.
-func (h *Hold) undecidedElection(q model.QueuedEvent) (election, bool) {
+// isUndecidedElection reports whether a request, which may be nil, is an election that has not chosen a leader yet.
+func (h *Hold) isUndecidedElection(r *request) bool {
 	_, isOver := h.engine.At().(*model.End)
 	isDecided := h.work.choices != nil || h.work.elected || isOver
-	if q.Seq == h.engine.EventSeq() && isDecided {
-		return election{}, false
+	return r.is(electionRequest) && (r.event != h.engine.EventSeq() || !isDecided)
+}
+
+// electionFor returns a copy of an event's request if that is an election, and otherwise one that nobody has asked for.
+func electionFor(asked *request) *request {
+	if asked.is(electionRequest) {
+		return new(*asked)
 	}
-	return h.requestedElection(q.Event)
+	return &request{kind: electionRequest}
 }
 
 // findLossyElections returns the partitions for which the controller has been asked for an election that can lose
 // records, or for a reassignment that leads to one, and has not written that yet.
 func (h *Hold) findLossyElections() (partitions []model.TopicPartition) {
 	for _, q := range h.Events() {
-		if e, ok := h.undecidedElection(q); ok && e.strategy == model.OfflineUncleanStrategy {
-			partitions = append(partitions, e.partitions...)
+		r := h.requestOf(q)
+		if h.isUndecidedElection(r) && r.strategy == model.OfflineUncleanStrategy {
+			partitions = append(partitions, r.partitions...)
 		}
-		if _, ok := h.requestedElection(q.Event); ok && q.Seq == h.engine.EventSeq() {
+		if r.is(electionRequest) && q.Seq == h.engine.EventSeq() {
 			partitions = append(partitions, h.uncleanChoices()...)
 		}
 		asked, ok := q.Event.(*model.ApiPartitionReassignment)
@@ -93,9 +68,11 @@ func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 }
 
 // describeChoices describes an election whose leaders have been chosen, in an event that may have another purpose.
-func (h *Hold) describeChoices(event model.Event) *request {
-	asked, requested := h.requestedElection(event)
-	e := election{strategy: h.work.choices[0].Verdict.Strategy, byZnode: asked.byZnode}
+func (h *Hold) describeChoices(asked *request) *description {
+	e := electionFor(asked)
+	requested := e.origin != fromController
+	e.strategy = h.work.choices[0].Verdict.Strategy
+	e.partitions = nil
 	for _, choice := range h.work.choices {
 		e.partitions = append(e.partitions, choice.TopicPartition)
 	}
@@ -113,8 +90,9 @@ func (h *Hold) describeChoices(event model.Event) *request {
 }
 
 // describeElection describes one that has not been written. unclean are the partitions that can lose records.
-func (h *Hold) describeElection(e election, unclean []model.TopicPartition) *request {
-	r := &request{partitions: e.partitions}
+func (h *Hold) describeElection(e *request, unclean []model.TopicPartition) *description {
+	r := newDescription(e)
+	r.partitions = e.partitions
 	r.Done = nothingDone
 	r.Returns = "This election changes no leader."
 	r.InMemory = !e.byZnode
@@ -137,7 +115,7 @@ func (h *Hold) describeElection(e election, unclean []model.TopicPartition) *req
 }
 
 // offerToForbidUnclean gives a request a prevention if the new term would elect uncleanly for some partitions.
-func (h *Hold) offerToForbidUnclean(r *request, partitions []model.TopicPartition) {
+func (h *Hold) offerToForbidUnclean(r *description, partitions []model.TopicPartition) {
 	for _, topic := range topicsOf(partitions) {
 		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {
 			r.Withdrawal.ForbidUnclean = append(r.Withdrawal.ForbidUnclean, topic)

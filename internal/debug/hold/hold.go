@@ -31,8 +31,14 @@ type Hold struct {
 
 	// What the controller has done.
 	work      work
-	stepped   steppedRequest
+	lastEnded uint64               // the number of the last event that has ended
 	deletions map[string]*deletion // by topic
+	// last is the deletion or the reassignment that it has last worked on, or nil. That outlasts its event while the
+	// controller is held, because such a request takes several events.
+	last *request
+
+	// What the operator has asked for.
+	ownZnodes map[string]bool // the paths of the requests in ZooKeeper
 
 	// What has changed meanwhile.
 	departures departures
@@ -59,8 +65,14 @@ func New(opt Options) *Hold {
 
 // Adopt is for a controller that is a copy of a running one. begun is its memory when its current event began.
 func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
-	if h.engine.Current() != nil {
+	if current := h.engine.Current(); current != nil {
 		h.work.begun = begun
+		if r := h.requestOf(*current); r.is(reassignmentRequest) && begun != nil {
+			for i := range r.moves {
+				r.moves[i].replaces = begun.Assignment(r.moves[i].TopicPartition)
+			}
+			h.last = r
+		}
 	}
 	for _, b := range linked {
 		h.departures.link(b)
@@ -103,6 +115,7 @@ func (h *Hold) Take(step model.Step, result model.Result) *Outcome {
 		return nil
 	}
 	h.work = work{}
+	h.lastEnded = end.Event.Seq
 	if errors.Is(end.Err, engine.ErrDropped) {
 		return nil
 	}
@@ -140,7 +153,7 @@ func (h *Hold) eventEnded(event model.Event) {
 		h.stopWatchingBrokers()
 	}
 	if !h.opt.IsHeld() && !h.pausesNext {
-		h.stepped = steppedRequest{}
+		h.last = nil
 	}
 	if !h.engine.IsActive() { // other controllers go on with the deletions
 		clear(h.deletions)

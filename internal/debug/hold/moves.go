@@ -10,38 +10,63 @@ import (
 
 // This file describes reassignments, and what it takes to abandon them.
 
-// requestedMoves returns the partitions that an event asks to reassign, in order, or nil.
-func (h *Hold) requestedMoves(event model.Event) (partitions []model.TopicPartition) {
-	switch event := event.(type) {
-	case *model.ApiPartitionReassignment:
-		for _, to := range event.Request.Partitions {
-			if !to.Cancel {
-				partitions = append(partitions, to.TopicPartition)
-			}
-		}
-	case *model.ZkPartitionReassignment:
-		z := h.znode(model.ReassignPartitionsPath)
-		moves, _ := model.DecodeReassignPartitions(z.Path, z.Data) // the controller reports an invalid one
-		for _, move := range moves {
-			partitions = append(partitions, move.TopicPartition)
-		}
-	}
-	slices.SortFunc(partitions, model.TopicPartition.Compare)
-	return partitions
+// move is the reassignment of one partition.
+type move struct {
+	model.TopicPartition
+	target []int32
+	// replaces is the assignment before the request. It has the order of the original replicas, which a reassignment
+	// loses: Kafka's own cancellation can change the preferred leader.
+	replaces model.ReplicaAssignment
 }
 
-func isAmong(tp model.TopicPartition, sorted []model.TopicPartition) bool {
-	_, found := slices.BinarySearchFunc(sorted, tp, model.TopicPartition.Compare)
-	return found
+// moveOf returns nil unless a request, which may be nil, moves a partition.
+func (r *request) moveOf(tp model.TopicPartition) *move {
+	if r == nil {
+		return nil
+	}
+	i, found := slices.BinarySearchFunc(r.moves, tp, move.Compare)
+	if !found {
+		return nil
+	}
+	return &r.moves[i]
 }
 
-// movesOf returns the partitions that an event reassigns, and whether it is the request for that.
-func (h *Hold) movesOf(q model.QueuedEvent) (partitions []model.TopicPartition, requested bool) {
-	if moves := h.requestedMoves(q.Event); moves != nil {
-		return moves, true
+// withMoves makes a request the reassignment to some targets. It returns nil if none of their partitions exists.
+func (h *Hold) withMoves(r request, targets []model.ReassignmentTarget) *request {
+	memory := h.engine.View()
+	for _, to := range targets {
+		if !to.Cancel {
+			h.addMove(&r, move{to.TopicPartition, to.Target, memory.Assignment(to.TopicPartition)})
+		}
 	}
-	if q.Seq != h.engine.EventSeq() || h.work.begun == nil {
-		return nil, false
+	if r.moves == nil {
+		return nil
+	}
+	slices.SortStableFunc(r.moves, func(a, b move) int { return a.Compare(b.TopicPartition) })
+	return &r
+}
+
+// addMove lets a move continue that of the last request if it has the same target, as a client's second copy has.
+func (h *Hold) addMove(r *request, m move) {
+	if len(m.replaces.Origin()) == 0 {
+		return
+	}
+	earlier := h.last.moveOf(m.TopicPartition)
+	if earlier != nil && slices.Equal(earlier.target, m.target) && slices.Equal(m.replaces.Target(), m.target) {
+		m.replaces = earlier.replaces
+		r.accepted = h.last.accepted
+		r.origin = cmp.Or(r.origin, h.last.origin)
+	}
+	r.kind = reassignmentRequest
+	r.moves = append(r.moves, m)
+	r.partitions = append(r.partitions, m.TopicPartition)
+}
+
+// completedMoves returns the reassignments that the current event completes. The request has no kind if there are none.
+func (h *Hold) completedMoves() *request {
+	r := &request{}
+	if h.work.begun == nil {
+		return r
 	}
 	memory := h.engine.View()
 	for t := range h.work.begun.Topics() {
@@ -50,46 +75,49 @@ func (h *Hold) movesOf(q model.QueuedEvent) (partitions []model.TopicPartition, 
 		}
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
-			now := memory.Partition(tp)                                                                   // nil if the event has gone on to delete the topic
-			if p.Reassigning && now != nil && len(model.Without(p.Assignment.Target(), now.ISR())) == 0 { // so the event completes it
-				partitions = append(partitions, tp)
+			now := memory.Partition(tp) // nil if the event has gone on to delete the topic
+			if p.Reassigning && now != nil && len(model.Without(p.Assignment.Target(), now.ISR())) == 0 {
+				h.addMove(r, move{tp, p.Assignment.Target(), *p.Assignment})
 			}
 		}
 	}
-	return partitions, false
+	return r
 }
 
-// describeMoves describes the reassignment of partitions. requested says that the request itself is current or
-// queued. The result is nil if none of them is being reassigned.
-func (h *Hold) describeMoves(partitions []model.TopicPartition, requested bool) *request {
+// describeMoves returns nil if the event of a reassignment is over, and none of its partitions is being moved.
+func (h *Hold) describeMoves(asked *request) *description {
 	memory := h.engine.View()
 	begun := cmp.Or(h.work.begun, memory)
-	inZnode := h.requestedMoves(&model.ZkPartitionReassignment{})
-	r := &request{}
+	isPending := asked.event > h.lastEnded
+	stored := h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
+	r := newDescription(asked)
 	var late []model.TopicPartition
 	var whyLate string
 	anyWritten := false
-	for _, tp := range partitions {
+	for _, m := range asked.moves {
+		tp := m.TopicPartition
 		p := memory.Partition(tp)
 		if p == nil || p.Assignment == nil {
 			continue
 		}
 		was := begun.Assignment(tp)
-		isRepeated := requested && h.wasMoved(tp, was)
-		written := !p.Assignment.Equal(was) || isRepeated || (p.Reassigning && !requested)
-		if !written && !requested {
+		hasChanged := !p.Assignment.Equal(m.replaces)
+		isComplete := hasChanged && !was.Equal(m.replaces) && !was.IsBeingReassigned()
+		isStored := stored.moveOf(tp) != nil
+		isUnderWay := p.Reassigning && (!isPending || isStored)
+		written := hasChanged || isUnderWay
+		if !isPending && (isComplete || !written) {
 			continue
 		}
-		if why := h.pastCancelling(tp, was, isRepeated); written && why != "" {
+		if why := h.pastCancelling(m, isComplete); written && why != "" {
 			late = append(late, tp)
 			whyLate = why
 			continue
 		}
 		r.partitions = append(r.partitions, tp)
-		r.accepted = r.accepted || (h.stepped.accepted && isAmong(tp, h.stepped.moves))
 		anyWritten = anyWritten || written
-		if written || isAmong(tp, inZnode) {
-			back := model.ReassignmentTarget{TopicPartition: tp, Target: h.formerOrder(tp, was.Origin())}
+		if written || isStored {
+			back := model.ReassignmentTarget{TopicPartition: tp, Target: m.replaces.Origin()}
 			r.Withdrawal.Reassignments = append(r.Withdrawal.Reassignments, back)
 		} else {
 			r.InMemory = true
@@ -99,12 +127,15 @@ func (h *Hold) describeMoves(partitions []model.TopicPartition, requested bool) 
 	case r.partitions == nil && late == nil:
 		return nil
 	case r.partitions == nil:
-		return tooLate("the reassignment of "+nameFew(late, "partition"), whyLate)
+		return tooLate(asked, "the reassignment of "+nameFew(late, "partition"), whyLate)
 	}
 	wordMoves(r, anyWritten)
 	h.offerToForbidUnclean(r, h.offlineAmong(r.Withdrawal.Reassignments))
 	if late != nil {
 		r.Done += fmt.Sprintf(" It is too late for %s: %s.", nameFew(late, "partition"), whyLate)
+	}
+	if asked.accepted {
+		r.noteAccepted()
 	}
 	return r
 }
@@ -122,7 +153,7 @@ func (h *Hold) offlineAmong(moves []model.ReassignmentTarget) (partitions []mode
 }
 
 // wordMoves says what has been done for the reassignments that can be abandoned, and what they return to.
-func wordMoves(r *request, written bool) {
+func wordMoves(r *description, written bool) {
 	r.What = "the reassignment of " + nameFew(r.partitions, "partition")
 	if !written {
 		r.Done = nothingDone
@@ -138,36 +169,19 @@ func wordMoves(r *request, written bool) {
 	}
 }
 
-// wasMoved reports whether an assignment comes from the request that the operator has stepped through.
-func (h *Hold) wasMoved(tp model.TopicPartition, a model.ReplicaAssignment) bool {
-	return isAmong(tp, h.stepped.moves) && !a.Equal(h.stepped.unmoved.Assignment(tp))
-}
-
-// formerOrder gives the original replicas their order back, if the operator has stepped through the request. The
-// assignment no longer shows it, so Kafka's own cancellation can change the preferred leader.
-func (h *Hold) formerOrder(tp model.TopicPartition, origin []int32) []int32 {
-	if h.stepped.unmoved == nil {
-		return origin
-	}
-	former := h.stepped.unmoved.Assignment(tp).Replicas
-	if len(former) != len(origin) || len(model.Without(former, origin)) > 0 {
-		return origin
-	}
-	return former
-}
-
-// pastCancelling returns why a partition cannot go back to its original replicas, or "" if it can. was is its
-// assignment when the current event began, and isRepeated says that this is the second copy of a request.
-func (h *Hold) pastCancelling(tp model.TopicPartition, was model.ReplicaAssignment, isRepeated bool) string {
+// pastCancelling returns why a partition cannot go back to its original replicas, or "" if it can. isComplete says
+// that an earlier event has finished the move.
+func (h *Hold) pastCancelling(m move, isComplete bool) string {
+	tp := m.TopicPartition
 	memory := h.engine.View()
 	isr := memory.Partition(tp).ISR()
 	mayLead := func(id int32) bool { return slices.Contains(isr, id) && memory.IsReplicaOnline(id, tp, false) }
 	switch {
-	case isRepeated && !was.IsBeingReassigned():
+	case isComplete:
 		return "it is complete"
 	case h.work.emptied[tp]:
 		return "the brokers have been told to delete the old replicas"
-	case !slices.ContainsFunc(was.Origin(), mayLead) && slices.ContainsFunc(isr, mayLead):
+	case !slices.ContainsFunc(m.replaces.Origin(), mayLead) && slices.ContainsFunc(isr, mayLead):
 		return "none of the original replicas is in sync"
 	}
 	return ""

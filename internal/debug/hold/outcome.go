@@ -60,7 +60,7 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 		o.Err = errRoleLost
 	}
 	if o.Err == nil && (d.IsAbandonment() || d.Input.Withdraw.Deletions != nil) {
-		h.stepped = steppedRequest{}
+		h.last = nil
 	}
 	o.Level, o.Text = d.describeOutcome(o.Err)
 	return o
@@ -90,7 +90,7 @@ func (d *Drop) describeOutcome(failure error) (model.Level, string) {
 }
 
 // describeLeftovers says what the withdrawal of a request does not undo. It is empty if there is nothing. r may be nil.
-func (r *request) describeLeftovers() string {
+func (r *description) describeLeftovers() string {
 	if r == nil {
 		return ""
 	}

@@ -154,7 +154,7 @@ func (r *review) remembered(tp model.TopicPartition) *model.LeaderAndIsr {
 }
 
 // checkElection judges an election that has not been decided yet, by what the controller's memory leads to.
-func (r *review) checkElection(e election, ibp model.InterBrokerProtocol) {
+func (r *review) checkElection(e *request, ibp model.InterBrokerProtocol) {
 	concerned := slices.DeleteFunc(slices.Clone(e.partitions), func(tp model.TopicPartition) bool { return !r.concerns(tp) })
 	clean := func(string) (bool, error) { return false, nil } // an election by the topic's setting is judged at its write
 	for _, result := range engine.Preview(r.view, ibp, e.strategy, concerned, clean) {
@@ -299,7 +299,7 @@ func (h *Hold) lookAhead(r *review, atWrite bool) {
 		if isBrokerChange(q) {
 			return
 		}
-		if e, ok := h.undecidedElection(q); ok {
+		if e := h.requestOf(q); h.isUndecidedElection(e) {
 			r.checkElection(e, h.engine.Config().IBP)
 		}
 		if asked, ok := q.Event.(*model.ApiPartitionReassignment); ok {

@@ -1,113 +1,143 @@
 package hold
 
 import (
-	"cmp"
 	"slices"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
-// This file finds the request that a paused controller is working on. election.go, deletion.go and moves.go describe
-// each kind, and what it takes to abandon it.
+// This file reads what an event asks of the controller, and who has asked for it.
 
-const nothingDone = "Nothing of it has been written or sent."
+// OperatorRequestBit is set in the ID of every admin request that the operator makes. The IDs of requests from the
+// network never get so high.
+const OperatorRequestBit = 1 << 63
 
-// request is a model.HeldRequest, with what the screen does not need.
+type requestKind uint8
+
+const (
+	electionRequest requestKind = iota + 1
+	deletionRequest
+	reassignmentRequest
+)
+
+// origin is who has made a request.
+type origin uint8
+
+const (
+	fromController origin = iota // nobody: it is a reaction to the cluster, or work that was found in ZooKeeper
+	fromOperator
+	fromClient
+)
+
+// request is an election, a deletion or a reassignment.
 type request struct {
-	model.HeldRequest
-	partitions []model.TopicPartition // for which abandoning it refuses the waiting clients
-	accepted   bool                   // a client has already been told yes
-	unrestored []string               // Lost, in a few words each
+	kind     requestKind
+	origin   origin
+	event    uint64 // that brings it
+	id       uint64 // of the admin request; 0 if there is none
+	byZnode  bool
+	accepted bool // a client has been told yes
+
+	strategy   model.Strategy         // of an election
+	partitions []model.TopicPartition // of an election or a reassignment
+	moves      []move                 // of a reassignment, sorted
+	topics     []string               // of a deletion
 }
 
-func tooLate(what, why string) *request {
-	return &request{HeldRequest: model.HeldRequest{What: what, TooLate: why}}
-}
+// is accepts a nil request.
+func (r *request) is(kind requestKind) bool { return r != nil && r.kind == kind }
 
-// described is the result of the last describe.
-type described struct {
-	basis   descriptionBasis
-	request *request               // may be nil
-	lossy   []model.TopicPartition // see findLossyElections
-}
-
-// descriptionBasis has all that a description depends on. The znodes may be a moment behind the controller.
-type descriptionBasis struct {
-	revision  int
-	markers   int
-	elects    bool
-	reassigns bool
-}
-
-// Request returns the request that the controller is working on or about to begin, or nil.
-func (h *Hold) Request() *model.HeldRequest {
-	if r := h.describe().request; r != nil {
-		return &r.HeldRequest
-	}
-	return nil
-}
-
-const toldYes = "A client has already been told that its request succeeded."
-
-func (h *Hold) describe() *described {
-	basis := descriptionBasis{
-		revision:  h.revision,
-		markers:   h.Children(model.DeleteTopicsPath).Len(),
-		elects:    !h.znode(model.PreferredReplicaElectionPath).Missing,
-		reassigns: !h.znode(model.ReassignPartitionsPath).Missing,
-	}
-	if basis == h.described.basis {
-		return &h.described
-	}
-	r := h.findRequest()
-	if r != nil && r.accepted {
-		r.Done += " " + toldYes
-	}
-	h.described = described{basis, r, h.findLossyElections()}
-	return &h.described
-}
-
-func (h *Hold) findRequest() *request {
-	w := &h.work
-	events := h.Events()
-	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
-		return h.describeDeletions(w.deleting)
-	}
-	if w.choices != nil || w.elected {
-		if r := h.describeMoves(h.movesOf(events[0])); r != nil { // the election is a part of it
-			return r
-		}
-		if w.choices != nil {
-			return h.describeChoices(events[0].Event)
-		}
-		return tooLate("the election", "its new leaders are written to ZooKeeper")
-	}
-	for _, q := range events {
-		if r := h.requestOf(q); r != nil {
-			return r
-		}
-	}
-	return cmp.Or(h.describeDeletions(h.stepped.topics), h.describeMoves(h.stepped.moves, false))
-}
-
-// requestOf describes the request of an event that has not elected or deleted anything yet. It may be nil.
+// requestOf returns what an event asks for, or nil. A cancellation cannot be abandoned, and does not count.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
-	if e, ok := h.undecidedElection(q); ok {
-		var unclean []model.TopicPartition
-		if e.strategy == model.OfflineUncleanStrategy {
-			unclean = e.partitions
-		}
-		return h.describeElection(e, unclean)
+	if h.last.is(reassignmentRequest) && h.last.event == q.Seq { // the controller's memory no longer has what it replaces
+		return h.last
 	}
-	if _, ok := q.Event.(*model.TopicDeletion); ok {
+	var r *request
+	switch event := q.Event.(type) {
+	case *model.OperatorElection:
+		r = &request{kind: electionRequest, origin: fromOperator, strategy: event.Strategy, partitions: event.Partitions}
+	case *model.ReplicaLeaderElection:
+		r = h.electionOf(event)
+	case *model.TopicDeletion:
 		unread := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), h.engine.View().IsQueued)
-		return h.describeDeletions(unread)
+		r = h.deletionRequestOf(unread)
+	case *model.ApiPartitionReassignment:
+		r = h.withMoves(request{origin: originOfID(event.RequestID), id: event.RequestID}, event.Request.Partitions)
+	case *model.ZkPartitionReassignment:
+		r = h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
 	}
-	return h.describeMoves(h.movesOf(q))
+	if r != nil {
+		r.event = q.Seq
+	}
+	return r
+}
+
+// electionOf returns nil for the event that follows the removal of the znode.
+func (h *Hold) electionOf(event *model.ReplicaLeaderElection) *request {
+	r := &request{kind: electionRequest, strategy: model.PreferredStrategy}
+	if event.Request == nil {
+		z := h.znode(model.PreferredReplicaElectionPath)
+		r.partitions, _ = model.DecodePreferredReplicaElection(z.Path, z.Data) // the controller reports an invalid one
+		if r.partitions == nil {
+			return nil
+		}
+		r.origin = h.originOfZnode(z.Path)
+		r.byZnode = true
+		return r
+	}
+	r.origin = originOfID(event.RequestID)
+	r.id = event.RequestID
+	if event.Request.Type == model.UncleanElection {
+		r.strategy = model.OfflineUncleanStrategy
+	}
+	r.partitions = event.Request.Partitions
+	if r.partitions == nil {
+		r.partitions = engine.PartitionsOf(h.engine.View(), model.Subject{})
+	}
+	return r
+}
+
+// deletionRequestOf returns nil if there are no topics.
+func (h *Hold) deletionRequestOf(topics []string) *request {
+	if len(topics) == 0 {
+		return nil
+	}
+	r := &request{kind: deletionRequest, origin: fromOperator, byZnode: true, topics: topics}
+	for _, topic := range topics {
+		if h.originOfZnode(model.DeleteTopicPath(topic)) == fromClient {
+			r.origin = fromClient
+		}
+	}
+	return r
+}
+
+// reassignmentIn returns the request in the data of model.ReassignPartitionsPath, or nil.
+func (h *Hold) reassignmentIn(data []byte) *request {
+	listed, _ := model.DecodeReassignPartitions(model.ReassignPartitionsPath, data) // the controller reports an invalid one
+	var targets []model.ReassignmentTarget
+	for _, x := range listed {
+		targets = append(targets, model.ReassignmentTarget{TopicPartition: x.TopicPartition, Target: x.Replicas})
+	}
+	return h.withMoves(request{origin: h.originOfZnode(model.ReassignPartitionsPath), byZnode: true}, targets)
+}
+
+func originOfID(id uint64) origin {
+	if id&OperatorRequestBit != 0 {
+		return fromOperator
+	}
+	return fromClient
+}
+
+func (h *Hold) originOfZnode(path string) origin {
+	if h.ownZnodes[path] {
+		return fromOperator
+	}
+	return fromClient
 }
 
 // BeginsRequest reports whether a step begins an election, a deletion or a reassignment that somebody has asked for.
 func (h *Hold) BeginsRequest(step model.Step) bool {
 	begin, ok := step.(*model.Begin)
-	return ok && h.requestOf(begin.Event) != nil
+	return ok && h.describeEvent(begin.Event) != nil
 }

@@ -1,6 +1,7 @@
 package hold
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -25,15 +26,6 @@ type work struct {
 	// that allow an unclean election, and a topic that it is about to overwrite.
 	premises   map[string]bool
 	untilWrite []string // those of them that its next write settles
-}
-
-// steppedRequest is the deletion or the reassignment that the operator last stepped through. It outlasts its event
-// while the controller is held, because such a request takes several events.
-type steppedRequest struct {
-	topics   []string
-	moves    []model.TopicPartition
-	unmoved  *model.View // the controller's memory before those moves
-	accepted bool        // a client has been told that they have begun
 }
 
 // stateRead is a call that has read partitions' states. The controller's memory is no substitute: before inter-broker
@@ -69,9 +61,8 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 	switch step := step.(type) {
 	case *model.Begin:
 		w.begun = h.engine.View()
-		// A client's second copy of a request continues the first.
-		if moves := h.requestedMoves(step.Event.Event); moves != nil && !slices.Equal(moves, h.stepped.moves) {
-			h.stepped = steppedRequest{moves: moves, unmoved: w.begun}
+		if _, moves := step.Event.Event.(*model.ApiPartitionReassignment); moves {
+			h.last = cmp.Or(h.requestOf(step.Event), h.last)
 		}
 	case *model.Elect:
 		w.choices = append(w.choices, step)
@@ -137,7 +128,19 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
 		if result.Ops[0].Code == model.CodeOK && !h.work.wrote && isRequestByZnode(h.engine.Current().Event) {
 			h.addPremiseOfWrite(first.Path)
+			h.trackRequestZnode(first.Path, result.Ops[0].Data)
 		}
+	}
+}
+
+// trackRequestZnode takes a reassignment as the controller has read it. Options.Znodes may not have it yet.
+func (h *Hold) trackRequestZnode(path string, data []byte) {
+	if path != model.ReassignPartitionsPath {
+		return
+	}
+	if r := h.reassignmentIn(data); r != nil {
+		r.event = h.engine.EventSeq()
+		h.last = r
 	}
 }
 
@@ -197,7 +200,9 @@ func (h *Hold) Replied(reply *model.Reply) {
 	switch r := reply.Response.(type) {
 	case *model.AlterPartitionReassignmentsResponse:
 		isAccepted := func(p model.PartitionError) bool { return p.Error == model.ErrNone }
-		h.stepped.accepted = h.stepped.accepted || slices.ContainsFunc(r.Partitions, isAccepted)
+		if h.last != nil && h.last.id == reply.RequestID && slices.ContainsFunc(r.Partitions, isAccepted) {
+			h.last.accepted = true
+		}
 	case *model.DeleteTopicsResponse:
 		for _, t := range r.Topics {
 			if d := h.deletions[t.Topic]; d != nil && t.Error == model.ErrNone {

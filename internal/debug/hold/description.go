@@ -1,0 +1,119 @@
+package hold
+
+import "kstate/model"
+
+// This file finds the request that a paused controller is working on. election.go, deletion.go and moves.go describe
+// each kind, and what it takes to abandon it.
+
+const nothingDone = "Nothing of it has been written or sent."
+
+const toldYes = "A client has already been told that its request succeeded."
+
+// description says how far a request has come. It is a model.HeldRequest, with what the screen does not need.
+type description struct {
+	model.HeldRequest
+	of         *request
+	partitions []model.TopicPartition // for which abandoning it refuses the waiting clients
+	accepted   bool                   // a client has already been told yes
+	unrestored []string               // Lost, in a few words each
+}
+
+func newDescription(r *request) *description { return &description{of: r} }
+
+func tooLate(r *request, what, why string) *description {
+	d := newDescription(r)
+	d.What = what
+	d.TooLate = why
+	return d
+}
+
+// shown accepts nil.
+func (d *description) shown() *model.HeldRequest {
+	if d == nil {
+		return nil
+	}
+	return &d.HeldRequest
+}
+
+func (d *description) noteAccepted() {
+	d.accepted = true
+	d.Done += " " + toldYes
+}
+
+// described is the result of the last describe.
+type described struct {
+	basis descriptionBasis
+	held  *description           // may be nil
+	lossy []model.TopicPartition // see findLossyElections
+}
+
+// descriptionBasis has all that a description depends on. The znodes may be a moment behind the controller.
+type descriptionBasis struct {
+	revision  int
+	markers   int
+	elects    bool
+	reassigns bool
+}
+
+// Request returns the request that the controller is working on or about to begin, or nil.
+func (h *Hold) Request() *model.HeldRequest { return h.describe().held.shown() }
+
+func (h *Hold) describe() *described {
+	basis := descriptionBasis{
+		revision:  h.revision,
+		markers:   h.Children(model.DeleteTopicsPath).Len(),
+		elects:    !h.znode(model.PreferredReplicaElectionPath).Missing,
+		reassigns: !h.znode(model.ReassignPartitionsPath).Missing,
+	}
+	if basis != h.described.basis {
+		h.described = described{basis: basis, held: h.describeHeld(), lossy: h.findLossyElections()}
+	}
+	return &h.described
+}
+
+func (h *Hold) describeHeld() *description {
+	w := &h.work
+	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
+		return h.describeBegunDeletions(w.deleting)
+	}
+	for _, q := range h.Events() {
+		if d := h.describeEvent(q); d != nil {
+			return d
+		}
+	}
+	switch {
+	case h.last.is(deletionRequest):
+		return h.describeBegunDeletions(h.last.topics)
+	case h.last.is(reassignmentRequest):
+		return h.describeMoves(h.last)
+	}
+	return nil
+}
+
+// describeEvent describes the request of an event that has not begun to delete anything. It may be nil.
+func (h *Hold) describeEvent(q model.QueuedEvent) *description {
+	r := h.requestOf(q)
+	isCurrent := q.Seq == h.engine.EventSeq()
+	moves := r
+	if r == nil && isCurrent {
+		moves = h.completedMoves()
+	}
+	if moves.is(reassignmentRequest) {
+		if d := h.describeMoves(moves); d != nil { // any election is a part of it
+			return d
+		}
+	}
+	switch {
+	case isCurrent && h.work.choices != nil:
+		return h.describeChoices(r)
+	case isCurrent && h.work.elected:
+		return tooLate(electionFor(r), "the election", "its new leaders are written to ZooKeeper")
+	case r.is(deletionRequest):
+		return h.describeDeletions(r)
+	case !h.isUndecidedElection(r):
+		return nil
+	case r.strategy == model.OfflineUncleanStrategy:
+		return h.describeElection(r, r.partitions)
+	}
+	return h.describeElection(r, nil)
+}

@@ -1,0 +1,48 @@
+package hold_test
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func (r *rig) wantUnwritten(what string) {
+	r.t.Helper()
+	r.notice()
+	if held := r.Request(); held == nil || held.What != what || !strings.HasPrefix(held.Done, "Nothing of it has been written") {
+		r.t.Errorf("the request is %+v, want %s before any write", held, what)
+	}
+}
+
+func TestRequestToMoveAPartitionThatIsBeingCreated(t *testing.T) {
+	r := newRig(t)
+	r.assign([]int32{1, 2, 3}, []int32{1})
+	r.holdAt("move replica")
+	r.ask(1, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("t", 1), Target: []int32{3}}}})
+	r.wantUnwritten("the reassignment of t-1")
+}
+
+func TestRequestToMoveBackIsANewOne(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.move(1, 3, 2)
+	r.run()
+	r.move(2, 1, 2, 3)
+	r.wantUnwritten("the reassignment of t-0")
+	r.holdAt("reply")
+	r.abandon()
+	r.wantReplicas(3, 2)
+}
+
+func TestRequestEndsWithItsTopicAlthoughThatIsCreatedAgain(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.put(model.DeleteTopicPath("t"), nil)
+	r.run()
+	r.assign([]int32{1})
+	r.run()
+	if held := r.Request(); held != nil {
+		t.Errorf("the request is %+v", held)
+	}
+}
