@@ -193,6 +193,9 @@ func (e *Engine) clearAndPut(ev model.Event, cause string) {
 // View is the controller's present memory. The view never changes.
 func (e *Engine) View() *model.View { return e.ctx.Freeze() }
 
+// TopicName returns the name of the topic with an ID, or "" if the controller knows none.
+func (e *Engine) TopicName(id model.Uuid) string { return e.ctx.TopicName(id) }
+
 // Digest is that of the present memory, which it does not freeze; see model.View.Digest.
 func (e *Engine) Digest() uint32 { return e.ctx.Digest() }
 

@@ -8,6 +8,7 @@ import "slices"
 
 type (
 	// DropStep ends the term without the held step, and begins the next one. The controller is then paused again.
+	// It always withdraws Frame.Stepped.
 	DropStep struct {
 		Position uint64 // of the step that the operator saw; 0 for whichever is held
 		Abandon  bool   // withdraw Frame.Request too
@@ -67,6 +68,7 @@ func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
 // HeldRequest is the election, deletion or reassignment that a paused controller is working on. It never changes.
 type HeldRequest struct {
 	What    string // the unclean election of ledger-0
+	Own     bool   // the operator has asked for it
 	TooLate string // why it can no longer be abandoned; empty if it can, and only then is the rest set
 
 	Done    string // what has happened so far, in sentences
@@ -95,6 +97,20 @@ func (r *HeldRequest) Withdrawn(c DropStep) Withdrawal {
 		w.StopBalancer = false
 		w.ForbidUnclean = nil
 	}
+	return w
+}
+
+// WithStepped adds the stepped deletions, which may be nil, to what a drop takes back; see Frame.Stepped.
+func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
+	if stepped == nil {
+		return w
+	}
+	own := stepped.Withdrawal
+	isStepped := func(l FormerLeader) bool { return slices.Contains(own.Deletions, l.Topic) }
+	w.Leaders = append(slices.DeleteFunc(slices.Clone(w.Leaders), isStepped), own.Leaders...)
+	w.Deletions = slices.Concat(w.Deletions, own.Deletions)
+	slices.Sort(w.Deletions)
+	w.Deletions = slices.Compact(w.Deletions)
 	return w
 }
 

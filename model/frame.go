@@ -424,7 +424,7 @@ type Frame struct {
 	// ContinuesAt is when a paused controller continues by itself if no command comes, in
 	// ms since 1970; 0 if it does not.
 	ContinuesAt int64
-	// PauseLimit is how long a pause may last without a command, in ms; 0 if there is no limit.
+	// PauseLimit is how long a pause for the operator's own request may last without a command, in ms; 0 if there is no limit.
 	PauseLimit int64
 	// ContinuedAt is when the last pause ended by itself; 0 if the operator has paused or continued since.
 	ContinuedAt int64
@@ -434,6 +434,11 @@ type Frame struct {
 	Urgent string
 	// DropsStep tells that at ContinuesAt the held step is dropped, not taken.
 	DropsStep bool
+	// Stepped are the deletions that the operator steps in control mode, or nil. Only a key deletes their logs, and any
+	// drop abandons them. Request is the same pointer unless the controller holds another request.
+	Stepped *HeldRequest
+	// Erases reports whether the next step belongs to a phase that erases offsets or logs on real brokers.
+	Erases bool
 	// Registered has the broker epochs in ZooKeeper while brokers have come or gone and a held controller has not
 	// handled that; otherwise it is nil.
 	Registered map[int32]int64
