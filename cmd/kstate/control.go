@@ -27,6 +27,9 @@ import (
 // deadManSeconds is how long a paused controller waits for a command by default.
 const deadManSeconds = 20
 
+// readingTime replaces it while only the operator's own request waits. One step takes half a minute to read.
+const readingTime = 2 * time.Minute
+
 func controlCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "control",
@@ -41,7 +44,7 @@ To step through a topic deletion:
   5. space continues. V previews a preferred election; y runs it, and s steps it.
   6. q and y quit, and a broker takes over.
 
-A paused controller does not react when a broker fails, so it continues by itself after 20 seconds without a key, and at once when a broker that leads partitions dies (not at a breakpoint, nor with --dead-man). If something urgent waits, only a step extends the pause.
+A paused controller does not react when a broker fails, so a pause ends by itself: after 2 minutes without a key while you step your own request, and after 20 seconds otherwise. If something urgent waits, only a step extends it. It ends at once when a broker that has replicas dies, except at a breakpoint or with --dead-man. A deletion that you were stepping is then abandoned, as it is if you quit.
 
 kstate takes the controller's configuration from the brokers; --properties and --override win. It does not take their authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
@@ -57,7 +60,7 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		file("authorization", "FILE", "authorization rules, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
 		toggle("paused", "pause as soon as kstate has taken over"),
 		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
-		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller if you press no key for this long, and no sooner; 0: never (default: after 20s, or when a broker that leads partitions dies)"),
+		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller if you press no key for this long, and no sooner; 0: never. A broker's death then does not end the pause, and a second one can lose records (default: 2m for your own request, otherwise 20s)"),
 		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
 }
 
@@ -71,7 +74,10 @@ func runControl(inv *invocation) error {
 	}
 	opt := app.ControlOptions{Settings: s, Context: inv.context.name, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
 		DeadMan: inv.duration("dead-man", deadManSeconds*time.Second), Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.say}
-	opt.ResumeOnLeaderDeath = !inv.has("dead-man")
+	if !inv.has("dead-man") {
+		opt.ReadingTime = readingTime
+		opt.ResumeOnBrokerDeath = true
+	}
 	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
 		return err
 	}

@@ -47,13 +47,14 @@ type ControlOptions struct {
 	Probe          *probe.Prober    // asks them for plans; may be nil
 	AuditLog       string           // see admin.OpenAudit
 	DeadMan        time.Duration    // how long the controller may be paused without a command
+	ReadingTime    time.Duration    // see debugger.Options
 	StateChangeLog io.Writer
 	Journal        journal.Options // the default Path is a file in StateDir; the Header is set here
 	// Say gets the messages for an operator who doesn't see the screen, for example before
 	// it opens.
 	Say func(string)
-	// ResumeOnLeaderDeath ends a pause at once when a broker that leads partitions dies.
-	ResumeOnLeaderDeath bool
+	// ResumeOnBrokerDeath ends a pause at once when a broker that has replicas dies.
+	ResumeOnBrokerDeath bool
 	// MinTimeout raises the timeouts at the end of a term, so that a test does not depend on the machine's speed.
 	MinTimeout time.Duration
 }
@@ -72,7 +73,8 @@ type Control struct {
 	term         atomic.Pointer[term]   // nil on standby
 	served       atomic.Bool            // it has had a term
 	leaving      atomic.Bool            // Run is about to return
-	lastDrop     atomic.Pointer[string] // says which step was dropped in order to resign
+	lastDrop     atomic.Pointer[string] // the outcome of a drop that the operator may not have seen
+	abandonment  *admin.Abandonment     // the last one, or nil; it belongs to the session's loop
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool
@@ -215,7 +217,8 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	eng := engine.New(cfg)
 	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
-	options.ResumeOnLeaderDeath = c.opt.ResumeOnLeaderDeath
+	options.ResumeOnBrokerDeath = c.opt.ResumeOnBrokerDeath
+	options.ReadingTime = c.opt.ReadingTime
 	options.Dropping = c.dropping
 	options.Dropped = c.dropped
 	options.ElectsUncleanly = c.admin.ElectsUncleanly

@@ -2,26 +2,20 @@ package app
 
 import (
 	"fmt"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-// dropping records a step that the controller is about to drop, and ends the changes that the operator abandons.
+// dropping records a step that the controller is about to drop, and tells the changes that it abandons.
 // The drop does not wait for the audit log, and goes ahead if that fails: otherwise the timer would carry out what the
 // operator has refused.
 func (c *Control) dropping(d *hold.Drop) {
-	switch { // kstate may have to exit before the outcome
-	case !c.leaving.Load():
-	case d.Unprotected != "":
-		c.lastDrop.Store(new(d.String() + ". " + d.Unprotected))
-	case d.Request != nil:
-		c.lastDrop.Store(new(d.String()))
-	}
 	withdrawal := d.Input.Withdraw
 	if d.IsAbandonment() {
-		c.admin.Abandon(withdrawal)
+		c.abandonment = c.admin.Abandon(withdrawal, !d.AbandonsOnlyDeletions())
 	}
 	p := c.rolePlan(dropName(d))
 	p.Request = withdrawalLines(withdrawal)
@@ -30,23 +24,32 @@ func (c *Control) dropping(d *hold.Drop) {
 
 // dropped records how the term of a dropped step has ended.
 func (c *Control) dropped(o *hold.Outcome) {
-	text := o.Text
-	if c.leaving.Load() && (o.Drop.Request != nil || o.Drop.Input.Withdraw.Gone != nil) { // the screen is gone
-		c.lastDrop.Store(&o.Text)
+	d := o.Drop
+	if c.abandonment != nil {
+		c.abandonment.Settle(o.Abandoned)
 	}
 	switch {
-	case !o.Drop.IsAbandonment():
-	case o.Err != nil:
+	case c.leaving.Load() && (d.Request != nil || d.Input.Withdraw.Gone != nil): // the screen is gone
+		c.lastDrop.Store(&o.Text)
+	case d.IsAbandonment() && !d.IsByKey(): // it may be gone before the operator returns
+		c.lastDrop.Store(new("at " + time.Now().Format(time.TimeOnly) + ": " + o.Text))
+	}
+	text := o.Text
+	switch {
+	case !d.IsAbandonment():
+	case !o.Abandoned:
 		text = "failed: " + text
+	case o.Err != nil:
+		text = "partly: " + text
 	default:
 		text = "done: " + text
 	}
-	c.auditRole(dropName(o.Drop), text)
+	c.auditRole(dropName(d), text)
 }
 
 func dropName(d *hold.Drop) string {
 	if d.IsAbandonment() {
-		return "abandon " + d.Request.What
+		return "abandon " + d.Input.Abandons
 	}
 	return "drop the held step"
 }

@@ -114,3 +114,13 @@ func (e ownEngine) Ask(ctx context.Context, r model.Request) (model.Response, er
 		return nil, cause
 	}
 }
+
+func (e ownEngine) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
+	if e.leaving.Load() {
+		return errors.New("kstate is shutting down")
+	}
+	e.lastDrop.Store(nil) // the operator is back, and may be about to delete the same topic
+	return e.Session().AnnounceWrite(ctx, created, planned)
+}
+
+func (e ownEngine) RetractWrite(created []string) { e.Session().RetractWrite(created) }

@@ -14,6 +14,9 @@ import (
 // the session ends its term.
 const resignTimeout = 5 * time.Second
 
+// lastWriteTimeout is how long a resignation waits for a change of the operator's that is being written.
+const lastWriteTimeout = time.Second
+
 // successorTimeout is how long kstate waits after its term for a broker to take over, and then for the others to
 // learn of that.
 const successorTimeout = 3 * time.Second
@@ -40,6 +43,14 @@ func within[T any](limit time.Duration, late T, work func() T) T {
 func (c *Control) stepDown() (report []string) {
 	c.leaving.Store(true)
 	c.admin.StopBatches()
+	// A resignation does not raise the epoch, so it could not keep a marker from arriving after its withdrawal.
+	isWriting := within(c.timeout(lastWriteTimeout), true, func() bool {
+		c.admin.AwaitWrites()
+		return false
+	})
+	if isWriting {
+		report = append(report, "your last change was still being written. If it arrives, the next controller carries it out")
+	}
 	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.leave); err != nil {
 		report = append(report, err.Error())
 	}

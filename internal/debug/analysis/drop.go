@@ -21,7 +21,12 @@ type dropBasis struct {
 // wantedDrop is the drop that the operator asks about, or else the one that the next key would make.
 func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 	f := j.frame
-	if asked := model.DropStep(j.drop); asked.Abandon && asked.Position == f.Position && f.Request != nil && f.Request.TooLate == "" {
+	asked := model.DropStep(j.drop)
+	isPossible := f.Stepped != nil
+	if asked.Abandon {
+		isPossible = f.Request != nil && f.Request.TooLate == ""
+	}
+	if isPossible && asked.Position == f.Position {
 		return asked, true
 	}
 	return model.DropStep{Position: f.Position}, f.Outdated != nil && f.Mode == model.ControlMode

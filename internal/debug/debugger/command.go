@@ -65,7 +65,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 			}
 		}
 	case model.Continue:
-		s.release(hold.ByKey)
+		s.releaseByKey()
+		s.carryOutStepped()
 		s.resume()
 		s.role.cancelPause()
 		s.autoResumed = resumption{}
@@ -127,7 +128,7 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	case c.Position != s.position():
 		s.notice(model.Warn, fmt.Sprintf("not stepped: the controller has moved on to step %d, you saw step %d", s.position(), c.Position))
 	default:
-		s.release(hold.ByKey)
+		s.releaseByKey()
 		s.stepper.stepBy(c.Grain, step, s.position())
 		s.stepZnodes = nil
 		if s.mayTake() {
@@ -215,7 +216,7 @@ func (s *Session) runUntil(c model.RunUntil) {
 		s.notice(model.Warn, "give the text of the step to run until")
 		return
 	}
-	s.release(hold.ByKey)
+	s.releaseByKey()
 	s.stepper.seek(c.Step)
 	s.stepZnodes = nil
 	s.notice(model.Info, "running until a step with: "+string(c.Step))

@@ -10,13 +10,40 @@ import (
 
 // This file ends pauses without the operator, like a dead man's switch. A controller that is paused or in
 // slow motion does not handle broker failures in time. So it continues by itself after Options.DeadMan
-// without a command, or when a broker that leads partitions dies.
+// without a command, or when a broker that has replicas dies.
 
 // isHeld reports whether the operator keeps the active controller from its next step, by a pause or by slow motion.
-// A controller that waits for the result of its last step is held up by ZooKeeper, not by the pause.
+// A controller that waits for the result of its last step is held up by ZooKeeper, not by the pause. A stepped
+// deletion counts even if the controller is idle, because its topic may be out of service.
 func (s *Session) isHeld() bool {
+	if !s.hasEngine() || s.onStandby() {
+		return false
+	}
+	if s.opt.Engine.At() == nil {
+		return s.holds() && s.hold.HasStepped()
+	}
 	heldByPause := s.stepper.is(paused) && !s.inFlight.hasEventStep()
-	return (heldByPause || s.pace > 0) && s.hasEngine() && !s.onStandby() && s.opt.Engine.At() != nil
+	return heldByPause || s.pace > 0
+}
+
+// longestPause is the limit of a pause that keeps only the operator's own request waiting.
+func (s *Session) longestPause() time.Duration { return max(s.opt.DeadMan, s.opt.ReadingTime) }
+
+func (s *Session) pauseDeadline() int64 {
+	return s.pauseTimer.deadline(s.opt.DeadMan, s.longestPause())
+}
+
+func (s *Session) grantsReadingTime() bool {
+	return s.opt.ReadingTime > s.opt.DeadMan && s.hold.IsForOperator()
+}
+
+// whyNeeded returns what waits for the controller, so that only a step extends the pause; or "".
+func (s *Session) whyNeeded() string {
+	why := s.urgentReason()
+	if why == "" && s.grantsReadingTime() && s.hold.DelaysClient() {
+		return "a client's request waits"
+	}
+	return why
 }
 
 // enforcePauseLimit resumes a controller that has been held for too long. It returns the time that remains,
@@ -28,12 +55,16 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	}
 	now := s.opt.Clock()
 	s.pauseTimer.start(now)
-	if left := time.Duration(s.pauseTimer.deadline(s.opt.DeadMan)-now) * time.Millisecond; left > 0 {
+	hasTime := s.grantsReadingTime() && s.whyNeeded() == ""
+	s.pauseTimer.setNeeded(!hasTime, now)
+	if left := time.Duration(s.pauseDeadline()-now) * time.Millisecond; left > 0 {
 		return left
 	}
 	text := fmt.Sprintf("paused for %s without a command: the controller continues, because the cluster needs it", s.opt.DeadMan)
-	if urgent := s.urgentReason(); urgent != "" {
-		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, urgent)
+	if hasTime {
+		text = fmt.Sprintf("paused for %s without a key: the controller continues", s.opt.ReadingTime)
+	} else if why := s.whyNeeded(); why != "" {
+		text = fmt.Sprintf("paused for %s without a step: the controller continues, because %s", s.opt.DeadMan, why)
 	}
 	if s.opt.Breakpoints.disarm() || s.pace > 0 { // they would hold it again at once
 		text += "; breakpoints and slow motion are off"
@@ -43,16 +74,21 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	return 0
 }
 
-// resumeIfLeaderDied ends a pause or slow motion if a broker that has died during it leads partitions: they take no
-// writes until the controller acts. Breakpoints stay on, and one that has stopped the controller keeps it stopped,
-// because they are how an operator asks to see a failover.
-func (s *Session) resumeIfLeaderDied() {
-	dead := s.hold.DeadLeader()
-	if dead == model.NoBroker || !s.opt.ResumeOnLeaderDeath || s.stepper.atBreakpoint() {
+// resumeIfBrokerDied ends a pause or slow motion if a broker that has died during it has replicas. The partitions that
+// it leads take no writes until the controller acts, and the others could lose records by a second failure.
+// Breakpoints stay on, and one that has stopped the controller keeps it stopped, because they are how an operator asks
+// to see a failover.
+func (s *Session) resumeIfBrokerDied() {
+	dead := s.hold.DeadBroker()
+	if dead == model.NoBroker || !s.opt.ResumeOnBrokerDeath || s.stepper.atBreakpoint() {
 		return
 	}
 	cause := fmt.Sprintf("broker %d died", dead)
-	text := fmt.Sprintf("%s while it led %s: the controller continues", cause, model.Plural(s.opt.Engine.View().Leads(dead), "partition"))
+	text := cause
+	if led := s.opt.Engine.View().Leads(dead); led > 0 {
+		text += " while it led " + model.Plural(led, "partition")
+	}
+	text += ": the controller continues"
 	if s.pace > 0 {
 		text += "; slow motion is off"
 	}
@@ -71,13 +107,13 @@ func (s *Session) autoResume(cause string) {
 }
 
 // extendsPause reports whether a command restarts the time limit. While clients wait for the controller (see
-// urgentReason), only a command that advances the controller does.
+// whyNeeded), only a command that advances the controller does.
 func (s *Session) extendsPause(c model.Command) bool {
 	switch c.(type) {
 	case model.StepBy, model.RunUntil, model.Continue:
 		return true
 	case model.KeepPaused:
-		return s.urgentReason() == ""
+		return s.whyNeeded() == ""
 	}
 	return false // other commands can be sent automatically, and do not show that anybody is there
 }

@@ -38,13 +38,13 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 		because    string // why the pause ends; empty if it does not
 		stopReason string // of the pause afterwards; empty if the failover completes
 	}{
-		"an idle pause": {hold: pause, because: "broker 0 died"},
-		"slow motion":   {hold: slowMotion, because: "broker 0 died"},
-		"between steps": {hold: func(o *outside, f *front) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
+		"an idle pause":   {hold: pause, because: "broker 0 died"},
+		"a follower dies": {hold: pause, dies: follower, because: "broker 1 died"},
+		"slow motion":     {hold: slowMotion, because: "broker 0 died"},
+		"between steps":   {hold: func(o *outside, f *front) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
 		"a step after a breakpoint": {hold: func(o *outside, f *front) { step(f, newTopic(o, f)) },
 			breakpoint: "event=TopicChange begin", because: "broker 0 died"},
 
-		"a follower dies":     {hold: pause, dies: follower, stopReason: "paused on request"},
 		"--dead-man is given": {hold: pause, deadManSet: true, stopReason: "paused on request"},
 		"a breakpoint in the failover": {hold: pause,
 			breakpoint: "state=OfflinePartition", stopReason: "breakpoint 1: state=OfflinePartition"},
@@ -57,7 +57,7 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 			o := newOutside(1)
 			options := o.options()
 			options.Mode, options.Clock = model.ControlMode, func() int64 { return now }
-			options.DeadMan, options.ResumeOnLeaderDeath = 20*time.Second, !c.deadManSet
+			options.DeadMan, options.ResumeOnBrokerDeath = 20*time.Second, !c.deadManSet
 			options.Breakpoints = &debugger.Breakpoints{}
 			f := open(t, o, options)
 			f.await("the controller is up", active)
@@ -82,11 +82,14 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 				}
 				return
 			}
-			x := f.await("the failover is complete", func(x *model.Frame) bool { return idle(x) && x.View.Leads(leader) == 0 })
+			x := f.await("the failover is complete", func(x *model.Frame) bool { return idle(x) && !x.View.IsLive(c.dies) && x.View.Leads(c.dies) == 0 })
 			if x.Run != model.Running || x.Pace != 0 || x.ContinuedAt != now || x.ContinuedBecause != c.because {
 				t.Errorf("%s at pace %d, continued at %d because %q", x.Run, x.Pace, x.ContinuedAt, x.ContinuedBecause)
 			}
-			const told = model.Pattern("broker 0 died while it led 1 partition: the controller continues")
+			told := map[int32]model.Pattern{
+				leader:   "broker 0 died while it led 1 partition: the controller continues",
+				follower: "broker 1 died: the controller continues",
+			}[c.dies]
 			if !slices.ContainsFunc(x.Notices, func(n model.Notice) bool { return told.In(n.Text) }) {
 				t.Errorf("the notices are %v", x.Notices)
 			}

@@ -21,10 +21,21 @@ func (s *Session) holds() bool {
 
 // release ends a hold. The caller then lets the controller run.
 func (s *Session) release(by hold.Exit) {
+	if by != hold.ByKey {
+		s.unattendedAt = time.Now()
+	}
 	if s.hasEngine() {
 		s.hold.Release(by)
 		s.dropIfDue()
 	}
+}
+
+// releaseByKey is release for a key that takes the step on the screen.
+func (s *Session) releaseByKey() {
+	if s.stepper.is(paused) {
+		s.hold.PermitErasure()
+	}
+	s.release(hold.ByKey)
 }
 
 // mayTake reports whether the next step may be taken now. It pauses the controller before one that is outdated.
@@ -101,6 +112,9 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 		s.role.cancelPause()
 	}
 	s.notice(o.Level, o.Text)
+	if o.Drop.IsAbandonment() { // the event of the new term shows only the attempt
+		s.acceptNow(&model.Remarked{Text: o.Text})
+	}
 	// The screen keeps this one: the notices of the requests that end with a drop may follow at once.
 	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: o.Level, Text: o.Text}
 	if s.opt.Dropped != nil {

@@ -88,34 +88,44 @@ func TestHowAPauseEndsOnARealCluster(t *testing.T) {
 		"a key does not take an outdated step": {inSyncReturns, stepBy(model.EffectGrain), noticed, command(model.Continue{}), noticed, wantLeader(model.NoLeader), wantHeld},
 		"a drop by key pauses again":           {inSyncReturns, dropOutdated, noticed, wantLeader(0), wantEpoch(2), want("a pause", paused)},
 		"the timer drops an outdated step":     {chosenDies, timeout, wantLeader(0), wantEpoch(2), wantRunning},
-		"a leader's death drops it":            {chosenDies, killBroker(0), noticed, wantLeader(1), wantEpoch(2), wantRunning},
 		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0), wantHeld},
 		"a change that is undone does not":     {inSyncReturns, killBroker(0), noticed, wantCurrent},
 
 		"a change that does not matter drops nothing": {beforePreferred, startBroker(7), noticed, wantCurrent, dropOutdated,
 			wantNotice("the step is not outdated"), timeout, wantLeader(2), wantEpoch(1)},
 		"a drop is for the step that was seen": {chosenDies, command(model.DropStep{Position: 1}), wantNotice("the controller has moved on"), wantEpoch(1)},
+	}.run(t, model.ControlMode, withDeadMan)
+	scripts{
+		"a broker's death drops an outdated step": {beforePreferred, killBroker(2), noticed, wantLeader(0), wantEpoch(2), wantRunning},
+		"a broker without replicas ends no pause": {startBroker(7), beforePreferred, killBroker(7), noticed, wantCurrent},
 	}.run(t, model.ControlMode)
+}
+
+// withDeadMan has the effect of --dead-man.
+func withDeadMan(o *debugger.Options) {
+	o.ResumeOnBrokerDeath = false
+	o.ReadingTime = 0
 }
 
 func TestTheLabTakesAnOutdatedStep(t *testing.T) {
 	scripts{
-		"by a key":           {inSyncReturns, stepBy(model.EffectGrain), wantLeader(1), wantEpoch(1)},
-		"unless it is asked": {inSyncReturns, abandon, noticed, wantLeader(0), wantEpoch(2)},
-		"and a dead leader then ends the pause": {chosenDies, stepBy(model.EffectGrain), noticed, wantRunning, wantLeader(0),
-			want("its cause", func(x *model.Frame) bool { return x.ContinuedBecause == "broker 2 died" })},
-	}.run(t, model.LabMode)
+		"by a key":                       {inSyncReturns, stepBy(model.EffectGrain), wantLeader(1), wantEpoch(1)},
+		"unless it is asked":             {inSyncReturns, abandon, noticed, wantLeader(0), wantEpoch(2)},
+		"also for a broker that is down": {chosenDies, stepBy(model.EffectGrain), wantLeader(2), wantEpoch(1)},
+	}.run(t, model.LabMode, withDeadMan)
+}
+
+func isKept(r *rig) {
+	if r.Peek(model.TopicPath("t0")).Missing || !r.Peek(model.DeleteTopicPath("t0")).Missing {
+		r.t.Fatal("the topic is gone, or is still to be deleted")
+	}
+	z := r.Peek(model.TopicPartitionStatePath(t0))
+	if l, _, _ := model.DecodePartitionState(z.Path, z.Data); !slices.Equal(l.ISR, []int32{0, 1, 2}) {
+		r.t.Fatalf("the state is %s", z.Data)
+	}
 }
 
 func TestAbandoning(t *testing.T) {
-	isKept := func(r *rig) {
-		if r.Peek(model.TopicPath("t0")).Missing || !r.Peek(model.DeleteTopicPath("t0")).Missing {
-			r.t.Fatal("the topic is gone, or is still to be deleted")
-		}
-		if x := look(r.t, r.front); !slices.Equal(x.View.Partition(t0).ISR(), []int32{0, 1, 2}) {
-			r.t.Fatalf("the ISR is %v", x.View.Partition(t0).ISR())
-		}
-	}
 	scripts{
 		"an election":        {beforePreferred, abandon, noticed, wantNotice("the preferred election of t0-0 is abandoned"), timeout, wantLeader(0)},
 		"a written election": {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("it is too late"), wantEpoch(1)},
@@ -128,7 +138,7 @@ func TestAbandoning(t *testing.T) {
 		"a deletion, at once": {pause, markDeleted, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandon, timeout, isKept},
 		"a deletion whose offsets are gone": {pause, markDeleted, stepTo("send to broker 0 StopReplica"),
 			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, isKept, wantLeader(0)},
-		"a deletion whose logs are gone": {pause, markDeleted, stepBy(model.EventGrain), abandon, wantNotice("have been told to delete the logs"), wantEpoch(1)},
+		"a deletion whose logs are gone": {pause, markDeleted, stepTo("end TopicDeletion"), abandon, wantNotice("have been told to delete the logs"), wantEpoch(1)},
 	}.run(t, model.ControlMode)
 }
 

@@ -81,13 +81,15 @@ func (s *Session) frame() model.Frame {
 	default:
 		f.Run = model.Running
 	}
-	f.ContinuesAt = s.pauseTimer.deadline(s.opt.DeadMan)
-	f.PauseLimit = s.opt.DeadMan.Milliseconds()
+	f.ContinuesAt = s.pauseDeadline()
+	f.PauseLimit = s.longestPause().Milliseconds()
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
+	f.Stepped = s.hold.Stepped()
+	f.Erases = s.hold.Erases()
 	if f.Run == model.Paused && s.holds() {
 		f.Outdated = s.hold.Outdated()
-		f.Request = s.hold.Request()
+		f.Request, f.Stepped = s.hold.Requests()
 		f.Gone = s.hold.Gone()
 		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}

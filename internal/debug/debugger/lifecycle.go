@@ -155,7 +155,23 @@ func (s *Session) Resign(ctx context.Context) error {
 	case <-s.resigned:
 		return nil
 	case <-ctx.Done():
+		s.reportUnfinishedDrop()
 		return ctx.Err()
+	}
+}
+
+// reportUnfinishedDrop gives Options.Dropped what is known of a drop that still waits for ZooKeeper.
+func (s *Session) reportUnfinishedDrop() {
+	reported := make(chan struct{})
+	s.inLoop(func() {
+		defer close(reported)
+		if o := s.hold.Unfinished(errors.New("ZooKeeper has not answered in time")); o != nil {
+			s.finishDrop(o)
+		}
+	})
+	select {
+	case <-reported:
+	case <-s.ended:
 	}
 }
 

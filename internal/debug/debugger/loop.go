@@ -16,6 +16,7 @@ const stepsAtOnce = 256
 
 // Run runs the session's loop. When ctx ends, it closes the engine and returns.
 func (s *Session) Run(ctx context.Context) {
+	defer close(s.ended)
 	defer func() { s.opt.Engine.Close() }()
 	defer s.endWork()
 	go s.callWorker(ctx)
@@ -27,7 +28,7 @@ func (s *Session) Run(ctx context.Context) {
 		}
 		s.drainInbox(ctx)
 		s.dropIfDue()
-		s.resumeIfLeaderDied()
+		s.resumeIfBrokerDied()
 		moreAdminSteps := false
 		for range stepsAtOnce {
 			if moreAdminSteps = s.takeAdminSteps(ctx); !moreAdminSteps {
@@ -40,7 +41,7 @@ func (s *Session) Run(ctx context.Context) {
 			}
 		}
 
-		s.resumeIfLeaderDied()
+		s.resumeIfBrokerDied()
 		s.deferPause() // on standby, a pause waits until kstate is the controller
 		// Each of these calls does what is due, and returns when it must be called again, or 0.
 		pauseLeft := s.enforcePauseLimit()

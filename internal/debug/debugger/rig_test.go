@@ -16,6 +16,9 @@ import (
 // pauseLimit is the time limit of a pause in a rig.
 const pauseLimit = 20 * time.Second
 
+// readingTime replaces it for the operator's own request.
+const readingTime = 2 * time.Minute
+
 // rig is a session on a cluster in memory, with three brokers and the topic t0, which broker 0 leads. It runs in
 // a synctest bubble: time passes only in sleep, and each action is over before the next begins. So a test can
 // check that something has not happened.
@@ -56,7 +59,8 @@ func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *
 	r := &rig{outside: newOutside(1), t: t, onRemark: make(chan func(), 1)}
 	options := r.options()
 	options.Mode, options.Env, options.Breakpoints = mode, r, &r.breakpoints
-	options.DeadMan, options.ResumeOnLeaderDeath = pauseLimit, true
+	options.DeadMan, options.ResumeOnBrokerDeath = pauseLimit, true
+	options.ReadingTime = readingTime
 	options.Znodes = func() model.Znodes {
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -45,11 +45,13 @@ type Options struct {
 	Begun    bool          // the engine has already had its Started input
 	Fork     *Fork         // the fork that Engine comes from, if any; requires Begun
 
-	ResumeOnLeaderDeath bool // a pause ends when a broker that leads partitions dies
+	// ReadingTime replaces a shorter DeadMan while the operator steps their own request, and nobody else waits.
+	ReadingTime         time.Duration
+	ResumeOnBrokerDeath bool // a pause ends when a broker that has replicas dies
 
 	// These may be nil. They are called on Run's goroutine.
 	Dropping func(*hold.Drop)    // before a step is dropped, and before anything is withdrawn
-	Dropped  func(*hold.Outcome) // when the term of that step has ended
+	Dropped  func(*hold.Outcome) // when the term of that step has ended, or Resign stops waiting for that
 	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
 	ElectsUncleanly func() bool
 }
@@ -71,6 +73,7 @@ type Session struct {
 	calls    chan callJob     // ZooKeeper calls, from the loop to callWorker
 	frames   chan model.Frame // holds the newest frame
 	resigned chan struct{}    // is closed when the controller has shut down after Resign
+	ended    chan struct{}    // is closed when Run returns
 	faults   faultTable       // the failures that the operator has injected
 	configMu sync.Mutex       // guards config
 	config   engine.Config    // the engine's settings as of the newest frame
@@ -96,8 +99,9 @@ type Session struct {
 	workDone   func()        // lets the lab's time run again once the controller rests; may be nil
 
 	// What becomes of a held step.
-	hold       *hold.Hold
-	dropNotice *model.Notice // about the last drop; may be nil
+	hold         *hold.Hold
+	unattendedAt time.Time     // when a hold last ended without a key
+	dropNotice   *model.Notice // about the last drop; may be nil
 
 	// What has happened.
 	history           *model.History
@@ -134,7 +138,7 @@ func NewSession(opt Options) *Session {
 	}
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 	s := &Session{opt: opt, clock: opt.Clock, frames: make(chan model.Frame, 1), wake: make(chan struct{}, 1),
-		calls: make(chan callJob, 1), resigned: make(chan struct{})}
+		calls: make(chan callJob, 1), resigned: make(chan struct{}), ended: make(chan struct{})}
 	s.replyWaiters = map[uint64]chan<- answer{}
 	s.inbox = inbox{wake: s.wake}
 	if opt.StateChangeLog != nil {

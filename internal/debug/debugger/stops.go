@@ -28,6 +28,9 @@ func (s *Session) runnableStep() model.Step {
 	if reason, stop := s.stepper.stopsBefore(&s.next, s.position(), s.lastPhase); stop {
 		s.pause(reason)
 	}
+	if !s.stepper.is(paused) && s.hold.NeedsKey(s.stepper.is(stepping)) {
+		s.pause("this cannot be undone")
+	}
 	if s.stepper.is(paused) {
 		s.next.Stop = true // the history marks where the controller has paused
 		return nil

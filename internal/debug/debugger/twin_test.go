@@ -135,7 +135,7 @@ func (w *twin) open() {
 	options.Env = w.logCluster
 	options.Mode = model.ControlMode
 	options.DeadMan = w.deadMan
-	options.ResumeOnLeaderDeath = w.deadMan == pauseLimit
+	options.ResumeOnBrokerDeath = w.deadMan == pauseLimit
 	options.Recorded = append(options.Recorded, func(r model.Record) {
 		if _, elects := r.Step.(*model.Elect); elects {
 			w.apply(func() { w.observe(r.Step) })

@@ -21,6 +21,9 @@ func (s *Session) urgentReason() string {
 		if first == "" {
 			first = urgency(q.Event)
 		}
+		if first == "" && s.hold.ChangesLiveISR(q.Event) {
+			first = "an ISR change waits"
+		}
 		if first == "" && s.createsTopic(q) {
 			first = "a new topic waits for its first leader"
 		}
@@ -52,8 +55,6 @@ func urgency(e model.Event) string {
 	switch e := e.(type) {
 	case *model.ControlledShutdownEvent:
 		return fmt.Sprintf("broker %d is shutting down", e.Request.BrokerID)
-	case *model.AlterPartitionReceived, *model.IsrChangeNotification:
-		return "an ISR change waits"
 	case *model.LogDirEventNotification:
 		return "a log directory has failed"
 	case *model.AllocateProducerIDsEvent:

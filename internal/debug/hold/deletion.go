@@ -83,6 +83,7 @@ func (h *Hold) trackForgottenTopics(r *model.UpdateMetadataRequest) {
 		x := &r.Entries[i]
 		if x.Leadership.Leader == model.LeaderDuringDelete && h.deletions[x.Topic] != nil {
 			h.deletions[x.Topic].forgotten = true
+			h.work.erasure.sent(committedOffsets, x.Topic)
 		}
 	}
 }
@@ -90,8 +91,12 @@ func (h *Hold) trackForgottenTopics(r *model.UpdateMetadataRequest) {
 func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 	d := h.deletions[x.Topic]
 	d.stopped = true
+	if x.Delete {
+		h.work.erasure.sent(replicaLogs, x.Topic)
+	}
 	if x.Delete && !d.logsGone {
 		d.logsGone = true
+		delete(h.stepped, x.Topic)
 		delete(h.work.premises, model.DeleteTopicPath(x.Topic))
 	}
 }
@@ -99,22 +104,18 @@ func (h *Hold) trackStoppedReplica(x model.StopReplicaEntry) {
 // topicsListed is how many topics the question before an abandonment names.
 const topicsListed = 12
 
-// describeBegunDeletions leaves out the deletions that are complete. A topic of such a name is another one.
-func (h *Hold) describeBegunDeletions(topics []string) *description {
-	isComplete := func(topic string) bool { return h.deletions[topic] == nil }
-	return h.describeDeletions(h.deletionRequestOf(slices.DeleteFunc(slices.Clone(topics), isComplete)))
+// unfinished leaves out the topics whose deletion is complete. A topic of such a name is another one.
+func (h *Hold) unfinished(topics []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return h.deletions[topic] == nil })
 }
 
-// describeDeletions describes the deletion of those topics that exist. It is nil if none does, or if asked is.
-func (h *Hold) describeDeletions(asked *request) *description {
-	if asked == nil {
-		return nil
-	}
+// describeDeletions describes the deletion of those topics that exist and are not stepped. It is nil if there are none.
+func (h *Hold) describeDeletions(topics []string) *description {
 	memory := h.engine.View()
 	var kept, erased []string
-	for _, topic := range asked.topics {
+	for _, topic := range topics {
 		switch {
-		case !memory.KnowsTopic(topic):
+		case !memory.KnowsTopic(topic), h.stepped[topic]:
 		case h.deletionOf(topic).logsGone:
 			erased = append(erased, topic)
 		default:
@@ -125,10 +126,15 @@ func (h *Hold) describeDeletions(asked *request) *description {
 	case kept == nil && erased == nil:
 		return nil
 	case kept == nil:
-		return tooLate(asked, "the deletion of "+nameFew(erased, "topic"), "the brokers have been told to delete the logs")
+		return tooLate(h.deletionRequestOf(erased), "the deletion of "+nameFew(erased, "topic"), "the brokers have been told to delete the logs")
 	}
+	return h.describeKept(kept)
+}
 
-	r := newDescription(asked)
+// describeKept describes the deletion of topics that still have all their logs.
+func (h *Hold) describeKept(kept []string) *description {
+	memory := h.engine.View()
+	r := newDescription(h.deletionRequestOf(kept))
 	r.What = "the deletion of " + nameFew(kept, "topic")
 	r.Done = "No log has been deleted, and the brokers have not been told."
 	r.Returns = "The request is removed, and every record stays."

@@ -59,9 +59,9 @@ func (h *Hold) Gone() (brokers []int32) {
 	return brokers
 }
 
-// DeadLeader returns a broker that has died during this hold and leads partitions, also if a step has only just made it
-// their leader. It returns model.NoBroker if there is none.
-func (h *Hold) DeadLeader() int32 {
+// DeadBroker returns a broker that has died during this hold and has replicas, also if a step has only just given it
+// one. It returns model.NoBroker if there is none.
+func (h *Hold) DeadBroker() int32 {
 	for i := range h.departures.gone {
 		x := &h.departures.gone[i]
 		x.duringHold = x.duringHold && h.opt.IsHeld()
@@ -71,7 +71,7 @@ func (h *Hold) DeadLeader() int32 {
 		memory := h.engine.View()
 		known := memory.Broker(x.broker)
 		isReplaced := known != nil && known.Epoch != x.epoch
-		if memory.Leads(x.broker) > 0 && !isReplaced {
+		if memory.Hosts(x.broker) > 0 && !isReplaced {
 			return x.broker
 		}
 	}

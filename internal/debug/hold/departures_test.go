@@ -44,14 +44,14 @@ func TestOnlyADeathDuringTheHoldEndsIt(t *testing.T) {
 	r.kill(1)
 	r.notice()
 	r.held = true
-	if dead := r.DeadLeader(); dead != model.NoBroker {
+	if dead := r.DeadBroker(); dead != model.NoBroker {
 		t.Errorf("broker %d died before the hold", dead)
 	}
 	r.holdAt("end BrokerChange")
 	r.kill(2)
 	r.notice()
-	if dead := r.DeadLeader(); dead != 2 {
-		t.Errorf("the dead leader is %d", dead)
+	if dead := r.DeadBroker(); dead != 2 {
+		t.Errorf("the dead broker is %d", dead)
 	}
 }
 

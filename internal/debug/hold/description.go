@@ -1,6 +1,10 @@
 package hold
 
-import "kstate/model"
+import (
+	"cmp"
+
+	"kstate/model"
+)
 
 // This file finds the request that a paused controller is working on. election.go, deletion.go and moves.go describe
 // each kind, and what it takes to abandon it.
@@ -18,7 +22,9 @@ type description struct {
 	unrestored []string               // Lost, in a few words each
 }
 
-func newDescription(r *request) *description { return &description{of: r} }
+func newDescription(r *request) *description {
+	return &description{of: r, HeldRequest: model.HeldRequest{Own: r.origin == fromOperator}}
+}
 
 func tooLate(r *request, what, why string) *description {
 	d := newDescription(r)
@@ -42,9 +48,10 @@ func (d *description) noteAccepted() {
 
 // described is the result of the last describe.
 type described struct {
-	basis descriptionBasis
-	held  *description           // may be nil
-	lossy []model.TopicPartition // see findLossyElections
+	basis   descriptionBasis
+	held    *description           // may be nil
+	stepped *description           // may be nil
+	lossy   []model.TopicPartition // see findLossyElections
 }
 
 // descriptionBasis has all that a description depends on. The znodes may be a moment behind the controller.
@@ -58,6 +65,12 @@ type descriptionBasis struct {
 // Request returns the request that the controller is working on or about to begin, or nil.
 func (h *Hold) Request() *model.HeldRequest { return h.describe().held.shown() }
 
+// Requests returns Request and Stepped as of one moment, so that they can be compared.
+func (h *Hold) Requests() (held, stepped *model.HeldRequest) {
+	found := h.describe()
+	return found.held.shown(), found.stepped.shown()
+}
+
 func (h *Hold) describe() *described {
 	basis := descriptionBasis{
 		revision:  h.revision,
@@ -66,24 +79,29 @@ func (h *Hold) describe() *described {
 		reassigns: !h.znode(model.ReassignPartitionsPath).Missing,
 	}
 	if basis != h.described.basis {
-		h.described = described{basis: basis, held: h.describeHeld(), lossy: h.findLossyElections()}
+		h.described = described{basis: basis, stepped: h.describeStepped(), lossy: h.findLossyElections()}
+		h.described.held = cmp.Or(h.describeHeld(), h.described.stepped)
 	}
 	return &h.described
 }
 
+// describeHeld returns nil if the controller has no request, or if the stepped deletions come first.
 func (h *Hold) describeHeld() *description {
 	w := &h.work
 	if w.deleting != nil && w.choices == nil { // an event resumes deletions after its elections
-		return h.describeBegunDeletions(w.deleting)
+		return h.describeDeletions(h.unfinished(w.deleting))
 	}
 	for _, q := range h.Events() {
 		if d := h.describeEvent(q); d != nil {
 			return d
 		}
+		if _, deletes := q.Event.(*model.TopicDeletion); deletes && h.HasStepped() {
+			return nil
+		}
 	}
 	switch {
 	case h.last.is(deletionRequest):
-		return h.describeBegunDeletions(h.last.topics)
+		return h.describeDeletions(h.unfinished(h.last.topics))
 	case h.last.is(reassignmentRequest):
 		return h.describeMoves(h.last)
 	}
@@ -109,7 +127,7 @@ func (h *Hold) describeEvent(q model.QueuedEvent) *description {
 	case isCurrent && h.work.elected:
 		return tooLate(electionFor(r), "the election", "its new leaders are written to ZooKeeper")
 	case r.is(deletionRequest):
-		return h.describeDeletions(r)
+		return h.describeDeletions(r.topics)
 	case !h.isUndecidedElection(r):
 		return nil
 	case r.strategy == model.OfflineUncleanStrategy:

@@ -6,10 +6,12 @@
 //
 //	the hold ends by              a current step                    an outdated step
 //	a key                         is taken                          is shown; model.DropStep then drops it
-//	the timer, a leader's death   is taken, unless it is a          is dropped
+//	the timer, a broker's death   is taken, unless it is a          is dropped
 //	                              requested election that can
 //	                              lose records
 //	quitting, losing the role     is dropped                        is dropped
+//
+// While a deletion is stepped (stepped.go), every ending but a key is a drop, and every drop abandons that deletion.
 //
 // The lab takes every step, as Kafka would, unless the operator drops it.
 //
@@ -17,6 +19,6 @@
 //   - Use it from the goroutine that owns the engine.
 //   - Report every input with Input, and every step of an event with Take, also while nothing is held.
 //   - Carry out what NextLook returns, and give it to Saw.
-//   - Ask Judge before each step. Once IsDropDue, give the engine the input of BeginDrop.
+//   - Ask NeedsKey and Judge before each step. Once IsDropDue, give the engine the input of BeginDrop.
 //   - Call BeginDrop, Judge and Outdated only while no step of an event waits for its result.
 package hold

@@ -3,6 +3,7 @@ package hold
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"kstate/engine"
 	"kstate/model"
@@ -16,7 +17,7 @@ type Exit uint8
 // The ways in which a hold ends.
 const (
 	ByKey      Exit = iota
-	Unattended      // by the timer, or by a leader's death
+	Unattended      // by the timer, or by a broker's death
 	ByResigning
 	ByLosingRole
 )
@@ -29,13 +30,23 @@ type Drop struct {
 	// out of the ISRs. It is empty if there are none.
 	Unprotected string
 
-	exit    Exit
-	command model.DropStep // if the exit is ByKey
-	request *description   // may be nil
+	exit      Exit
+	command   model.DropStep // if the exit is ByKey
+	request   *description   // may be nil
+	abandoned []*description // the held request if the operator abandons it, and the stepped deletions
+	marked    []string       // the topics of Input.Withdraw whose markers are not known to be gone
 }
 
-// IsAbandonment reports whether the operator withdraws the request.
-func (d *Drop) IsAbandonment() bool { return d.command.Abandon }
+// IsAbandonment reports whether a request is withdrawn.
+func (d *Drop) IsAbandonment() bool { return d.abandoned != nil }
+
+// AbandonsOnlyDeletions reports whether every election and reassignment stands.
+func (d *Drop) AbandonsOnlyDeletions() bool {
+	return !d.command.Abandon || d.request.of.is(deletionRequest)
+}
+
+// IsByKey reports whether the operator has asked for the drop, and so sees its outcome.
+func (d *Drop) IsByKey() bool { return d.exit == ByKey }
 
 // Release decides about the held step when a hold ends. The caller then lets the controller run. The steps that are not
 // dropped here still have to pass Judge.
@@ -48,6 +59,10 @@ func (h *Hold) Release(by Exit) {
 	h.unreviewed = true
 	h.pausesNext = false
 	h.news.expire()
+	if by != ByKey && h.HasStepped() {
+		h.due = &Drop{exit: by}
+		return
+	}
 	if !h.opt.Protects || h.engine.At() == nil || !isBehind || h.IsDropping() {
 		return
 	}
@@ -67,7 +82,9 @@ func (h *Hold) awaitsLossyElection() bool {
 }
 
 // DropsUnattended reports whether the held step is dropped if the hold ends without the operator.
-func (h *Hold) DropsUnattended() bool { return h.Outdated() != nil || h.awaitsLossyElection() }
+func (h *Hold) DropsUnattended() bool {
+	return h.HasStepped() || h.Outdated() != nil || h.awaitsLossyElection()
+}
 
 // Verdict says what happens to the next step.
 type Verdict uint8
@@ -109,7 +126,7 @@ func (h *Hold) Judge() Verdict {
 func (h *Hold) Ask(c model.DropStep) error {
 	r := h.Request()
 	switch {
-	case !c.Abandon && h.Outdated() == nil:
+	case !c.Abandon && !h.HasStepped() && h.Outdated() == nil:
 		return errors.New("the step is not outdated")
 	case c.Abandon && r == nil:
 		return errors.New("the controller is not working on an election, a deletion or a reassignment")
@@ -128,23 +145,9 @@ func (h *Hold) IsDropping() bool { return h.dropped != nil }
 
 // BeginDrop returns the drop that is due, with all that the new term has to do about it.
 func (h *Hold) BeginDrop() *Drop {
-	d := h.due
-	found := h.describe()
-	d.request = found.held
-	d.Request = h.Request()
-	d.Input = model.StepDropped{Why: h.reasonFor(d), Withdraw: d.Request.Withdrawn(d.command), Pauses: d.exit == ByKey}
-	d.Input.Withdraw.Gone = h.Gone()
-	d.Unprotected = h.describeUnprotected()
-	switch {
-	case d.IsAbandonment():
-		d.Input.Abandons = d.Request.What
-		d.Input.Refuse = d.request.partitions
-	case d.exit == Unattended:
-		d.Input.Refuse = found.lossy
-	}
-	if !d.IsAbandonment() {
-		h.withdrawTakenBack(&d.Input)
-	}
+	d := h.prepare(*h.due)
+	h.revision++
+	clear(h.stepped)
 	h.due = nil
 	h.dropped = d
 	h.pausesNext = d.Input.Pauses
@@ -154,12 +157,69 @@ func (h *Hold) BeginDrop() *Drop {
 	return d
 }
 
+// prepare completes a drop of which only the exit and the command are set.
+func (h *Hold) prepare(d Drop) *Drop {
+	found := h.describe()
+	d.request = found.held
+	d.Request = found.held.shown()
+	d.Unprotected = h.describeUnprotected()
+	if d.command.Abandon && found.held != found.stepped {
+		d.abandoned = append(d.abandoned, found.held)
+	}
+	if found.stepped != nil {
+		d.abandoned = append(d.abandoned, found.stepped)
+	}
+
+	in := &d.Input
+	var names []string
+	for _, x := range d.abandoned {
+		names = append(names, x.What)
+		if d.exit != ByLosingRole { // the next controller carries it out
+			in.Refuse = append(in.Refuse, x.partitions...)
+		}
+	}
+	in.Abandons = strings.Join(names, " along with ")
+	in.Why = h.reasonFor(&d)
+	in.Pauses = d.IsByKey()
+	in.Withdraw = d.Request.Withdrawn(d.command).WithStepped(found.stepped.shown())
+	in.Withdraw.Gone = h.Gone()
+	h.withdrawTakenBack(in)
+	var lossy []model.TopicPartition
+	if d.exit == Unattended {
+		lossy = found.lossy
+	}
+	in.Refuse = append(in.Refuse, lossy...)
+	if in.Refuse != nil {
+		in.Spare = h.findSpared(d.abandoned, lossy)
+	}
+	d.marked = slices.Clone(in.Withdraw.Deletions)
+	return &d
+}
+
+// findSpared returns the IDs of the clients' elections and reassignments that ask neither for something that is
+// abandoned, nor for a partition that could lose records.
+func (h *Hold) findSpared(abandoned []*description, lossy []model.TopicPartition) (ids []uint64) {
+	waiting := h.engine.Unanswered()
+	for _, q := range h.Events() {
+		id := requestID(q.Event)
+		if waiting[id] == nil || originOfID(id) == fromOperator {
+			continue
+		}
+		r := h.requestOf(q)
+		isRepeated := func(x *description) bool { return r.is(x.of.kind) && r.concerns(x.partitions) }
+		if !r.concerns(lossy) && !slices.ContainsFunc(abandoned, isRepeated) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
 // withdrawTakenBack ends the deletions whose markers somebody else has removed, so that their clients do not wait on.
 func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
 	revoked := h.revokedPremises()
 	for _, topic := range h.work.deleting {
-		if slices.Contains(revoked, model.DeleteTopicPath(topic)) {
-			in.Withdraw.Deletions = append(in.Withdraw.Deletions, topic)
+		if slices.Contains(revoked, model.DeleteTopicPath(topic)) && !slices.Contains(in.Withdraw.Deletions, topic) {
+			in.Withdraw.Deletions = append(slices.Clip(in.Withdraw.Deletions), topic)
 			in.Refuse = slices.Concat(in.Refuse, engine.PartitionsOf(h.engine.View(), model.Subject{Kind: model.TopicSubject, Topic: topic}))
 		}
 	}
@@ -167,8 +227,10 @@ func (h *Hold) withdrawTakenBack(in *model.StepDropped) {
 
 func (h *Hold) reasonFor(d *Drop) string {
 	switch {
-	case d.IsAbandonment():
-		return "you abandoned " + d.Request.What
+	case d.IsAbandonment() && d.IsByKey():
+		return "you asked to abandon " + d.Input.Abandons
+	case d.IsAbandonment() && d.exit == Unattended:
+		return "the pause has ended without a key"
 	case d.exit == ByResigning:
 		return "kstate resigns"
 	case d.exit == ByLosingRole:

@@ -38,7 +38,9 @@ type Hold struct {
 	last *request
 
 	// What the operator has asked for.
-	ownZnodes map[string]bool // the paths of the requests in ZooKeeper
+	ownZnodes     map[string]bool // the paths of the requests in ZooKeeper
+	stepped       map[string]bool // the topics of the stepped deletions
+	operatorAsked bool            // since the controller was last idle without a hold
 
 	// What has changed meanwhile.
 	departures departures
@@ -60,7 +62,14 @@ type Hold struct {
 
 // New returns the Hold of a controller that has not started.
 func New(opt Options) *Hold {
-	return &Hold{opt: opt, engine: opt.Engine, deletions: map[string]*deletion{}, departures: departures{linked: map[int32]int64{}}}
+	return &Hold{
+		opt:        opt,
+		engine:     opt.Engine,
+		deletions:  map[string]*deletion{},
+		ownZnodes:  map[string]bool{},
+		stepped:    map[string]bool{},
+		departures: departures{linked: map[int32]int64{}},
+	}
 }
 
 // Adopt is for a controller that is a copy of a running one. begun is its memory when its current event began.
@@ -86,6 +95,10 @@ func (h *Hold) Begun() *model.View { return h.work.begun }
 func (h *Hold) Input(in model.Input) {
 	h.revision++
 	switch in := in.(type) {
+	case *model.OperatorElects:
+		h.operatorAsked = true
+	case *model.Asked:
+		h.operatorAsked = h.operatorAsked || originOfID(in.ID) == fromOperator
 	case *model.UncleanDisabled:
 		h.news.expire()
 	case *model.WatchFired:
@@ -154,9 +167,12 @@ func (h *Hold) eventEnded(event model.Event) {
 	}
 	if !h.opt.IsHeld() && !h.pausesNext {
 		h.last = nil
+		h.operatorAsked = h.operatorAsked && h.engine.At() != nil
 	}
 	if !h.engine.IsActive() { // other controllers go on with the deletions
 		clear(h.deletions)
+		clear(h.stepped)
+		clear(h.ownZnodes)
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 type Outcome struct {
 	Drop *Drop
 	Err  error // why the drop's writes may not have been made; nil if they have
+	// Abandoned says that ZooKeeper has confirmed the withdrawal of all that the drop abandons.
+	Abandoned bool
 
 	Level model.Level
 	Text  string // for the operator
@@ -25,11 +27,31 @@ var errRoleLost = errors.New("kstate has lost the role of controller")
 
 // String says what is dropped and why, and whether a request is gone with it.
 func (d *Drop) String() string {
-	text := "the step was dropped: " + d.Input.Why
-	if r := d.Request; r != nil && r.InMemory && !d.IsAbandonment() {
-		text += ". The request for " + r.What + " is gone"
+	return sentences("the step was dropped: "+d.Input.Why, d.describeLostRequest())
+}
+
+// describeLostRequest is empty unless the held request ends with the term, although nobody has abandoned it.
+func (d *Drop) describeLostRequest() string {
+	r := d.request
+	if r == nil || !r.InMemory || d.command.Abandon {
+		return ""
 	}
-	return text
+	hasNextTerm := d.exit == ByKey || d.exit == Unattended
+	if hasNextTerm && slices.Contains(d.Input.Spare, r.of.id) {
+		return ""
+	}
+	return "The request for " + r.What + " is gone"
+}
+
+// Unfinished returns what is known of a drop that kstate can no longer wait for, or nil if there is none.
+func (h *Hold) Unfinished(why error) *Outcome {
+	switch {
+	case h.dropped != nil:
+		return h.dropped.outcome(why)
+	case h.due != nil:
+		return h.prepare(*h.due).outcome(why)
+	}
+	return nil
 }
 
 // finishDrop returns nil unless an event has ended the term of a dropped step. wasActive says that kstate was the
@@ -55,38 +77,82 @@ func (h *Hold) finishDrop(end *model.End, wasActive bool) *Outcome {
 			delete(h.deletions, topic)
 		}
 	}
-	o := &Outcome{Drop: d, Err: end.Err}
 	if !hadRole {
-		o.Err = errRoleLost
+		return d.outcome(errRoleLost)
 	}
-	if o.Err == nil && (d.IsAbandonment() || d.Input.Withdraw.Deletions != nil) {
+	if end.Err == nil && d.command.Abandon {
 		h.last = nil
 	}
-	o.Level, o.Text = d.describeOutcome(o.Err)
-	return o
+	return d.outcome(end.Err)
 }
 
-func (d *Drop) describeOutcome(failure error) (model.Level, string) {
+// outcome takes the reason why the drop's writes may not have been made, or nil.
+func (d *Drop) outcome(failure error) *Outcome {
+	o := &Outcome{Drop: d, Err: failure, Level: model.Warn}
+	onlyRestorationFailed := d.AbandonsOnlyDeletions() && len(d.marked) == 0
+	o.Abandoned = d.IsAbandonment() && (failure == nil || onlyRestorationFailed)
 	withdrawn := d.Input.Withdraw
 	switch {
 	case failure != nil && d.IsAbandonment():
-		return model.Error, sentences(fmt.Sprintf("%s may not be abandoned: %v", d.Request.What, failure), d.Unprotected)
+		o.Level = model.Error
+		o.Text = sentences(d.describeFailure(o), d.describeLostRequest(), d.Unprotected)
 	case failure != nil && d.Unprotected != "":
-		return model.Error, sentences(d.String(), d.Unprotected)
+		o.Level = model.Error
+		o.Text = sentences(d.String(), d.Unprotected)
 	case failure != nil:
-		return model.Warn, d.String()
+		o.Text = d.String()
 	case d.IsAbandonment():
-		level := model.Info
-		if d.request.describeLeftovers() != "" {
+		o.Level, o.Text = d.describeAbandonment()
+	case withdrawn.Deletions != nil:
+		o.Text = sentences(d.String(), "Every record of "+nameFew(withdrawn.Deletions, "topic")+" stays",
+			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
+	default:
+		o.Text = sentences(d.String(), describeRemoval(withdrawn.Gone))
+	}
+	return o
+}
+
+func (d *Drop) describeAbandonment() (model.Level, string) {
+	level := model.Info
+	parts := []string{d.Input.Abandons + " is abandoned" + describePrevention(d.Input.Withdraw)}
+	if !d.IsByKey() {
+		level = model.Warn
+		parts[0] += ", because " + d.Input.Why
+	}
+	for _, r := range d.abandoned {
+		parts = append(parts, r.Returns, r.describeLeftovers())
+		if r.describeLeftovers() != "" {
 			level = model.Warn
 		}
-		return level, sentences(d.Request.What+" is abandoned"+describePrevention(withdrawn), d.Request.Returns,
-			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
-	case withdrawn.Deletions != nil:
-		return model.Warn, sentences(d.String(), "Every record of "+nameFew(withdrawn.Deletions, "topic")+" stays",
-			d.request.describeLeftovers(), describeRemoval(withdrawn.Gone))
 	}
-	return model.Warn, sentences(d.String(), describeRemoval(withdrawn.Gone))
+	parts = append(parts, d.describeLostRequest(), describeRemoval(d.Input.Withdraw.Gone))
+	return level, sentences(parts...)
+}
+
+// describeFailure names the topics that may be deleted, and those that may be left with the ISRs of their deletion.
+func (d *Drop) describeFailure(o *Outcome) string {
+	parts := []string{fmt.Sprintf("%s may not be abandoned: %v", d.Input.Abandons, o.Err)}
+	if o.Abandoned {
+		parts[0] = fmt.Sprintf("%s is abandoned, but then: %v", d.Input.Abandons, o.Err)
+	}
+	if len(d.marked) > 0 {
+		parts = append(parts, "The request may still be in ZooKeeper, so "+model.FirstOf(d.marked, topicsListed, ", ")+" may be deleted")
+	}
+	var shrunken []model.TopicPartition
+	for _, l := range d.Input.Withdraw.Leaders {
+		if slices.Contains(d.Input.Withdraw.Deletions, l.Topic) && !slices.Contains(d.marked, l.Topic) {
+			shrunken = append(shrunken, l.TopicPartition)
+		}
+	}
+	if shrunken != nil {
+		parts = append(parts, "The ISRs of "+model.FirstOf(topicsOf(shrunken), topicsListed, ", ")+" may stay shrunken until the followers catch up")
+	}
+	for _, r := range d.abandoned {
+		if o.Abandoned {
+			parts = append(parts, r.describeLeftovers())
+		}
+	}
+	return sentences(parts...)
 }
 
 // describeLeftovers says what the withdrawal of a request does not undo. It is empty if there is nothing. r may be nil.

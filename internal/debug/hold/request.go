@@ -48,6 +48,29 @@ type request struct {
 // is accepts a nil request.
 func (r *request) is(kind requestKind) bool { return r != nil && r.kind == kind }
 
+// concerns reports whether a request, which may be nil, is for one of some partitions.
+func (r *request) concerns(partitions []model.TopicPartition) bool {
+	if r == nil {
+		return false
+	}
+	listed := make(map[model.TopicPartition]bool, len(partitions))
+	for _, tp := range partitions {
+		listed[tp] = true
+	}
+	return slices.ContainsFunc(r.partitions, func(tp model.TopicPartition) bool { return listed[tp] })
+}
+
+// requestID returns the ID of the admin request with which an event elects or reassigns, or 0.
+func requestID(event model.Event) uint64 {
+	switch event := event.(type) {
+	case *model.ReplicaLeaderElection:
+		return event.RequestID
+	case *model.ApiPartitionReassignment:
+		return event.RequestID
+	}
+	return 0
+}
+
 // requestOf returns what an event asks for, or nil. A cancellation cannot be abandoned, and does not count.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	if h.last.is(reassignmentRequest) && h.last.event == q.Seq { // the controller's memory no longer has what it replaces
@@ -60,7 +83,9 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	case *model.ReplicaLeaderElection:
 		r = h.electionOf(event)
 	case *model.TopicDeletion:
-		unread := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), h.engine.View().IsQueued)
+		memory := h.engine.View()
+		isIgnored := func(topic string) bool { return memory.IsQueued(topic) || !memory.KnowsTopic(topic) }
+		unread := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), isIgnored)
 		r = h.deletionRequestOf(unread)
 	case *model.ApiPartitionReassignment:
 		r = h.withMoves(request{origin: originOfID(event.RequestID), id: event.RequestID}, event.Request.Partitions)

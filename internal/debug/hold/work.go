@@ -21,6 +21,7 @@ type work struct {
 	emptied  map[model.TopicPartition]bool                // partitions of which a broker has been told to delete a replica
 	deleting []string                                     // the topics whose deletion it works on
 	replaced map[model.TopicPartition]*model.LeaderAndIsr // by its first write for a partition of such a topic
+	erasure  erasure
 
 	// premises are the paths of the znodes that it has acted on, and can still do without: requests, the settings
 	// that allow an unclean election, and a topic that it is about to overwrite.
@@ -88,6 +89,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 
 // trackNextStep looks at the step that an event has just proposed.
 func (h *Hold) trackNextStep() {
+	h.trackErasure(h.engine.At())
 	if write := h.nextTopicWrite(); write != nil {
 		h.addPremiseOfWrite(write.Path)
 	}
@@ -169,6 +171,23 @@ func (h *Hold) trackWrite(call *model.Call, result model.Result) {
 	}
 	w.untilWrite = nil
 	w.read = stateRead{}
+	for i := range result.Ops {
+		if call.Ops[i].Kind == model.OpDelete && isRemoved(&result.Ops[i]) {
+			h.trackRemoval(call.Ops[i].Path)
+		}
+	}
+}
+
+// isRemoved reports whether the result of a fenced delete shows that its znode is gone.
+func isRemoved(r *model.OpResult) bool {
+	return r.Check == model.CodeOK && (r.Code == model.CodeOK || r.Code == model.CodeNoNode)
+}
+
+func (h *Hold) trackRemoval(path string) {
+	h.Disown(path)
+	if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && h.IsDropping() {
+		h.dropped.marked = slices.DeleteFunc(h.dropped.marked, func(topic string) bool { return topic == ref.Topic })
+	}
 }
 
 // trackRequest notes what a request makes a broker stop or delete.

@@ -69,8 +69,14 @@ func (a *Administrator) Close() {
 	if a.StopBatches() {
 		<-a.running.Load().over
 	}
-	for op := range a.open.Range { // a failure could no longer be shown
-		_ = a.Audit.End(op.(*Operation).Plan(), a.Conn.State().SessionID, "kstate was stopped before the change finished; the request remains in effect")
+	for key := range a.open.Range {
+		op := key.(*Operation)
+		end := "kstate was stopped before the change finished; the request remains in effect"
+		if attempt := op.abandonment.Load(); attempt != nil {
+			p := cmp.Or(attempt.progress(), &Progress{State: "unknown", Text: attempt.Error()})
+			end = p.State + ": " + p.Text
+		}
+		_ = a.Audit.End(op.Plan(), a.Conn.State().SessionID, end) // a failure could no longer be shown
 	}
 	if a.Conn != nil {
 		a.Conn.Close()

@@ -144,8 +144,12 @@ func (r *batchRun) conclude(err error) error {
 	end.State, end.Result, end.Text, end.Batches = "partly", Partly, r.rollout.Text(), r.rollout.Progress()
 	end.Missed, end.Pending, end.Batches.Over = r.rollout.Misses(), r.rollout.Pending(), true
 	_, unknown := errors.AsType[*source.UnknownError](err)
+	abandonment, isAbandoning := errors.AsType[*Abandonment](context.Cause(r.stop))
 	switch {
-	case context.Cause(r.stop) == abandoned{}:
+	case isAbandoning && !abandonment.await():
+		end.Text = fmt.Sprintf("%v; %s", abandonment, end.Text)
+		return source.Unknown(errors.New(end.Text))
+	case isAbandoning:
 		end.State, end.Result, end.Text = "abandoned", Refused, r.rollout.Abandoned()
 		return errors.New(end.Text)
 	case errors.Is(err, errNotFollowed):

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -17,11 +18,22 @@ import (
 // PlanDrop tests the term that follows a dropped step, as any takeover is tested. f is the frame with that step,
 // and snap and whole are its cluster.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
-	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c)}
+	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
 	p.withdrawal.Gone = f.Gone
 	p.What, p.Confirm = "drop the outdated step", "drop"
-	if c.Abandon {
-		p.What, p.Confirm = "abandon "+f.Request.What, "abandon"
+	var requests []*model.HeldRequest
+	if c.Abandon && f.Request != f.Stepped {
+		requests = append(requests, f.Request)
+	}
+	if f.Stepped != nil {
+		requests = append(requests, f.Stepped)
+	}
+	if requests != nil {
+		p.What = "abandon " + requests[0].What
+		p.Confirm = "abandon"
+	}
+	if len(requests) > 1 {
+		p.What += " along with " + f.Stepped.What
 	}
 	p.Source, p.Context = f.Source, f.Context
 	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
@@ -38,7 +50,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	if f.Gone != nil {
 		p.Outcome = fmt.Sprintf("First kstate takes %s out of the ISRs, as after any failure. %s", state.NameBrokers(f.Gone), p.Outcome)
 	}
-	if b := f.Batches; c.Abandon && p.withdrawal.Deletions == nil && isMoreThanOneElection(b) {
+	if b := f.Batches; c.Abandon && f.Request.Withdrawal.Deletions == nil && isMoreThanOneElection(b) {
 		p.Notes = append(p.Notes, "this also ends: "+b.What+". Its earlier batches stay, and so does any new order of replicas; kstate elect restore undoes a balance or a drain")
 	}
 	balances, _ := snap.Config.Settings.Switch(config.AutoRebalance)
@@ -46,8 +58,11 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	if n := imbalanced(whole); balances && n > 0 && !stoppable {
 		p.warnOf(sideEffect, "%s", balancerWarning(n))
 	}
-	if c.Abandon {
-		describeAbandonment(p, f.Request, c.Prevent)
+	for _, r := range slices.Backward(requests) {
+		describeAbandonment(p, r, c.Prevent)
+	}
+	if r := f.Request; requests != nil && r != nil && !slices.Contains(requests, r) {
+		p.Notes = append(p.Notes, "this does not withdraw "+r.What)
 	}
 	p.rankWarnings()
 	return &p.Plan
@@ -90,26 +105,69 @@ func describeAbandonment(p *Plan, r *model.HeldRequest, prevent bool) {
 	p.Outcome = strings.Join(strings.Fields(fmt.Sprint(r.Done, " ", r.Returns, " ", repeats, " ", p.Outcome)), " ")
 }
 
-// abandoned ends a change whose request the operator has withdrawn.
-type abandoned struct{}
+// Abandonment is an attempt to withdraw the requests of some changes. As an error, it is why their batches stop.
+type Abandonment struct {
+	once      sync.Once
+	settled   chan struct{}
+	confirmed bool // is set before settled is closed
+}
 
-func (abandoned) Error() string { return "you have withdrawn the request" }
+func (*Abandonment) Error() string {
+	return "stopped, but it is not known whether the request was withdrawn"
+}
 
-// Abandon ends the dashboard's changes whose requests are about to be withdrawn.
-func (a *Administrator) Abandon(w model.Withdrawal) {
-	if b := a.running.Load(); b != nil && w.Deletions == nil {
-		b.stop(abandoned{})
+// Settle says whether ZooKeeper has confirmed the withdrawal. Only the first call counts.
+func (x *Abandonment) Settle(confirmed bool) {
+	x.once.Do(func() {
+		x.confirmed = confirmed
+		close(x.settled)
+	})
+}
+
+// await returns what Settle is told.
+func (x *Abandonment) await() (confirmed bool) {
+	<-x.settled
+	return x.confirmed
+}
+
+// progress returns nil if there is no attempt, or if it has failed: the znodes then show what becomes of the change.
+func (x *Abandonment) progress() *Progress {
+	if x == nil {
+		return nil
 	}
-	topics := slices.Clone(w.Deletions)
+	select {
+	case <-x.settled:
+	default:
+		return &Progress{State: "withdrawing", Text: "ZooKeeper has not confirmed that yet"}
+	}
+	if !x.confirmed {
+		return nil
+	}
+	return &Progress{State: "abandoned", Result: Refused, Text: "the request is withdrawn"}
+}
+
+// Abandon is called before requests are withdrawn. The dashboard's changes that have made them wait for the result,
+// which the caller must settle.
+func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
+	x := &Abandonment{settled: make(chan struct{})}
+	if b := a.running.Load(); b != nil && stopsBatches {
+		b.stop(x)
+	}
+	var moved []string
 	for _, r := range w.Reassignments {
-		topics = append(topics, r.Topic)
+		moved = append(moved, r.Topic)
 	}
 	for key := range a.open.Range {
 		op := key.(*Operation)
+		topics := moved
+		if op.plan.Erases {
+			topics = w.Deletions
+		}
 		if slices.ContainsFunc(op.plan.Topics, func(topic string) bool { return slices.Contains(topics, topic) }) {
-			op.abandoned.Store(true)
+			op.abandonment.Store(x)
 		}
 	}
+	return x
 }
 
 // ElectsUncleanly reports whether a change of leaders is under way that has an unclean election.

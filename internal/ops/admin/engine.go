@@ -25,6 +25,10 @@ type Engine interface {
 	TakeOver(from int32)
 	// Ask waits for the answer to a request, however long the controller is paused.
 	Ask(context.Context, model.Request) (model.Response, error)
+	// AnnounceWrite names the znodes that a plan is about to create, and when that was made. An error forbids the write.
+	AnnounceWrite(ctx context.Context, created []string, planned time.Time) error
+	// RetractWrite follows if nothing was written.
+	RetractWrite(created []string)
 }
 
 // viaEngine names the Engine in plans.
@@ -40,6 +44,36 @@ func (a *Administrator) checkEngine(p *Plan) error {
 		p.Check("the controller has nothing urgent to do", false, urgent+", and the paused controller has not handled that yet: let it continue first")
 	}
 	return err
+}
+
+// execute writes the plan. An Engine hears of that first, because ZooKeeper does not show who has made a request.
+func (c *Operation) execute(ctx context.Context) error {
+	a := c.a
+	if a.Engine == nil {
+		return Execute(ctx, a.Conn, c.plan, a.Audit, a.linkTimeout)
+	}
+	var created []string
+	for i := range c.plan.Writes {
+		if op := &c.plan.Writes[i].Op; op.Kind == model.OpCreate {
+			created = append(created, op.Path)
+		}
+	}
+	err := a.Engine.AnnounceWrite(ctx, created, c.planned)
+	if err == nil {
+		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.linkTimeout)
+	} else {
+		err = fmt.Errorf("nothing was written: %w", err)
+	}
+	if !mayHaveWritten(err) {
+		a.Engine.RetractWrite(created)
+	}
+	return err
+}
+
+// AwaitWrites returns when the writes that have begun are over.
+func (a *Administrator) AwaitWrites() {
+	a.writing.Lock()
+	defer a.writing.Unlock()
 }
 
 // stepTimeout is how long the dashboard waits for a step of a batch. The operator may step through it.

@@ -24,8 +24,16 @@ func (e *WriteError) Error() string {
 	return fmt.Sprintf("%s: %s: %s", e.Op.String(), e.Code, e.Why)
 }
 
+var errUnrecorded = errors.New("it was written, but its outcome could not be recorded")
+
+// mayHaveWritten takes an error of Execute, or nil.
+func mayHaveWritten(err error) bool {
+	failure, hasFailed := errors.AsType[*WriteError](err)
+	return err == nil || errors.Is(err, errUnrecorded) || (hasFailed && failure.Unknown)
+}
+
 // Execute records a plan, then writes it once, in one transaction. If it returns an error,
-// nothing was written, unless the error is a *WriteError with Unknown set. The Conn's gate
+// nothing was written, unless mayHaveWritten says otherwise. The Conn's gate
 // is zkwatch.Admin. If the response is lost, it reads what was written; for that it waits until
 // the connection returns, ctx ends, or a timeout other than 0 is over.
 func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeout time.Duration) error {
@@ -42,7 +50,7 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 		outcome = err.Error()
 	}
 	if failed := log.Outcome(&p.Plan, session, outcome); failed != nil && err == nil {
-		err = fmt.Errorf("it was written, but its outcome could not be recorded: %w", failed)
+		err = fmt.Errorf("%w: %w", errUnrecorded, failed)
 	}
 	return err
 }

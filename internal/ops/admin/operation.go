@@ -33,7 +33,7 @@ type Operation struct {
 	follower Follower
 	running  *background // of its batches, after Write
 
-	abandoned atomic.Bool // see Administrator.Abandon
+	abandonment atomic.Pointer[Abandonment] // see Administrator.Abandon
 }
 
 // RunOptions says how to carry out a change by a command.
@@ -217,7 +217,7 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 	if c.ask == nil {
 		c.a.writing.RLock()
 		defer c.a.writing.RUnlock()
-		err := Execute(ctx, c.a.Conn, c.plan, c.a.Audit, c.a.linkTimeout)
+		err := c.execute(ctx)
 		if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 			err = source.Unknown(err)
 		}
@@ -251,9 +251,9 @@ func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model
 	if c.follower == nil {
 		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has answered"}, true
 	}
-	o := Progress{State: "abandoned", Result: Refused, Text: abandoned{}.Error()}
-	if !c.abandoned.Load() {
-		o = c.follower.Look(s, now)
+	o := c.abandonment.Load().progress()
+	if o == nil {
+		o = new(c.follower.Look(s, now))
 	}
 	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: o.State + ": " + o.Text}
 	switch o.Result {
