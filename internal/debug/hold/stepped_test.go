@@ -1,0 +1,78 @@
+package hold_test
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+func steppedUpTo(t *testing.T, next string) *rig {
+	r := newRig(t)
+	r.OperatorWrites([]string{model.DeleteTopicPath("t")}, true)
+	r.put(model.DeleteTopicPath("t"), nil)
+	r.holdAt(next)
+	return r
+}
+
+func TestSteppedDeletionIsAbandonedWithoutAKey(t *testing.T) {
+	for _, next := range []string{"begin TopicDeletion", stateWrite, beforeLogsGo} {
+		for _, exit := range []hold.Exit{hold.Unattended, hold.ByResigning} {
+			r := steppedUpTo(t, next)
+			r.end(exit)
+			r.wantState(1, 1, 2, 3)
+			r.wantTold("the deletion of t is abandoned, because", "every record stays")
+		}
+	}
+}
+
+func TestSteppedDeletionNeedsAKeyForEachErasure(t *testing.T) {
+	r := steppedUpTo(t, "move partition")
+	r.PermitErasure() // too early to count
+	for _, next := range []string{"move partition t-0 OfflinePartition -> NonExistentPartition", beforeLogsGo} {
+		r.holdAt(next)
+		if !r.NeedsKey(false) {
+			t.Errorf("%s needs no key", next)
+		}
+		r.PermitErasure()
+		if r.NeedsKey(true) {
+			t.Errorf("%s needs a second key", next)
+		}
+	}
+}
+
+func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
+	for _, c := range []struct {
+		lostBefore, told string
+		abandoned        bool
+	}{
+		{"call delete /admin/delete_topics/t", "so t may be deleted", false},
+		{stateWrite, "The ISRs of t may stay shrunken", true},
+	} {
+		r := steppedUpTo(t, beforeLogsGo)
+		r.Release(hold.Unattended)
+		r.holdAt(c.lostBefore)
+		r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
+		r.put(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
+		r.run()
+		r.wantTold(c.told)
+		if o := r.outcome; o.Abandoned != c.abandoned || strings.Contains(o.Text, "is abandoned") != c.abandoned {
+			t.Errorf("before %s: %+v", c.lostBefore, o)
+		}
+	}
+}
+
+func TestAbandoningAnElectionSparesACancellation(t *testing.T) {
+	r := newRig(t)
+	r.move(1, 2, 4)
+	r.run()
+	r.ask(2, &model.ElectLeaders{Type: model.PreferredElection})
+	r.ask(3, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Cancel: true}}})
+	r.holdAt("begin ReplicaLeaderElection")
+	r.abandon()
+	r.wantReplicas(2, 1, 3)
+	if results := r.answer(2).(*model.ElectLeadersResponse).Results; results[0].Error != model.ErrPolicyViolation {
+		t.Errorf("the election is answered with %+v", results)
+	}
+}
