@@ -54,9 +54,10 @@ type dashboard struct {
 
 	// What the operator is doing.
 	dialogs       dialogStack
-	handlingEnter bool        // set while a dialog handles enter; a change then gets a question, which takes a "y"
-	prompt        *input      // the filter being edited, or nil
-	steps         stepQueue   // keys that single-step the controller, and have had no result yet
+	handlingEnter bool      // set while a dialog handles enter; a change then gets a question, which takes a "y"
+	prompt        *input    // the filter being edited, or nil
+	steps         stepQueue // keys that single-step the controller, and have had no result yet
+	keyRhythm     keyRhythm
 	pausedForStep bool        // the last pause came from s in a question, and not from a key of its own
 	stepSize      model.Grain // how far ← and → step
 	demo          *demoRun    // the guided demo in progress, or nil

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"time"
+
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
@@ -15,6 +17,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.notices.dismiss()
 	d.dialogs.forgetSubmitted()
 	d.extendPause()
+	d.keyRhythm.pressed(k.String(), time.Now())
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
 	d.seenDrop = d.frame.Present().Dropped
 	switch s := k.String(); {

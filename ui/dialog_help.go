@@ -41,8 +41,10 @@ var (
 		{"q", "quit"},
 	}}
 	stepHelp = helpGroup{"Step", []helpEntry{
-		{"space", "pause or continue"},
-		{"← →", "step back or forward"},
+		{"space", "pause or continue; c continues"},
+		{"→ l", "step forward; in Step also s n"},
+		{"← h", "step back"},
+		{"Q", "abandon what is being stepped"},
 		{"u", "change the size of a step"},
 		{"*", "set a breakpoint"},
 		{"L", "try things on a copy"},
@@ -115,7 +117,7 @@ func keyLines(d *dashboard) []line {
 			lines = append(lines, right)
 		}
 	}
-	return append(lines, line{{plain, "The palette ("}, {keyName, ":"}, {plain, ") has all other commands, each with its key."}})
+	return append(lines, line{{plain, "The palette ("}, {keyName, ":"}, {plain, ") has all other commands, with their keys."}})
 }
 
 func symbolLines() (lines []line) {

@@ -8,20 +8,20 @@ import (
 	"kstate/model"
 )
 
-func TestTheHelpHasTwentyKeysAndFits(t *testing.T) {
+func TestTheHelpIsShortAndFits(t *testing.T) {
 	s, n := newScreen(labFrame(), 80, 24).typed("4"), 0
 	for _, g := range []helpGroup{lookHelp, anywhereHelp, stepHelp, changeHelp} {
 		for _, entry := range g.keys {
 			n++
 			for name := range strings.FieldsSeq(strings.ReplaceAll(entry.keys, "-", " ")) {
-				if !slices.ContainsFunc(s.keys, func(b binding) bool { return shownKey(b.Keys()[0]) == name }) {
+				if !slices.ContainsFunc(s.keys, func(b binding) bool { return slices.Contains(strings.Fields(b.Help().Key), name) }) {
 					t.Errorf("the help names %s, which is no key", name)
 				}
 			}
 		}
 	}
 	text := s.typed("?").text()
-	if holds(t, "the help", text, "The palette (:) has all other commands"); n != 20 || strings.Contains(text, "more lines") {
+	if holds(t, "the help", text, "The palette (:) has all other commands"); n != 22 || strings.Contains(text, "more lines") {
 		t.Errorf("%d keys:\n%s", n, text)
 	}
 	holds(t, "the filters", s.typed("esc", "2", "?", "right").text(), "[Filters]", "field:value")

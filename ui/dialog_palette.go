@@ -76,6 +76,12 @@ func newPalette(d *dashboard) dialog {
 	for i := range d.keys {
 		addKey(&d.keys[i])
 	}
+	noKey := canvas.Pad("", helpKey)
+	for _, s := range namedSteps {
+		name := sizeName(s.grain)
+		add("next "+name, noKey+"step to the next "+s.means, cannotStepForward(d), func(d *dashboard) { d.stepForward(s.grain) })
+		add("last "+name, noKey+"go back to the last "+name, "", func(d *dashboard) { d.stepBack(s.grain) })
+	}
 	for _, b := range d.frame.Brokers {
 		p.all = append(p.all, subjectItem(brokerSubject(b.ID)))
 	}

@@ -167,7 +167,7 @@ func TestAdminKeys(t *testing.T) {
 			t.Errorf("%s mode: M gives %#v", f.Mode, s.commands)
 		}
 	}
-	s := newScreen(adminFrame(), 80, 24).typed("space", "e", "K", "X")
+	s := newScreen(adminFrame(), 80, 24).typed("space", "right", "K", "X")
 	if len(s.commands) != 0 || s.dialogs.len() != 0 || !strings.Contains(s.text(), "works only in the lab") {
 		t.Errorf("admin mode takes keys of the lab: %#v\n%s", s.commands, s.text())
 	}

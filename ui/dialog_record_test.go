@@ -125,7 +125,7 @@ func TestStepDetail(t *testing.T) {
 	}
 	s.setFrame(paused())
 	// It is stepped from there, and shows the next one.
-	if s.typed("t"); len(s.commands) != 1 || s.commands[0] != (model.StepBy{Grain: model.TransitionGrain, Position: 4711}) {
+	if s.typed("right"); len(s.commands) != 1 || s.commands[0] != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	next := paused()
@@ -135,7 +135,7 @@ func TestStepDetail(t *testing.T) {
 		t.Errorf("the next step is not shown:\n%s", text)
 	}
 	s.setFrame(labFrame())
-	if s.typed("t"); len(s.commands) != 1 || !strings.Contains(s.text(), "None: the controller") || !strings.Contains(s.text(), "the controller is running") {
+	if s.typed("right"); len(s.commands) != 1 || !strings.Contains(s.text(), "None: the controller") || !strings.Contains(s.text(), "the controller is running") {
 		t.Errorf("without a step, commands %v:\n%s", s.commands, s.text())
 	}
 	if s.typed("esc"); s.dialogs.len() != 0 {

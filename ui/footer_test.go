@@ -108,7 +108,7 @@ func TestObserveCannotHold(t *testing.T) {
 	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "\n STALE ") {
 		t.Errorf("observe mode looks like a controller of one's own:\n%s", text)
 	}
-	s.typed("space", "c", "e", "t")
+	s.typed("space", "c", "right")
 	if len(s.commands) != 0 {
 		t.Errorf("commands %v", s.commands)
 	}

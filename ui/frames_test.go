@@ -285,12 +285,16 @@ func (s *screen) turnTo(name string) {
 }
 
 // typed presses keys, types a text that begins with a single quote, and turns to a page whose name
-// follows ">". It draws the screen after each key, as the program does.
+// follows ">". A text after a colon is a command of the palette. It draws the screen after each key, as the program does.
 func (s *screen) typed(keys ...string) *screen {
 	for _, k := range keys {
 		s.draw()
 		if name, ok := strings.CutPrefix(k, ">"); ok && name != "" {
 			s.turnTo(name)
+			continue
+		}
+		if command, ok := strings.CutPrefix(k, ":"); ok && command != "" {
+			s.typed(":", "'"+command, "enter")
 			continue
 		}
 		if text, ok := strings.CutPrefix(k, "'"); ok {

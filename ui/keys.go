@@ -69,6 +69,7 @@ func keysIn(v view, common []binding) []binding {
 		} else {
 			all[i] = own
 		}
+		all = slices.DeleteFunc(all, func(b binding) bool { return slices.Contains(own.Keys()[1:], b.Keys()[0]) })
 	}
 	return all
 }

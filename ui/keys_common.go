@@ -28,52 +28,31 @@ func keyTable(d *dashboard) []binding {
 	return all
 }
 
-// grainKeys step forwards, and shifted backwards.
-var grainKeys = []struct {
-	grain              model.Grain
-	name, key, shifted string
-	what               string
-}{
-	{model.EventGrain, "event", "e", "E", "event"},
-	{model.BatchGrain, "batch", "b", "B", "batch: where requests to brokers are collected or sent"},
-	{model.EffectGrain, "phase", "p", "P", "phase: what goes to one state together, with its writes and requests"},
-	{model.TransitionGrain, "transition", "t", "T", "transition"},
-	{model.IOGrain, "call", "i", "I", "call: every read, write and request"},
-	{model.NoteGrain, "note", ",", "<", "note: a log line, a mark or an election"},
-}
-
 func runKeys() []binding {
-	keys := []binding{
+	return []binding{
 		{Binding: bind("pause", "space"), does: "pause or continue", footer: stepping, label: holdLabel, disabled: cannotHold, run: (*dashboard).togglePause},
 		{Binding: bind("continue", "c"), does: "continue", disabled: isRunning, run: sends(model.Continue{})},
-	}
-	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name, g.key), does: "go to the next " + g.what, steps: true, disabled: cannotStepForward,
-			run: func(d *dashboard) { d.stepForward(g.grain) }})
-	}
-	return append(keys, sizeKey, abandonKey,
-		binding{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: sends(model.ChangePace{Slower: true})},
-		binding{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: sends(model.ChangePace{})},
-		binding{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
+		sizeKey, abandonKey,
+		{Binding: bind("slower", "-"), does: "run slower: 20, 5, 2 or 1 transitions a second", disabled: cannotHold, run: sends(model.ChangePace{Slower: true})},
+		{Binding: bind("faster", "+"), does: "run faster", footer: changing, disabled: cannotHold, idle: func(d *dashboard) bool { return d.frame.Pace == 0 }, run: sends(model.ChangePace{})},
+		{Binding: bind("breakpoints", "*"), does: "set or list breakpoints: on the selected state, edge, row, znode or finding, or on any condition",
 			run: open(newBreakpoints)},
-		binding{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
+		{Binding: bind("fault", "F"), does: "inject a fault: an error, a lost request, an expired session, a response held back or dropped, ...; or remove one",
 			disabled: noFaults, run: open(breakMenuAt(faultsPage))},
-		binding{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
-			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)})
+		{Binding: bind("until", "U"), does: "run until a step contains some text: sets a breakpoint, and continues",
+			disabled: func(d *dashboard) string { return cmp.Or(inPast(d), cannotHold(d)) }, run: open(newUntil)},
+	}
 }
 
-func pastKeys() (keys []binding) {
-	for _, g := range grainKeys {
-		keys = append(keys, binding{Binding: bind(g.name+" back", g.shifted), does: "go back to the last " + g.name, steps: true,
-			run: func(d *dashboard) { d.stepBack(g.grain) }})
-	}
-	return append(keys,
-		binding{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
+func pastKeys() []binding {
+	return []binding{
+		{Binding: bind("look back", "["), does: "go back to the last stop: a pause or a breakpoint; without breakpoints, also the end of an event",
 			run: sends(model.Travel{Grain: model.StopGrain, Back: true})},
-		binding{Binding: bind("next stop", "]"), does: "go on to the next stop", run: sends(model.Travel{Grain: model.StopGrain})},
-		binding{Binding: bind("go to a time", "@"), does: "go to a time", run: open(newGoToTime)},
-		binding{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping,
-			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: sends(model.LookAt{Record: model.Now})})
+		{Binding: bind("next stop", "]"), does: "go on to the next stop", run: sends(model.Travel{Grain: model.StopGrain})},
+		{Binding: bind("go to a time", "@"), does: "go to a time", run: open(newGoToTime)},
+		{Binding: bind("now", "."), does: "return to now; in a replay, go to its end", footer: stepping,
+			idle: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() }, run: sends(model.LookAt{Record: model.Now})},
+	}
 }
 
 func holdLabel(d *dashboard) string {

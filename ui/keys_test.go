@@ -47,10 +47,10 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"space pauses", running, []string{"space"}, model.Pause{}},
 		{"space continues", paused(), []string{"space"}, model.Continue{}},
 		{"c", paused(), []string{"c"}, model.Continue{}},
-		{"e", paused(), []string{"e"}, model.StepBy{Grain: model.EventGrain, Position: 4711}},
-		{"b", paused(), []string{"b"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
-		{"t", paused(), []string{"t"}, model.StepBy{Grain: model.TransitionGrain, Position: 4711}},
-		{"i", paused(), []string{"i"}, model.StepBy{Grain: model.IOGrain, Position: 4711}},
+		{":next event", paused(), []string{":next event"}, model.StepBy{Grain: model.EventGrain, Position: 4711}},
+		{":next batch", paused(), []string{":next batch"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
+		{":next transition", paused(), []string{":next transition"}, model.StepBy{Grain: model.TransitionGrain, Position: 4711}},
+		{":next call", paused(), []string{":next call"}, model.StepBy{Grain: model.IOGrain, Position: 4711}},
 		{"kill the chosen broker", running, []string{"3", "down", "K", "y"}, model.KillBroker{Broker: 2}},
 		{"kill a typed broker", running, []string{"K", "'3", "enter", "y"}, model.KillBroker{Broker: 3}},
 		{"start the broker that is down", offlineFrame(), []string{"S", "y"}, model.StartBroker{Broker: 2}},
@@ -238,11 +238,11 @@ func TestSuspendAndRedraw(t *testing.T) {
 
 // A step names the position that the operator saw, even if frames come fast.
 func TestStepCarriesThePositionSeen(t *testing.T) {
-	s := newScreen(paused(), 80, 24).typed("t")
+	s := newScreen(paused(), 80, 24).typed(":next transition")
 	next := paused()
 	next.Position = 4712
 	s.setFrame(next)
-	s.typed("t")
+	s.typed(":next transition")
 	if s.commands[0].(model.StepBy).Position != 4711 || s.commands[1].(model.StepBy).Position != 4712 {
 		t.Errorf("commands %#v", s.commands)
 	}

@@ -178,7 +178,7 @@ func eventDeletes(f *model.Frame) bool {
 	if begin, ok := f.At.(*model.Begin); ok {
 		event = &begin.Event
 	}
-	if event == nil || deletionOff(f) {
+	if event == nil || deletionOff(f) || f.Mode == model.ControlMode { // there, every step stops before it erases
 		return false
 	}
 	_, deletion := event.Event.(*model.TopicDeletion)

@@ -130,9 +130,9 @@ func TestRunDrawsAndGivesCommands(t *testing.T) {
 	r := start(t, context.Background())
 	r.send(paused())
 	r.drawn("Needs attention", "NonExistent")
-	r.press("t")
-	if c := r.command(); c != (model.StepBy{Grain: model.TransitionGrain, Position: 4711}) {
-		t.Errorf("t gives %#v", c)
+	r.press("l")
+	if c := r.command(); c != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
+		t.Errorf("l gives %#v", c)
 	}
 	r.press("\x1b[200~K1\r\x1b[201~") // a paste
 	r.press("\x1b[<0;20;1M")          // a click on the second tab

@@ -35,16 +35,35 @@ func (d *dashboard) stepsWholePhases() bool {
 	return d.stepSize == model.EffectGrain || d.stepSize == model.EventGrain
 }
 
+// forwardKeys take the next step. debuggerKeys do so in the Step view, as in gdb; elsewhere they belong to the lists.
+var (
+	forwardKeys  = []string{"right", "l"}
+	debuggerKeys = []string{"s", "n"}
+)
+
 // stepKeys returns the bindings of ← and →, for the views that have no other use for these keys. A disabled
 // key is refused with a reason. An idle one works, but is not worth a place in the footer.
-func stepKeys() []binding {
+func stepKeys(alsoForward ...string) []binding {
 	return []binding{
-		{Binding: bind("step", "right", "l"), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
+		{Binding: bind("step", slices.Concat(forwardKeys, alsoForward)...), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
 			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.isStill(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
 		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepSize) }},
 	}
+}
+
+// namedSteps are the palette's steps of a fixed size. They have no keys, so that no slip of a finger takes a step.
+var namedSteps = []struct {
+	grain model.Grain
+	means string
+}{
+	{model.EventGrain, "event"},
+	{model.BatchGrain, "batch: where requests to brokers are collected or sent"},
+	{model.EffectGrain, "phase: what goes to one state together, with its writes and requests"},
+	{model.TransitionGrain, "transition"},
+	{model.IOGrain, "call: every read, write and request"},
+	{model.NoteGrain, "note: a log line, a mark or an election"},
 }
 
 var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", run: (*dashboard).cycleStepSize}
@@ -115,6 +134,8 @@ func (d *dashboard) stepForward(g model.Grain) {
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
 		q.removeBackStep()
 		d.travel(g, false)
+	case f.Erases && d.keyRhythm.isHurried():
+		d.notify(model.Warn, "key ignored: wait, and press it again")
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)
@@ -142,7 +163,7 @@ func (d *dashboard) expectsStep() bool {
 	return d.steps.hasInFlight() || waitsForZooKeeper || d.inAct(brokerDies)
 }
 
-// adoptStepSize makes g the step size if it is one of stepSizes. Some keys step by a fixed size, and the screen
+// adoptStepSize makes g the step size if it is one of stepSizes. The palette steps by a fixed size, and the screen
 // should describe steps of the size that was used last.
 func (d *dashboard) adoptStepSize(g model.Grain) {
 	if slices.Contains(stepSizes, g) {

@@ -26,19 +26,19 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 	o.play("idle|space|~PAUSED|D|'orders|enter|y|before PAUSED begin")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "call set /brokers/topics/orders/partitions/0/state", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
-		o.play("p|" + nextIs("PAUSED", phase))
+		o.play(":next phase|" + nextIs("PAUSED", phase))
 	}
 	for _, phase := range slices.Backward(phases[:5]) {
-		o.play("P|" + nextIs("PAST", phase))
+		o.play(":last phase|" + nextIs("PAST", phase))
 	}
 	if o.frame.View.PartitionCounts[model.OnlinePartition] != 3 {
 		t.Errorf("before the first phase: %v", o.frame.View.PartitionCounts)
 	}
-	for _, x := range [][2]string{{"t", "orders-1 Online"}, {"T", "orders-0 Online"}, {"B", "open batch"}, {"<", "log "}, {"E", "begin TopicDeletion"}, {"i", "call children"},
-		{"I", "begin"}, {",", "brought the topics|<|~ PAST"}} {
+	for _, x := range [][2]string{{":next transition", "orders-1 Online"}, {":last transition", "orders-0 Online"}, {":last batch", "open batch"}, {":last note", "log "}, {":last event", "begin TopicDeletion"}, {":next call", "call children"},
+		{":last call", "begin"}, {":next note", "brought the topics|:last note|~ PAST"}} {
 		o.play(x[0] + "|" + nextIs("PAST", x[1]))
 	}
-	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|P|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "call set") + "|]|" + nextIs("PAST", "Started"))
+	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|:last phase|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "call set") + "|]|" + nextIs("PAST", "Started"))
 	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
 	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
@@ -87,7 +87,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 		o := newOperator(t, s)
 		o.play(`~1 broker down|3|*|enter|~\*1`)
 		live.Session().Do(model.StartBroker{Broker: 3})
-		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|i|~3 +up")
+		o.play(nextIs("PAST", "/brokers/ids/3") + "|~1 broker down|:next call|~3 +up")
 		return nil
 	})
 	if err != nil {

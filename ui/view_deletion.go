@@ -45,7 +45,7 @@ func (s queueSource) last() (string, bool)           { return s.topics.Last() }
 func (s queueSource) after(k string) (string, bool)  { return s.topics.After(k) }
 func (s queueSource) before(k string) (string, bool) { return s.topics.Before(k) }
 
-func (l *deletionList) keys() []binding { return stepKeys() }
+func (l *deletionList) keys() []binding { return stepKeys(debuggerKeys...) }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
 	if r, ok := l.current(f); ok {

@@ -21,7 +21,7 @@ type graphs struct {
 }
 
 func (g *graphs) keys() []binding {
-	return append(stepKeys(),
+	return append(stepKeys(debuggerKeys...),
 		binding{Binding: bind("details", "enter"), does: "open the next step, or list the partitions of an election, or the members of the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
 		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})

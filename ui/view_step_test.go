@@ -104,7 +104,7 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	for _, shown := range steps {
 		o.play("right|~" + shown)
 	}
-	o.play("right|~6 of 9 +waits for broker 3 +.*1 retry +fix: start broker 3.*Now +orders waits for broker 3; f starts it.|p|~PAUSED  orders waits for broker 3; f starts it")
+	o.play("right|~6 of 9 +waits for broker 3 +.*1 retry +fix: start broker 3.*Now +orders waits for broker 3; f starts it.|right|~PAUSED  orders waits for broker 3; f starts it")
 	for i := len(steps) - 1; i >= 0; i-- {
 		o.play("left|~" + steps[i] + ".* PAST ")
 	}

@@ -54,7 +54,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	p.await(testTimeout, "that it is paused", holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)
 	p.await(testTimeout, "the event, held", holding("next: Handle the event: the list of deletions changed"))
-	p.keys("b")
+	p.keys("Right")
 	p.await(testTimeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("it did not hold: %v", code)

@@ -150,11 +150,11 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 		}
 		if strings.Contains(text, "next: ") && text != seen {
 			seen = text
-			p.keys("e")
+			p.keys("Right")
 		}
 		return false
 	})
-	p.keys("b")
+	p.keys("Right")
 	p.await(testTimeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
 	stopped := time.Now()
 	if there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("held")); err != nil || !there {
