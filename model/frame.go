@@ -432,6 +432,8 @@ type Frame struct {
 	ContinuedBecause string
 	// Urgent is what waits behind a pause while clients suffer, such as "broker 2 is down"; empty if nothing does.
 	Urgent string
+	// ClientWaits reports that another client's request cuts a pause short, so that only a step extends it.
+	ClientWaits bool
 	// DropsStep tells that at ContinuesAt the held step is dropped, not taken.
 	DropsStep bool
 	// Stepped are the deletions that the operator steps in control mode, or nil. Only a key deletes their logs, and any

@@ -19,7 +19,7 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.extendPause()
 	d.keyRhythm.pressed(k.String(), time.Now())
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
-	d.seenDrop = d.frame.Present().Dropped
+	d.noteDropSeen()
 	switch s := k.String(); {
 	case s == "ctrl+c" && (d.prompt == nil || d.tooSmall()): // in a visible prompt, ctrl+c only clears the filter
 		d.interrupt()

@@ -51,11 +51,14 @@ const frameWidth = 4 // border and margin on both sides
 func drawDialog(screen area, d *dashboard, g dialog) {
 	d.canvas.ForgetTargets() // no click reaches what is behind it
 	a, top, foot := screen.Sub(0, 2, screen.W, screen.H-3), screen.Sub(0, 0, screen.W, 1), screen.Below(screen.H-1)
+	countdown := d.countdown()
+	countdownWidth := canvas.Width(countdown.Text)
 	if w, h := g.size(d); w == wholeScreen {
 		for _, part := range []area{top, a, foot} {
 			part.Clear()
 		}
 		top.PutLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
+		top.Put(top.W-countdownWidth, 0, countdown.Style, countdown.Text)
 		if g == d.dialogs.top() {
 			drawKeyRow(foot.Sub(1, 0, foot.W-2, 1), g.keys(d))
 		}
@@ -65,13 +68,14 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		}
 		d.front = a
 	} else {
-		w = max(w, canvas.Width(g.title())+2, keysWidth(g.keys(d))+2)
+		w = max(w, canvas.Width(g.title())+2+countdownWidth, keysWidth(g.keys(d))+2)
 		w, h = min(w+frameWidth, a.W), min(h+2, a.H)
 		x, y := (a.W-w)/2, (a.H-h)/2
 		top.Dim()
 		a.Dim()
 		a.Sub(0, y, a.W, h).Clear() // scraps of words beside a border are hard to read
 		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(g.keys(d)))
+		a.Put(x+w-2-countdownWidth, y, countdown.Style, countdown.Text)
 	}
 	g.draw(d.front, d)
 }

@@ -14,6 +14,7 @@ import (
 type dropConsent struct {
 	*consent
 	prevention bool // the request has one, which tab turns on and off
+	hasOther   bool // another request is held, which tab abandons beside the stepped deletions
 	previewed  bool // the plan has been asked for
 }
 
@@ -22,16 +23,23 @@ func newDropConsent(d *dashboard, c model.DropStep) *dropConsent {
 	r := d.frame.Request
 	prevention := c.Abandon && r != nil && r.Prevention != ""
 	c.Position, c.Prevent = d.frame.Position, c.Prevent && prevention
-	return &dropConsent{consent: newConsent(d, c), prevention: prevention}
+	hasOther := !c.Abandon && d.frame.Stepped != nil && holdsAnotherRequest(d.frame)
+	return &dropConsent{consent: newConsent(d, c), prevention: prevention, hasOther: hasOther}
 }
 
 func (c *dropConsent) drop() model.DropStep { return c.command.(model.DropStep) }
 
 func (c *dropConsent) follow(d *dashboard) {
 	f, drop := d.frame, c.drop()
-	if f.Position != drop.Position || drop.Abandon && cannotAbandon(d) != "" || !drop.Abandon && !mustDrop(f) {
+	isPossible := mustDrop(f) || (f.Stepped != nil && f.Run == model.Paused)
+	if drop.Abandon {
+		isPossible = cannotAbandon(d) == ""
+	}
+	if f.Position != drop.Position || !isPossible {
 		d.applyOutcome(c.cancel())
-		d.notify(model.Warn, "too late: the held step has changed")
+		if f.ContinuedAt == 0 { // otherwise the controller says what has become of the step
+			d.notify(model.Warn, "too late: the held step has changed")
+		}
 		return
 	}
 	if !c.previewed {
@@ -47,10 +55,18 @@ func (c *dropConsent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	if k.String() != "tab" {
 		return c.consent.press(d, k)
 	}
-	if drop := c.drop(); c.prevention {
+	drop := c.drop()
+	switch {
+	case c.hasOther:
+		drop.Abandon = !drop.Abandon
+		drop.Prevent = drop.Abandon
+	case c.prevention:
 		drop.Prevent = !drop.Prevent
-		c.command, c.plan, c.previewed, c.sight = drop, nil, false, sight{}
+	default:
+		return outcome{}
 	}
+	c.consent = newConsent(d, drop)
+	c.previewed = false
 	return outcome{}
 }
 
@@ -59,6 +75,10 @@ func (c *dropConsent) keys(d *dashboard) []key.Help {
 	tab := slices.IndexFunc(keys, func(k key.Help) bool { return k.Key == "tab" })
 	switch {
 	case tab < 0:
+	case c.hasOther && c.drop().Abandon:
+		keys[tab].Desc = "abandon only yours"
+	case c.hasOther:
+		keys[tab].Desc = "abandon both"
 	case !c.prevention:
 		keys = slices.Delete(keys, tab, tab+1)
 	case c.drop().Prevent:

@@ -282,6 +282,10 @@ func fixOutcome(d *dashboard, key string, x *model.Fix) outcome {
 		o.command = nil
 		o.then = open(func(d *dashboard) dialog { return previewOf(d, c) })
 	}
+	if drop, ok := c.(model.DropStep); ok && d.frame.Stepped != nil { // its dialog says that this abandons them
+		o.command = nil
+		o.then = func(d *dashboard) { d.askToDrop(drop) }
+	}
 	o.stillValid = func(d *dashboard) bool {
 		now := d.frame.Attention.Find(key)
 		if key == "" {

@@ -38,6 +38,7 @@ var (
 	anywhereHelp = helpGroup{"Anywhere", []helpEntry{
 		{":", "search all commands"},
 		{"x", "demos and scenarios"},
+		{"L", "try things on a copy"},
 		{"q", "quit"},
 	}}
 	stepHelp = helpGroup{"Step", []helpEntry{
@@ -47,7 +48,6 @@ var (
 		{"Q", "abandon what is being stepped"},
 		{"u", "change the size of a step"},
 		{"*", "set a breakpoint"},
-		{"L", "try things on a copy"},
 	}}
 	changeHelp = helpGroup{"Change", []helpEntry{
 		{"V", "elect or balance leaders"},

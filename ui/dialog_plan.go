@@ -352,7 +352,7 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case c.typed.value() == c.plan.Confirm, c.typed.value() == c.name():
 		c.named = true
 		if !c.choiceFollows(d) {
-			return c.agree(d, c.answer)
+			return c.agree(d, c.answerByName(d))
 		}
 	default:
 		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).Text()
@@ -363,9 +363,17 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 // offersStep reports whether s is an answer. After y in a preview, it is not asked again.
 func (c *consent) offersStep(d *dashboard) bool { return c.answer != atOnce && d.offersStep(c.command) }
 
-// choiceFollows reports whether s or y must follow the name. A paused controller can only be stepped.
+// answerByName is the answer that typing the name gives. A paused controller can only be stepped.
+func (c *consent) answerByName(d *dashboard) answer {
+	if c.offersStep(d) && d.frame.Run == model.Paused {
+		return stepByStep
+	}
+	return c.answer
+}
+
+// choiceFollows reports whether s or y must follow the name.
 func (c *consent) choiceFollows(d *dashboard) bool {
-	return c.answer == notAnswered && c.offersStep(d) && d.frame.Run != model.Paused
+	return c.answerByName(d) == notAnswered && c.offersStep(d)
 }
 
 // answered takes y or s, unless the key was typed ahead.
@@ -411,9 +419,6 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 		o.close = 1
 		d.notify(model.Info, "checking the plan again")
 	}
-	if deletes && isPaused {
-		o.then = show(&d.graphs)
-	}
 	return o
 }
 
@@ -439,7 +444,7 @@ func (c *consent) keys(d *dashboard) []key.Help {
 		return []key.Help{cancelKey}
 	case c.needsName() && c.choiceFollows(d):
 		return []key.Help{{Key: "enter", Desc: "continue, then s step or y " + c.verb()}, other, cancelKey}
-	case c.needsName() && c.answer == stepByStep:
+	case c.needsName() && c.answerByName(d) == stepByStep:
 		return []key.Help{{Key: "enter", Desc: stepThroughKey.Desc}, other, scrolling, cancelKey}
 	case c.needsName():
 		return []key.Help{{Key: "enter", Desc: c.verb()}, other, scrolling, cancelKey}

@@ -54,7 +54,7 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 	}
 	var endings []string
 	if limit := d.frame.PauseLimit; limit > 0 {
-		endings = append(endings, "after "+itoa(limit/1000)+" s without a key")
+		endings = append(endings, "after at most "+itoa(limit/1000)+" s without a key")
 	}
 	result := "it is carried out, unless you abandon it with Q."
 	isStored := len(plan.Writes) > 0 // in ZooKeeper, where the next controller finds it
@@ -64,6 +64,8 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 		if plan.Risk == model.MayLoseData {
 			result = "it is dropped."
 		}
+	case model.DeleteTopic:
+		result = "it is abandoned: only a key deletes the logs. But if kstate is killed or loses its role, the next controller deletes them."
 	case model.CreateTopic, model.AddPartitions:
 		result = "it is carried out."
 	}
@@ -71,9 +73,9 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 		endings = append(endings, "if you quit")
 	}
 	if endings == nil {
-		return "s pauses before its first effect."
+		return "Stepping pauses before its first effect."
 	}
-	return "s pauses before its first effect. " + capitalized(strings.Join(endings, ", or ")) + ", " + result
+	return "Stepping pauses before its first effect. " + capitalized(strings.Join(endings, ", or ")) + ", " + result
 }
 
 // stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.

@@ -145,7 +145,7 @@ func (c *questionCrawler) check(keys []string) {
 	}
 	if c.frame.Mode == model.ControlMode {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(s.text(), "│", "")), " ")
-		holds(c.t, fmt.Sprint(keys), text, "After 20 s without a key")
+		holds(c.t, fmt.Sprint(keys), text, "After at most 20 s without a key")
 	}
 }
 
@@ -206,7 +206,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	s := newScreen(f, 120, 24).typed("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 	s.typed("'orderss", "backspace", "y", "backspace", "enter", "enter")
-	holds(t, "after the name", s.text(), "s step  y delete", "After 20 s without a key, or if you quit, it is carried")
+	holds(t, "after the name", s.text(), "s step  y delete", "After at most 20 s without a key, or if you quit", "only a key deletes the logs")
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}

@@ -13,7 +13,19 @@ import (
 
 var abandonKey = binding{Binding: bind("abandon", "Q"), footer: always, disabled: cannotAbandon,
 	does: "abandon the election, deletion or reassignment that is being stepped; kstate stays the controller",
-	run:  func(d *dashboard) { d.askToDrop(model.DropStep{Abandon: true, Prevent: true}) }}
+	run:  (*dashboard).abandon}
+
+// abandon leaves somebody else's request alone if the operator has a stepped deletion, which every drop withdraws.
+func (d *dashboard) abandon() {
+	f := d.frame
+	withRequest := f.Stepped == nil || (holdsAnotherRequest(f) && f.Request.Own)
+	d.askToDrop(model.DropStep{Abandon: withRequest, Prevent: withRequest})
+}
+
+// holdsAnotherRequest reports whether a request other than the stepped deletions can be abandoned.
+func holdsAnotherRequest(f *model.Frame) bool {
+	return f.Request != nil && f.Request != f.Stepped && f.Request.TooLate == ""
+}
 
 func cannotAbandon(d *dashboard) string {
 	switch f := d.frame; {
@@ -23,6 +35,7 @@ func cannotAbandon(d *dashboard) string {
 		return "only kstate's own controller can abandon a step"
 	case f.Run != model.Paused:
 		return "the controller is not paused"
+	case f.Stepped != nil:
 	case f.Request == nil && d.election() != nil && d.election().Elected() > d.election().Unwritten:
 		return "it is too late for the election: its new leaders are written to ZooKeeper"
 	case f.Request == nil:
@@ -45,10 +58,10 @@ func planOfDrop(f *model.Frame, c model.DropStep) *model.Plan {
 }
 
 // dropOutdated takes the place of a key that would let the controller run. It asks unless the screen has shown all
-// that the new term does, and that loses no data.
+// that the new term does, and that neither loses data nor abandons a deletion.
 func (d *dashboard) dropOutdated() {
 	c := model.DropStep{Position: d.frame.Position}
-	if p := planOfDrop(d.frame, c); p != nil && p.Risk == model.NoDataLoss {
+	if p := planOfDrop(d.frame, c); p != nil && p.Risk == model.NoDataLoss && d.frame.Stepped == nil {
 		d.sendCommand(c)
 		return
 	}
@@ -81,6 +94,19 @@ func (d *dashboard) heldStepLines(w int) []line {
 	return rows
 }
 
+// dropReadingMillis is how long keys leave the outcome of a drop on the screen if the operator has not asked for it. They
+// may have been meant for the pause.
+const dropReadingMillis = 5000
+
+// noteDropSeen is called for each key. A dialog may have covered the outcome.
+func (d *dashboard) noteDropSeen() {
+	f := d.frame.Present()
+	isSurprise := f.Dropped != nil && f.ContinuedAt > 0 && f.Now-f.Dropped.At < dropReadingMillis
+	if d.dialogs.len() == 0 && !isSurprise {
+		d.seenDrop = f.Dropped
+	}
+}
+
 // effectsNamed is how many effects of a new term are named. More are counted.
 const effectsNamed = 2
 
@@ -89,6 +115,8 @@ func newTermLine(f *model.Frame) line {
 	l := line{{keyName, " space"}, {plain, " drops it, and begins a new controller epoch. "}}
 	p := planOfDrop(f, model.DropStep{Position: f.Position})
 	switch {
+	case f.Stepped != nil:
+		return append(l, span{plain, "That abandons " + f.Stepped.What + ". kstate asks first."})
 	case p == nil:
 		return append(l, span{faint, "Testing that on a copy …"})
 	case p.Risk != model.NoDataLoss:
@@ -110,6 +138,8 @@ func newTermLine(f *model.Frame) line {
 func countdownText(f *model.Frame) string {
 	seconds := itoa(max(0, f.ContinuesAt-f.Now+999)/1000) + " s"
 	switch r := f.Request; {
+	case f.Stepped != nil:
+		return "abandons your deletion in " + seconds
 	case f.DropsStep:
 		return "drops the step in " + seconds
 	case r != nil && r.LosesRecords:
@@ -126,8 +156,13 @@ func quitConsequence(f *model.Frame) string {
 	if f.Gone != nil {
 		dropped += " kstate takes " + brokersText(f.Gone) + " out of the ISRs, as after any failure."
 	}
+	if own := f.Stepped; own != nil {
+		dropped = strings.TrimSpace("First it abandons "+own.What+". "+own.Returns+" "+own.Lost) + " " + dropped
+	}
 	switch r := f.Request; {
-	case f.At == nil:
+	case f.Stepped != nil && !holdsAnotherRequest(f):
+		return dropped
+	case f.At == nil && f.Stepped == nil:
 		return ""
 	case f.Run != model.Paused && f.Pace == 0:
 		return "Quitting cancels nothing: the next controller does what ZooKeeper asks for, such as a deletion."

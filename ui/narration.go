@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -261,10 +262,16 @@ func (d *dashboard) deletionOutcome() line {
 		return line{{good, name + " is deleted"}}
 	case x.Waits == nil:
 		return nil
-	case d.goesOn():
-		return append(line{{warn, name + " will wait for " + blockersText(x.Waits)}}, fixHint(d, x.Topic)...)
 	}
-	return append(line{{warn, name + " waits for " + blockersText(x.Waits)}}, fixHint(d, x.Topic)...)
+	text := name + " waits for " + blockersText(x.Waits)
+	if d.goesOn() {
+		text = name + " will wait for " + blockersText(x.Waits)
+	}
+	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
+	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
+		text += ", and is then deleted without a key"
+	}
+	return append(line{{warn, text}}, fixHint(d, x.Topic)...)
 }
 
 // fixHint says what f offers for a topic.

@@ -87,18 +87,29 @@ func (d *dashboard) reminders() (out []span) {
 	return out
 }
 
-// pauseWarnings say when a pause of a real cluster's controller ends, and what waits for that.
-func (d *dashboard) pauseWarnings() (out []span) {
+// countdown has no text unless a pause of a real cluster's controller is going to end by itself.
+func (d *dashboard) countdown() span {
 	f := liveFrame(d.frame)
+	if f.ContinuesAt == 0 {
+		return span{}
+	}
 	st := warn
 	if f.Urgent != "" {
 		st = alarm
 	}
-	if f.ContinuesAt > 0 { // it comes first, because the row may be too short for both
-		out = append(out, span{st, " " + countdownText(f) + " "})
+	return span{st, " " + countdownText(f) + " "}
+}
+
+// pauseWarnings say when a pause of a real cluster's controller ends, and what waits for that.
+func (d *dashboard) pauseWarnings() (out []span) {
+	f := liveFrame(d.frame)
+	if f.ContinuesAt > 0 && d.dialogs.len() == 0 { // it comes first, because the row may be short; a dialog has it itself
+		out = append(out, d.countdown())
 	}
 	if f.Urgent != "" {
 		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
+	} else if f.ClientWaits {
+		out = append(out, span{warn, "another client waits "})
 	}
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)

@@ -72,7 +72,11 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
 	o.play(`4|before PAUSED open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
-	o.play(",|~elect b-0.*enable=true, set for the topic|,|~elect a-0.*config is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
+	o.play("esc|:next note|before PAUSED elect b-0")
+	open(newStepDetail)(o.dashboard)
+	o.play("~elect b-0.*enable=true, set for the topic|esc|:next note|before PAUSED elect a-0")
+	open(newStepDetail)(o.dashboard)
+	o.play("~elect a-0.*config is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
 }
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {

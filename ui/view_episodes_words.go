@@ -84,7 +84,7 @@ func eventTitle(e *model.Episode) string {
 		return controllerChange(e)
 	case *model.NewTerm:
 		if ev.Abandons != "" {
-			return "abandoned " + ev.Abandons
+			return "dropped the held step, to abandon " + ev.Abandons // a remark follows with the outcome
 		}
 		return "dropped the held step, and read the cluster again"
 	case *model.ProtocolSettled:

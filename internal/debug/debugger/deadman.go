@@ -37,10 +37,13 @@ func (s *Session) grantsReadingTime() bool {
 	return s.opt.ReadingTime > s.opt.DeadMan && s.hold.IsForOperator()
 }
 
+// delaysClient reports whether a client's request takes the reading time away.
+func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.DelaysClient() }
+
 // whyNeeded returns what waits for the controller, so that only a step extends the pause; or "".
 func (s *Session) whyNeeded() string {
 	why := s.urgentReason()
-	if why == "" && s.grantsReadingTime() && s.hold.DelaysClient() {
+	if why == "" && s.delaysClient() {
 		return "a client's request waits"
 	}
 	return why

@@ -85,6 +85,7 @@ func (s *Session) frame() model.Frame {
 	f.PauseLimit = s.longestPause().Milliseconds()
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
+	f.ClientWaits = f.ContinuesAt > 0 && s.delaysClient()
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
 	if f.Run == model.Paused && s.holds() {

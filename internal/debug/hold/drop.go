@@ -230,7 +230,7 @@ func (h *Hold) reasonFor(d *Drop) string {
 	case d.IsAbandonment() && d.IsByKey():
 		return "you asked to abandon " + d.Input.Abandons
 	case d.IsAbandonment() && d.exit == Unattended:
-		return "the pause has ended without a key"
+		return "the pause has ended by itself"
 	case d.exit == ByResigning:
 		return "kstate resigns"
 	case d.exit == ByLosingRole:

@@ -67,6 +67,8 @@ func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) (plans []Plan)
 		return []Plan{end("drop the outdated step", model.DropStep{})}
 	case o != nil:
 		return append(plans, proceed.costing(model.HarmsWrites, "the step would now "+o.Cost))
+	case f.Stepped != nil:
+		return []Plan{end("abandon "+f.Stepped.What, model.DropStep{}), proceed.costing(model.LosesRecords, "that completes "+f.Stepped.What)}
 	case request != nil && request.LosesRecords:
 		return append(plans, proceed.costing(model.LosesRecords, "the election can lose records"))
 	}

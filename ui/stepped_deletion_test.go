@@ -1,0 +1,137 @@
+package ui
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/model"
+)
+
+// noWayBackFrame is control mode before it deletes the logs of a stepped deletion.
+func noWayBackFrame() *model.Frame {
+	s := ordersStage([]int32{1, 2, 3})
+	defer s.engine.Close()
+	s.deleteTopic("orders").takeUntil(func(at model.Step) bool {
+		move, moves := at.(*model.MoveReplica)
+		return moves && move.To == model.ReplicaDeletionStarted
+	})
+	f := s.frame()
+	f.Mode = model.ControlMode
+	f.ContinuesAt = f.Now + 120_000
+	f.Erases = true
+	f.Stepped = &model.HeldRequest{What: "the deletion of orders", Own: true, Withdrawal: model.Withdrawal{Deletions: []string{"orders"}}}
+	f.Request = f.Stepped
+	return f
+}
+
+func everyKey() []string {
+	keys := strings.Fields("space enter esc tab shift+tab up down left right pgup pgdown home end backspace delete")
+	for r := '!'; r <= '~'; r++ {
+		keys = append(keys, string(r))
+	}
+	for r := 'a'; r <= 'z'; r++ {
+		keys = append(keys, "ctrl+"+string(r), "alt+"+string(r))
+	}
+	return keys
+}
+
+// advancingKeys are the words of the help's rows for stepping forward and continuing.
+func advancingKeys() (words []string) {
+	for _, entry := range stepHelp.keys {
+		if strings.Contains(entry.does, "continue") || strings.Contains(entry.does, "step forward") {
+			words = append(words, strings.Fields(entry.keys+" "+entry.does)...)
+		}
+	}
+	return words
+}
+
+func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
+	f := noWayBackFrame()
+	holds(t, "Step", newScreen(f, 80, 24).typed("4").text(), "NO WAY BACK")
+	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}} {
+		for _, key := range everyKey() {
+			s := newScreen(f, 80, 24).typed(place...)
+			inStep := s.showsSteps()
+			s.press(keyPress(key))
+			advances := slices.ContainsFunc(s.commands, letsRun)
+			isListed := slices.Contains(advancingKeys(), shownKey(key))
+			if (advances && !isListed) || (inStep && isListed && !advances) {
+				t.Errorf("%s after %v sends %#v", key, place, s.commands)
+			}
+			if text := s.text(); !strings.Contains(text, "abandons your deletion in 120 s") {
+				t.Errorf("%s after %v hides the countdown:\n%s", key, place, text)
+			}
+		}
+	}
+}
+
+func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
+	f := noWayBackFrame()
+	synctest.Test(t, func(t *testing.T) {
+		s := newScreen(f, 80, 24).typed("4", "q", "n") // the answer to a dialog begins to repeat
+		for range 5 {
+			time.Sleep(deliberateGap - time.Millisecond)
+			s.typed("n")
+		}
+		holds(t, "held down", s.text(), "key ignored")
+		if slices.ContainsFunc(s.commands, letsRun) {
+			t.Errorf("it sends %#v", s.commands)
+		}
+		time.Sleep(deliberateGap)
+		if !slices.ContainsFunc(s.typed("n").commands, letsRun) {
+			t.Error("a deliberate key does not count")
+		}
+	})
+}
+
+func TestQLeavesAClientsRequestUnlessTabIncludesIt(t *testing.T) {
+	f := noWayBackFrame()
+	f.ContinuesAt = 0
+	f.Request = &model.HeldRequest{What: "the reassignment of clicks-0"}
+	want := []model.Command{model.PreviewDrop{Position: f.Position}, model.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true}}
+	if got := newScreen(f, 80, 24).typed("Q", "tab").commands; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %#v", got)
+	}
+}
+
+func TestEachDropSaysFirstThatItAbandonsADeletion(t *testing.T) {
+	holds(t, "q", newScreen(noWayBackFrame(), 80, 24).typed("q").text(), "First it abandons the deletion of orders")
+	f := outdatedFrame(model.NoDataLoss)
+	f.Stepped = noWayBackFrame().Stepped
+	s := newScreen(f, 120, 36).typed("4")
+	holds(t, "outdated", s.text(), "That abandons the deletion of orders")
+	if s.typed("space").dialogs.len() != 1 {
+		t.Errorf("space does not ask, and sends %#v", s.commands)
+	}
+}
+
+func TestTheOutcomeOfARescueStaysUntilItIsSeen(t *testing.T) {
+	const outcome = "The deletion of orders is abandoned"
+	f := labFrame()
+	f.ContinuedAt = f.Now
+	f.Dropped = &model.Notice{At: f.Now, Level: model.Warn, Text: outcome}
+	s := newScreen(f, 80, 24).typed("4", "?")
+	later := *f
+	later.Now += dropReadingMillis
+	s.setFrame(&later)
+	holds(t, "after a dialog", s.typed("esc").text(), outcome)
+	if text := s.typed("down").text(); strings.Contains(text, outcome) {
+		t.Errorf("a key does not remove it:\n%s", text)
+	}
+}
+
+func TestTheNameStepsADeletionDuringAPause(t *testing.T) {
+	f := paused()
+	f.Mode = model.ControlMode
+	s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
+	s.setFrame(with(f, samplePlan(1), nil))
+	holds(t, "the plan", s.text(), "enter step")
+	want := []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "orders"}}
+	if got := s.typed("'orders", "enter").commands[1:]; !slices.Equal(got, want) {
+		t.Errorf("enter gives %#v", got)
+	}
+}
