@@ -57,6 +57,9 @@ func (p *pane) stepTo(next string, unchanged func()) {
 		if strings.Contains(seen, "Next ═  "+next) {
 			return
 		}
+		if strings.Contains(seen, "erases") { // control mode ignores a hurried key there
+			time.Sleep(time.Second)
+		}
 	}
 }
 

@@ -88,7 +88,16 @@ func (p *pane) nameForDeletion(topic string) {
 
 // stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
 func (p *pane) stepUntilTheDataGoes() {
-	p.follow([][]string{{"Right", "can no longer read or write"}, {"Right", "Take 3 replicas"}, {"Right", "NO WAY BACK"}})
+	for _, next := range []string{"can no longer read or write", "Take 3 replicas", "NO WAY BACK"} {
+		p.stepDeliberately()
+		p.await(testTimeout, next, holding(next))
+	}
+}
+
+// stepDeliberately leaves the gap after the last key that control mode requires before it erases something.
+func (p *pane) stepDeliberately() {
+	time.Sleep(time.Second)
+	p.keys("Right")
 }
 
 // The recipe in the help, on a cluster that is in use.
@@ -112,12 +121,12 @@ func TestRealControlByItsHelp(t *testing.T) {
 	})
 	p.quiet("RUNNING")
 	p.nameForDeletion("doomed")
-	p.follow([][]string{{"Enter", "s step  y delete", "After 20 s without a key, or if you quit"}, {"s", "[4 Step]", "clients notice nothing yet", "continues in"}})
+	p.follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a key"}, {"s", "[4 Step]", "clients notice nothing yet", "abandons your deletion in"}})
 	p.stepUntilTheDataGoes()
 	if n := logsOnDisk(c, "doomed-0"); n != 3 {
 		t.Errorf("%d logs are left before the marked step", n)
 	}
-	p.keys("Right")
+	p.stepDeliberately()
 	await(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
 	p.await(testTimeout, "the end of the deletion", func(text string) bool {
 		p.keys("Right")
@@ -165,7 +174,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	p.await(time.Minute, "the pause after the takeover", holding("kstate epoch", "PAUSED"))
 	p.keys("4")
 	p.nameForDeletion("doomed")
-	p.follow([][]string{{"Enter", "Handle the event", "continues in"}, {"Right", "clients notice nothing yet"}})
+	p.follow([][]string{{"Enter", "clients notice nothing yet", "abandons your deletion in"}})
 	p.stepUntilTheDataGoes()
 	c.KillBroker(3)
 	readUntil("broker 3 died", "RUNNING")
@@ -176,9 +185,8 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	readUntil("URGENT: ZooKeeper is unreachable")
 	c.ZooKeeper.Start()
 	c.StartBroker(3)
-	await(t, "the end of the deletion, without a key", func() bool {
-		there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("doomed"))
-		return err == nil && !there
+	await(t, "the return of broker 3 to the rescued topic, without a key", func() bool {
+		return len(stateInZooKeeper(t, c, model.TP("doomed", 0)).ISR) == 3
 	})
 	stop()
 }

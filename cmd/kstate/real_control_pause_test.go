@@ -214,7 +214,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 
 	x.quiet("RUNNING")
 	x.follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
-		{"Enter", "Handle the event", "Q abandon"}})
+		{"Enter", "clients notice nothing yet", "Q abandon"}})
 	announced, screen := false, ""
 	for step := 0; ; step++ {
 		x.quiet("PAUSED")
@@ -222,7 +222,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 			break
 		}
 		announced = announced || strings.Contains(screen, "erases the consumers' committed offsets")
-		x.keys("Right")
+		x.stepDeliberately()
 	}
 	x.follow([][]string{{"Q", "abandon the deletion of " + topic, "every record stays"}})
 	question, _ := x.capture()

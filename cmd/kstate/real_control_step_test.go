@@ -48,7 +48,7 @@ func (x *pausing) stepDrain() {
 func (x *pausing) stepDeletion() {
 	x.quiet("RUNNING")
 	x.nameForDeletion("doomed")
-	x.follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After 20 s without a key"},
+	x.follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After at most 120 s without a key"},
 		{"s", "[4 Step]", "clients notice nothing yet", "PAUSED"}})
 	if state := x.state("doomed"); state.Leader != 2 || len(state.ISR) != 3 {
 		x.t.Errorf("before the first step, doomed-0 is %+v", state)
@@ -58,8 +58,10 @@ func (x *pausing) stepDeletion() {
 		x.t.Errorf("%d logs are left before the marked step", n)
 	}
 
+	time.Sleep(time.Second)
 	x.c.KillBroker(3)
-	x.await(2*time.Minute, "the failover", holding("RUNNING", "waits for broker 3"))
+	x.keys("Right") // before its session has ended
+	x.await(2*time.Minute, "the failover", holding("RUNNING", "waits for broker 3", "without a key"))
 	x.c.StartBroker(3)
 	x.await(2*time.Minute, "the end of the deletion", holding("doomed is deleted"))
 	x.awaitISR("orders", 1, 2, 3)
