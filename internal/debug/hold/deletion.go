@@ -43,11 +43,11 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	}
 }
 
-// mayHaveBegun reports whether the ISRs of a topic look as they do once its logs are being deleted.
+// mayHaveBegun reports whether the states of a topic look as they do once its logs are being deleted.
 func mayHaveBegun(t *model.Topic) bool {
 	for _, p := range t.Partitions() {
-		if p.Leadership == nil {
-			continue
+		if p.Leadership == nil { // the znodes of the states go after the logs
+			return true
 		}
 		if _, begun := state.KeptISR(&p.Leadership.LeaderAndIsr, nil, nil); begun {
 			return true

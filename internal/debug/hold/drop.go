@@ -52,6 +52,7 @@ func (d *Drop) IsByKey() bool { return d.exit == ByKey }
 // dropped here still have to pass Judge.
 func (h *Hold) Release(by Exit) {
 	isBehind := h.opt.IsHeld() || h.isWatching()
+	h.revision++ // a topic's setting changes without an input
 	h.exit = by
 	for _, q := range h.Events() {
 		h.lastHeld = max(h.lastHeld, q.Seq)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -43,6 +44,20 @@ func TestRequestEndsWithItsTopicAlthoughThatIsCreatedAgain(t *testing.T) {
 	r.assign([]int32{1})
 	r.run()
 	if held := r.Request(); held != nil {
+		t.Errorf("the request is %+v", held)
+	}
+}
+
+func TestRequestIsTooLateIfAnEarlierTermHasRemovedTheStates(t *testing.T) {
+	r := newRig(t)
+	r.put(model.DeleteTopicPath("t"), nil)
+	r.holdAt("call delete /brokers/topics/t/partitions/0/state")
+	r.remove(model.TopicPartitionStatePath(t0))
+	r.remove(model.ControllerPath)
+	r.notice()
+	r.Release(hold.ByLosingRole)
+	r.holdAt("end Reelect")
+	if held := r.Request(); held == nil || held.TooLate == "" {
 		t.Errorf("the request is %+v", held)
 	}
 }
