@@ -13,11 +13,13 @@ const deliberateGap = 700 * time.Millisecond
 type keyRhythm struct {
 	lastStep time.Time
 	hurried  bool
+	ignored  bool
 }
 
 // pressed takes every key.
 func (r *keyRhythm) pressed(key string, now time.Time) {
 	r.hurried = false
+	r.ignored = false
 	if slices.Contains(forwardKeys, key) || slices.Contains(debuggerKeys, key) {
 		r.hurried = now.Sub(r.lastStep) < deliberateGap
 		r.lastStep = now
@@ -26,3 +28,7 @@ func (r *keyRhythm) pressed(key string, now time.Time) {
 
 // isHurried reports whether the last key was a stepping key that closely followed another.
 func (r *keyRhythm) isHurried() bool { return r.hurried }
+
+// ignore notes that the last key has not counted. That is no notice, because the next one would replace it.
+func (r *keyRhythm) ignore()          { r.ignored = true }
+func (r *keyRhythm) wasIgnored() bool { return r.ignored }

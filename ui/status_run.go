@@ -106,6 +106,9 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.ContinuesAt > 0 && d.dialogs.len() == 0 { // it comes first, because the row may be short; a dialog has it itself
 		out = append(out, d.countdown())
 	}
+	if f.Erases && d.keyRhythm.wasIgnored() {
+		out = append(out, span{warn, "key ignored: wait, and press it again "})
+	}
 	if f.Urgent != "" {
 		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
 	} else if f.ClientWaits {

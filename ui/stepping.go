@@ -135,7 +135,7 @@ func (d *dashboard) stepForward(g model.Grain) {
 		q.removeBackStep()
 		d.travel(g, false)
 	case f.Erases && d.keyRhythm.isHurried():
-		d.notify(model.Warn, "key ignored: wait, and press it again")
+		d.keyRhythm.ignore()
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)

@@ -52,7 +52,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		}},
 		{"loses-terminal", func() { x.tmux("kill-server") }},
 		{"presses-p", func() {
-			x.follow([][]string{{"p", "p does nothing here", "NO WAY BACK"}})
+			x.follow([][]string{{"p"}, {"N", "p does nothing here"}, {"Escape", "NO WAY BACK", "Q abandon"}})
 			x.quit()
 		}},
 		{"gets-sigterm", func() {
