@@ -42,6 +42,10 @@ func writes(path string, data []byte) happening {
 	return happening{fmt.Sprintf("%s is created with %s", path, data), func(c *logCluster) { c.put(path, data) }}
 }
 
+func creates(topic string, replicas []int32) happening {
+	return happening{fmt.Sprint(topic, " is created if it is missing, on ", replicas), func(c *logCluster) { c.createTopic(topic, replicas) }}
+}
+
 func deletes(path string) happening {
 	return happening{path + " is deleted", func(c *logCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
 }
@@ -90,7 +94,7 @@ var actions = map[string]func(subjects) happening{
 
 	"produce": func(subjects) happening { return production },
 	"create": func(s subjects) happening {
-		return happening{fmt.Sprint("d is created on ", s.target), func(c *logCluster) { c.createTopic("d", s.target) }}
+		return creates(pick(s.random, "d", s.tp.Topic), s.target)
 	},
 	"grow": func(s subjects) happening {
 		return happening{fmt.Sprint(s.tp.Topic, " gets a partition on ", s.target), func(c *logCluster) { c.addPartition(s.tp.Topic, s.target) }}
@@ -111,8 +115,13 @@ var actions = map[string]func(subjects) happening{
 	},
 	"write": func(s subjects) happening {
 		move := model.PartitionReassignment{TopicPartition: s.tp, Replicas: s.target}
-		return s.oneOf(writes(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move})),
+		h := s.oneOf(writes(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move})),
 			writes(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{s.tp})))
+		return happening{h.text, func(c *logCluster) {
+			if c.state(s.tp) != nil { // as in Kafka, no controller would start with a request for a partition that never had a leader
+				h.do(c)
+			}
+		}}
 	},
 	"set":   func(s subjects) happening { return s.setUnclean(pick(s.random, "true", "false")) },
 	"unset": func(s subjects) happening { return s.setUnclean("") },

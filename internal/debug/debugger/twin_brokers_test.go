@@ -94,7 +94,8 @@ func (c *logCluster) hasOtherReplicaInSync(tp model.TopicPartition, id int32) bo
 		isr = r.ISR // a deletion shrinks the one in ZooKeeper
 	}
 	return slices.ContainsFunc(isr, func(other int32) bool {
-		return other != id && c.works(other) && !c.brokers[other].hasGone && len(c.missingOn(other, tp)) == 0
+		isTrusted := !c.brokers[other].hasGone || c.deathEndsPause // --dead-man accepts the risk of a second failure
+		return other != id && c.works(other) && isTrusted && len(c.missingOn(other, tp)) == 0
 	})
 }
 

@@ -23,6 +23,9 @@ type clientCall struct {
 // if the first attempt has no answer in time.
 func (c *logCluster) ask(request model.Request) *clientCall {
 	call := &clientCall{from: model.NoBroker, request: request}
+	if election, ok := request.(*model.ElectLeaders); ok && election.Type == model.UncleanElection {
+		c.wasAskedForUnclean = true
+	}
 	id := c.send(call)
 	time.AfterFunc(requestTimeout, func() {
 		c.apply(func() {
@@ -54,6 +57,9 @@ func (c *logCluster) receive(reply *model.Reply) {
 		return
 	}
 	call.response = reply.Response
+	if isRefusal(reply.Response) {
+		c.judgeRefusal(call.request)
+	}
 	if call.done != nil {
 		call.done(reply.Response)
 	}

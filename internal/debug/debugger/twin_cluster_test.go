@@ -2,6 +2,7 @@ package debugger_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 
@@ -19,27 +20,31 @@ const twinBrokers = 4
 // logCluster is a cluster in memory whose brokers keep records. Its methods must be called within apply.
 type logCluster struct {
 	*outside
-	protocol   model.InterBrokerProtocol
-	successor  *engine.Engine // nil while the session is the controller
-	partitions []model.TopicPartition
-	brokers    [twinBrokers]logBroker
-	acked      map[model.TopicPartition][]int
-	lastRecord int
+	consents
+	deathEndsPause bool
+	protocol       model.InterBrokerProtocol
+	successor      *engine.Engine // nil while the session is the controller
+	partitions     []model.TopicPartition
+	brokers        [twinBrokers]logBroker
+	acked          map[model.TopicPartition][]int
+	lastRecord     int
 
 	calls    map[uint64]*clientCall // that wait for an answer, by request id
 	requests uint64
 
-	uncleanByDefault bool
-	uncleanEnabled   bool // somebody has switched it on
-	uncleanChoices   map[model.TopicPartition]model.Strategy
-	uncleanElections map[model.TopicPartition]model.Strategy // the choices that were written
-	mistakes         []string                                // writes that no controller would make on the cluster as it is
+	uncleanByDefault   bool
+	wasAskedForUnclean bool
+	uncleanEnabled     bool // somebody has switched it on
+	uncleanChoices     map[model.TopicPartition]model.Strategy
+	uncleanElections   map[model.TopicPartition]model.Strategy // the choices that were written
+	mistakes           []string                                // writes that no controller would make on the cluster as it is
 }
 
 func newLogCluster(random *rand.Rand) *logCluster {
 	c := &logCluster{
 		outside:          &outside{store: server.NewStore(server.Options{FirstZxid: 1})},
 		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
+		consents:         consents{stepped: map[string]int64{}, erased: map[string]int64{}},
 		acked:            map[model.TopicPartition][]int{},
 		calls:            map[uint64]*clientCall{},
 		uncleanChoices:   map[model.TopicPartition]model.Strategy{},
@@ -75,6 +80,7 @@ func (c *logCluster) newEngine(id int32) *engine.Engine {
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false
 	cfg.IBP = c.protocol
+	cfg.Fix.HalfDeletedTopics = true // or, as in Kafka, no controller starts after the move of a partition that never had a leader
 	cfg.Self = &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
 	cfg.BrokerConfig = engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
 	return engine.New(cfg)
@@ -115,6 +121,10 @@ func (c *logCluster) observe(step model.Step) {
 	switch step := step.(type) {
 	case *model.Reply:
 		c.receive(step)
+	case *model.Send:
+		if stop, ok := step.Request.(*model.StopReplicaRequest); ok {
+			c.judgeErasure(stop)
+		}
 	case *model.Elect:
 		if step.Verdict.Unclean {
 			c.uncleanChoices[step.TopicPartition] = step.Verdict.Strategy
@@ -150,6 +160,8 @@ func (c *logCluster) createTopic(topic string, assignments ...[]int32) {
 	if c.exists(topic) {
 		return
 	}
+	c.partitions = slices.DeleteFunc(c.partitions, func(tp model.TopicPartition) bool { return tp.Topic == topic })
+	maps.DeleteFunc(c.acked, func(tp model.TopicPartition, _ []int) bool { return tp.Topic == topic })
 	a := model.TopicAssignment{Version: 3}
 	copy(a.ID[1:], topic)
 	c.put(model.TopicConfigPath(topic), model.EncodeConfig(nil))
@@ -246,7 +258,8 @@ func (c *logCluster) judgeWrites(call *model.Call) {
 func (c *logCluster) judgeUncleanElection(tp model.TopicPartition, isr []int32) {
 	strategy := c.uncleanChoices[tp]
 	c.uncleanElections[tp] = strategy
-	if slices.ContainsFunc(isr, c.works) {
+	mayLead := func(id int32) bool { return c.works(id) && !c.brokers[id].stopping }
+	if slices.ContainsFunc(isr, mayLead) {
 		c.mistakef("%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
 	}
 	if strategy == model.OfflineStrategy && !c.allowsUnclean(tp.Topic) {
@@ -265,7 +278,7 @@ func (c *logCluster) judgeAdmissions(tp model.TopicPartition, added, isr []int32
 }
 
 func (c *logCluster) mistakef(format string, args ...any) {
-	c.mistakes = append(c.mistakes, fmt.Sprintf(format, args...))
+	c.mistakes = slices.Compact(append(c.mistakes, fmt.Sprintf(format, args...)))
 }
 
 // outcome is what has become of a partition once all brokers are back.

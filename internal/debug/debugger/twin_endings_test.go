@@ -28,6 +28,22 @@ var endings = []ending{
 		w.command(keyFor(w.look(), model.Continue{}))
 	}},
 	{"abandoning", (*twin).abandon},
+	{"abandoning, and a second request", func(w *twin) {
+		w.command(model.DropStep{Abandon: w.random.IntN(2) == 0})
+		w.wait(time.Second)
+		w.stepDeletion(w.drawSubjects().tp.Topic)
+		w.step()
+		w.steppedOn = true
+	}},
+	{"abandoning, while the session expires", func(w *twin) {
+		w.loseRole(happening{"the session expires at the next takeover", (*logCluster).expireAtTakeover})
+		w.command(model.DropStep{Abandon: true})
+	}},
+	{"slow motion", func(w *twin) {
+		w.steppedOn = true
+		w.command(model.SetPace{Pace: 20})
+		w.command(keyFor(w.look(), model.Continue{}))
+	}},
 	{"the timer", (*twin).walkAway},
 	{"quitting", (*twin).quit},
 	{"quitting in slow motion", func(w *twin) {
@@ -75,7 +91,7 @@ func (w *twin) refuse(r *model.HeldRequest) {
 		isOnlyRequest := !slices.ContainsFunc(w.happened, func(h happening) bool {
 			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
 		})
-		if !isOnlyRequest {
+		if !isOnlyRequest || w.hasOtherRequests {
 			w.refused = nil
 		}
 		w.mustBeTold = w.request != nil && w.request.response == nil && strings.Contains(r.What, kindOf(w.request.request))
@@ -101,6 +117,7 @@ func (w *twin) quit() {
 // loseRole excuses the partitions of brokers that have lost records: kstate can no longer take them out of the ISRs.
 func (w *twin) loseRole(by happening) {
 	w.apply(func() {
+		clear(w.stepped) // the next controller completes them
 		for _, tp := range w.partitions {
 			hasLostTail := func(id int32) bool { return w.brokers[id].hasGone && w.brokers[id].lostTail }
 			if slices.ContainsFunc(w.assignment(tp).Replicas, hasLostTail) {
@@ -109,4 +126,15 @@ func (w *twin) loseRole(by happening) {
 		}
 	})
 	w.do(by)
+}
+
+func (c *logCluster) expireAtTakeover() {
+	c.world.Fault = func(call *model.Call) *model.Result {
+		if call.Purpose != "take_over" {
+			return nil
+		}
+		c.world.Fault = nil
+		c.world.Expire()
+		return &model.Result{Code: model.CodeSessionExpired}
+	}
 }

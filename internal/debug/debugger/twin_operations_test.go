@@ -17,6 +17,7 @@ type operation struct {
 var (
 	onBrokers = []string{"kill", "start", "restart"}
 	onISRs    = []string{"make", "make", "make", "restart"}
+	byClients = []string{"delete", "reassign", "cancel", "elect", "write"}
 	onSetting = []string{"unset", "start", "restart"}
 )
 
@@ -28,6 +29,11 @@ var operations = []operation{
 	{"an unclean election", (*twin).takeOffline, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.UncleanElection}) }, onBrokers},
 	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deletion(w.subject.Topic)) }, onISRs},
 	{"a deletion by znode", nil, func(w *twin) { w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil)) }, onISRs},
+	{"a stepped deletion", (*twin).catchUp, func(w *twin) { w.stepDeletion(w.subject.Topic) }, onISRs},
+	{"a stepped deletion in an outage", nil, func(w *twin) { w.stepDeletion(w.subject.Topic) }, onBrokers},
+	{"a stepped deletion among clients", (*twin).catchUp, (*twin).stepAmongClients, byClients},
+	{"a deletion of a topic that comes back", (*twin).startAll, (*twin).deleteAndCreate, byClients},
+	{"a move of a new topic", nil, (*twin).createAndMove, byClients},
 	{"a request by znode", nil, func(w *twin) { w.do(actions["write"](w.drawSubjects())) }, onBrokers},
 	{"a shutdown", nil, func(w *twin) { w.do(actions["shut"](w.drawSubjects())) }, onBrokers},
 	{"a failover", nil, (*twin).toggleAnyBroker, onBrokers},
@@ -35,6 +41,52 @@ var operations = []operation{
 }
 
 func (w *twin) catchUp() { w.do(replication) }
+
+func (w *twin) startAll() {
+	for id := range int32(twinBrokers) {
+		w.do(actions["start"](subjects{broker: id}))
+	}
+}
+
+func (w *twin) stepAmongClients() {
+	w.hasOtherRequests = true
+	w.do(drawFrom(w.drawSubjects(), byClients, actions))
+	w.stepDeletion(w.subject.Topic)
+	w.do(drawFrom(w.drawSubjects(), byClients, actions))
+}
+
+func (w *twin) deleteAndCreate() {
+	w.stepDeletion(w.subject.Topic)
+	for w.press(model.EffectGrain) {
+	}
+	w.do(creates(w.subject.Topic, w.replicas))
+}
+
+func (w *twin) createAndMove() {
+	w.subject = model.TP("d", 0)
+	w.do(creates("d", w.replicas))
+	w.step()
+	w.move()
+}
+
+// twoFailures are those of a follower that leads nothing and returns, and then of its leader. It is nil unless some ISR
+// consists of two such brokers.
+func (c *logCluster) twoFailures() []happening {
+	leaders := map[int32]bool{}
+	c.eachLeader(func(_ model.TopicPartition, id int32, _ *runningReplica) { leaders[id] = true })
+	for _, tp := range c.partitions {
+		s := c.state(tp)
+		if s == nil || s.Leader == model.NoLeader || len(s.ISR) != 2 {
+			continue
+		}
+		leader := subjects{broker: s.Leader}
+		follower := subjects{broker: model.Without(s.ISR, []int32{s.Leader})[0]}
+		if !leaders[follower.broker] {
+			return []happening{actions["expire"](follower), leader.ofBroker("broker %d loses power", (*logCluster).cutPower)}
+		}
+	}
+	return nil
+}
 
 func (w *twin) move() {
 	w.makeRequest(reassignment(model.ReassignmentTarget{TopicPartition: w.subject, Target: someBrokers(w.random)}))

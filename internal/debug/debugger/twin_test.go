@@ -9,13 +9,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kstate/internal/debug/hold"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
 // Pause anywhere, let anything happen that the lab or a client can do, and end the pause in any way. The cluster is then
 // no worse off than its twin, whose controller has died at that step and was replaced at once. And what the operator
-// has refused is not done.
+// has refused is not done. Only a key deletes the logs of a stepped deletion, and what kstate says of them is true.
 func TestAPauseIsNoWorseThanACrash(t *testing.T) {
 	for seed := range uint64(rounds.Tiered(50, 200, 1500)) {
 		for _, ending := range endings {
@@ -49,11 +50,12 @@ type twin struct {
 	request   *clientCall // nil unless a client has made it
 	happened  []happening // during the pause
 
-	steppedOn  bool                   // the operator has taken steps that the twin has not
-	refused    *model.HeldRequest     // abandoned, or dropped because it needs the operator
-	mustBeTold bool                   // the client was still waiting then
-	excused    []model.TopicPartition // a replica has lost records during a pause that has ended without kstate
-	outcomes   map[model.TopicPartition]outcome
+	hasOtherRequests bool                   // than the one that is refused
+	steppedOn        bool                   // the operator has taken steps that the twin has not
+	refused          *model.HeldRequest     // abandoned, or dropped because it needs the operator
+	mustBeTold       bool                   // the client was still waiting then
+	excused          []model.TopicPartition // a replica has lost records during a pause that has ended without kstate
+	outcomes         map[model.TopicPartition]outcome
 }
 
 func (w *twin) do(h happening) {
@@ -63,8 +65,11 @@ func (w *twin) do(h happening) {
 }
 
 func (w *twin) command(c model.Command) {
+	seen := w.look()
+	w.apply(func() { w.noteConsent(c, seen) })
 	_ = carry(w.t, w.front, c) // a refusal leaves the pause as it is, and the comparison judges that
 	synctest.Wait()
+	w.apply(func() { w.keyIsDown = false })
 }
 
 func (w *twin) look() *model.Frame { return new(look(w.t, w.front)) }
@@ -135,10 +140,22 @@ func (w *twin) open() {
 	options.Env = w.logCluster
 	options.Mode = model.ControlMode
 	options.DeadMan = w.deadMan
-	options.ResumeOnBrokerDeath = w.deadMan == pauseLimit
+	w.deathEndsPause = w.deadMan == pauseLimit
+	if w.deathEndsPause {
+		options.ResumeOnBrokerDeath = true
+		options.ReadingTime = readingTime
+	}
+	options.Dropping = func(d *hold.Drop) { w.apply(func() { w.judgeDrop(d) }) }
+	options.Dropped = func(o *hold.Outcome) { w.apply(func() { w.judgeOutcome(o) }) }
 	options.Recorded = append(options.Recorded, func(r model.Record) {
 		if _, elects := r.Step.(*model.Elect); elects {
 			w.apply(func() { w.observe(r.Step) })
+		}
+		if r.Step == nil {
+			return
+		}
+		if held := w.session.HeldRequest(); held != nil {
+			w.apply(func() { w.judgeClaim(held.Returns, held.Withdrawal.Deletions) })
 		}
 	})
 	options.Znodes = func() model.Znodes {
@@ -162,7 +179,7 @@ func (w *twin) toggleAnyBroker() {
 // step presses a step key a few times. Half of the time it ends before a write, where most is at stake.
 func (w *twin) step() {
 	if w.random.IntN(2) == 0 {
-		grain := pick(w.random, model.EffectGrain, model.IOGrain, model.TransitionGrain)
+		grain := pick(w.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
 		for range w.random.IntN(1 + w.random.IntN(24)) {
 			w.press(grain)
 		}
@@ -174,6 +191,7 @@ func (w *twin) step() {
 		}
 	}
 	w.story = append(w.story, fmt.Sprint("paused at ", w.look().At))
+	w.read()
 }
 
 func (w *twin) stepToWrite() {
@@ -197,14 +215,23 @@ func (w *twin) press(grain model.Grain) bool {
 
 // holdAndEnd lets a few things happen until the pause ends by itself, and otherwise ends it.
 func (w *twin) holdAndEnd(by ending) {
-	for range 1 + w.random.IntN(4) {
-		if !paused(w.look()) {
-			break
-		}
-		h := drawHappening(w.drawSubjects(), w.operation.dependsOn)
+	happen := func(h happening) {
 		w.happened = append(w.happened, h)
 		w.do(h)
 		w.wait(time.Second)
+	}
+	if w.random.IntN(2) == 0 {
+		var failures []happening
+		w.apply(func() { failures = w.twoFailures() })
+		for _, h := range failures {
+			happen(h)
+		}
+	}
+	for range w.random.IntN(5) {
+		if !paused(w.look()) {
+			break
+		}
+		happen(drawHappening(w.drawSubjects(), w.operation.dependsOn))
 	}
 	if w.deadMan > requestTimeout && w.random.IntN(3) == 0 {
 		w.story = append(w.story, "the clients send their requests again")
@@ -215,7 +242,7 @@ func (w *twin) holdAndEnd(by ending) {
 		w.steppedOn = true
 	}
 	by.end(w)
-	w.wait(2*w.deadMan + 10*time.Second) // after a drop by key, the controller is paused again
+	w.wait(w.deadMan + readingTime + 10*time.Second) // after a drop by key, the controller is paused again
 	switch {
 	case w.successor != nil:
 	case w.look().Controller.Self:
@@ -271,7 +298,8 @@ func (w *twin) faults(crashed *twin) []string {
 	faults := w.mistakes
 	for _, tp := range w.partitions {
 		got, bound := w.outcomes[tp], crashed.outcomes[tp]
-		if slices.Contains(w.excused, tp) || !got.exists || (got.unclean != 0 && w.hasChosenUnclean(bound)) {
+		isDeleted := !got.exists || w.erased[tp.Topic] == w.czxid(model.TopicPath(tp.Topic)) // its marker may have been removed too late
+		if slices.Contains(w.excused, tp) || isDeleted || (got.unclean != 0 && w.hasChosenUnclean(bound)) {
 			continue
 		}
 		if !bound.exists { // the twin has deleted it, so it is held to a cluster without a loss

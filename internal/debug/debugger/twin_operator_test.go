@@ -1,0 +1,130 @@
+package debugger_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+// This file has the operator of the twin test: the deletions that they step, the time that they take to read, and
+// whether what they are told is true.
+
+// consents is what the operator has asked for and allowed. It is a part of logCluster.
+type consents struct {
+	stepped     map[string]int64 // the czxid of each marker of a stepped deletion
+	requested   []string         // all topics whose deletion the operator has asked for
+	keyIsDown   bool             // a key under NO WAY BACK is being carried out
+	abandonsAny bool             // the operator has abandoned a held request, whoever had made it
+	erased      map[string]int64 // the czxid of each topic of which a broker was told to delete a log
+}
+
+func (c *logCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
+
+// stepDeletion does what the dashboard does after s.
+func (w *twin) stepDeletion(topic string) {
+	var isPossible bool
+	w.apply(func() { isPossible = w.exists(topic) && !w.isMarked(topic) && w.erased[topic] == 0 })
+	if !isPossible || !paused(w.look()) {
+		return
+	}
+	marker := model.DeleteTopicPath(topic)
+	if err := w.front.AnnounceWrite(w.t.Context(), []string{marker}, time.Now()); err != nil {
+		w.t.Fatal(err)
+	}
+	w.do(happening{"the operator steps the deletion of " + topic, func(c *logCluster) {
+		c.put(marker, nil)
+		c.stepped[topic] = c.czxid(marker)
+		c.requested = append(c.requested, topic)
+	}})
+}
+
+// read takes a person's time, with or without a key that only looks.
+func (w *twin) read() {
+	d := pick(w.random, 0, 0, 0, 10*time.Second, 30*time.Second, time.Minute)
+	w.story = append(w.story, "the operator reads for "+d.String())
+	w.wait(d)
+	if w.random.IntN(2) == 0 {
+		w.command(model.KeepPaused{})
+	}
+}
+
+// noteConsent looks at a command, and at the screen on which it is given.
+func (w *twin) noteConsent(c model.Command, f *model.Frame) {
+	move, moves := f.At.(*model.MoveReplica)
+	isAtNoWayBack := (moves && move.To == model.ReplicaDeletionStarted) || f.View.ReplicaCounts[model.ReplicaDeletionStarted] > 0
+	switch c := c.(type) {
+	case model.Continue:
+		if paused(f) && (f.Pace == 0 || isAtNoWayBack) {
+			clear(w.stepped)
+		}
+	case model.StepBy:
+		w.keyIsDown = isAtNoWayBack
+	case model.DropStep:
+		w.abandonsAny = w.abandonsAny || c.Abandon
+	}
+}
+
+// judgeErasure looks at a request that any controller sends.
+func (c *logCluster) judgeErasure(r *model.StopReplicaRequest) {
+	for _, e := range r.Entries {
+		if !e.Delete || e.LeaderEpoch != model.EpochDuringDelete {
+			continue
+		}
+		marker, isStepped := c.stepped[e.Topic]
+		if isStepped && marker == c.czxid(model.DeleteTopicPath(e.Topic)) && !c.keyIsDown {
+			c.mistakef("the logs of %s are deleted without a key", e.Topic)
+		}
+		delete(c.stepped, e.Topic)
+		c.erased[e.Topic] = c.czxid(model.TopicPath(e.Topic))
+	}
+}
+
+// judgeClaim checks a text that is about the deletion of some topics.
+func (c *logCluster) judgeClaim(text string, topics []string) {
+	for _, topic := range topics {
+		isNewRequest := c.isMarked(topic) && c.exists(topic) && c.erased[topic] != c.czxid(model.TopicPath(topic))
+		if isNewRequest {
+			delete(c.erased, topic)
+		}
+		if c.erased[topic] != 0 && strings.Contains(strings.ToLower(text), "every record") {
+			c.mistakef("logs of %s are gone, but kstate says: %s", topic, text)
+		}
+	}
+}
+
+// judgeDrop looks for a request that is withdrawn although the operator has neither made nor abandoned it.
+func (c *logCluster) judgeDrop(d *hold.Drop) {
+	w := d.Input.Withdraw
+	isOthers := func(topic string) bool { return c.isMarked(topic) && !slices.Contains(c.requested, topic) }
+	withdrawsOthers := slices.ContainsFunc(w.Deletions, isOthers) || w.Reassignments != nil || w.PreferredElection
+	if withdrawsOthers && !c.abandonsAny {
+		c.mistakef("the request of a client is withdrawn: %+v", w)
+	}
+}
+
+// judgeRefusal looks at a request that has got POLICY_VIOLATION. The timer may refuse what could lose records.
+func (c *logCluster) judgeRefusal(request model.Request) {
+	isHarmless := false
+	switch r := request.(type) {
+	case *model.DeleteTopics:
+		isHarmless = c.isMarked(r.Topics[0].Topic) && !slices.Contains(c.requested, r.Topics[0].Topic) && !c.abandonsAny
+	case *model.AlterPartitionReassignments:
+		to := r.Partitions[0]
+		isHarmless = to.Cancel || (!c.allowsUnclean(to.Topic) && !c.abandonsAny && !c.wasAskedForUnclean)
+	}
+	if isHarmless {
+		c.mistakef("a client is refused: %+v", request)
+	}
+}
+
+func (c *logCluster) judgeOutcome(o *hold.Outcome) {
+	c.judgeClaim(o.Text, o.Drop.Input.Withdraw.Deletions)
+	for _, topic := range o.Drop.Input.Withdraw.Deletions {
+		if strings.Contains(o.Text, "is abandoned") && (c.isMarked(topic) || c.erased[topic] != 0) {
+			c.mistakef("%s is still being deleted, but kstate says: %s", topic, o.Text)
+		}
+	}
+}
