@@ -17,6 +17,11 @@ import (
 
 // sendCommand sends c without asking, and prepares the screen for its result. It does nothing if c is nil.
 func (d *dashboard) sendCommand(c model.Command) {
+	// The frame may be behind, so this does not depend on the step that it shows.
+	if _, continues := c.(model.Continue); continues && d.frame.Present().Stepped != nil && d.keyRhythm.isHurried() {
+		d.keyRhythm.ignore()
+		return
+	}
 	if letsRun(c) && mustDrop(d.frame) {
 		d.dropOutdated()
 		return

@@ -58,7 +58,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 			part.Clear()
 		}
 		top.PutLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
-		top.Put(top.W-countdownWidth, 0, countdown.Style, countdown.Text)
+		top.Put(max(0, top.W-countdownWidth), 0, countdown.Style, countdown.Text)
 		if g == d.dialogs.top() {
 			drawKeyRow(foot.Sub(1, 0, foot.W-2, 1), g.keys(d))
 		}
@@ -75,7 +75,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		a.Dim()
 		a.Sub(0, y, a.W, h).Clear() // scraps of words beside a border are hard to read
 		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(g.keys(d)))
-		a.Put(x+w-2-countdownWidth, y, countdown.Style, countdown.Text)
+		a.Put(x+max(2, w-2-countdownWidth), y, countdown.Style, countdown.Text)
 	}
 	g.draw(d.front, d)
 }

@@ -259,7 +259,11 @@ func (c *consent) question(d *dashboard, w int) (lines []line) {
 	case c.needsName():
 		return append(lines, canvas.Wrap(line{{plain, "To confirm, type "}, {strong, c.name()}}, w, 0)...)
 	case c.named:
-		choice := line{{strong, "Press "}, {keyName, "s"}, {strong, " to step through it, or "}, {keyName, "y"}, {strong, " to " + c.verb() + " at once."}}
+		yes := " to " + c.verb() + " at once."
+		if d.frame.Run == model.Paused {
+			yes = " to queue it: the controller stays paused."
+		}
+		choice := line{{strong, "Press "}, {keyName, "s"}, {strong, " to step through it, or "}, {keyName, "y"}, {strong, yes}}
 		return append(lines, choice)
 	}
 	return lines
@@ -352,7 +356,7 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case c.typed.value() == c.plan.Confirm, c.typed.value() == c.name():
 		c.named = true
 		if !c.choiceFollows(d) {
-			return c.agree(d, c.answerByName(d))
+			return c.agree(d, c.answer)
 		}
 	default:
 		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).Text()
@@ -363,17 +367,10 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 // offersStep reports whether s is an answer. After y in a preview, it is not asked again.
 func (c *consent) offersStep(d *dashboard) bool { return c.answer != atOnce && d.offersStep(c.command) }
 
-// answerByName is the answer that typing the name gives. A paused controller can only be stepped.
-func (c *consent) answerByName(d *dashboard) answer {
-	if c.offersStep(d) && d.frame.Run == model.Paused {
-		return stepByStep
-	}
-	return c.answer
-}
-
-// choiceFollows reports whether s or y must follow the name.
+// choiceFollows reports whether s or y must follow the name. That is so in a pause too, or an s that is pressed from
+// habit would take the held step, which may belong to another request.
 func (c *consent) choiceFollows(d *dashboard) bool {
-	return c.answerByName(d) == notAnswered && c.offersStep(d)
+	return c.answer == notAnswered && c.offersStep(d)
 }
 
 // answered takes y or s, unless the key was typed ahead.
@@ -419,6 +416,9 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 		o.close = 1
 		d.notify(model.Info, "checking the plan again")
 	}
+	if deletes && isPaused {
+		o.then = show(&d.graphs)
+	}
 	return o
 }
 
@@ -444,7 +444,7 @@ func (c *consent) keys(d *dashboard) []key.Help {
 		return []key.Help{cancelKey}
 	case c.needsName() && c.choiceFollows(d):
 		return []key.Help{{Key: "enter", Desc: "continue, then s step or y " + c.verb()}, other, cancelKey}
-	case c.needsName() && c.answerByName(d) == stepByStep:
+	case c.needsName() && c.answer == stepByStep:
 		return []key.Help{{Key: "enter", Desc: stepThroughKey.Desc}, other, scrolling, cancelKey}
 	case c.needsName():
 		return []key.Help{{Key: "enter", Desc: c.verb()}, other, scrolling, cancelKey}

@@ -73,9 +73,9 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 		endings = append(endings, "if you quit")
 	}
 	if endings == nil {
-		return "Stepping pauses before its first effect."
+		return "s pauses before its first effect."
 	}
-	return "Stepping pauses before its first effect. " + capitalized(strings.Join(endings, ", or ")) + ", " + result
+	return "s pauses before its first effect. " + capitalized(strings.Join(endings, ", or ")) + ", " + result
 }
 
 // stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.

@@ -78,6 +78,8 @@ const heldStepRows = 5
 func (d *dashboard) heldStepLines(w int) []line {
 	var rows []line
 	switch f := d.frame; {
+	case f.Stepped != nil && !f.Connection.Connected:
+		rows = canvas.Wrap(line{{bad, " " + unreachableWarning(f.Stepped)}}, w, keyGap)
 	case f.Outdated != nil:
 		o := f.Outdated
 		rows = canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, " " + o.Change + ": the step would now " + o.Cost + "."}}, w, keyGap)
@@ -92,6 +94,16 @@ func (d *dashboard) heldStepLines(w int) []line {
 		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " a larger terminal shows the rest"}})
 	}
 	return rows
+}
+
+// unreachableWarning says what becomes of the stepped deletions if kstate cannot reach ZooKeeper.
+func unreachableWarning(stepped *model.HeldRequest) string {
+	var markers []string
+	for _, topic := range stepped.Withdrawal.Deletions {
+		markers = append(markers, model.DeleteTopicPath(topic))
+	}
+	return "Without ZooKeeper, kstate cannot abandon " + stepped.What + ", and the next controller completes it. " +
+		"To keep the records, delete " + strings.Join(markers, ", ") + " from another machine before kstate's session expires."
 }
 
 // dropReadingMillis is how long keys leave the outcome of a drop on the screen if the operator has not asked for it. They
@@ -138,6 +150,10 @@ func newTermLine(f *model.Frame) line {
 func countdownText(f *model.Frame) string {
 	seconds := itoa(max(0, f.ContinuesAt-f.Now+999)/1000) + " s"
 	switch r := f.Request; {
+	case f.Stepped != nil && !f.Connection.Connected:
+		return "tries to abandon your deletion in " + seconds
+	case f.Stepped != nil && r != nil && r != f.Stepped: // the screen shows another request, perhaps a deletion too
+		return "in " + seconds + ", abandons only " + f.Stepped.What
 	case f.Stepped != nil:
 		return "abandons your deletion in " + seconds
 	case f.DropsStep:
@@ -160,6 +176,8 @@ func quitConsequence(f *model.Frame) string {
 		dropped = strings.TrimSpace("First it abandons "+own.What+". "+own.Returns+" "+own.Lost) + " " + dropped
 	}
 	switch r := f.Request; {
+	case f.Stepped != nil && !f.Connection.Connected:
+		return unreachableWarning(f.Stepped)
 	case f.Stepped != nil && !holdsAnotherRequest(f):
 		return dropped
 	case f.At == nil && f.Stepped == nil:

@@ -20,7 +20,8 @@ type keyRhythm struct {
 func (r *keyRhythm) pressed(key string, now time.Time) {
 	r.hurried = false
 	r.ignored = false
-	if slices.Contains(forwardKeys, key) || slices.Contains(debuggerKeys, key) {
+	continues := key == "space" || key == "c"
+	if continues || slices.Contains(forwardKeys, key) || slices.Contains(debuggerKeys, key) {
 		r.hurried = now.Sub(r.lastStep) < deliberateGap
 		r.lastStep = now
 	}

@@ -73,9 +73,9 @@ func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 	f := noWayBackFrame()
 	synctest.Test(t, func(t *testing.T) {
 		s := newScreen(f, 80, 24).typed("4", "q", "n") // the answer to a dialog begins to repeat
-		for range 5 {
+		for _, key := range []string{"n", "n", "right", "space", "space", "c"} {
 			time.Sleep(deliberateGap - time.Millisecond)
-			s.typed("n")
+			s.typed(key)
 		}
 		holds(t, "held down", s.text(), "key ignored")
 		if slices.ContainsFunc(s.commands, letsRun) {
@@ -124,14 +124,24 @@ func TestTheOutcomeOfARescueStaysUntilItIsSeen(t *testing.T) {
 	}
 }
 
-func TestTheNameStepsADeletionDuringAPause(t *testing.T) {
+func TestTheChoiceFollowsTheNameDuringAPause(t *testing.T) {
 	f := paused()
 	f.Mode = model.ControlMode
 	s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
-	holds(t, "the plan", s.text(), "enter step")
+	holds(t, "the plan", s.typed("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
 	want := []model.Command{model.Pause{}, model.Consent{Number: 1, Typed: "orders"}}
-	if got := s.typed("'orders", "enter").commands[1:]; !slices.Equal(got, want) {
-		t.Errorf("enter gives %#v", got)
+	if got := s.typed("s").commands[1:]; !slices.Equal(got, want) {
+		t.Errorf("s gives %#v", got)
+	}
+}
+
+func TestNoRescueIsPromisedWithoutZooKeeper(t *testing.T) {
+	f := noWayBackFrame()
+	f.Connection.Connected = false
+	s := newScreen(f, 200, 50).typed("4")
+	holds(t, "Step", s.text(), "cannot abandon the deletion of orders", "/admin/delete_topics/orders", "tries to abandon")
+	if text := s.typed("q").text(); strings.Contains(text, "it abandons") {
+		t.Errorf("q promises too much:\n%s", text)
 	}
 }

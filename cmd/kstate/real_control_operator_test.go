@@ -174,7 +174,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	p.await(time.Minute, "the pause after the takeover", holding("kstate epoch", "PAUSED"))
 	p.keys("4")
 	p.nameForDeletion("doomed")
-	p.follow([][]string{{"Enter", "clients notice nothing yet", "abandons your deletion in"}})
+	p.follow([][]string{{"Enter", "s step"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
 	p.stepUntilTheDataGoes()
 	c.KillBroker(3)
 	readUntil("broker 3 died", "RUNNING")

@@ -214,7 +214,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 
 	x.quiet("RUNNING")
 	x.follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
-		{"Enter", "clients notice nothing yet", "Q abandon"}})
+		{"Enter", "stays paused"}, {"y", "Handle the event", "Q abandon"}})
 	announced, screen := false, ""
 	for step := 0; ; step++ {
 		x.quiet("PAUSED")
