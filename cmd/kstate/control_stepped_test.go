@@ -37,7 +37,7 @@ func afterSteppedDeletion(t *testing.T, l *labtest.Lab, end func(controlDesk)) (
 		d.await("the pause", func(f *model.Frame) bool { return f.Run == model.Paused && f.Controller.Self })
 		p := d.plan(model.DeleteTopic{Topic: "orders"})
 		d.Do(model.Consent{Number: p.Number, Typed: p.Confirm})
-		d.await("the request", func(f *model.Frame) bool { return f.Stepped != nil && f.Outcome.State != model.PlanWriting })
+		d.await("the request", func(f *model.Frame) bool { return f.Stepped != nil && f.Outcome.State == "held" })
 		end(d)
 		return nil
 	})

@@ -75,6 +75,7 @@ type Control struct {
 	leaving      atomic.Bool            // Run is about to return
 	lastDrop     atomic.Pointer[string] // the outcome of a drop that the operator may not have seen
 	abandonment  *admin.Abandonment     // the last one, or nil; it belongs to the session's loop
+	dropFailed   atomic.Bool            // a drop has failed since Run began to return
 	traffic      brokerTraffic
 	end          context.CancelCauseFunc // makes Run return
 	headless     bool

@@ -25,6 +25,9 @@ func (c *Control) dropping(d *hold.Drop) {
 // dropped records how the term of a dropped step has ended.
 func (c *Control) dropped(o *hold.Outcome) {
 	d := o.Drop
+	if c.leaving.Load() && o.Err != nil && c.dropFailed.Swap(true) { // closing the connection has failed it once more
+		return
+	}
 	if c.abandonment != nil {
 		c.abandonment.Settle(o.Abandoned)
 	}

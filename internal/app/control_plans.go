@@ -31,6 +31,9 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 			case <-ctx.Done():
 				return
 			case f := <-session.Frames():
+				if f.Run != model.Waiting { // that is a part of a step as well as of a run
+					c.admin.Held.Store(f.Run == model.Paused || f.Pace > 0)
+				}
 				changes.Attach(&f)
 				f.ReachedBy = c.traffic.reachedBy()
 				replace(out, f)

@@ -48,7 +48,11 @@ func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
 
 func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
 	if s.Err != nil {
-		return &model.Plan{What: "drop the step", Source: f.Source, Confirm: "drop",
+		what := "drop the step"
+		if f.Stepped != nil {
+			what += ", and abandon " + f.Stepped.What
+		}
+		return &model.Plan{What: what, Source: f.Source, Confirm: "drop",
 			Warnings: []string{"it is not known what kstate would do in the new controller epoch: " + s.Err.Error()}}
 	}
 	snap := s.With(config.OfEngine(s.Controller)) // an earlier abandonment may have turned the balancer off

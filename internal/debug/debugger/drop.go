@@ -121,3 +121,14 @@ func (s *Session) finishDrop(o *hold.Outcome) {
 		s.opt.Dropped(o)
 	}
 }
+
+// shownDrop returns the outcome of the last drop, or what is at risk while an abandonment waits for the connection.
+func (s *Session) shownDrop() *model.Notice {
+	if s.opt.Env.Connection().Connected {
+		return s.dropNotice
+	}
+	if o := s.hold.Unfinished(errors.New("the connection is lost")); o != nil && o.Drop.IsAbandonment() {
+		return &model.Notice{At: s.opt.Clock(), Level: o.Level, Text: o.Text}
+	}
+	return s.dropNotice
+}

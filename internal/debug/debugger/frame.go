@@ -95,7 +95,7 @@ func (s *Session) frame() model.Frame {
 		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}
 	f.Registered = s.hold.Registered()
-	f.Dropped = s.dropNotice
+	f.Dropped = s.shownDrop()
 	f.Queue, f.QueueLen = e.Queue(queueShown)
 	f.Edges.Take(&model.Record{Step: s.lastPartitionMove})
 	f.Edges.Take(&model.Record{Step: s.lastReplicaMove})

@@ -89,13 +89,18 @@ func TestSteppedDeletionStopsBeforeItErases(t *testing.T) {
 	scripts{"the lab takes the event": {pause, markDeleted, stepBy(model.EventGrain), wantAt("end TopicDeletion")}}.run(t, model.LabMode)
 }
 
-func TestResignReportsAWithdrawalThatIsNotConfirmed(t *testing.T) {
+func TestWithdrawalThatIsNotConfirmed(t *testing.T) {
 	giveUp := func(r *rig) {
 		ctx, cancel := context.WithTimeout(r.t.Context(), 5*time.Second)
 		defer cancel()
 		r.refusal = r.front.Resign(ctx)
 	}
-	scripts{"ZooKeeper is silent": {atNoWayBack, block, giveUp, wantRefusal("deadline"), wantNotice("so t0 may be deleted")}}.run(t, model.ControlMode)
+	const atRisk = model.Pattern("so t0 may be deleted")
+	wantWarning := want("a warning", func(x *model.Frame) bool { return x.Dropped != nil && atRisk.In(x.Dropped.Text) })
+	scripts{
+		"on resigning":                 {atNoWayBack, block, giveUp, wantRefusal("deadline"), wantNotice(atRisk)},
+		"while the connection is lost": {atNoWayBack, block, abandon, disconnect, wantWarning, unblock, wantRescue},
+	}.run(t, model.ControlMode)
 }
 
 func TestReadingTime(t *testing.T) {

@@ -170,7 +170,9 @@ func (h *Hold) describeRescue(r *description) {
 		return
 	}
 	r.Done = "No log has been deleted, but clients can no longer read or write."
-	r.Returns += " Clients get access again, with the former leaders and ISRs."
+	if h.Gone() == nil {
+		r.Returns += " Clients get access again, with the former leaders and ISRs."
+	}
 	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") +
 		" have been deleted. Each group starts at its auto.offset.reset, unless it commits again first." +
 		" A transaction that ends meanwhile can hang, and stop read_committed consumers: look for the finding hanging-transaction."

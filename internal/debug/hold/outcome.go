@@ -131,12 +131,12 @@ func (d *Drop) describeAbandonment() (model.Level, string) {
 
 // describeFailure names the topics that may be deleted, and those that may be left with the ISRs of their deletion.
 func (d *Drop) describeFailure(o *Outcome) string {
-	parts := []string{fmt.Sprintf("%s may not be abandoned: %v", d.Input.Abandons, o.Err)}
+	parts := []string{fmt.Sprintf("ZooKeeper has not confirmed the withdrawal of %s: %v", d.Input.Abandons, o.Err)}
 	if o.Abandoned {
 		parts[0] = fmt.Sprintf("%s is abandoned, but then: %v", d.Input.Abandons, o.Err)
 	}
 	if len(d.marked) > 0 {
-		parts = append(parts, "The request may still be in ZooKeeper, so "+model.FirstOf(d.marked, topicsListed, ", ")+" may be deleted")
+		parts = append(parts, "Any controller completes a request that is left, so "+model.FirstOf(d.marked, topicsListed, ", ")+" may be deleted")
 	}
 	var shrunken []model.TopicPartition
 	for _, l := range d.Input.Withdraw.Leaders {

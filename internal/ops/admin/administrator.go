@@ -34,6 +34,7 @@ type Administrator struct {
 	Probe    *probe.Prober   // nil if the brokers are not asked for a plan
 	ProbeOff func() bool     // tells that the operator has switched that off; may be nil
 	Saved    *state.Snapshot // what the Planner reads if Conn is nil
+	Held     atomic.Bool     // the Engine is paused or slowed down
 
 	stages  *progress.Task                   // see CountStages; may be nil
 	checker leaderChecker                    // replaces Probe during a change; nil except in tests
