@@ -86,3 +86,13 @@ func TestALostRoleNamesTheBrokersThatHaveGone(t *testing.T) {
 	r.wantState(1, 1, 2, 3)
 	r.wantTold("cannot see a restart of broker 1", "records can be lost in t-0")
 }
+
+func TestTheDeathOfAFollowerEndsTheHold(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.kill(4, 3) // broker 4 has no replica
+	r.notice()
+	if dead := r.DeadBroker(); dead != 3 {
+		t.Errorf("the dead broker is %d", dead)
+	}
+}
