@@ -56,7 +56,8 @@ func TestRequestIsTooLateIfAnEarlierTermHasRemovedTheStates(t *testing.T) {
 	r.remove(model.ControllerPath)
 	r.notice()
 	r.Release(hold.ByLosingRole)
-	r.holdAt("end Reelect")
+	r.holdAt("begin Reelect")
+	r.holdAt("move replica")
 	if held := r.Request(); held == nil || held.TooLate == "" {
 		t.Errorf("the request is %+v", held)
 	}
