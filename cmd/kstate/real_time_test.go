@@ -55,7 +55,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	p.follow([][]string{
 		{"4", "0 of 9", "Remove 3 partitions"}, {"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
 		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
-		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders is deleted"}, {"T", "PAST", "Remove the replica of orders-"},
+		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders is deleted"}, {"u"}, {"Left", "PAST", "Remove the replica of orders-"},
 	})
 }
 
