@@ -126,7 +126,11 @@ func (h *Hold) describeDeletions(topics []string) *description {
 	case kept == nil && erased == nil:
 		return nil
 	case kept == nil:
-		return tooLate(h.deletionRequestOf(erased), "the deletion of "+nameFew(erased, "topic"), "the brokers have been told to delete the logs")
+		why := "the brokers have been told to delete the logs"
+		if slices.ContainsFunc(erased, func(topic string) bool { return !h.deletionOf(topic).stopped }) { // see mayHaveBegun
+			why = "an earlier controller may have deleted the logs"
+		}
+		return tooLate(h.deletionRequestOf(erased), "the deletion of "+nameFew(erased, "topic"), why)
 	}
 	return h.describeKept(kept)
 }

@@ -43,7 +43,7 @@ func (d *Drop) describeLostRequest() string {
 	return "The request for " + r.What + " is gone"
 }
 
-// Unfinished returns what is known of a drop that kstate can no longer wait for, or nil if there is none.
+// Unfinished returns what is known of a drop that still waits for ZooKeeper, or nil if there is none.
 func (h *Hold) Unfinished(why error) *Outcome {
 	switch {
 	case h.dropped != nil:

@@ -58,7 +58,7 @@ func TestRequestIsTooLateIfAnEarlierTermHasRemovedTheStates(t *testing.T) {
 	r.Release(hold.ByLosingRole)
 	r.holdAt("begin Reelect")
 	r.holdAt("move replica")
-	if held := r.Request(); held == nil || held.TooLate == "" {
+	if held := r.Request(); held == nil || held.TooLate != "an earlier controller may have deleted the logs" {
 		t.Errorf("the request is %+v", held)
 	}
 }

@@ -255,7 +255,7 @@ func (c *Operation) Look(s *state.Cluster, now time.Time) (state string, l model
 	if o == nil {
 		o = new(c.follower.Look(s, now))
 		if o.Result == Open && c.plan.Erases && c.a.Held.Load() { // the follower would blame the brokers for the time that passes
-			o = &Progress{State: "held", Text: "it advances as you step"}
+			o = &Progress{State: "held", Text: "the controller is paused or in slow motion"}
 		}
 	}
 	l = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: o.State + ": " + o.Text}
