@@ -17,7 +17,8 @@ const (
 	StopGrain
 	// EffectGrain is a phase with its writes and requests. It stops after the phase's reads and decisions, and before
 	// its first effect (Record.IsEffect). PhaseGrain stops before the first transition, when ZooKeeper may be written.
-	// Reorders of replicas that follow each other in one event are one phase.
+	// Reorders of replicas that follow each other in one event are one phase. A StepBy of this grain passes the leaders' ISR
+	// reports that it meets, see Record.Passed.
 	EffectGrain
 )
 

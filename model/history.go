@@ -16,6 +16,7 @@ type Record struct {
 	Result   *Result
 	Inferred bool // not certain, because it was observed from outside
 	Stop     bool // the controller was paused before it
+	Passed   bool // an effect of a leader's ISR report, which a step of EffectGrain has passed without a stop
 	// BeginsPhase tells that it is the first effect of a phase, see EffectGrain. History.Append sets it.
 	BeginsPhase bool
 	Digest      uint32  // of the controller's memory before it (View.Digest); 0 if not known

@@ -56,7 +56,7 @@ func (s *screen) picture() picture {
 func takenEdges(h model.HistoryView, from int, topic string) (taken map[graph.Edge]bool, effects bool) {
 	taken = map[graph.Edge]bool{}
 	for n := from; n < h.End(); n++ {
-		effects = effects || h.Record(n).IsEffect()
+		effects = effects || (h.Record(n).IsEffect() && !h.Record(n).Passed)
 		if t, ok := graph.TransitionOf(h.Record(n).Step); ok && !t.Refused && (topic == "" || t.Subject.Topic == topic) {
 			taken[t.Edge] = true
 		}
@@ -105,7 +105,7 @@ func (s *randomStepper) checkPlaces(pictures []picture) {
 // goBack steps back through the phases of an operation, and returns to the present.
 func (s *randomStepper) goBack() {
 	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsQueue(); n-- {
-		if s.frame.History.Record(n).BeginsPhase {
+		if r := s.frame.History.Record(n); r.BeginsPhase && !r.Passed {
 			s.typed("left")
 			s.until("an earlier phase", func() bool { return s.frame.Moment() <= n })
 			s.checkPlaces(s.pictures())

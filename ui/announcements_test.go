@@ -149,10 +149,10 @@ func (s *randomStepper) step() {
 	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
 	s.typed("right")
 	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
-	after := store.Znodes()
+	after := s.znodesBeforeReports(from)
 	x := stepEffects{said: said, raced: raced, before: &before, after: &after}
 	for n := from; n < s.frame.History.End(); n++ {
-		if send, ok := s.frame.History.Record(n).Step.(*model.Send); ok {
+		if send, ok := s.frame.History.Record(n).Step.(*model.Send); ok && !s.frame.History.Record(n).Passed {
 			x.sent = append(x.sent, send)
 		}
 	}
@@ -163,6 +163,23 @@ func (s *randomStepper) step() {
 	if raced && electedBroker.MatchString(said) {
 		holds(s.t, "after a conflict", s.text(), "Could not write", "in a retry")
 	}
+}
+
+// znodesBeforeReports returns the znodes after the step that began at a record, without the ISR reports that it has
+// passed. Those may come at any time after it.
+func (s *randomStepper) znodesBeforeReports(from int) znodes.Tree {
+	tree := s.lab.Cluster().Store().Znodes()
+	newest, err := s.lab.Session().Frame(s.t.Context())
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for n := from; n < newest.History.End(); n++ {
+		if r := newest.History.Record(n); r.Passed {
+			tree, _ = znodes.Of(r.Before)
+			break
+		}
+	}
+	return tree
 }
 
 // race now and then rewrites a state znode that the next step is about to write, so that the controller has to retry.

@@ -22,6 +22,9 @@ func (s *Session) isHeld() bool {
 	if s.opt.Engine.At() == nil {
 		return s.holds() && s.hold.HasStepped()
 	}
+	if s.stepper.is(stepping) && s.hold.HasStepped() { // an event that is passed without a key must not renew the limit
+		return true
+	}
 	heldByPause := s.stepper.is(paused) && !s.inFlight.hasEventStep()
 	return heldByPause || s.pace > 0
 }

@@ -144,7 +144,6 @@ func (s *Session) reorderBatch(run *leaderRun, v *model.View) {
 	if list := run.rollout.ToReorder(leaders.OfEngine(v)); len(list) > 0 {
 		s.sendRequest(leaders.ReorderRequest(list))
 		s.leaders.request = hold.OperatorRequestBit | s.lastRequestID
-		s.stepper.nextStageQueued()
 	}
 }
 
@@ -167,7 +166,6 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 		run.step++
 		if list := run.rollout.ToElect(v, strategy); len(list) > 0 {
 			s.acceptNow(&model.OperatorElects{Strategy: strategy, Partitions: list})
-			s.stepper.nextStageQueued()
 		}
 		return
 	}

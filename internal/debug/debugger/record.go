@@ -9,7 +9,8 @@ import "kstate/model"
 // recordStep records a step that is about to be performed. It also remembers the newest state transition, for
 // stepping, slow motion and the screen.
 func (s *Session) recordStep(step model.Step) {
-	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Origin: s.opt.Engine.Origin(0)})
+	passed := s.next.Passed && !s.next.Stop // a breakpoint may have stopped there
+	r := s.record(model.Record{At: s.opt.Clock(), Step: step, Stop: s.next.Stop, Passed: passed, Origin: s.opt.Engine.Origin(0)})
 	if r.IsTransition() {
 		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
 	}

@@ -30,6 +30,7 @@ type stepper struct {
 	from         uint64      // while stepping: the position of the first step, which the key itself takes; 0 if there is none
 	fromEffect   bool        // while stepping: the first step was an effect
 	queueEmptied bool        // while stepping: the last step left the controller without events
+	report       isrReport   // while stepping by effects: the one that is being passed
 
 	pattern model.Pattern // while seeking: the text to look for
 }
@@ -72,6 +73,7 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	p.mode, p.grain, p.queueEmptied = stepping, grain, false
 	p.from = position
 	p.fromEffect = false
+	p.report = isrReport{}
 	if first != nil {
 		p.setPauseReason("")
 		p.fromEffect = (&model.Record{Step: first}).IsEffect()
@@ -81,12 +83,12 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 // stepTaken must be called after each step. idle says that the step has ended the last queued event.
 func (p *stepper) stepTaken(idle bool) { p.queueEmptied = idle }
 
-// nextStageQueued must be called when a leader move has queued its next event. That is not new to the operator, so
-// stepping by effects goes on to its first effect. The other grains could pass an effect, and still stop before it.
-func (p *stepper) nextStageQueued() {
-	if p.grain == model.EffectGrain {
-		p.queueEmptied = false
-	}
+// passes must be called once for each step. It reports whether the step is an effect that gets no stop of its own.
+//
+// Leaders report their ISRs by their own clocks, so stops for those would depend on the operator's pace. A report at
+// which the controller was paused is stepped like any other event.
+func (p *stepper) passes(next *model.Record) bool {
+	return p.mode == stepping && p.grain == model.EffectGrain && p.report.includes(next)
 }
 
 // controllerRestarted turns unfinished stepping into a pause, and forgets where the old controller paused.
@@ -102,14 +104,16 @@ func (p *stepper) controllerRestarted() {
 func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
 	switch {
 	case p.mode == stepping && position == p.from: // it has had to wait
+	case p.mode == stepping && p.grain == model.EffectGrain:
+		// An operator who steps by effects from a read or a log line has not been shown the coming effect.
+		// Stop before it, even in the middle of a phase.
+		unseenEffect := !p.fromEffect && next.IsEffect()
+		return "", !next.Passed && (unseenEffect || next.BeginsPhase)
 	case p.mode == stepping && p.queueEmptied && !beginsAnswer(next.Step):
 		// A broker's answer follows from what was stepped through. Any other event is new to the operator.
 		return "a new event has arrived", true
 	case p.mode == stepping:
-		// An operator who steps by effects from a read or a log line has not been shown the coming effect.
-		// Stop before it, even in the middle of a phase.
-		unseenEffect := p.grain == model.EffectGrain && !p.fromEffect && next.IsEffect()
-		return "", unseenEffect || p.grain.StopsAt(next, lastPhase)
+		return "", p.grain.StopsAt(next, lastPhase)
 	case p.mode == seeking && position != p.pausedAt && p.pattern.InLine(next.Step):
 		// The step at pausedAt is skipped, so that repeating a search finds the next match.
 		return "ran until " + string(p.pattern), true

@@ -22,6 +22,7 @@ func (s *Session) runnableStep() model.Step {
 	}
 	if s.next.Step != step { // check each step only once, because breakpoints count their hits
 		s.next = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
+		s.next.Passed = s.stepper.passes(&s.next)
 		s.checkBreakpoints(&s.next)
 	}
 	s.pauseBeforeRequest(step)

@@ -134,7 +134,7 @@ func (t *timeline) stopsAt(c model.Travel, n int) bool {
 func beginsPhaseOf(h model.HistoryView, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
-		return first.BeginsPhase
+		return first.BeginsPhase && !first.Passed
 	}
 	if mark, ok := first.Step.(*model.Mark); ok { // a deletion begins before its first effect
 		return mark.Set == model.ToBeDeleted && mark.On && mark.Topic == topic

@@ -93,7 +93,7 @@ func (l *requestLog) note(rec *model.Record, n int) {
 			l.newest().noteEvent(l.event.Event, n)
 		}
 	}
-	if rec.Aside != 0 || rec.EventSeq == 0 || rec.EventSeq != l.event.Seq {
+	if rec.Passed || rec.Aside != 0 || rec.EventSeq == 0 || rec.EventSeq != l.event.Seq {
 		return
 	}
 	if l.joined != l.event.Seq {

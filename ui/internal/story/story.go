@@ -50,7 +50,10 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		if r.Stop {
 			s.stopped = n
 		}
-		if s.noteAbandonment(r, n) {
+		if r.Passed {
+			s.reported = false
+		}
+		if r.Passed || s.noteAbandonment(r, n) {
 			continue
 		}
 		if s.note(r, n) {
