@@ -41,9 +41,13 @@ func (tr *tracker) answerAwaited() bool {
 	w.changedPaths = nil
 	for _, path := range changedPaths {
 		for list := w.left[path]; len(list) > 0; list = w.left[path] {
+			before := tr.tree.Znode(path)
 			r, ok := tr.match(&w.call.Ops[list[0]])
 			if !ok {
 				break
+			}
+			if record := tr.recordOf(w.call); record != nil && r.Code == model.CodeOK {
+				record.Keep(before, tr.tree.Znode(path)) // the real controller may have written something else
 			}
 			w.results[list[0]] = r
 			w.since = tr.clock.now
@@ -70,6 +74,15 @@ func (tr *tracker) answerAwaited() bool {
 	}
 	tr.settle(model.Result{Ops: w.results})
 	return true
+}
+
+// recordOf returns the unreported record of the awaited call, or nil if no screen will show it.
+func (tr *tracker) recordOf(c *model.Call) *model.Record {
+	records := tr.run.event.records
+	if n := len(records); tr.origins && n > 0 && records[n-1].Step == c {
+		return &records[n-1]
+	}
+	return nil
 }
 
 // deadline returns when the writes that are still missing are given up. That is soon if they can no longer come,
