@@ -484,6 +484,7 @@ type Frame struct {
 	Inspection  *Inspection
 	Explanation *Explanation // see the command Explain; nil until it is ready
 	StepZnodes  *StepZnodes
+	Forecast    *Forecast // of the paused step; nil until it is ready
 	Preview     *ElectionPreview
 	Drop        *DropPlan     // for PreviewDrop, or else for an outdated step in control mode; nil until it is ready
 	Plan        *Plan         // the last one; nil before the first

@@ -26,6 +26,9 @@ func (h *History) BeginsPhase(next Step) bool { return h.phase.begins(&Record{St
 // BeginsPhase is History.BeginsPhase at the end of this history.
 func (v HistoryView) BeginsPhase(next Step) bool { return v.phase.begins(&Record{Step: next}) }
 
+// PhaseTracker returns a function that takes records which follow this history, and reports whether each begins a phase.
+func (v HistoryView) PhaseTracker() func(*Record) bool { return v.phase.note }
+
 // DeletedTopic names the topic whose znodes a call deletes; empty if it does something else.
 func (c *Call) DeletedTopic() string {
 	if len(c.Ops) == 0 || c.Ops[0].Kind != OpDelete {

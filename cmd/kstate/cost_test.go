@@ -325,12 +325,6 @@ func (b *busyWorld) Connection() model.Connection { return model.Connection{Conn
 // Channels implements debugger.Environment.
 func (b *busyWorld) Channels() []model.Channel { return nil }
 
-// Peek implements debugger.Environment.
-func (b *busyWorld) Peek(path string) model.Znode {
-	z, _ := model.ReadZnodes(func(c *model.Call) model.Result { return b.Perform(c) }, "peek", path)
-	return z[0]
-}
-
 // Brokers implements debugger.Environment.
 func (b *busyWorld) Brokers(v *model.View) []model.BrokerStatus {
 	var out []model.BrokerStatus

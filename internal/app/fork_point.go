@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/internal/config"
+	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
@@ -73,7 +74,7 @@ func (o *forkPoint) findZnodes() error {
 	if o.tree, known = znodes.Of(m); !known {
 		o.tree, from = znodes.New(), o.fork.From // a takeover reads all that matters
 	} else if f.Mode == model.ControlMode {
-		timeline.CatchUp(&o.tree, h, n, f.Now, o.fork.Session)
+		analysis.CatchUp(&o.tree, h, n, f.Now, o.fork.Session)
 	}
 	for i := from; i < n; i++ {
 		if call, ok := h.Record(i).Step.(*model.Call); ok {
@@ -99,7 +100,7 @@ func (o *forkPoint) readAhead() {
 	}
 	end := h.End()
 	if o.shown.Mode == model.ControlMode {
-		end = h.After(o.shown.Now + timeline.MirrorLag)
+		end = h.After(o.shown.Now + analysis.MirrorLag)
 	}
 	seen, sent := map[string]bool{}, map[model.ControlRequest]bool{}
 	for _, l := range o.fork.Links {

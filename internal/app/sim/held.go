@@ -3,13 +3,11 @@ package sim
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -160,14 +158,6 @@ func (h *Held) EventEnded(e model.Event, _ *model.View, _ bool) {
 // ExpireSession always returns an error: the seed decides which faults happen.
 func (h *Held) ExpireSession() error {
 	return errors.New("a seed is played as it was drawn: faults are part of it")
-}
-
-// Peek reads a znode, without any step of the controller.
-func (h *Held) Peek(path string) model.Znode {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	data, stat, code := h.s.store.Get(path)
-	return model.Znode{Path: path, Data: slices.Clone(data), Stat: stat.Stat, Missing: code == server.NoNode}
 }
 
 // Channels returns nil: the screen does not show the channels of a simulation.

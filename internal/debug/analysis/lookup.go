@@ -8,7 +8,6 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
@@ -16,14 +15,12 @@ import (
 // lookUp gives the answers that need no rules: they only read znodes.
 func (w *Worker) lookUp(j *job) {
 	f := j.frame
-	call, isCall := f.At.(*model.Call)
 	inspects := j.Inspect.Kind != model.NoSubject
-	overwrites := isCall && call.Writes() && f.Past != nil && !f.Mode.Beside() && j.answers.StepZnodes == nil
 	previews := j.election != nil && j.answers.Preview == nil
 	hasPreview := j.answers.Preview != nil && f.Asking != nil
 	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
 	drop, drops := j.wantedDrop()
-	if !inspects && !overwrites && !previews && !hasPreview && !plansLeaders && !drops {
+	if !inspects && !holdsStep(f) && !previews && !hasPreview && !plansLeaders && !drops {
 		return
 	}
 	s := w.snapshot(f)
@@ -32,10 +29,6 @@ func (w *Worker) lookUp(j *job) {
 	}
 	if inspects {
 		w.updateInspection(j, &s)
-	}
-	if overwrites {
-		z := &model.StepZnodes{Position: f.Position, Changes: debugger.Overwrites(call, s.reader(f))}
-		w.publish(j, func(newest *job) { newest.answers.StepZnodes = z })
 	}
 	if previews || hasPreview && j.previewedWith != s.Brokers.At {
 		w.updatePreview(j, &s)
@@ -50,6 +43,9 @@ func (w *Worker) lookUp(j *job) {
 				newest.answers.Leaders = plan
 			}
 		})
+	}
+	if holdsStep(f) {
+		w.updateForecast(j, &s)
 	}
 }
 

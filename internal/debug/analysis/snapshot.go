@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -51,5 +52,18 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 			return model.Znode{Path: path, Err: "it is not in the journal"}
 		}
 		return z
+	}
+}
+
+// MirrorLag is how far the mirror of a live cluster may be behind its controller, in ms.
+const MirrorLag = 5000
+
+// CatchUp adds to a mirror what its controller had just written before a record, or read in the same
+// event. now is the time of that record; session owns the controller's ephemeral znodes.
+func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {
+	for i := h.After(now - MirrorLag); i < n; i++ {
+		if call, ok := h.Record(i).Step.(*model.Call); ok && (call.Writes() || h.Record(i).EventSeq == h.Record(n-1).EventSeq) {
+			t.Learn(call, h.Record(i).Result, session)
+		}
 	}
 }

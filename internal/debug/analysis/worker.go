@@ -28,7 +28,8 @@ type Answers struct {
 	Preview     *model.ElectionPreview
 	Leaders     *model.LeaderPlan
 	Drop        *model.DropPlan
-	StepZnodes  *model.StepZnodes // only in the past: in the present, the debugger reads them from ZooKeeper
+	StepZnodes  *model.StepZnodes
+	Forecast    *model.Forecast
 }
 
 // Attach puts the answers into a frame.
@@ -38,8 +39,10 @@ func (a Answers) Attach(f *model.Frame) {
 	if a.Drop != nil && a.Drop.Command.Position == f.Position {
 		f.Drop = a.Drop
 	}
-	if f.Past != nil {
-		f.StepZnodes = a.StepZnodes
+	f.StepZnodes = a.StepZnodes
+	f.Forecast = nil
+	if a.Forecast != nil && a.Forecast.Step.Position == f.Position {
+		f.Forecast = a.Forecast
 	}
 }
 
@@ -51,10 +54,12 @@ type job struct {
 	election *model.PreviewElection
 	leaders  *model.PreviewLeaders
 	drop     model.PreviewDrop
+	grain    model.Grain // of the forecast; 0 for the default
 	answers  Answers
 
-	dropBasis     dropBasis // of answers.Drop
-	previewedWith int64     // the time of the brokers' answers in answers.Preview
+	forecastBasis forecastBasis // of answers.Forecast
+	dropBasis     dropBasis     // of answers.Drop
+	previewedWith int64         // the time of the brokers' answers in answers.Preview
 }
 
 // Worker answers for one series of frames. Its methods never wait for its work.
@@ -130,6 +135,11 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	}
 	if s.Explain != j.Explain {
 		j.answers.Explanation = nil
+	}
+	if holdsStep(f) && f.Position != j.forecastBasis.step.Position {
+		w.lanes[0].urgent.raise() // the operator waits for the forecast, but not for new findings
+	} else if f.Position != j.forecastBasis.step.Position {
+		j.answers.Forecast = nil // it may be large
 	}
 	j.frame, j.Subjects = f, s
 	w.wake(urgent)

@@ -130,7 +130,6 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 	default:
 		s.releaseByKey()
 		s.stepper.stepBy(c.Grain, step, s.position())
-		s.stepZnodes = nil
 		if s.mayTake() {
 			s.perform(ctx, step)
 		}
@@ -218,7 +217,6 @@ func (s *Session) runUntil(c model.RunUntil) {
 	}
 	s.releaseByKey()
 	s.stepper.seek(c.Step)
-	s.stepZnodes = nil
 	s.notice(model.Info, "running until a step with: "+string(c.Step))
 }
 

@@ -17,8 +17,6 @@ type Environment interface {
 	EventEnded(e model.Event, v *model.View, active bool)
 	// ExpireSession ends the controller's ZooKeeper session, as a fault.
 	ExpireSession() error
-	// Peek reads a znode that the next step would overwrite. It may take long.
-	Peek(path string) model.Znode
 	// Connection, Channels and Brokers describe the present state. They must not block.
 	Connection() model.Connection
 	Channels() []model.Channel

@@ -23,6 +23,7 @@ type ExternalState struct {
 	gen             uint64
 	begun           *model.View // the memory before the last event
 	untilCheckpoint int         // records
+	first           *inherited  // the checkpoint for the next moment, if the controller is itself a fork
 }
 
 // Watch is a read that has left a watch, and what it has found.

@@ -22,14 +22,39 @@ type checkpoint struct {
 	external *ExternalState
 }
 
+// inherited is the checkpoint of a controller that began as a fork: a record in the history of its original. Its
+// ExternalState lacks what the original had set up, so its own forks are good only for a Forecast.
+type inherited struct {
+	history model.HistoryView
+	record  int
+}
+
+// forkOf starts a Fork from the Checkpoint of a moment.
+func forkOf(m *model.Moment) (*Fork, error) {
+	switch c := m.Checkpoint.(type) {
+	case *NoCheckpoint:
+		return nil, c.Why
+	case *inherited:
+		return ForkAt(c.history, c.record)
+	}
+	c := m.Checkpoint.(*checkpoint)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return &Fork{Engine: c.engine.Fork(), ExternalState: c.external.fork()}, nil
+}
+
 // Checkpoint gives a moment its checkpoint, if one is due and the engine can be forked.
 func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 	if t.untilCheckpoint > 0 {
 		return
 	}
+	first := t.first
+	t.first = nil
 	if fork := e.Fork(); fork != nil {
 		m.Checkpoint = &checkpoint{engine: fork, external: t.fork()}
 		t.untilCheckpoint = checkpointRecords + m.QueueLen // the queue is copied
+	} else if first != nil {
+		m.Checkpoint = first
 	}
 }
 
@@ -41,7 +66,8 @@ type NoCheckpoint struct{ Why error }
 type Fork struct {
 	Engine *engine.Engine
 	*ExternalState
-	From, Record int // it has taken the records from the one up to before the other
+	From, Record int               // it has taken the records from the one up to before the other
+	history      model.HistoryView // that has them
 
 	// The caller may set these. A Session begins with them.
 	Faults []model.ArmedFault
@@ -67,13 +93,13 @@ func ForkAt(h model.HistoryView, n int) (*Fork, error) {
 		if r.Before == nil || r.Before.Checkpoint == nil {
 			continue
 		}
-		if none, ok := r.Before.Checkpoint.(*NoCheckpoint); ok {
-			return nil, none.Why
+		f, err := forkOf(r.Before)
+		if err != nil {
+			return nil, err
 		}
-		c := r.Before.Checkpoint.(*checkpoint)
-		c.mu.Lock()
-		f := &Fork{Engine: c.engine.Fork(), ExternalState: c.external.fork(), From: from, Record: n}
-		c.mu.Unlock()
+		f.From = from
+		f.Record = n
+		f.history = h
 		if err := f.run(h); err != nil {
 			f.Engine.Close()
 			return nil, err

@@ -17,7 +17,6 @@ const (
 	queueShown   = 200 // queued events in a frame
 	batchShown   = 200 // entries of unsent requests to brokers in a frame
 	framesPerSec = 30
-	znodesPeeked = 32 // znodes that are read to preview a write
 )
 
 // publishFrame publishes a frame if something has changed, within the limit of framesPerSec, and otherwise
@@ -34,7 +33,6 @@ func (s *Session) publishFrame() time.Duration {
 	if since < period {
 		return period - since
 	}
-	s.peekStep()
 	s.shareConfig()
 	f := s.frame()
 	s.dirty, s.lastFrame = false, time.Now()
@@ -70,7 +68,7 @@ func (s *Session) frame() model.Frame {
 	f := model.Frame{Mode: s.opt.Mode, Source: s.opt.Source, Context: s.opt.Context, ForkOf: s.opt.ForkOf, Address: s.opt.Address, Now: s.opt.Clock(),
 		Position: s.position(), View: v, Event: e.Current(), At: e.At(), Origin: e.Origin(0), Pace: s.pace,
 		History: s.history.Snapshot(), Resets: s.resets, Open: e.OpenRequests(batchShown), Term: e.Term(),
-		StepZnodes: s.stepZnodes, Notices: s.notices}
+		Notices: s.notices}
 	switch {
 	case s.inFlight.hasEventStep(), s.stepper.is(stepping) && s.stepper.from == s.position(), s.role.postponed == afterDrop:
 		f.Run = model.Waiting
@@ -136,36 +134,4 @@ func controllerStatus(e *engine.Engine) model.ControllerStatus {
 		st.Self, st.Epoch = true, e.Epoch()
 	}
 	return st
-}
-
-// peekStep prepares a preview if the controller is paused before a write to ZooKeeper: it reads the znodes
-// that would be overwritten into s.stepZnodes, in the background and once for each pause.
-func (s *Session) peekStep() {
-	call, ok := s.opt.Engine.At().(*model.Call)
-	if !ok || !s.stepper.is(paused) || s.inFlight.hasEventStep() || !call.Writes() {
-		return
-	}
-	position := s.position()
-	if s.stepZnodes != nil && s.stepZnodes.Position == position {
-		return
-	}
-	s.stepZnodes = &model.StepZnodes{Position: position}
-	env, out := s.opt.Env, &model.StepZnodes{Position: position}
-	s.inBackground(func() {
-		out.Changes = Overwrites(call, env.Peek)
-	}, func() {
-		if s.stepZnodes != nil && s.stepZnodes.Position == position {
-			s.stepZnodes = out
-		}
-	})
-}
-
-// Overwrites lists the first writes of a ZooKeeper call, each with the current znode, which peek reads.
-func Overwrites(call *model.Call, peek func(path string) model.Znode) (changes []model.ZnodeChange) {
-	for i := range call.Ops {
-		if call.Ops[i].Kind.Writes() && len(changes) < znodesPeeked {
-			changes = append(changes, model.ZnodeChange{Op: call.Ops[i], Before: peek(call.Ops[i].Path)})
-		}
-	}
-	return changes
 }

@@ -31,7 +31,6 @@ func (s *Session) resetState() {
 // attachEngine prepares the session for a new engine in s.opt.Engine, and starts that engine unless it is
 // already running.
 func (s *Session) attachEngine() {
-	s.stepZnodes = nil
 	s.dirty = true
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,
@@ -59,8 +58,9 @@ func (s *Session) adoptFork(f *Fork) {
 	s.opt.Begun = false
 	s.opt.Paused = false
 	s.opt.Fork = nil
-	// A fork needs a record of the engine's watches, timers and requests since its start, so this one cannot be forked.
-	s.external = nil
+	if s.external != nil { // it may be inside an event, where no checkpoint can be made
+		s.external.first = &inherited{f.history, f.Record}
+	}
 	var linked []model.Broker
 	for _, link := range f.Links {
 		if link.Up {
@@ -73,6 +73,7 @@ func (s *Session) adoptFork(f *Fork) {
 		s.lastRequestID = max(s.lastRequestID, id&^hold.OperatorRequestBit)
 	}
 	s.faults.inherit(f.Faults, f.Held)
+	s.acceptNow(&model.Remarked{Text: "the copy begins here"}) // a checkpoint needs a record
 }
 
 // resetLab replaces the controller and the cluster with new ones. It reports whether it has begun to, in

@@ -105,7 +105,7 @@ type Session struct {
 
 	// What has happened.
 	history           *model.History
-	external          *ExternalState  // watches, timers and requests, for forks; nil in a fork, or without history
+	external          *ExternalState  // watches, timers and requests, for forks; nil without history
 	log               *StateChangeLog // nil without opt.StateChangeLog
 	logSpool          *logSpool       // what it writes to; nil without it
 	recordCount       uint64          // of the history
@@ -122,13 +122,12 @@ type Session struct {
 	leaders        leaderMoves              // a change of partition leaders in batches
 
 	// What the screen is told.
-	notices       model.Notices     // messages for the operator
-	reported      reportedProblems  // keeps those messages from being repeated
-	autoResumed   resumption        // when and why a pause ended without the operator
-	stepZnodes    *model.StepZnodes // the znodes that the paused step would overwrite; nil if not read
-	newTopicEvent uint64            // the number of the last event that was seen to add a topic
-	dirty         bool              // something has changed since the last frame
-	lastFrame     time.Time         // when that frame was published
+	notices       model.Notices    // messages for the operator
+	reported      reportedProblems // keeps those messages from being repeated
+	autoResumed   resumption       // when and why a pause ended without the operator
+	newTopicEvent uint64           // the number of the last event that was seen to add a topic
+	dirty         bool             // something has changed since the last frame
+	lastFrame     time.Time        // when that frame was published
 }
 
 // NewSession returns a session that does nothing until Run is called.

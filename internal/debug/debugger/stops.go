@@ -66,10 +66,10 @@ func (s *Session) paceWait() time.Duration {
 	return time.Duration(max(0, s.lastTransitionAt+1000/int64(s.pace)-s.opt.Clock())) * time.Millisecond
 }
 
-// resume ends a pause, and drops the preview of the paused step's writes.
+// resume ends a pause.
 func (s *Session) resume() {
 	s.stepper.run()
-	s.stepZnodes, s.dirty = nil, true
+	s.dirty = true
 }
 
 // pause stops the controller before its next step, and shows the reason on the screen. It supersedes a pause
@@ -77,7 +77,7 @@ func (s *Session) resume() {
 func (s *Session) pause(reason string) {
 	s.role.cancelPause()
 	s.autoResumed = resumption{}
-	s.stepZnodes, s.dirty = nil, true
+	s.dirty = true
 	var position uint64 // of the step that waits, if one does
 	if !s.inFlight.hasEventStep() && s.opt.Engine.At() != nil {
 		position = s.position()

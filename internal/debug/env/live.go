@@ -326,12 +326,6 @@ func (o *Live) alarm(a *model.Alarm) {
 	o.alarms[name] = o.opt.Clock.AfterFunc(time.Duration(a.AfterMillis)*time.Millisecond, func() { o.opt.OnInput(&model.AlarmRang{Name: name}) })
 }
 
-// Peek reads a znode for the screen, without a watch.
-func (o *Live) Peek(path string) model.Znode {
-	z, _ := model.ReadZnodes(o.Conn.Do, "peek", path) // the screen shows why it failed
-	return z[0]
-}
-
 // Connection is the state of the connection to ZooKeeper.
 func (o *Live) Connection() model.Connection {
 	s := o.Conn.State()

@@ -83,18 +83,31 @@ type erasure struct {
 }
 
 // trackErasure looks at the step that an event has just proposed.
-// Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion.
 func (h *Hold) trackErasure(next model.Step) {
-	switch next := next.(type) {
+	if what, topic := erasureOf(next); h.deletions[topic] != nil {
+		h.work.erasure.add(what, topic)
+	}
+}
+
+// Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion.
+func erasureOf(s model.Step) (what erased, topic string) {
+	switch s := s.(type) {
 	case *model.MovePartition:
-		if next.To == model.NonExistentPartition && h.deletions[next.Topic] != nil {
-			h.work.erasure.add(committedOffsets, next.Topic)
+		if s.To == model.NonExistentPartition {
+			return committedOffsets, s.Topic
 		}
 	case *model.MoveReplica:
-		if next.To == model.ReplicaDeletionStarted && h.deletions[next.Topic] != nil {
-			h.work.erasure.add(replicaLogs, next.Topic)
+		if s.To == model.ReplicaDeletionStarted {
+			return replicaLogs, s.Topic
 		}
 	}
+	return 0, ""
+}
+
+// ErasedTopic returns the topic whose offsets or logs a transition erases if that topic is being deleted, or "".
+func ErasedTopic(s model.Step) string {
+	_, topic := erasureOf(s)
+	return topic
 }
 
 func (e *erasure) add(what erased, topic string) {

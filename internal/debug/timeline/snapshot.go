@@ -13,9 +13,6 @@ import (
 	"kstate/model"
 )
 
-// MirrorLag is how far the mirror of a live cluster may be behind its controller, in ms.
-const MirrorLag = 5000
-
 // Znodes is a fork of the znodes of a frame of the past; nil if they are not known.
 func Znodes(f *model.Frame) *znodes.Tree {
 	h, n := f.History, f.Past.Record
@@ -25,19 +22,9 @@ func Znodes(f *model.Frame) *znodes.Tree {
 		return nil
 	}
 	if f.Mode == model.ControlMode {
-		CatchUp(&t, h, n, f.Now, 0)
+		analysis.CatchUp(&t, h, n, f.Now, 0)
 	}
 	return &t
-}
-
-// CatchUp adds to a mirror what its controller had just written before a record, or read in the same
-// event. now is the time of that record; session owns the controller's ephemeral znodes.
-func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {
-	for i := h.After(now - MirrorLag); i < n; i++ {
-		if call, ok := h.Record(i).Step.(*model.Call); ok && (call.Writes() || h.Record(i).EventSeq == h.Record(n-1).EventSeq) {
-			t.Learn(call, h.Record(i).Result, session)
-		}
-	}
 }
 
 // snapshot is the cluster of a frame. Any goroutine may call it.

@@ -242,6 +242,8 @@ func (t *timeline) command(c model.Command) (pass bool) {
 		t.preview(func(w *analysis.Worker) { w.Preview(c) })
 	case model.PreviewLeaders:
 		t.preview(func(w *analysis.Worker) { w.PreviewLeaders(c) })
+	case model.PreviewStep:
+		t.presentWorker.PreviewStep(c)
 	case model.PreviewDrop:
 		t.presentWorker.PreviewDrop(c)
 	default:

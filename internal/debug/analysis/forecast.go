@@ -1,0 +1,71 @@
+package analysis
+
+import (
+	"cmp"
+
+	"kstate/internal/debug/debugger"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// forecastBasis is all that a forecast depends on. It runs the event again, so it is repeated only when this changes.
+type forecastBasis struct {
+	step    model.StepBy
+	records int
+	znodes  *znodes.Node // the root, which any change replaces; nil if they are not known
+}
+
+// PreviewStep chooses the size of the steps that are forecast.
+func (w *Worker) PreviewStep(c model.PreviewStep) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.job.grain = c.Grain
+	w.wake(true)
+}
+
+// holdsStep reports whether a frame is paused before a step of kstate's own controller.
+func holdsStep(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil && !f.Mode.Beside() }
+
+// updateForecast works out what the held step overwrites and, in the present, all that one key would do.
+func (w *Worker) updateForecast(j *job, s *Snapshot) {
+	f := j.frame
+	basis := forecastBasis{step: model.StepBy{Grain: cmp.Or(j.grain, model.EffectGrain), Position: f.Position}, records: f.History.End()}
+	var tree *znodes.Tree
+	if s.Err == nil {
+		basis.znodes = s.Znodes.Find("/")
+		tree = new(s.Znodes.Fork())
+	}
+	if basis == j.forecastBasis {
+		return
+	}
+	overwritten := overwrites(f, s.reader(f))
+	var forecast *model.Forecast
+	if f.Past == nil {
+		if tree != nil && f.Mode == model.ControlMode {
+			CatchUp(tree, f.History, f.History.End(), f.Now, f.Connection.Session)
+		}
+		forecast = debugger.Forecast(f, basis.step.Grain, tree)
+	}
+	w.publish(j, func(newest *job) {
+		newest.answers.StepZnodes = overwritten
+		newest.answers.Forecast = forecast
+		newest.forecastBasis = basis
+	})
+}
+
+const mostOverwrites = 32
+
+// overwrites lists the first writes of the held step, each with its znode as it is. It is nil if the step is no write.
+func overwrites(f *model.Frame, read func(path string) model.Znode) *model.StepZnodes {
+	call, ok := f.At.(*model.Call)
+	if !ok || !call.Writes() {
+		return nil
+	}
+	out := &model.StepZnodes{Position: f.Position}
+	for _, op := range call.Ops {
+		if op.Kind.Writes() && len(out.Changes) < mostOverwrites {
+			out.Changes = append(out.Changes, model.ZnodeChange{Op: op, Before: read(op.Path)})
+		}
+	}
+	return out
+}

@@ -1,0 +1,97 @@
+package debugger
+
+import (
+	"errors"
+
+	"kstate/engine"
+	"kstate/internal/debug/hold"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+const (
+	forecastDetail = 1000      // records after which a forecast keeps only calls and requests
+	forecastSteps  = 5_000_000 // ends the forecast of a controller in an endless loop
+	forecastCalls  = 50_000    // the same for calls and requests, which take memory
+)
+
+// Forecast takes the next step of a paused frame on a copy of its controller and of the znodes, which are nil if they
+// are not known. It stops where the session would, but knows nothing of breakpoints and injected faults.
+func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forecast {
+	out := &model.Forecast{Step: model.StepBy{Grain: grain, Position: f.Position}}
+	if err := fillForecast(out, f, tree); err != nil {
+		out.Unknown = err.Error()
+	}
+	if out.Records == nil {
+		held := model.Record{Step: f.At, Origin: f.Origin}
+		if tree != nil {
+			held.Before = &model.Moment{Znodes: tree}
+		}
+		out.Records = []model.Record{held}
+	}
+	return out
+}
+
+func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error {
+	if tree == nil {
+		return errors.New("the znodes are not current")
+	}
+	fork, err := ForkAt(f.History, f.History.End())
+	if errors.Is(err, ErrNoCheckpoint) {
+		return errors.New("the event is larger than --history-size")
+	} else if err != nil {
+		return err
+	}
+	e := fork.Engine
+	defer e.Close()
+	if fork.Record != f.History.End() {
+		return errors.New("a request waits for ZooKeeper")
+	}
+	store, session := server.NewStoreOf(*tree, server.Options{})
+	outside := world.New(world.Options{Store: store})
+	outside.Session = session
+	outside.Now = f.Now
+	e.UseSession(session)
+
+	var stops stepper
+	stops.stepBy(out.Step.Grain, e.At(), 0)
+	beginsPhase := f.History.PhaseTracker()
+	before := &model.Moment{Znodes: tree}
+	hasRead := false
+	for n := uint64(0); e.At() != nil; n++ {
+		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), Origin: e.Origin(0), Inferred: hasRead, Before: before}
+		r.BeginsPhase = beginsPhase(&r)
+		if n > 0 {
+			r.Passed = stops.passes(&r)
+			_, ends := stops.stopsBefore(&r, n, model.Phase{})
+			if ends || (f.Mode == model.ControlMode && beginsErasure(e, &r)) {
+				return nil
+			}
+		}
+		if n == forecastSteps || len(out.Records) == forecastCalls {
+			return errors.New("the step is too long")
+		}
+		result := outside.Perform(r.Step)
+		if call, ok := r.Step.(*model.Call); ok && call.Writes() {
+			r.Result = new(result)
+		} else if ok {
+			hasRead = true
+		}
+		if n < forecastDetail || Performed(r.Step) {
+			out.Records = append(out.Records, r)
+		}
+		e.Settle(result)
+	}
+	return nil
+}
+
+// beginsErasure reports whether control mode stops before a record at any step size, see hold.Hold.NeedsKey.
+func beginsErasure(e *engine.Engine, r *model.Record) bool {
+	if !r.BeginsPhase {
+		return false
+	}
+	topic := hold.ErasedTopic(r.Step)
+	return topic != "" && e.View().IsQueued(topic)
+}
