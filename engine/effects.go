@@ -32,8 +32,8 @@ func (e *Engine) perform(c *model.Call) ([]model.OpResult, error) {
 }
 
 // fenced performs writes. Each one fails if another controller has taken over. As in
-// Kafka, the first such failure is the error, even if other writes succeeded.
-// Kafka: KafkaZkClient.unwrapResponseWithControllerEpochCheck.
+// Kafka, the first such failure is the error, even if other writes succeeded
+// (KafkaZkClient.unwrapResponseWithControllerEpochCheck, which is not yet on the stack at the write).
 func (e *Engine) fenced(purpose string, ops []model.Op) ([]model.OpResult, error) {
 	return e.fencedCall(&model.Call{Purpose: purpose, Ops: ops, Epoch: e.ctx.EpochZkVersion})
 }
