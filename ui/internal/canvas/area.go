@@ -42,6 +42,13 @@ func (a *Area) TakeLast(n int) Area {
 	return last
 }
 
+// TakeLeft returns the first w columns, which the area then no longer has.
+func (a *Area) TakeLeft(w int) Area {
+	left := a.Sub(0, 0, w, a.H)
+	*a = a.Sub(left.W, 0, a.W, a.H)
+	return left
+}
+
 // Put writes a text and returns the column after it. A text that does not fit ends in
 // an ellipsis.
 func (a Area) Put(x, y int, st Style, s string) int {

@@ -6,6 +6,13 @@ func (a Area) Frame(title string, legend Line) Area {
 		return a.Sub(0, 0, 0, 0)
 	}
 	a.Clear()
+	a.outline()
+	a.Sub(2, 0, a.W-4, 1).Put(0, 0, Heading, " "+title+" ")
+	a.Sub(2, a.H-1, a.W-4, 1).PutLine(0, legend)
+	return a.Sub(2, 1, a.W-4, a.H-2)
+}
+
+func (a Area) outline() {
 	a.Fill(1, 0, a.W-2, Border, "─")
 	a.Fill(1, a.H-1, a.W-2, Border, "─")
 	for y := 1; y < a.H-1; y++ {
@@ -16,9 +23,6 @@ func (a Area) Frame(title string, legend Line) Area {
 	a.Put(a.W-1, 0, Border, "╮")
 	a.Put(0, a.H-1, Border, "╰")
 	a.Put(a.W-1, a.H-1, Border, "╯")
-	a.Sub(2, 0, a.W-4, 1).Put(0, 0, Heading, " "+title+" ")
-	a.Sub(2, a.H-1, a.W-4, 1).PutLine(0, legend)
-	return a.Sub(2, 1, a.W-4, a.H-2)
 }
 
 // Split draws a line behind w columns, and returns both sides.
@@ -36,9 +40,26 @@ func (a Area) Title(name string, focused bool, info string) Area {
 		st = Heading
 	}
 	a.Fill(0, 0, a.W, Border, "─")
+	a.join(-1, "├")
+	a.join(a.W, "┤")
 	x := a.Put(1, 0, st, " "+name+" ")
 	if info != "" {
 		a.Sub(x+1, 0, a.W-x-2, 1).Put(0, 0, Faint, " "+info+" ")
 	}
 	return a.Below(1)
+}
+
+// join connects the first row to a vertical border in the column x, which is just outside the area.
+func (a Area) join(x int, junction string) {
+	isOnCanvas := a.H > 0 && a.X+x >= 0 && a.X+x < a.c.w
+	if isOnCanvas && a.At(x, 0) == (Cell{"│", Border}) {
+		a.c.set(a.X+x, a.Y, Cell{junction, Border})
+	}
+}
+
+// Stack draws one frame for panes that lie above each other, and returns the area that they share. That includes the
+// upper border, because each pane begins with its Title.
+func (a Area) Stack() Area {
+	a.outline()
+	return a.Sub(1, 0, a.W-2, a.H-1)
 }

@@ -1,0 +1,166 @@
+package story
+
+import (
+	"bytes"
+	"slices"
+
+	"kstate/model"
+)
+
+// Effects sums up the records of one step of any size. Its size is bounded, whatever that of the step.
+type Effects struct {
+	Origin   *model.Origin // of its first record; nil if that is not known
+	Inferred bool          // that record is
+	Writes   []Write       // one for each of the first znodes, in the order of their first writes
+	Unlisted int           // writes of other znodes
+	Sends    []Sends
+	Records  []*model.Record // the first ones
+	Total    int             // records
+	Reports  int             // ISR reports that the step passes; their effects are left out
+
+	lastReport uint64 // the event of the last one
+}
+
+// Write is a znode before its first write, and the last operation on it.
+type Write struct {
+	model.ZnodeChange
+	Times    int
+	Inferred bool
+	Failure  model.Code
+}
+
+// Sends are the requests of one kind.
+type Sends struct {
+	Kind     model.RequestKind
+	Deletes  bool    // of StopReplica
+	Brokers  []int32 // sorted
+	Requests []*model.Send
+	Inferred bool
+}
+
+const (
+	writesKept   = 40
+	requestsKept = 40
+	recordsKept  = 200
+)
+
+// Add takes the next record of the step.
+func (x *Effects) Add(r *model.Record) {
+	if r.Passed && r.EventSeq != x.lastReport {
+		x.lastReport = r.EventSeq
+		x.Reports++
+	}
+	if r.Step == nil || r.Aside != 0 || r.Passed {
+		return
+	}
+	if x.Total == 0 {
+		x.Origin = r.Origin
+		x.Inferred = r.Inferred
+	}
+	x.Total++
+	if len(x.Records) < recordsKept {
+		x.Records = append(x.Records, r)
+	}
+	switch step := r.Step.(type) {
+	case *model.Call:
+		x.addWrites(r, step)
+	case *model.Send:
+		x.addSend(r, step)
+	}
+}
+
+func (x *Effects) addWrites(r *model.Record, call *model.Call) {
+	if !call.Writes() {
+		return
+	}
+	listed := map[string]int{}
+	for i := range x.Writes {
+		listed[x.Writes[i].Op.Path] = i
+	}
+	for i, op := range call.Ops {
+		at, isListed := listed[op.Path]
+		switch {
+		case !op.Kind.Writes():
+			continue
+		case isListed:
+		case x.hasRoomFor(&op):
+			at = len(x.Writes)
+			listed[op.Path] = at
+			x.Writes = append(x.Writes, Write{ZnodeChange: ChangeOf(r, op)})
+		default:
+			x.Unlisted++
+			continue
+		}
+		w := &x.Writes[at]
+		w.Op = ChangeOf(r, op).Op
+		w.Times++
+		w.Inferred = w.Inferred || r.Inferred
+		w.Failure = failureOf(r.Result, i)
+	}
+}
+
+// hasRoomFor keeps places for the znodes that a deletion removes after those of its partitions.
+func (x *Effects) hasRoomFor(op *model.Op) bool {
+	if len(x.Writes) < writesKept {
+		return true
+	}
+	return op.Kind == model.OpDelete && len(x.Writes) < 2*writesKept && !IsBelowTopic(op.Path)
+}
+
+// IsBelowTopic reports whether a znode is a descendant of a topic's.
+func IsBelowTopic(path string) bool {
+	switch model.ParsePath(path).Kind {
+	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+		return true
+	}
+	return false
+}
+
+func failureOf(r *model.Result, op int) model.Code {
+	switch {
+	case r == nil:
+		return model.CodeOK
+	case op >= len(r.Ops):
+		return r.Code
+	case r.Ops[op].Check != model.CodeOK:
+		return r.Ops[op].Check
+	}
+	return r.Ops[op].Code
+}
+
+// ChangeOf returns a write of a record with the znode that it replaces. That has an Err if it is not known.
+func ChangeOf(r *model.Record, op model.Op) model.ZnodeChange {
+	if r.Changed != nil {
+		if i := slices.IndexFunc(r.Changed.Changes, func(c model.ZnodeChange) bool { return c.Op.Path == op.Path }); i >= 0 {
+			return r.Changed.Changes[i]
+		}
+	}
+	if op.Kind == model.OpCreate {
+		return model.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Missing: true}}
+	}
+	if r.Before != nil && r.Before.Znodes != nil { // they may be ahead of the record, or behind it
+		was := r.Before.Znodes.Znode(op.Path)
+		differs := op.Kind == model.OpDelete || !bytes.Equal(op.Data, was.Data)
+		if !was.Missing && (op.Version == was.Stat.Version || (op.Version == model.AnyVersion && differs)) {
+			return model.ZnodeChange{Op: op, Before: was}
+		}
+	}
+	return model.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Err: "it was not recorded"}}
+}
+
+func (x *Effects) addSend(r *model.Record, send *model.Send) {
+	kind := send.Request.Kind()
+	stop, _ := send.Request.(*model.StopReplicaRequest)
+	deletes := stop != nil && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
+	at := slices.IndexFunc(x.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
+	if at < 0 {
+		at = len(x.Sends)
+		x.Sends = append(x.Sends, Sends{Kind: kind, Deletes: deletes})
+	}
+	s := &x.Sends[at]
+	s.Brokers = withBroker(s.Brokers, send.Broker)
+	s.Inferred = s.Inferred || r.Inferred
+	if len(s.Requests) < requestsKept {
+		s.Requests = append(s.Requests, send)
+	}
+}
