@@ -38,7 +38,7 @@ func (s *screen) picture() picture {
 		if c.Text == "┌" {
 			p.boxes += fmt.Sprint(i%s.w, ",", i/s.w, " ")
 		}
-		if origin < 0 && i%s.w == 0 && c == (canvas.Cell{Text: "P", Style: heading}) {
+		if origin < 0 && i%s.w <= 1 && c == (canvas.Cell{Text: "P", Style: heading}) {
 			origin = i
 		}
 	}

@@ -29,6 +29,9 @@ type dashboard struct {
 	pace      pace            // whether the controller is paused or slow enough to show single steps
 	motion    motion          // of the marks in the graphs
 	following story.Following // the topic or election whose progress the Step tab shows
+	shown     shownStep       // see step
+
+	refusedForecast *model.Forecast // the last one that had the wrong step size
 
 	// The views. Each keeps its own cursor, filter and scroll position.
 	home       home
@@ -140,6 +143,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	}
 	d.dialogs.reopenRefused(f.Notices) // a form whose command has failed comes back, with the error
 	d.runQueuedStep()
+	d.requestForecast()
 	d.advanceDemo()
 	d.updateTopDialog()
 	d.notices.expire(f.Present().Now)
@@ -160,6 +164,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.episodes.moved = false // its cursor returns to the newest row
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
+	d.shown = shownStep{}
 	d.steps = stepQueue{}
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
 		d.demo = nil

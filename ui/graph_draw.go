@@ -70,9 +70,9 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 }
 
 // drawGraphsPane centres the graphs, below a title if the area has a row for it.
-func (d *dashboard) drawGraphsPane(a area, pair *graph.Pair) {
+func (d *dashboard) drawGraphsPane(a area, pair *graph.Pair, info string) {
 	if pair != nil && a.H > pair.Height() {
-		a = a.Title("State machines", false, "")
+		a = a.Title("State machines", false, info)
 	}
 	if pair != nil {
 		a = a.Sub((a.W-pair.Width())/2, 0, a.W, a.H)

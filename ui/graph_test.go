@@ -74,8 +74,8 @@ func screenNames(state string) []string {
 
 // graphsOf cuts a screen between its two graphs, whose short names are the same.
 func graphsOf(text string) (partitions, replicas grid) {
-	above, below, _ := strings.Cut(text, "\nReplicas")
-	return gridOf(above), gridOf("Replicas" + below)
+	at := max(strings.Index(text, "\nReplicas"), strings.Index(text, "\n│Replicas"))
+	return gridOf(text[:max(at, 0)]), gridOf(text[at+1:])
 }
 
 // strokes are the directions in which a glyph continues: r, l, d, u.

@@ -11,12 +11,12 @@ const (
 	usualWidth          = 80 // of a terminal that nobody has enlarged
 	usualHeight         = 24
 	tallest             = 100 // more rows than any screen has
+	hintRowFrom         = 40  // the height from which a demo's hint has a row of its own
 	viewHeight          = usualHeight - 4
 
 	narrowPane = minWidth // below this width, the entries of a pane take several rows
 
-	// The least widths of the panes beside the graphs: for short lists, and for findings.
-	narrowSide, wideSide = 32, 56
+	wideSide = 56 // the least width of a pane beside a list
 )
 
 func (d *dashboard) tooSmall() bool { return d.w < minWidth || d.h < minHeight }
@@ -65,7 +65,7 @@ func (d *dashboard) drawFrame(a area) {
 	if d.frame.Scenario != nil {
 		drawBanner(&a, d.frame)
 	}
-	if hint := d.demoHint(); hint != nil && d.isLow() { // it covers the address, which a demo does not need
+	if hint := d.demoHint(); hint != nil && d.h < hintRowFrom { // it covers the address, which a demo does not need
 		row := header.Sub(len(" LAB  "), 0, a.W, 1)
 		row.Clear()
 		row.PutLine(0, hint)
@@ -73,14 +73,14 @@ func (d *dashboard) drawFrame(a area) {
 		a.Take(1).PutLine(0, hint)
 	}
 	status := a.TakeLast(1)
-	hasStrip := d.drawStripIfRoom(&a)
+	if !d.showsSteps() || !d.isLow() { // there, the Step view needs every row
+		d.drawStrip(a.Take(1))
+	}
 	switch {
 	case d.frame.Progress != nil: // of half a cluster, every count and state would be wrong
 		a.Put(1, 1, faint, "The cluster is shown when all of it has been read.")
 	case d.zoomed:
 		d.drawBody(a)
-	case d.showsSteps() && hasStrip:
-		d.drawStepView(d.drawMigration(a), d.remarks(a.W))
 	case d.showsSteps():
 		d.drawStepView(d.drawMigration(a), d.heldStepLines(a.W))
 	case d.view == &d.home && !showsSummary(d.frame):
@@ -94,15 +94,6 @@ func (d *dashboard) drawFrame(a area) {
 // remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.
 func (d *dashboard) remarks(w int) []line {
 	return append(d.heldStepLines(w), assumptionLines(d.frame, w)...)
-}
-
-// drawStripIfRoom leaves the health strip out where the Step view needs every row.
-func (d *dashboard) drawStripIfRoom(a *area) (drawn bool) {
-	if d.showsSteps() && d.isLow() {
-		return false
-	}
-	d.drawStrip(a.Take(1))
-	return true
 }
 
 // drawBody shows the remarks, the view, and others around it as far as there is room.
@@ -148,19 +139,6 @@ func (d *dashboard) drawTopics(a area) {
 	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.view == d.frame.View {
 		drawTopicGrid(grid, d.frame, t.Topic, false)
 	}
-}
-
-// graphsBeside are the largest drawings that fit, and their height; nil if there is room only for the counts.
-// A pane beside them matters more than long names.
-func graphsBeside(need graph.Need, w, h int) (*graph.Pair, int) {
-	g := need.Fitting(w, h)
-	if w > usualWidth+narrowSide {
-		g = need.Fitting(w-narrowSide-1, h)
-	}
-	if g == nil {
-		return nil, countsHeight
-	}
-	return g, g.Height()
 }
 
 func (d *dashboard) drawView(a area, v view) {

@@ -77,7 +77,7 @@ func (d *dashboard) drawHome(a area) {
 	l.findings.TakeLast(len(remarks)).PutLines(remarks)
 	if migration := d.migrationPane(l.findings.W, a.H); migration.height() <= l.findings.H-leastFindings {
 		migration.draw(l.findings.TakeLast(migration.height()))
-		d.drawGraphsPane(l.graphs, l.drawings)
+		d.drawGraphsPane(l.graphs, l.drawings, "")
 	} else {
 		migration.draw(l.graphs) // a small screen has room for only one of them, and Step has the graphs too
 	}

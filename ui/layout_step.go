@@ -8,12 +8,6 @@ import (
 // leastGrid is a header and three partitions.
 const leastGrid = 4
 
-// farBelow is the number of rows between the graphs and the sentences from which they no longer read as one.
-const farBelow = 16
-
-// mostStepRows keeps the panes of the Step view together on a very tall screen. The events get the rest.
-const mostStepRows = 48
-
 // graphsFor are the graphs that a request needs; it may be nil.
 func graphsFor(r *story.Request) graph.Need {
 	if r == nil {
@@ -46,67 +40,147 @@ func (d *dashboard) showsQueue() bool {
 	return (r == nil || r.Kind == story.OtherWork) && d.deletion.count(f) > 0
 }
 
-// drawStepView shows a request or the deletion queue above the graphs, and below them the replicas and the steps in
-// sentences. A wide screen lists the steps on the right.
-//
-// The places of the graphs follow from the size of the area and the kind of the request alone, so that they hold still
-// from its first step to its last. Whatever comes and goes takes its rows from the panes below them.
+// The widths of the Step view's columns include their frames.
+const (
+	graphsColumn = usualWidth + 2
+	sideColumn   = sideBySide - graphsColumn // the least of the others
+	threeColumns = 160                       // the width of the screen from which the lists have a column
+)
+
+// leastHead is the queue's title, a topic and its stages.
+const leastHead = 3
+
+// drawStepView shows a request or the deletion queue, the graphs, the replicas, the engine, and the steps in sentences.
+// The remarks come and go, so they take their rows from the lowest panes.
 func (d *dashboard) drawStepView(a area, remarks []line) {
-	eventsBelow := a.H >= mostStepRows+2*logHeight
-	if eventsBelow {
-		d.drawView(a.TakeLast(a.H-mostStepRows), &d.episodes)
+	sentences := a.TakeLast(narrationHeight)
+	if a.W >= sideBySide && a.H > leastHead+graph.Flat().Height()+leastGrid {
+		d.drawStepColumns(a, remarks)
+	} else {
+		d.drawSmallStepView(a, remarks)
 	}
-	r := d.request()
-	room := a.H - narrationHeight
-	head, need, below := requestHeight, graphsFor(r), leastGrid
+	d.drawNarration(sentences)
+}
+
+// drawStepColumns gives each pane a place that follows from the size of the area alone.
+func (d *dashboard) drawStepColumns(a area, remarks []line) {
+	const listsBelowFrom = 40
+	h := a.H - 1 // without the lower border
+	a.TakeLast(len(remarks)).PutLines(remarks)
+	switch {
+	case a.W >= threeColumns:
+		lists := a
+		a = lists.TakeLeft(min(2*graphsColumn, a.W-sideColumn-keyGap))
+		lists = lists.Stack()
+		drawEventQueue(lists.Take(h/4), d.frame)
+		d.drawSteps(lists.Take(h / 2))
+		d.drawLeaderBars(lists)
+	case h >= listsBelowFrom:
+		lists := a
+		h = h * 3 / 4
+		a = lists.Take(h + 1)
+		d.drawSteps(lists.TakeLeft(graphsColumn).Stack())
+		drawEventQueue(lists.Stack(), d.frame)
+	}
+	d.drawGraphsColumn(a.TakeLeft(graphsColumn).Stack(), h)
+
+	a = a.Stack()
+	if noStep(d) == "" {
+		onClick(a, open(newStepDetail))
+	}
+	step := d.step()
+	const mostStack = 15
+	stack := min(mostStack, h*4/9)
+	drawStack(a.Take(stack), step)
+	drawWrites(a.Take((h-stack)*2/3), step)
+	drawSends(a, d.frame, step)
+}
+
+// drawGraphsColumn has h rows if there are no remarks.
+func (d *dashboard) drawGraphsColumn(a area, h int) {
+	head := leastHead
+	if h >= leastHead+deletionDetails+graph.Boxed().Height()+leastGrid+leastElection {
+		head += deletionDetails - 1
+	}
+	if d.view == &d.deletion {
+		head = max(head, d.queueHeight(h))
+	}
+	pair, graphs := fittingGraphs(graph.AllStates, a.W, h-head-leastGrid)
+	if pair != nil && h-head-graphs > leastElection { // for a title
+		graphs++
+	}
+	d.drawStepHead(a.Take(head))
+	d.drawGraphsPane(a.Take(graphs), pair, "")
+	rest := h - head - graphs
+	if rest < 2*leastElection {
+		d.drawElectionOrGrid(a)
+		return
+	}
+	d.drawStepGrid(a.Take(rest / 2))
+	if e := d.election(); e != nil {
+		d.drawElection(a, e, d.request())
+	} else {
+		d.drawView(a, &d.episodes)
+	}
+}
+
+// drawSmallStepView has one row for the engine. It draws only the states that the kind of the request needs, so the
+// graphs hold still from its first step to its last.
+func (d *dashboard) drawSmallStepView(a area, remarks []line) {
+	if a.H > requestHeight+countsHeight+leastElection {
+		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.step(), a.W-1))
+	}
+	head, need, election := requestHeight, graphsFor(d.request()), 0
 	if d.showsQueue() {
-		head = d.queueHeight(room)
+		head = d.queueHeight(a.H)
 	}
 	if need != graph.AllStates {
-		below += leastElection
+		election = leastElection
 	}
-	g, graphs := graphsBeside(need, a.W, room-head-below)
-	if g == nil {
-		g, graphs = graphsBeside(need, a.W, min(room-head-(below-leastGrid), need.Smallest().Height())) // without the grid
+	pair, graphs := fittingGraphs(need, a.W, a.H-head-election-leastGrid)
+	if pair == nil { // without the grid
+		pair, graphs = fittingGraphs(need, a.W, min(a.H-head-election, need.Smallest().Height()))
 	}
-	if d.showsQueue() {
-		d.drawView(a.Take(head), &d.deletion)
-	} else {
-		d.drawRequest(a.Take(head), r)
-	}
-
-	tall := room-head-graphs >= farBelow+below
-	if !tall {
-		d.drawNarration(a.TakeLast(narrationHeight))
-	}
+	d.drawStepHead(a.Take(head))
 	a.TakeLast(len(remarks)).PutLines(remarks)
-	if !tall && a.H > graphs+below+1 {
-		a.TakeLast(1).Fill(0, 0, a.W, border, "─")
-	}
-	beside := g != nil && a.W > max(g.Width(), usualWidth)+narrowSide
-	if beside {
-		var side area
-		a, side = a.Split(max(g.Width(), usualWidth) + 1)
-		d.drawBesideGraphs(side, need, !eventsBelow)
-	}
 	middle := a.Take(graphs)
-	if g != nil && !beside && middle.W >= 2*g.Width() {
-		d.drawLeaderBars(middle.Sub(g.Width()+1, 0, middle.W, middle.H))
-		middle.W = g.Width()
+	if pair != nil && middle.W >= 2*pair.Width() {
+		d.drawLeaderBars(middle.Sub(pair.Width()+1, 0, middle.W, middle.H))
+		middle.W = pair.Width()
 	}
-	d.drawGraphs(middle, g)
-	if tall {
-		a.Take(1).Fill(0, 0, a.W, border, "─")
-		d.drawNarration(a.Take(narrationHeight))
+	d.drawGraphs(middle, pair)
+	switch e := d.election(); {
+	case e != nil && a.H >= leastElection+leastGrid-1:
+		d.drawElection(a.TakeLast(max(leastElection, a.H/2)), e, d.request())
+		d.drawStepGrid(a)
+	case a.H >= 2*leastElection:
+		d.drawSteps(a.TakeLast(a.H / 2))
+		d.drawStepGrid(a)
+	default:
+		d.drawElectionOrGrid(a)
 	}
-	d.drawBelowGraphs(a, r, beside)
+}
+
+// fittingGraphs returns the largest drawings that fit, and their height; nil if there is room only for the counts.
+func fittingGraphs(need graph.Need, w, h int) (*graph.Pair, int) {
+	if pair := need.Fitting(w, h); pair != nil {
+		return pair, pair.Height()
+	}
+	return nil, countsHeight
+}
+
+func (d *dashboard) drawStepHead(a area) {
+	if d.showsQueue() {
+		d.drawView(a, &d.deletion)
+	} else {
+		d.drawRequest(a, d.request())
+	}
 }
 
 // queueHeight is that of the deletion queue, if it shares room rows with the graphs and the grid.
 func (d *dashboard) queueHeight(room int) int {
-	const topicAndStages = 3 // with the title
 	spare := room - leastGrid - graph.Flat().Height()
-	h := topicAndStages + max(0, spare/5-1)
+	h := leastHead + max(0, spare/5-1)
 	if d.view == &d.deletion {
 		h = d.deletion.height(d.frame, max(3, room/3), deletionDetails)
 	} else if spare > graph.Boxed().Height() {
@@ -115,58 +189,31 @@ func (d *dashboard) queueHeight(room int) int {
 	return min(h, room-countsHeight)
 }
 
-// drawBelowGraphs shows the replicas of the followed topic or of the request, which may be nil, and its election. If
-// rows are left, the steps get them, unless they are beside the graphs.
-func (d *dashboard) drawBelowGraphs(a area, r *story.Request, stepsBeside bool) {
-	f := d.frame
-	if f.Unaware() {
-		return
+// drawElectionOrGrid shows an election until the request has turned to other work.
+func (d *dashboard) drawElectionOrGrid(a area) {
+	e, r := d.election(), d.request()
+	if e != nil && (r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told) {
+		d.drawElection(a, e, r)
+	} else {
+		d.drawStepGrid(a)
 	}
-	if e := d.election(); e != nil && d.view == &d.graphs {
-		h := min(electionHeight(f, e), max(leastElection, a.H-leastGrid))
-		switch {
-		case a.H-h >= leastGrid-1:
-			a.H = min(a.H, h+d.gridHeight(r)) // it stays near the grid
-			d.drawElection(a.TakeLast(h), e, r)
-		case r == nil || r.Kind == story.Elects || e.Stage(f) < story.Told: // only one of them fits
-			d.drawElection(a.TakeLast(a.H), e, r)
-		}
-	}
-	t, inferred := d.following.States(f, d.following.Topic())
+}
+
+// drawStepGrid shows the replicas of the followed topic, or of the request.
+func (d *dashboard) drawStepGrid(a area) {
+	f, r, topic := d.frame, d.request(), d.following.Topic()
+	t, inferred := d.following.States(f, topic)
 	switch {
-	case a.H < 2:
-	case t != nil && !stepsBeside && a.H > t.PartitionCount()+2+logHeight:
-		drawTopicGrid(a.Take(t.PartitionCount()+2), f, t, inferred)
-		d.drawSteps(a)
-	case t != nil:
+	case a.H < listChrome:
+	case f.Unaware():
+		a.Title(gridTitle, false, "not known")
+	case t != nil && replicaCount(t) > 0:
 		drawTopicGrid(a, f, t, inferred)
-	case d.following.Topic() == "" && r != nil && len(r.Partitions) > 0:
+	case topic != "":
+		a.Title(gridTitle, false, "").Put(1, 0, faint, "The topic has no replicas.")
+	case r != nil && len(r.Partitions) > 0:
 		drawRequestGrid(a, f, r, d.election())
-	case d.following.Topic() == "" && (stepsBeside || graphsFor(r) != graph.AllStates):
+	default:
 		drawWorstPartitions(a, f)
-	case !stepsBeside:
-		d.drawSteps(a)
 	}
-}
-
-// gridHeight is what the replicas below the graphs need, with a row between them and the next pane. r may be nil.
-func (d *dashboard) gridHeight(r *story.Request) int {
-	rows := d.frame.Cluster().PartitionCount()
-	if t, _ := d.following.States(d.frame, d.following.Topic()); t != nil {
-		rows = t.PartitionCount()
-	} else if r != nil && len(r.Partitions) > 0 {
-		rows = len(r.Partitions)
-	}
-	return rows + listChrome + 1
-}
-
-// drawBesideGraphs lists the steps. Below them are the leaders if the request moves those, or else the events.
-func (d *dashboard) drawBesideGraphs(a area, need graph.Need, withEvents bool) {
-	switch {
-	case need != graph.AllStates && !d.frame.Unaware():
-		d.drawLeaderBars(a.TakeLast(min(len(d.frame.Brokers)+1, a.H/2)))
-	case withEvents && a.H >= 4*logHeight && !d.pace.isStill(d.frame):
-		d.drawView(a.TakeLast(a.H*2/5), &d.episodes)
-	}
-	d.drawSteps(a)
 }

@@ -111,7 +111,7 @@ func electionFilm() []shot {
 		s.topic("orders", []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3})
 	})
 	defer s.engine.Close()
-	c := camera{stage: s, screen: movingScreen(s.frame(), 80, 25, "4"), shown: stepShown}
+	c := camera{stage: s, screen: movingScreen(s.frame(), 120, 36, "4"), shown: stepShown}
 	s.kill(3)
 	c.shootPhases()
 	s.start(3).rest()

@@ -113,7 +113,9 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	holds(t, "Home", s.text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
 	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming that min.insync.replicas is 1", "127.0.0.1:9093 until 18:36:04")
 	holds(t, "Topics", s.typed("2").text(), "may refuse acks=all", "press a to ask them")
-	holds(t, "Step", newScreen(f, 120, 36).typed("4").text(), "Assuming that min.insync.replicas is 1", "press a to ask them")
+	if text := newScreen(f, 120, 36).typed("4").text(); strings.Contains(text, "not asked") {
+		t.Errorf("Step needs its rows for the step:\n%s", text)
+	}
 	holds(t, "Brokers", s.typed("3").text(), "down since 18:36:04", "127.0.0.1:9093")
 }
 

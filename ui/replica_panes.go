@@ -8,11 +8,12 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
+const gridTitle = "By broker"
+
 // drawGridPane shows the first of some partitions, of which there are total, in a pane that has no keys.
 // Brokers that are down are never the ones that are left out.
 func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []model.BrokerStatus, numbered bool) {
-	const title = "By broker"
-	names := len(title) + 3
+	names := len(gridTitle) + 3
 	for _, p := range rows {
 		names = max(names, canvas.Width(p.Name.String()))
 	}
@@ -25,14 +26,17 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		g.brokers = worstBrokers(f, brokers, len(g.brokers))
 		slices.SortFunc(g.brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	}
-	a.Title(title, false, "")
-	g.drawHeader(a.Take(1))
+	a.Title(gridTitle, false, "")
+	header := a.Take(1)
+	g.drawHeader(header)
 	var rest line
 	if len(g.brokers) < len(brokers) {
 		rest = line{{faint, " " + itoa(len(g.brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
 	}
 	n := min(len(rows), a.H)
-	if n < total || rest != nil || !g.hasWords && a.H > 1 {
+	if n < total && a.H < leastGrid-1 && rest == nil && g.hasWords { // the count would take half of the rows
+		header.Sub(0, 0, len(gridTitle)+frameWidth, 1).Title(itoa(n)+" of "+rounded(total), false, "")
+	} else if n < total || rest != nil || !g.hasWords && a.H > 1 {
 		n = max(0, min(n, a.H-1))
 	}
 	if n == 0 && total > 0 {

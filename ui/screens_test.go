@@ -57,6 +57,7 @@ func inspectedFrame() *model.Frame {
 		{Kind: model.OpDelete, Path: "/admin/delete_topics/orders", Version: model.AnyVersion}}}
 	f.At = call
 	f.StepZnodes = &model.StepZnodes{Position: f.Position, Changes: []model.ZnodeChange{{Op: call.Ops[0], Before: state}, {Op: call.Ops[1], Before: f.Inspection.Znodes[2]}}}
+	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain, Position: f.Position}, Records: []model.Record{{Step: call, Changed: f.StepZnodes}}}
 	return f
 }
 

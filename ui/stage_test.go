@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/lab/script"
@@ -27,6 +28,43 @@ type stage struct {
 	brokers  int64 // their session
 	steps    uint64
 	settings *config.Broker // that the findings know
+	tape     *tape
+}
+
+// tape records all that an engine is given, so that its next step can be forecast.
+type tape struct {
+	*engine.Engine
+	history  *model.History
+	external *debugger.ExternalState
+	origin   *model.Origin // of the last step
+}
+
+func (t *tape) record(r model.Record) {
+	r.EventSeq = t.EventSeq()
+	r.Digest = t.Digest()
+	if _, begins := r.Step.(*model.Begin); begins || r.Input != nil {
+		r.Before = debugger.MomentOf(t.Engine)
+		t.external.Checkpoint(r.Before, t.Engine)
+	}
+	t.external.Take(&r, t.Engine)
+	t.history.Append(r)
+}
+
+func (t *tape) Accept(in model.TimedInput) {
+	t.record(model.Record{At: in.At, Input: in.Of})
+	t.Engine.Accept(in)
+}
+
+func (t *tape) Settle(r model.Result) {
+	t.origin = t.Origin(0)
+	t.record(model.Record{At: r.At, Step: t.At(), Result: &r})
+	t.Engine.Settle(r)
+}
+
+// forecast is that of the step at which a frame is paused.
+func (s *stage) forecast(f model.Frame) *model.Forecast {
+	f.History = s.tape.history.Snapshot()
+	return debugger.Forecast(&f, model.EffectGrain, new(s.Store.Znodes()))
 }
 
 // newStage has brokers 1 to 3, and the topics audit, clicks and orders.
@@ -50,6 +88,8 @@ func stageOf(fill func(*stage)) *stage {
 	cfg := engine.DefaultConfig(1000)
 	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
 	s := &stage{engine: engine.New(cfg), history: model.NewHistory(0), settings: withMinISR(1)}
+	s.engine.TraceOrigins()
+	s.tape = &tape{Engine: s.engine, history: model.NewHistory(128 << 20), external: debugger.NewExternalState()}
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
 	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
 	s.Now = testNow - 600_000
@@ -113,12 +153,17 @@ func (s *stage) take(paused func()) {
 // takeUntil takes steps until the next one is wanted, or the controller is at rest.
 func (s *stage) takeUntil(wanted func(at model.Step) bool) {
 	for !wanted(s.engine.At()) {
-		step, result := s.TakeStep(s.engine)
+		var before *model.Moment
+		if isWrite(s.engine.At()) {
+			before = debugger.MomentOf(s.engine)
+			before.Znodes = new(s.Store.Znodes())
+		}
+		step, result := s.TakeStep(s.tape)
 		if step == nil {
 			return
 		}
 		s.steps++
-		s.history.Append(model.Record{Position: s.steps, At: s.Now, EventSeq: s.engine.EventSeq(), Step: step, Result: &result})
+		s.history.Append(model.Record{Position: s.steps, At: s.Now, EventSeq: s.engine.EventSeq(), Step: step, Result: &result, Origin: s.tape.origin, Before: before})
 	}
 }
 
@@ -133,6 +178,7 @@ func (s *stage) bareFrame() *model.Frame {
 	f.Now, f.View, f.History, f.At, f.Position = s.Now, s.engine.View(), s.history.Snapshot(), s.engine.At(), s.steps+1
 	if f.At != nil {
 		f.Run, f.Event = model.Paused, s.engine.Current()
+		f.Origin = s.engine.Origin(0)
 	}
 	f.Brokers = f.View.BrokerStatuses()
 	return f
@@ -149,6 +195,9 @@ func (s *stage) frame() *model.Frame {
 		s.found = s.monitor.Try()
 	}
 	f.Attention = s.found
+	if f.At != nil {
+		f.Forecast = s.forecast(*f)
+	}
 	return f
 }
 

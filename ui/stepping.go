@@ -69,7 +69,7 @@ var namedSteps = []struct {
 var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a step: an event, a phase, a transition, or a call", run: (*dashboard).cycleStepSize}
 
 func (d *dashboard) cycleStepSize() {
-	d.stepSize = stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)]
+	d.adoptStepSize(stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)])
 	if !d.showsSteps() || d.stepSize == model.EffectGrain {
 		d.notify(model.Info, "step size: "+sizeName(d.stepSize))
 	}
@@ -139,9 +139,6 @@ func (d *dashboard) stepForward(g model.Grain) {
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()
 		q.enqueue(f, g)
-	case f.Mode != model.LabMode && g == model.EffectGrain && isMovingLeaders(f): // its next stage comes as a new event
-		*q = newFastForwardQueue()
-		d.sendCommand(q.begin(f, g))
 	case f.Mode != model.LabMode: // the position makes sure that only the step on the screen is taken
 		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
 	case q.hasInFlight() || f.Run == model.Waiting && d.pace.held: // paused, but the previous step has not finished
@@ -166,8 +163,11 @@ func (d *dashboard) expectsStep() bool {
 // adoptStepSize makes g the step size if it is one of stepSizes. The palette steps by a fixed size, and the screen
 // should describe steps of the size that was used last.
 func (d *dashboard) adoptStepSize(g model.Grain) {
-	if slices.Contains(stepSizes, g) {
+	if slices.Contains(stepSizes, g) && g != d.stepSize {
 		d.stepSize = g
+		d.shown = shownStep{}
+		d.refusedForecast = nil
+		d.requestForecast()
 	}
 }
 
@@ -214,7 +214,7 @@ func (d *dashboard) drawSizes(a area, x int) int {
 		} else {
 			x = a.Put(from, 0, faint, sizeName(g))
 		}
-		onClick(a.Sub(from, 0, x-from, 1), func(d *dashboard) { d.stepSize = g })
+		onClick(a.Sub(from, 0, x-from, 1), func(d *dashboard) { d.adoptStepSize(g) })
 	}
 	return x + keyGap
 }

@@ -39,7 +39,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 		o.play(x[0] + "|" + nextIs("PAST", x[1]))
 	}
 	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|:last phase|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "call set") + "|]|" + nextIs("PAST", "Started"))
-	o.play("enter|~in Kafka: ZkReplicaStateMachine.doHandleStateChanges.*called by TopicDeletionManager|esc")
+	o.play("enter|~In Kafka.*TopicDeletionManager.*ZkReplicaStateMachine|esc")
 	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
 }
@@ -71,7 +71,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
-	o.play(`4|before PAUSED open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*called by PartitionStateMachine.triggerOnline`)
+	o.play(`4|before PAUSED open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*PartitionStateMachine.*triggerOnline`)
 	o.play("esc|:next note|before PAUSED elect b-0")
 	open(newStepDetail)(o.dashboard)
 	o.play("~elect b-0.*enable=true, set for the topic|esc|:next note|before PAUSED elect a-0")

@@ -1,12 +1,12 @@
 package ui
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/story"
 )
 
 // stepColumns shows the next step: what it writes, before and after, or else its fields. It
@@ -74,9 +74,8 @@ func recordChanges(h model.HistoryView, n int) (changes []model.ZnodeChange) {
 		if op.Kind != model.OpSet && op.Kind != model.OpDelete {
 			continue
 		}
-		// The copy of the znodes may be ahead of the record, or behind it.
-		if was := r.Before.Znodes.Znode(op.Path); !was.Missing && (op.Version == was.Stat.Version || op.Version == model.AnyVersion && !bytes.Equal(op.Data, was.Data)) {
-			changes = append(changes, model.ZnodeChange{Op: op, Before: was})
+		if c := story.ChangeOf(r, op); c.Before.Err == "" {
+			changes = append(changes, c)
 		}
 	}
 	return changes

@@ -22,7 +22,7 @@ type graphs struct {
 
 func (g *graphs) keys() []binding {
 	return append(stepKeys(debuggerKeys...),
-		binding{Binding: bind("details", "enter"), does: "open the next step, or list the partitions of an election, or the members of the selected state or edge", footer: viewing,
+		binding{Binding: bind("details", "enter"), does: "open the whole step, or list the members of the selected state or edge", footer: viewing,
 			label: graphsEnterLabel, disabled: noStep, run: graphsEnter},
 		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})
 }
@@ -36,9 +36,6 @@ func graphsEnterLabel(d *dashboard) string {
 	if d.offersNextDemo() {
 		return "next demo"
 	}
-	if d.listsElection() {
-		return "partitions"
-	}
 	return "details"
 }
 
@@ -48,21 +45,19 @@ func graphsEnter(d *dashboard) {
 		d.listMembers(d.graphs.selected, d.following.Topic())
 	case d.offersNextDemo():
 		d.startDemo(d.demo.demo + 1)
-	case d.listsElection():
-		open(newChoices)(d)
 	default:
 		open(newStepDetail)(d)
 	}
 }
 
-// listsElection tells that enter lists the partitions of the election on the screen.
+// listsElection reports whether the election on the screen has several partitions to choose from.
 func (d *dashboard) listsElection() bool {
 	e := d.election()
 	return e != nil && e.Count() > 1 && d.view == &d.graphs && !d.offersNextDemo()
 }
 
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
+	if d.frame.At == nil && d.step().Total == 0 && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
 		return "there is no next step: the controller is idle"
 	}
 	return ""

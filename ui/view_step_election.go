@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
@@ -15,11 +16,6 @@ func (d *dashboard) election() *story.Election { return d.following.Election(d.f
 
 // leastElection is a title, the choice for a partition, and three replicas.
 const leastElection = 5
-
-// electionHeight is what drawElection needs to show all.
-func electionHeight(f *model.Frame, e *story.Election) int {
-	return 1 + len(electionLines(f, e, 0, tallest))
-}
 
 // drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
@@ -36,7 +32,10 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	case r != nil && r.Tasks() != nil:
 		stages = nil
 	}
-	if stages == nil {
+	class := strategyClass(e.Strategy)
+	if stages == nil && class != "" && canvas.Width(title+class)+2*frameWidth <= a.W {
+		stages = line{{jsonWord, " " + class + " "}}
+	} else if stages == nil {
 		title += strategyText(e)
 	}
 	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-canvas.Width(stages.Text()))).Text()
@@ -89,6 +88,10 @@ func electionStages(f *model.Frame, e *story.Election, write string) line {
 	if ids := unreached(f); stage == story.Told && ids != nil {
 		told = line{{warn, "● no answer from " + brokersText(ids)}}
 	}
+	if written[0].Style == told[0].Style && (told[0].Style == faint || told[0].Style == good) { // one key does both
+		last := told[len(told)-1]
+		return joinStages(chosen, append(written, span{last.Style, " and " + strings.TrimPrefix(last.Text, "○ ")}))
+	}
 	return joinStages(chosen, written, told)
 }
 
@@ -110,10 +113,7 @@ func settingMatters(v *model.Verdict) bool {
 	return slices.ContainsFunc(v.Candidates, func(c model.Candidate) bool { return c.Online })
 }
 
-var (
-	outcomeNames  = [...]string{model.ChangesUncleanly: "unclean", model.ChangesLeader: "new leader", model.CannotChange: "no eligible leader", model.ElectsAgain: "same leader"}
-	outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
-)
+var outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader: good, model.CannotChange: bad, model.ElectsAgain: plain}
 
 // outcomeCounts counts the partitions by outcome.
 func outcomeCounts(f *model.Frame, e *story.Election) line {
@@ -168,24 +168,20 @@ func newChoices(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
 	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
 	m := &menu{name: "Partitions of this election", yes: "explain", looks: true}
-	if d.frame.At != nil {
-		m.items = append(m.items, menuItem{text: "the next step in full", yes: "open", do: outcome{close: 1, open: newStepDetail(d)}})
-		m.at = len(m.items)
-	}
 	for _, effect := range listedOutcomes {
 		list := slices.Clone(e.Choices[effect])
 		if len(list) == 0 {
 			continue
 		}
-		heading := capitalized(outcomeNames[effect]) + ": " + itoa(e.Tally[effect])
+		heading := outcomeText(e, effect, e.Tally[effect])
 		if len(list) < e.Tally[effect] {
-			heading += "; these are the first " + itoa(len(list)) + ", and the records (v) have all"
+			heading += "; these are the first " + itoa(len(list)) + ", and the log (v) has all"
 		}
 		m.head(heading)
 		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
 		for _, c := range list {
 			m.items = append(m.items, menuItem{text: shortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
-				do: outcome{close: 1, then: func(*dashboard) { e.Selected = c }}})
+				do: outcome{close: d.dialogs.len() + 1, then: func(*dashboard) { e.Selected = c }}})
 		}
 	}
 	return m

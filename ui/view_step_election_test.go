@@ -41,7 +41,7 @@ var electionCases = []struct {
 	begin func(*stage)
 	shown []string
 }{
-	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election of orders-0 (strategy: offline)", "► next leader", "◆ former leader",
+	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election of orders-0 ─ OfflinePartitionLeaderElectionStrategy",
 		"broker 3  down", "► broker 1  the first replica that is up and in sync", "broker 2  in sync, but later in the order",
 		"Next ═  Elect broker 1 for orders-0 (strategy: offline)", "brokers 1, 2 and 4 are told."}},
 	{"preferred", func(s *stage) {
@@ -50,7 +50,7 @@ var electionCases = []struct {
 		s.catchUp().rest()
 		s.elect(model.PreferredStrategy, model.TP("orders", 0))
 	}, []string{"► broker 3  the preferred (first) replica", "broker 1  the leader so far, but not the preferred replica",
-		"broker 2  not the preferred replica", "Elect broker 3 for orders-0 (strategy: preferred)"}},
+		"PreferredReplicaPartitionLeaderElectionStrategy", "broker 2  not the preferred replica", "Elect broker 3 for orders-0 (strategy: preferred)"}},
 	{"unclean", func(s *stage) {
 		s.kill(1).kill(2).rest()
 		s.kill(3).rest()
@@ -64,12 +64,12 @@ var electionCases = []struct {
 		s.kill(3)
 	}, []string{"no eligible leader, so nothing is written", "broker 1  up, but not in sync, and an unclean election is not allowed", "broker 2  down",
 		"Find no eligible leader for orders-0 (strategy: offline)", "Nothing is written"}},
-	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down",
+	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down", "ControlledShutdownPartitionLeaderElectionStrategy",
 		"Broker 3 shuts down", "► broker 1  the first replica that is in sync and not shutting down", "Elect broker 1 for orders-0 (strategy: controlled shutdown)"}},
 	{"reassignment", func(s *stage) {
 		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
 		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
-	}, []string{"► broker 2  the first target replica", "broker 3  the leader so far, but not a target", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
+	}, []string{"► broker 2  the first target replica", "ReassignPartitionLeaderElectionStrategy", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
 }
 
 // Before its write, each election says who will lead and why not the others.
@@ -79,7 +79,7 @@ func TestEachElectionHasItsStory(t *testing.T) {
 		s := ordersStage([]int32{3, 1, 2})
 		c.begin(s)
 		f := s.atElection().frame()
-		for _, size := range [][2]int{{80, 24}, {120, 36}} {
+		for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
 			text := newScreen(f, size[0], size[1]).typed("4").text()
 			holds(t, c.name, text, c.shown...)
 			if strings.Contains(text, "Deletion queue") || strings.Contains(text, "NO WAY BACK") != (c.name == "unclean") {
@@ -125,11 +125,11 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
 	screen := newScreen(f, 80, 24).typed("4")
-	holds(t, "the counts", screen.text(), "Election of 98 partitions (strategy: offline)", "96 get a new leader", "2 have no in-sync replica up", "enter partitions",
+	holds(t, "the counts", screen.text(), "Election of 98 partitions",
 		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
 	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
-	holds(t, "the bars", newScreen(f, 120, 36).typed("4").text(), "broker 5   98 →   0   -98")
-	holds(t, "the list", screen.typed("enter").text(), "No eligible leader: 2", "New leader: 96", "leader 5 → 6")
+	holds(t, "the bars", newScreen(f, 200, 50).typed("4").text(), "broker 5   98 →   0   -98", "96 get a new leader", "► next leader")
+	holds(t, "the list", screen.typed("enter", "enter").text(), "2 have no in-sync replica up", "96 get a new leader", "leader 5 → 6")
 	holds(t, "another partition", screen.typed("enter").text(), "no eligible leader, so nothing is written", "broker 5  down, although it is in the ISR")
 }
 
@@ -137,7 +137,7 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election of orders-0 (strategy: offline)")
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election of orders-0 ─ OfflinePartition")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
 	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election of") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
@@ -220,7 +220,7 @@ func TestAnObserverGoesBackToAnElection(t *testing.T) {
 		o.play("~1 topic|4")
 		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Election of orders-0 \(strategy: offline\).*► broker 1  the first replica`)
+		o.play(`~Election of orders-0 ─ OfflinePartition.*► broker 1  the first replica`)
 		o.play(`left|~Next ═  Take the replica|left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
 		return nil
 	})

@@ -67,6 +67,9 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 	}
 	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
 	a = a.Title(title.Text(), true, info)
+	if f.Event != nil {
+		a.Put(3, 1, faint, "in the event "+f.Event.Event.String())
+	}
 	switch {
 	case r.Kind == story.Elects:
 		a.PutLine(0, electionStages(f, e, "written to ZooKeeper"))

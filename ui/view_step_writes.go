@@ -1,0 +1,187 @@
+package ui
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/story"
+)
+
+// writeDetail is how much the pane Writes shows of each znode.
+type writeDetail uint8
+
+const (
+	wholeJSON     writeDetail = iota // before and after, and the fields that differ
+	changedFields                    // only those
+	foldedTopics                     // the same, but the znodes below a deleted topic are only counted
+)
+
+// writeCount counts the znodes, or the writes if there are too many to tell their znodes apart.
+func (s *shownStep) writeCount() string {
+	if s.Unlisted == 0 {
+		return model.Plural(len(s.Writes), "znode")
+	}
+	n := s.Unlisted
+	for i := range s.Writes {
+		n += s.Writes[i].Times
+	}
+	return model.Plural(n, "change")
+}
+
+// drawWrites shows the znodes of a step in the most detail that fits.
+func drawWrites(a area, s *shownStep) {
+	title := s.source.when.of("Wrote", "Writes")
+	if s.Writes == nil {
+		a = a.Title(title, false, "")
+		if s.unknown != "" {
+			a.Put(1, 0, faint, "not known")
+		} else if s.Total > 0 {
+			a.Put(1, 0, faint, "nothing")
+		}
+		return
+	}
+	info := s.writeCount()
+	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Inferred }) {
+		info = s.source.when.of(marked(info, true), info+", expected")
+	}
+	a = a.Title(title, false, info)
+	if size := [2]int{a.W, a.H}; s.writeRows == nil || s.writeSize != size {
+		s.writeSize = size
+		s.writeRows = fitWrites(&s.Effects, a.W, a.H)
+	}
+	a.PutLines(s.writeRows)
+}
+
+func fitWrites(x *story.Effects, w, h int) (rows []line) {
+	for detail := wholeJSON; detail <= foldedTopics; detail++ {
+		var complete bool
+		rows, complete = writeLines(x, detail, w, h)
+		if complete {
+			return rows
+		}
+	}
+	rows, _ = writeLines(x, foldedTopics, w, h-1)
+	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
+}
+
+// writeLines returns the znodes that fit into h rows, and whether those are all.
+func writeLines(x *story.Effects, detail writeDetail, w, h int) (rows []line, complete bool) {
+	isTopicDeletion := func(c story.Write) bool {
+		return c.Op.Kind == model.OpDelete && model.ParsePath(c.Op.Path).Kind == model.TopicZnode
+	}
+	folds := detail == foldedTopics && slices.ContainsFunc(x.Writes, isTopicDeletion)
+	for _, write := range x.Writes {
+		if folds && write.Op.Kind == model.OpDelete && story.IsBelowTopic(write.Op.Path) {
+			continue
+		}
+		block := znodeLines(&write, detail, w)
+		if folds && isTopicDeletion(write) {
+			block = append(block, line{{faint, "   with its partitions and states"}})
+		}
+		if len(rows)+len(block) > h {
+			if rows == nil {
+				rows = canvas.CutLines(block, h)
+			}
+			return rows, false
+		}
+		rows = append(rows, block...)
+	}
+	return rows, x.Unlisted == 0 || folds
+}
+
+var opStyles = map[model.OpKind]style{model.OpCreate: added, model.OpSet: warn, model.OpDelete: removed}
+
+func znodeLines(c *story.Write, detail writeDetail, w int) []line {
+	verb, path := " "+c.Op.Kind.String()+" ", c.Op.Path
+	if len(verb+path) > w && story.IsBelowTopic(path) {
+		path = canvas.Ellipsis + strings.TrimPrefix(path, model.TopicsPath)
+	}
+	rows := []line{{{opStyles[c.Op.Kind], verb}, {plain, canvas.ShortMiddle(path, w-len(verb))}}}
+	switch {
+	case c.Failure == model.CodeNoNode:
+		return append(rows, line{{faint, "   there is no such znode"}})
+	case c.Failure != model.CodeOK:
+		return append(rows, line{{bad, "   refused: " + c.Failure.String()}})
+	case c.Op.Kind == model.OpDelete || len(c.Op.Data) == 0:
+		return rows
+	case len(c.Op.Data)+len(c.Before.Data) > highlightLimit:
+		return append(rows, line{{faint, "   " + itoa(len(c.Op.Data)) + " bytes"}})
+	}
+	before := model.MaskedData(kafkaPath(c.Op.Path), c.Before.Data)
+	after := model.MaskedData(kafkaPath(c.Op.Path), c.Op.Data)
+	rows = append(rows, packed(fieldChanges(before, after), w)...)
+	const mostRows = 3 // of one document
+	if detail == wholeJSON && max(len(before), len(after)) < mostRows*(w-keyGap) {
+		rows = append(rows, jsonRows(span{removed, " -"}, before, w)...)
+		rows = append(rows, jsonRows(span{added, " +"}, after, w)...)
+	}
+	return rows
+}
+
+func highlighted(text string) line { return slices.Concat(colour(jsonLexer, text)...) }
+
+func jsonRows(sign span, data []byte, w int) []line {
+	if len(data) == 0 {
+		return nil
+	}
+	return canvas.Wrap(append(line{sign}, highlighted(string(data))...), w, len(sign.Text)+1)
+}
+
+// fieldChanges lists the first fields that differ between two documents. Without the old one, it lists those of the new.
+func fieldChanges(before, after []byte) (changes []line) {
+	const most = 12
+	was, is := jsonFields(before, ""), jsonFields(after, "")
+	all := maps.Clone(was)
+	maps.Copy(all, is)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if was[name] == is[name] {
+			continue
+		}
+		if len(changes) == most {
+			return append(changes, line{{faint, canvas.Ellipsis}})
+		}
+		change := line{{jsonName, name + " "}}
+		if len(before) > 0 {
+			change = append(change, span{faint, orNone(was[name]) + " → "})
+		}
+		if is[name] == "" {
+			change = append(change, span{plain, "none"})
+		}
+		changes = append(changes, append(change, highlighted(is[name])...))
+	}
+	if changes == nil {
+		return []line{{{faint, "the same content"}}}
+	}
+	return changes
+}
+
+// jsonFields returns the values of a document by their dotted names, which begin with prefix.
+func jsonFields(data []byte, prefix string) map[string]string {
+	fields := map[string]string{}
+	var object map[string]json.RawMessage
+	if len(data) > 0 && json.Unmarshal(data, &object) != nil {
+		fields[strings.TrimSuffix(prefix, ".")] = string(bytes.TrimSpace(data))
+	}
+	for name, value := range object {
+		maps.Copy(fields, jsonFields(value, prefix+name+"."))
+	}
+	return fields
+}
+
+// packed puts as many items into each indented row as fit.
+func packed(items []line, w int) (rows []line) {
+	for _, item := range items {
+		last := len(rows) - 1
+		if last >= 0 && canvas.Width(rows[last].Text()+"  "+item.Text()) <= w {
+			rows[last] = slices.Concat(rows[last], line{{plain, "  "}}, item)
+		} else {
+			rows = append(rows, append(line{{plain, "   "}}, item...))
+		}
+	}
+	return rows
+}
