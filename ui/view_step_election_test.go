@@ -179,7 +179,7 @@ func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
 		if got := epoch(); got != int32(i) {
 			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
 		}
-		o.play("right|~on request ─ \\d.*✓ written to ZooKeeper ─ ✓ brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
+		o.play("right|~on request ─ \\d.*✓ written to ZooKeeper and brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
 		if got := epoch(); got != int32(i+1) {
 			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
 		}

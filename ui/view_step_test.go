@@ -61,7 +61,7 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	o.play(strings.Repeat("right|", 9) + "~orders is deleted")
 	o.play("~press enter for the next demo|enter|" + deathAndReturn)
 	o.play(`V|~Demo 2 of 3.*s step|s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
-	o.play(`right|~press enter for the next demo.*✓ brokers told|enter`)
+	o.play(`right|~press enter for the next demo.*and brokers told|enter`)
 	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~the last demo.*Goal reached")
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
 	o.play(":|'demo|~demo 1 +x +step through a deletion|esc|x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press s|s|~► orders.*Next ═  Take")
