@@ -28,13 +28,20 @@ func PartitionsOf(v *model.View, sub model.Subject) []model.TopicPartition {
 	return out
 }
 
+// PartitionsIn is PartitionsOf for a scope.
+func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
+	return slices.DeleteFunc(PartitionsOf(v, scope.Subject), func(tp model.TopicPartition) bool {
+		return scope.OnlyOffline && v.PartitionState(tp) != model.OfflinePartition
+	})
+}
+
 // comparedUpTo is the most partitions for which a preview also counts what the other strategies would change.
 const comparedUpTo = 20_000
 
 // PreviewScope is Preview for the partitions that somebody has chosen on the screen, summarized. broker
 // are the controller's own settings, and read gets those of a topic.
 func PreviewScope(v *model.View, ibp model.InterBrokerProtocol, c model.PreviewElection, broker map[string]string, read func(path string) model.Znode) *model.ElectionPreview {
-	tps := PartitionsOf(v, c.Scope.Subject)
+	tps := PartitionsIn(v, c.Scope)
 	previews, changes := map[model.Strategy]*model.ElectionPreview{}, map[model.Strategy]int{}
 	by := func(s model.Strategy) *model.ElectionPreview {
 		if previews[s] != nil {

@@ -220,6 +220,8 @@ var Behaviors = []Behavior{Well, Silent, Refusing, Lagging, Frozen, Misadvertise
 // replica on a broker, or all.
 type Scope struct {
 	Subject Subject // NoSubject: all partitions
+	// OnlyOffline narrows an election by OfflineStrategy down to the partitions for which Kafka would use it.
+	OnlyOffline bool `json:"-"`
 }
 
 func (Pause) command()             {}

@@ -36,6 +36,9 @@ func CommandText(c Command) string {
 	case ForceMove:
 		return "force " + c.Transition.String()
 	case RunElection:
+		if c.Scope.OnlyOffline {
+			return "elect leaders for the offline partitions of " + scopeText(c.Scope.Subject)
+		}
 		return "elect " + c.Strategy.String() + " " + scopeText(c.Scope.Subject)
 	case RunUntil:
 		return "until " + QuoteWord(string(c.Step))

@@ -54,8 +54,7 @@ type election struct {
 	wideScope, rowScope int
 	targets
 
-	forecast *forecast              // nil until the first answer about this method and scope
-	changes  map[model.Strategy]int // as the last preview of an election has counted them; may be nil
+	forecast *forecast // nil until the first answer about this method and scope
 	sight    sight
 	stale    bool     // the preview has to be asked for
 	asked    *request // nil unless an answer is awaited
@@ -168,7 +167,7 @@ func (e *election) choose(s model.Scope) {
 	if !slices.Contains(e.scopes, s) {
 		e.scopes = append(e.scopes, s)
 	}
-	*e.scope(), e.changes = slices.Index(e.scopes, s), nil
+	*e.scope() = slices.Index(e.scopes, s)
 	e.forget()
 }
 
@@ -186,6 +185,9 @@ const previewedPerMilli = 20
 func (e *election) follow(d *dashboard) {
 	f := d.frame
 	switch p := f.Preview; {
+	case e.cause(d) != nil:
+		e.forget()
+		return
 	case e.lacksTarget():
 		return
 	case e.consent != nil: // it stays as it is read, and is checked again after the y
@@ -217,15 +219,21 @@ func (e *election) ask(d *dashboard) {
 	if c, _ := e.move(); c.Goal != 0 {
 		d.sendCommand(model.PreviewLeaders(c))
 	} else {
-		d.sendCommand(model.PreviewElection{Strategy: e.chosen().strategy, Scope: c.Scope})
+		d.sendCommand(model.PreviewElection{Strategy: e.chosen().strategy, Scope: e.previewScope()})
 	}
+}
+
+func (e *election) previewScope() model.Scope {
+	scope := e.scopes[e.rowScope]
+	scope.OnlyOffline = e.chosen().strategy == model.OfflineStrategy
+	return scope
 }
 
 func (e *election) wants(p *model.ElectionPreview) bool {
 	if e.method == undecided {
 		return p.Scope == e.scopes[e.rowScope] || p.Scope == model.Scope{}
 	}
-	return p.Strategy == e.chosen().strategy && p.Scope == e.scopes[e.rowScope]
+	return p.Strategy == e.chosen().strategy && p.Scope == e.previewScope()
 }
 
 // take shows the preview of an election, if the frame has the one that was asked for.
@@ -249,11 +257,11 @@ func (e *election) take(f *model.Frame) {
 		e.message = span{plain, "No election helps, but the preferred replicas are uneven."}
 		return
 	}
-	if asked := e.scopes[e.rowScope]; p.Scope != asked {
+	if asked := e.previewScope(); p.Scope != asked {
 		e.message = span{warn, "No election is needed for " + scopeName(asked) + ", so this is for all partitions."}
 		e.rowScope = slices.Index(e.scopes, model.Scope{})
 	}
-	e.method, e.changes = methodOf(p.Strategy, 0), p.Changes
+	e.method = methodOf(p.Strategy, 0)
 	e.show(forecastOf(f, p))
 }
 
@@ -269,30 +277,13 @@ func (e *election) turn(method int) {
 	e.forget()
 }
 
-// offered are the chosen method, and those that can help now. kstate's own controller runs any of Kafka's strategies
-// on request; another one runs three of them only by itself. The palette has all methods.
-func (e *election) offered(f *model.Frame) (list []int) {
-	for i, m := range methods {
-		helps := m.goal != 0 || m.strategy == model.PreferredStrategy
-		switch changes, counted := e.changes[m.strategy]; {
-		case m.goal == 0 && !f.Mode.Beside():
-			helps = true
-		case m.strategy == model.OfflineUncleanStrategy:
-			helps = changes > 0 || !counted && f.Cluster().PartitionCounts[model.OfflinePartition] > 0
-		case m.goal == model.RestoreLeaders:
-			helps = f.SavedOrder != nil
-		}
-		if helps || i == e.method {
-			list = append(list, i)
-		}
-	}
-	return list
-}
-
-// begin asks for a broker if the method needs one.
-func (e *election) begin() outcome {
-	if e.lacksTarget() {
+// begin asks for a broker or a target if the method needs one.
+func (e *election) begin(d *dashboard) outcome {
+	switch c := e.cause(d); {
+	case e.lacksTarget():
 		return outcome{open: e.targetForm()}
+	case c != nil && c.dialog != nil && e.chosen().strategy != model.OfflineStrategy: // its tab says first why a broker has to die
+		return outcome{open: c.dialog(d)}
 	}
 	return outcome{}
 }
@@ -308,9 +299,14 @@ func (e *election) targeted() bool {
 func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
 	e.advises = false
+	cause := e.cause(d)
 	switch s := k.String(); {
 	case s == "esc", s == "q":
 		return e.cancel()
+	case cause != nil && slices.Contains([]string{"enter", "y", stepThroughKey.Key}, s):
+		if cause.dialog != nil {
+			return outcome{open: cause.dialog(d)}
+		}
 	case s == "b" && e.targeted(), (s == "y" || s == "enter") && e.lacksTarget():
 		return outcome{open: e.targetForm()}
 	case s == "y":
@@ -318,14 +314,12 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case s == stepThroughKey.Key && canStepThrough(d):
 		return e.run(d, stepByStep)
 	case turnOf(k) != 0:
-		offered := e.offered(d.frame)
-		at := max(0, slices.Index(offered, e.method)) + turnOf(k)
-		e.turn(offered[(at+len(offered))%len(offered)])
+		e.turn((max(0, e.method) + turnOf(k) + len(methods)) % len(methods))
 	case len(s) == 1 && s[0] >= '1' && int(s[0]-'1') < len(methods):
 		if method := int(s[0] - '1'); method != e.method { // the preview on the screen stays good for a y
 			e.turn(method)
 		}
-		return e.begin()
+		return e.begin(d)
 	case s == "tab" && e.scoped() && len(e.scopes) > 1:
 		e.choose(e.nextScope())
 	case s == "/" && e.scoped():
@@ -422,6 +416,8 @@ func (e *election) title() string {
 	case c == nil:
 	case c.of == nil:
 		return strings.TrimSuffix(sentence(c.what), ".")
+	case c.of.Scope.OnlyOffline:
+		return "Elect leaders, for " + model.Plural(c.of.Total, "offline partition")
 	case c.of.Total > 1 && scope == model.Scope{}:
 		return fmt.Sprintf("Elect leaders, for all %d partitions", c.of.Total)
 	}
@@ -432,6 +428,12 @@ func (e *election) size(*dashboard) (w, h int) { return wholeScreen, wholeScreen
 
 // keys are in the order of their use, because a narrow screen drops the last ones.
 func (e *election) keys(d *dashboard) (keys []key.Help) {
+	if c := e.cause(d); c != nil {
+		if c.dialog != nil {
+			keys = append(keys, key.Help{Key: "enter", Desc: c.does})
+		}
+		return append(keys, key.Help{Key: "← →", Desc: "strategy"}, key.Help{Key: "L", Desc: "try on a copy"}, cancelKey)
+	}
 	if c := e.forecast; c != nil && c.rescues(d.frame) != nil {
 		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
 	}

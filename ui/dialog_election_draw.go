@@ -17,10 +17,17 @@ const (
 
 func (e *election) draw(a area, d *dashboard) {
 	whole := a
-	a = e.drawMethods(a.Sub(1, 0, a.W-1, a.H), d.frame)
+	a = e.drawMethods(a.Sub(1, 0, a.W-1, a.H))
 	body := func(y int) area { return whole.Below(a.Y - whole.Y + y) } // its rules begin at the edge
 	c := e.forecast
 	switch {
+	case e.cause(d) != nil:
+		lines := e.cause(d).lines(a.W)
+		a.PutLines(lines)
+		drawBrokerBars(body(len(lines)+1), d.frame)
+		return
+	case e.asked == nil && c == nil && !e.lacksTarget(): // the cause has gone while its dialog is open
+		return
 	case e.lacksTarget():
 		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
 		drawLeaders(body(2), d.frame, nowAndAfter, leadersNow(d.frame))
@@ -93,28 +100,27 @@ func (e *election) remark(d *dashboard) span {
 	return span{}
 }
 
-// drawMethods shows the methods on offer and what the chosen one means, and returns the area below.
-func (e *election) drawMethods(a area, f *model.Frame) area {
-	const (
-		strategiesWidth = 75  // from which Kafka's strategies fit into one row
-		countsWidth     = 160 // from which all methods do, with their counts
-	)
-	counted := a.W >= countsWidth && *e.scope() == e.rowScope
-	offered := e.offered(f)
-	names := make([]string, len(offered))
-	for i, number := range offered {
-		m := methods[number]
-		names[i] = itoa(number+1) + " " + m.name
+// drawMethods shows Kafka's strategies, the goals below them, and what the chosen one means. It returns the area below.
+func (e *election) drawMethods(a area) area {
+	const strategiesWidth = 75 // from which they fit into one row
+	var names []string
+	var numbers []int
+	for i, m := range methods {
+		name := itoa(i+1) + " " + m.name
 		if a.W < strategiesWidth {
-			names[i] = strings.Replace(names[i], "controlled ", "", 1)
+			name = strings.Replace(name, "controlled ", "", 1)
 		}
-		if n, known := e.changes[m.strategy]; known && counted {
-			names[i] += ": " + itoa(n)
-		}
+		names = append(names, name)
+		numbers = append(numbers, i)
 	}
-	a = drawChoices(a, names, slices.Index(offered, e.method), offered)
+	goals := len(model.Strategies)
+	a = drawChoices(a, names[:goals], e.method, numbers[:goals])
+	a = drawChoices(a, names[goals:], e.method-goals, numbers[goals:])
 	if e.method != undecided {
-		a.Put(0, 0, faint, methods[e.method].means)
+		x := a.Put(0, 0, faint, e.chosen().means) + keyGap
+		if class := strategyClass(e.chosen().strategy); x+len(class) <= a.W {
+			a.Put(x, 0, jsonWord, class)
+		}
 	}
 	if a.H < viewHeight {
 		return a.Below(1)

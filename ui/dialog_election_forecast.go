@@ -108,14 +108,10 @@ func forecastOf(f *model.Frame, p *model.ElectionPreview) *forecast {
 		c.warnings = append(c.warnings, text)
 	}
 	changes, again := p.Tally.Changes(), p.Tally[model.ElectsAgain]
-	switch {
-	case changes > 0:
-		c.verb = "elect " + model.Plural(changes, "leader")
-	case again > 0:
-		c.verb = "elect them again"
-	default:
+	if changes == 0 {
 		return c
 	}
+	c.verb = "elect " + model.Plural(changes, "leader")
 	if again > 0 {
 		c.outcome = append(c.outcome, span{plain, "A new leader epoch is written for " + itoa(again) + " of them. "})
 	}

@@ -51,9 +51,9 @@ var (
 	}}
 	changeHelp = helpGroup{"Change", []helpEntry{
 		{"V", "elect or balance leaders"},
-		{"C", "create a topic"},
-		{"D", "delete a topic"},
-		{"K S", "kill or start a broker"},
+		{"C D", "create or delete a topic"},
+		{"R", "reassign a partition"},
+		{"K S d", "kill, start, shut down a broker"},
 		{"Z", "break or repair something"},
 	}}
 )

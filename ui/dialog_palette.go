@@ -62,7 +62,7 @@ func newPalette(d *dashboard) dialog {
 			}
 			e := electionOf(d, i, scope)
 			d.applyOutcome(outcome{open: e})
-			d.applyOutcome(e.begin())
+			d.applyOutcome(e.begin(d))
 		}})
 	}
 	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {

@@ -58,6 +58,8 @@ func (b *binding) rank(d *dashboard) rank {
 	switch {
 	case b.why(d) != "", b.idle != nil && b.idle(d):
 		return unseen
+	case b.helps != nil && b.helps(d):
+		return viewing
 	case b.near == d.view:
 		return changing
 	}

@@ -29,7 +29,9 @@ type binding struct {
 	disabled func(*dashboard) string
 	// idle tells that the key works but is of no use now.
 	idle func(*dashboard) bool
-	run  action
+	// helps reports whether a finding calls for the key, which then comes early in the footer. It may be nil.
+	helps func(*dashboard) bool
+	run   action
 }
 
 const (

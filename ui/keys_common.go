@@ -71,7 +71,7 @@ func holdLabel(d *dashboard) string {
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
 		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, after a preview; it begins on what helps", footer: often, near: &d.partitions,
-			disabled: cannotKnow, run: open(newElection)},
+			disabled: cannotKnow, helps: onlyLeadersAreOff, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotChange, run: open(newCreateTopic)},
 		{Binding: bind("add partitions", "A"), does: "add partitions to a topic", near: &d.topics,
@@ -100,6 +100,12 @@ func clusterKeys(d *dashboard) []binding {
 			disabled: noScenario, run: open(newExercise)},
 		forkKey, compareKey,
 	}
+}
+
+// onlyLeadersAreOff reports whether Home shows leaders that are not the preferred ones, while all brokers are up.
+func onlyLeadersAreOff(d *dashboard) bool {
+	a := d.frame.Attention
+	return d.view == &d.home && a != nil && a.NotPreferred > 0 && a.BrokersDown == 0
 }
 
 func lookKeys(d *dashboard) []binding {

@@ -151,7 +151,7 @@ func (s *Session) forceMove(c model.ForceMove) {
 
 // runElection queues an election of partition leaders. A large one is split into batches.
 func (s *Session) runElection(c model.RunElection) {
-	tps := engine.PartitionsOf(s.opt.Engine.View(), c.Scope.Subject)
+	tps := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
 	if len(tps) == 0 {
 		s.notice(model.Warn, "there are no such partitions")
 		return

@@ -164,7 +164,7 @@ func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
 	if why := NoWayFromOutside(c.Strategy, true); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
-	scope := electionScope{broker: model.NoBroker}
+	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline}
 	switch s := c.Scope.Subject; s.Kind {
 	case model.TopicSubject:
 		scope.topic = s.Topic

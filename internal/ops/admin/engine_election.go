@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -30,7 +31,9 @@ func (p *Planner) electInEngine(s model.Strategy, scope electionScope) (*Plan, e
 		return d.done()
 	}
 	planned, _ := d.toElect(c.View, s, scope)
-	changes := planned.Changes
+	changes := slices.DeleteFunc(planned.Changes, func(x model.LeaderChange) bool {
+		return scope.onlyOffline && c.View.PartitionState(x.TopicPartition) != model.OfflinePartition
+	})
 	if len(changes) == 0 {
 		d.plan.Nothing = "no partition can have this election"
 		return d.done()

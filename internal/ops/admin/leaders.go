@@ -52,7 +52,8 @@ type electionScope struct {
 	partitions []int32 // of the topic; none: all
 	broker     int32   // that has a replica, or model.NoBroker
 
-	listed []model.TopicPartition // sorted; in place of a topic and its partitions
+	listed      []model.TopicPartition // sorted; in place of a topic and its partitions
+	onlyOffline bool                   // see model.Scope
 }
 
 // named tells that the operator has named each partition.
