@@ -32,6 +32,8 @@ type Episode struct {
 	ISRChanges []ISRChange
 	// Relocated are the brokers that came up at other addresses than they had before.
 	Relocated []Broker
+	// Gone are the brokers whose registrations were seen to end. No event tells that of the controller's own broker.
+	Gone []int32
 
 	otherZnodes   bool  // more than the states of partitions was seen to change
 	beyondLeaders bool  // more than a change of leaders writes

@@ -57,6 +57,7 @@ func (e *Episode) join(next *Episode) bool {
 	}
 	e.Inferred, e.Resigned, e.Trouble = e.Inferred || next.Inferred, next.Resigned, next.Trouble
 	e.Relocated = slices.Concat(e.Relocated, next.Relocated)
+	e.Gone = slices.Concat(e.Gone, next.Gone)
 	e.Failovers += next.Failovers
 	e.Offline += next.Offline
 	for _, change := range next.ISRChanges {
@@ -84,6 +85,7 @@ type routineKind uint8
 const (
 	notRoutine routineKind = iota
 	isrChange
+	routineRemark
 	endOfMove        // an ISR change with which a reassignment ends
 	inferredElection // from outside, one election looks like one for each partition
 	inferredMove     // and so does one request for reassignments
@@ -104,9 +106,12 @@ func (e *Episode) controllerState() ControllerState {
 func (e *Episode) routine() routineKind {
 	_, byZnode := e.Event.(*ZkPartitionReassignment)
 	requested := e.controllerState() == StateAlterPartitionReassignment && !byZnode
+	remark, _ := e.Input.(*Remarked)
 	switch {
 	case e.Trouble:
 		return notRoutine
+	case remark != nil && remark.Routine:
+		return routineRemark
 	case requested && e.Inferred && e.movesReplicasTo(NewReplica): // throttles may change at the same time
 		return inferredMove
 	case requested && e.Inferred && e.movesReplicasTo(ReplicaDeletionStarted):

@@ -76,11 +76,14 @@ func (t *outcomeTracker) compareViews(e *Episode, after *View) {
 	}
 }
 
-// compareZnodes finds the ISR changes that were seen from outside.
+// compareZnodes finds the ISR changes and the ends of registrations that were seen from outside.
 func (t *outcomeTracker) compareZnodes(e *Episode, changes []ZnodeChange) {
 	for i := range changes {
 		c := &changes[i]
 		ref := ParsePath(c.Op.Path)
+		if id, ok := ParseID(ChildName(c.Op.Path)); ok && c.Op.Kind == OpDelete && c.Op.Path == BrokerIDPath(id) {
+			e.Gone = Distinct(append(slices.Clip(e.Gone), id)) // a snapshot may have the old list
+		}
 		if ref.Kind != PartitionStateZnode || c.Op.Kind != OpSet {
 			continue
 		}

@@ -65,6 +65,7 @@ type (
 	Remarked struct {
 		Text    string
 		Leaders Bracket `json:",omitempty"` // set if it begins or ends a change of leaders
+		Routine bool    `json:"-"`          // several such remarks in a row are one Episode
 	}
 	// OperatorMoves: kstate's operator wants an illegal transition of a partition or,
 	// with a broker, of its replica there.

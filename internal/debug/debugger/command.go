@@ -200,7 +200,8 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 				s.notice(model.Error, err.Error())
 			case text != "":
 				s.notice(model.Info, text)
-				s.acceptNow(&model.Remarked{Text: text})
+				_, produces := cmd.command.(model.Produce)
+				s.acceptNow(&model.Remarked{Text: text, Routine: produces})
 			}
 			cmd.answer(text, err)
 		})
