@@ -36,7 +36,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 		} else {
 			x += len(itoa(most)) + 1
 			row.PutRight(x, 0, st, itoa(b.Leads))
-			row.Put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 4*most)))
+			row.Put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 8*most)))
 		}
 		onClick(row, reveal(brokerSubject(b.ID)))
 	}

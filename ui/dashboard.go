@@ -25,11 +25,12 @@ type dashboard struct {
 	commonKeys []binding // the keys that work in every view
 
 	// The newest frame, and what has been derived from the frames so far.
-	frame     *model.Frame    // noFrame until the first one arrives
-	pace      pace            // whether the controller is paused or slow enough to show single steps
-	motion    motion          // of the marks in the graphs
-	following story.Following // the topic or election whose progress the Step tab shows
-	shown     shownStep       // see step
+	frame              *model.Frame    // noFrame until the first one arrives
+	pace               pace            // whether the controller is paused or slow enough to show single steps
+	motion             motion          // of the marks in the graphs
+	following          story.Following // the topic or election whose progress the Step tab shows
+	shown              shownStep       // see step
+	chart, chartOfCopy healthChart
 
 	refusedForecast *model.Forecast // the last one that had the wrong step size
 
@@ -133,6 +134,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 		d.resetForNewCluster()
 	}
 	d.syncLogCursors(f)
+	d.noteHealth(d.frame, f)
 	d.frame, d.dirty = f, true
 	d.pace.note(f)
 	d.following.Update(f)
@@ -165,6 +167,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
 	d.shown = shownStep{}
+	d.chartOfCopy = healthChart{}
 	d.steps = stepQueue{}
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
 		d.demo = nil

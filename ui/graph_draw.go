@@ -31,8 +31,35 @@ type traffic struct {
 	st style // lastEdge or nextEdge
 }
 
-// litMillis is for how long Home lights an edge that was taken. It has no row Last to say what that was.
-const litMillis = 2000
+// litEvent returns the last event that has moved a partition or replica, with its edges. Home lights those while the
+// controller runs. It is nil if there is none, or if the graphs show single steps.
+func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
+	const searched = 500 // limits the work of a frame
+	f := d.frame
+	if d.showsSteps() || d.pace.isStill(f) || f.Past != nil {
+		return nil, moves
+	}
+	all := f.History.Episodes
+	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
+		for _, x := range all.At(i).Effects {
+			if t, ok := graph.TransitionOf(x.Step); ok && !t.Refused {
+				moves.AddEdges([]story.EdgeCount{{Edge: t.Edge, N: x.Count}}, 1)
+			}
+		}
+		if moves.Edges != nil {
+			return all.At(i), moves
+		}
+	}
+	return nil, moves
+}
+
+// litEventText says whose counts are on the edges.
+func (d *dashboard) litEventText() string {
+	if e, _ := d.litEvent(); e != nil {
+		return "━ " + d.clock(e.At) + " " + episodeTitle(e)
+	}
+	return ""
+}
 
 // shownStory is the one that the graphs show; nil if they are not on the screen. Home has the whole cluster.
 func (d *dashboard) shownStory() *story.Story {
@@ -54,12 +81,14 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 		out.remark = partitionRemark(f.Cluster())
 	}
 	still := d.pace.isStill(f)
-	last := d.lastPhase(s)
+	event, moves := d.litEvent()
 	switch running := d.motion.current(); {
+	case event != nil:
+		out.light(&moves, lastEdge)
 	case running != nil && !still:
 		out.light(&running.Phase, lastEdge)
-	case still || d.showsSteps() || f.Now-last.At < litMillis:
-		out.light(&last, lastEdge)
+	case still || d.showsSteps() || f.Past != nil:
+		out.light(new(d.lastPhase(s)), lastEdge)
 	}
 	if still || f.Pace > 0 {
 		out.light(new(d.nextPhaseOf(s)), nextEdge)

@@ -316,7 +316,7 @@ func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
 // While the controller runs, Home lights an edge for a moment. The Step view does for as long as Last names its step.
 func TestAnEdgeFades(t *testing.T) {
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
-	for ago, want := range map[int64]string{0: "┝━ 2 ━►", litMillis: "├─────► Offline"} {
+	for ago, want := range map[int64]string{0: "┝━ 2 ━►", 60_000: "├─────► Offline"} {
 		f := after(step, step)
 		f.Run, f.Now = model.Running, testNow+ago
 		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), " Replicas")

@@ -150,7 +150,9 @@ func (d *dashboard) drawView(a area, v view) {
 	}
 	a.Place(v)
 	onClick(a, func(d *dashboard) { d.activate(v) })
-	if why := d.unknown(v); why != "" {
+	if seen := asObserved(d.frame); v == &d.deletion && seen != d.frame {
+		v.draw(a, seen, d.view == v)
+	} else if why := d.unknown(v); why != "" {
 		d.drawUnknown(a, v, why)
 	} else {
 		v.draw(a, d.frame, d.view == v)

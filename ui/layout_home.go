@@ -10,9 +10,9 @@ import (
 // homeLayout is where the panes of Home are. It follows from the size of the screen alone: what happens in the cluster
 // changes only their contents. A pane that does not fit has no rows.
 type homeLayout struct {
-	findings, graphs, partitions area
-	leaders, queue, events       area
-	drawings                     *graph.Pair // nil if there is room only for the counts
+	findings, graphs, partitions  area
+	chart, leaders, queue, events area
+	drawings                      *graph.Pair // nil if there is room only for the counts
 }
 
 // The heights of panes include their titles.
@@ -25,12 +25,16 @@ const (
 	sideBySide    = 116 // the width from which the lists are beside the graphs, and not below them
 )
 
-func layOutHome(a area) (l homeLayout) {
+// layOutHome also draws the frames, for which only a wide screen has room.
+func layOutHome(a area, withChart bool) (l homeLayout) {
 	var lists area
 	if a.W >= sideBySide {
-		left := usualWidth + keyGap + (a.W-sideBySide)/3
-		lists = a.Sub(left+keyGap, 0, a.W, a.H)
-		a.W = left
+		lists = a
+		a = lists.TakeLeft(graphsColumn + (a.W-sideBySide)/8*3).Stack()
+		lists = lists.Stack()
+		if withChart && lists.H >= 3*chartHeight {
+			l.chart = lists.Take(chartHeight)
+		}
 	}
 	preferred := graph.AllStates.Fitting(a.W, a.H-usualFindings-leastQueue-1)
 	l.drawings = cmp.Or(preferred, graph.AllStates.Fitting(a.W, a.H-leastFindings-leastQueue))
@@ -58,10 +62,10 @@ func layOutHome(a area) (l homeLayout) {
 	}
 
 	if lists.H > 3*logHeight {
-		l.leaders = lists.Take(min(findings, lists.H*2/5))
+		l.leaders = lists.Take(min(findings, lists.H/3))
 	}
 	if lists.H >= leastQueue+logHeight {
-		l.events = lists.TakeLast(lists.H * 3 / 5)
+		l.events = lists.TakeLast(min(lists.H*7/10, lists.H-leastQueue))
 	}
 	l.queue = lists
 	return l
@@ -69,7 +73,10 @@ func layOutHome(a area) (l homeLayout) {
 
 // drawHome gives what comes and goes its rows in the place of the findings, so that no pane moves.
 func (d *dashboard) drawHome(a area) {
-	l := layOutHome(a)
+	l := layOutHome(a, !d.frame.Mode.Replays())
+	if l.chart.H > 0 {
+		d.drawHealthChart(l.chart)
+	}
 	if d.frame.Past != nil {
 		d.drawTimeline(l.findings.TakeLast(1))
 	}
@@ -77,19 +84,20 @@ func (d *dashboard) drawHome(a area) {
 	l.findings.TakeLast(len(remarks)).PutLines(remarks)
 	if migration := d.migrationPane(l.findings.W, a.H); migration.height() <= l.findings.H-leastFindings {
 		migration.draw(l.findings.TakeLast(migration.height()))
-		d.drawGraphsPane(l.graphs, l.drawings, "")
+		d.drawGraphsPane(l.graphs, l.drawings, d.litEventText())
 	} else {
 		migration.draw(l.graphs) // a small screen has room for only one of them, and Step has the graphs too
 	}
 	d.drawView(l.findings, &d.home)
 	d.drawView(l.queue, &d.deletion)
 	d.drawView(l.events, &d.episodes)
-	if d.frame.Unaware() || d.frame.View == nil {
+	f := asObserved(d.frame)
+	if f.Unaware() || f.View == nil {
 		l.leaders.Title(leadersTitle, false, "not known")
 		return
 	}
-	drawBrokerBars(l.leaders, d.frame)
+	drawBrokerBars(l.leaders, f)
 	if l.partitions.H > 0 {
-		drawWorstPartitions(l.partitions, d.frame)
+		drawWorstPartitions(l.partitions, f)
 	}
 }

@@ -20,6 +20,20 @@ func standbyText(f *model.Frame) string {
 	return who + "; kstate knows nothing until it takes over"
 }
 
+// asObserved returns a frame with what the znodes show in place of a standby's empty memory. The findings come with
+// that. Any other frame is returned as it is.
+func asObserved(f *model.Frame) *model.Frame {
+	a := f.Attention
+	if !f.OnStandby() || a == nil || a.View == nil || a.Unknown != "" {
+		return f
+	}
+	seen := *f
+	seen.Mode = model.ObserveMode
+	seen.View = a.View
+	seen.Brokers = a.View.BrokerStatuses()
+	return &seen
+}
+
 // unknown says why a view can't show what there is. It is empty if the view can.
 func (d *dashboard) unknown(v view) string {
 	switch v {

@@ -131,6 +131,8 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	}
 	if len(rows) == 0 && l.query != "" {
 		l.drawEmpty(a, "")
+	} else if len(rows)+hidden == 0 && f.View != nil {
+		a.Put(1, 0, faint, "No topic is being deleted.")
 	}
 }
 
@@ -139,6 +141,8 @@ func (l *deletionList) titleInfo(f *model.Frame, shown, hidden int) string {
 	switch n := f.Cluster().TopicsToBeDeleted.Len(); {
 	case hidden > 0:
 		return itoa(shown) + " of " + model.Plural(shown+hidden, "topic")
+	case n > 0 && shown > n:
+		return model.Plural(shown, "topic")
 	case n > 0 || l.query != "":
 		return l.info(n)
 	case f.View == nil:

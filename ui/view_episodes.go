@@ -33,7 +33,7 @@ var episodeRows = &rowKind[int, episodeRow]{
 			for _, c := range e.ISRChanges {
 				ids = append(ids, c.Broker)
 			}
-			return ids
+			return append(ids, e.Gone...)
 		}},
 	},
 	source: func(f *model.Frame) rowSource[int] { return episodeSource{f.History.Episodes} },
@@ -61,11 +61,15 @@ func (s episodeSource) last() (int, bool)        { return s.at(s.Len() - 1) }
 func (s episodeSource) after(k int) (int, bool)  { return s.at(s.Search(k + 1)) }
 func (s episodeSource) before(k int) (int, bool) { return s.at(s.Search(k) - 1) }
 
-func (e episodeRow) bad() bool { return e.Trouble }
+func (e episodeRow) bad() bool { return e.Trouble || e.Gone != nil }
 
 // summary is the cause and its outcomes in one line.
 func (e episodeRow) summary() line {
-	l := append(line{{strong, episodeTitle(e.Episode)}}, outcomesOf(e.Episode)...)
+	cause := span{plain, episodeTitle(e.Episode)}
+	if e.bad() {
+		cause.Style = strong
+	}
+	l := append(line{cause}, outcomesOf(e.Episode)...)
 	separator := ": "
 	for i := range len(l) - 1 {
 		l[i].Text += separator
@@ -137,6 +141,9 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		info += ", " + itoa(f.History.Episodes.Dropped) + " older ones dropped"
 	}
 	a = a.Title("Recent events", focused, info+l.scrolledBack())
+	if a.X > 0 { // it keeps its distance from the frame
+		a = a.Sub(1, 0, a.W, a.H)
+	}
 	l.drawBlocks(a, s, focused, func(first int) []line {
 		e := l.kind.row(f, first)
 		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
@@ -156,6 +163,6 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 	if f.Mode.Replays() {
 		l.drawEmpty(a, "no event was recorded")
 	} else {
-		l.drawEmpty(a, "nothing has happened since kstate started")
+		l.drawEmpty(a, "none since kstate started")
 	}
 }

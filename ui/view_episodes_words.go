@@ -28,7 +28,13 @@ func episodeTitle(e *model.Episode) string {
 	if e.Resigned && !isControllerChange(e.Event) {
 		text += ", then the controller resigned"
 	}
-	return marked(text, e.Assumed)
+	text = marked(text, e.Assumed)
+	_, namesBrokers := e.Event.(*model.BrokerChange)
+	_, fromLog := e.Input.(*model.Written) // its text names them
+	if len(e.Gone) > 0 && !namesBrokers && (e.Event != nil || !fromLog) {
+		return brokersText(slices.Sorted(slices.Values(e.Gone))) + " went down; " + text
+	}
+	return text
 }
 
 // inputText is the remark of an episode, or its changes of znodes.
@@ -39,6 +45,9 @@ func inputText(e *model.Episode) string {
 		if w.Who != "" && !strings.Contains(w.What, w.Who+" ") {
 			text += " (by " + w.Who + ")"
 		}
+	}
+	if remark, ok := e.Input.(*model.Remarked); ok && remark.Routine && e.Folded > 0 {
+		return "a producer wrote records " + itoa(e.Folded+1) + " times"
 	}
 	if e.Seen > 1 {
 		text += ", and " + model.Plural(e.Seen-1, "more change")

@@ -1,0 +1,139 @@
+package ui
+
+import "kstate/model"
+
+// healthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
+type healthChart struct {
+	intervals [chartIntervals]healthInterval
+}
+
+const (
+	intervalMillis = 10_000
+	chartIntervals = 90
+	chartHeight    = 1 + len(chartSeries)*(1+chartBarRows) // with its title
+	chartBarRows   = 2
+)
+
+// healthInterval is one column of the chart.
+type healthInterval struct {
+	number int64 // counted from 1970; another number means that nothing was seen in this interval
+	worst  [len(chartSeries)]int
+	gap    bool // the connection was lost in it
+}
+
+var chartSeries = [...]struct {
+	name  string
+	style style
+}{{"offline", bad}, {"under-replicated", warn}}
+
+// chartCounts are in the order of chartSeries.
+func chartCounts(f *model.Frame) (counts [len(chartSeries)]int, known bool) {
+	a := f.Attention
+	if a == nil || a.Unknown != "" || isStale(f) {
+		return counts, false
+	}
+	return [...]int{a.Offline, a.UnderReplicated}, true
+}
+
+// note takes a frame of the present.
+func (c *healthChart) note(f *model.Frame) {
+	counts, known := chartCounts(f)
+	isLost := isStale(f) && f.Attention != nil
+	if f.Now <= 0 || (!known && !isLost) {
+		return
+	}
+	now := c.open(f.Now / intervalMillis)
+	for i, n := range counts {
+		now.worst[i] = max(now.worst[i], n)
+	}
+	now.gap = now.gap || isLost
+	if heard := f.Connection.Heard; isLost && heard > 0 { // a silent server is noticed only after a timeout
+		for n := max(heard/intervalMillis+1, now.number-chartIntervals+1); n < now.number; n++ {
+			c.open(n).gap = true
+		}
+	}
+}
+
+// open returns an interval, which takes the place of the oldest one if it is new.
+func (c *healthChart) open(number int64) *healthInterval {
+	x := &c.intervals[number%chartIntervals]
+	if x.number != number {
+		*x = healthInterval{number: number}
+	}
+	return x
+}
+
+// draw ends with the time of the frame, on the right. Each series has its own scale.
+func (c *healthChart) draw(a area, f *model.Frame) {
+	const perMinute = 60_000 / intervalMillis
+	columns := min(a.W-2, chartIntervals) / perMinute * perMinute
+	a = a.Title("Partitions", false, "the last "+itoa(columns/perMinute)+" minutes").Sub(1, 0, columns, a.H)
+	shown := make([]healthInterval, max(0, columns))
+	for x := range shown {
+		number := f.Now/intervalMillis - int64(columns-1-x)
+		if number > 0 && c.intervals[number%chartIntervals].number == number {
+			shown[x] = c.intervals[number%chartIntervals]
+		}
+	}
+	counts, known := chartCounts(f)
+	for i, series := range chartSeries {
+		peak := 0
+		for _, interval := range shown {
+			peak = max(peak, interval.worst[i])
+		}
+		label := span{plain, "? " + series.name}
+		if known {
+			label.Text = itoa(counts[i]) + " " + series.name
+		}
+		if counts[i] > 0 {
+			label.Style = series.style
+		}
+		a.PutLine(0, line{label})
+		if peak > 0 {
+			a.PutRight(a.W, 0, faint, "max "+rounded(peak))
+		}
+		bars := a.Take(1 + chartBarRows).Below(1)
+		for x, interval := range shown {
+			switch {
+			case interval.gap:
+			case interval.number == 0:
+				bars.Put(x, bars.H-1, faint, "·")
+			case interval.worst[i] == 0:
+				bars.Put(x, bars.H-1, good, eighths[1])
+			default:
+				drawColumn(bars.Sub(x, 0, 1, bars.H), series.style, interval.worst[i], peak)
+			}
+		}
+	}
+}
+
+var eighths = [...]string{" ", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"}
+
+// drawColumn is always higher than the line for zero.
+func drawColumn(a area, st style, n, peak int) {
+	const full = len(eighths) - 1
+	height := max(2, n*full*a.H/peak)
+	for y := a.H - 1; y >= 0 && height > 0; y-- {
+		a.Put(0, y, st, eighths[min(height, full)])
+		height -= full
+	}
+}
+
+// noteHealth goes on with the chart of the original while the screen shows a copy.
+func (d *dashboard) noteHealth(before, f *model.Frame) {
+	if liveFrame(before).Resets != liveFrame(f).Resets {
+		d.chart = healthChart{}
+	}
+	d.chart.note(liveFrame(f).Present())
+	if f.Original != nil {
+		d.chartOfCopy.note(f.Present())
+	}
+}
+
+func (d *dashboard) drawHealthChart(a area) {
+	if d.frame.Original != nil {
+		d.chartOfCopy.draw(a, d.frame)
+	} else {
+		d.chart.draw(a, d.frame)
+	}
+}
