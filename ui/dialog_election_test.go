@@ -101,7 +101,7 @@ func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 loses records.")
 	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
 	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 are already right.", "There is nothing to do.")
-	holds(t, "offline, when healthy", healthy.typed("2").previewed().text(), "No leader would change.", "Same leader, new leader epoch: 6")
+	holds(t, "offline, when healthy", healthy.typed("2").text(), "No partition is offline.")
 }
 
 // The selected row is the scope, unless only other partitions need an election.
@@ -122,9 +122,9 @@ func TestTheScopeOfAnElection(t *testing.T) {
 
 // y runs only the preview that is on the screen.
 func TestAnElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).typed("V").previewed().typed("2")
+	s := newScreen(electionFrame(), 80, 24).typed("V").previewed().typed("3").previewed().typed("1")
 	ran := func() bool { _, is := s.given().(model.RunElection); return is }
-	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.OfflineStrategy}) {
+	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
 	}
 	e := s.dialogs.top().(*election)

@@ -163,29 +163,6 @@ func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
 	holds(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
 }
 
-// V offers each of Kafka's strategies, and s stops before the write of any.
-func TestAnElectionIsSteppedFromItsPreview(t *testing.T) {
-	t.Parallel()
-	o, l := openScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
-	tp := model.TP("orders", 0)
-	epoch := func() int32 {
-		tree := l.Cluster().Store().Znodes()
-		state, _ := stateIn(&tree, tp)
-		return state.LeaderEpoch
-	}
-	o.play("V|~1 preferred.*2 offline.*3 unclean.*4 reassign.*5 controlled shutdown|esc")
-	for i, c := range [][2]string{{"2", "offline"}, {"4", "reassignment"}, {"5", "controlled shutdown"}} {
-		o.play("V|" + c[0] + `|~Kafka uses it when.*s step|s|~○ written.*Next ═  Elect broker 1 for orders-0 \(strategy: ` + c[1] + `\).*PAUSED`)
-		if got := epoch(); got != int32(i) {
-			t.Fatalf("%s: leader epoch %d before the step", c[1], got)
-		}
-		o.play("right|~on request ─ \\d.*✓ written to ZooKeeper and brokers told.*Last ━  Elected broker 1|left|~○ written.*PAST|.|~PAUSED|space|~RUNNING|idle")
-		if got := epoch(); got != int32(i+1) {
-			t.Fatalf("%s: leader epoch %d after the step", c[1], got)
-		}
-	}
-}
-
 func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()

@@ -1,0 +1,77 @@
+package ui
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+func TestStrategyLeadsToItsElection(t *testing.T) {
+	t.Parallel()
+	for class, keys := range map[string]string{
+		"OfflinePartition":            "2|~No partition is offline|enter|~Kill a broker|'1|s",
+		"ReassignPartition":           "4|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s",
+		"ControlledShutdownPartition": "5|~Shut a broker down|'1|s",
+	} {
+		t.Run(class, func(t *testing.T) {
+			t.Parallel()
+			o, l := openScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
+			leader := func() int32 {
+				state, _ := stateIn(new(l.Cluster().Store().Znodes()), model.TP("orders", 0))
+				return state.Leader
+			}
+			o.play("V|" + keys)
+			for o.awaitStop(); !strings.Contains(o.text(), class+strategyEnding); o.awaitStop() {
+				o.typed("right")
+			}
+			before := leader()
+			o.play("right|~Last ━  Elected broker 2")
+			if before != 1 || leader() != 2 {
+				t.Errorf("the step has changed the leader from %d to %d", before, leader())
+			}
+		})
+	}
+}
+
+// awaitStop waits until the controller is paused before an effect, and all that it will do is known.
+func (o *operator) awaitStop() {
+	o.t.Helper()
+	o.until("a stop", func() bool {
+		return o.frame.Forecast != nil && !o.steps.hasInFlight() && !o.steps.isFastForwarding()
+	})
+}
+
+func TestStrategyThatAModeCannotCause(t *testing.T) {
+	f := frameWith(labCluster())
+	f.Mode = model.ObserveMode
+	f.ReadOnly = true
+	for tab, key := range map[string]string{"2": "K", "4": "R", "5": "d"} {
+		s := newScreen(f, 80, 24).typed("V").previewed().typed(tab)
+		sent := len(s.commands)
+		holds(t, "tab "+tab, s.typed("enter", "y").text(), "To see it: L for a copy, then "+key+".", "7 drain   8 restore   9 named leader")
+		if len(s.commands) > sent {
+			t.Errorf("tab %s has sent %v", tab, s.commands[sent:])
+		}
+	}
+}
+
+func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
+	s := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
+	holds(t, "after esc", s.typed("5", "esc").text(), "[5 controlled shutdown]")
+	s.typed("enter", "'1", "y")
+	if s.dialogs.len() > 0 || s.given() != model.Command(model.ShutDownBroker{Broker: 1}) {
+		t.Errorf("it has sent %v:\n%s", s.given(), s.text())
+	}
+}
+
+// Broker 2 is back in sync, so an election of all partitions would give it its leaders.
+func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.kill(2).rest()
+	s.start(2).rest()
+	s.catchUp().rest()
+	screen := newScreen(s.kill(3).run(nil), 80, 24).typed("V").previewed().typed("2").previewed()
+	holds(t, "the tab", screen.text(), "for 1 offline partition", "No leader would change.", "audit-0")
+}
