@@ -28,8 +28,10 @@ type demoRun struct {
 	begun    bool   // it has
 	asks     bool   // its question is open
 	deleting string // the topic of deletionDemo, until it is gone
-	broker   int32  // that dies in electionDemo
+	broker   int32  // that restarts in electionDemo
+	epoch    int64  // of that broker, before
 	act      act    // of electionDemo
+	repaired bool   // the cluster of productionDemo is
 	over     bool   // its steps have all been taken
 }
 
@@ -37,9 +39,7 @@ type demoRun struct {
 type act uint8
 
 const (
-	brokerDies act = iota + 1
-	brokerIsDead
-	brokerReturns
+	brokerRestarts act = iota + 1
 	brokerIsBack
 	brokerIsElected
 )
@@ -103,13 +103,28 @@ func (d *dashboard) advanceDemo() {
 	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
 		run.over = true
 		d.sendCommand(model.Continue{})
-	case run.act == brokerDies && !f.Cluster().IsLiveOrShuttingDown(run.broker) && f.At == nil && !awaitsAnswer(f):
-		run.act = brokerIsDead
-	case run.act == brokerIsDead && f.Cluster().IsLive(run.broker): // the operator has started it
-		run.act = brokerReturns
-	case run.act == brokerReturns && f.Cluster().IsLive(run.broker) && f.At == nil && isInSync(f):
+	case run.act == brokerRestarts && hasRestarted(f, run) && f.At == nil && isInSync(f):
 		run.act = brokerIsBack
+		if d.dialogs.len() == 0 && d.showsSteps() {
+			d.dialogs.push(electionOf(d, methodOf(model.PreferredStrategy, 0), model.Scope{}))
+		}
+	case run.demo == productionDemo && !run.repaired && isRecovering(f):
+		run.repaired = true
+		if !d.showsSteps() { // Home shows the recovery, unless the operator steps through it
+			d.show(&d.home)
+		}
 	}
+}
+
+func hasRestarted(f *model.Frame, run *demoRun) bool {
+	b := f.Cluster().Broker(run.broker)
+	return b != nil && b.Epoch != run.epoch
+}
+
+// isRecovering reports whether the operator has started the broker that productionDemo has killed.
+func isRecovering(f *model.Frame) bool {
+	isDown := func(b model.BrokerStatus) bool { return !isUp(&b) }
+	return f.Scenario != nil && f.Scenario.Ready && !slices.ContainsFunc(f.Brokers, isDown)
 }
 
 // isInSync tells that no partition is under-replicated, and that the findings know it: V begins on what they call for.
@@ -130,10 +145,13 @@ func (d *dashboard) electionIsTold() bool {
 // beginDemo waits until the controller of the new lab has brought its partitions online.
 func (d *dashboard) beginDemo() {
 	f, run := d.frame, d.demo
-	v := f.Cluster()
-	switch {
-	case f.Resets == run.resets:
+	if f.Resets == run.resets {
 		return
+	}
+	if d.notices.current().level == model.Info { // the reset is the demo's own business
+		d.notices.dismiss()
+	}
+	switch v := f.Cluster(); {
 	case run.demo == productionDemo:
 		d.sendCommand(model.Continue{})
 	case f.Run == model.Paused: // the lab was started with --paused
@@ -147,7 +165,7 @@ func (d *dashboard) beginDemo() {
 	case deletionDemo:
 		d.askDemoDeletion()
 	case electionDemo:
-		d.askDemoKill()
+		d.restartDemoBroker()
 	}
 }
 
@@ -175,16 +193,10 @@ func (d *dashboard) demoHint() line {
 		return press("→", "for the next step, until the topic is gone")
 	case run.act > 0 && f.Past != nil:
 		return press(".", "to return to the present")
-	case run.act == brokerDies && !d.pace.held:
-		return line{title, {strong, broker + " dies …"}}
-	case run.act == brokerDies:
-		return press("→", "for each step after the death of "+broker)
-	case run.act == brokerIsDead:
-		return press("→", "to start "+broker+" again")
-	case run.act == brokerReturns && f.Run == model.Paused && f.At != nil:
-		return press("space", "to let "+broker+" catch up")
-	case run.act == brokerReturns:
-		return line{title, {strong, broker + " starts, and catches up …"}}
+	case run.act == brokerRestarts && f.Run == model.Paused:
+		return press("space", "to let "+broker+" restart")
+	case run.act == brokerRestarts:
+		return line{title, {strong, broker + " restarts, and loses its leaders …"}}
 	case run.act == brokerIsBack:
 		return press("V", "for an election: "+broker+" leads nothing")
 	case run.act == brokerIsElected:
@@ -194,10 +206,17 @@ func (d *dashboard) demoHint() line {
 	case f.Scenario.Reached:
 		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, ownCluster}}
 	}
-	return press("2", "for the worst topics, w for the cause, f for the fix")
+	switch {
+	case run.repaired && d.pace.held:
+		return press("→", "for each step, or space for the rest")
+	case run.repaired:
+		return line{title, {strong, "the cluster recovers …"}}
+	}
+	return press("w", "for the cause, f for the fix, 2 for the worst topics")
 }
 
-// askDemoDeletion is about the topic with the most replicas.
+// askDemoDeletion opens the dialog of D for the topic with the most replicas, so that the demo teaches the way to step
+// any change. The demo ends if it is cancelled.
 func (d *dashboard) askDemoDeletion() {
 	var largest *model.Topic
 	for t := range d.frame.Cluster().Topics() {
@@ -210,37 +229,25 @@ func (d *dashboard) askDemoDeletion() {
 		d.demo = nil
 		return
 	}
-	d.demo.deleting = largest.Name
-	d.askInDemo("D", "delete", model.DeleteTopic{Topic: largest.Name})
+	const lesson = "Whenever you press D, kstate asks like this. Press s to step through it."
+	run, c := d.demo, model.DeleteTopic{Topic: largest.Name}
+	run.deleting = largest.Name
+	run.asks = true
+	d.dialogs.push(&question{name: "Demo 1 of 3", yes: "delete", lines: append(describeChange(c), lesson),
+		do: outcome{close: 1, command: c, confirmed: true, then: func(*dashboard) { run.asks = false }}})
 }
 
-// askDemoKill is about the broker that leads the most.
-func (d *dashboard) askDemoKill() {
+// restartDemoBroker takes the leaders from the broker that has the most, so that an election has something to do.
+func (d *dashboard) restartDemoBroker() {
 	brokers := d.frame.Brokers
 	if len(brokers) < 2 {
 		d.notify(model.Info, "an election needs a second broker; S starts one")
 		d.demo = nil
 		return
 	}
-	d.demo.act = brokerDies
-	d.demo.broker = slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads }).ID
-	d.askInDemo("K", "kill", model.KillBroker{Broker: d.demo.broker})
-}
-
-// askInDemo opens the question that a key would ask, so that the demo teaches the way to step any change. The demo ends
-// if it is cancelled.
-func (d *dashboard) askInDemo(key, yes string, c model.Command) {
-	run := d.demo
-	run.asks = true
-	lesson := "Whenever you press " + key + ", kstate asks like this. Press s to step through it."
-	d.dialogs.push(&question{name: "Demo " + itoa(int(run.demo)+1) + " of 3", yes: yes, lines: append(describeChange(c), lesson),
-		do: outcome{close: 1, command: c, confirmed: true, then: func(*dashboard) { run.asks = false }}})
-}
-
-// startDemoBroker lets the controller run while the broker returns.
-func (d *dashboard) startDemoBroker() {
-	d.demo.act = brokerReturns
-	d.steps = stepQueue{}
-	d.sendCommand(model.Continue{})
-	d.sendCommand(model.StartBroker{Broker: d.demo.broker})
+	busiest := slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads })
+	d.demo.act = brokerRestarts
+	d.demo.broker = busiest.ID
+	d.demo.epoch = busiest.Epoch
+	d.sendCommand(model.RestartBroker{Broker: busiest.ID})
 }

@@ -23,6 +23,9 @@ func (e *election) draw(a area, d *dashboard) {
 	switch {
 	case e.cause(d) != nil:
 		lines := e.cause(d).lines(a.W)
+		if d.inAct(brokerIsBack) {
+			lines = append(lines, line{e.remark(d)})
+		}
 		a.PutLines(lines)
 		drawBrokerBars(body(len(lines)+1), d.frame)
 		return
@@ -85,7 +88,7 @@ func (e *election) head(d *dashboard, w, h int) []line {
 func (e *election) remark(d *dashboard) span {
 	switch {
 	case e.message.Text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
-		return span{heading, "Demo 2 of 3: press s to step through the preferred election"}
+		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. This is V; press s to step through it"}
 	case e.message.Text == "" && d.inAct(brokerIsBack):
 		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
 	case e.message.Text != "" || e.forecast.run == nil:

@@ -86,7 +86,7 @@ func cannotStepForward(d *dashboard) string {
 	if why == "" {
 		return why
 	}
-	if d.steps.hasBackSteps() || d.steps.isFastForwarding() || d.inAct(brokerIsDead) { // a step will be possible, although this frame does not show it yet
+	if d.steps.hasBackSteps() || d.steps.isFastForwarding() { // a step will be possible, although this frame does not show it yet
 		return ""
 	}
 	if d.frame.Mode.Beside() { // Kafka's own controller runs the cluster, and cannot be stepped
@@ -126,9 +126,6 @@ func (d *dashboard) stepForward(g model.Grain) {
 	f, q := d.frame, &d.steps
 	d.adoptStepSize(g)
 	switch {
-	case d.inAct(brokerIsDead) && f.At == nil && !q.hasBackSteps():
-		d.startDemoBroker()
-	case (d.inAct(brokerReturns) || d.inAct(brokerIsBack)) && (f.At == nil || f.Run != model.Paused): // a key too many must not pause it
 	case q.isFastForwarding() && f.Mode == model.LabMode: // the key is for the step that is about to be shown
 		q.enqueue(f, g)
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
@@ -157,7 +154,7 @@ func isMovingLeaders(f *model.Frame) bool { return f.Batches != nil && !f.Batche
 // expectsStep reports whether a controller that has no next step is about to get one.
 func (d *dashboard) expectsStep() bool {
 	waitsForZooKeeper := d.frame.Run == model.Waiting
-	return d.steps.hasInFlight() || waitsForZooKeeper || d.inAct(brokerDies)
+	return d.steps.hasInFlight() || waitsForZooKeeper
 }
 
 // adoptStepSize makes g the step size if it is one of stepSizes. The palette steps by a fixed size, and the screen

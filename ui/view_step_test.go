@@ -37,19 +37,14 @@ func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	o.play("right|~→: orders is deleted|left|~ PAST |~Next ═  Remove the znodes of orders|.|~RUNNING|1|~► Trigger a preferred election")
 }
 
-// deathAndReturn plays the second demo up to its election.
-const deathAndReturn = `~Demo 2 of 3: press s.*kill broker 2|s|~Demo 2 of 3: press →.*Broker 2 went down.*Next ═  Take 3 partitions offline|` +
-	`right|~Offline.*► 3 ●●●.*► next leader.*Next ═  Elect leaders for 3|right|~● new leader.*Next ═  Take 6 replicas|` +
-	`right|~press → to start broker 2 again|right|right|right|~press V for an election: broker 2 leads nothing`
+// electionDialog is where the second demo goes without a key.
+const electionDialog = `~3 leaders will change.*Demo 2 of 3: broker 2 has restarted.*s step`
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
-	o.play("~Trigger a preferred election|down|enter|" + deathAndReturn)
-	if o.play("right"); len(o.steps.queued) > 0 {
-		t.Errorf("a key too many waits for a step:\n%s", o.text())
-	}
-	o.play("V|~press s to step|right|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
+	o.play("~Trigger a preferred election|down|enter|" + electionDialog)
+	o.play("right|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
 	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }
 
@@ -59,10 +54,10 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	o := plainLab(t)
 	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
 	o.play(strings.Repeat("right|", 9) + "~orders is deleted")
-	o.play("~press enter for the next demo|enter|" + deathAndReturn)
-	o.play(`V|~Demo 2 of 3.*s step|s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
+	o.play("~press enter for the next demo|enter|" + electionDialog)
+	o.play(`s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
 	o.play(`right|~press enter for the next demo.*and brokers told|enter`)
-	o.play("~Demo 3 of 3: press 2.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~the last demo.*Goal reached")
+	o.play("~Demo 3 of 3: press w.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~1 Home].*the last demo.*Goal reached")
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
 	o.play(":|'demo|~demo 1 +x +step through a deletion|esc|x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press s|s|~► orders.*Next ═  Take")
 	if o.frame.Scenario != nil || o.frame.View.TopicCount != 3 {

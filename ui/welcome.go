@@ -13,7 +13,7 @@ type demoEntry struct{ name, about string }
 func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
 		deletionDemo:   {"Step through a deletion", "the controller waits for you at each step"},
-		electionDemo:   {"Trigger a preferred election", "a broker dies, returns, and leads again"},
+		electionDemo:   {"Trigger a preferred election", "a restarted broker gets its leaders back"},
 		productionDemo: {"Find what is wrong", "202 topics, and one broker is down"},
 		moreExercises:  {model.Plural(len(f.Scenarios), "scenario"), "each with a goal and hints"},
 	}
