@@ -124,11 +124,18 @@ func lastEventSentence(f *model.Frame) span {
 	switch event, runs := lastEvent(f); {
 	case event.Event == nil:
 		return span{}
+	case runs && !isEnd(f.At):
+		return span{plain, "Began the event: " + eventTitle(episodeOf(f, event))}
 	case runs:
 		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, event))}
 	default:
 		return span{plain, "Finished the event: " + eventTitle(episodeOf(f, event))}
 	}
+}
+
+func isEnd(s model.Step) bool {
+	_, ends := s.(*model.End)
+	return ends
 }
 
 // episodeOf is that of the last event before the moment of a frame, or one without effects.
@@ -336,6 +343,8 @@ func (d *dashboard) drawNarration(a area) {
 	next, then, loss := d.nextSentence(doIt, a.W-margin), d.consequence(), d.loss()
 	idle := "Nothing: the controller is idle."
 	switch f := d.frame; {
+	case d.howToStep() != "":
+		idle = "Nothing yet. " + d.howToStep()
 	case f.Mode.Beside():
 		idle = "Not known yet. " + d.wayBack() + "."
 	case f.OnStandby():

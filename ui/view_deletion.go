@@ -45,7 +45,32 @@ func (s queueSource) last() (string, bool)           { return s.topics.Last() }
 func (s queueSource) after(k string) (string, bool)  { return s.topics.After(k) }
 func (s queueSource) before(k string) (string, bool) { return s.topics.Before(k) }
 
-func (l *deletionList) keys() []binding { return stepKeys(debuggerKeys...) }
+func (l *deletionList) keys() []binding {
+	return append(stepKeys(debuggerKeys...),
+		binding{Binding: bind("step it", "enter"), does: "follow the selected deletion in the Step view", footer: viewing, disabled: noRow, run: (*dashboard).followTopic})
+}
+
+// isBlockedDeletion reports whether a finding is about deletions that wait.
+func isBlockedDeletion(f *model.Frame, c *model.Concern) bool {
+	return c != nil && c.About.Kind == model.TopicSubject && story.FoundAbout(f.Attention, c.About.Topic).Waits != nil
+}
+
+// howToStep says how to step the rest of the followed deletion. It is empty unless that is blocked.
+func (d *dashboard) howToStep() string {
+	f, topic := d.frame, d.following.Topic()
+	fix := bestFix(f, topic)
+	switch {
+	case f.Past != nil || fix == nil || story.FoundAbout(f.Attention, topic).Waits == nil:
+		return ""
+	case f.Mode.Beside() || f.OnStandby():
+		return "To step the rest on a copy: L, then f and s."
+	case cannotAct(d, fix.Act) == "":
+		return "To step the rest: f, then s."
+	case d.pace.held:
+		return "To step the rest, " + fixTitle(&fix.Remedy) + " now."
+	}
+	return "To step the rest, pause with space; then " + fixTitle(&fix.Remedy) + "."
+}
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
 	if r, ok := l.current(f); ok {

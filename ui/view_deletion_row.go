@@ -17,6 +17,7 @@ var stageWords = [...][2]string{
 	story.RemovesZnodes:     {"removing znodes", "znodes removed"},
 	story.Deleted:           {"deleted", "deleted"},
 	story.Requested:         {"requested", "requested"},
+	story.Inherited:         {"inherited", "inherited"},
 	story.StageUnknown:      {"requested", "requested"},
 }
 
@@ -70,7 +71,7 @@ func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColum
 
 func countText(x *story.Deletion) string {
 	deleted, all := x.Progress()
-	if !x.Census.Known {
+	if !x.Census.Known || x.Stage == story.Inherited {
 		return fmt.Sprintf("? of %d", all)
 	}
 	return marked(fmt.Sprintf("%d of %d", deleted, all), x.Inferred)
@@ -118,8 +119,8 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	put(c.retries, faint, retriesText(x))
 	if c.fix && x.Waits != nil {
 		fix := fixLine(f, x.Topic)
-		if last := len(fix) - 1; fix != nil && fix[last].Style == good && at+canvas.Width(fix.Text()) > a.W {
-			fix = fix[:last] // good news can be left out, but not a warning
+		if last := len(fix) - 1; fix != nil && fix[last].Style == faint && at+canvas.Width(fix.Text()) > a.W {
+			fix = fix[:last] // a warning is never left out
 		}
 		a.Sub(at, 0, a.W, 1).PutLine(0, fix)
 	}
@@ -154,11 +155,17 @@ func deletionAge(f *model.Frame, x *story.Deletion) string {
 	return ageText(f.Now - x.Since)
 }
 
+// fixLine does not say "no data loss": that is about the other topics.
 func fixLine(f *model.Frame, topic string) line {
-	if x := bestFix(f, topic); x != nil {
-		return line{{faint, "fix: "}, {strong, fixTitle(&x.Remedy) + "  "}, fixCost(x, &model.Concern{})}
+	x := bestFix(f, topic)
+	if x == nil {
+		return nil
 	}
-	return nil
+	cost := fixCost(x, &model.Concern{})
+	if cost.Style == good {
+		cost = span{faint, "the deletion then finishes"}
+	}
+	return line{{faint, "fix: "}, {strong, fixTitle(&x.Remedy) + "  "}, cost}
 }
 
 // deletionLines are the details of a deletion, the most useful first.
@@ -175,6 +182,9 @@ func deletionLines(f *model.Frame, x *story.Deletion) []line {
 	lines := []line{joinStages(stages...)}
 	if x.Stage == story.StageUnknown {
 		lines[0] = line{margin, {faint, "ZooKeeper does not show how far it is, and kstate has not seen its steps"}}
+	}
+	if x.Stage == story.Inherited {
+		lines[0] = line{margin, {warn, "Logs may be gone already: a new controller does not know, and starts over."}}
 	}
 	if fix := fixLine(f, x.Topic); fix != nil && x.Waits != nil {
 		lines = append(lines, append(line{margin}, fix...))

@@ -58,7 +58,7 @@ func (h *home) cells(f *model.Frame) []string {
 
 func (h *home) keys() []binding {
 	return append(stepKeys(),
-		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, or explain it; in a new lab, start the selected demo", footer: viewing,
+		binding{Binding: bind("open", "enter"), does: "open the finding: list what it is about, explain it, or show a blocked deletion in Step; in a new lab, start the selected demo", footer: viewing,
 			label: homeEnterLabel, disabled: nothingOnHome, run: homeEnter},
 		binding{Binding: bind("choose", "down", "j"), does: "move down one row", shownAs: "↑↓", footer: viewing,
 			idle: func(d *dashboard) bool { return !welcomes(d.frame) }, run: move(canvas.MoveDown)})
@@ -67,6 +67,9 @@ func (h *home) keys() []binding {
 func homeEnterLabel(d *dashboard) string {
 	if d.welcoming() {
 		return "start"
+	}
+	if isBlockedDeletion(d.frame, d.home.concern(d.frame)) {
+		return "step it"
 	}
 	return "open"
 }
@@ -141,6 +144,8 @@ func openConcern(d *dashboard) {
 	c := d.home.concern(d.frame)
 	name := c.Label
 	switch {
+	case isBlockedDeletion(d.frame, c):
+		d.followTopic()
 	case len(c.Partitions) > 1:
 		if cause := causeOf(d.frame.Attention, c); cause != c {
 			name += ", because of " + subjectName(cause.About)

@@ -126,6 +126,7 @@ const (
 	Deleted
 	Requested    // the controller has not read the request yet
 	StageUnknown // the znodes show only the request
+	Inherited    // it is blocked, and an earlier controller may have begun it
 )
 
 // Deletion is the deletion of one topic at the moment of a frame.
@@ -226,10 +227,19 @@ func (x *Deletion) stageNow() Stage {
 		return RemovesZnodes
 	case gone == partitions || deleted+r[model.ReplicaDeletionStarted] > 0:
 		return DeletesReplicas
+	case x.isBlockedBeforeItsStart() && x.Census.partitions[model.OfflinePartition] > 0:
+		return Inherited
 	case gone > 0 || x.Census.partitions[model.OnlinePartition] < partitions && x.Waits == nil:
 		return RemovesPartitions
 	}
 	return Queued
+}
+
+// isBlockedBeforeItsStart reports whether the controller has marked the topic ineligible before doing anything to it. A new
+// controller does that, and finds the partitions of a deletion that has begun without leaders.
+// Kafka: KafkaController.fetchTopicDeletionsInProgress.
+func (x *Deletion) isBlockedBeforeItsStart() bool {
+	return slices.Contains(x.Sets, model.IneligibleForDeletion) && !slices.Contains(x.Sets, model.DeletionStarted)
 }
 
 // FoundAbout is what the findings say about the deletion of a topic; zero if they are not ready.
