@@ -24,7 +24,7 @@ start:
 `
 
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
-// what the rows Next and Then have said. It takes the edges that were lit as the next, which are then lit as the last,
+// what the rows Next and Effect have said. It takes the edges that were lit as the next, which are then lit as the last,
 // and the boxes keep their places. The test reads nothing but the screen, the znodes and the records.
 func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
@@ -123,7 +123,7 @@ func (s *randomStepper) hasNextStep() bool {
 }
 
 var (
-	announcedRows = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Then +([^│\n]*))?`)
+	announcedRows = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Effect +([^│\n]*))?`)
 	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
 	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)

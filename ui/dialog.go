@@ -73,7 +73,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		x, y := (a.W-w)/2, (a.H-h)/2
 		top.Dim()
 		a.Dim()
-		a.Sub(0, y, a.W, h).Clear() // scraps of words beside a border are hard to read
+		a.Sub(x-1, y, w+2, h).Clear() // words that touch the border are hard to read
 		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(g.keys(d)))
 		a.Put(x+max(2, w-2-countdownWidth), y, countdown.Style, countdown.Text)
 	}

@@ -153,11 +153,11 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 	case !x.Tried:
 		return span{warn, "not tested"}
 	case !x.Tested:
-		return span{warn, "helped on a copy, unproven on real brokers"}
+		return span{warn, "worked in a simulation; may not on real brokers"}
 	case len(x.Helps) < c.Count-c.LeftOut:
-		return span{good, fmt.Sprintf("helped %d of %d on a copy: no data loss", len(x.Helps), c.Count-c.LeftOut)}
+		return span{good, fmt.Sprintf("tested on a copy: fixes %d of %d, no data loss", len(x.Helps), c.Count-c.LeftOut)}
 	case len(x.Helps) < c.Count:
-		return span{good, fmt.Sprintf("helped all %d tried on a copy: no data loss", len(x.Helps))}
+		return span{good, fmt.Sprintf("tested on a copy for %d of them: no data loss", len(x.Helps))}
 	}
 	return span{good, "tested on a copy: no data loss"}
 }
@@ -197,7 +197,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		x := &c.Fix[i]
 		cost := fixCost(x, c)
 		item := menuItem{text: fixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
-		item.folded = i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
+		repeats := i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
 		if x.Worst() == model.HarmsWrites { // the next line names the side effect
 			item.note = ""
 		}
@@ -221,6 +221,11 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		} else {
 			item.do = fixOutcome(d, c.Key, x)
 		}
+		isCommand := func(l line) bool { return l[0].Style == faint } // see remedyStyle
+		if !repeats {
+			item.brief = slices.DeleteFunc(slices.Clone(item.more), isCommand)
+		}
+		item.folded = true
 		m.items = append(m.items, item)
 	}
 	return m

@@ -30,6 +30,7 @@ type menuItem struct {
 	noteStyle  style  // plain stands for faint
 	more       []line // below it, indented
 	folded     bool   // those lines are shown only while it is selected
+	brief      []line // in their place otherwise
 	yes        string // what y does, if not what the menu says
 	do         outcome
 	heading    bool
@@ -83,7 +84,7 @@ func (m *menu) lines(i, w, notes int) []line {
 	}
 	more := x.more
 	if x.folded && i != m.at {
-		more = nil
+		more = x.brief
 	}
 	text, note := line{{plain, canvas.Pad("", itemIndent)}, {plain, x.text}}, span{cmp.Or(x.noteStyle, faint), x.note}
 	used := canvas.Width(text.Text())

@@ -67,7 +67,7 @@ func TestHomeListsAsManyDeletionsAsItHasRows(t *testing.T) {
 	s.kill(3).rest()
 	f := s.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").run(nil)
 	holds(t, "one row", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
-	if text := newScreen(f, 120, 36).text(); strings.Count(text, "▱ waits for broker 3") != 3 {
+	if text := newScreen(f, 120, 44).text(); strings.Count(text, "▱ waits for broker 3") != 3 {
 		t.Errorf("%s", text)
 	}
 }

@@ -66,6 +66,10 @@ func (c *consent) follow(d *dashboard) {
 	if _, deletes := c.command.(model.DeleteTopic); deletes && o.Written() {
 		d.applyOutcome(outcome{close: 1, then: (*dashboard).showDeletion})
 	}
+	warns := slices.ContainsFunc(o.Lines, func(l model.PlanLine) bool { return l.Level >= model.Warn })
+	if _, takesOver := c.command.(model.TakeOver); takesOver && o.Done && d.frame.Controller.Self && !warns {
+		d.applyOutcome(outcome{close: 1})
+	}
 }
 
 // outcomeOf is nil until the operator has agreed to that plan, which may be nil.

@@ -12,7 +12,7 @@ const detailWidth = 110
 // newRecordDetail shows the selected record of the log in full.
 func newRecordDetail(d *dashboard) dialog {
 	r, _ := d.records.current(d.frame)
-	p := &pages{name: "Record " + itoa(r.Position), indent: canvas.OwnIndent, width: detailWidth}
+	p := &pages{name: "Entry " + itoa(r.Position), indent: canvas.OwnIndent, width: detailWidth}
 	at := time.UnixMilli(r.At).In(d.zone).Format("2006-01-02 15:04:05.000")
 	if r.EventSeq > 0 {
 		at += ", in event #" + itoa(r.EventSeq)

@@ -59,7 +59,7 @@ func TestRecordDetail(t *testing.T) {
 			s.typed("down")
 		}
 		s.typed("enter")
-		if s.dialogs.len() != 1 || s.dialogs.top().title() != "Record "+strconv.Itoa(i+1) {
+		if s.dialogs.len() != 1 || s.dialogs.top().title() != "Entry "+strconv.Itoa(i+1) {
 			t.Fatalf("enter on record %d does not show it:\n%s", i+1, s.text())
 		}
 		b.WriteString(dialogText(s))

@@ -20,10 +20,10 @@ func TestFooterByView(t *testing.T) {
 		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter partitions", "esc show all"}},
 		{"Partitions", nil, []string{"enter inspect", "/ filter"}},
 		{"Brokers", nil, []string{"enter inspect", "w why"}},
-		{"Queue", nil, []string{"← → step", "enter inspect"}},
+		{"Queue", nil, []string{"← → step", "enter step it"}},
 		{"Requests", nil, []string{"enter inspect", "w why"}},
 		{"Events", nil, []string{"enter unfold", "w why", "/ filter"}},
-		{"Records", nil, []string{"enter record", "w why", "/ filter"}},
+		{"Entries", nil, []string{"enter entry", "w why", "/ filter"}},
 		{"Inspector", nil, []string{"esc back", "→ scroll right"}},
 	} {
 		s := newScreen(paused(), 80, 24)

@@ -313,13 +313,13 @@ func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
 	}
 }
 
-// While the controller runs, Home lights an edge for a moment. The Step view does for as long as Last names its step.
-func TestAnEdgeFades(t *testing.T) {
+func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
+	const want = "┝━ 2 ━►"
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
-	for ago, want := range map[int64]string{0: "┝━ 2 ━►", 60_000: "├─────► Offline"} {
+	for _, ago := range []int64{0, 600_000} {
 		f := after(step, step)
 		f.Run, f.Now = model.Running, testNow+ago
-		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), " Replicas")
+		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
 		holds(t, fmt.Sprint(ago, " ms later"), replicas, want)
 		holds(t, "the Step view", newScreen(f, 120, 36).typed("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
 	}

@@ -66,8 +66,8 @@ func (c *healthChart) open(number int64) *healthInterval {
 // draw ends with the time of the frame, on the right. Each series has its own scale.
 func (c *healthChart) draw(a area, f *model.Frame) {
 	const perMinute = 60_000 / intervalMillis
-	columns := min(a.W-2, chartIntervals) / perMinute * perMinute
-	a = a.Title("Partitions", false, "the last "+itoa(columns/perMinute)+" minutes").Sub(1, 0, columns, a.H)
+	columns := min(a.W-2, chartIntervals)
+	a = a.Title("Health", false, "partitions, last "+itoa((columns+perMinute/2)/perMinute)+" min").Sub(1, 0, columns, a.H)
 	shown := make([]healthInterval, max(0, columns))
 	for x := range shown {
 		number := f.Now/intervalMillis - int64(columns-1-x)

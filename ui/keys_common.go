@@ -129,7 +129,7 @@ func lookKeys(d *dashboard) []binding {
 		{Binding: bind("next bad", "n"), does: "go to the next row with a problem", disabled: noFilter, run: (*dashboard).goToNextProblem},
 		{Binding: bind("sort", "s"), does: "sort by a column", disabled: noColumns, run: open(newSort)},
 		{Binding: bind("go to name", "o"), does: "go to a name in this view", run: open(newNames)},
-		{Binding: bind("records", "v"), does: "show every record, and the event queue", early: true, near: &d.episodes, run: show(&d.records)},
+		{Binding: bind("entries", "v"), does: "show every entry of the log, and the event queue", early: true, near: &d.episodes, run: show(&d.records)},
 		{Binding: bind("zoom", "z"), does: "zoom in or out: give the view the whole screen", early: true, run: func(d *dashboard) { d.zoomed = !d.zoomed }},
 		{Binding: bind("copy", "y"), does: "copy: a name, cell, row, command or explanation", run: open(newCopy)},
 	}

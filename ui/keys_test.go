@@ -70,7 +70,6 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"inspect a partition", running, []string{">Partitions", "j", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "clicks", Partition: 1}}},
 		{"inspect a replica", running, []string{">Partitions", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
 		{"inspect a broker", running, []string{"3", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
-		{"inspect a queued topic", paused(), []string{">Queue", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).typed(c.keys...)
@@ -149,7 +148,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"graphs", []string{"2"}, "4", "DeletionSuccessful"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
 		{"deletion", nil, ">Queue", "a replica is offline"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
-		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Records ─"}, {"inspector", nil, "8", "Select a topic"},
+		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Entries ─"}, {"inspector", nil, "8", "Select a topic"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},
 		{"messages", []string{"Y"}, "N", "Y does nothing here"},

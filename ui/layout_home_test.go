@@ -17,7 +17,7 @@ import (
 )
 
 // landmark is the title of a pane, or the name of a graph or of a state.
-var landmark = regexp.MustCompile(`─ (Needs attention|State machines|Leaders by broker|Deletion queue|Recent events|By broker|Topics in trouble) ─|` +
+var landmark = regexp.MustCompile(`─ (Needs attention|Health|State machines|Leaders by broker|Deletion queue|Recent events|By broker|Topics in trouble) ─|` +
 	`\b(Partitions|Replicas) |(?:[│►] |\[|◄ )(NonExistent|New|Online|Offline|Deletion[A-Z]\w+) `)
 
 // landmarks says what is where on a screen. The pane of the worst partitions has one of two titles.
@@ -219,7 +219,7 @@ func homeFault(s, still *screen, places []string) string {
 	return cutFault(text, f)
 }
 
-var findingRow = regexp.MustCompile(`(?m)^ +[✗!·] \S`)
+var findingRow = regexp.MustCompile(`(?m)^│? +[✗!·] \S`)
 
 // cutFault checks that each list has all its rows, or counts those that it leaves out.
 func cutFault(text string, f *model.Frame) string {

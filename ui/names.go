@@ -100,6 +100,9 @@ func fitNames(v *model.View, l line, w int) line {
 			if !strings.ContainsAny(name, ".-_") || strings.Contains(name, "/") { // one of Kafka's events, or a path
 				return name
 			}
+			if !model.IsSecretBrokerSetting(name) { // it is the name of one of Kafka's settings
+				return name
+			}
 			suffix := partitionSuffix.FindString(name)
 			short := shortName(v, strings.TrimSuffix(name, suffix), max(1, max(leastName*2/3, len(name)-over)-len(suffix))) + suffix
 			over -= len(name) - canvas.Width(short)

@@ -359,7 +359,7 @@ func (d *dashboard) drawNarration(a area) {
 		if margin+canvas.Width(noReturn+" "+loss+".") > a.W {
 			loss = loss[:strings.IndexAny(loss+":", ":;")]
 		}
-		row(2, strong, "Then", line{{alarm, noReturn}, {bad, " " + loss + "."}})
+		row(2, strong, "Effect", line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.Text == "" { // that says more than "idle"
 			a.Sub(0, 1, a.W, 1).Clear()
@@ -369,11 +369,11 @@ func (d *dashboard) drawNarration(a area) {
 	case then != "" && !d.stepsWholePhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
 		row(2, strong, "Later", line{{plain, then + "."}})
 	case then != "":
-		row(2, strong, "Then", line{{plain, then + "."}})
+		row(2, strong, "Effect", line{{plain, then + "."}})
 	case ending != nil && !d.goesOn():
 		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case ending != nil:
-		row(2, strong, "Then", append(ending, span{plain, "."}))
+		row(2, strong, "Later", append(ending, span{plain, "."}))
 	}
 	offerKeys(a.Sub(0, 2, a.W, 1))
 }

@@ -71,7 +71,9 @@ func (d *dashboard) runBadge() span {
 // reminders are what the operator has set up, and may have forgotten.
 func (d *dashboard) reminders() (out []span) {
 	f := d.frame
-	out = d.pauseWarnings()
+	if d.dialogs.len() == 0 { // otherwise the last row has them
+		out = d.pauseWarnings()
+	}
 	if p := f.Batches; isMovingLeaders(f) && p.Of > 1 && f.Past == nil {
 		out = append(out, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", p.Done, model.Plural(p.Total, "partition"))})
 	}

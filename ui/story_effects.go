@@ -43,7 +43,7 @@ func deletesNothing(p *story.Phase) bool {
 
 // znodeWords say what the controller's write of a znode is for, by tense.
 var znodeWords = map[model.ZnodeKind][2]string{
-	model.ControllerEpochZnode:          {"Began to count the controller epochs", "Begin to count the controller epochs"},
+	model.ControllerEpochZnode:          {"Created the znode for the controller epoch", "Create the znode for the controller epoch"},
 	model.FeatureZnode:                  {"Published the cluster's features", "Publish the cluster's features"},
 	model.ProducerIDBlockZnode:          {"Reserved a block of producer ids", "Reserve a block of producer ids"},
 	model.PreferredReplicaElectionZnode: {"Cleared the request for a preferred election", "Clear any request for a preferred election"},

@@ -41,7 +41,7 @@ var wordsByState = map[graph.State]phaseWords{
 	graph.OfReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, ""},
 	graph.OfReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The brokers delete these logs, and answer the controller"},
 	graph.OfReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Record that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
-	graph.OfReplicas(model.ReplicaDeletionIneligible): {[2]string{"Set aside WHOON, which can't be deleted now", "Set aside WHOON, which can't be deleted now"}, "The deletion can't end without them"},
+	graph.OfReplicas(model.ReplicaDeletionIneligible): {[2]string{"Marked WHOON ineligible for deletion", "Mark WHOON ineligible for deletion"}, "The deletion can't end without them"},
 	graph.OfReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, inMemory + "; ZooKeeper is updated next"},
 }
 

@@ -24,7 +24,7 @@ type episodeRow struct {
 var episodeRows = &rowKind[int, episodeRow]{
 	noun: "event",
 	fields: query.Fields[episodeRow]{
-		{Name: "text", About: "the event, its effects, and its records", Text: episodeRow.searched},
+		{Name: "text", About: "the event, its effects, and its entries", Text: episodeRow.searched},
 		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.bad},
 		{Name: "broker", About: "a broker that had a part in it", One: true, Brokers: func(e episodeRow) (ids []int32) {
 			for i := range e.Effects {
@@ -107,7 +107,7 @@ func (l *episodeList) cells(f *model.Frame) []string {
 
 func (l *episodeList) keys() []binding {
 	return append(stepKeys(),
-		binding{Binding: bind("unfold", "enter"), does: "show the event's records: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
+		binding{Binding: bind("unfold", "enter"), does: "show the event's entries: every call, write and request", footer: viewing, disabled: noRecord, run: unfold},
 		followKey(&l.list))
 }
 
@@ -115,7 +115,7 @@ func unfold(d *dashboard) {
 	e, _ := d.episodes.current(d.frame)
 	name := episodeTitle(e.Episode)
 	if e.First < d.frame.History.First {
-		name += " (records were dropped)"
+		name += " (entries were dropped)"
 	}
 	d.goTo(&d.records, d.records.narrow(&scope[recordRow]{name, func(f *model.Frame) func(recordRow) bool {
 		last := e.Last

@@ -22,7 +22,7 @@ type recordList struct {
 type recordRow = query.Record
 
 var recordRows = &rowKind[int, recordRow]{
-	noun:   "record",
+	noun:   "line",
 	fields: query.Records,
 	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, f.History.End()} },
 	row:    func(f *model.Frame, n int) recordRow { return recordRow{Record: f.History.Record(n), Number: n} },
@@ -31,7 +31,7 @@ var recordRows = &rowKind[int, recordRow]{
 
 func (h *recordList) keys() []binding {
 	return []binding{
-		{Binding: bind("record", "enter"), does: "show the record in full", footer: viewing, disabled: noRecord, run: open(newRecordDetail)},
+		{Binding: bind("entry", "enter"), does: "show the entry in full", footer: viewing, disabled: noRecord, run: open(newRecordDetail)},
 		followKey(&h.list), scrollLeft, scrollRight,
 	}
 }
@@ -72,7 +72,7 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}
-	a = a.Title("Records", focused, info+h.scrolledBack())
+	a = a.Title("Entries", focused, info+h.scrolledBack())
 	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
 	if a.H >= 8 && known && h.scope == nil {
 		a = h.drawQueue(a, f)

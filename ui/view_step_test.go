@@ -87,9 +87,9 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	o, _ := openScenario(t, "told", deadBroker)
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle the event")
 	steps := []string{
-		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Then +Only in the controller's memory`,
+		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Effect +Only in the controller's memory`,
 		`━ 3 ►.Offline 3 ●●● .*═ 3 ═.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
-		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Set aside 3 replicas on broker 3,`,
+		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Mark 3 replicas on broker 3 ineligible`,
 		`═ 6 ►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
 		`━ 6 ►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
 		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Record that broker \d deleted 3 replicas.`,
@@ -189,8 +189,8 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 func TestABurstOfArrows(t *testing.T) {
 	t.Parallel()
 	o, _ := openScenario(t, "burst", deadBroker)
-	o.play("4|space|~PAUSED|D|'orders|enter|y|~► orders.*○ queued.*Next ═  Handle|right|right|right|~Next ═  Set aside")
-	o.play("left|left|right|right|right|~Last ━  Set aside.*PAUSED")
+	o.play("4|space|~PAUSED|D|'orders|enter|y|~► orders.*○ queued.*Next ═  Handle|right|right|right|~Next ═  Mark")
+	o.play("left|left|right|right|right|~Last ━  Marked.*PAUSED")
 }
 
 // If the controller deletes two topics at once, the sentences count the one that is followed, and name the other.

@@ -43,7 +43,7 @@ func tabTable(d *dashboard) []tab {
 		{"2", "Topics", "all topics; again: their partitions, and the replica map", []page{{"Topics", &d.topics}, {"Partitions", &d.partitions}, {"Map", &d.replicas}}},
 		{"3", "Brokers", "all brokers; again: the requests of kstate's own controller to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
 		{"4", "Step", "the graphs, the deletion queue and the steps; again: choose a topic in the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
-		{"5", "Log", "what happened, with its effects; again: every record", []page{{"Events", &d.episodes}, {"Records", &d.records}}},
+		{"5", "Log", "what happened, with its effects; again: every entry", []page{{"Events", &d.episodes}, {"Entries", &d.records}}},
 	}
 }
 

@@ -56,7 +56,7 @@ func TestChangesByKeys(t *testing.T) {
 	p.leaveDialogs()
 
 	p.asked("V", "Elect leaders", "2")
-	p.await(testTimeout, "why not", holding("No plan", "you cannot ask for an offline election"))
+	p.await(testTimeout, "why not", holding("No partition is offline", "L for a copy"))
 	p.leaveDialogs()
 	p.asked("V", "No leader would change.", "y")
 	p.await(testTimeout, "that there is nothing to do", holding("There is nothing to do."))
@@ -92,7 +92,7 @@ func TestADrainIsConfirmedOnItsPreview(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
 	d.Up()
 	beside := openPane(t, 100, 30, "observe", "--zookeeper", d.Cluster().Addr())
-	beside.await(testTimeout, "Home", holding("nothing has happened since kstate started"))
+	beside.await(testTimeout, "Home", holding("none since kstate started"))
 	journal := filepath.Join(t.TempDir(), "session.journal")
 	p := openPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--journal", journal)
 	p.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))

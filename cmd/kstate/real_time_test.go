@@ -37,7 +37,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
 	p.await(testTimeout, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
 	p.follow([][]string{
-		{"[", "next: Set aside 3 replicas on broker 3"}, {"[", "next: Link down broker 3"}, {"]", "next: Set aside 3 replicas on broker 3"},
+		{"[", "next: Mark 3 replicas on broker 3 ineligible"}, {"[", "next: Link down broker 3"}, {"]", "next: Mark 3 replicas on broker 3 ineligible"},
 		{"L", "COPY", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"y", "0 topics"}, {"=", "is being deleted", "does not exist"},
 	})
 }
