@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kstate/internal/app"
+	"kstate/internal/lab"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -24,17 +25,18 @@ start:
 `
 
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
-// what the rows Next and Effect have said. It takes the edges that were lit as the next, which are then lit as the last,
-// and the boxes keep their places. The test reads nothing but the screen, the znodes and the records.
+// what the rows Next and Effect have said, and exactly what the panes Writes and Sends have listed. It takes the edges that
+// were lit as the next, which are then lit as the last, and panes and boxes keep their places.
 func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			o, l := openScenario(t, "announced", announcedLab)
+			random, wire := rand.New(rand.NewPCG(seed, 57)), &receivedRequests{}
+			o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "announced", randomLab(random))
 			o.resize(200, 40)
 			o.play("4|space|~PAUSED")
-			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 57))}
+			s := &randomStepper{operator: o, lab: l, random: random, wire: wire}
 			for i := range 7 {
 				s.first = s.frame.History.End()
 				s.places = map[string][]picture{}
@@ -64,6 +66,8 @@ type randomStepper struct {
 	*operator
 	lab    *app.Lab
 	random *rand.Rand
+	wire   *receivedRequests
+	panes  map[int]string       // where they were at the first step, by the width of the screen
 	first  int                  // the first record of the operation
 	places map[string][]picture // the first ones of the operation, by story
 }
@@ -134,6 +138,8 @@ var (
 
 // step presses →, and compares what it has done with what the screen had said.
 func (s *randomStepper) step() {
+	s.until("the forecast", func() bool { return s.frame.Forecast != nil })
+	panes := s.readPanes()
 	screen, store := s.text(), s.lab.Cluster().Store()
 	m := announcedRows.FindStringSubmatch(screen)
 	if m == nil {
@@ -158,6 +164,9 @@ func (s *randomStepper) step() {
 	}
 	if why := x.unannounced(); why != "" {
 		s.t.Fatalf("%s\n%s", why, screen)
+	}
+	if !raced {
+		s.checkPanes(panes, &x)
 	}
 	s.checkEdges(pictures, s.pictures(), from, topic, raced)
 	if raced && electedBroker.MatchString(said) {

@@ -100,3 +100,34 @@ func BenchmarkDeath100000(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkSteppedDeath100000 draws the frames at each stop of a broker's death among 100,000 partitions. "forecast" is the
+// work for one stop, which runs beside the screen.
+func BenchmarkSteppedDeath100000(b *testing.B) {
+	s := largeStage(100_000)
+	defer s.engine.Close()
+	stop := 0
+	s.kill(1).takeUntil(func(at model.Step) bool {
+		if !s.history.BeginsPhase(at) {
+			return false
+		}
+		stop++
+		f := s.bareFrame()
+		b.Run(fmt.Sprint("forecast ", stop), func(b *testing.B) {
+			for b.Loop() {
+				f.Forecast = s.forecast(*f)
+			}
+			if f.Forecast.Unknown != "" {
+				b.Log(f.Forecast.Unknown)
+			}
+		})
+		b.Run(fmt.Sprint("frame ", stop), func(b *testing.B) {
+			screen := newScreen(f, 160, 50).at("Step")
+			for b.Loop() {
+				screen.setFrame(f)
+				screen.draw()
+			}
+		})
+		return false
+	})
+}

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
+	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -30,11 +31,16 @@ func newOperator(t *testing.T, of app.Screen) *operator {
 
 func openScenario(t *testing.T, name, text string) (*operator, *app.Lab) {
 	t.Helper()
+	return openScenarioIn(t, lab.Options{}, name, text)
+}
+
+func openScenarioIn(t *testing.T, cluster lab.Options, name, text string) (*operator, *app.Lab) {
+	t.Helper()
 	s, err := script.Parse(name, text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := app.StartLab(t.Context(), app.LabOptions{Scenario: s, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
+	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: cluster, Scenario: s, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
 	if err != nil {
 		t.Fatal(err)
 	}

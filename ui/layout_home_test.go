@@ -244,7 +244,7 @@ func cutFault(text string, f *model.Frame) string {
 			return "the worst finding or its fix is hidden"
 		}
 	}
-	if queued := f.View.TopicsToBeDeleted.Len(); rows(` [\d?]+ of \d+(  |\n)`) < number(`Deletion queue ─ (\d+) of`, queued) {
+	if queued := f.View.TopicsToBeDeleted.Len(); rows(` [\d?]+ of \d+(  |│|\n)`) < number(`Deletion queue ─ (\d+) of`, queued) {
 		return "the deletion queue lacks a row"
 	}
 	if shown := rows(` broker \d+ +(\d+( |\n)|down|not )`); strings.Contains(text, leadersTitle) && shown < number(leadersTitle+` ─ (\d+) of`, len(f.Brokers)) {

@@ -1,0 +1,179 @@
+package ui
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/lab/broker"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the engine's panes.
+
+// randomLab has four brokers, and topics of any shape.
+func randomLab(r *rand.Rand) string {
+	text := "brokers 4\n"
+	for topic := range 2 + r.IntN(2) {
+		var partitions []string
+		factor := 1 + r.IntN(3)
+		for range 1 + r.IntN(3) {
+			var ids []int32
+			for _, i := range r.Perm(4)[:factor] {
+				ids = append(ids, int32(i+1))
+			}
+			partitions = append(partitions, model.JoinIDs(ids))
+		}
+		text += fmt.Sprintf("topic t%d assignment %s config %s=%t\n", topic, strings.Join(partitions, ";"), model.UncleanSetting, r.IntN(3) == 0)
+	}
+	return text + "start:\n wait idle\n"
+}
+
+// delivery is a kind of request, as the pane Sends names it, and its receiver.
+type delivery struct {
+	request string
+	broker  int32
+}
+
+// receivedRequests counts what the simulated brokers have decoded.
+type receivedRequests struct {
+	mu     sync.Mutex
+	counts map[delivery]int
+}
+
+func (w *receivedRequests) note(e broker.Event) {
+	if e.Kind != broker.Received {
+		return
+	}
+	name := strings.Replace(kmsg.NameForKey(e.Request.Key()), "ISR", "Isr", 1)
+	if stop, ok := e.Request.(*kmsg.StopReplicaRequest); ok {
+		name += fmt.Sprint(" delete=", stop.Topics[0].PartitionStates[0].Delete)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.counts == nil {
+		w.counts = map[delivery]int{}
+	}
+	w.counts[delivery{name, e.Broker}]++
+}
+
+func (w *receivedRequests) count(d delivery) int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.counts[d]
+}
+
+// announcedPanes is what the screen has said before a key.
+type announcedPanes struct {
+	text     string
+	znodes   map[string]map[string]string // by path: the documents behind "-" and "+"
+	requests map[delivery]int             // how many of each its broker had received before
+}
+
+var (
+	writeRow = regexp.MustCompile(`(?m)^ (?:set|create|delete) (/\S+)\n((?: [-+ ].*\n)*)`)
+	document = regexp.MustCompile(`(?m)^ ([-+])(.*\n(?:   .*\n)*)`)
+	sendRow  = regexp.MustCompile(`(?m)^ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
+)
+
+// readPanes checks the places of the panes, and reads them from a screen that has room for everything.
+func (s *randomStepper) readPanes() announcedPanes {
+	defer s.resize(s.w, s.h)
+	if s.panes == nil {
+		s.panes = map[int]string{}
+	}
+	for w, h := range map[int]int{120: 36, 200: 50} {
+		s.resize(w, h)
+		places := panePlaces(gridOf(s.text()))
+		switch {
+		case s.frame.Outdated != nil: // that remark covers the lowest rows
+		case s.panes[w] == "":
+			s.panes[w] = places
+		case s.panes[w] != places:
+			s.t.Fatalf("the panes were at %s, and are at %s:\n%s", s.panes[w], places, s.text())
+		}
+	}
+
+	s.resize(200, 140)
+	out := announcedPanes{znodes: map[string]map[string]string{}, requests: map[delivery]int{}}
+	for _, row := range gridOf(s.text()) {
+		if len(row) > 2*graphsColumn && strings.TrimSpace(string(row[graphsColumn+1:2*graphsColumn-1])) != "" {
+			out.text += strings.TrimRight(string(row[graphsColumn+1:2*graphsColumn-1]), " ") + "\n"
+		}
+	}
+	for _, write := range writeRow.FindAllStringSubmatch(out.text, -1) {
+		if strings.Contains(write[2], "no such znode") || strings.Contains(write[2], "refused") {
+			continue
+		}
+		out.znodes[write[1]] = map[string]string{}
+		for _, m := range document.FindAllStringSubmatch(write[2], -1) {
+			out.znodes[write[1]][m[1]] = strings.Join(strings.Fields(m[2]), "")
+		}
+	}
+	for _, m := range sendRow.FindAllStringSubmatch(out.text, -1) {
+		ids, _ := brokerIDs(m[2])
+		for _, id := range ids {
+			out.requests[delivery{m[1], id}] = s.wire.count(delivery{m[1], id})
+		}
+	}
+	return out
+}
+
+// panePlaces lists the corners and junctions in the left borders of the columns.
+func panePlaces(g grid) (places string) {
+	for y := range g {
+		for x := 0; x < len(g[y]); x += graphsColumn {
+			if strings.ContainsRune("╭├╰", g[y][x]) {
+				places += fmt.Sprint(x, ",", y, " ")
+			}
+		}
+	}
+	return places
+}
+
+// checkPanes holds the panes against ZooKeeper, and against what was sent and has reached the brokers.
+func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
+	left := maps.Clone(said.znodes)
+	znodes.Diff(did.before, did.after, func(z model.Znode) {
+		documents, announced := said.znodes[z.Path]
+		delete(left, z.Path)
+		if !announced && model.ParsePath(z.Path).Topic != "" { // the brokers write other znodes
+			s.t.Fatalf("%s has changed:\n%s", z.Path, said.text)
+		}
+		was := did.before.Znode(z.Path).Data
+		if announced && !z.Missing && (documents["-"] != string(was) || documents["+"] != string(z.Data)) {
+			s.t.Fatalf("%s has changed from %s to %s:\n%s", z.Path, was, z.Data, said.text)
+		}
+	})
+	if len(left) > 0 {
+		s.t.Fatalf("%v have not changed:\n%s", slices.Collect(maps.Keys(left)), said.text)
+	}
+
+	unsent := maps.Clone(said.requests)
+	for _, send := range did.sent {
+		d := delivery{send.Request.Kind().String(), send.Broker}
+		if stop, ok := send.Request.(*model.StopReplicaRequest); ok {
+			d.request += fmt.Sprint(" delete=", stop.Entries[0].Delete)
+		}
+		before, announced := said.requests[d]
+		if !announced {
+			s.t.Fatalf("%v was sent:\n%s", d, said.text)
+		}
+		delete(unsent, d)
+		s.until(fmt.Sprint("the arrival of ", d), func() bool {
+			process, known := s.lab.Cluster().Cluster().Broker(d.broker).Status(), s.frame.View.Broker(d.broker)
+			registration, _ := s.lab.Cluster().Store().Exists(model.BrokerIDPath(d.broker))
+			return s.wire.count(d) > before || !process.Up || known == nil || known.Epoch != registration.Czxid
+		})
+	}
+	if len(unsent) > 0 {
+		s.t.Fatalf("%v were not sent:\n%s", unsent, said.text)
+	}
+}

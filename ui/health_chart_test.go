@@ -1,0 +1,32 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+func TestHealthChart(t *testing.T) {
+	s, now := newScreen(nil, 120, 36), int64(testNow)
+	pass := func(intervals, offline int, connected bool) {
+		for range intervals {
+			f := labFrame()
+			f.Mode = model.ObserveMode
+			f.Now = now
+			f.Attention = &model.Attention{}
+			f.Attention.Offline = offline
+			f.Connection = model.Connection{Connected: connected}
+			s.setFrame(f)
+			now += intervalMillis
+		}
+	}
+	pass(2, 0, true)
+	pass(2, 100, true)
+	pass(3, 100, false)
+	holds(t, "without a connection", s.text(), "? offline")
+	pass(1, 25, true)
+	pass(1, 0, true)
+	holds(t, "afterwards", s.text(), "··▁▁██   ▄▁ ", "max 100")
+	pass(chartIntervals, 7, true)
+	holds(t, "much later", s.text(), "max 7 ")
+}

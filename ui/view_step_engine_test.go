@@ -1,0 +1,117 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/lab/script"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+const threeByThree = "brokers 3\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
+
+func TestEnginePanesOfADeletion(t *testing.T) {
+	t.Parallel()
+	const stops = `~onPartitionDeletion.*Writes ─ 3 znodes%.*isr \[1,2,3\] → \[3\].*StopReplica delete=false to 1,2,3`
+	expected, recorded := strings.Replace(stops, "%", ", expected", 1), strings.Replace(stops, "%", " ─", 1)
+	o, _ := openScenario(t, "engine", threeByThree)
+	o.stepThrough(model.DeleteTopic{Topic: "orders"})
+	o.play("right|right|~onPartitionDeletion: writes 3 znodes; StopReplica delete=false to 1,2,3")
+	o.resize(120, 36)
+	o.play(expected)
+	o.play(`u|u|~Writes ─ 3 znodes ─.*isr \[1,2,3\] → \[2,3\]|u|~delete=false.*delete=true|u|` + expected)
+	o.play("L|~COPY|" + expected + `|right|~delete=true to 1,2,3|L|~LAB  127|` + expected)
+	o.play("right|~delete=true to 1,2,3|left|~PAST|" + recorded + "|.|~PAUSED")
+	o.play("enter|~NO WAY BACK.*broker 3, 3 partitions:  orders-0  orders-1  orders-2|esc")
+	o.play(strings.Repeat("right|", 5) + "~Writes ─ 10 znodes.*delete /brokers/topics/orders .*delete /config/topics/orders.*delete /admin/delete_topics/orders")
+	o.play("right|~Wrote ─ 10 znodes.*orders is deleted")
+}
+
+func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
+	s := ordersStage(slices.Repeat([][]int32{{1, 2}}, 100)...)
+	defer s.engine.Close()
+	s.deleteTopic("orders").takeUntil(func(at model.Step) bool { return isWrite(at) && at.(*model.Call).DeletedTopic() != "" })
+	holds(t, "Writes", newScreen(s.frame(), 120, 36).typed("4").text(), "delete /brokers/topics/orders ", "delete /admin/delete_topics/orders")
+}
+
+func TestEnginePanesHideSecrets(t *testing.T) {
+	f := paused()
+	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpCreate, Path: "/config/brokers/1", Data: []byte(`{"version":1,"config":{"ssl.key.password":"hunter2"}}`)}}}
+	if text := newScreen(f, 200, 50).typed("4").text(); strings.Contains(text, "hunter2") || !strings.Contains(text, "ssl.key.password") {
+		t.Error(text)
+	}
+}
+
+// observeLab runs play on the dashboard of an observer.
+func observeLab(t *testing.T, l *app.Lab, play func(*operator)) {
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: l.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181", Time: app.TimeOptions{HistoryBytes: 64 << 20}}, func(s app.Screen) error {
+		o := newOperator(t, s)
+		o.resize(120, 36)
+		o.until("the controller", func() bool { return o.frame.Following != nil && o.frame.Following.On })
+		play(o)
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestEnginePanesOfAnObserver(t *testing.T) {
+	t.Parallel()
+	inside, l := openScenario(t, "engine", "lag 1m\n"+threeByThree)
+	observeLab(t, l, func(o *operator) {
+		inside.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
+		o.play(`4|~last step.*onReplicasBecomeOffline.*Wrote ─ 2 znodes.*isr \[1,2,3\] → \[1,2\].*Only StopReplica is inferred`)
+	})
+}
+
+func TestBlockedDeletionIsSteppedFromItsFinding(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("deletion-dead-broker")
+	_, l := openScenario(t, "live", text)
+	observeLab(t, l, func(o *operator) {
+		o.play(`~deletion of orders waits|end|~enter step it|enter|~4 Step\].*To step the rest on a copy: L, then f and s`)
+		o.play(`L|~COPY.*\? of \d.*Logs may be gone already.*To step the rest: f, then s`)
+		if strings.Contains(o.text(), "no data loss") {
+			t.Errorf("the logs are gone:\n%s", o.text())
+		}
+		o.play("f|s")
+		for o.awaitStop(); !strings.Contains(o.text(), "Remove the znodes"); o.awaitStop() {
+			o.typed("right")
+		}
+		o.play("right|idle|~orders is deleted")
+	})
+}
+
+func TestStandbyHomeShowsWhatTheFindingsKnow(t *testing.T) {
+	f := troubleFrame()
+	f.Mode = model.ControlMode
+	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1}
+	f.View = model.NewCluster().Freeze()
+	f.Brokers = nil
+	f.History = model.HistoryView{}
+	holds(t, "Home", newScreen(f, 120, 36).text(), "STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
+}
+
+func TestEventsNameTheControllersBroker(t *testing.T) {
+	h := model.NewHistory(0)
+	for _, path := range []string{model.ControllerPath, model.BrokerIDPath(2)} {
+		r := model.Record{At: testNow, Input: &model.ZnodeSeen{Path: path}}
+		r.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
+		h.Append(r)
+	}
+	event := model.QueuedEvent{Seq: 1, Event: &model.Startup{}}
+	for _, step := range []model.Step{&model.Begin{Event: event}, &model.Link{Broker: model.Broker{ID: 1}, Up: true}, &model.End{Event: event}} {
+		h.Append(model.Record{At: testNow, EventSeq: 1, Step: step})
+	}
+	holds(t, "the title", episodeTitle(h.Snapshot().Episodes.At(0)), "broker 2 went down; controller elected")
+}
