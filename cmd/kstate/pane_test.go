@@ -165,6 +165,9 @@ func (p *pane) quiet(words ...string) {
 
 var dialogTitle = regexp.MustCompile(`╭─ [A-Z][a-z ]*|Elect leaders, for|Leaders per broker|enter keeps`)
 
+// paneTitles are those in the frames of Home and Step, which look like a dialog's.
+var paneTitles = regexp.MustCompile(`.*╮╭.*|├─ Leaders per broker`)
+
 // leaveDialogs presses Escape until no dialog is open. After each one it waits for the effect: on a slow machine, one
 // Escape too many would also leave the view below the dialogs.
 func (p *pane) leaveDialogs() {
@@ -185,7 +188,7 @@ func (p *pane) openDialogs(before []string) (titles []string) {
 			looks, last = 0, text
 		}
 		looks++
-		titles = dialogTitle.FindAllString(text, -1)
+		titles = dialogTitle.FindAllString(paneTitles.ReplaceAllString(text, ""), -1)
 		return looks > 3 && (before == nil || !slices.Equal(titles, before) || time.Now().After(giveUp))
 	})
 	return titles
@@ -205,7 +208,7 @@ func holding(words ...string) func(string) bool {
 
 var (
 	aNumber    = regexp.MustCompile(`^ ?(\d*)`)
-	graphTitle = regexp.MustCompile(`\n *(Partitions|Replicas) `)
+	graphTitle = regexp.MustCompile(`\n│? *(Partitions|Replicas) `)
 	stateWords = strings.NewReplacer("Partition", "", "Replica", "")
 )
 
