@@ -114,6 +114,9 @@ func znodeLines(c *story.Write, detail writeDetail, w int) []line {
 	}
 	before := model.MaskedData(kafkaPath(c.Op.Path), c.Before.Data)
 	after := model.MaskedData(kafkaPath(c.Op.Path), c.Op.Data)
+	if c.Before.Err != "" {
+		rows = append(rows, line{{faint, "   from an unknown content to"}})
+	}
 	rows = append(rows, packed(fieldChanges(before, after), w)...)
 	const mostRows = 3 // of one document
 	if detail == wholeJSON && max(len(before), len(after)) < mostRows*(w-keyGap) {

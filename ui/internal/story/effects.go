@@ -140,8 +140,9 @@ func ChangeOf(r *model.Record, op model.Op) model.ZnodeChange {
 	}
 	if r.Before != nil && r.Before.Znodes != nil { // they may be ahead of the record, or behind it
 		was := r.Before.Znodes.Znode(op.Path)
-		differs := op.Kind == model.OpDelete || !bytes.Equal(op.Data, was.Data)
-		if !was.Missing && (op.Version == was.Stat.Version || (op.Version == model.AnyVersion && differs)) {
+		isForecast := r.Position == 0
+		isOld := isForecast || op.Kind == model.OpDelete || !bytes.Equal(op.Data, was.Data)
+		if !was.Missing && (op.Version == was.Stat.Version || (op.Version == model.AnyVersion && isOld)) {
 			return model.ZnodeChange{Op: op, Before: was}
 		}
 	}
