@@ -174,6 +174,10 @@ func ChildPath(parent, name string) string {
 // ChildName is what follows the last slash of a path.
 func ChildName(path string) string { return path[strings.LastIndexByte(path, '/')+1:] }
 
+// LabChrootPrefix begins the name of the znode in which a lab runs on somebody's ZooKeeper. Searches for a cluster
+// skip such znodes.
+const LabChrootPrefix = "/kstate-lab-"
+
 // JoinChroot puts a path below its chroot, which is "" or "/" for none. A slash at the
 // end of the chroot is dropped.
 func JoinChroot(chroot, path string) string {

@@ -36,7 +36,8 @@ func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 		for _, name := range v.children {
 			path := model.ChildPath(r.path, name)
 			own := model.ParsePath("/"+name).Kind != model.UnknownZnode
-			if path == "/zookeeper" || lists >= searchLists || kafka && own && name != "brokers" {
+			isNoCluster := path == "/zookeeper" || strings.HasPrefix(path, model.LabChrootPrefix)
+			if isNoCluster || lists >= searchLists || (kafka && own && name != "brokers") {
 				continue
 			}
 			lists++
@@ -62,7 +63,8 @@ func (e *NoKafkaError) Error() string {
 	}
 	msg := fmt.Sprintf("ZooKeeper %s: no Kafka cluster %s: %s does not exist", e.Address, where, model.JoinChroot(e.Address.Chroot, model.BrokerIDsPath))
 	if len(e.Candidates) == 0 {
-		return msg + ", and there is no cluster under any other chroot"
+		return msg + ", and there is no cluster under any other chroot. To run a simulated one on this server: kstate lab --zookeeper " +
+			strings.Join(e.Address.Servers, ",")
 	}
 	return msg + "; there is one under " + strings.Join(e.Candidates, ", ")
 }

@@ -26,9 +26,10 @@ const (
 	gateClosed gateMode = iota
 	gateController
 	gateAdmin
+	gateLab
 )
 
-var gateNames = [...]string{"read-only", "controller", "admin"}
+var gateNames = [...]string{"read-only", "controller", "admin", "lab"}
 
 // ReadOnly refuses every write, and every operation that is not known to be a read.
 func ReadOnly() *Gate { return &Gate{} }
@@ -44,7 +45,10 @@ func Outsider(id int32) *Gate { return &Gate{mode: gateController, own: model.Br
 // Admin allows exactly the writes that were given to Permit, each once.
 func Admin() *Gate { return &Gate{mode: gateAdmin} }
 
-// String is "read-only", "controller" or "admin".
+// Lab allows any write in the chroot of a lab (model.LabChrootPrefix), and none with another chroot.
+func Lab() *Gate { return &Gate{mode: gateLab} }
+
+// String is "read-only", "controller", "admin" or "lab".
 func (g *Gate) String() string { return gateNames[g.mode] }
 
 // GateError is a write that the gate refused.
@@ -120,6 +124,13 @@ func (g *Gate) find(ops []model.Op) (int, error) {
 		}
 		if len(ops) == 0 {
 			return -1, g.refuse("an empty transaction", "a controller never does that")
+		}
+		return -1, nil
+	case gateLab:
+		for i := range ops {
+			if err := model.CheckPath(ops[i].Path); err != nil {
+				return -1, g.refuse(ops[i].String(), "ZooKeeper has no such path: %v", err)
+			}
 		}
 		return -1, nil
 	case gateAdmin:

@@ -1,7 +1,10 @@
 package zkwatch
 
 import (
+	"encoding/binary"
 	"fmt"
+	"net"
+	"strings"
 
 	"kstate/model"
 )
@@ -23,11 +26,44 @@ func (g *Gate) admit(op int32, body []byte, chroot string) error {
 	if g.mode == gateClosed {
 		return g.refuse(opName(op), "kstate only reads here")
 	}
+	if g.mode == gateLab && !strings.HasPrefix(chroot, model.LabChrootPrefix) {
+		return g.refuse(opName(op), "the connection is not in the chroot of a lab")
+	}
 	ops, err := writesOf(op, body, chroot)
 	if err != nil {
 		return g.refuse(opName(op), "%v", err)
 	}
 	return g.pass(ops)
+}
+
+// Guard puts the gate before the new connection of another ZooKeeper client, which must write whole frames, as
+// go-zookeeper does. A write that is refused, or is outside the chroot, is not sent and closes the connection.
+func (g *Gate) Guard(conn net.Conn, chroot string) net.Conn {
+	return &guardedConn{Conn: conn, gate: g, chroot: chroot}
+}
+
+type guardedConn struct {
+	net.Conn
+	gate    *Gate
+	chroot  string
+	greeted bool // the request for a session, which has no header, has been sent
+}
+
+func (c *guardedConn) Write(p []byte) (int, error) {
+	const head = 12 // the length, the xid and the operation
+	var err error
+	switch {
+	case len(p) < head || int(binary.BigEndian.Uint32(p)) != len(p)-4:
+		err = c.gate.refuse("a request", "it is not one whole frame")
+	case c.greeted:
+		err = c.gate.admit(int32(binary.BigEndian.Uint32(p[8:])), p[head:], c.chroot)
+	}
+	if err != nil {
+		c.Conn.Close()
+		return 0, err
+	}
+	c.greeted = true
+	return c.Conn.Write(p)
 }
 
 // writesOf decodes the writes in a frame. It knows only the kinds that we send.

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/internal/zk/znodes"
+	"kstate/model"
 )
 
 // DataDir is a cluster as ZooKeeper's own files show it, at one moment.
@@ -65,6 +66,9 @@ func OpenDataDir(dirs []userfile.Source, chroot, at string) (*DataDir, error) {
 	}
 	p.Moment = datadir.Moment{Zxid: p.tree.Zxid, Time: p.tree.Time}
 	p.Roots = state.FindChroots(&p.tree.Tree)
+	if strings.HasPrefix(p.Chroot, model.LabChrootPrefix) && p.tree.Tree.Find(p.Chroot) != nil { // the search skips labs
+		p.Roots = append(p.Roots, p.Chroot)
+	}
 	if !p.named && len(p.Roots) == 1 {
 		p.Chroot = p.Roots[0]
 	}

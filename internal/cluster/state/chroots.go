@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -12,6 +13,9 @@ func FindChroots(t *znodes.Tree) []string {
 	var found []string
 	var search func(path string, n *znodes.Node)
 	search = func(path string, n *znodes.Node) {
+		if strings.HasPrefix(path, model.LabChrootPrefix) {
+			return
+		}
 		if isClusterRoot(n) {
 			found = append(found, path)
 		}

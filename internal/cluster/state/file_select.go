@@ -13,7 +13,7 @@ import (
 func (f *File) Chroots() []string {
 	found := map[string]bool{}
 	for i := range f.Znodes {
-		if at, ok := strings.CutSuffix(f.Znodes[i].Path, model.BrokerIDsPath); ok && at != f.Chroot {
+		if at, ok := strings.CutSuffix(f.Znodes[i].Path, model.BrokerIDsPath); ok && at != f.Chroot && !strings.HasPrefix(at, model.LabChrootPrefix) {
 			found[max(at, "/")] = true
 		}
 	}
