@@ -68,7 +68,8 @@ var packages = map[string]rule{
 
 	// The lab must not repeat the controller's mistakes. So only packages that run both
 	// together, such as sim, may know both.
-	"internal/lab":        {own: []string{"model", "internal/clock", "internal/progress", "internal/zk/server", "internal/lab/broker"}, modules: []string{kmsg}},
+	"internal/lab":        {own: []string{"model", "internal/clock", "internal/progress", "internal/zk/server", "internal/zk/znodes", "internal/lab/broker", "internal/lab/hosted"}, modules: []string{kmsg}},
+	"internal/lab/hosted": {own: []string{"model", "zkwatch", "internal/zk/server"}},
 	"internal/zk/server":  {own: []string{"model", "internal/clock", "internal/cow", "internal/filelock", "internal/zk/znodes", "internal/zk/jute"}},
 	"internal/lab/broker": {own: []string{"model", "internal/clock"}, modules: []string{kmsg, zookeeper}},
 	"internal/app/sim":    {modules: []string{kmsg}},

@@ -1,0 +1,184 @@
+package hosted
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// Chroot is the znode of one lab. Any goroutine may call its methods.
+type Chroot struct {
+	address zkwatch.Address
+	timeout time.Duration
+	conn    *zkwatch.Conn // for the lab's own reads and writes
+	clients clients
+
+	mu         sync.Mutex
+	created    bool                    // or may have been
+	closed     bool                    // the lab may no longer write
+	extra      map[int64]*zkwatch.Conn // those of CreateSession
+	partitions map[string]int          // by topic
+}
+
+// Connect chooses a name and connects to the servers, which it gives the timeout to answer. It writes nothing.
+// onState is that of zkwatch.Options.
+func Connect(ctx context.Context, servers []string, timeout time.Duration, onState func(zkwatch.State)) (*Chroot, error) {
+	const suffixLength = 10 // 50 bits
+	name := model.LabChrootPrefix + strings.ToLower(rand.Text()[:suffixLength])
+	c := &Chroot{address: zkwatch.Address{Servers: servers, Chroot: name}, timeout: timeout,
+		extra: map[int64]*zkwatch.Conn{}, partitions: map[string]int{}}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var err error
+	c.conn, err = zkwatch.Dial(ctx, zkwatch.Options{Servers: c.address.String(), SessionTimeout: timeout, Gate: zkwatch.Lab(), OnState: onState})
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// Address has the servers and the lab's znode.
+func (c *Chroot) Address() zkwatch.Address { return c.address }
+
+// Options are those for a further client. Its gate is closed unless the caller sets one.
+func (c *Chroot) Options() zkwatch.Options {
+	return zkwatch.Options{Servers: c.address.String(), SessionTimeout: c.timeout, Dialer: c.clients.dial}
+}
+
+// Create writes the lab's znode.
+func (c *Chroot) Create() error {
+	code := c.do(model.Op{Kind: model.OpCreate, Path: "/"}).Code
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.created = code != model.CodeNoAuth
+	switch code {
+	case model.CodeOK, model.CodeNodeExists: // nobody else knows the name, so the request was repeated
+		return nil
+	case model.CodeNoAuth:
+		return fmt.Errorf("cannot create %s: the root's ACL asks for a login, which the lab does not have (NOAUTH); nothing was written", c.address)
+	}
+	return fmt.Errorf("cannot create %s: %s", c.address, code)
+}
+
+// Unreachable returns an error while there is no connection.
+func (c *Chroot) Unreachable() error {
+	if c.conn.State().Phase != zkwatch.Connected {
+		return fmt.Errorf("ZooKeeper %s does not answer", strings.Join(c.address.Servers, ","))
+	}
+	return nil
+}
+
+// Wipe removes all that is in the lab's znode, for the next cluster. The last one must have stopped.
+func (c *Chroot) Wipe(ctx context.Context) error {
+	c.closeExtra()
+	c.mu.Lock()
+	clear(c.partitions)
+	c.mu.Unlock()
+	return c.remove(ctx, false)
+}
+
+// remove tries for some seconds: the connection may return, and a client from outside may still be writing.
+func (c *Chroot) remove(ctx context.Context, withRoot bool) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	const pause, attempts = 200 * time.Millisecond, 25
+	var err error
+	for range attempts {
+		var done bool
+		done, err = c.removeOnce(ctx, withRoot)
+		if done || ctx.Err() != nil {
+			break
+		}
+		time.Sleep(pause)
+	}
+	return err
+}
+
+func (c *Chroot) removeOnce(ctx context.Context, withRoot bool) (done bool, err error) {
+	if err := c.Unreachable(); err != nil {
+		return false, err
+	}
+	if err := c.conn.Sync(ctx); err != nil {
+		return false, err
+	}
+	tree, err := c.conn.ReadTree(ctx, []string{"/"}, nil)
+	if err != nil {
+		return false, err
+	}
+	call := &model.Call{}
+	for _, z := range slices.Backward(tree) { // children first
+		if z.Path != "/" || withRoot {
+			call.Ops = append(call.Ops, model.Op{Kind: model.OpDelete, Path: z.Path, Version: model.AnyVersion})
+		}
+	}
+	if call.Ops == nil {
+		return true, nil
+	}
+	for i, r := range perform(c.conn, call) {
+		if r.Code != model.CodeOK && r.Code != model.CodeNoNode {
+			return false, fmt.Errorf("delete %s: %s", call.Ops[i].Path, r.Code)
+		}
+	}
+	return true, nil
+}
+
+// Close cuts the lab's clients off, ends their sessions, and removes the lab's znode.
+func (c *Chroot) Close() error {
+	defer c.conn.Close()
+	c.mu.Lock()
+	c.closed = true
+	created := c.created
+	c.mu.Unlock()
+	c.closeExtra()
+	for _, session := range c.clients.close() {
+		c.Expire(session)
+	}
+	if !created {
+		return nil
+	}
+	if err := c.remove(context.Background(), true); err != nil {
+		return fmt.Errorf("could not remove the lab's znode: %w. %s", err, HowToRemove(c.address))
+	}
+	return nil
+}
+
+// HowToRemove has the command that removes the znode of a lab.
+func HowToRemove(lab zkwatch.Address) string {
+	return "To remove it (in ZooKeeper 3.4, with rmr for deleteall): zkCli.sh -server " + strings.Join(lab.Servers, ",") + " deleteall " + lab.Chroot
+}
+
+// Abandoned lists the other labs on the servers that have neither a controller nor a broker. It only reads.
+func (c *Chroot) Abandoned(ctx context.Context) (labs []zkwatch.Address, err error) {
+	opt := c.Options()
+	opt.Servers = strings.Join(c.address.Servers, ",")
+	root, err := zkwatch.Dial(ctx, opt)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	listing := perform(root, &model.Call{Ops: []model.Op{{Kind: model.OpChildren, Path: "/"}}})[0]
+	if listing.Code != model.CodeOK {
+		return nil, errors.New("cannot look for other labs: list /: " + listing.Code.String())
+	}
+	for _, name := range listing.Children {
+		path := "/" + name
+		suffix, isLab := strings.CutPrefix(path, model.LabChrootPrefix)
+		if !isLab || model.ValidateTopicName(suffix) != nil { // only such a name is safe in a command
+			continue
+		}
+		found := perform(root, &model.Call{Ops: []model.Op{
+			{Kind: model.OpExists, Path: path + model.ControllerPath}, {Kind: model.OpExists, Path: path + model.BrokerIDsPath}}})
+		if found[0].Code == model.CodeNoNode && found[1].Stat.NumChildren == 0 {
+			labs = append(labs, zkwatch.Address{Servers: c.address.Servers, Chroot: path})
+		}
+	}
+	return labs, nil
+}
