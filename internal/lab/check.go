@@ -28,7 +28,7 @@ func (o Options) CheckForCopy() error {
 
 // isFresh is false if the data directory holds a cluster.
 func (l *Lab) isFresh() bool {
-	_, code := l.store.Exists(model.TopicsPath)
+	_, code := l.zk.Exists(model.TopicsPath)
 	return code != server.OK
 }
 

@@ -47,12 +47,12 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 // makes sense.
 func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 	if c.Delete {
-		if r, _ := l.store.Apply(0, server.Delete(c.Path, server.AnyVersion)); r.Code != server.OK {
+		if r, _ := l.zk.Apply(0, server.Delete(c.Path, server.AnyVersion)); r.Code != server.OK {
 			return "", fmt.Errorf("delete %s: %s", c.Path, r.Code)
 		}
 		return "deleted " + c.Path, nil
 	}
-	r, _ := l.store.Apply(0, server.Set(c.Path, c.Data, server.AnyVersion))
+	r, _ := l.zk.Apply(0, server.Set(c.Path, c.Data, server.AnyVersion))
 	switch r.Code {
 	case server.OK:
 		return "set " + c.Path, nil
@@ -169,6 +169,9 @@ func (l *Lab) expireSession(id int32) (string, error) {
 		path, who = model.BrokerIDPath(id), fmt.Sprintf("broker %d", id)
 	}
 	session, code, ended := l.expireOwner(path)
+	if !ended && session != 0 && l.opt.Host != nil {
+		return "", fmt.Errorf("session 0x%x of %s was not ended: on your ZooKeeper, the lab closes only its own sessions", session, who)
+	}
 	if !ended {
 		return "", fmt.Errorf("%s has no session: exists %s: %s", who, path, code)
 	}
@@ -177,14 +180,14 @@ func (l *Lab) expireSession(id int32) (string, error) {
 
 // Expire ends a ZooKeeper session. It returns an error if the session has already ended.
 func (l *Lab) Expire(session int64) error {
-	if !l.store.Expire(session) {
+	if !l.zk.Expire(session) {
 		return fmt.Errorf("session 0x%x has already ended", session)
 	}
 	return nil
 }
 
 func (l *Lab) moveController() (string, error) {
-	if r, _ := l.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion)); r.Code != server.OK {
+	if r, _ := l.zk.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion)); r.Code != server.OK {
 		return "", fmt.Errorf("delete %s: %s", model.ControllerPath, r.Code)
 	}
 	return "deleted " + model.ControllerPath + ": a new controller is elected", nil
@@ -202,27 +205,27 @@ func (l *Lab) rivalTakesOver() (string, error) {
 	if live := l.live(); len(live) > 0 {
 		id = live[0]
 	}
-	session, _ := l.store.CreateSession(0)
-	data, st, code := l.store.Get(model.ControllerEpochPath)
+	session, _ := l.zk.CreateSession(0)
+	data, st, code := l.zk.Get(model.ControllerEpochPath)
 	if code != server.OK {
-		l.store.CloseSession(session)
+		l.zk.Expire(session)
 		return "", fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
 	}
 	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
 	if err != nil {
-		l.store.CloseSession(session)
+		l.zk.Expire(session)
 		return "", err
 	}
 	var ops []server.Op
-	if _, code := l.store.Exists(model.ControllerPath); code == server.OK {
+	if _, code := l.zk.Exists(model.ControllerPath); code == server.OK {
 		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
 	}
 	ops = append(ops, server.Create(model.ControllerPath, model.EncodeController(1, id, time.Now().UnixMilli(), model.NoEpoch), server.Ephemeral),
 		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), st.Version))
-	results, _ := l.store.Multi(session, ops)
+	results, _ := l.zk.Multi(session, ops)
 	for i, r := range results {
 		if r.Code != server.OK {
-			l.store.CloseSession(session)
+			l.zk.Expire(session)
 			return "", fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
 		}
 	}
@@ -236,7 +239,7 @@ func (l *Lab) rivalLeaves() (string, error) {
 	if l.rival == 0 {
 		return "", errors.New("there is no rival")
 	}
-	l.store.CloseSession(l.rival)
+	l.zk.Expire(l.rival)
 	l.rival = 0
 	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
 }
@@ -247,14 +250,14 @@ func (l *Lab) rivalLeaves() (string, error) {
 func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
 	kind, name := model.ConfigTypeBrokers, model.DefaultEntity
 	if c.Topic != "" {
-		if _, code := l.store.Exists(model.TopicPath(c.Topic)); code != server.OK {
+		if _, code := l.zk.Exists(model.TopicPath(c.Topic)); code != server.OK {
 			return "", fmt.Errorf("topic %s does not exist", c.Topic)
 		}
 		kind, name = model.ConfigTypeTopics, c.Topic
 	}
 	path := model.ConfigEntityPath(kind, name)
 	settings := map[string]string{}
-	if data, _, code := l.store.Get(path); code == server.OK {
+	if data, _, code := l.zk.Get(path); code == server.OK {
 		var err error
 		if settings, err = model.DecodeConfig(path, data); err != nil {
 			return "", err
@@ -274,7 +277,7 @@ func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
 		return "", err
 	}
 	change := model.EncodeConfigChange(kind + "/" + name)
-	if r, _ := l.store.Apply(0, server.Create(model.ConfigChangePath(""), change, server.Sequential)); r.Code != server.OK {
+	if r, _ := l.zk.Apply(0, server.Create(model.ConfigChangePath(""), change, server.Sequential)); r.Code != server.OK {
 		return "", fmt.Errorf("announce the change of %s: %s", path, r.Code)
 	}
 	return model.CommandText(c) + ": written to " + path + " and announced", nil

@@ -13,10 +13,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"kstate/internal/clock"
 	"kstate/internal/lab/broker"
+	"kstate/internal/lab/hosted"
 	"kstate/internal/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -38,7 +40,7 @@ type Options struct {
 	TickTime      time.Duration // 0: 2 s
 	DataDir       string        // where the ZooKeeper server keeps its log; empty: in memory only
 	RiskyTopic    string        // the name of the default topic that allows unclean elections; empty: unclean
-	Wipe          bool          // delete what the data directory holds
+	Wipe          bool          // delete what the data directory or the host holds
 	OnBrokerEvent func(broker.Event)
 	// Log is told when the ZooKeeper server cannot save its data, or has lost some. It must
 	// return at once; may be nil.
@@ -55,6 +57,8 @@ type Options struct {
 	// Seed makes the lab's random choices repeatable: topic ids, and how long followers
 	// take to catch up. 0: different ones each time.
 	Seed uint64
+	// Host, if set, replaces the embedded server, so Znodes, Port and DataDir must not be set. The caller closes it.
+	Host *Host
 }
 
 // brokerSession is the session timeout of simulated brokers, in ticks. It is the shortest
@@ -67,11 +71,13 @@ const ClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
 // Lab is a running ZooKeeper server with brokers.
 type Lab struct {
 	opt     Options
-	store   *server.Store
+	zk      ZooKeeper
+	store   *server.Store // nil on a host, as is server
 	server  *server.Server
 	brokers *broker.Cluster
 	addr    string
 	losses  losses
+	closed  atomic.Bool
 	random  lockedReader
 
 	standIns map[int32]standIn // by broker id: what to keep of the real registrations
@@ -92,19 +98,16 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 		opt.Clock = clock.New()
 	}
 	l := &Lab{opt: opt, reserved: -1, listener: defaultListener, random: lockedReader{from: source(opt.Seed)}}
-	if err := l.openStore(); err != nil {
+	if opt.Host != nil && opt.Wipe {
+		if err := opt.Host.Wipe(ctx); err != nil {
+			return nil, err
+		}
+	}
+	cfg, err := l.connect()
+	if err != nil {
 		return nil, err
 	}
-	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: opt.TickTime, Clock: opt.Clock})
-	addr, err := l.server.Listen(opt.address())
-	if err != nil {
-		l.server.Close()
-		l.store.Close()
-		return nil, opt.cannotListen(err)
-	}
-	l.addr = addr.String()
-	l.brokers = broker.New(broker.Config{ZooKeeper: []string{l.addr}, ClusterID: cmp.Or(opt.ClusterID, ClusterID), Observe: l.heard, Znode: l.data,
-		Rand: rand.New(source(opt.Seed)), Clock: opt.Clock})
+	l.brokers = broker.New(cfg)
 	if err := l.populate(ctx); err != nil {
 		l.Close()
 		return nil, err
@@ -138,12 +141,6 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 	return r.from.Read(b)
 }
 
-// data is that of a znode, or nil.
-func (l *Lab) data(path string) []byte {
-	data, _, _ := l.store.Get(path)
-	return data
-}
-
 // heard passes a broker's event on. When a broker was killed, it also ends the broker's
 // session after BuryAfter, unless the broker runs again by then.
 func (l *Lab) heard(e broker.Event) {
@@ -157,26 +154,30 @@ func (l *Lab) heard(e broker.Event) {
 		if b := l.brokers.Broker(e.Broker); b != nil && b.Status().Up {
 			return
 		}
-		l.expireOwner(model.BrokerIDPath(e.Broker))
+		if !l.closed.Load() { // on a host, the znode may be that of the next cluster's broker
+			l.expireOwner(model.BrokerIDPath(e.Broker))
+		}
 	})
 }
 
 // expireOwner ends the session that owns a znode. The code tells whether the znode
 // exists; ended is false if no session has ended.
 func (l *Lab) expireOwner(path string) (session int64, code server.Code, ended bool) {
-	st, code := l.store.Exists(path)
-	ended = code == server.OK && st.EphemeralOwner != 0 && l.store.Expire(st.EphemeralOwner)
+	st, code := l.zk.Exists(path)
+	ended = code == server.OK && st.EphemeralOwner != 0 && l.zk.Expire(st.EphemeralOwner)
 	return st.EphemeralOwner, code, ended
 }
 
 func (l *Lab) openStore() (err error) {
 	if l.opt.DataDir == "" {
 		l.store = server.NewStore(server.Options{Intercept: l.intercept})
+		l.zk = l.store
 		return nil
 	}
 	if l.store, err = server.Open(l.opt.DataDir, server.Options{Intercept: l.intercept, Log: l.opt.Log}); err != nil {
 		return fmt.Errorf("the lab's ZooKeeper data in %s: %w", l.opt.DataDir, err)
 	}
+	l.zk = l.store
 	l.buryDead()
 	if l.opt.Wipe {
 		return l.wipe()
@@ -305,6 +306,9 @@ func (l *Lab) add(id int32) error {
 	if l.brokers.Broker(id) != nil {
 		return nil
 	}
+	if l.opt.Host != nil && len(l.brokers.IDs()) >= hosted.MaxBrokers {
+		return ErrTooManyBrokers
+	}
 	set := l.settings(id)
 	if l.opt.Setup != nil {
 		l.opt.Setup(id, &set)
@@ -389,10 +393,10 @@ func (l *Lab) defaultTopics(brokers int) error {
 	return nil
 }
 
-// Addr is the address of the ZooKeeper server, as host:port.
+// Addr is the address of the ZooKeeper server, as host:port, or that of the host with the lab's chroot.
 func (l *Lab) Addr() string { return l.addr }
 
-// Store is the ZooKeeper server's tree, for tests and tools.
+// Store is the embedded server's tree, for tests and tools. It is nil on a host.
 func (l *Lab) Store() *server.Store { return l.store }
 
 // Cluster is the set of simulated brokers.
@@ -401,6 +405,7 @@ func (l *Lab) Cluster() *broker.Cluster { return l.brokers }
 // Close stops the brokers and the server. It also ends the brokers' sessions, so that no
 // registrations stay behind in a data directory.
 func (l *Lab) Close() error {
+	l.closed.Store(true)
 	var sessions []int64
 	for _, id := range l.brokers.IDs() {
 		if s := l.brokers.Broker(id).SessionID(); s != 0 {
@@ -409,7 +414,10 @@ func (l *Lab) Close() error {
 	}
 	l.brokers.Close()
 	for _, s := range sessions {
-		l.store.Expire(s)
+		l.zk.Expire(s)
+	}
+	if l.opt.Host != nil {
+		return nil
 	}
 	return errors.Join(l.server.Close(), l.store.Close())
 }

@@ -1,12 +1,12 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/internal/zk/server"
@@ -19,6 +19,14 @@ const startTimeout = 30 * time.Second
 
 // Operate carries out a command and returns a text that says what it did.
 func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
+	text, err := l.operate(ctx, c)
+	if err != nil && l.opt.Host != nil { // what could not be read would be said not to exist
+		err = cmp.Or(l.opt.Host.Unreachable(), err)
+	}
+	return text, err
+}
+
+func (l *Lab) operate(ctx context.Context, c model.Command) (string, error) {
 	switch c := c.(type) {
 	case model.KillBroker:
 		b, err := l.broker(c.Broker)
@@ -108,13 +116,13 @@ func (l *Lab) produce(c model.Produce) (string, error) {
 }
 
 func (l *Lab) topics() []string {
-	names, _, _ := l.store.Children(model.TopicsPath)
+	names, _, _ := l.zk.Children(model.TopicsPath)
 	return names
 }
 
 // live lists the ids of the registered brokers, in order.
 func (l *Lab) live() []int32 {
-	names, _, _ := l.store.Children(model.BrokerIDsPath)
+	names, _, _ := l.zk.Children(model.BrokerIDsPath)
 	var out []int32
 	for _, n := range names {
 		if id, ok := model.ParseID(n); ok {
@@ -138,7 +146,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 			return "", fmt.Errorf("topic %s collides with topic %s", c.Topic, other)
 		}
 	}
-	if _, code := l.store.Exists(model.DeleteTopicPath(c.Topic)); code == server.OK {
+	if _, code := l.zk.Exists(model.DeleteTopicPath(c.Topic)); code == server.OK {
 		return "", fmt.Errorf("topic %s is marked for deletion", c.Topic)
 	}
 	if c.Assignment == nil {
@@ -160,8 +168,11 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	if err := l.create(model.TopicConfigPath(c.Topic), model.EncodeConfig(c.Config)); err != nil {
 		return "", err
 	}
-	if r, _ := l.store.Apply(0, server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
-		return "", fmt.Errorf("create %s: %s", model.TopicPath(c.Topic), r.Code)
+	if r, _ := l.zk.Apply(0, server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
+		if r.Code == model.CodeQuotaExceeded {
+			l.zk.Apply(0, server.Delete(model.TopicConfigPath(c.Topic), server.AnyVersion))
+		}
+		return "", writeError("create", model.TopicPath(c.Topic), r.Code)
 	}
 	return fmt.Sprintf("topic %s created with %s", c.Topic, model.Plural(len(a.Partitions), "partition")), nil
 }
@@ -190,7 +201,7 @@ func spread(brokers []int32, first, partitions, factor int) ([][]int32, error) {
 
 func (l *Lab) readTopic(topic string) (model.TopicAssignment, error) {
 	path := model.TopicPath(topic)
-	data, _, code := l.store.Get(path)
+	data, _, code := l.zk.Get(path)
 	switch code {
 	case server.OK:
 	case server.NoNode:
@@ -226,17 +237,17 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 	for i, replicas := range more {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(have + i), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 	}
-	if r, _ := l.store.Apply(0, server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion)); r.Code != server.OK {
-		return "", fmt.Errorf("set %s: %s", model.TopicPath(c.Topic), r.Code)
+	if r, _ := l.zk.Apply(0, server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion)); r.Code != server.OK {
+		return "", writeError("set", model.TopicPath(c.Topic), r.Code)
 	}
 	return fmt.Sprintf("topic %s grown to %d partitions", c.Topic, c.Total), nil
 }
 
 func (l *Lab) deleteTopic(topic string) (string, error) {
-	if _, code := l.store.Exists(model.TopicPath(topic)); code != server.OK {
+	if _, code := l.zk.Exists(model.TopicPath(topic)); code != server.OK {
 		return "", fmt.Errorf("topic %s does not exist", topic)
 	}
-	r, _ := l.store.Apply(0, server.Create(model.DeleteTopicPath(topic), nil, 0))
+	r, _ := l.zk.Apply(0, server.Create(model.DeleteTopicPath(topic), nil, 0))
 	switch r.Code {
 	case server.OK:
 		return topic + " marked for deletion", nil
@@ -248,17 +259,15 @@ func (l *Lab) deleteTopic(topic string) (string, error) {
 
 // create creates a znode and its missing parents. It does not change znodes that exist.
 func (l *Lab) create(path string, data []byte) error {
-	for i := 1; i <= len(path); i++ {
-		if i < len(path) && path[i] != '/' {
-			continue
+	r, _ := l.zk.Apply(0, server.Create(path, data, 0))
+	if parent := model.ParentPath(path); r.Code == server.NoNode && len(parent) > 1 {
+		if err := l.create(parent, nil); err != nil {
+			return err
 		}
-		var d []byte
-		if i == len(path) {
-			d = data
-		}
-		if r, _ := l.store.Apply(0, server.Create(path[:i], d, 0)); r.Code != server.OK && r.Code != server.NodeExists {
-			return fmt.Errorf("create %s: %s", strings.Clone(path[:i]), r.Code)
-		}
+		r, _ = l.zk.Apply(0, server.Create(path, data, 0))
+	}
+	if r.Code != server.OK && r.Code != server.NodeExists {
+		return writeError("create", path, r.Code)
 	}
 	return nil
 }

@@ -83,7 +83,7 @@ func (l *Lab) Listener() string { return l.listener }
 
 // ClusterID is the id in /cluster/id, or the one that the lab's brokers will write there.
 func (l *Lab) ClusterID() string {
-	if data, _, code := l.store.Get(model.ClusterIDPath); code == server.OK {
+	if data, _, code := l.zk.Get(model.ClusterIDPath); code == server.OK {
 		if id, err := model.DecodeClusterID(model.ClusterIDPath, data); err == nil {
 			return id
 		}
@@ -142,7 +142,7 @@ func (l *Lab) lifeOf(b broker.Status) []model.Command {
 	if b.Session == 0 {
 		return []model.Command{model.KillBroker{Broker: b.ID}}
 	}
-	if st, code := l.store.Exists(model.BrokerIDPath(b.ID)); code == server.OK && st.EphemeralOwner != b.Session { // it waits for that to go
+	if z := l.Peek(model.BrokerIDPath(b.ID)); !z.Missing && z.Stat.EphemeralOwner != b.Session { // it waits for that to go
 		return []model.Command{model.KillBroker{Broker: b.ID}, model.StartBroker{Broker: b.ID}}
 	}
 	return nil
