@@ -134,7 +134,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	c.opt.Say("recording to " + status.Path)
 	var znodes *mirror // only a screen needs it
 	if !c.headless {
-		znodes = startMirror(ctx, c.opt.ZooKeeper, ownEngine{c}.Settings)
+		znodes = startMirror(ctx, c.opt.ZooKeeper, nil, ownEngine{c}.Settings)
 		c.znodes = znodes.znodes
 	}
 	session := c.start(self)

@@ -73,7 +73,7 @@ func (o *forkPoint) findZnodes() error {
 	from := n
 	if o.tree, known = znodes.Of(m); !known {
 		o.tree, from = znodes.New(), o.fork.From // a takeover reads all that matters
-	} else if f.Mode == model.ControlMode {
+	} else if analysis.IsMirrored(f) {
 		analysis.CatchUp(&o.tree, h, n, f.Now, o.fork.Session)
 	}
 	for i := from; i < n; i++ {
@@ -81,7 +81,7 @@ func (o *forkPoint) findZnodes() error {
 			o.tree.Learn(call, h.Record(i).Result, o.fork.Session)
 		}
 	}
-	if f.Mode != model.LabMode {
+	if f.Mode != model.LabMode || analysis.IsMirrored(f) {
 		o.readAhead()
 	}
 	if o.tree.Find(model.TopicsPath) == nil {
@@ -99,7 +99,7 @@ func (o *forkPoint) readAhead() {
 		last = queue[n-1].Seq
 	}
 	end := h.End()
-	if o.shown.Mode == model.ControlMode {
+	if analysis.IsMirrored(o.shown) {
 		end = h.After(o.shown.Now + analysis.MirrorLag)
 	}
 	seen, sent := map[string]bool{}, map[model.ControlRequest]bool{}

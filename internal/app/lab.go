@@ -61,6 +61,7 @@ type Lab struct {
 	opt     LabOptions
 	config  engine.Config // for the next controller
 	plain   plainLab
+	host    *lab.Host    // nil with the embedded ZooKeeper
 	clock   *clock.Clock // it outlasts a reset
 	journal *journal.Writer
 	stop    func() // stops the controller
@@ -92,7 +93,7 @@ func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 }
 
 func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab, error) {
-	l := &Lab{opt: opt, config: engine.DefaultConfig(labControllerID), clock: clock.New(), stop: func() {}}
+	l := &Lab{opt: opt, host: opt.Cluster.Host, config: engine.DefaultConfig(labControllerID), clock: clock.New(), stop: func() {}}
 	l.opt.Cluster.Clock = l.clock
 	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
 	opt.Given.Configure(&l.config)
@@ -128,7 +129,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 	}
 	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(), ForkOf: opt.ForkOf, Address: l.cluster.Addr(),
 		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offered(),
-		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock})
+		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock, Refuses: l.refusal})
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -213,7 +214,9 @@ func (l *Lab) like() lab.Options {
 
 func (l *Lab) znodes() model.Znodes {
 	if c := l.Cluster(); c != nil {
-		return new(c.Store().Znodes())
+		if tree, err := c.Znodes(); err == nil {
+			return &tree
+		}
 	}
 	return nil
 }
@@ -229,7 +232,8 @@ func (l *Lab) snapshot(context.Context) (*state.Snapshot, error) {
 	if cluster == nil {
 		return nil, errors.New("the lab is not running")
 	}
-	return state.SnapshotOf(cluster.Store().Znodes(), config.OfEngine(cfg).Over(l.opt.Given)), nil
+	tree, err := cluster.Znodes()
+	return state.SnapshotOf(tree, config.OfEngine(cfg).Over(l.opt.Given)), err
 }
 
 // runSession runs a session in the background. stop ends it and waits until it has ended.
@@ -346,8 +350,10 @@ func (l *Lab) start(ctx context.Context) (*engine.Engine, debugger.Environment, 
 	if err != nil {
 		return nil, nil, err
 	}
-	_, port, _ := net.SplitHostPort(cluster.Addr())
-	l.opt.Cluster.Port, _ = strconv.Atoi(port) // can't fail: a listener's address always has a port
+	if l.host == nil {
+		_, port, _ := net.SplitHostPort(cluster.Addr())
+		l.opt.Cluster.Port, _ = strconv.Atoi(port) // can't fail: a listener's address always has a port
+	}
 	l.mu.Lock()
 	ended := l.ended
 	if !ended {
@@ -364,17 +370,18 @@ func (l *Lab) start(ctx context.Context) (*engine.Engine, debugger.Environment, 
 func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, debugger.Environment, error) {
 	id := cluster.ReserveID(l.config.ID)
 	cfg := l.config
-	cfg.BrokerConfig = engine.WithDynamicSettings(cfg.BrokerConfig, id, func(path string) []byte {
-		data, _, _ := cluster.Store().Get(path)
-		return data
-	})
+	cfg.BrokerConfig = engine.WithDynamicSettings(cfg.BrokerConfig, id, func(path string) []byte { return cluster.Read(path).Data })
 	gate := zkwatch.Controller()
 	if cfg.RegisterForOldBrokers {
 		gate = zkwatch.Outsider(id)
 	}
+	zk := zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: gate, OnResend: l.resent}
+	if l.host != nil {
+		zk.Dialer = l.host.Options().Dialer
+	}
 	out, err := env.Dial(ctx, env.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.requests.Add(1) },
 		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(), Clock: l.clock,
-		ZooKeeper: zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: gate, OnResend: l.resent}})
+		ZooKeeper: zk})
 	if err != nil {
 		return nil, nil, err
 	}

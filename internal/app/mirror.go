@@ -33,8 +33,8 @@ type picture struct {
 }
 
 // startMirror follows a cluster until ctx ends. It has a read-only connection of its own, so that it never delays
-// a controller.
-func startMirror(ctx context.Context, opt zkwatch.Options, settings func() *config.Broker) *mirror {
+// a controller. Without paths, it follows those that a controller reads.
+func startMirror(ctx context.Context, opt zkwatch.Options, paths []string, settings func() *config.Broker) *mirror {
 	m := &mirror{settings: settings, decoded: state.NewCluster(state.DefaultConfig())}
 	t, stale := znodes.New(), analysis.ErrLoading
 	apply := func(changes ...zkwatch.Change) {
@@ -54,7 +54,7 @@ func startMirror(ctx context.Context, opt zkwatch.Options, settings func() *conf
 		m.last.Store(&picture{t.Fork(), stale})
 	}
 	apply()
-	go func() { apply(zkwatch.Change{Mark: zkwatch.Lost, Err: watchChanges(ctx, opt, apply)}) }()
+	go func() { apply(zkwatch.Change{Mark: zkwatch.Lost, Err: watchChanges(ctx, opt, paths, apply)}) }()
 	return m
 }
 
@@ -80,14 +80,14 @@ func (m *mirror) survey() *state.Cluster {
 }
 
 // watchChanges passes on the changes of a cluster, and returns why that has ended.
-func watchChanges(ctx context.Context, opt zkwatch.Options, take func(...zkwatch.Change)) error {
+func watchChanges(ctx context.Context, opt zkwatch.Options, paths []string, take func(...zkwatch.Change)) error {
 	opt.Gate = zkwatch.ReadOnly()
 	conn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
 		return err
 	}
 	context.AfterFunc(ctx, func() { conn.Close() })
-	m, err := conn.Mirror(zkwatch.MirrorOptions{})
+	m, err := conn.Mirror(zkwatch.MirrorOptions{Paths: paths})
 	if err != nil {
 		return err
 	}

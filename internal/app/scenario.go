@@ -12,7 +12,6 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/lab/broker"
 	"kstate/internal/lab/script"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -243,7 +242,7 @@ func (r *scenarioRunner) seen() *script.Witness {
 // status is the progress of the scenario, as far as a frame shows it. It takes the reports about the
 // setup out of the frame's notices: they answer commands that the operator never gave.
 func (r *scenarioRunner) status(f *model.Frame) *model.Scenario {
-	goals, all := script.Goals(r.scenario.Reached, f, r)
+	goals, all := script.Goals(r.scenario.Reached, f, frameSurroundings{r})
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.settingUp {
@@ -261,22 +260,21 @@ func (r *scenarioRunner) Seen(q script.Question) bool { return r.seen().Seen(q) 
 
 // Znode implements script.Surroundings.
 func (r *scenarioRunner) Znode(path string) model.Znode {
-	z := model.Znode{Path: path}
-	cluster := r.lab.Cluster()
-	if cluster == nil {
-		z.Err = "the lab is not running"
-		return z
+	if cluster := r.lab.Cluster(); cluster != nil {
+		return cluster.Read(path)
 	}
-	data, st, code := cluster.Store().Get(path)
-	switch code {
-	case server.OK:
-		z.Data, z.Stat.Version = data, st.Version
-	case server.NoNode:
-		z.Missing = true
-	default:
-		z.Err = fmt.Sprintf("get %s: %s", path, code)
+	return model.Znode{Path: path, Err: "the lab is not running"}
+}
+
+// frameSurroundings are those for the goals of a frame, which must not wait for ZooKeeper.
+type frameSurroundings struct{ *scenarioRunner }
+
+// Znode implements script.Surroundings.
+func (r frameSurroundings) Znode(path string) model.Znode {
+	if cluster := r.lab.Cluster(); cluster != nil {
+		return cluster.Peek(path)
 	}
-	return z
+	return model.Znode{Path: path, Err: "the lab is not running"}
 }
 
 // Disk implements script.Surroundings.

@@ -41,7 +41,7 @@ func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	overwritten := overwrites(f, s.reader(f))
 	var forecast *model.Forecast
 	if f.Past == nil {
-		if tree != nil && f.Mode == model.ControlMode {
+		if tree != nil && IsMirrored(f) {
 			CatchUp(tree, f.History, f.History.End(), f.Now, f.Connection.Session)
 		}
 		forecast = debugger.Forecast(f, basis.step.Grain, tree)

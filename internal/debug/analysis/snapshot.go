@@ -58,6 +58,11 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 // MirrorLag is how far the mirror of a live cluster may be behind its controller, in ms.
 const MirrorLag = 5000
 
+// IsMirrored reports whether the znodes of a frame of kstate's own controller come from a mirror.
+func IsMirrored(f *model.Frame) bool {
+	return f.Mode == model.ControlMode || (f.Mode == model.LabMode && strings.Contains(f.Address, model.LabChrootPrefix))
+}
+
 // CatchUp adds to a mirror what its controller had just written before a record, or read in the same
 // event. now is the time of that record; session owns the controller's ephemeral znodes.
 func CatchUp(t *znodes.Tree, h model.HistoryView, n int, now, session int64) {

@@ -53,6 +53,12 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		s.notice(model.Warn, "nothing was done: a change of a real cluster needs a plan")
 		return false
 	}
+	if s.opt.Refuses != nil {
+		if why := s.opt.Refuses(cmd.command); why != nil {
+			s.notice(model.Warn, "nothing was done: "+why.Error())
+			return false
+		}
+	}
 	switch c := cmd.command.(type) {
 	case model.Pause:
 		if s.stepper.is(seeking) {

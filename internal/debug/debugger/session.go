@@ -50,8 +50,9 @@ type Options struct {
 	ResumeOnBrokerDeath bool // a pause ends when a broker that has replicas dies
 
 	// These may be nil. They are called on Run's goroutine.
-	Dropping func(*hold.Drop)    // before a step is dropped, and before anything is withdrawn
-	Dropped  func(*hold.Outcome) // when the term of that step has ended, or Resign stops waiting for that
+	Dropping func(*hold.Drop)          // before a step is dropped, and before anything is withdrawn
+	Dropped  func(*hold.Outcome)       // when the term of that step has ended, or Resign stops waiting for that
+	Refuses  func(model.Command) error // why the environment cannot carry out a command, or nil
 	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
 	ElectsUncleanly func() bool
 }

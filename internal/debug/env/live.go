@@ -149,8 +149,12 @@ func dialZooKeeper(ctx context.Context, opt zkwatch.Options, own *clock.Clock) (
 	if own == nil {
 		return zkwatch.Dial(ctx, opt)
 	}
+	dial := opt.Dialer
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
 	opt.Dialer = func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, network, address)
+		conn, err := dial(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}

@@ -21,7 +21,7 @@ func Znodes(f *model.Frame) *znodes.Tree {
 	if !ok {
 		return nil
 	}
-	if f.Mode == model.ControlMode {
+	if analysis.IsMirrored(f) {
 		analysis.CatchUp(&t, h, n, f.Now, 0)
 	}
 	return &t

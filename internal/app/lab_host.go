@@ -1,0 +1,88 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"kstate/internal/lab"
+	"kstate/internal/lab/hosted"
+	"kstate/internal/lab/script"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// This file has what differs for a lab on the user's own ZooKeeper.
+
+// HostIn is the lab.Host for a chroot that has been created. Its mirror runs until ctx ends.
+func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
+	m := startMirror(ctx, chroot.Options(), []string{"/"}, nil)
+	return &lab.Host{Chroot: chroot, Mirror: func() (znodes.Tree, error) {
+		p := *m.last.Load()
+		return p.tree.Fork(), p.err
+	}}
+}
+
+// CheckHosted returns why a scenario cannot run on a lab.Host, or nil.
+func CheckHosted(s *script.Scenario) error {
+	partitions, brokers := 0, map[int32]bool{}
+	for id := range int32(s.Brokers) {
+		brokers[id+1] = true
+	}
+	for _, t := range s.Topics {
+		partitions += max(t.Partitions, len(t.Assignment))
+		for _, id := range slices.Concat(t.Assignment...) {
+			brokers[id] = true
+		}
+	}
+	switch {
+	case len(brokers) > hosted.MaxBrokers:
+		return fmt.Errorf("scenario %s has %d brokers: %w", s.Name, len(brokers), lab.ErrTooManyBrokers)
+	case partitions > hosted.MaxPartitions:
+		return fmt.Errorf("scenario %s has %d partitions: %w", s.Name, partitions, lab.ErrTooManyPartitions)
+	}
+	for _, line := range slices.Concat(s.Start, s.Solution) {
+		if act, ok := line.Do.(*script.Act); ok && needsEmbedded(act.Command) != nil {
+			return fmt.Errorf("scenario %s, line %d: %w", s.Name, line.Number, needsEmbedded(act.Command))
+		}
+	}
+	return nil
+}
+
+// needsEmbedded returns why a command cannot be carried out on a lab.Host, or nil.
+func needsEmbedded(c model.Command) error {
+	switch c := c.(type) {
+	case model.InjectFault:
+		if kind := c.Fault.Effect.Kind; kind == model.LostBefore || kind == model.LostAfter {
+			return errors.New("only the built-in ZooKeeper can lose a request; run the lab without --zookeeper")
+		}
+	case model.ResetLab:
+		if s, err := script.Shipped(c.Scenario); err == nil { // the reset reports any other
+			return CheckHosted(s)
+		}
+	}
+	return nil
+}
+
+// refusal is debugger.Options.Refuses.
+func (l *Lab) refusal(c model.Command) error {
+	if l.host == nil {
+		return nil
+	}
+	switch c.(type) {
+	case model.ResetLab, model.RestartController, model.ChangeSetting: // they would stop what cannot be started again
+		if err := l.host.Unreachable(); err != nil {
+			return err
+		}
+	}
+	return needsEmbedded(c)
+}
+
+// Perform implements debugger.Environment. Clients can have the controller create topics, so its writes count too.
+func (e *labEnvironment) Perform(s model.Step) model.Result {
+	if call, ok := s.(*model.Call); ok && e.runner.host != nil {
+		return e.runner.host.WithinLimit(call, func() model.Result { return e.Live.Perform(s) })
+	}
+	return e.Live.Perform(s)
+}
