@@ -39,6 +39,18 @@ func assumptionLines(f *model.Frame, w int) []line {
 	return lines
 }
 
+// noKafkaLines offer the lab on a server without Kafka. kstate would not have started if another chroot had a cluster.
+func noKafkaLines(f *model.Frame, w int) []line {
+	a := f.Attention
+	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
+	if !isLive || a == nil || a.Unknown != "" || a.View == nil || a.View.KRaft || a.View.TopicCount+len(a.View.Brokers()) > 0 {
+		return nil
+	}
+	servers, _, _ := strings.Cut(f.Source, "/")
+	lines := canvas.WrapText(plain, " There is no broker and no topic. For simulated ones on this server, run:", w, 1)
+	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
+}
+
 // withAskKey names the key where a text, which the command line shares, names the flag that asks the brokers.
 // press says how to get to the key. Commands keep their flag.
 func withAskKey(f *model.Frame, text, press string) string {

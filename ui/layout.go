@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/ui/internal/graph"
 )
@@ -93,7 +94,7 @@ func (d *dashboard) drawFrame(a area) {
 
 // remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.
 func (d *dashboard) remarks(w int) []line {
-	return append(d.heldStepLines(w), assumptionLines(d.frame, w)...)
+	return slices.Concat(d.heldStepLines(w), noKafkaLines(d.frame, w), assumptionLines(d.frame, w))
 }
 
 // drawBody shows the remarks, the view, and others around it as far as there is room.

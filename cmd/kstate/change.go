@@ -330,33 +330,39 @@ func (c *change) say(text ...term.Span) {
 	}
 }
 
+func (c *change) ask(plan *model.Plan) (string, error) {
+	return c.inv.ask(c.human(), func(p *term.Printer) {
+		if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
+			p.Prompt(term.Plain.Of(plan.RiskText() + " "))
+		}
+		printQuestion(p, plan)
+	})
+}
+
 // ask returns what the operator types. It also returns after Ctrl-C, although the read
 // itself can't be stopped.
-func (c *change) ask(plan *model.Plan) (string, error) {
-	if f, ok := c.inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
-		return "", c.inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
+func (inv *invocation) ask(out io.Writer, question func(*term.Printer)) (string, error) {
+	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
+		return "", inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
 	}
-	p := term.NewPrinter(c.human())
-	if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
-		p.Prompt(term.Plain.Of(plan.RiskText() + " "))
-	}
-	printQuestion(p, plan)
+	p := term.NewPrinter(out)
+	question(p)
 	if err := p.Flush(); err != nil {
 		return "", err
 	}
 	read, typed := make(chan string, 1), ""
 	go func() {
-		line, _ := bufio.NewReader(c.inv.console.in).ReadString('\n') // empty after an error
+		line, _ := bufio.NewReader(inv.console.in).ReadString('\n') // empty after an error
 		read <- line
 	}()
 	select {
 	case typed = <-read:
-		c.inv.status.Answered()
-	case <-c.inv.ctx.Done():
+		inv.status.Answered()
+	case <-inv.ctx.Done():
 	}
 	switch {
-	case c.inv.ctx.Err() != nil: // then it doesn't matter what was typed
-		fmt.Fprintln(c.human())
+	case inv.ctx.Err() != nil: // then it doesn't matter what was typed
+		fmt.Fprintln(out)
 		return "", source.Tag(errInterrupted, errors.New("interrupted: nothing was written"))
 	case typed == "":
 		return "", errors.New("not confirmed: nothing was written")

@@ -37,6 +37,9 @@ func (l layer) text(flag string) string { return strings.Join(l[flag], ",") }
 
 // addDefaults fills in the connection flags that the command line leaves out.
 func (inv *invocation) addDefaults() error {
+	if nameOf(inv.command) == "lab" && inv.has("zookeeper") { // it takes nothing from variables or contexts
+		return nil
+	}
 	address := inv.addressFlag()
 	if address == "" && inv.namesContext() {
 		return inv.misuse("give only one of --context, --tree and --zookeeper-data")

@@ -43,6 +43,7 @@ func labCommand() *cobra.Command {
 With a scenario (a name from --list, or a file) the lab sets up a situation, shows the goal (H), and tells you when you have reached it. With --headless, it ends with an error if the setup fails.`,
 		Example: `  kstate lab
   kstate lab deletion-dead-broker
+  kstate lab --zookeeper localhost:2181
   kstate lab --fork zk1:2181/kafka`,
 		RunE: running(runLab),
 	},
@@ -52,6 +53,8 @@ With a scenario (a name from --list, or a file) the lab sets up a situation, sho
 		toggle("paused", "stop before the controller's first step"),
 		file("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
 		normalized(text("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster, which is only read; simulated brokers replace the real ones"), trimServerComma),
+		normalized(text("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed at the end"), trimServerComma),
+		toggle("yes", "with --zookeeper: create that znode without asking"),
 		number("zookeeper-port", "N", 0, 65535, "port of the built-in ZooKeeper (default 0: any free port)"),
 		duration("zookeeper-tick", inMilliseconds, leastTick, maxTick, "tickTime of the built-in ZooKeeper (default 2s)"),
 		dir("zookeeper-data", "DIR", "keep the ZooKeeper's data and the breakpoints in this directory, and continue from it at the next start"),
@@ -124,11 +127,23 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
-	welcomes := !inv.has("headless") && opt.Scenario == nil && opt.Cluster.Znodes == nil && cluster.DataDir == ""
-	opt.KeepLeaders = welcomes // the first screen offers an election, which the balancer would do 5 s after the start
+	opt.KeepLeaders = welcomes(inv, opt) // the first screen offers an election, which the balancer would do 5 s after the start
 	if cluster.Brokers == 0 {
 		return serveZooKeeper(inv, opt.Cluster)
 	}
+	if inv.has("zookeeper") {
+		return runOnHost(inv, opt)
+	}
+	return serveLab(inv, opt)
+}
+
+// welcomes reports whether the first screen offers the demos.
+func welcomes(inv *invocation, opt app.LabOptions) bool {
+	return !inv.has("headless") && opt.Scenario == nil && opt.Cluster.Znodes == nil && opt.Cluster.DataDir == ""
+}
+
+// serveLab runs a lab until the operator or a signal ends it.
+func serveLab(inv *invocation, opt app.LabOptions) error {
 	l, err := app.StartLab(inv.ctx, opt)
 	if err != nil {
 		return err
@@ -142,7 +157,7 @@ func runLab(inv *invocation) error {
 		<-inv.ctx.Done()
 		return nil
 	}
-	if welcomes { // or the first frame would say that there is no controller
+	if welcomes(inv, opt) { // or the first frame would say that there is no controller
 		l.AwaitController(inv.ctx)
 	}
 	return show(inv, l.Screen(inv.ctx))

@@ -37,6 +37,12 @@ func forkFlags() flags {
 
 // forkMisuse rejects combinations of flags that make no sense.
 func forkMisuse(inv *invocation) error {
+	if inv.has("zookeeper") {
+		return hostMisuse(inv)
+	}
+	if inv.has("yes") {
+		return inv.misuse("--yes needs --zookeeper")
+	}
 	if inv.has("fork") {
 		if inv.has("tree") {
 			return inv.misuse("give --fork or --tree, not both")

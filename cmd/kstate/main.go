@@ -60,7 +60,13 @@ func run(ctx context.Context, args []string, c console) int {
 	root.SetIn(c.in)
 	root.SetOut(c.out)
 	root.SetErr(c.err)
-	root.SetArgs(complete(root, args))
+	completed := complete(root, args)
+	if len(completed) > len(args) && completed[0] == "lab" {
+		if err := commandMissing(args); err != nil {
+			return reportError(err, c.err)
+		}
+	}
+	root.SetArgs(completed)
 	ran, err := root.ExecuteContextC(ctx)
 	switch {
 	case err == nil:
