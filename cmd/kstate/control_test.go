@@ -51,10 +51,15 @@ type controlled struct {
 
 func startControl(t testing.TB, args ...string) *controlled {
 	t.Helper()
+	return startCommand(t, append([]string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}, args...)...)
+}
+
+// startCommand runs a command line in the background, until the test ends.
+func startCommand(t testing.TB, args ...string) *controlled {
 	ctx, cancel := context.WithCancel(context.Background())
 	c := &controlled{t: t, cancel: cancel, done: make(chan int, 1)}
 	go func() {
-		c.done <- run(ctx, append([]string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}, args...), console{strings.NewReader(""), &c.out, &c.errs})
+		c.done <- run(ctx, args, console{strings.NewReader(""), &c.out, &c.errs})
 	}()
 	t.Cleanup(func() {
 		cancel()

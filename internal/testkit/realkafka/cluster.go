@@ -29,7 +29,7 @@ const (
 // their own ZooKeeper.
 type Options struct {
 	Brokers    int                         // ids 1 to Brokers; 0 means 3
-	Chroot     string                      // "" means /kafka
+	Chroot     string                      // "" means /kafka, and "/" none
 	BrokerConf map[string]string           // broker settings in addition to the usual ones; they win
 	OfBroker   map[int32]map[string]string // settings of single brokers; they win over BrokerConf
 	Heap       string                      // of each broker, as Java's -Xmx; "" means 400m
@@ -81,7 +81,7 @@ func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 	if opts.Heap == "" {
 		opts.Heap = "400m"
 	}
-	c := &Cluster{ZKAddr: opts.ZooKeeper, Chroot: opts.Chroot, t: t, jars: jars, opts: opts,
+	c := &Cluster{ZKAddr: opts.ZooKeeper, Chroot: strings.TrimSuffix(opts.Chroot, "/"), t: t, jars: jars, opts: opts,
 		work: t.TempDir(), ports: map[int32]int{}, procs: map[int32]*process{}, modes: map[int32]Mode{}, links: map[int32]*Link{}}
 	for i := range opts.Brokers {
 		c.ports[int32(i+1)] = freePort(t)
