@@ -77,7 +77,7 @@ func ids[V any](m map[int32]V) []int32 { return slices.Sorted(maps.Keys(m)) }
 
 // addLeaderAndIsr adds a partition to the requests for these brokers, and its metadata to
 // the requests for all brokers.
-// Kafka: addLeaderAndIsrRequestForBrokers.
+// Kafka: AbstractControllerBrokerRequestBatch.addLeaderAndIsrRequestForBrokers.
 func (b *batch) addLeaderAndIsr(brokers []int32, tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch, a *model.ReplicaAssignment, isNew bool) {
 	if b.e.terse {
 		b.addMetadataForAll(tp)
@@ -110,7 +110,7 @@ func (b *batch) addLeaderAndIsr(brokers []int32, tp model.TopicPartition, l *mod
 
 // addStopReplica adds a partition to the request for a broker, with its current leader
 // epoch.
-// Kafka: addStopReplicaRequestForBrokers.
+// Kafka: AbstractControllerBrokerRequestBatch.addStopReplicaRequestForBrokers.
 func (b *batch) addStopReplica(broker int32, tp model.TopicPartition, remove bool) {
 	if broker < 0 {
 		return
@@ -151,7 +151,7 @@ func (b *batch) addMetadataForAll(tps ...model.TopicPartition) {
 
 // addMetadata adds partitions to the metadata, and brokers to those who get it. All of
 // them get the same.
-// Kafka: addUpdateMetadataRequestForBrokers.
+// Kafka: AbstractControllerBrokerRequestBatch.addUpdateMetadataRequestForBrokers.
 func (b *batch) addMetadata(brokers []int32, tps []model.TopicPartition) {
 	for _, id := range brokers {
 		if id >= 0 {
@@ -199,7 +199,7 @@ func (b *batch) addMetadataEntry(tp model.TopicPartition) {
 // flush queues the collected requests: first all LeaderAndIsr, then all UpdateMetadata,
 // then all StopReplica. Only registered brokers get them. If it fails, the batch is not
 // cleared.
-// Kafka: sendRequestsToBrokers.
+// Kafka: AbstractControllerBrokerRequestBatch.sendRequestsToBrokers.
 func (b *batch) flush() error {
 	b.e.step(&model.CloseBatch{Machine: b.machine, LeaderAndIsr: b.registered(ids(b.leaderAndIsr)), StopReplica: b.registered(ids(b.stopReplica)),
 		UpdateMetadata: b.registered(ids(b.metadataTo)), Partitions: len(b.metadata.list)})
