@@ -40,8 +40,8 @@ func TestRealHostedLabOutlastsItsServer(t *testing.T) {
 	p.await(testTimeout, "the command", holding("deleteall", chroot))
 }
 
-// writtenPath finds the paths in a line of ZooKeeper's tool, but not the addresses in a broker's registration.
-var writtenPath = regexp.MustCompile(`(?:create2?|delete|setData)[ :]'?(/[^,; ]*)`)
+// writtenPath finds the paths in a line of ZooKeeper's tool. In a transaction, each follows its length in binary.
+var writtenPath = regexp.MustCompile(`(?:create2?|delete|setData|setACL)(?: '?|:\x00{3}.)(/[\w./-]*)`)
 
 func TestRealHostedLabsBesideKafka(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")

@@ -26,7 +26,8 @@ func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 
 // CheckHosted returns why a scenario cannot run on a lab.Host, or nil.
 func CheckHosted(s *script.Scenario) error {
-	partitions, brokers := 0, map[int32]bool{}
+	partitions := 0
+	brokers := map[int32]bool{}
 	for id := range int32(s.Brokers) {
 		brokers[id+1] = true
 	}
