@@ -3,6 +3,8 @@ package ui
 import (
 	"slices"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kstate/model"
 	"kstate/ui/internal/story"
 )
@@ -46,6 +48,20 @@ const (
 
 // inAct tells that the screen shows the present of an act.
 func (d *dashboard) inAct(x act) bool { return d.demo != nil && d.demo.act == x && d.frame.Past == nil }
+
+// demoWaitsForS reports whether the dialog that a demo has opened is on the screen.
+func (d *dashboard) demoWaitsForS() bool {
+	e, elects := d.dialogs.top().(*election)
+	return d.demo != nil && (d.demo.asks || (elects && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy))
+}
+
+// demoKey returns the name of a key, but lets → confirm the dialog of a demo: the operator is about to step with it.
+func (d *dashboard) demoKey(k tea.KeyPressMsg) string {
+	if k.String() == "right" && d.demoWaitsForS() {
+		return stepThroughKey.Key
+	}
+	return k.String()
+}
 
 // demoIsStarting tells that a demo waits for its new lab.
 func (d *dashboard) demoIsStarting() bool { return d.demo != nil && !d.demo.begun }
@@ -185,7 +201,7 @@ func (d *dashboard) demoHint() line {
 		return press("enter", "for the next demo: "+lowerFirst(demoMenu(f)[run.demo+1].name))
 	case !run.begun:
 		return line{title, {faint, "starting a new lab …"}}
-	case run.asks:
+	case d.demoWaitsForS():
 		return press("s", "to step through it")
 	case stepped && !d.showsSteps():
 		return press("4", "to return to the steps")
@@ -230,7 +246,8 @@ func (d *dashboard) askDemoDeletion() {
 		return
 	}
 	const lesson = "Whenever you press D, kstate asks like this. Press s to step through it."
-	run, c := d.demo, model.DeleteTopic{Topic: largest.Name}
+	run := d.demo
+	c := model.DeleteTopic{Topic: largest.Name}
 	run.deleting = largest.Name
 	run.asks = true
 	d.dialogs.push(&question{name: "Demo 1 of 3", yes: "delete", lines: append(describeChange(c), lesson),

@@ -300,7 +300,7 @@ func (e *election) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
 	e.advises = false
 	cause := e.cause(d)
-	switch s := k.String(); {
+	switch s := d.demoKey(k); {
 	case s == "esc", s == "q":
 		return e.cancel()
 	case cause != nil && slices.Contains([]string{"enter", "y", stepThroughKey.Key}, s):

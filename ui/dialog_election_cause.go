@@ -17,7 +17,8 @@ type electionCause struct {
 
 // cause returns nil if the chosen method has a preview.
 func (e *election) cause(d *dashboard) *electionCause {
-	f, isLab := d.frame, labOnly(d) == ""
+	f := d.frame
+	isLab := labOnly(d) == ""
 	switch e.chosen().strategy {
 	case model.ControlledShutdownStrategy:
 		if isLab {
@@ -49,4 +50,19 @@ func (d *dashboard) leaveElectionForCause() {
 	if e, ok := d.dialogs.top().(*election); ok && e.cause(d) != nil {
 		d.dialogs.pop(1)
 	}
+}
+
+// howToNeed says how to see an election that can be requested, if no partition needs it. Otherwise it is empty.
+func (e *election) howToNeed(d *dashboard) string {
+	where := "L for a copy"
+	if labOnly(d) == "" {
+		where = "esc"
+	}
+	switch v := d.frame.Cluster(); {
+	case e.chosen().strategy == model.OfflineUncleanStrategy && v.OfflinePartitionCount == 0:
+		return "No partition is offline. To see it, run kstate lab offline-unclean-election."
+	case e.chosen().strategy == model.PreferredStrategy && v.PreferredReplicaImbalanceCount == 0:
+		return "To see it: " + where + ", then r to restart a broker."
+	}
+	return ""
 }

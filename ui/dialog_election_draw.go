@@ -91,7 +91,9 @@ func (e *election) remark(d *dashboard) span {
 		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. This is V; press s to step through it"}
 	case e.message.Text == "" && d.inAct(brokerIsBack):
 		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
-	case e.message.Text != "" || e.forecast.run == nil:
+	case e.message.Text == "" && e.forecast.run == nil:
+		return span{faint, e.howToNeed(d)}
+	case e.message.Text != "":
 		return e.message
 	case d.frame.Mode == model.ObserveMode:
 		return span{warn, "Only a preview: observe mode is read-only. To do it, run kstate admin."}

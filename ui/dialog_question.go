@@ -34,7 +34,7 @@ func (q *question) broken(w int) (out []line) {
 func (q *question) draw(a area, _ *dashboard) { a.PutLines(q.broken(a.W)) }
 
 func (q *question) press(d *dashboard, k tea.KeyPressMsg) outcome {
-	switch k.String() {
+	switch d.demoKey(k) {
 	case "y":
 		return q.do
 	case stepThroughKey.Key:

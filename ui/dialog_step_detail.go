@@ -24,7 +24,8 @@ func newStepDetail(*dashboard) dialog {
 
 // follow shows a newer frame.
 func (s *stepDetail) follow(d *dashboard) {
-	f, step := d.frame, d.step()
+	f := d.frame
+	step := d.step()
 	if s.position != f.Position {
 		s.scroll.Y = 0
 	}
@@ -44,7 +45,7 @@ func (s *stepDetail) follow(d *dashboard) {
 	if step.Origin != nil {
 		s.section("In Kafka", stackLines(*step.Origin, step.strategy, detailWidth))
 	}
-	s.section("Requests", append(requestLines(step), noteLines(step.sendsNote(f), detailWidth)...))
+	s.section("Requests", slices.Concat(requestLines(step), senderLines(step, detailWidth), noteLines(step.sendsNote(f), detailWidth)))
 	s.section("Znodes, before and after", znodeChangeLines(step, &d.inspector.payloads))
 	s.section("In order", orderLines(step))
 }

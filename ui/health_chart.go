@@ -38,8 +38,10 @@ func chartCounts(f *model.Frame) (counts [len(chartSeries)]int, known bool) {
 // note takes a frame of the present.
 func (c *healthChart) note(f *model.Frame) {
 	counts, known := chartCounts(f)
-	isLost := isStale(f) && f.Attention != nil
-	if f.Now <= 0 || (!known && !isLost) {
+	isLost := !f.Connection.Connected && f.Attention != nil
+	// The topics of a new lab have no leaders until its controller has started, which is no outage.
+	isNewLab := known && f.Mode == model.LabMode && f.Attention.View != nil && f.Attention.View.PartitionCounts[model.NewPartition] > 0
+	if f.Now <= 0 || isNewLab || (!known && !isLost) {
 		return
 	}
 	now := c.open(f.Now / intervalMillis)

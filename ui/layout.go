@@ -3,7 +3,9 @@ package ui
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"kstate/model"
 	"kstate/ui/internal/graph"
 )
 
@@ -66,7 +68,7 @@ func (d *dashboard) drawFrame(a area) {
 	if d.frame.Scenario != nil {
 		drawBanner(&a, d.frame)
 	}
-	if hint := d.demoHint(); hint != nil && d.h < hintRowFrom { // it covers the address, which a demo does not need
+	if hint := d.demoHint(); hint != nil && d.hintCoversAddress() {
 		row := header.Sub(len(" LAB  "), 0, a.W, 1)
 		row.Clear()
 		row.PutLine(0, hint)
@@ -90,6 +92,11 @@ func (d *dashboard) drawFrame(a area) {
 		d.drawBody(a)
 	}
 	d.drawRunStatus(status)
+}
+
+// hintCoversAddress reports whether a demo's hint saves a row. On their own ZooKeeper, users look at the znodes meanwhile.
+func (d *dashboard) hintCoversAddress() bool {
+	return d.isLow() || (d.h < hintRowFrom && !strings.Contains(d.frame.Address, model.LabChrootPrefix))
 }
 
 // remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.

@@ -130,7 +130,9 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	if a.H > requestHeight+countsHeight+leastElection {
 		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.step(), a.W-1))
 	}
-	head, need, election := requestHeight, graphsFor(d.request()), 0
+	head := requestHeight
+	need := graphsFor(d.request())
+	election := 0
 	if d.showsQueue() {
 		head = d.queueHeight(a.H)
 	}
@@ -191,7 +193,8 @@ func (d *dashboard) queueHeight(room int) int {
 
 // drawElectionOrGrid shows an election until the request has turned to other work.
 func (d *dashboard) drawElectionOrGrid(a area) {
-	e, r := d.election(), d.request()
+	e := d.election()
+	r := d.request()
 	if e != nil && (r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.Told) {
 		d.drawElection(a, e, r)
 	} else {
@@ -201,7 +204,9 @@ func (d *dashboard) drawElectionOrGrid(a area) {
 
 // drawStepGrid shows the replicas of the followed topic, or of the request.
 func (d *dashboard) drawStepGrid(a area) {
-	f, r, topic := d.frame, d.request(), d.following.Topic()
+	f := d.frame
+	r := d.request()
+	topic := d.following.Topic()
 	t, inferred := d.following.States(f, topic)
 	switch {
 	case a.H < listChrome:

@@ -46,6 +46,8 @@ func membersConsequence(f *model.Frame, p *story.Phase) string {
 	allNew := len(p.Edges) == 1 && p.Edges[0].N > 0 && t.From.Replica == model.NewReplica
 	switch {
 	case !p.Moves() || t.Refused:
+	case t.To.Partition == model.OfflinePartition && t.From == t.To && v.IsQueued(t.Subject.Topic):
+		return inMemory + "; the leader is gone already"
 	case t.To.Partition == model.OfflinePartition && v.IsQueued(t.Subject.Topic):
 		return inMemory + ": clients notice nothing yet"
 	case t.To.Replica == model.NewReplica && v.Leadership(t.Subject.TopicPartition) == nil, t.To.Replica == model.OnlineReplica && allNew:

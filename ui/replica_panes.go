@@ -36,7 +36,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	n := min(len(rows), a.H)
 	if n < total && a.H < leastGrid-1 && rest == nil && g.hasWords { // the count would take half of the rows
 		header.Sub(0, 0, len(gridTitle)+frameWidth, 1).Title(itoa(n)+" of "+rounded(total), false, "")
-	} else if n < total || rest != nil || !g.hasWords && a.H > 1 {
+	} else if n < total || rest != nil || (!g.hasWords && a.H > 1) {
 		n = max(0, min(n, a.H-1))
 	}
 	if n == 0 && total > 0 {

@@ -82,7 +82,8 @@ func (d *dashboard) lastRecords(last *story.Phase) (first, end int) {
 
 // nextStop returns the record before which a step from a moment of the past ends.
 func (d *dashboard) nextStop() int {
-	h, n := d.frame.History, d.frame.Moment()+1
+	h := d.frame.History
+	n := d.frame.Moment() + 1
 	if d.shown.source == (stepSource{when: doIt, first: n - 1}) {
 		n = d.shown.end
 	}

@@ -109,7 +109,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 		out = append(out, d.countdown())
 	}
 	if (f.Erases || f.Stepped != nil) && d.keyRhythm.wasIgnored() {
-		out = append(out, span{warn, "key ignored: wait, and press it again "})
+		out = append(out, span{warn, "key ignored: too soon; wait 1 s "})
 	}
 	if f.Urgent != "" {
 		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})

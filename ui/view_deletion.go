@@ -57,7 +57,8 @@ func isBlockedDeletion(f *model.Frame, c *model.Concern) bool {
 
 // howToStep says how to step the rest of the followed deletion. It is empty unless that is blocked.
 func (d *dashboard) howToStep() string {
-	f, topic := d.frame, d.following.Topic()
+	f := d.frame
+	topic := d.following.Topic()
 	fix := bestFix(f, topic)
 	switch {
 	case f.Past != nil || fix == nil || story.FoundAbout(f.Attention, topic).Waits == nil:

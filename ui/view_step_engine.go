@@ -52,7 +52,7 @@ func drawStack(a area, s *shownStep) {
 		}
 		methods = slices.Delete(methods, drop, drop+1)
 		lines = stackLines(methods, s.strategy, a.W)
-		lines[0] = append(lines[0], span{faint, " (+" + itoa(len(*s.Origin)-len(methods)) + " calls)"})
+		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(len(*s.Origin)-len(methods), "call") + ")"})
 	}
 	a.PutLines(lines)
 }
@@ -61,7 +61,11 @@ func drawStack(a area, s *shownStep) {
 func stackLines(methods model.Origin, strategy model.Strategy, w int) (lines []line) {
 	lastClass := ""
 	for i, name := range slices.Backward(methods) {
-		class, method, _ := strings.Cut(name, ".")
+		class, method, hasClass := strings.Cut(name, ".")
+		if !hasClass { // a function within its caller
+			class = lastClass
+			method = name
+		}
 		if class != lastClass {
 			lines = append(lines, line{{jsonName, " " + class}})
 		}
@@ -111,6 +115,9 @@ func drawSends(a area, f *model.Frame, s *shownStep) {
 	}
 	a = a.Title(s.source.when.of("Sent", "Sends"), false, info)
 	note := noteLines(s.sendsNote(f), a.W)
+	if sender := senderLines(s, a.W); len(sender)+len(note)+2*len(s.Sends)-1 <= a.H {
+		note = append(sender, note...)
+	}
 	spare := a.H - len(s.Sends) - len(note)
 	for i := range s.Sends {
 		x := &s.Sends[i]
@@ -124,6 +131,19 @@ func drawSends(a area, f *model.Frame, s *shownStep) {
 		}
 	}
 	a.PutLines(note)
+}
+
+// senderLines name the method that sends the first requests of a step. The stack shows only where the step begins.
+func senderLines(s *shownStep, w int) []line {
+	if s.Sends == nil || s.Sends[0].Origin == nil {
+		return nil
+	}
+	for _, name := range *s.Sends[0].Origin {
+		if class, method, _ := strings.Cut(name, "."); !strings.HasSuffix(class, "RequestBatch") && !strings.HasSuffix(class, "ChannelManager") {
+			return canvas.Wrap(line{{faint, " sent by "}, {jsonName, class}, {plain, "." + method}}, w, len(" sent by "))
+		}
+	}
+	return nil
 }
 
 func (s *shownStep) sendsNote(f *model.Frame) string {
@@ -165,7 +185,10 @@ func requestContents(x *story.Sends, h int) []line {
 	for _, text := range texts {
 		lines = append(lines, line{{faint, "   " + text}})
 	}
-	return canvas.CutLines(lines, h)
+	if len(lines) > h && h > 0 {
+		lines[h-1] = append(lines[h-1], span{faint, "; more"})
+	}
+	return lines[:max(0, min(h, len(lines)))]
 }
 
 func entryText(r model.ControlRequest, i int) string {
@@ -192,12 +215,13 @@ func drawEventQueue(a area, f *model.Frame) {
 		return
 	}
 	a = a.Title(title, false, itoa(f.QueueLen)+" waiting")
+	name := func(e model.Event) string { return canvas.ShortMiddle(e.String(), a.W-len("   ")) }
 	lines := []line{{{faint, "   no event is running"}}}
 	if f.Event != nil {
-		lines[0] = line{{nextEdge, " ► "}, {strong, f.Event.Event.String()}}
+		lines[0] = line{{nextEdge, " ► "}, {strong, name(f.Event.Event)}}
 	}
 	for _, q := range f.Queue[:min(len(f.Queue), a.H)] {
-		lines = append(lines, line{{plain, "   " + q.Event.String()}})
+		lines = append(lines, line{{plain, "   " + name(q.Event)}})
 	}
 	a.PutLines(lines)
 }

@@ -68,7 +68,11 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
 	a = a.Title(title.Text(), true, info)
 	if f.Event != nil {
-		a.Put(3, 1, faint, "in the event "+f.Event.Event.String())
+		text := "in the event " + f.Event.Event.String()
+		if _, isOwn := f.Event.Event.(*model.OperatorElection); isOwn {
+			text = "in kstate's own event, which takes the place of Kafka's onReplicaElection"
+		}
+		a.Put(3, 1, faint, text)
 	}
 	switch {
 	case r.Kind == story.Elects:

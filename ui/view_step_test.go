@@ -44,7 +44,7 @@ func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()
 	o := plainLab(t)
 	o.play("~Trigger a preferred election|down|enter|" + electionDialog)
-	o.play("right|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
+	o.play("2|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
 	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }
 
@@ -55,9 +55,14 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
 	o.play(strings.Repeat("right|", 9) + "~orders is deleted")
 	o.play("~press enter for the next demo|enter|" + electionDialog)
-	o.play(`s|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
+	o.play(`right|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
 	o.play(`right|~press enter for the next demo.*and brokers told|enter`)
 	o.play("~Demo 3 of 3: press w.*f start broker 5|2|~1 offline|w|~Fix: start broker 5|f|~y apply|y|~1 Home].*the last demo.*Goal reached")
+	o.resize(120, 36)
+	if strings.Contains(o.text(), "max 592") {
+		t.Errorf("the chart shows the setup as an outage:\n%s", o.text())
+	}
+	o.resize(80, 24)
 	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline.*2 partitions back online.*broker 5 rejoined 286 ISRs")
 	o.play(":|'demo|~demo 1 +x +step through a deletion|esc|x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press s|s|~► orders.*Next ═  Take")
 	if o.frame.Scenario != nil || o.frame.View.TopicCount != 3 {

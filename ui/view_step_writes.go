@@ -97,9 +97,13 @@ func writeLines(x *story.Effects, detail writeDetail, w, h int) (rows []line, co
 var opStyles = map[model.OpKind]style{model.OpCreate: added, model.OpSet: warn, model.OpDelete: removed}
 
 func znodeLines(c *story.Write, detail writeDetail, w int) []line {
-	verb, path := " "+c.Op.Kind.String()+" ", c.Op.Path
+	verb := " " + c.Op.Kind.String() + " "
+	path := c.Op.Path
 	if len(verb+path) > w && story.IsBelowTopic(path) {
 		path = canvas.Ellipsis + strings.TrimPrefix(path, model.TopicsPath)
+	}
+	if len(verb)+canvas.Width(path) > w { // the topic's name says more
+		path = strings.Replace(path, "/partitions/", "/"+canvas.Ellipsis+"/", 1)
 	}
 	rows := []line{{{opStyles[c.Op.Kind], verb}, {plain, canvas.ShortMiddle(path, w-len(verb))}}}
 	switch {
@@ -138,7 +142,8 @@ func jsonRows(sign span, data []byte, w int) []line {
 // fieldChanges lists the first fields that differ between two documents. Without the old one, it lists those of the new.
 func fieldChanges(before, after []byte) (changes []line) {
 	const most = 12
-	was, is := jsonFields(before, ""), jsonFields(after, "")
+	was := jsonFields(before, "")
+	is := jsonFields(after, "")
 	all := maps.Clone(was)
 	maps.Copy(all, is)
 	for _, name := range slices.Sorted(maps.Keys(all)) {

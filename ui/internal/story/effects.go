@@ -35,6 +35,7 @@ type Sends struct {
 	Deletes  bool    // of StopReplica
 	Brokers  []int32 // sorted
 	Requests []*model.Send
+	Origin   *model.Origin // of the first one; may be nil
 	Inferred bool
 }
 
@@ -156,7 +157,7 @@ func (x *Effects) addSend(r *model.Record, send *model.Send) {
 	at := slices.IndexFunc(x.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
 	if at < 0 {
 		at = len(x.Sends)
-		x.Sends = append(x.Sends, Sends{Kind: kind, Deletes: deletes})
+		x.Sends = append(x.Sends, Sends{Kind: kind, Deletes: deletes, Origin: r.Origin})
 	}
 	s := &x.Sends[at]
 	s.Brokers = withBroker(s.Brokers, send.Broker)
