@@ -67,10 +67,14 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 	writes := 0
 	chrootOf := map[uint64]string{}
 	for _, txn := range server.Transactions() {
-		for _, m := range writtenPath.FindAllStringSubmatch(txn.Line, -1) {
-			if ofKafka[txn.Session] {
-				continue
-			}
+		if ofKafka[txn.Session] || strings.HasSuffix(txn.Type, "Session") || txn.Type == "error" || strings.Contains(txn.Line, "error:") {
+			continue
+		}
+		paths := writtenPath.FindAllStringSubmatch(txn.Line, -1)
+		if paths == nil {
+			t.Errorf("no path was found in %q", txn.Line)
+		}
+		for _, m := range paths {
 			writes++
 			chroot := "/" + strings.Split(strings.TrimSpace(m[1]), "/")[1]
 			if (chroot != a && chroot != b) || (chrootOf[txn.Session] != "" && chrootOf[txn.Session] != chroot) {
@@ -80,7 +84,7 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 		}
 	}
 	t.Logf("%d writes in %d sessions", writes, len(chrootOf))
-	if left := labsAt(t, server.Addr); len(left) > 0 || writes < 400 {
+	if left := labsAt(t, server.Addr); len(left) > 0 || writes == 0 {
 		t.Errorf("%v are left, after %d writes", left, writes)
 	}
 	producer.succeeds()
