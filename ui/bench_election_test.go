@@ -12,6 +12,7 @@ import (
 // largeStage has that many partitions, in topics of a hundred.
 func largeStage(partitions int) *stage {
 	s := stageOf(func(s *stage) {
+		s.tape.off = true
 		for id := range int32(3) {
 			s.start(id + 1)
 		}
@@ -106,6 +107,8 @@ func BenchmarkDeath100000(b *testing.B) {
 func BenchmarkSteppedDeath100000(b *testing.B) {
 	s := largeStage(100_000)
 	defer s.engine.Close()
+	s.tape.off = false
+	s.engine.TraceOrigins()
 	stop := 0
 	s.kill(1).takeUntil(func(at model.Step) bool {
 		if !s.history.BeginsPhase(at) {
@@ -118,7 +121,7 @@ func BenchmarkSteppedDeath100000(b *testing.B) {
 				f.Forecast = s.forecast(*f)
 			}
 			if f.Forecast.Unknown != "" {
-				b.Log(f.Forecast.Unknown)
+				b.Fatal(f.Forecast.Unknown)
 			}
 		})
 		b.Run(fmt.Sprint("frame ", stop), func(b *testing.B) {

@@ -271,7 +271,13 @@ func offerItems(a area, p *graph.Picture, offer func(graphItem, []area)) {
 	for e, path := range p.Edges {
 		cells = cells[:0]
 		for _, at := range path {
-			cells = append(cells, a.Sub(at.X, at.Y, 1, 1))
+			cell := a.Sub(at.X, at.Y, 1, 1)
+			if last := len(cells) - 1; last >= 0 && cells[last].Y == cell.Y { // a stroke is one target
+				cells[last].X = min(cells[last].X, cell.X)
+				cells[last].W += cell.W
+			} else {
+				cells = append(cells, cell)
+			}
 		}
 		offer(graphItem(e), cells)
 	}

@@ -104,11 +104,14 @@ func (s *shownStep) readHistory(h model.HistoryView, source stepSource, end int)
 	}
 	for ; s.end < end; s.end++ {
 		r := h.Record(s.end)
-		if _, calls := r.Step.(*model.Call); calls && r.Result == nil && r.Digest != 0 && s.end == end-1 && source.when == didIt {
-			return // kstate's own write may still fail
+		if _, calls := r.Step.(*model.Call); calls {
+			isOwn := r.Digest != 0
+			if isOwn && r.Result == nil && s.end == end-1 && source.when == didIt {
+				return // the write may still fail
+			}
+			s.writeRows = nil
 		}
 		s.Add(r)
-		s.writeRows = nil
 	}
 }
 

@@ -37,9 +37,13 @@ type tape struct {
 	history  *model.History
 	external *debugger.ExternalState
 	origin   *model.Origin // of the last step
+	off      bool          // for benchmarks, which must not measure it
 }
 
 func (t *tape) record(r model.Record) {
+	if t.off {
+		return
+	}
 	r.EventSeq = t.EventSeq()
 	r.Digest = t.Digest()
 	if _, begins := r.Step.(*model.Begin); begins || r.Input != nil {
@@ -88,8 +92,7 @@ func stageOf(fill func(*stage)) *stage {
 	cfg := engine.DefaultConfig(1000)
 	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
 	s := &stage{engine: engine.New(cfg), history: model.NewHistory(0), settings: withMinISR(1)}
-	s.engine.TraceOrigins()
-	s.tape = &tape{Engine: s.engine, history: model.NewHistory(128 << 20), external: debugger.NewExternalState()}
+	s.tape = &tape{Engine: s.engine, history: model.NewHistory(1 << 30), external: debugger.NewExternalState()}
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
 	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
 	s.Now = testNow - 600_000
@@ -98,6 +101,9 @@ func stageOf(fill func(*stage)) *stage {
 		s.write(server.Create(path, nil, 0))
 	}
 	fill(s)
+	if !s.tape.off {
+		s.engine.TraceOrigins()
+	}
 	s.Push(&model.Started{Session: s.Session})
 	s.run(nil)
 	s.Now = testNow - 130_000

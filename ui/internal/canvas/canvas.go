@@ -88,7 +88,11 @@ func (c *Canvas) encodeRow(row []Cell) {
 		if c.ASCII && len(k.Text) != 1 {
 			k.Text = cmp.Or(asciiOf[k.Text], "?")
 		}
-		c.out.WriteString(k.Text)
+		if len(k.Text) == 1 { // most cells, since frames keep the blanks within them from being left out
+			c.out.WriteByte(k.Text[0])
+		} else {
+			c.out.WriteString(k.Text)
+		}
 	}
 	if at != Plain {
 		c.out.WriteString(ResetSequence)
