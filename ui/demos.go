@@ -116,7 +116,7 @@ func (d *dashboard) advanceDemo() {
 	case run.over && !d.showsSteps():
 		d.demo = nil
 	case run.asks, run.over:
-	case run.deleting != "" && !f.Cluster().KnowsTopic(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
+	case d.isDeleted(run.deleting), run.act >= brokerIsBack && d.electionIsTold():
 		run.over = true
 		d.sendCommand(model.Continue{})
 	case run.act == brokerRestarts && hasRestarted(f, run) && f.At == nil && isInSync(f):
@@ -130,6 +130,12 @@ func (d *dashboard) advanceDemo() {
 			d.show(&d.home)
 		}
 	}
+}
+
+// isDeleted goes by the steps, because a controller that loses its session forgets all topics too.
+func (d *dashboard) isDeleted(topic string) bool {
+	x, ok := d.following.Deletion(d.frame, topic)
+	return ok && x.Stage == story.Deleted
 }
 
 func hasRestarted(f *model.Frame, run *demoRun) bool {

@@ -452,7 +452,9 @@ func (e *election) keys(d *dashboard) (keys []key.Help) {
 	if e.targeted() {
 		keys = append(keys, key.Help{Key: "b", Desc: "broker"})
 	}
-	keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
+	if !d.demoWaitsForS() { // there, → steps
+		keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
+	}
 	if e.scoped() && len(e.scopes) > 1 {
 		keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
 	}

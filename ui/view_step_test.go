@@ -297,3 +297,15 @@ func TestAnObserverCountsISRChanges(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestDeletionDemoStaysPausedWhenTheSessionExpires(t *testing.T) {
+	t.Parallel()
+	o := plainLab(t)
+	o.play("~enter start|enter|~press s|right|~Next ═  Take 3 partitions")
+	forgetful := *o.frame
+	forgetful.View = model.NewCluster().Freeze()
+	o.setFrame(&forgetful)
+	if o.demo.over {
+		t.Error("the demo has ended, and lets the controller run")
+	}
+}
