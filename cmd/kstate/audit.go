@@ -68,6 +68,7 @@ func runAudit(inv *invocation) error {
 	if err := writeAudit(inv, a); err != nil {
 		return err
 	}
+	suggestLab(inv, a.Cluster.View())
 	v := a.Verdict(severityOf(inv), inv.unsure)
 	switch doubt := source.Doubtful(from.String(), a.Cluster); {
 	case isCertain(v.Healthy == state.No, a.Cluster):

@@ -122,7 +122,7 @@ func printMessage(w io.Writer, style term.Style, text string) {
 	p, lines := term.NewPrinter(w), strings.Split(text, "\n")
 	p.Line(style.Of("kstate: "), term.Plain.Of(lines[0]))
 	for _, line := range lines[1:] {
-		if strings.HasPrefix(line, "  kstate ") { // a command must not be wrapped, or it cannot be pasted
+		if strings.HasPrefix(line, "  kstate ") || strings.HasPrefix(line, "  zkCli.sh ") { // a command must not be wrapped, or it cannot be pasted
 			p.Fields(term.Command.Of(line))
 		} else {
 			p.Line(term.Plain.Of(line))

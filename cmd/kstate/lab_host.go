@@ -79,8 +79,8 @@ func hostMisuse(inv *invocation) error {
 	case err != nil:
 		return inv.misuse("--zookeeper: %v", err)
 	case address.Chroot != "":
-		return inv.misuse("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there: "+
-			"kstate observe --zookeeper %s. To practise on a copy of it: kstate lab --fork %[1]s", addressWord(address.String()))
+		return inv.misuse("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n"+
+			"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s", addressWord(address.String()))
 	case brokers == 0:
 		return inv.misuse("--brokers 0 runs only the built-in ZooKeeper, which --zookeeper replaces")
 	case brokers > hosted.MaxBrokers:
@@ -129,7 +129,16 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 		inv.ctx, stop = signal.NotifyContext(inv.ctx, syscall.SIGHUP)
 		defer stop()
 	}
-	defer func() { err = errors.Join(err, chroot.Close()) }()
+	defer func() {
+		leftOver := chroot.Close()
+		if leftOver == nil && opt.Cluster.Host != nil {
+			inv.say(chroot.Address().Chroot + " is removed")
+		}
+		if leftOver != nil {
+			warn(inv, err)
+			err = leftOver
+		}
+	}()
 
 	left, lookErr := chroot.Abandoned(inv.ctx)
 	warn(inv, lookErr)
@@ -145,7 +154,15 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 	mirroring, stopMirror := context.WithCancel(inv.ctx)
 	defer stopMirror()
 	opt.Cluster.Host = app.HostIn(mirroring, chroot)
-	return serveLab(inv, opt)
+	return inv.interruptedOr(serveLab(inv, opt))
+}
+
+// suggestLab is for a server that has Kafka's empty znodes, as kstate control leaves them, and no cluster elsewhere.
+func suggestLab(inv *invocation, v *model.View) {
+	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
+	if servers != "" && v.ShowsWhoIsDown() && v.TopicCount+len(v.Brokers()) == 0 && !inv.has("json") {
+		inv.say("there is no broker and no topic. For simulated ones on this server:\n  kstate lab --zookeeper " + addressWord(servers))
+	}
 }
 
 func confirmHost(inv *invocation, at zkwatch.Address) error {

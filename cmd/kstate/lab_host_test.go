@@ -115,6 +115,9 @@ func TestHostedLabIsNamedByControl(t *testing.T) {
 	at := keeper(t).Addr()
 	p := openPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:"+freePort(t))
 	p.await(testTimeout, "the way out", holding("[1 Home]", "kstate lab --zookeeper "+at))
+	if said := kstate(t, "audit", "--zookeeper", at).err; !strings.Contains(said, "kstate lab --zookeeper "+at) {
+		t.Errorf("audit says %q", said)
+	}
 }
 
 // playScenariosAt plays the solutions of scenarios on a server.

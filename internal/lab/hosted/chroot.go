@@ -63,7 +63,7 @@ func (c *Chroot) Create() error {
 	case model.CodeOK, model.CodeNodeExists: // nobody else knows the name, so the request was repeated
 		return nil
 	case model.CodeNoAuth:
-		return fmt.Errorf("cannot create %s: the root's ACL asks for a login, which the lab does not have (NOAUTH); nothing was written", c.address)
+		return fmt.Errorf("cannot create %s: the root is not writable for the lab, which has no login (NOAUTH); nothing was written", c.address)
 	}
 	return fmt.Errorf("cannot create %s: %s", c.address, code)
 }
@@ -124,7 +124,7 @@ func (c *Chroot) removeOnce(ctx context.Context, withRoot bool) (done bool, err 
 	}
 	for i, r := range perform(c.conn, call) {
 		if r.Code != model.CodeOK && r.Code != model.CodeNoNode {
-			return false, fmt.Errorf("delete %s: %s", call.Ops[i].Path, r.Code)
+			return false, fmt.Errorf("delete %s: %s", model.JoinChroot(c.address.Chroot, call.Ops[i].Path), r.Code)
 		}
 	}
 	return true, nil
@@ -152,7 +152,7 @@ func (c *Chroot) Close() error {
 
 // HowToRemove has the command that removes the znode of a lab.
 func HowToRemove(lab zkwatch.Address) string {
-	return "To remove it (in ZooKeeper 3.4, with rmr for deleteall): zkCli.sh -server " + strings.Join(lab.Servers, ",") + " deleteall " + lab.Chroot
+	return "To remove it (in ZooKeeper 3.4, with rmr for deleteall):\n  zkCli.sh -server " + strings.Join(lab.Servers, ",") + " deleteall " + lab.Chroot
 }
 
 // Abandoned lists the other labs on the servers that have neither a controller nor a broker. It only reads.
