@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,7 +84,8 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
-			examples := strings.NewReplacer("zk1:2181/kafka", addr, "/etc/kafka/server.properties", properties,
+			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", keeper(t).Addr(),
+				"/etc/kafka/server.properties", properties,
 				"/etc/kafka/kafka_server_jaas.conf", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };"),
 				"server.log", absolute("testdata/answers/412-broker-stops-with-a-failed-directory.log"),
 				"/var/lib/zookeeper", absolute(projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
@@ -139,7 +141,12 @@ func runAsReader(t *testing.T, args []string) {
 		if strings.HasSuffix(strings.Join(args, " "), ".log") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
-		openPane(t, 100, 30, args...).await(testTimeout, "the first screen", holding("1 Home", mark))
+		p := openPane(t, 100, 30, args...)
+		if c.Name() == "lab" && slices.Contains(args, "--zookeeper") {
+			p.await(testTimeout, "the question", holding("Type yes"))
+			p.keys("yes", "Enter")
+		}
+		p.await(testTimeout, "the first screen", holding("1 Home", mark))
 		return
 	}
 	if o := kstateWith(t, "y\n", args...); o.code != exitOK && o.code != exitFound || o.out+o.err == "" {
