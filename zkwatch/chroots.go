@@ -63,8 +63,7 @@ func (e *NoKafkaError) Error() string {
 	}
 	msg := fmt.Sprintf("ZooKeeper %s: no Kafka cluster %s: %s does not exist", e.Address, where, model.JoinChroot(e.Address.Chroot, model.BrokerIDsPath))
 	if len(e.Candidates) == 0 {
-		return msg + ", and there is no cluster under any other chroot. To run a simulated one on this server:\n  kstate lab --zookeeper " +
-			strings.Join(e.Address.Servers, ",")
+		return msg + ", and there is no cluster under any other chroot"
 	}
 	return msg + "; there is one under " + strings.Join(e.Candidates, ", ")
 }

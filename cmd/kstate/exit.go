@@ -91,7 +91,7 @@ func reportError(err error, stderr io.Writer) int {
 		return exitUsage
 	}
 	if !isVerdict(err) {
-		printMessage(stderr, term.Bad, plainly(err)+note)
+		printMessage(stderr, term.Bad, plainly(err)+note+labInstead(err))
 	}
 	return exitCodeOf(err)
 }

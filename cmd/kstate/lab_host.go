@@ -38,7 +38,7 @@ func commandMissing(args []string) error {
 		if err != nil { // it may hold a password
 			address = zkwatch.Address{Servers: []string{"HOST:PORT"}}
 		}
-		return &usageError{"--zookeeper needs a command before it; nothing was written", fmt.Sprintf(
+		return &usageError{"--zookeeper needs a command: put its name first. Nothing was written", fmt.Sprintf(
 			"To look at the Kafka cluster there, read-only:\n  kstate observe --zookeeper %s\n"+
 				"To run kstate's controller and simulated brokers there, in a new znode:\n  kstate lab --zookeeper %s\n",
 			addressWord(address.String()), addressWord(strings.Join(address.Servers, ",")))}
@@ -155,6 +155,15 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 	defer stopMirror()
 	opt.Cluster.Host = app.HostIn(mirroring, chroot)
 	return inv.interruptedOr(serveLab(inv, opt))
+}
+
+// labInstead is what follows the error for a server without any Kafka cluster, or "" for another error.
+func labInstead(err error) string {
+	none, ok := errors.AsType[*zkwatch.NoKafkaError](err)
+	if !ok || len(none.Candidates) > 0 {
+		return ""
+	}
+	return "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + addressWord(strings.Join(none.Address.Servers, ","))
 }
 
 // suggestLab is for a server that has Kafka's empty znodes, as kstate control leaves them, and no cluster elsewhere.

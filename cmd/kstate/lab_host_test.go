@@ -62,6 +62,12 @@ func TestHostedLabRefusals(t *testing.T) {
 		kstateWith(t, "no\n", args...).check(t, c.code, "", strings.ReplaceAll(c.says, "AT", at))
 	}
 	kstate(t, "audit", "--zookeeper", at).check(t, exitError, "", "kstate lab --zookeeper "+at)
+	for _, line := range []string{"check --format nagios", "audit --json"} {
+		out := kstate(t, append(strings.Fields(line), "--zookeeper", at)...).out
+		if !strings.Contains(out, "no Kafka cluster") || strings.Contains(out, "kstate lab") {
+			t.Errorf("%s gives a program %q", line, out)
+		}
+	}
 
 	t.Setenv("KSTATE_READ_ONLY", "true")
 	kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).check(t, exitError, "", "KSTATE_READ_ONLY")
