@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
@@ -215,7 +216,12 @@ func (d *dashboard) drawStepGrid(a area) {
 	case t != nil && replicaCount(t) > 0:
 		drawTopicGrid(a, f, t, inferred)
 	case topic != "":
-		a.Title(gridTitle, false, "").Put(1, 0, faint, "The topic has no replicas.")
+		a = a.Title(gridTitle, false, "")
+		text := "The topic has no replicas."
+		if d.w < sideBySide { // there is no pane for the writes
+			text += d.step().deletedZnodes()
+		}
+		a.PutLines(canvas.CutLines(noteLines(text, a.W), a.H))
 	case r != nil && len(r.Partitions) > 0:
 		drawRequestGrid(a, f, r, d.election())
 	default:

@@ -28,7 +28,11 @@ func TestEnginePanesOfADeletion(t *testing.T) {
 	o.play("right|~delete=true to 1,2,3|left|~PAST|" + recorded + "|.|~PAUSED")
 	o.play("enter|~NO WAY BACK.*broker 3, 3 partitions:  orders-0  orders-1  orders-2|esc")
 	o.play(strings.Repeat("right|", 5) + "~Writes ─ 10 znodes.*delete /brokers/topics/orders .*delete /config/topics/orders.*delete /admin/delete_topics/orders")
-	o.play("right|~Wrote ─ 10 znodes.*orders is deleted")
+	const paths = " /brokers/topics/orders,.*/config/topics/orders, /admin/delete_topics/orders"
+	o.resize(80, 25) // the scenario takes a row
+	o.play("~The next step deletes" + paths + "|right|~The last step deleted" + paths)
+	o.resize(120, 36)
+	o.play("~Wrote ─ 10 znodes.*orders is deleted")
 }
 
 func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
