@@ -33,7 +33,8 @@ func TestRealHostedLabOutlastsItsServer(t *testing.T) {
 	p.await(testTimeout, "the loss", holding("no connection", "health not known"))
 	p.follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
 	server.Start()
-	p.await(testTimeout, "the return", holding("Nothing is wrong", "controller kstate"))
+	// A broker that connects while the server starts may get no answer and lose its session, so leaders may have moved.
+	p.await(testTimeout, "the return", holding("0 offline  0 under-replicated", "controller kstate"))
 	p.follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"}})
 	server.Stop()
 	p.keys("q")

@@ -70,7 +70,7 @@ func (c *Chroot) Create() error {
 
 // Unreachable returns an error while there is no connection.
 func (c *Chroot) Unreachable() error {
-	if c.conn.State().Phase != zkwatch.Connected {
+	if !isConnected(c.conn) {
 		return fmt.Errorf("ZooKeeper %s does not answer", strings.Join(c.address.Servers, ","))
 	}
 	return nil

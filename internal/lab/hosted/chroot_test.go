@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -138,6 +139,26 @@ func TestCloseWithoutTheServerNamesTheCommand(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	if err := c.Close(); err == nil || !strings.HasSuffix(err.Error(), "zkCli.sh -server "+addr+" deleteall "+c.Address().Chroot) {
+		t.Error(err)
+	}
+}
+
+func TestAWriteOutlastsAReconnection(t *testing.T) {
+	s, addr := outside(t)
+	broken := make(chan struct{})
+	noteBreak := sync.OnceFunc(func() { close(broken) })
+	c, err := Connect(t.Context(), []string{addr}, time.Minute, func(state zkwatch.State) {
+		if state.Phase == zkwatch.Disconnected {
+			noteBreak()
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	s.Cut(c.conn.State().SessionID)
+	<-broken
+	if err := c.Create(); err != nil {
 		t.Error(err)
 	}
 }

@@ -15,10 +15,21 @@ import (
 // MaxPartitions is how many partitions a lab may have on a server that is not its own.
 const MaxPartitions = 2000
 
-// perform returns a result for each operation. Without a connection it does not wait for one.
+// isConnected waits only for a connection that has just broken, as when the client moves to another server.
+func isConnected(conn *zkwatch.Conn) bool {
+	const grace, pause = 3 * time.Second, 10 * time.Millisecond
+	state := conn.State()
+	for state.Phase == zkwatch.Disconnected && time.Since(state.Since) < grace {
+		time.Sleep(pause)
+		state = conn.State()
+	}
+	return state.Phase == zkwatch.Connected
+}
+
+// perform returns a result for each operation. It does not wait for a server that is down.
 func perform(conn *zkwatch.Conn, call *model.Call) []model.OpResult {
 	r := model.Result{Code: model.CodeConnectionLoss}
-	if conn != nil && conn.State().Phase == zkwatch.Connected {
+	if conn != nil && isConnected(conn) {
 		r = conn.Do(call)
 	}
 	if len(r.Ops) != len(call.Ops) {
