@@ -102,7 +102,8 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 			}
 			for _, c := range s.commands {
 				switch c.(type) {
-				case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain, model.PreviewElection, model.PreviewLeaders, model.Rehearse:
+				case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain,
+					model.PreviewElection, model.PreviewLeaders, model.PreviewStep, model.Rehearse:
 				default:
 					if mode == model.ObserveMode {
 						t.Fatalf("an observer gets %#v", c)
