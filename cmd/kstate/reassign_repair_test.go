@@ -23,9 +23,10 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	d.Cut(3)
 	hasReplicas := func(topic, want string) {
 		t.Helper()
-		if have := model.JoinIDs(d.Settled().View.Assignment(model.TP(topic, 0)).Replicas); have != want {
-			t.Fatalf("%s-0 is on %s, want %s", topic, have, want)
-		}
+		d.Await(topic+"-0 is on "+want, func(f *model.Frame) bool { // the latest frame may be older than the command
+			return model.JoinIDs(f.View.Assignment(model.TP(topic, 0)).Replicas) == want
+		})
+		d.Settled()
 	}
 
 	file := filepath.Join(t.TempDir(), "plan.json")
@@ -51,9 +52,10 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	r = c.json(exitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
-	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: no replica is up to copy from, so no election helps") || d.Settled().View.Hosts(3) != 1 {
+	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: no replica is up to copy from, so no election helps") {
 		t.Errorf("%+v", r.Outcome)
 	}
+	d.Await("broker 3 has only lone-0", func(f *model.Frame) bool { return f.View.Hosts(3) == 1 })
 }
 
 func TestTheFlagsOfARepairAreChecked(t *testing.T) {
