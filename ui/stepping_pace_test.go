@@ -30,6 +30,7 @@ func TestStopsDoNotDependOnThePace(t *testing.T) {
 		"blocked deletion": {down + " delete topic orders\n wait idle\n", model.StartBroker{Broker: 3}, "orders is deleted"},
 		"death":            {"", model.KillBroker{Broker: 1}, "✓ its replicas offline"},
 		"start":            {down, model.StartBroker{Broker: 3}, "✓ its replicas online"},
+		"shutdown":         {"", model.ShutDownBroker{Broker: 1}, "✓ its replicas offline"},
 		"election":         {back, model.RunElection{Strategy: model.PreferredStrategy}, "✓ written"},
 		"reassignment":     {"", model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{4, 2, 3}}, "✓ old replicas removed"},
 	} {

@@ -338,7 +338,8 @@ func (l *Lab) assigned() []int32 {
 func (l *Lab) settings(id int32) broker.Settings {
 	own := l.standIns[id]
 	return broker.Settings{Listener: l.listener, Aliases: own.aliases, Rack: own.rack, SessionTimeout: l.SessionTimeout(), AwaitOldRegistration: true,
-		CatchUp: 400 * time.Millisecond, CatchUpJitter: 200 * time.Millisecond, ReplicaLagTime: 2 * time.Second, ControlledShutdownBackoff: time.Second}
+		CatchUp: 400 * time.Millisecond, CatchUpJitter: 200 * time.Millisecond, ReplicaLagTime: 2 * time.Second, ControlledShutdownBackoff: time.Second,
+		ControllerSocketTimeout: shutdownTimeout}
 }
 
 // firstTopics creates the topics that the lab starts with.

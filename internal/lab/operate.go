@@ -17,6 +17,10 @@ import (
 // here: the broker gives up after some attempts.
 const startTimeout = 30 * time.Second
 
+// shutdownTimeout is how long a broker waits for the answer to ControlledShutdown. With Kafka's 30 seconds, it would
+// ask again and then give up while the operator still reads the steps.
+const shutdownTimeout = 10 * time.Minute
+
 // Operate carries out a command and returns a text that says what it did.
 func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 	text, err := l.operate(ctx, c)
