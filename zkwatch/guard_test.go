@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -311,6 +312,30 @@ func TestRefusedCredentials(t *testing.T) {
 	_, err := Dial(ctx, Options{Servers: "bad", Dialer: h.dial, Digest: "u:p", SessionTimeout: time.Second})
 	if err == nil || !strings.Contains(err.Error(), "refuses the digest login") {
 		t.Errorf("error %v", err)
+	}
+}
+
+// The server may answer further requests before it closes the connection. They would be anonymous.
+func TestALinkWithRefusedCredentialsIsNotUsed(t *testing.T) {
+	refuseLogin := func(xid, op int32) []byte {
+		if op == opAuth {
+			return replyFrame(xid, 0, model.CodeAuthFailed, nil)
+		}
+		return nil
+	}
+	var dials atomic.Int32
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		h := &hostile{}
+		if dials.Add(1) == 2 {
+			h.reply = refuseLogin
+		}
+		return h.dial(ctx, network, address)
+	}
+	c := dialTest(t, Options{Servers: "bad", Dialer: dial, Digest: "u:p"})
+	c.session().currentLink().Close()
+	within(t, "the call", func() { wantCodes(t, c.Do(call(get("/a"))), "OK") })
+	if n := dials.Load(); n < 3 {
+		t.Errorf("the call used connection %d; the login of the second was refused", n)
 	}
 }
 

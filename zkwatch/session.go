@@ -333,7 +333,9 @@ func (s *session) preamble(l *link) []step {
 			e.bytes([]byte(digest))
 		}, done: func(a answer) {
 			if !a.lost && a.code != model.CodeOK {
-				s.c.authRefused(fmt.Errorf("ZooKeeper %s refuses the digest login: %s", l.server, a.code))
+				err := fmt.Errorf("ZooKeeper %s refuses the digest login: %s", l.server, a.code)
+				s.c.authRefused(err)
+				l.close(err)
 			}
 		}})
 	}
