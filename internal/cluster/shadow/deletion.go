@@ -115,6 +115,20 @@ func (d *deletion) noteBrokers(tree *znodes.Tree) {
 	}
 }
 
+// waitingFor returns the topics whose requested deletion has not yet started on a broker.
+func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
+	topics := map[string]bool{}
+	for topic, d := range l.topics {
+		for r, state := range d.replicas {
+			started := slices.Index(replicaDeletionPath, state) > 0
+			if d.requested && r.Broker == broker && !started {
+				topics[topic] = true
+			}
+		}
+	}
+	return topics
+}
+
 // noteChange must be called with every change before it is applied to the tree.
 func (l *deletionLedger) noteChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic

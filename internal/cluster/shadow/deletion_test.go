@@ -18,6 +18,21 @@ type slowMirror struct {
 	updates []Update
 }
 
+// newSlowMirror replaces the scene's mirror with one that reads at random between the controller's steps.
+func newSlowMirror(s *scene, r *rand.Rand) *slowMirror {
+	s.late = true
+	m := &slowMirror{s: s}
+	s.store.Watch(m, "/")
+	slowness := 1 << r.IntN(9)
+	s.stopsAt = func() bool {
+		if len(m.unread) > 0 && r.IntN(slowness) == 0 {
+			m.read(r.IntN(len(m.unread)))
+		}
+		return false
+	}
+	return m
+}
+
 func (m *slowMirror) Notify(e server.Event) {
 	m.unread = slices.DeleteFunc(m.unread, func(path string) bool { return path == e.Path })
 	if e.Type == model.NodeDeleted {
@@ -34,11 +49,15 @@ func (m *slowMirror) read(i int) {
 	m.updates = append(m.updates, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat}})
 }
 
-// deliver feeds all updates to the tracker, with random pauses.
-func (m *slowMirror) deliver(r *rand.Rand) {
+func (m *slowMirror) readAll() {
 	for len(m.unread) > 0 {
 		m.read(0)
 	}
+}
+
+// deliver feeds all updates to the tracker, with random pauses.
+func (m *slowMirror) deliver(r *rand.Rand) {
+	m.readAll()
 	pauses := []int64{20, 140, 500, 6_000, 20_000}
 	rarity := 1 + r.IntN(12)
 	for _, u := range m.updates {
@@ -58,16 +77,7 @@ func TestAWatchedDeletionHasAllItsStepsHoweverLateItIsSeen(t *testing.T) {
 			assignment := [][]int32{{1, 2, 3}, {2, 3}, {3}}[:1+r.IntN(3)]
 			s.topic("t", assignment...)
 			s.attach()
-			s.late = true
-			m := &slowMirror{s: s}
-			s.store.Watch(m, "/")
-			slowness := 1 << r.IntN(9)
-			s.stopsAt = func() bool {
-				if len(m.unread) > 0 && r.IntN(slowness) == 0 {
-					m.read(r.IntN(len(m.unread)))
-				}
-				return false
-			}
+			m := newSlowMirror(s, r)
 			blocked := r.IntN(3) == 0
 			if blocked {
 				s.kill(3)

@@ -31,3 +31,29 @@ func (tr *tracker) enqueueLateDeletionRequest(c Update) bool {
 	tr.changes.insert(first, request)
 	return !c.Znode.Missing
 }
+
+// enqueueLateBrokerReturn puts a broker's registration ahead of the end of a deletion that waited for it. The topic
+// may be removed before the mirror has read the registration. It is false if the change has yet to be queued.
+func (tr *tracker) enqueueLateBrokerReturn(c Update) bool {
+	path := c.Znode.Path
+	ref := model.ParsePath(path)
+	if ref.Kind != model.BrokerZnode || c.Znode.Missing {
+		return false
+	}
+	if tr.tree.Find(path) != nil || tr.changes.oldestOf(path) != nil {
+		return false
+	}
+	waiting := tr.deletions.waitingFor(ref.Broker)
+	first := slices.IndexFunc(tr.changes.list, func(p *pendingChange) bool {
+		return !p.taken && waiting[p.ref.Topic] && p.removesPartOf(p.ref.Topic)
+	})
+	if first < 0 {
+		return false
+	}
+	key := tr.changes.list[first].key
+	if c.Znode.Stat.Czxid < key { // its zxid puts it in its place
+		return false
+	}
+	tr.changes.insert(first, &pendingChange{Update: c, ref: ref, key: key, at: tr.clock.now})
+	return true
+}

@@ -1,10 +1,13 @@
 package shadow
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -27,6 +30,53 @@ func TestADeletionThatOutrunsTheMirror(t *testing.T) {
 			}
 			s.paths = []string{request}
 		})
+	}
+}
+
+func TestADeletionThatOutrunsTheReturnOfItsBroker(t *testing.T) {
+	for seed := range uint64(rounds.Of(50, 500)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			s := newScene(t, nil, 1, 2, 3)
+			topics := []string{"a", "b", "c"}
+			for _, topic := range topics {
+				s.topic(topic, [][]int32{{1, 2, 3}, {3, 2}, {3}}[:1+r.IntN(3)]...)
+			}
+			s.attach()
+			s.step("broker 3 dies", func() { s.kill(3) })
+			for _, topic := range topics[:1+r.IntN(3)] {
+				s.step("a deletion is blocked", func() { s.create(model.DeleteTopicPath(topic), nil) })
+			}
+			m := newSlowMirror(s, r)
+			s.step("broker 3 returns", func() {
+				s.start(3)
+				s.run()
+				m.readAll()
+				s.tr.feed(m.updates, s.now)
+			})
+		})
+	}
+}
+
+func TestABrokerThatNoDeletionWaitedForKeepsItsPlace(t *testing.T) {
+	s := newScene(t, nil, 1, 2, 3)
+	s.topic("t", []int32{1, 2})
+	s.topic("other", []int32{1, 3})
+	s.attach()
+	s.step("brokers die", func() {
+		s.kill(2)
+		s.kill(3)
+	})
+	s.step("a deletion is blocked", func() { s.create(model.DeleteTopicPath("t"), nil) })
+	s.step("they return in turn", func() {
+		s.start(2)
+		s.run()
+		s.start(3)
+	})
+	deleted := slices.Index(s.told, "t-0@2 OfflineReplica>ReplicaDeletionStarted")
+	returned := slices.Index(s.told, "other-0@3 OfflineReplica>OnlineReplica")
+	if returned < deleted {
+		t.Errorf("broker 3 came after the deletion, but the tracker told %v", s.told)
 	}
 }
 

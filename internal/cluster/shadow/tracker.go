@@ -103,7 +103,8 @@ func (tr *tracker) feed(list []Update, now int64) {
 			tr.apply(*c)
 		default:
 			tr.stopIfReplicasReordered(c)
-			if !tr.enqueueLateDeletionRequest(*c) { // such a request is seen after its effects, and goes before them
+			// The cause of a deletion may be seen after its effects, and goes before them.
+			if !tr.enqueueLateDeletionRequest(*c) && !tr.enqueueLateBrokerReturn(*c) {
 				tr.enqueue(*c)
 			}
 		}
