@@ -29,38 +29,35 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	log.awaitSaid(testTimeout, "kstate follows the controller")
 	events := runBeside(t, "watch", "--zookeeper", addr)
 	events.await(testTimeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
-	from := d.Frame().History
-	begin := labtest.Records(&model.Frame{History: from})
+	// An observer cannot see a state that is over before it reads, so each action waits for it.
+	compared := labtest.Records(new(d.Frame()))
+	compare := func() {
+		t.Helper()
+		f := d.Settled()
+		want := transitionsAfter(&f, compared)
+		if got := log.transitions(want); len(want) == 0 || !sameSet(got, want) {
+			t.Fatalf("observe printed\n%v\nand the controller did\n%v", got, want)
+		}
+		compared = labtest.Records(&f)
+	}
 	d.Cut(2)
+	compare()
 	d.Do(model.DeleteTopic{Topic: "clicks"})
-	d.Settled()
+	d.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
+		return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 2
+	})
+	events.await(testTimeout, "deletion that waits", func(e observe.Event) bool {
+		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
+	})
+	compare()
 	d.Back(2)
-	f := d.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
-	f = d.Settled()
-	var want []realkafka.Transition
-	for i := range f.History.N {
-		r := f.History.At(i)
-		if r.Position <= begin {
-			continue
-		}
-		switch m := r.Step.(type) {
-		case *model.MovePartition:
-			want = append(want, realkafka.Transition{Kind: "partition", Subject: m.TopicPartition.String(), From: m.From.String(), To: m.To.String()})
-		case *model.MoveReplica:
-			want = append(want, realkafka.Transition{Kind: "replica", Subject: m.Replica.String(), From: m.From.String(), To: m.To.String()})
-		}
-	}
-	if got := log.transitions(want); !sameSet(got, want) {
-		t.Errorf("observe printed\n%v\nand the controller did\n%v", got, want)
-	}
+	d.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
+	compare()
 	for _, line := range log.unmarked() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
 	events.await(testTimeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
-	})
-	events.await(testTimeout, "deletion that waits", func(e observe.Event) bool {
-		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
 	})
 	events.await(testTimeout, "last transition", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "clicks" && e.To == "NonExistentReplica" && e.Evidence == "inferred"
@@ -80,6 +77,28 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 			t.Errorf("line %q: %v", line, err)
 		}
 	}
+}
+
+// transitionsAfter returns the transitions in a frame's history that follow a position.
+func transitionsAfter(f *model.Frame, position uint64) []realkafka.Transition {
+	var list []realkafka.Transition
+	for i := range f.History.N {
+		r := f.History.At(i)
+		if r.Position <= position {
+			continue
+		}
+		switch m := r.Step.(type) {
+		case *model.MovePartition:
+			list = append(list, realkafka.Transition{
+				Kind: "partition", Subject: m.TopicPartition.String(), From: m.From.String(), To: m.To.String(),
+			})
+		case *model.MoveReplica:
+			list = append(list, realkafka.Transition{
+				Kind: "replica", Subject: m.Replica.String(), From: m.From.String(), To: m.To.String(),
+			})
+		}
+	}
+	return list
 }
 
 // refusing accepts one line and then returns errors.
