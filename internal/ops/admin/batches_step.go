@@ -196,8 +196,6 @@ func (r *batchRun) await(path string, last bool) (look, error) {
 	switch gone, err := awaitGone(ctx, r.planner.Source, path); {
 	case err != nil:
 		return look{}, err
-	case !gone && r.a.isCutOff():
-		return look{}, source.Unknown(errCutOff)
 	case !gone:
 		return look{}, fmt.Errorf("%w the request in %s", errUnfinished, path)
 	}
@@ -221,6 +219,9 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 		}
 		select {
 		case <-ctx.Done():
+			if code == model.CodeSessionExpired { // even if there is a new session by now, it has not read the znode
+				return false, source.Unknown(errCutOff)
+			}
 			return false, nil
 		case <-time.After(pollPeriod):
 		}

@@ -140,6 +140,27 @@ func TestALinkThatDiesAfterTheWriteLeavesTheOutcomeUnknown(t *testing.T) {
 	}
 }
 
+// expiringSource fails the reads that follow a step, as if each session ended and was replaced at once.
+type expiringSource struct{ admin.Source }
+
+func (s expiringSource) Do(call *model.Call) model.Result {
+	if call.Purpose == "follow" {
+		return model.Result{Code: model.CodeSessionExpired}
+	}
+	return s.Source.Do(call)
+}
+
+func TestANewSessionIsNoEvidenceThatAStepIsUnfinished(t *testing.T) {
+	a, _ := connectThroughLink(t, startUnbalancedLab(t), linkReturns)
+	a.Planner.Source = expiringSource{a.Planner.Source}
+	op := planOperation(t, a, model.RunElection{Strategy: model.PreferredStrategy})
+	_, err := op.Run(runOptions(t, 100*time.Millisecond, func() {}))
+	_, unknown := errors.AsType[*source.UnknownError](err)
+	if !unknown || !strings.Contains(err.Error(), "the outcome is not known") {
+		t.Errorf("unknown: %t, error: %v", unknown, err)
+	}
+}
+
 func TestALostLaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 	d := startUnbalancedLab(t)
 	a, _ := connectThroughLink(t, d, linkReturns)
