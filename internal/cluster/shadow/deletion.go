@@ -20,6 +20,11 @@ var (
 	partitionDeletionPath = []model.PartitionState{model.OfflinePartition, model.NonExistentPartition}
 )
 
+// deletionHasStarted reports whether a replica has reached ReplicaDeletionStarted, or a later state of its deletion.
+func deletionHasStarted(state model.ReplicaState) bool {
+	return slices.Index(replicaDeletionPath, state) > 0
+}
+
 const missedStep = "kstate has seen only a later stage of the deletion"
 
 // lateRequestMillis is how long a topic that has vanished stays tracked, in case its deletion request is seen late.
@@ -120,8 +125,7 @@ func (l *deletionLedger) waitingFor(broker int32) map[string]bool {
 	topics := map[string]bool{}
 	for topic, d := range l.topics {
 		for r, state := range d.replicas {
-			started := slices.Index(replicaDeletionPath, state) > 0
-			if d.requested && r.Broker == broker && !started {
+			if d.requested && r.Broker == broker && !deletionHasStarted(state) {
 				topics[topic] = true
 			}
 		}
@@ -190,7 +194,7 @@ func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 	explained := d.requested
 	for _, r := range d.assigned(topic) {
 		reached[r] = model.NonExistentReplica
-		started := slices.Index(replicaDeletionPath, d.replicas[r]) > 0
+		started := deletionHasStarted(d.replicas[r])
 		explained = explained && (started || d.brokers[r.Broker]) // the controller waits for a broker that is down
 	}
 	if !explained {
@@ -255,7 +259,7 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 		for _, r := range replicas {
 			states := l.topics[r.Topic].partitions
 			from := cmp.Or(states[r.TopicPartition], model.OnlinePartition)
-			started := slices.Index(replicaDeletionPath, reached[r]) > 0
+			started := deletionHasStarted(reached[r])
 			if started && slices.Index(partitionDeletionPath, from) < stage {
 				infer(&model.MovePartition{TopicPartition: r.TopicPartition, From: from, To: to, Reason: missedStep})
 				states[r.TopicPartition] = to
