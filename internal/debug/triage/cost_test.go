@@ -78,3 +78,23 @@ func BenchmarkAnOutageBesideLnav(b *testing.B) {
 		b.ReportMetric(float64(len(log))/1e6/time.Since(began).Seconds(), "lnav-MB/s")
 	}
 }
+
+// A service manager that restarts a failing broker leaves such a log within days.
+func BenchmarkFailedStarts(b *testing.B) {
+	const fatal = "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup. Prepare to shutdown\njava.net.BindException: Address already in use"
+	for _, starts := range []int{5_000, 50_000} {
+		var log strings.Builder
+		for i := range starts {
+			for n, line := range []string{"INFO starting", "WARN something unheard of", fatal, shuttingDown, hasShutDown} {
+				log.WriteString(once(10*i+n, line))
+			}
+		}
+		b.Run(fmt.Sprint(starts), func(b *testing.B) {
+			for b.Loop() {
+				if summary := summaryOf(log.String()); !strings.Contains(summary, "could not open a listener") {
+					b.Fatal(summary)
+				}
+			}
+		})
+	}
+}

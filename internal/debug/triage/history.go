@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"sort"
 	"strings"
 	"time"
 
@@ -25,6 +26,7 @@ type history struct {
 // broker is the writer of a log.
 type broker struct {
 	kafkalog.Writer
+	runs []*run // in the order of time
 	last *run
 
 	stoppedFetchers map[model.TopicPartition]bool
@@ -73,6 +75,10 @@ type run struct {
 	recovery    recovery
 	tallies     []*tally
 	unexplained unexplained
+
+	// Of the later runs, see judge.findStarts.
+	nextStart     int64
+	longestUptime time.Duration
 }
 
 // recovery is how far a broker is with loading its logs. Kafka: LogManager.loadLogs, LogLoader.recoverLog.
@@ -102,6 +108,7 @@ func (h *history) broker(w kafkalog.Writer) *broker {
 	}
 	b := &broker{Writer: w, stoppedFetchers: map[model.TopicPartition]bool{}, truncations: map[model.TopicPartition]int64{}}
 	b.last = &run{broker: b}
+	b.runs = []*run{b.last}
 	h.brokers[w] = b
 	return b
 }
@@ -139,6 +146,7 @@ func (b *broker) beginRun(at int64) {
 	b.last.next = r
 	b.last.recovery = recovery{}
 	b.last = r
+	b.runs = append(b.runs, r)
 	clear(b.stoppedFetchers)
 	clear(b.truncations)
 }
@@ -175,11 +183,8 @@ func (b *broker) launch(at int64) {
 
 // runAt returns the run to which a line of that time belongs.
 func (b *broker) runAt(at int64) *run {
-	r := b.last
-	for r.previous != nil && at < r.launched {
-		r = r.previous
-	}
-	return r
+	later := b.runs[1:]
+	return b.runs[sort.Search(len(later), func(i int) bool { return later[i].launched > at })]
 }
 
 func (r *run) enter(p phase, at int64) {

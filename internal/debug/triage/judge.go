@@ -174,22 +174,13 @@ func (j *judge) uptime(r *run) time.Duration {
 
 // quietAfter is the longest that a run has gone on without a problem. While a broker is down, its silence proves nothing.
 func (j *judge) quietAfter(t *tally) time.Duration {
-	quiet := max(0, millis(j.servedUntil(t.run)-t.last))
-	for r := t.run.next; r != nil && quiet < time.Hour; r = r.next { // no judgement needs more
-		quiet = max(quiet, j.uptime(r))
-	}
-	return quiet
+	return max(millis(j.servedUntil(t.run)-t.last), t.run.longestUptime)
 }
 
 // startAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
 // controller may have seen that.
 func (j *judge) startAfter(r *run) int64 {
-	for later := r.next; later != nil; later = later.next {
-		if later.started != 0 {
-			return later.started
-		}
-	}
-	return j.seenAgain(r.broker)
+	return cmp.Or(r.nextStart, j.seenAgain(r.broker))
 }
 
 // startText does not invent the time of a start that is missing.
@@ -200,11 +191,16 @@ func (j *judge) startText(b *broker, start int64) string {
 	return "the broker started at " + j.clock(start)
 }
 
-// assumeStarts takes a run whose start is missing for one that has started, once it has gone on for long enough.
-func (j *judge) assumeStarts(b *broker) {
+// findStarts tells each run what the later ones have achieved. A run whose start is missing counts as started, once it
+// has gone on for long enough.
+func (j *judge) findStarts(b *broker) {
 	for r := b.last; r != nil; r = r.previous {
 		if r.startIsMissing && r.started == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launched) > shortRun {
 			r.started = r.launched
+		}
+		if before := r.previous; before != nil {
+			before.nextStart = cmp.Or(r.started, r.nextStart)
+			before.longestUptime = max(j.uptime(r), r.longestUptime)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	})
 	s := &summary{Coverage: c, harmless: j.harmless}
 	for _, b := range brokers {
-		j.assumeStarts(b)
+		j.findStarts(b)
 	}
 	causes := j.findCauses()
 	for _, b := range brokers {
@@ -79,11 +79,7 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 
 // addUnexplained counts a line as earlier once the broker has finished a later start.
 func (s *summary) addUnexplained(j *judge, b *broker) {
-	r := b.last
-	for r.previous != nil {
-		r = r.previous
-	}
-	for ; r != nil; r = r.next {
+	for _, r := range b.runs {
 		switch {
 		case r.unexplained.lines() == 0:
 		case j.startAfter(r) == 0:
