@@ -219,10 +219,11 @@ var controllerProblems = []*problemKind{
 		severity: model.SeverityError, quoted: true,
 	},
 	{
-		logged:   []string{"indicates an active migration, but the ZK state does not"},
-		title:    "a KRaft controller has the metadata log of a migration that was rolled back",
-		cause:    "its log directory was not deleted after the rollback, so it never begins",
-		next:     "stop all KRaft controllers, delete their log directories, and format them again",
+		logged: []string{"indicates an active migration, but the ZK state does not"},
+		title:  "a KRaft controller has the metadata log of a migration that its ZooKeeper does not show",
+		cause:  "its zookeeper.connect names another cluster, /migration was deleted by mistake, or its log was left from before a rollback",
+		next: "compare its zookeeper.connect with that of the brokers, and run kstate migrate status. Only if you have rolled back, and no broker uses the " +
+			"controllers in its controller.quorum.voters: stop these, move their metadata.log.dir aside, format them again, and start them",
 		severity: model.SeverityError,
 	},
 	{ // each time that it resumes a reassignment. Kafka: KafkaController.startNewReplicasForReassignedPartition

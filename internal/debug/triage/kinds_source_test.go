@@ -101,6 +101,7 @@ func TestTheLogsToWhichAStalledMigrationPoints(t *testing.T) {
 	checkSourceCases(t, map[string]sourceCase{
 		"no super user": {"ERROR [ControllerApis nodeId=3] Unexpected error handling request RequestHeader(apiKey=VOTE, apiVersion=1)\n" +
 			"org.apache.kafka.common.errors.AuthorizerNotReadyException", []string{"refused each other's votes", "super.users"}},
-		"old logs": {"ERROR [KRaftMigrationDriver id=3] KRaft controller indicates an active migration, but the ZK state does not.", []string{"format them again"}},
+		"old logs": {"ERROR [KRaftMigrationDriver id=3] KRaft controller indicates an active migration, but the ZK state does not.",
+			[]string{"compare its zookeeper.connect", "Only if you have rolled back", "controller.quorum.voters", "aside", "format them again", "!delete their"}},
 	})
 }
