@@ -154,3 +154,11 @@ func deletedSince(j *judge, t *tally) (bool, string) {
 	}
 	return false, "the log does not show its end"
 }
+
+// askedBriefly takes a refused request for a client's mistake, unless the client keeps asking.
+func askedBriefly(_ *judge, t *tally) (bool, string) {
+	if t.spell.number == 0 && millis(t.last-t.first) < timedOut/2 {
+		return true, "the client was told so"
+	}
+	return false, ""
+}

@@ -134,6 +134,22 @@ var noLiveBroker = &problemKind{
 // ControllerEventManager, ZkReplicaStateMachine, KafkaApis.
 var controllerProblems = []*problemKind{
 	noLiveBroker,
+	{ // Kafka: RPCProducerIdManager.handleTimeout
+		logged:   []string{"Timed out when requesting AllocateProducerIds"},
+		title:    "the controller did not answer {broker}, which asked for producer ids",
+		cause:    "the controller is changing, stuck or overloaded, or cannot be reached; meanwhile new idempotent producers may fail to start",
+		next:     "run kstate why controller --ask-brokers",
+		severity: model.SeverityError, course: passes, every: timedOut, effectOf: stalledBroker,
+	},
+	{ // not for Kafka's own topics, whose names begin with two underscores
+		logged:   []string{"Error processing create topic request*larger than available brokers"},
+		details:  regexp.MustCompile(`(?:name='|for topic )(?P<topic>_?[^_' ][\w.-]*).*factor: (?P<needed>\d+) larger than available brokers: (?P<live>\d+)`),
+		strict:   true,
+		title:    "{topics} could not be created: {needed} brokers were needed, and the number of live ones was {live}",
+		cause:    "brokers are down, or the client asks for too high a replication factor",
+		next:     "start the missing brokers, which kstate audit names; or else lower the replication factor in the client",
+		severity: model.SeverityWarning, every: timedOut, outcome: askedBriefly,
+	},
 	{
 		logged: []string{"Number of alive brokers", "larger than available brokers"},
 		details: regexp.MustCompile(`alive brokers '(?P<live>\d+)'.*?factor '(?P<needed>\d+)|` +
@@ -228,6 +244,10 @@ var controllerProblems = []*problemKind{
 	},
 	{ // each time that it resumes a reassignment. Kafka: KafkaController.startNewReplicasForReassignedPartition
 		logged: []string{"to NewReplica failed*should be in the NonExistentReplica states"},
+		course: routine,
+	},
+	{ // old releases, for each deletion that finds a broker down. Kafka: TopicDeletionManager.startReplicaDeletion
+		logged: []string{"from OfflineReplica to ReplicaDeletionIneligible failed", "from ReplicaDeletionIneligible to ReplicaDeletionIneligible failed"},
 		course: routine,
 	},
 	{

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-const findDiskError = "read the first exception before this in server.log: it tells a broken disk from a full one, and from a limit of the process. " +
+const findDiskError = "read the first exception before this in server.log or its rolled files (kstate replay server.log*): it tells a broken disk from a full one, and from a limit of the process. " +
 	"The directory stays offline until the broker is restarted"
 
 // beforeAnEmptyStart ends a next step after which a broker may start without its logs.
@@ -46,7 +46,7 @@ var diskProblems = []*problemKind{
 		logged: []string{
 			"Stopping serving replicas in dir", "Stopping serving logs in dir", "Stopping cleaning logs in dir", "Stopped serving replicas in dir",
 			"they are in the failed log directory", "offline due to failure on log directory",
-			"is already offline due to a previous IO exception", "potentially offline log directories",
+			"is already offline due to a previous IO exception", "potentially offline log directories", "Unable to describe replica dirs*is offline",
 		},
 		title:    "{broker} took {dir} offline",
 		cause:    "Kafka fails a log directory at the first I/O error in it; the disk need not be broken",

@@ -181,11 +181,19 @@ var startProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"Socket server failed to bind", "BindException"},
-		title:    "{broker} could not open a listener",
-		cause:    "another process has the port, or the address in listeners is not one of this machine",
-		next:     "find the process (ss -ltnp), or correct listeners; an outside address belongs in advertised.listeners",
-		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
+		logged: []string{"Socket server failed to bind", "BindException"},
+		title:  "{broker} could not open a listener",
+		cause:  "another process has the port, or the address in listeners is not one of this machine",
+		next: "find the process (ss -ltnp), or correct listeners; an outside address belongs in advertised.listeners. " +
+			"Then start the broker anew: even if it has logged \"started\", it runs without that listener",
+		severity: model.SeverityError, causes: failedProcess, quoted: true,
+	},
+	{ // Kafka: SslFactory.SslEngineValidator
+		logged:   []string{"A client SSLEngine created with the provided settings"},
+		title:    "the TLS settings of {broker} failed its own test",
+		cause:    "the broker tries a handshake with itself: its truststore does not accept the certificate in its keystore, or that has expired or has no key",
+		next:     "compare the issuers and the dates in its keystore and its truststore (keytool -list -v), correct them, and start the broker",
+		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{
 		logged:   []string{"Configured end points *are already registered by broker"},
@@ -325,7 +333,7 @@ var routineWarnings = []*problemKind{
 			"Attempted to load offsets and group metadata from*but found no log", "Attempted to load transaction metadata from*but found no log",
 			"with buffer larger", "to dead queue for txn partition", "Unloaded transaction metadata",
 			"The coordinator failed to write an epoch fence transition", "Rollback of ongoing transaction*was cancelled due to",
-			"AddPartitionsToTxnRequest failed for node*with a network exception", "Timed out when requesting AllocateProducerIds",
+			"AddPartitionsToTxnRequest failed for node*with a network exception",
 			"Our broker ID is not yet known by the controller", "Our broker currentBlockCount was stale",
 			"caused truncation of conflicting entries", "Error registering AppInfo mbean", "Error unregistering AppInfo mbean",
 			"Unexpected error from*Connection reset by peer", "Unexpected error from*Broken pipe", "Failed to send SSL Close message",

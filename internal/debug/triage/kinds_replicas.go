@@ -74,6 +74,16 @@ var replicaProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, explain: tooFewInSync,
 	},
 	{
+		logged: []string{"Error processing append operation"},
+		details: regexp.MustCompile(`(?:UnknownProducerId|(?:OutOfOrder|Duplicate)Sequence|ProducerFenced|CoordinatorFenced|` +
+			`Invalid(?:ProducerEpoch|TxnState|Record|Timestamp)|RecordValidation|UnsupportedForMessageFormat|UnsupportedCompressionType)Exception`),
+		strict:   true,
+		title:    "{broker} refused writes of a producer to {partitions}",
+		cause:    "the records, or the producer's id, epoch or sequence number, were not acceptable; that shows no fault of leaders or replicas",
+		next:     "read the log of the producer, which gets the same error",
+		severity: model.SeverityWarning, course: passes, every: timedOut, quoted: true,
+	},
+	{
 		logged:   []string{"Exiting because log truncation is not allowed"},
 		title:    "{broker} exited rather than drop records of {partitions} that the leader lacks",
 		cause:    "the leader has lost records, as after a crash or with an empty disk, and unclean leader election is off",

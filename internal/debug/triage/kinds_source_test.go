@@ -105,3 +105,36 @@ func TestTheLogsToWhichAStalledMigrationPoints(t *testing.T) {
 			[]string{"compare its zookeeper.connect", "Only if you have rolled back", "controller.quorum.voters", "aside", "format them again", "!delete their"}},
 	})
 }
+
+func TestALineNamesItsOwnSubject(t *testing.T) {
+	const (
+		appending = "ERROR [ReplicaManager broker=3] Error processing append operation on partition a-1\norg.apache.kafka.common.errors."
+		damaged   = ": PartitionData()\norg.apache.kafka.common.errors.CorruptRecordException: Found record size 0"
+	)
+	checkSourceCases(t, map[string]sourceCase{
+		"behind a topic id": {"ERROR Error processing fetch on partition Qm3VndtnwkB4hv6eoZqG-1:a-7" + damaged, []string{"damaged record in a-7"}},
+		"as long as an id":  {"ERROR Error processing fetch on partition abcdefghijklmnopqrst-1" + damaged, []string{"damaged record in abcdefghijklmnopqrst-1"}},
+		"a producer":        {appending + "OutOfOrderSequenceException: 18", []string{"refused writes of a producer to a-1", "OutOfOrderSequence"}},
+		"not a producer":    {appending + "UnheardOfException: 18", []string{"cannot explain"}},
+		"its own keystore": {"ERROR Fatal error during KafkaServer startup\norg.apache.kafka.common.config.ConfigException: Invalid value " +
+			"javax.net.ssl.SSLHandshakeException: PKIX path building failed for configuration A client SSLEngine created with the provided settings can't connect",
+			[]string{"failed its own test", "!another broker"}},
+	})
+}
+
+func TestAStartWithoutAListenerIsNoRepair(t *testing.T) {
+	log := logOf("INFO starting", "ERROR Unable to start acceptor\norg.apache.kafka.common.KafkaException: Socket server failed to bind to :9092", hasStarted)
+	says(t, "the same run", summaryOf(log+once(600, idleLine)), "To act on:", "could not open a listener")
+	says(t, "the next run", summaryOf(log+once(600, "INFO starting")+once(601, hasStarted)), "nothing to act on")
+}
+
+func TestRequestsThatFailForMinutes(t *testing.T) {
+	for line, want := range map[string]string{
+		"WARN [RPC ProducerId Manager 3]: Timed out when requesting AllocateProducerIds from the controller.": "kstate why controller",
+		"INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='_schemas', numPartitions=1)\n" +
+			"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: 3 larger than available brokers: 2.": "_schemas could not be created",
+	} {
+		says(t, "for minutes", summaryOf(once(0, hasStarted)+during(1, 200, line)), "To act on:", want)
+		says(t, "once", summaryOf(logOf(hasStarted, line)+once(200, idleLine)), "nothing to act on")
+	}
+}

@@ -171,15 +171,6 @@ func (r *Reader) readKnownFailure(text string, _ []string) {
 	}
 }
 
-// creationRefused passes over a client's mistake. It is the cluster's problem if the topic is one of Kafka's own, or if
-// the broker knows no broker at all. Kafka: ZkAdminManager.createTopics.
-func (r *Reader) creationRefused(text string, _ []string) {
-	isInternal := strings.Contains(text, "(name='__") || strings.Contains(text, "for topic __")
-	if isInternal || r.line.Level >= model.Warn || r.meaningOf(text).kind == noLiveBroker {
-		r.readKnownFailure(text, nil)
-	}
-}
-
 // deletionRefused passes over the line without a topic, which every new controller logs if deletion is off.
 // Kafka: TopicDeletionManager.init.
 func (r *Reader) deletionRefused(text string, _ []string) {

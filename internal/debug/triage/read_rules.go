@@ -38,7 +38,7 @@ var rules = logtext.NewRules([]logtext.Rule[*Reader]{
 	rule("Unable to read additional data from server", logtext.Expression(`^`), (*Reader).readFailure),
 	rule("] Failed authentication with ", logtext.Expression(`^`), (*Reader).readKnownFailure),
 	rule("since delete topic is disabled", logtext.Expression(`^`), (*Reader).deletionRefused),
-	rule("Error processing create topic request", logtext.Expression(`^`), (*Reader).creationRefused),
+	rule("Error processing create topic request", logtext.Expression(`^`), (*Reader).readKnownFailure),
 	rule("Skipping reassignment of", logtext.Expression(`^`), (*Reader).readKnownFailure),
 	rule("Stopping serving replicas in dir", logtext.Expression(`^`), (*Reader).readKnownFailure),
 	rule("as the leader reported an error: ", logtext.Expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*Reader).readKnownFailure),

@@ -70,7 +70,7 @@ func TestWhatIsOfThePresent(t *testing.T) {
 		"the same problem a day ago":            {during(10, 15, noACL) + during(90_000, 90_001, noACL), []string{act, "(2 times", "Earlier:", "(6 times"}},
 		"a session that has just expired":       {once(10, expired) + once(12, registers), []string{act, "registered again at 14:00:12"}},
 		"one that expired long ago":             {once(10, expired) + once(12, registers) + stop(9000) + start(9100), []string{clear, "registered again at 14:00:12"}},
-		"an unknown line of an earlier run":     {once(10, "WARN something new") + stop(20) + start(100), []string{"cannot explain 1 line before it", "Earlier:", "something new"}},
+		"an unknown line of an earlier run":     {once(10, "WARN something new") + stop(20) + start(100), []string{"cannot explain 1 line before the last start", "Earlier:", "something new"}},
 		"a kill beside an unknown line":         {once(10, "WARN something new"), []string{"without a shutdown", "it was killed", "Not explained"}},
 		"a recovery outlives the exit":          {once(100, "INFO starting") + once(101, failsEarly) + once(102, "INFO Recovering unflushed segment 0") + once(102, shuttingDown), []string{"stopped by an error", "!wait"}},
 		"a start is missing":                    {stop(10) + once(9000, idleLine), []string{"the log of broker 3 ends at 16:30:00", "!has not started since"}},

@@ -67,6 +67,7 @@ func peerIn(text string) int32 {
 func partitionIn(text string) (model.TopicPartition, bool) {
 	for _, before := range [...]string{"artition ", "artition=", " for ", "runcating ", "truncate ", " of "} {
 		for _, rest, ok := strings.Cut(text, before); ok; _, rest, ok = strings.Cut(rest, before) {
+			rest = withoutTopicID(rest)
 			name := logtext.LeadingPartition(rest)
 			if name != "" && strings.Trim(logtext.Leading(rest[len(name):], logtext.TopicCharacters), ".") == "" {
 				return logtext.Partition(name), true
@@ -74,6 +75,17 @@ func partitionIn(text string) (model.TopicPartition, bool) {
 		}
 	}
 	return model.TopicPartition{}, false
+}
+
+// withoutTopicID skips the id that may stand before a partition since Kafka 3.1. Kafka: TopicIdPartition.toString.
+func withoutTopicID(text string) string {
+	const idLength = 22
+	if len(logtext.Leading(text, logtext.TopicCharacters)) == idLength && strings.HasPrefix(text[idLength:], ":") {
+		if rest := text[idLength+1:]; logtext.LeadingPartition(rest) != "" {
+			return rest
+		}
+	}
+	return text
 }
 
 // dirIn is the log directory that a message names, or empty.

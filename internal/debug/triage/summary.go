@@ -93,6 +93,10 @@ func (s *summary) addUnexplained(j *judge, b *broker) {
 // verdict says "nothing to act on" only if each warning is known to be harmless or over, and no broker has failed.
 func (s *summary) verdict() model.SummaryEntry {
 	isOneLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
+	var ifAlive string
+	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.open }) {
+		ifAlive = ", if no broker has died since"
+	}
 	text := "nothing to act on"
 	switch {
 	case len(s.problems[needsAction]) > 0:
@@ -111,9 +115,9 @@ func (s *summary) verdict() model.SummaryEntry {
 	case s.Damaged:
 		text = "no known problem, but a part could not be read"
 	case s.unexplainedEarlier.lines() > 0:
-		text = "no problem since the last start, but kstate cannot explain " + model.Plural(s.unexplainedEarlier.lines(), "line") + " before it"
-	case slices.ContainsFunc(s.endings, func(e ending) bool { return e.open }):
-		text += ", if no broker has died since"
+		text = "no known problem" + ifAlive + ", but kstate cannot explain " + model.Plural(s.unexplainedEarlier.lines(), "line") + " before the last start"
+	default:
+		text += ifAlive
 	}
 	from := time.UnixMilli(s.From).Format(time.DateTime)
 	return model.SummaryEntry{Text: fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), text)}

@@ -145,7 +145,7 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		"it stays above the last truncation":       logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 30", falls),
 		"a change of the ISR was missed":           logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=3)"),
 		"deletion is off":                          logOf(hasStarted, "INFO [Topic Deletion Manager 3] Removing Set() since delete topic is disabled"),
-		"a client asks for too many replicas":      once(0, hasStarted) + during(0, 100, strings.Replace(noOffsets, "__consumer_offsets", "a", 1)),
+		"a client asks for too many replicas":      once(0, hasStarted) + during(0, 5, strings.Replace(noOffsets, "__consumer_offsets", "a", 1)),
 		"a new replica":                            logOf(hasStarted, overtaken),
 		"a loop has ended":                         loop + once(300, "INFO starting") + once(305, hasStarted) + once(2000, idleLine),
 	} {
