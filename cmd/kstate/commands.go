@@ -51,7 +51,7 @@ func migrateCommand() *cobra.Command {
 func commands() *cobra.Command {
 	root := newGroup("kstate", "A debugger and dashboard for Kafka clusters that use ZooKeeper")
 	root.Long = "Without a command, kstate starts the lab."
-	root.Example = `  kstate replay server.log
+	root.Example = `  kstate replay server.log*
   kstate observe --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka
   kstate why topic orders --zookeeper zk1:2181/kafka`

@@ -138,7 +138,7 @@ func runAsReader(t *testing.T, args []string) {
 	root := commands()
 	if c, _, _ := root.Find(complete(root, args)); c.Flags().Lookup("headless") != nil {
 		mark := "epoch"
-		if strings.HasSuffix(strings.Join(args, " "), ".log") { // a broker's log may name no controller
+		if strings.HasSuffix(strings.Join(args, " "), ".log*") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
 		p := openPane(t, 100, 30, args...)

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -35,7 +37,7 @@ ZooKeeper's data is listed as transactions, unless you give --transitions. Each 
 			exitOK:      "the history is complete, except perhaps for a truncated last record",
 			exitUnknown: "something is damaged, missing or uncertain",
 		}.annotations(),
-		Example: `  kstate replay server.log
+		Example: `  kstate replay server.log*
   kstate replay incident.journal
   kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --at 03:12
   kstate replay broker-*/state-change.log* broker-*/controller.log*
@@ -69,11 +71,23 @@ func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	case inv.has("chroot"):
 		return opt, inv.misuse("--chroot needs --zookeeper-data")
 	case logs == nil:
-		opt.Files = inv.filesNamed(files)
+		opt.Files = inv.filesNamed(expandPatterns(files))
 		return opt, nil
 	}
-	opt.Logs = inv.filesNamed(slices.Concat(logs, files))
+	opt.Logs = inv.filesNamed(expandPatterns(slices.Concat(logs, files)))
 	return opt, nil
+}
+
+// expandPatterns does what a shell would, because the argv of a remedy is run without one.
+func expandPatterns(names []string) (expanded []string) {
+	for _, name := range names {
+		matches, _ := filepath.Glob(name) // a malformed pattern is just a name
+		if _, err := os.Lstat(name); err == nil || matches == nil {
+			matches = []string{name}
+		}
+		expanded = append(expanded, matches...)
+	}
+	return expanded
 }
 
 func runReplay(inv *invocation) error {

@@ -213,7 +213,7 @@ func (h *Hold) describeUnprotected() string {
 	}
 	slices.SortStableFunc(exposed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
 	return fmt.Sprintf("The next controller cannot see a restart of %s, which went down meanwhile. If that has cut off the end of a log, records can be lost in %s. "+
-		"To find out, run kstate replay on the followers' server.log",
+		"To find out, run kstate replay on the followers' server.log*",
 		state.NameBrokers(gone), model.FirstOf(exposed, partitionsListed, ", "))
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"path/filepath"
 	"regexp"
 	"strings"
 
@@ -79,6 +80,7 @@ func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
 
 // readFile reads one file. named is false for one that was found in a directory or an archive.
 func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error {
+	l.seen[filepath.Clean(f.Name)] = true
 	if l.opt.Divert != nil {
 		if taken, err := l.opt.Divert(f); taken || err != nil {
 			return err
@@ -381,11 +383,9 @@ func (r *fileReader) report(named bool) {
 		}
 	case r.lost.count > 0:
 		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
-	case r.kept == 0 && r.ends.doubt() == "":
-		l.skip(r.name, "no warning, and nothing about the controller")
 	}
 	if r.othersWarn && r.ofOthers.count < r.entries {
-		l.skip(r.name, "only the lines of a ZooKeeper server")
+		l.Notes = append(l.Notes, r.name+" was read without the lines that a ZooKeeper server has written into it")
 	}
 	if r.shortTraces {
 		l.Notes = append(l.Notes, r.name+": Filebeat has kept only the first exception of each stack trace, so root causes may be missing")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -60,8 +61,10 @@ type Options struct {
 type Log struct {
 	// Notes say what was skipped or guessed, where that is no reason for doubt.
 	Notes []string
-	// Untimed is the beginning of logs whose lines have no time, without the frames of stack traces. It is not played.
-	Untimed string
+	// NotGiven are files of a rolled log that lie beside one that was read.
+	NotGiven []string
+	// Untimed are the first messages of logs whose lines have no time, each with its exceptions. They are not played.
+	Untimed []string
 	// UntimedWarning is true if one of those lines has the level of a warning or an error.
 	UntimedWarning bool
 
@@ -74,18 +77,23 @@ type Log struct {
 	doubts  []Doubt
 	unread  string
 	skipped map[string][]string // names, by why
+	seen    map[string]bool     // the names of all files
+
+	untimedBytes int
 }
 
 // Read reads all files in the sources.
 func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, error) {
-	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 16<<20)}, skipped: map[string][]string{}}
+	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 16<<20)}, skipped: map[string][]string{}, seen: map[string]bool{}}
 	for _, s := range sources {
+		l.seen[filepath.Clean(s.Name)] = true
 		if err := userfile.Walk(s, func(f *userfile.File) error { return l.readFile(ctx, f, f.Name == s.Name) }); err != nil {
 			l.Close()
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 	}
 	l.sorter.sort()
+	l.findNotGiven(sources)
 	l.joinRotations()
 	l.skipOtherPrograms()
 	l.reportSkipped()
@@ -111,9 +119,17 @@ const keptUntimed = 16 << 10
 
 // noteUntimed takes an entry that has no time.
 func (l *Log) noteUntimed(e *entry) {
-	if l.lines == 0 && len(l.Untimed) < keptUntimed && !isFrame(e.text) {
-		l.Untimed += e.text[:min(len(e.text), keptUntimed)] + "\n"
-		l.UntimedWarning = l.UntimedWarning || e.level >= model.Warn
+	if l.lines > 0 || l.untimedBytes >= keptUntimed || isFrame(e.text) {
+		return
+	}
+	text := e.text[:min(len(e.text), keptUntimed)] + "\n"
+	l.untimedBytes += len(text)
+	l.UntimedWarning = l.UntimedWarning || e.level >= model.Warn
+	thrown := matchException(e.text)
+	if l.Untimed != nil && !e.leveled && thrown != nil && thrown.prefix == "" {
+		l.Untimed[len(l.Untimed)-1] += text
+	} else {
+		l.Untimed = append(l.Untimed, text)
 	}
 }
 

@@ -2,9 +2,13 @@ package kafkalog
 
 import (
 	"cmp"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"kstate/internal/userfile"
 )
 
 // Who has written a line, and how far that broker's log goes.
@@ -100,6 +104,29 @@ var rotation = regexp.MustCompile(`\.log[.-][\w.-]*`)
 
 func logName(file, label string) string {
 	return rotation.ReplaceAllString(strings.TrimSpace(file+" "+label), ".log")
+}
+
+// rolledName is that of a log, or of one of its older files, but not that of a copy such as server.log.bak.
+var rolledName = regexp.MustCompile(`\.log(?:$|[.-]\d)`)
+
+// findNotGiven looks beside the files, because Kafka rolls its logs every hour: a cause is often in the file before.
+func (l *Log) findNotGiven(sources []userfile.Source) {
+	searched := map[string]bool{}
+	for _, s := range sources {
+		dir, name := filepath.Split(s.Name)
+		log := logName(name, "")
+		if _, onDisk := s.Beside(dir); !onDisk || searched[dir+log] || !rolledName.MatchString(name) {
+			continue
+		}
+		searched[dir+log] = true
+		entries, _ := os.ReadDir(filepath.Clean(dir)) // a file may be readable where its directory is not
+		for _, e := range entries {
+			path := filepath.Join(dir, e.Name())
+			if logName(e.Name(), "") == log && rolledName.MatchString(e.Name()) && !l.seen[path] {
+				l.NotGiven = append(l.NotGiven, path)
+			}
+		}
+	}
 }
 
 // kafkasFiles are the logs that a broker writes into one directory, by Kafka's log4j.properties.

@@ -16,7 +16,7 @@ var (
 	droppedFollower = &problemKind{
 		title:    "{peer} dropped out of the ISR of {partitions}",
 		cause:    "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
-		next:     "read the follower's server.log with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
+		next:     "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
 		recurs:   "it drops out again and again",
 		reword:   blameLeader,
 		severity: model.SeverityWarning, course: passes, effectOf: stalledBroker, outcome: inSyncSince,
@@ -124,7 +124,7 @@ var replicaProblems = []*problemKind{
 		logged:   []string{"ReplicaFetcher*KafkaStorageException: Disk error when trying to access", "ReplicaFetcher*KAFKA_STORAGE_ERROR"},
 		title:    "{broker} could not fetch {partitions}: a log directory of {peer} has failed",
 		cause:    "the leader cannot read its log; the controller elects another one if a replica is in sync",
-		next:     "read the leader's server.log with kstate replay",
+		next:     "read the leader's server.log* with kstate replay",
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2,
 	},
 	{
@@ -156,7 +156,7 @@ var replicaProblems = []*problemKind{
 		details:  regexp.MustCompile(`(?:unexpected|request:) (?P<error>[A-Z_]{4,})`),
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
 		cause:    "the controller was changing or could not write the state znode; the leader asks again",
-		next:     "read the controller's controller.log with kstate replay, and run kstate why controller",
+		next:     "read the controller's controller.log* with kstate replay, and run kstate why controller",
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut / 2, quoted: true,
 	},
 	{
@@ -202,7 +202,7 @@ var replicaProblems = []*problemKind{
 		logged:   []string{"Error for partition", "Error getting offset for partition"},
 		title:    "{peer} answered the fetches of {broker} for {partitions} with an error",
 		cause:    "the error that Kafka logged; the follower tries again",
-		next:     "read the leader's server.log with kstate replay",
+		next:     "read the leader's server.log* with kstate replay",
 		severity: model.SeverityWarning, course: passes, every: retried, patience: timedOut, quoted: true,
 	},
 	{
@@ -222,7 +222,7 @@ func blameLeader(p *problem) (cause, next string) {
 		return "", ""
 	}
 	return "they dropped out together, so probably their leader, {broker}, stalled or was cut off",
-		"look at {broker} first: its GC log, its disk and its network. Then read the followers' server.log with kstate replay"
+		"look at {broker} first: its GC log, its disk and its network. Then read the followers' server.log* with kstate replay"
 }
 
 var (

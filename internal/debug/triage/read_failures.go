@@ -207,16 +207,32 @@ func (r *Reader) dropsCommitted(f *Failure) bool {
 	return from > cut && to <= cut
 }
 
-// Explain says what a message means that was copied without its time. It returns "" if kstate does not know it.
-func Explain(logged string) string {
-	kind := kindOf(logged)
-	if kind == nil {
+// Explain says what the most telling of some messages means, which were copied without their times. It returns "" if
+// kstate knows none.
+func Explain(messages []string) string {
+	rank := len(problemKinds)
+	for _, logged := range messages {
+		if kind := kindOf(logged); kind != nil && kind.course != routine {
+			rank = min(rank, slices.Index(problemKinds, kind))
+		}
+	}
+	if rank == len(problemKinds) {
+		if len(messages) > 1 { // one message may be wrapped
+			return Explain([]string{strings.Join(messages, "")})
+		}
+		if len(messages) == 1 && kindOf(messages[0]) != nil {
+			return "Healthy brokers log this too"
+		}
 		return ""
 	}
-	if kind.course == routine {
-		return "Healthy brokers log this too"
+	kind := problemKinds[rank]
+	var s subjects
+	for _, logged := range messages {
+		if kindOf(logged) == kind {
+			s.add(kind.subjectsIn(logged))
+		}
 	}
-	s := kind.subjectsIn(logged)
+	s.sort()
 	text := fmt.Sprintf("Its problem: %s. Cause: %s", s.fill(kind.title), s.fill(kind.cause))
 	if kind.next != "" {
 		text += ". Next: " + s.fill(kind.next)

@@ -28,8 +28,9 @@ func (e Extent) Clock(at int64) string {
 type Coverage struct {
 	Extent
 	Ends         map[kafkalog.Writer]kafkalog.LogEnd
-	StateChanges bool // some line is of state.change.logger
-	Damaged      bool // a part could not be read
+	StateChanges bool     // some line is of state.change.logger
+	Damaged      bool     // a part could not be read
+	NotGiven     []string // see kafkalog.Log
 }
 
 // The headings of a summary.
@@ -176,9 +177,14 @@ func (s *summary) leftovers() (entries []model.SummaryEntry) {
 	if s.harmless > 0 {
 		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(s.harmless, "line") + " that healthy brokers log too."})
 	}
+	if s.NotGiven != nil {
+		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") + ". Kafka has rolled the log, so a cause or its end may be there: " +
+			"give the directory, or a pattern such as server.log*"
+		entries = append(entries, model.SummaryEntry{Text: text})
+	}
 	var lacking []string
 	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != noPhase }) {
-		lacking = append(lacking, "a broker's start or stop (server.log)")
+		lacking = append(lacking, "a broker's start or stop (server.log and its rolled files)")
 	}
 	if !s.StateChanges {
 		lacking = append(lacking, "elections, and the partitions that a broker refuses (state-change.log)")

@@ -67,7 +67,7 @@ func TestTheFirstStepForASymptomNamesItsCausesAndTheirLog(t *testing.T) {
 			t.Errorf("%s: the first step is to %s", name, first.Do)
 		}
 		line := first.CommandLine(" --zookeeper zk")
-		if !strings.HasPrefix(line, "kstate replay ") || !strings.HasSuffix(line, ".log") || r.Tested || r.Command == line {
+		if !strings.HasPrefix(line, "kstate replay ") || !strings.HasSuffix(line, ".log*") || r.Tested || r.Command == line {
 			t.Errorf("%s: %q in %+v", name, line, r)
 		}
 	}

@@ -105,7 +105,8 @@ func (c command) words(to Target) []string {
 func (c command) line(to Target) string {
 	words := c.words(to)
 	for i, word := range words {
-		if !isBlank(word) {
+		isPattern := c.program == kstateProgram && c.args[0] == "replay" // its words are our own, see readLogs
+		if !isBlank(word) && !isPattern {
 			words[i] = strings.ReplaceAll(shellQuote(word), gap, "'"+blankValue+"'")
 		}
 	}

@@ -20,6 +20,9 @@ const (
 	stateChangeLog logFile = "state-change.log"
 )
 
+// pattern also matches the older files, because Kafka rolls its logs every hour.
+func (f logFile) pattern() string { return string(f) + "*" }
+
 // connectionFaults are why one broker's requests fail at another. From outside, all look the same.
 const connectionFaults = "the network connection, TLS, authentication or a missing ClusterAction ACL"
 
@@ -28,7 +31,11 @@ const slowness = "a slow link, disk or broker"
 
 // readLogs is a look at the conclusion that kstate replay draws from a broker's logs.
 func readLogs(words string, files ...logFile) Plan {
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("replay", fileNames(files)), readsLogs: true})
+	var patterns []string
+	for _, file := range files {
+		patterns = append(patterns, file.pattern())
+	}
+	return planOf(action{verb: model.ActionLook, words: words, command: kstate("replay", patterns), readsLogs: true})
 }
 
 // findCause names the possible causes of a symptom, and the logs of a broker that tell which one it is.
