@@ -226,6 +226,8 @@ func (k *logCluster) changeISR(c *isrChange) {
 		k.take(k.p, c.entry)
 		if c.announced != nil {
 			k.triage.NoteISRChange(c.line, c.tp, c.announced.from, c.to, c.announced.behind)
+		} else if known != nil && len(model.Without(known.ISR, c.to)) == 0 { // newer leaders announce no expansion
+			k.triage.NoteISRChange(c.line, c.tp, known.ISR, c.to, nil)
 		}
 	} else {
 		l.ISR = known.ISR // the same change again, perhaps with its version now

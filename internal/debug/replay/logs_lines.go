@@ -100,6 +100,7 @@ func (k *logCluster) read(l *kafkalog.Line) {
 		k.stateChanges = k.stateChanges || a.controller.Status == model.ControllerActive || strings.HasPrefix(a.who, seenByBroker)
 		if a.controller.Status == model.ControllerActive && a.controller.Epoch >= k.controller.Epoch {
 			k.controller = a.controller
+			k.triage.NoteEpoch(l, a.controller.Epoch)
 		}
 	}
 	if reading, taken := k.triage.Read(l, text); taken {
@@ -278,6 +279,7 @@ func (k *logCluster) brokersListed(text string, m []string) {
 func (k *logCluster) elected(text string, m []string) {
 	k.remark(text, nil)
 	k.controller = model.ControllerStatus{Status: model.ControllerActive, ID: logtext.Number(strings.Fields(text)[0]), Epoch: logtext.Number(m[1])}
+	k.triage.NoteElection(k.line, k.controller.Epoch)
 	k.stopTrying(func(l link) bool { return l.controller != k.controller.ID })
 }
 

@@ -11,16 +11,20 @@ import (
 
 // history is what the logs have shown so far. All times in this package are ms since 1970, or 0 if they are not known.
 type history struct {
+	cluster Cluster
 	from    int64 // earlier lines are not counted
+	line    int   // the number of the last one; times are too coarse to order the lines of one request
 	brokers map[kafkalog.Writer]*broker
 
 	tallies  []*tally            // in the order of their first lines
 	latest   map[tallyKey]*tally // the newest tally of each problem
 	harmless int                 // lines that healthy brokers log too
 
-	memberships  map[int32]*membership // by broker id
-	firstListing int64                 // of the live brokers, by a controller
-	gone         map[string]int64      // has the topics that problems name, with the last time at which one did not exist
+	memberships  map[int32]*membership         // by broker id
+	firstListing int64                         // of the live brokers, by a controller
+	gone         map[string]int64              // has the topics that problems name, with the last time at which one did not exist
+	roles        map[model.TopicPartition]role // only of those topics
+	term         controllerTerm
 }
 
 // broker is the writer of a log.
@@ -29,8 +33,9 @@ type broker struct {
 	runs []*run // in the order of time
 	last *run
 
-	stoppedFetchers map[model.TopicPartition]bool
-	truncations     map[model.TopicPartition]int64 // the offset, since the controller's last request for the partition
+	awaiting    map[endLine]map[*tally]bool
+	resets      map[model.TopicPartition]int   // the last line by which the controller has set up or removed the replica
+	truncations map[model.TopicPartition]int64 // the offset, since the controller's last request for the partition
 }
 
 // membership is what the logs of other brokers show of one.
@@ -68,9 +73,10 @@ type run struct {
 	started        int64 // when the broker became ready
 	left           int64 // when it began to stop, or failed
 	lastLine       int64
-	halted         bool // it has failed, and its process has ended at once
-	startIsMissing bool // see noteAlive
-	forced         bool // it stops without having handed over all leaders
+	resigned       int64 // when it last stopped being the controller
+	halted         bool  // it has failed, and its process has ended at once
+	startIsMissing bool  // see noteAlive
+	forced         bool  // it stops without having handed over all leaders
 
 	recovery    recovery
 	tallies     []*tally
@@ -94,9 +100,9 @@ type loadProgress struct{ done, total int }
 // mostNames bounds the brokers, directories and clients that are remembered. No real log has as many.
 const mostNames = 1000
 
-func newHistory(from int64) *history {
-	return &history{from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
-		memberships: map[int32]*membership{}, gone: map[string]int64{}}
+func newHistory(cluster Cluster, from int64) *history {
+	return &history{cluster: cluster, from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
+		memberships: map[int32]*membership{}, gone: map[string]int64{}, roles: map[model.TopicPartition]role{}}
 }
 
 func (h *history) broker(w kafkalog.Writer) *broker {
@@ -106,7 +112,8 @@ func (h *history) broker(w kafkalog.Writer) *broker {
 	if w.Broker != unknown && len(h.brokers) >= mostNames {
 		return h.broker(kafkalog.Writer{Broker: unknown})
 	}
-	b := &broker{Writer: w, stoppedFetchers: map[model.TopicPartition]bool{}, truncations: map[model.TopicPartition]int64{}}
+	b := &broker{Writer: w, awaiting: map[endLine]map[*tally]bool{}, resets: map[model.TopicPartition]int{},
+		truncations: map[model.TopicPartition]int64{}}
 	b.last = &run{broker: b}
 	b.runs = []*run{b.last}
 	h.brokers[w] = b
@@ -124,8 +131,13 @@ func (h *history) membership(id int32) *membership {
 	return m
 }
 
+func (h *history) watches(topic string) bool {
+	_, named := h.gone[topic]
+	return named
+}
+
 func (h *history) watchTopic(topic string) {
-	if _, named := h.gone[topic]; !named {
+	if !h.watches(topic) {
 		h.gone[topic] = 0
 	}
 }
@@ -147,7 +159,6 @@ func (b *broker) beginRun(at int64) {
 	b.last.recovery = recovery{}
 	b.last = r
 	b.runs = append(b.runs, r)
-	clear(b.stoppedFetchers)
 	clear(b.truncations)
 }
 

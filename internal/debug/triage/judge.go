@@ -11,9 +11,8 @@ import (
 // judge decides which problems are of the present, once all lines are read.
 type judge struct {
 	*history
-	cluster Cluster
-	extent  Extent
-	ends    map[kafkalog.Writer]kafkalog.LogEnd
+	extent Extent
+	ends   map[kafkalog.Writer]kafkalog.LogEnd
 
 	effects  map[*tally][]*tally   // by their cause; see findCauses
 	endedBy  map[*run]*problemKind // the cause of a failure or a kill
@@ -25,7 +24,7 @@ type status uint8
 
 const (
 	needsAction status = iota
-	mayPass            // it usually ends by itself, and the log ends too early to show that
+	mayPass            // the log ends too early to show its end, or another log would
 	earlier
 )
 
@@ -40,6 +39,9 @@ func (j *judge) status(t *tally) (status, string) {
 	ended, evidence := j.hasEnded(t)
 	if ended {
 		return earlier, evidence
+	}
+	if t.kind.endsInControllerLog() && t.broker.last.left == 0 && !j.followsController(t.run, t.last) {
+		return mayPass, inAnotherLog
 	}
 	if t.kind.course == passes && !j.isFatal(t) {
 		return j.statusOfTransient(t, evidence)
@@ -59,8 +61,11 @@ const (
 
 // recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
 func (j *judge) recurrence(t *tally) string {
+	if t.next != nil {
+		return j.recurrence(t.next)
+	}
 	quiet := j.quietAfter(t)
-	isFlapping := t.kind.recurs != "" && t.lines >= flaps*max(1, len(t.partitions))
+	isFlapping := t.kind.recurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.retired))
 	switch {
 	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
 		return "run after run has ended by it"
@@ -79,8 +84,13 @@ const firstRequests = 30 * time.Second
 // or, for the broker's own problem, its next start.
 func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	kind := t.kind
-	if kind.outcome != nil {
+	switch {
+	case len(t.retired) > 0 && len(t.partitions) == 0:
+		return true, string(kind.untilEach)
+	case kind.outcome != nil:
 		ended, evidence = kind.outcome(j, t)
+	default:
+		ended, evidence = endedByLine(j, t)
 	}
 	quiet := j.quietAfter(t)
 	start := j.startAfter(t.run)
@@ -88,6 +98,8 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	switch {
 	case ended:
 		return true, evidence
+	case t.next != nil:
+		return true, "it then paused for " + roughly(millis(t.next.first-t.last))
 	case endsWithRun && start != 0 && (!kind.eachStart || quiet >= firstRequests):
 		return true, j.startText(t.broker, start)
 	case kind.every > 0 && quiet > max(t.every(), 2*t.spell.longestGap):
@@ -102,7 +114,7 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 	timeout := cmp.Or(kind.patience, usualPatience)
 	if kind.every == 0 {
 		quiet := j.quietAfter(t)
-		wouldShowEnd := t.run.next == nil && t.run.left == 0
+		wouldShowEnd := t.run.next == nil && t.run.left == 0 && !t.mayHaveNewLeaders()
 		switch {
 		case kind.outcome == nil:
 			return earlier, "it ends by itself"

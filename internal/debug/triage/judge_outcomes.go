@@ -10,6 +10,14 @@ import (
 // outcome looks for what later lines show of a problem. The text is empty if they show nothing.
 type outcome func(j *judge, t *tally) (over bool, text string)
 
+// endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.
+func endedByLine(j *judge, t *tally) (bool, string) {
+	if t.ended == 0 || t.spell.relapses >= manySpells {
+		return false, ""
+	}
+	return true, string(t.kind.until) + " at " + j.clock(t.ended)
+}
+
 // startedSince is for a problem of a start, which that same start may still overcome.
 func startedSince(j *judge, t *tally) (bool, string) {
 	start := t.run.started
@@ -36,7 +44,7 @@ func recoveredSince(j *judge, t *tally) (bool, string) {
 
 func reconnectedSince(j *judge, t *tally) (bool, string) {
 	if t.ended != 0 {
-		return true, "the broker was connected again at " + j.clock(t.ended)
+		return true, string(zooKeeperConnected) + " at " + j.clock(t.ended)
 	}
 	if started, text := startedSince(j, t); started {
 		return true, text
@@ -48,7 +56,7 @@ func reconnectedSince(j *judge, t *tally) (bool, string) {
 func registeredSince(j *judge, t *tally) (bool, string) {
 	started, text := startedSince(j, t)
 	if t.ended != 0 {
-		return started || j.quietAfter(t) >= usualPatience, "the broker registered again at " + j.clock(t.ended)
+		return started || j.quietAfter(t) >= usualPatience, string(brokerRegistered) + " at " + j.clock(t.ended)
 	}
 	if started {
 		return true, text
@@ -60,10 +68,17 @@ func registeredSince(j *judge, t *tally) (bool, string) {
 // each retry. Nor does it trust one after a request got no answer, as the next may get none either.
 // Kafka: RequestSendThread.brokerReady.
 func reachedSince(j *judge, t *tally) (bool, string) {
-	if t.ended != 0 && !t.spell.relapsed && !t.endsUnanswered {
-		return true, "the controller connected at " + j.clock(t.ended)
+	if t.ended != 0 && t.spell.relapses == 0 && !t.endsUnanswered {
+		return endedByLine(j, t)
 	}
 	return peerStartedSince(j, t)
+}
+
+func fetchedSince(j *judge, t *tally) (bool, string) {
+	if started, text := peerStartedSince(j, t); started {
+		return true, text
+	}
+	return endedByLine(j, t)
 }
 
 // peerStartedSince looks into the log of the broker that could not be reached, if that was given.
@@ -78,35 +93,14 @@ func peerStartedSince(j *judge, t *tally) (bool, string) {
 	return false, ""
 }
 
-// remaining are the partitions of a problem for which it has not ended, and which still exist.
-func (j *judge) remaining(t *tally, ended func(model.TopicPartition) bool) []model.TopicPartition {
-	var left []model.TopicPartition
-	for tp := range t.partitions {
-		if j.gone[tp.Topic] < t.last && !ended(tp) {
-			left = append(left, tp)
-		}
-	}
-	slices.SortFunc(left, model.TopicPartition.Compare)
-	return left
-}
-
+// ledSince and the next outcomes are for the partitions that remain, see history.retire.
 func ledSince(j *judge, t *tally) (bool, string) {
-	left := j.remaining(t, func(tp model.TopicPartition) bool {
-		l := j.cluster.LoggedLeadership(tp)
-		return l != nil && l.Leader >= 0 && l.LeaderEpoch > t.partitions[tp]
-	})
-	if len(left) == 0 && len(t.partitions) > 0 {
-		return true, "a leader was elected later, or the topic is gone"
-	}
 	var hosts []int32
-	for _, tp := range left {
+	for tp := range t.partitions {
 		hosts = append(hosts, model.Without(j.cluster.Assignment(tp).Replicas, hosts)...)
 	}
 	slices.Sort(hosts)
 	text := "the log shows no new leader"
-	if len(left) < len(t.partitions) {
-		text += " for " + model.FirstOf(left, namesShown, ", ")
-	}
 	if len(hosts) > 0 {
 		text += ", and replicas on " + brokersText(hosts, "")
 	}
@@ -123,13 +117,6 @@ func followedSince(j *judge, t *tally) (bool, string) {
 
 // inSyncSince also accepts another ISR once the leader has restarted: its log has only the partitions that it leads.
 func inSyncSince(j *judge, t *tally) (bool, string) {
-	left := j.remaining(t, func(tp model.TopicPartition) bool {
-		l := j.cluster.LoggedLeadership(tp)
-		return l != nil && slices.Contains(l.ISR, t.peer)
-	})
-	if len(left) == 0 {
-		return true, "it is in sync again"
-	}
 	if m := j.memberships[t.peer]; m != nil && t.run.next != nil && m.joined > t.run.next.launched {
 		return true, "it has joined other ISRs since"
 	}
@@ -140,12 +127,22 @@ func inSyncSince(j *judge, t *tally) (bool, string) {
 	return false, notBack
 }
 
-func toldSince(j *judge, t *tally) (bool, string) {
-	left := j.remaining(t, func(tp model.TopicPartition) bool { return !t.broker.stoppedFetchers[tp] })
-	if len(left) == 0 || t.run.next != nil || t.run.phase >= stopped {
-		return true, "the controller has set up these replicas anew, or the broker has stopped"
+// mayHaveNewLeaders reports whether the controller has sent a new state for each partition. The return of a follower
+// is only in the log of the leader.
+func (t *tally) mayHaveNewLeaders() bool {
+	for tp, m := range t.partitions {
+		if t.broker.resets[tp] < m.line {
+			return false
+		}
 	}
-	return false, "the log shows no new state for " + model.FirstOf(left, namesShown, ", ")
+	return len(t.partitions) > 0
+}
+
+func toldSince(_ *judge, t *tally) (bool, string) {
+	if t.run.next != nil || t.run.phase >= stopped {
+		return true, "the broker has stopped"
+	}
+	return false, "the log shows no new state from the controller"
 }
 
 func deletedSince(j *judge, t *tally) (bool, string) {

@@ -31,7 +31,9 @@ type problemKind struct {
 	course       course
 	every        time.Duration // Kafka logs it again within this time while it lasts; 0 if it logs it once
 	patience     time.Duration // how long it may take to pass; 0 for usualPatience
-	outcome      outcome       // may be nil
+	until        endLine       // may be empty
+	untilEach    partitionEnd  // may be empty
+	outcome      outcome       // for what these two cannot say; may be nil
 
 	causes   effect // problems that are its effects, if they begin at the same time
 	effectOf effect
@@ -88,6 +90,11 @@ func (kind *problemKind) longestPause() time.Duration {
 		return time.Hour
 	}
 	return 15 * time.Minute
+}
+
+// endsInControllerLog reports whether it takes the log of the present controller to see the end.
+func (kind *problemKind) endsInControllerLog() bool {
+	return kind.untilEach == leaderElected || kind.until == controllerElected || kind.until == moveAccepted
 }
 
 // means is an explain that only names the partition.

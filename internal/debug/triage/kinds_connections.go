@@ -13,6 +13,7 @@ var (
 		cause:    "the broker stalled, as in a garbage collection, or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
 		severity: model.SeverityWarning, course: passes, causes: stalledBroker, effectOf: failedSession, outcome: reconnectedSince,
+		until: zooKeeperConnected,
 	}
 	expiredSession = &problemKind{
 		title: "the ZooKeeper session of {broker} expired",
@@ -20,7 +21,7 @@ var (
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
 		recurs:   "it expires again and again",
-		severity: model.SeverityError, causes: failedSession | stalledBroker, outcome: registeredSince,
+		severity: model.SeverityError, causes: failedSession | stalledBroker, outcome: registeredSince, until: brokerRegistered,
 	}
 )
 
@@ -73,6 +74,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
 		next:     "check zookeeper.connect, and ask each server from the broker's machine (echo srvr | nc HOST 2181)",
 		severity: model.SeverityWarning, course: passes, every: 2 * retried, patience: timedOut / 2, effectOf: failedSession, quoted: true,
+		until: zooKeeperConnected,
 	},
 	{
 		logged:   []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
@@ -198,7 +200,7 @@ var securityProblems = []*problemKind{
 		title:    "{peer} refused the controller's requests: {broker} lacked the ClusterAction ACL",
 		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
 		next:     grantClusterAction + "; then kstate controller move has all state sent again",
-		severity: model.SeverityError,
+		severity: model.SeverityError, until: controllerElected,
 	},
 	{
 		logged: []string{
@@ -211,7 +213,7 @@ var securityProblems = []*problemKind{
 		title:    "{broker} refused a request of another broker that lacks the ClusterAction ACL",
 		cause:    "the sender's principal is not in super.users, and has no ClusterAction on the cluster; kafka-authorizer.log names it",
 		next:     grantClusterAction + "; if the sender was the controller, kstate controller move has all state sent again",
-		severity: model.SeverityError,
+		severity: model.SeverityError, until: requestAccepted,
 	},
 }
 
@@ -231,8 +233,8 @@ var failedFetch = &problemKind{
 	title:    "{broker} could not fetch from {peer}",
 	cause:    "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; it also ends when another broker leads",
 	next:     checkPeer,
-	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection | stalledBroker, outcome: peerStartedSince,
-	reword: byConnection,
+	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection | stalledBroker,
+	until: fetcherStopped, outcome: fetchedSince, reword: byConnection,
 }
 
 var unreachedBroker = &problemKind{
@@ -240,8 +242,8 @@ var unreachedBroker = &problemKind{
 	title:    "the controller could not reach {peer}",
 	cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
 	next:     checkPeer,
-	severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection | stalledBroker, outcome: reachedSince,
-	reword: byConnection,
+	severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection | stalledBroker,
+	until: peerReached, outcome: reachedSince, reword: byConnection,
 }
 
 // connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
@@ -272,7 +274,7 @@ var connectionProblems = []*problemKind{
 		title:    "{broker} found a broker without the listener that it needs",
 		cause:    "the brokers do not all advertise the same listener names",
 		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",
-		severity: model.SeverityError, quoted: true,
+		severity: model.SeverityError, quoted: true, until: controllerElected,
 	},
 	unreachedBroker,
 	failedFetch,

@@ -47,7 +47,7 @@ var offlinePartition = &problemKind{
 	title:    "{partitions} went offline, and the controller could not elect a leader",
 	cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, or came back with another id",
 	next:     "start those brokers with their data and their ids; kstate audit names them, and finds a changed id",
-	severity: model.SeverityError, outcome: ledSince,
+	severity: model.SeverityError, untilEach: leaderElected, outcome: ledSince,
 	explain: means("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 }
 
@@ -78,7 +78,7 @@ var electionProblems = []*problemKind{
 		title:    "no other replica could take over {partitions} from a broker that was shutting down",
 		cause:    "that broker had the only in-sync replica, so the partition is offline while it is down",
 		next:     "start that broker again; before the next stop, ask kstate check --if-down",
-		severity: model.SeverityWarning, outcome: ledSince,
+		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince,
 		explain: means("the leader of %s is shutting down, and no other in-sync replica can take over"),
 	},
 	{
@@ -86,7 +86,7 @@ var electionProblems = []*problemKind{
 		title:    "the reassignment of {partitions} found no leader",
 		cause:    "no target replica is up and in sync",
 		next:     "start the target brokers; kstate why partition {partition} says what the move waits for",
-		severity: model.SeverityWarning, outcome: ledSince,
+		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince,
 		explain: means("the reassignment of %s found no leader: no target replica is up and in sync"),
 	},
 	offlinePartition,
@@ -95,7 +95,7 @@ var electionProblems = []*problemKind{
 		title:    "the controller could not give the new {partitions} a leader",
 		cause:    "none of the assigned brokers is up, or a state znode was left by an earlier topic with this name",
 		next:     "start one of these brokers; kstate why partition {partition} names the cause",
-		severity: model.SeverityError, outcome: ledSince,
+		severity: model.SeverityError, untilEach: leaderElected, outcome: ledSince,
 		explain: means("%s is new, and the controller could not give it a leader"),
 	},
 	{
@@ -110,7 +110,7 @@ var electionProblems = []*problemKind{
 		title:    "an election for {partitions} that was asked for failed",
 		cause:    "no replica could be elected",
 		next:     "kstate why partition {partition} says which replica may lead",
-		severity: model.SeverityWarning, outcome: ledSince, quoted: true,
+		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince, quoted: true,
 	},
 }
 
@@ -127,7 +127,7 @@ var noLiveBroker = &problemKind{
 	title:    "{broker} knew of no live broker, not even itself",
 	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
 	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers tells which",
-	severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2,
+	severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut / 2, until: requestAccepted,
 }
 
 // controllerProblems are its other failures, and what brokers lack without it. Kafka: KafkaController,
@@ -172,7 +172,7 @@ var controllerProblems = []*problemKind{
 		title:    "{broker} could not read /controller",
 		cause:    "the znode is not the JSON that a controller writes, as after an edit by hand",
 		next:     "kstate why controller says whether the cluster has one",
-		severity: model.SeverityError,
+		severity: model.SeverityError, until: controllerElected,
 	},
 	{
 		logged:   []string{"stale broker epoch", "STALE_BROKER_EPOCH", "StaleBrokerEpochException", "AllocateProducerIds due to unknown broker"},
@@ -186,7 +186,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller ignored a broker's registration",
 		cause:    "that broker's release lacks a feature that the cluster has finalized",
 		next:     "run the same release on it as on the others",
-		severity: model.SeverityError, quoted: true,
+		severity: model.SeverityError, quoted: true, until: controllerElected,
 	},
 	{
 		logged:   []string{"since delete topic is disabled"},
@@ -201,7 +201,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller could not read a request in /admin",
 		cause:    "a tool has written invalid JSON; while that znode exists, it blocks the next request",
 		next:     "run kstate audit, which names the znode and how to remove it",
-		severity: model.SeverityWarning,
+		severity: model.SeverityWarning, until: moveAccepted,
 	},
 	{
 		logged: []string{
@@ -217,7 +217,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller refused or gave up a reassignment",
 		cause:    "the error that Kafka logged, such as a target broker that is down",
 		next:     "kstate reassign --list shows what is left of it; correct the plan, and submit it again",
-		severity: model.SeverityWarning, quoted: true,
+		severity: model.SeverityWarning, quoted: true, until: moveAccepted,
 	},
 	{
 		logged: []string{"Forcing the controller to resign", "Haven't been able to send", "broker state change requests batch is not empty",
@@ -225,14 +225,14 @@ var controllerProblems = []*problemKind{
 		title:    "the controller could not send its decisions to the brokers",
 		cause:    "an error left a batch of requests half sent; newer releases then resign, and older ones may stay stuck",
 		next:     "run kstate audit --ask-brokers, which finds brokers with outdated state",
-		severity: model.SeverityError, quoted: true,
+		severity: model.SeverityError, quoted: true, until: controllerElected,
 	},
 	{
 		logged:   []string{"Received error *in LeaderAndIsr response", "Received error *in UpdateMetadata response"},
 		title:    "{peer} refused a request of the controller",
 		cause:    "the error that Kafka logged; the controller does not send the request again",
 		next:     "read that broker's server.log and state-change.log; kstate audit --ask-brokers shows what it has missed",
-		severity: model.SeverityError, quoted: true,
+		severity: model.SeverityError, quoted: true, until: controllerElected,
 	},
 	{
 		logged: []string{"indicates an active migration, but the ZK state does not"},
@@ -255,7 +255,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller could not change the state of {partitions}",
 		cause:    "its memory or the state znode was not as it expected, as when a topic is deleted while a broker stops, or znodes were edited by hand",
 		next:     "kstate why partition {partition} shows whether anything is left of it",
-		severity: model.SeverityWarning, quoted: true,
+		severity: model.SeverityWarning, quoted: true, until: controllerElected,
 	},
 	{
 		logged: []string{"Error processing event", "Uncaught error processing event", "Error while moving some",
@@ -263,6 +263,6 @@ var controllerProblems = []*problemKind{
 		title:    "the controller failed in the middle of an event",
 		cause:    "the exception that Kafka logged; the rest of that event is not done, and is not tried again",
 		next:     "run kstate audit --ask-brokers, which finds work that was left undone, and a znode that cannot be read",
-		severity: model.SeverityError, quoted: true,
+		severity: model.SeverityError, quoted: true, until: controllerElected,
 	},
 }

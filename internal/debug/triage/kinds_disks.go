@@ -83,7 +83,7 @@ var diskProblems = []*problemKind{
 		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
 		title:    "{broker} could not delete a log",
 		cause:    "the exception that Kafka logged; the files keep their space",
-		next:     "check the owner of the directory that it names, and the volume",
+		next:     "check the owner of the directory that it names, and the volume; the broker tries again at its next start",
 		severity: model.SeverityWarning, effectOf: failedStorage, quoted: true,
 	},
 	{
@@ -106,6 +106,6 @@ var diskProblems = []*problemKind{
 		title:    "{broker} could not move {partitions} to another log directory",
 		cause:    "the exception that Kafka logged; the replica stays where it is",
 		next:     "check the target directory, and ask for the move again",
-		severity: model.SeverityWarning, quoted: true,
+		severity: model.SeverityWarning, quoted: true, untilEach: replicaReset,
 	},
 }

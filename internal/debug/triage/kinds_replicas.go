@@ -19,13 +19,14 @@ var (
 		next:     "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
 		recurs:   "it drops out again and again",
 		reword:   blameLeader,
-		severity: model.SeverityWarning, course: passes, effectOf: stalledBroker, outcome: inSyncSince,
+		severity: model.SeverityWarning, course: passes, effectOf: stalledBroker, untilEach: followerInSync, outcome: inSyncSince,
 	}
 	staleZnodeVersion = &problemKind{
 		title:    "{broker} could not write the ISR of {partitions}",
 		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
 		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move has it sent again",
 		severity: model.SeverityError, course: passes, every: timedOut, patience: timedOut, effectOf: failedSession,
+		untilEach: replicaReset,
 	}
 )
 
@@ -35,7 +36,8 @@ var stoppedFollower = &problemKind{
 	title:    "{broker} stopped fetching {partitions}",
 	cause:    "the leader has a newer epoch, or the fetcher met an error; it goes on when the controller sends the partition's next state",
 	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers says whether the replica is still behind",
-	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage | stalledBroker, outcome: toldSince,
+	severity: model.SeverityWarning, course: passes, effectOf: failedReplica | failedStorage | stalledBroker,
+	untilEach: replicaReset, outcome: toldSince,
 	explain: means("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
 }
 
@@ -57,6 +59,7 @@ var replicaProblems = []*problemKind{
 		cause:    "the topic id in ZooKeeper has changed, as when an old tool rewrites the znode, or the log is that of an earlier topic with this name",
 		next:     compareTopicIDs,
 		severity: model.SeverityError, eachStart: true, refusal: "its log has another topic ID, as from an earlier topic with this name",
+		untilEach: replicaReset,
 	},
 	{
 		logged: []string{"INCONSISTENT_TOPIC_ID", "UNKNOWN_TOPIC_ID", "InconsistentTopicIdException", "UnknownTopicIdException", "FetchSessionTopicIdException"},
@@ -68,10 +71,11 @@ var replicaProblems = []*problemKind{
 	},
 	{
 		logged:   []string{"NotEnoughReplicas"},
+		details:  regexp.MustCompile(`(?:required minimum \[|min.isr requirement of )(?P<needed>\d+)`),
 		title:    "{partitions} refused writes with acks=all: too few replicas were in sync",
 		cause:    "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
 		next:     "kstate why partition {partition} names the missing replicas, and what brings them back",
-		severity: model.SeverityError, every: timedOut, explain: tooFewInSync,
+		severity: model.SeverityError, every: timedOut, explain: tooFewInSync, untilEach: enoughInSync,
 	},
 	{
 		logged: []string{"Error processing append operation"},
@@ -142,13 +146,14 @@ var replicaProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; the controller does not send the request again",
 		next:     "kstate audit --ask-brokers finds the partitions that this broker does not serve",
 		severity: model.SeverityError, quoted: true, refusal: "it could not apply the controller's request",
+		untilEach: replicaReset,
 	},
 	{
 		logged:   []string{"cannot become follower since the new leader"},
 		title:    "{broker} could not follow {partitions}",
 		cause:    "the broker knew no live leader: the partition is offline, or the leader has just stopped",
 		next:     "kstate why partition {partition} says whether it has a leader now",
-		severity: model.SeverityWarning, course: passes, outcome: followedSince,
+		severity: model.SeverityWarning, course: passes, untilEach: leaderFollowed, outcome: followedSince,
 		explain: means("the broker cannot follow %s: it knows no live leader"),
 	},
 	{
@@ -197,6 +202,7 @@ var replicaProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; if it is about offsets, this log no longer fits the leader's",
 		next:     "kstate why partition {partition} --ask-brokers says whether the replica is still behind, and how to have it copied anew",
 		severity: model.SeverityError, causes: failedReplica, quoted: true,
+		untilEach: replicaReset,
 	},
 	{
 		logged:   []string{"Error for partition", "Error getting offset for partition"},

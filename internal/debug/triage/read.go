@@ -22,7 +22,6 @@ const unknown = -1
 // Reader takes the lines of brokers in the order of time.
 type Reader struct {
 	history *history
-	cluster Cluster
 
 	line    *kafkalog.Line // that is being read
 	broker  *broker        // who has written it
@@ -44,7 +43,7 @@ type Reading struct {
 
 // NewReader returns a reader that counts no problem before from, in ms since 1970.
 func NewReader(cluster Cluster, from int64) *Reader {
-	return &Reader{history: newHistory(from), cluster: cluster, meanings: map[message]*meaning{}, cutOff: map[string]bool{}}
+	return &Reader{history: newHistory(cluster, from), meanings: map[message]*meaning{}, cutOff: map[string]bool{}}
 }
 
 // Matters reports whether Read may do anything with a line.
@@ -56,6 +55,7 @@ func Matters(level model.Level, text string) bool {
 // the line is about a broker's start, stop, session or failure.
 func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken bool) {
 	r.line = l
+	r.history.line++
 	r.broker = r.history.broker(l.Writer())
 	r.reading = Reading{}
 	rule, m := rules.Match(text)
@@ -85,10 +85,10 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 	}
 	for _, tp := range s.partitions {
 		r.history.watchTopic(tp.Topic)
-		t.partitions[tp] = unknown
-		if known := r.cluster.LoggedLeadership(tp); known != nil {
-			t.partitions[tp] = known.LeaderEpoch
-		}
+		r.history.retire(t, tp)
+		before := t.partitions[tp]
+		t.partitions[tp] = mention{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.line,
+			known: r.history.cluster.LoggedLeadership(tp), needed: s.needed}
 	}
 	return t
 }
@@ -114,13 +114,14 @@ func (r *Reader) NoteHaltedDeletion(l *kafkalog.Line, topic string) {
 
 // NoteDeletion takes a line by which a topic is gone.
 func (r *Reader) NoteDeletion(l *kafkalog.Line, topic string) {
-	if _, named := r.history.gone[topic]; named {
+	if r.history.watches(topic) {
 		r.history.gone[topic] = l.At
 	}
 }
 
 // NoteISRChange takes a leader's change. behind has the lag of the followers that it drops, in offsets, if it is logged.
 func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, to []int32, behind map[int32]int64) {
+	r.history.line++
 	for _, id := range model.Without(from, to) {
 		s := about(tp)
 		s.peers = []int32{id}
@@ -134,7 +135,7 @@ func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, 
 
 // NoteReached takes a line in which a controller has connected to a broker.
 func (r *Reader) NoteReached(l *kafkalog.Line, broker int32) {
-	r.history.noteEnd(r.history.broker(l.Writer()), unreachedBroker, broker, l.At)
+	r.history.broker(l.Writer()).noteEnd(peerReached, broker, l.At)
 }
 
 // NoteControlledShutdown takes a line in which a controller begins to move a broker's leaders.
@@ -142,6 +143,7 @@ func (r *Reader) NoteControlledShutdown(broker int32) { r.history.membership(bro
 
 // NoteResignation takes a line after which a controller no longer sees brokers come back.
 func (r *Reader) NoteResignation(l *kafkalog.Line) {
+	r.history.broker(l.Writer()).last.resigned = l.At
 	for _, m := range r.history.memberships {
 		if m.lostBy != nil && m.lostBy.broker.Writer == l.Writer() {
 			m.lostBy = nil

@@ -140,9 +140,6 @@ func (r *Reader) countFailure(kind *problemKind, m *meaning) {
 	t.fatal = t.fatal || m.exits
 	t.example.offer(m.example)
 	t.noteConnection(m.connection)
-	if kind == stoppedFollower && m.subjects.partitions != nil {
-		r.broker.stoppedFetchers[m.failure.Partition] = true
-	}
 }
 
 // explain puts the meaning of a line before Kafka's words.
@@ -243,7 +240,7 @@ func Explain(messages []string) string {
 // explainRefusal returns "" if it is not known who has refused.
 func (r *Reader) explainRefusal(tp model.TopicPartition, logged, why string) string {
 	id := r.broker.Broker
-	known := r.cluster.LoggedLeadership(tp)
+	known := r.history.cluster.LoggedLeadership(tp)
 	wasElected := known != nil && known.Leader == id && !strings.Contains(logged, "become-follower")
 	switch {
 	case id == unknown:

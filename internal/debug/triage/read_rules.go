@@ -29,6 +29,11 @@ var rules = logtext.NewRules([]logtext.Rule[*Reader]{
 	rule("Loaded ", logtext.Expression(`^\d+ logs in \d`), (*Reader).loadingDone),
 
 	rule("Removed fetcher for partitions ", logtext.Expression(`^`), (*Reader).fetchersReset),
+	rule(" starts at ", logtext.Expression(`^[Ll]eader [Ee]poch (\d+)`), (*Reader).roleTaken),
+	rule("Log for partition ", logtext.Format("%p is renamed to"), (*Reader).logReplaced),
+	rule("replaced with the future replica for ", logtext.Format("%p"), (*Reader).logReplaced),
+	rule("partitions from metadata cache in response to ", logtext.Format("UpdateMetadata request sent by controller %d epoch %d"), (*Reader).metadataUpdated),
+	rule("[ControllerEventThread controllerId=", logtext.Format("%d] Starting"), (*Reader).controllerRestarted),
 	rule("] Shutdown completed", logtext.Expression(`^`), (*Reader).threadEnded),
 	rule("] Truncating to offset ", logtext.Format("%d"), (*Reader).truncated),
 	rule("Current list of topics in the cluster: ", logtext.Expression(`^\w*\((.*)\)$`), (*Reader).topicsListed),
@@ -76,7 +81,7 @@ func (r *Reader) expired(string, []string) {
 }
 
 func (r *Reader) reconnected(string, []string) {
-	r.history.noteEnd(r.broker, silentZooKeeper, unknown, r.line.At)
+	r.broker.noteEnd(zooKeeperConnected, unknown, r.line.At)
 	if r.cutOff[r.line.Author] {
 		delete(r.cutOff, r.line.Author)
 		r.remark(r.line.Author + " is connected to ZooKeeper again")
@@ -96,10 +101,15 @@ func (r *Reader) registered(_ string, m []string) {
 // noteRegistration also looks at the unnamed lines: in a log of several brokers, those of a session show no id.
 func (r *Reader) noteRegistration() {
 	for _, b := range []*broker{r.broker, r.history.brokers[r.line.UnnamedWriter()]} {
-		r.history.noteEnd(b, silentZooKeeper, unknown, r.line.At)
-		r.history.noteEnd(b, expiredSession, unknown, r.line.At)
+		if b != nil {
+			b.noteEnd(zooKeeperConnected, unknown, r.line.At)
+			b.noteEnd(brokerRegistered, unknown, r.line.At)
+		}
 	}
 }
+
+// controllerRestarted reads the only line of controller.log which shows that a broker was killed.
+func (r *Reader) controllerRestarted(string, []string) { r.NoteResignation(r.line) }
 
 // topicsListed reads a new controller's line. It may be the only sign that a topic is gone: the end of a deletion may
 // be in another broker's log, and a ZooKeeper that has lost its data logs none. Kafka: KafkaController.onControllerFailover.
@@ -112,31 +122,5 @@ func (r *Reader) topicsListed(_ string, m []string) {
 		if !listed[topic] {
 			r.history.gone[topic] = r.line.At
 		}
-	}
-}
-
-// A follower's fetchers.
-
-// fetchersReset reads the line that a broker logs for each new state from the controller. That ends a failure.
-// Kafka: AbstractFetcherManager.removeFetcherForPartitions.
-func (r *Reader) fetchersReset(text string, _ []string) {
-	if len(r.broker.stoppedFetchers) == 0 && len(r.broker.truncations) == 0 {
-		return
-	}
-	for name := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("(), ", c) }) {
-		if logtext.LeadingPartition(name) == name {
-			tp := logtext.Partition(name)
-			delete(r.broker.stoppedFetchers, tp)
-			delete(r.broker.truncations, tp)
-		}
-	}
-}
-
-// threadEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
-// Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
-func (r *Reader) threadEnded(text string, _ []string) {
-	t := r.history.latest[tallyKey{kind: failedFetch, broker: r.broker, peer: peerIn(text)}]
-	if t != nil && strings.HasPrefix(text, "[ReplicaFetcher ") {
-		t.endsUnanswered = false
 	}
 }

@@ -17,6 +17,7 @@ type subjects struct {
 	dirs, topics   []string
 	clients        []string          // addresses
 	details        map[string]string // of the first line
+	needed         int               // see mention
 }
 
 func (kind *problemKind) subjectsIn(logged string) subjects {
@@ -42,6 +43,7 @@ func (kind *problemKind) subjectsIn(logged string) subjects {
 	if topic := s.details["topic"]; topic != "" {
 		s.topics = []string{topic}
 	}
+	s.needed = int(logtext.Number(s.details["needed"]))
 	if client := s.details["client"]; client != "" {
 		s.clients = []string{client}
 	}

@@ -53,7 +53,7 @@ type summary struct {
 
 // Summary concludes the lines that were read: first how things are now, and then what was earlier.
 func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
-	j := &judge{history: r.history, cluster: r.cluster, extent: c.Extent, ends: c.Ends,
+	j := &judge{history: r.history, extent: c.Extent, ends: c.Ends,
 		effects: map[*tally][]*tally{}, endedBy: map[*run]*problemKind{}, repeated: map[*run]bool{}}
 	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
 		j.broker(writer).noteAlive(min(end.At, c.To))

@@ -32,8 +32,7 @@ type problemKey struct {
 // problemsOf has each problem once, in the order of a summary.
 func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 	byKey := map[problemKey]*problem{}
-	for _, t := range causes {
-		status, evidence := j.status(t)
+	add := func(t *tally, status status, evidence string) *problem {
 		key := problemKey{t.kind, status, t.exception}
 		if status == earlier {
 			key.exception = "" // its one line would not show the difference
@@ -45,6 +44,19 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 			list = append(list, p)
 		}
 		p.addTally(t, evidence)
+		return p
+	}
+	for _, t := range causes {
+		for tp := range t.partitions {
+			j.retire(t, tp)
+		}
+		status, evidence := j.status(t)
+		shown := t
+		if status != earlier && len(t.retired) > 0 && j.recurrence(t) == "" {
+			add(t.part(t.retired), earlier, string(t.kind.untilEach))
+			shown = t.part(t.partitions)
+		}
+		p := add(shown, status, evidence)
 		p.effects = append(p.effects, j.effects[t]...)
 		p.fatal = p.fatal || j.isFatal(t)
 		p.current = p.current || j.isCurrent(t)
@@ -134,6 +146,8 @@ func (p *problem) entry(extent Extent) model.SummaryEntry {
 	next = p.fill(cmp.Or(next, kind.next))
 	if p.status == mayPass {
 		e.Severity = model.SeverityWarning
+	}
+	if p.status == mayPass && kind.course == passes {
 		detail("It usually ends by itself. If it goes on", next)
 	} else {
 		detail("Next", next)

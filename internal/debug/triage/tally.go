@@ -19,7 +19,7 @@ type tallyKey struct {
 	exception string // its class, where that tells problems of one kind apart
 }
 
-// tally counts the lines of one problem in one run, until it pauses for long.
+// tally counts the lines of one problem in one run, until it pauses.
 type tally struct {
 	tallyKey
 	run         *run
@@ -27,8 +27,10 @@ type tally struct {
 	first, last int64
 	ended       int64 // the first line after the last one that shows its end
 	spell       spell
+	next        *tally // of the next spell; may be nil
 
-	partitions map[model.TopicPartition]int32 // with the leader epoch at the last line, or unknown
+	partitions map[model.TopicPartition]mention
+	retired    map[model.TopicPartition]mention // see history.retire
 	clients    []string
 	details    map[string]string
 	example    quotation
@@ -45,7 +47,7 @@ type spell struct {
 	began      int64
 	pause      time.Duration // before it
 	longestGap time.Duration // between two of its lines
-	relapsed   bool          // a line has shown its end, and it has gone on
+	relapses   int           // how often a line has shown its end, and it has gone on
 }
 
 // connection is what the lines of failed connections show of their cause.
@@ -92,19 +94,22 @@ const mostTallies = 20_000
 // count returns the tally of a line, to which the caller may add.
 func (h *history) count(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
 	if at < h.from {
-		return &tally{tallyKey: tallyKey{kind: kind, broker: r.broker}, partitions: map[model.TopicPartition]int32{}}
+		return &tally{tallyKey: tallyKey{kind: kind, broker: r.broker}, partitions: map[model.TopicPartition]mention{}}
 	}
 	t := h.tallyFor(keyOf(r.broker, kind, s, exception), r, at)
+	if t.lines > 0 {
+		t = h.continueAt(t, at)
+	}
 	if t.lines == 0 {
 		t.first = at
 		t.spell.began = at
 		t.details = s.details
-	} else {
-		t.continueAt(at)
+	}
+	if kind.until != "" && (t.lines == 0 || t.ended != 0) {
+		r.broker.await(t)
 	}
 	t.lines++
 	t.last = at
-	t.ended = 0
 	for _, client := range s.clients {
 		if len(t.clients) < mostNames && !slices.Contains(t.clients, client) {
 			t.clients = append(t.clients, client)
@@ -124,7 +129,8 @@ func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey 
 	if len(s.dirs) > 0 {
 		key.dir = s.dirs[0]
 	}
-	if kind.quoted && kind.causes&(failedConnection|failedStorage) == 0 { // these are logged with several exceptions, or none
+	hasManyExceptions := kind.causes&(failedConnection|failedStorage) != 0 || kind.until == zooKeeperConnected
+	if kind.quoted && !hasManyExceptions {
 		key.exception, _, _ = strings.Cut(exception, ":")
 	}
 	return key
@@ -138,9 +144,7 @@ func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
 	t := h.latest[key]
 	goesOn := t != nil && t.run == r && millis(at-t.last) <= key.kind.longestPause()
 	if t == nil || (!goesOn && !isFull) {
-		t = &tally{tallyKey: key, partitions: map[model.TopicPartition]int32{}}
-		h.latest[key] = t
-		h.tallies = append(h.tallies, t)
+		return h.newTally(key, r)
 	}
 	if t.run != r {
 		t.run = r
@@ -149,23 +153,54 @@ func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
 	return t
 }
 
-// continueAt takes the time of another line.
-func (t *tally) continueAt(at int64) {
-	const shortestPause = time.Minute
-	gap := millis(at - t.last)
-	if gap > max(shortestPause, 2*t.every()) {
-		t.spell = spell{number: t.spell.number + 1, began: at, pause: gap}
-		return
-	}
-	t.spell.longestGap = max(t.spell.longestGap, gap)
-	t.spell.relapsed = t.spell.relapsed || t.ended != 0
+func (h *history) newTally(key tallyKey, r *run) *tally {
+	t := &tally{tallyKey: key, run: r, partitions: map[model.TopicPartition]mention{}}
+	h.latest[key] = t
+	h.tallies = append(h.tallies, t)
+	r.tallies = append(r.tallies, t)
+	return t
 }
 
-// noteEnd takes a line that shows the end of a broker's problem.
-func (h *history) noteEnd(b *broker, kind *problemKind, peer int32, at int64) {
-	if t := h.latest[tallyKey{kind: kind, broker: b, peer: peer}]; t != nil && t.ended == 0 {
-		t.ended = at
+// continueAt returns the tally of another line. If Kafka had stopped repeating the problem, that is a new one: it may
+// have another cause.
+func (h *history) continueAt(t *tally, at int64) *tally {
+	const shortestPause = time.Minute
+	gap := millis(at - t.last)
+	isPause := gap > max(shortestPause, 2*t.every())
+	if !isPause && t.every() > 0 && gap > t.every() {
+		peer := h.memberships[t.peer]
+		isPause = t.ended != 0 || (peer != nil && peer.joined > t.last)
 	}
+	if !isPause {
+		t.spell.longestGap = max(t.spell.longestGap, gap)
+		if t.ended != 0 {
+			t.spell.relapses++
+		}
+		return t
+	}
+	next := spell{number: t.spell.number + 1, began: at, pause: gap}
+	if t.kind.every > 0 && next.number <= manySpells && len(h.tallies) < mostTallies {
+		t.next = h.newTally(t.tallyKey, t.run)
+		t = t.next
+	}
+	t.spell = next
+	return t
+}
+
+// part returns the tally of some of its partitions.
+func (t *tally) part(partitions map[model.TopicPartition]mention) *tally {
+	part := *t
+	part.partitions = partitions
+	part.retired = nil
+	part.lines = 0
+	part.first = t.last
+	part.last = t.first
+	for _, m := range partitions {
+		part.lines += m.lines
+		part.first = min(part.first, m.first)
+		part.last = max(part.last, m.last)
+	}
+	return &part
 }
 
 func (t *tally) noteConnection(c connection) {
@@ -184,6 +219,7 @@ func (t *tally) every() time.Duration {
 
 func (t *tally) subjects() subjects {
 	s := subjects{partitions: slices.Collect(maps.Keys(t.partitions)), clients: t.clients, details: t.details}
+	s.partitions = slices.AppendSeq(s.partitions, maps.Keys(t.retired))
 	if t.broker.Broker != unknown {
 		s.brokers = []int32{t.broker.Broker}
 	}

@@ -1,0 +1,130 @@
+package triage
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// The lines that end a problem. A kind without one ends by silence, or with the broker's next start: see judge.hasEnded.
+
+// endLine ends a whole problem. Its text says what the line shows.
+type endLine string
+
+const (
+	zooKeeperConnected endLine = "the broker was connected again"
+	brokerRegistered   endLine = "the broker registered again"
+	peerReached        endLine = "the controller connected"
+	fetcherStopped     endLine = "the broker stopped following that leader"
+	controllerElected  endLine = "a new controller took over"
+	requestAccepted    endLine = "the broker accepted a request of the controller"
+	moveAccepted       endLine = "the controller accepted a reassignment"
+)
+
+// noteEnd takes such a line. If peer is not unknown, it ends only the problems with that broker.
+func (b *broker) noteEnd(line endLine, peer int32, at int64) {
+	for t := range b.awaiting[line] {
+		if peer == unknown || peer == t.peer {
+			t.ended = at
+			delete(b.awaiting[line], t)
+		}
+	}
+}
+
+// await is for a problem that has been logged again.
+func (b *broker) await(t *tally) {
+	line := t.kind.until
+	if b.awaiting[line] == nil {
+		b.awaiting[line] = map[*tally]bool{}
+	}
+	b.awaiting[line][t] = true
+	t.ended = 0
+}
+
+// partitionEnd ends a problem for one of its partitions. Its text says what the lines show.
+type partitionEnd string
+
+const (
+	leaderElected  partitionEnd = "a leader was elected later, or the topic is gone"
+	leaderFollowed partitionEnd = "a leader was elected later, or the replica is gone"
+	replicaReset   partitionEnd = "the controller has set up these replicas anew, or they are gone"
+	followerInSync partitionEnd = "it is in sync again"
+	enoughInSync   partitionEnd = "enough replicas are in sync again"
+)
+
+// mention is what a problem's lines have said of one partition.
+type mention struct {
+	lines       int
+	first, last int64
+	line        int                                // the number of the last one
+	known       *model.LeaderIsrAndControllerEpoch // at that line; may be nil
+	needed      int                                // replicas in sync; 0 or less if that is not logged
+}
+
+// role is the newest line with which a broker has begun to lead or to follow a partition.
+type role struct {
+	line  int
+	epoch int32
+	isr   []int32 // only newer leaders log it
+}
+
+// hasEndedFor reports whether the lines so far show the end of a problem for a partition.
+func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m mention) bool {
+	if h.gone[tp.Topic] >= m.last || h.cluster.IsQueued(tp.Topic) {
+		return true
+	}
+	switch t.kind.untilEach {
+	case leaderElected:
+		return h.hasNewLeader(tp, m)
+	case leaderFollowed:
+		return h.hasNewLeader(tp, m) || t.broker.resets[tp] >= m.line
+	case replicaReset:
+		return t.broker.resets[tp] >= m.line
+	case followerInSync:
+		return slices.Contains(h.newISR(tp, m), t.peer)
+	case enoughInSync:
+		return m.needed > 0 && len(h.newISR(tp, m)) >= m.needed
+	}
+	return false
+}
+
+// hasNewLeader compares epochs, because a broker may handle an old request late.
+func (h *history) hasNewLeader(tp model.TopicPartition, m mention) bool {
+	epoch := int32(unknown)
+	if m.known != nil {
+		epoch = m.known.LeaderEpoch
+	}
+	if taken := h.roles[tp]; taken.line >= m.line && taken.epoch > epoch {
+		return true
+	}
+	l := h.cluster.LoggedLeadership(tp)
+	return l != nil && l.Leader >= 0 && l.LeaderEpoch > epoch
+}
+
+// newISR returns nil unless an ISR was logged since. An older one may lack the controller's changes.
+func (h *history) newISR(tp model.TopicPartition, m mention) (isr []int32) {
+	if l := h.cluster.LoggedLeadership(tp); l != nil && l != m.known {
+		isr = l.ISR
+	}
+	if taken := h.roles[tp]; taken.line >= m.line && len(taken.isr) > len(isr) {
+		return taken.isr
+	}
+	return isr
+}
+
+// retire sets aside a partition for which a problem has ended, so that the rest does not inherit its name or its time.
+func (h *history) retire(t *tally, tp model.TopicPartition) {
+	m, isNamed := t.partitions[tp]
+	if !isNamed || t.kind.untilEach == "" || !h.hasEndedFor(t, tp, m) {
+		return
+	}
+	if before, again := t.retired[tp]; again {
+		m.first = before.first
+		m.lines += before.lines
+	}
+	if t.retired == nil {
+		t.retired = map[model.TopicPartition]mention{}
+	}
+	t.retired[tp] = m
+	delete(t.partitions, tp)
+}

@@ -1,0 +1,66 @@
+package triage
+
+import "kstate/internal/debug/kafkalog"
+
+// Only the controller logs the end of its work and of its problems. That a log lacks an end says nothing once another
+// broker is in charge.
+
+// controllerTerm is the last term of a controller whose own lines were read.
+type controllerTerm struct {
+	run         *run  // nil if no line has shown its beginning
+	epoch       int32 // 0 or less if it is not logged
+	began       int64
+	lastGap     int64 // when a term began whose predecessor may be missing from the logs
+	newestEpoch int32 // also of controllers that only the brokers' lines show
+}
+
+// NoteElection takes the line with which a term begins. Old releases log no epoch there.
+func (r *Reader) NoteElection(l *kafkalog.Line, epoch int32) {
+	before := r.history.term
+	t := controllerTerm{run: r.history.broker(l.Writer()).last, epoch: epoch, newestEpoch: epoch, began: l.At, lastGap: l.At}
+	if epoch == before.epoch+1 {
+		t.lastGap = before.lastGap
+	}
+	r.history.term = t
+	r.history.noteEndForAll(controllerElected, l.At)
+}
+
+// NoteEpoch takes a controller's line that has its epoch.
+func (r *Reader) NoteEpoch(l *kafkalog.Line, epoch int32) {
+	switch t := &r.history.term; {
+	case t.epoch <= 0:
+		t.epoch = epoch
+	case epoch > t.epoch:
+		r.NoteElection(l, epoch)
+	}
+}
+
+// noteRequestOf takes the epoch of a request that a broker has accepted.
+func (h *history) noteRequestOf(epoch int32, at int64) {
+	if before := max(h.term.epoch, h.term.newestEpoch); before > 0 && epoch > before {
+		h.noteEndForAll(controllerElected, at)
+	}
+	h.term.newestEpoch = max(h.term.newestEpoch, epoch)
+}
+
+func (h *history) noteEndForAll(line endLine, at int64) {
+	for _, b := range h.brokers {
+		b.noteEnd(line, unknown, at)
+	}
+}
+
+const inAnotherLog = "the broker has stopped being the controller, so the end would be in another broker's log"
+
+// followsController reports whether the logs have every controller from a line of one up to their end.
+func (j *judge) followsController(r *run, at int64) bool {
+	t := j.term
+	isReplaced := t.epoch > 0 && t.newestEpoch > t.epoch
+	if at < t.lastGap || isReplaced {
+		return false
+	}
+	if at < t.began {
+		r = t.run
+		at = t.began
+	}
+	return r.next == nil && r.left == 0 && r.resigned < at && j.lostAt(r.broker) == 0
+}
