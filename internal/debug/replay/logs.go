@@ -78,7 +78,7 @@ func (r *logsRead) source(ctx context.Context, say func(string)) *Source {
 		whole := err == nil || errors.Is(err, errEnough) && p.to != 0 && k.line != nil && k.line.At > p.to // else the memory for a screen is full
 		if whole && first != 0 && k.extent.From <= k.extent.To {
 			p.summary = k.triage.Summary(triage.Coverage{Extent: k.extent, Ends: r.Ends(), StateChanges: k.stateChanges,
-				Damaged: p.doubts > 0, NotGiven: r.NotGiven})
+				Controller: len(k.controllerLogs) > 0, Damaged: p.doubts > 0, NotGiven: r.NotGiven})
 		}
 		return err
 	}}

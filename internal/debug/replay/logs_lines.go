@@ -1,8 +1,6 @@
 package replay
 
 import (
-	"cmp"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,8 +24,9 @@ type logCluster struct {
 	authors map[string]*author // by the heads of lines
 	deleted map[string]bool    // topics whose leader epochs may begin at 0 again
 
-	unreached    map[link]int64 // since when, in ms since 1970
-	stateChanges bool           // some line is of state.change.logger
+	unreached      map[link]int64  // since when, in ms since 1970
+	stateChanges   bool            // some line is of state.change.logger
+	controllerLogs map[string]bool // the controllers of whose controller.log there is a line, as Entry.Who
 
 	confirming map[int32]bool                      // see noteConfirming
 	unanswered map[model.TopicPartition]*isrChange // what those leaders have proposed
@@ -40,7 +39,7 @@ func newLogCluster(p *Player, confirming map[int32]bool) *logCluster {
 	k := &logCluster{
 		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
 		unreached: map[link]int64{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
-		isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
+		controllerLogs: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
 	k.triage = triage.NewReader(k, p.from)
 	return k
@@ -62,25 +61,34 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("all live brokers: ", logtext.Expression(`^([\d,]*)`), (*logCluster).brokersListed),
 	rule("Currently active brokers in the cluster: ", logtext.Expression(`^\w*\(([\d, ]*)`), (*logCluster).brokersListed),
 	rule("successfully elected as the controller", logtext.Expression(`^(?:. Epoch incremented to (\d+))?`), (*logCluster).elected),
-	rule("Starting topic deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsQueued),
-	rule("List of topics to be deleted: ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsQueued),
-	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+) due to (offline|.*reassignment|)`), (*logCluster).deletionsHalted),
+	rule("Starting topic deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsRequested),
+	rule("List of topics to be deleted:", logtext.Expression(`^ ?([\w.,-]*)`), (*logCluster).deletionsInherited),
+	rule("List of topics ineligible for deletion:", logtext.Expression(`^ ?([\w.,-]*)`), (*logCluster).ineligibleListed),
+	rule("Handling deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsHandled),
+	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+)(?: due to (\w+))?`), (*logCluster).deletionsHalted),
 	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*logCluster).deletionPutOff),
-	rule("List of topics ineligible for deletion: ", logtext.Expression(`^[\w.-]`), (*logCluster).remark),
-	rule("Retrying delete topic for topic ", logtext.Expression(`^[\w.-]`), (*logCluster).remark),
+	rule("Dead Replicas (", logtext.Expression(`^`), (*logCluster).replicasNotDeleted),
+	rule("Deletion failed for replicas ", logtext.Expression(`^`), (*logCluster).replicasNotDeleted),
+	rule("Retrying delet", logtext.Expression(`^(?:e topic for|ion of) topic`), (*logCluster).deletionRetried),
+	rule("Deletion for replicas ", logtext.Expression(`^([\d,]+) for partition \S+ of topic ([\w.-]+) in progress`), (*logCluster).deletionInProgress),
+	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) \(re\)started`), (*logCluster).deletionResumed),
 	rule("Deletion of topic ", logtext.Expression(`^([\w.-]+) successfully completed`), (*logCluster).deletionDone),
 	rule("eleted partition ", logtext.Format("%p from metadata cache"), (*logCluster).uncached),
 	rule("Shutting down broker ", logtext.Expression(`^\d+`), (*logCluster).shutdownBegun),
 	rule("New topics: ", logtext.Expression(`^\[\w*\(([^)]+)`), func(k *logCluster, _ string, m []string) { k.remark("New topics: "+m[1], nil) }),
 	rule("replica leader election ", logtext.Expression(`^(?:\(\w+\) )?for partitions [\w[]`), (*logCluster).remark),
 	rule("updated assignment of partition ", logtext.Expression(`^`+logtext.PartitionName), (*logCluster).reassigned),
+	rule("Handling reassignment of partition ", logtext.Expression(`^`+logtext.PartitionName+` to new replicas ([\d,]+)`), (*logCluster).oldMoveBegun),
+	rule("Waiting for new replicas ", logtext.Expression(`^([\d,]+) for partition `+logtext.PartitionName), (*logCluster).oldMoveWaits),
+	rule("caught up with the leader for partition ", logtext.Expression(`^`+logtext.PartitionName+`.*Replica\(s\) ([\d,]+)`), (*logCluster).oldMoveLags),
+	rule(" from the list of reassigned partitions", logtext.Expression(`^`), (*logCluster).oldMovesEnded),
 	rule("Topics not in preferred replica for broker ", logtext.Expression(`^\d+ \w*\((.+)`), (*logCluster).replicasListed),
 	rule("ISR for partition ", logtext.Expression(`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*logCluster).isrUpdated),
 	rule(" for sending state change requests", logtext.Expression(`^`), (*logCluster).reached),
 	rule("esigned", logtext.Expression(`^(?: as the controller)?$`), (*logCluster).resigned),
 	rule("Partition ", logtext.Format("%p state changed to"), (*logCluster).leadershipNamed),
 	rule("for partition ", logtext.Format("%p"), (*logCluster).leadershipNamed),
-	rule("for partition ", logtext.Format("being reassigned %p"), (*logCluster).leadershipNamed),
+	rule("for partition ", logtext.Format("being reassigned %p"), (*logCluster).moveAnnounced),
 })
 
 func (k *logCluster) read(l *kafkalog.Line) {
@@ -97,7 +105,11 @@ func (k *logCluster) read(l *kafkalog.Line) {
 	}
 	if a := k.authorOf(text); a != nil {
 		text, k.entry.Who = text[a.length:], a.who
-		k.stateChanges = k.stateChanges || a.controller.Status == model.ControllerActive || strings.HasPrefix(a.who, seenByBroker)
+		if a.controller.Status == model.ControllerActive || strings.HasPrefix(a.who, seenByBroker) {
+			k.stateChanges = true
+		} else if !strings.HasPrefix(text, "targetBrokerId=") && len(k.controllerLogs) < mostAuthors { // that one is in server.log
+			k.controllerLogs[a.who] = true
+		}
 		if a.controller.Status == model.ControllerActive && a.controller.Epoch >= k.controller.Epoch {
 			k.controller = a.controller
 			k.triage.NoteEpoch(l, a.controller.Epoch)
@@ -151,6 +163,7 @@ func (k *logCluster) replicaMoved(_ string, m []string) {
 	if k.step(journal.Transition(tp.String()+"@"+m[1], m[3], m[4], "")); !known && m[4] == model.NonExistentReplica.String() && k.deleted[tp.Topic] {
 		k.DropTopic(tp.Topic) // the other log was quicker to say that the deletion is complete
 	}
+	k.followReplicaDeletion(tp.Topic, logtext.Number(m[1]), m[4])
 }
 
 func (k *logCluster) partitionMoved(text string, m []string) {
@@ -173,6 +186,7 @@ func (k *logCluster) partitionMoved(text string, m []string) {
 		k.triage.NoteDeletion(k.line, tp.Topic)
 		k.deleted[tp.Topic] = true
 	case move.To == model.NewPartition:
+		k.triage.EndDeletion(tp.Topic)
 		delete(k.deleted, tp.Topic)
 		k.PutLeadership(tp, nil)
 		delete(k.isrOnly, tp)
@@ -187,12 +201,6 @@ func (k *logCluster) assign(tp model.TopicPartition, replicas []int32) {
 		k.meet(tp)
 		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}
-}
-
-func (k *logCluster) reassigned(text string, m []string) {
-	k.remark(text, nil)
-	f := fieldsIn(text)
-	k.assign(logtext.Partition(m[1]), f.replicas())
 }
 
 // listedReplicas is an entry of a map from partitions to their replicas, such as orders-0 -> List(1, 2).
@@ -297,46 +305,5 @@ func (k *logCluster) resigned(text string, _ []string) {
 	case k.controller.ID == id:
 		k.remark(text, nil)
 		k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoLeader, Epoch: k.controller.Epoch}
-	}
-}
-
-func (k *logCluster) deletionsQueued(text string, m []string) {
-	k.remark(text, nil)
-	for topic := range strings.SplitSeq(m[1], ",") {
-		k.AddTopic(topic)
-		k.QueueTopicDeletion(topic)
-	}
-}
-
-func (k *logCluster) deletionsHalted(text string, m []string) {
-	k.deletionsQueued(text, m)
-	why := cmp.Or(map[string]model.IneligibleReason{"offline": model.OfflineReplicas, "": model.ReplicaDeletionFailed}[m[2]], model.ReassignmentInProgress)
-	for topic := range strings.SplitSeq(m[1], ",") {
-		k.MarkIneligible(topic, why)
-		k.triage.NoteHaltedDeletion(k.line, topic)
-	}
-}
-
-// deletionPutOff may be the only sign of a deletion that was requested before the log begins. It has no reason.
-func (k *logCluster) deletionPutOff(_ string, m []string) {
-	k.remark("the deletion of "+m[1]+" is put off, because the topic is marked as ineligible: "+
-		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
-	k.AddTopic(m[1])
-	k.QueueTopicDeletion(m[1])
-	k.triage.NoteHaltedDeletion(k.line, m[1])
-}
-
-func (k *logCluster) deletionDone(text string, m []string) {
-	k.remark(text, nil)
-	k.deleted[m[1]] = true
-	k.triage.NoteDeletion(k.line, m[1])
-	maps.DeleteFunc(k.isrOnly, func(tp model.TopicPartition, _ *model.LeaderIsrAndControllerEpoch) bool { return tp.Topic == m[1] })
-	k.DropTopic(m[1])
-}
-
-// uncached is all that a broker's own log says of a deletion.
-func (k *logCluster) uncached(text string, m []string) {
-	if topic := logtext.Partition(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
-		k.deletionDone(text, []string{text, topic})
 	}
 }

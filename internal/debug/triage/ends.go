@@ -45,7 +45,7 @@ func (b *broker) await(t *tally) {
 type partitionEnd string
 
 const (
-	leaderElected  partitionEnd = "a leader was elected later, or the topic is gone"
+	leaderElected  partitionEnd = "a leader was elected later, or the topic is gone or being deleted"
 	leaderFollowed partitionEnd = "a leader was elected later, or the replica is gone"
 	replicaReset   partitionEnd = "the controller has set up these replicas anew, or they are gone"
 	followerInSync partitionEnd = "it is in sync again"
@@ -70,7 +70,7 @@ type role struct {
 
 // hasEndedFor reports whether the lines so far show the end of a problem for a partition.
 func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m mention) bool {
-	if h.gone[tp.Topic] >= m.last || h.cluster.IsQueued(tp.Topic) {
+	if h.gone[tp.Topic] >= m.last || h.deletions[tp.Topic] != nil {
 		return true
 	}
 	switch t.kind.untilEach {

@@ -25,6 +25,9 @@ type history struct {
 	gone         map[string]int64              // has the topics that problems name, with the last time at which one did not exist
 	roles        map[model.TopicPartition]role // only of those topics
 	term         controllerTerm
+
+	deletions map[string]*Work
+	moves     map[model.TopicPartition]*Work
 }
 
 // broker is the writer of a log.
@@ -102,7 +105,8 @@ const mostNames = 1000
 
 func newHistory(cluster Cluster, from int64) *history {
 	return &history{cluster: cluster, from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
-		memberships: map[int32]*membership{}, gone: map[string]int64{}, roles: map[model.TopicPartition]role{}}
+		memberships: map[int32]*membership{}, gone: map[string]int64{}, roles: map[model.TopicPartition]role{},
+		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}}
 }
 
 func (h *history) broker(w kafkalog.Writer) *broker {

@@ -25,6 +25,7 @@ type status uint8
 const (
 	needsAction status = iota
 	mayPass            // the log ends too early to show its end, or another log would
+	unfinished         // work that may well be going on, or have ended in another log
 	earlier
 )
 
@@ -40,8 +41,8 @@ func (j *judge) status(t *tally) (status, string) {
 	if ended {
 		return earlier, evidence
 	}
-	if t.kind.endsInControllerLog() && t.broker.last.left == 0 && !j.followsController(t.run, t.last) {
-		return mayPass, inAnotherLog
+	if why := j.whyEndMayBeMissing(t); why != "" {
+		return mayPass, why
 	}
 	if t.kind.course == passes && !j.isFatal(t) {
 		return j.statusOfTransient(t, evidence)
@@ -61,7 +62,7 @@ const (
 
 // recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
 func (j *judge) recurrence(t *tally) string {
-	if t.next != nil {
+	if t.next != nil && t.next.spell.number > 0 {
 		return j.recurrence(t.next)
 	}
 	quiet := j.quietAfter(t)

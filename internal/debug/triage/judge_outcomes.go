@@ -145,13 +145,6 @@ func toldSince(_ *judge, t *tally) (bool, string) {
 	return false, "the log shows no new state from the controller"
 }
 
-func deletedSince(j *judge, t *tally) (bool, string) {
-	if t.topic != "" && (j.gone[t.topic] >= t.last || !j.cluster.IsQueued(t.topic)) {
-		return true, "the deletion was completed"
-	}
-	return false, "the log does not show its end"
-}
-
 // askedBriefly takes a refused request for a client's mistake, unless the client keeps asking.
 func askedBriefly(_ *judge, t *tally) (bool, string) {
 	if t.spell.number == 0 && millis(t.last-t.first) < timedOut/2 {

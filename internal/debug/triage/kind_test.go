@@ -20,7 +20,9 @@ func TestEachPhraseFindsItsKind(t *testing.T) {
 
 func TestEachKindSaysWhatToDo(t *testing.T) {
 	placeholder := regexp.MustCompile(`{(\w*)}`)
-	told := []*problemKind{silentZooKeeper, expiredSession, uncleanStop, unknownExit, haltedDeletion, droppedFollower, staleZnodeVersion, startLoop}
+	told := []*problemKind{silentZooKeeper, expiredSession, uncleanStop, unknownExit, droppedFollower, staleZnodeVersion, startLoop,
+		deletionBehindBroker, deletionBehindReplica, deletionBehindSomeReplica, deletionBehindMove, haltedDeletion, runningDeletion, deletionElsewhere,
+		moveBehindBroker, moveWithoutLeader, runningMove, moveElsewhere}
 	for _, kind := range slices.Concat(problemKinds, told) {
 		if kind.course == routine {
 			continue

@@ -35,10 +35,11 @@ var zooKeeperProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, causes: failedProcess,
 	},
 	{
-		logged:   []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
-		title:    "ZooKeeper denied {broker} access to a znode",
-		cause:    "the znode's ACL does not name the broker's identity, as when a tool with another login has created it, or the broker has no login",
-		next:     "run kstate audit with the brokers' login to find such znodes; compare the Client section of the JAAS file and zookeeper.set.acl with the other brokers'",
+		logged: []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
+		title:  "ZooKeeper denied {broker} access to a znode",
+		cause:  "the znode's ACL does not name the broker's identity, as when a tool with another login has created it, or the broker has no login",
+		next: "run kstate audit with the brokers' login to find such znodes; compare the Client section of the JAAS file and zookeeper.set.acl with the other brokers'. " +
+			"The log shows a repair only at the broker's next start",
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{
@@ -54,7 +55,7 @@ var zooKeeperProblems = []*problemKind{
 		},
 		title:    "{broker} could not log in to ZooKeeper",
 		cause:    "the Client section of the JAAS file is missing, or has a wrong password, keytab or principal",
-		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false",
+		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false. The broker reads both only at its start",
 		severity: model.SeverityError, causes: failedProcess, effectOf: failedLogin,
 	},
 	{

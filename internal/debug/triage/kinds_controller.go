@@ -114,14 +114,6 @@ var electionProblems = []*problemKind{
 	},
 }
 
-// haltedDeletion is logged at INFO. Kafka: TopicDeletionManager.
-var haltedDeletion = &problemKind{
-	title:    "the deletion of {topics} was put off",
-	cause:    "a replica is offline or could not be deleted, or a partition is being reassigned; the deletion goes on when that ends",
-	next:     "kstate why topic {topic} says what it waits for",
-	severity: model.SeverityWarning, course: passes, outcome: deletedSince,
-}
-
 var noLiveBroker = &problemKind{
 	logged:   []string{"Number of alive brokers '0'", "larger than available brokers: 0"},
 	title:    "{broker} knew of no live broker, not even itself",

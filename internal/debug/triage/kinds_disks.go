@@ -76,7 +76,7 @@ var diskProblems = []*problemKind{
 		logged:   []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
 		title:    "{broker} cut off the damaged end of {partitions}",
 		cause:    "the last writes had not reached the disk at a crash, or files were deleted. The broker fetches them again if another replica leads",
-		next:     "if this was the only in-sync replica, these records are lost: kstate history partition {partition} shows who led",
+		next:     "let the start finish. If this was the only in-sync replica, these records are lost: kstate history partition {partition} shows who led",
 		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
 	},
 	{

@@ -9,6 +9,8 @@ import (
 // anyFailure is what a broker can log once it lacks a resource.
 const anyFailure = failedStorage | failedReplica | failedProcess
 
+const untilRestart = ". The broker uses the directory again only after a restart"
+
 // resourceProblems are exceptions of the JVM and the operating system. Kafka fails a log directory for any IOException.
 var resourceProblems = []*problemKind{
 	{
@@ -87,21 +89,21 @@ var resourceProblems = []*problemKind{
 		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
 		title:    "{broker} got an I/O error from the disk of {dir}",
 		cause:    "the disk, its file system or its mount has failed",
-		next:     "look at dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it",
+		next:     "look at dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it" + untilRestart,
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 	{
 		logged:   []string{"unsafe memory access"},
 		title:    "{broker} could not write to an index that is mapped into memory",
 		cause:    "the volume is full, or the disk has failed",
-		next:     "look at df first, and then at dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it",
+		next:     "look at df first, and then at dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it" + untilRestart,
 		severity: model.SeverityError, causes: anyFailure, effectOf: fullDisk, quoted: true,
 	},
 	{
 		logged:   []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
 		title:    "{broker} could not rename or delete a file that is open",
 		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; this is no fault of the disk",
-		next:     "run the broker on Linux, in WSL 2 or in a container with a volume of its own",
+		next:     "start the broker on Linux, in WSL 2 or in a container with a volume of its own",
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 	{
@@ -160,7 +162,7 @@ var startProblems = []*problemKind{
 			`Expected (?P<given>[\w-]+), but read (?P<stored>[\w-]+)`),
 		title: "the broker cannot start: its meta.properties is of cluster {stored}, and ZooKeeper has cluster {given}",
 		cause: "either zookeeper.connect has the wrong servers or chroot, or ZooKeeper has lost its data",
-		next: "correct zookeeper.connect, or restore ZooKeeper's data. Do not delete meta.properties to get past this: " +
+		next: "correct zookeeper.connect, or restore ZooKeeper's data, and start the broker. Do not delete meta.properties to get past this: " +
 			"the broker would join a cluster that does not know its topics",
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
 	},
@@ -170,7 +172,7 @@ var startProblems = []*problemKind{
 			`Stored node id (?P<stored>\d+) doesn't match previous node id (?P<given>\d+)`),
 		title:    "broker {given} cannot start: meta.properties in its log directory has the id {stored}",
 		cause:    "broker.id was changed, or the volume is that of another broker",
-		next:     "set broker.id={stored}, or mount the right volume: replicas are assigned by id",
+		next:     "set broker.id={stored}, or mount the right volume, and start the broker: replicas are assigned by id",
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
 	},
 	{
@@ -199,7 +201,7 @@ var startProblems = []*problemKind{
 		logged:   []string{"Configured end points *are already registered by broker"},
 		title:    "{broker} could not register: another broker advertises the same address",
 		cause:    "advertised.listeners was copied, or the broker has a new id while its old registration has not ended",
-		next:     "give each broker its own advertised.listeners, and keep its broker.id",
+		next:     "give each broker its own advertised.listeners, keep its broker.id, and start it",
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{

@@ -13,7 +13,7 @@ type Cluster interface {
 	// LoggedLeadership returns nil if no line has given it.
 	LoggedLeadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
 	Assignment(model.TopicPartition) model.ReplicaAssignment
-	IsQueued(topic string) bool
+	Topic(name string) *model.Topic
 }
 
 // unknown stands for a broker or an epoch that no line has given.
@@ -105,11 +105,6 @@ func (r *Reader) NoteUncleanElection(l *kafkalog.Line, tp model.TopicPartition) 
 // NoteStaleVersion takes a line of a leader whose write ZooKeeper has refused.
 func (r *Reader) NoteStaleVersion(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, staleZnodeVersion, about(tp))
-}
-
-// NoteHaltedDeletion takes a line by which a deletion has to wait.
-func (r *Reader) NoteHaltedDeletion(l *kafkalog.Line, topic string) {
-	r.count(l, haltedDeletion, subjects{topics: []string{topic}})
 }
 
 // NoteDeletion takes a line by which a topic is gone.

@@ -172,6 +172,7 @@ func (r *Reader) readKnownFailure(text string, _ []string) {
 // Kafka: TopicDeletionManager.init.
 func (r *Reader) deletionRefused(text string, _ []string) {
 	if !strings.Contains(text, "Set() since") {
+		clear(r.history.deletions)
 		r.readFailure(text, nil)
 	}
 }

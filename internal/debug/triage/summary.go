@@ -29,6 +29,7 @@ type Coverage struct {
 	Extent
 	Ends         map[kafkalog.Writer]kafkalog.LogEnd
 	StateChanges bool     // some line is of state.change.logger
+	Controller   bool     // some line is of controller.log
 	Damaged      bool     // a part could not be read
 	NotGiven     []string // see kafkalog.Log
 }
@@ -39,7 +40,7 @@ const (
 	earlierHeading = "Earlier:"
 )
 
-var statusHeadings = [...]string{needsAction: "To act on:", mayPass: "Not known to be over when the log ends:"}
+var statusHeadings = [...]string{needsAction: "To act on:", mayPass: "Not known to be over when the log ends:", unfinished: "Unfinished work:"}
 
 // summary is what the judge has found.
 type summary struct {
@@ -98,7 +99,8 @@ func (s *summary) verdict() model.SummaryEntry {
 	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.open }) {
 		ifAlive = ", if no broker has died since"
 	}
-	text := "nothing to act on"
+	work := s.unfinishedCounts()
+	var text string
 	switch {
 	case len(s.problems[needsAction]) > 0:
 		text = model.Plural(len(s.problems[needsAction]), "problem") + " to act on"
@@ -117,11 +119,32 @@ func (s *summary) verdict() model.SummaryEntry {
 		text = "no known problem, but a part could not be read"
 	case s.unexplainedEarlier.lines() > 0:
 		text = "no known problem" + ifAlive + ", but kstate cannot explain " + model.Plural(s.unexplainedEarlier.lines(), "line") + " before the last start"
-	default:
-		text += ifAlive
+	case work == "":
+		text = "nothing to act on" + ifAlive
 	}
+	if text != "" && work != "" {
+		text += "; "
+	}
+	text += work
 	from := time.UnixMilli(s.From).Format(time.DateTime)
 	return model.SummaryEntry{Text: fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), text)}
+}
+
+// unfinishedCounts is of the work that is no problem to act on. It is empty if there is none.
+func (s *summary) unfinishedCounts() string {
+	var deletions, moves int
+	for _, p := range s.problems[unfinished] {
+		deletions += len(p.topics)
+		moves += len(p.partitions)
+	}
+	var counts []string
+	if deletions > 0 {
+		counts = append(counts, model.Plural(deletions, "unfinished deletion"))
+	}
+	if moves > 0 {
+		counts = append(counts, model.Plural(moves, "unfinished reassignment"))
+	}
+	return strings.Join(counts, " and ")
 }
 
 func (s *summary) now() []model.SummaryEntry {
@@ -188,6 +211,9 @@ func (s *summary) leftovers() (entries []model.SummaryEntry) {
 	}
 	if !s.StateChanges {
 		lacking = append(lacking, "elections, and the partitions that a broker refuses (state-change.log)")
+	}
+	if !s.Controller {
+		lacking = append(lacking, "deletions and reassignments (the controller's controller.log)")
 	}
 	if lacking != nil {
 		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(lacking, "; ") + "."})

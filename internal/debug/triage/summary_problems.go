@@ -16,6 +16,7 @@ type problem struct {
 	connection
 	lines       int
 	first, last int64
+	since       string // set for unfinished work, in place of its lines and times
 	example     quotation
 	evidence    string // of the last tally
 	effects     []*tally
@@ -64,6 +65,8 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 	for _, p := range list {
 		p.sort()
 	}
+	offline := cmp.Or(byKey[problemKey{kind: offlinePartition, status: needsAction}], &problem{})
+	list = append(list, j.unfinishedWork(offline.partitions)...)
 	slices.SortStableFunc(list, compareProblems)
 	return list
 }
@@ -95,7 +98,7 @@ func compareProblems(a, b *problem) int {
 	switch a.status {
 	case needsAction:
 		return cmp.Or(byStatus, term.TrueLast(!a.current, !b.current), cmp.Compare(a.rank(), b.rank()))
-	case mayPass:
+	case mayPass, unfinished:
 		return cmp.Or(byStatus, cmp.Compare(a.rank(), b.rank()), newest)
 	}
 	return cmp.Or(byStatus, term.TrueLast(a.kind.course == passes, b.kind.course == passes), newest)
@@ -122,7 +125,8 @@ func (p *problem) entry(extent Extent) model.SummaryEntry {
 	if last != first {
 		when = first + " to " + last
 	}
-	headline := fmt.Sprintf("%s (%s, %s)", p.fill(kind.title), model.Plural(p.lines, "time"), when)
+	when = cmp.Or(p.since, model.Plural(p.lines, "time")+", "+when)
+	headline := fmt.Sprintf("%s (%s)", p.fill(kind.title), when)
 	if p.status == earlier {
 		return model.SummaryEntry{Severity: model.SeverityInfo, Text: headline + ": " + p.evidence}
 	}

@@ -203,7 +203,7 @@ func TestASummaryIsOfItsSpan(t *testing.T) {
 func TestLikeProblemsAreOneEntry(t *testing.T) {
 	const halted = "INFO [Topic Deletion Manager 1] Halted deletion of topics a,b,c due to offline replicas"
 	got := summaryOf(logOf(halted, "INFO [Topic Deletion Manager 1] Deletion of topic b successfully completed"))
-	says(t, "deletions", got, "Not known to be over", "deletion of a, c was put off", "why topic a ", "Earlier:", "deletion of b was put off")
+	says(t, "deletions", got, "To act on", "deletion of a, c waits for a replica", "why topic a ", "Earlier:", "deletion of b was put off")
 }
 
 // A screen that has no room for the end of a log must not conclude from the rest.

@@ -98,7 +98,7 @@ func (h *history) count(r *run, at int64, kind *problemKind, s subjects, excepti
 	}
 	t := h.tallyFor(keyOf(r.broker, kind, s, exception), r, at)
 	if t.lines > 0 {
-		t = h.continueAt(t, at)
+		t = h.continueAt(t, at, s)
 	}
 	if t.lines == 0 {
 		t.first = at
@@ -163,28 +163,44 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 
 // continueAt returns the tally of another line. If Kafka had stopped repeating the problem, that is a new one: it may
 // have another cause.
-func (h *history) continueAt(t *tally, at int64) *tally {
+func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
 	gap := millis(at - t.last)
-	isPause := gap > max(shortestPause, 2*t.every())
-	if !isPause && t.every() > 0 && gap > t.every() {
-		peer := h.memberships[t.peer]
-		isPause = t.ended != 0 || (peer != nil && peer.joined > t.last)
-	}
-	if !isPause {
+	hadStopped := t.every() > 0 && gap > t.every()
+	next := spell{number: t.spell.number + 1, began: at, pause: gap}
+	switch {
+	case hadStopped && t.isNewOccasion(s):
+		next.number = 0
+	case hadStopped && h.showsRecovery(t), gap > max(shortestPause, 2*t.every()):
+	default:
 		t.spell.longestGap = max(t.spell.longestGap, gap)
 		if t.ended != 0 {
 			t.spell.relapses++
 		}
 		return t
 	}
-	next := spell{number: t.spell.number + 1, began: at, pause: gap}
-	if t.kind.every > 0 && next.number <= manySpells && len(h.tallies) < mostTallies {
+	hasRoom := len(h.tallies) < mostTallies/2 // the rest is for new problems
+	if t.kind.every > 0 && next.number <= manySpells && hasRoom {
 		t.next = h.newTally(t.tallyKey, t.run)
 		t = t.next
 	}
 	t.spell = next
 	return t
+}
+
+// isNewOccasion reports whether a line is about another partition, or about a new state of one. Healthy brokers log
+// some problems for a moment at each such change.
+func (t *tally) isNewOccasion(s subjects) bool {
+	if t.kind.course != passes || t.kind.every > retried || len(s.partitions) == 0 {
+		return false
+	}
+	m, isNamed := t.partitions[s.partitions[0]]
+	return !isNamed || t.broker.resets[s.partitions[0]] >= m.line
+}
+
+func (h *history) showsRecovery(t *tally) bool {
+	peer := h.memberships[t.peer]
+	return t.ended != 0 || (peer != nil && peer.joined > t.last)
 }
 
 // part returns the tally of some of its partitions.

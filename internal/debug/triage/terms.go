@@ -64,3 +64,20 @@ func (j *judge) followsController(r *run, at int64) bool {
 	}
 	return r.next == nil && r.left == 0 && r.resigned < at && j.lostAt(r.broker) == 0
 }
+
+// whyEndMayBeMissing returns "" unless a controller's problem may have ended without a line in these logs.
+func (j *judge) whyEndMayBeMissing(t *tally) string {
+	if !t.kind.endsInControllerLog() || t.broker.last.left != 0 {
+		return ""
+	}
+	if !j.followsController(t.run, t.last) {
+		return inAnotherLog
+	}
+	// Before Kafka 2.6, a successful election is logged only at TRACE. Kafka: KafkaController.onBrokerStartup.
+	for _, m := range j.memberships {
+		if t.kind.untilEach == leaderElected && m.registered > max(t.last, j.firstListing) {
+			return "a broker has registered since; the log shows neither a new leader nor another failure"
+		}
+	}
+	return ""
+}

@@ -1,0 +1,169 @@
+package replay
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"kstate/internal/debug/logtext"
+	"kstate/internal/debug/triage"
+	"kstate/model"
+)
+
+// The deletion queue, as controller.log shows it. Kafka: TopicDeletionManager.
+
+func (k *logCluster) queueDeletion(topic string) *triage.Work {
+	if !k.IsQueued(topic) {
+		k.AddTopic(topic)
+		k.QueueTopicDeletion(topic)
+	}
+	return k.triage.PendingDeletion(k.line, topic)
+}
+
+func topicsIn(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
+}
+
+func topicSet(list string) map[string]bool {
+	set := map[string]bool{}
+	for _, topic := range topicsIn(list) {
+		set[topic] = true
+	}
+	return set
+}
+
+// deletionsRequested also lists the topics that were waiting already.
+func (k *logCluster) deletionsRequested(text string, m []string) {
+	k.remark(text, nil)
+	added := slices.DeleteFunc(topicsIn(m[1]), k.IsQueued)
+	for _, topic := range added {
+		k.queueDeletion(topic).Requested = len(added) == 1
+	}
+}
+
+func (k *logCluster) deletionsHandled(_ string, m []string) {
+	for _, topic := range topicsIn(m[1]) {
+		k.queueDeletion(topic)
+	}
+}
+
+// deletionsInherited has the whole queue of a new controller. Kafka: KafkaController.fetchTopicDeletionsInProgress.
+func (k *logCluster) deletionsInherited(text string, m []string) {
+	if m[1] != "" {
+		k.remark(text, nil)
+	}
+	listed := topicSet(m[1])
+	for _, topic := range slices.Collect(k.TopicsToBeDeleted.All()) {
+		if !listed[topic] {
+			k.DequeueTopicDeletion(topic)
+			k.triage.EndDeletion(topic)
+		}
+	}
+	k.deletionsHandled(text, m)
+}
+
+// ineligibleListed has each topic with an offline replica or a reassignment, even if it is not to be deleted.
+func (k *logCluster) ineligibleListed(text string, m []string) {
+	if m[1] != "" {
+		k.remark(text, nil)
+	}
+	listed := topicSet(m[1])
+	k.triage.EndMoves(func(topic string) bool { return !listed[topic] })
+	for topic := range listed {
+		if k.IsQueued(topic) {
+			k.queueDeletion(topic).Halted = true
+		}
+	}
+}
+
+// haltReasons has the first word of each reason. Old releases give none.
+var haltReasons = map[string]model.IneligibleReason{
+	"offline": model.OfflineReplicas, "replica": model.ReplicaDeletionFailed, "topic": model.ReassignmentInProgress,
+}
+
+func (k *logCluster) deletionsHalted(text string, m []string) {
+	k.remark(text, nil)
+	for _, topic := range topicsIn(m[1]) {
+		w := k.queueDeletion(topic)
+		w.Halted = true
+		w.Reason = haltReasons[m[2]]
+		if w.Reason != "" {
+			k.MarkIneligible(topic, w.Reason)
+		}
+	}
+}
+
+// deletionPutOff may be the only sign of a deletion that was requested before the log begins. It has no reason.
+func (k *logCluster) deletionPutOff(_ string, m []string) {
+	k.remark("the deletion of "+m[1]+" is put off, because the topic is marked as ineligible: "+
+		"a replica is offline or was not deleted, or a partition is being reassigned", nil)
+	k.queueDeletion(m[1]).Halted = true
+}
+
+var namedReplica = regexp.MustCompile(`\[Topic=([\w.-]+),Partition=\d+,Replica=(\d+)\]`)
+
+func (k *logCluster) replicasNotDeleted(text string, _ []string) {
+	for _, m := range namedReplica.FindAllStringSubmatch(text, -1) {
+		k.haltDeletion(m[1], logtext.Number(m[2]))
+	}
+}
+
+func (k *logCluster) haltDeletion(topic string, broker int32) {
+	w := k.queueDeletion(topic)
+	if !w.Halted {
+		w.Halted = true
+		w.Awaited = nil
+	}
+	if !slices.Contains(w.Awaited, broker) {
+		w.Awaited = append(w.Awaited, broker)
+	}
+}
+
+func (k *logCluster) deletionRetried(text string, _ []string) {
+	if strings.Contains(text, "Retrying delete topic") {
+		k.remark(text, nil)
+	}
+	k.replicasNotDeleted(text, nil)
+}
+
+func (k *logCluster) deletionInProgress(_ string, m []string) {
+	if w := k.queueDeletion(m[2]); !w.Halted {
+		w.Awaited = logtext.Numbers(m[1])
+	}
+}
+
+func (k *logCluster) deletionResumed(_ string, m []string) {
+	w := k.queueDeletion(m[1])
+	w.Halted = false
+	w.Awaited = nil
+	w.Resumed = k.line.At
+}
+
+// followReplicaDeletion is for a state-change.log at TRACE that comes without its controller.log.
+func (k *logCluster) followReplicaDeletion(topic string, broker int32, state string) {
+	switch {
+	case !k.IsQueued(topic):
+		k.triage.EndDeletion(topic)
+	case k.controllerLogs[k.entry.Who]:
+	case state == model.ReplicaDeletionIneligible.String():
+		k.haltDeletion(topic, broker)
+	case state == model.ReplicaDeletionStarted.String():
+		k.queueDeletion(topic)
+	}
+}
+
+func (k *logCluster) deletionDone(text string, m []string) {
+	k.remark(text, nil)
+	k.deleted[m[1]] = true
+	k.triage.CompleteDeletion(k.line, m[1])
+	maps.DeleteFunc(k.isrOnly, func(tp model.TopicPartition, _ *model.LeaderIsrAndControllerEpoch) bool { return tp.Topic == m[1] })
+	k.DropTopic(m[1])
+}
+
+// uncached is all that a broker's own log says of a deletion.
+func (k *logCluster) uncached(text string, m []string) {
+	if topic := logtext.Partition(m[1]).Topic; k.KnowsTopic(topic) && !k.IsQueued(topic) && k.Topic(topic).ReplicaCounts == [8]int{} {
+		k.deletionDone(text, []string{text, topic})
+	}
+}
