@@ -77,6 +77,7 @@ var packages = map[string]rule{
 
 	// Packages for tests.
 	"internal/testkit/realkafka": {modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
+	"internal/testkit/logoracle": {own: []string{"internal/debug/replay", "internal/userfile"}},
 	"internal/testkit/drill":     {own: []string{"model", "internal/lab", "internal/lab/broker", "internal/testkit/labtest", "internal/testkit/realkafka"}, modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
 	"internal/testkit/testcert":  {},
 	"internal/testkit/cireport":  {},
