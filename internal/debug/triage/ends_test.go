@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/debug/replay"
 	"kstate/internal/debug/triage"
 )
 
@@ -84,4 +85,12 @@ func TestNoEndIsInvented(t *testing.T) {
 		says(t, name, summaryOf(log), "1 problem to act on", "!Earlier")
 	}
 	says(t, "a former controller", summaryOf(logOf(goesOffline("a-1"), resigned)), "1 problem not known to be over", "another broker's log", "!by itself")
+}
+
+func TestALaterStartDoesNotHideThatABrokerWasDown(t *testing.T) {
+	span := replay.Span{To: logBegins.UnixMilli() + 60_000}
+	later := once(100, "INFO starting") + once(101, hasStarted)
+	says(t, "stopped", summaryIn(span, logsOf(logOf(hasStarted, shuttingDown, hasShutDown)+later)), "broker 3 shut down cleanly")
+	const listing = "INFO [Controller id=1] Newly added brokers: , all live brokers: "
+	says(t, "killed", summaryIn(span, logsOf(once(0, hasStarted)+later, once(1, listing+"1,3")+once(20, listing+"1"))), "the controller lost it at 14:00:20")
 }

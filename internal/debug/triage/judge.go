@@ -220,7 +220,11 @@ func (j *judge) findStarts(b *broker) {
 
 // lostAt is when a controller lost a broker after the end of its log; 0 if none did, or it has come back.
 func (j *judge) lostAt(b *broker) int64 {
-	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lost >= j.logEnd(b) {
+	end := j.logEnd(b)
+	if j.isCutShort(b) { // the log may go on only with the next start
+		end = b.last.lastLine
+	}
+	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lost >= end {
 		return m.lost
 	}
 	return 0

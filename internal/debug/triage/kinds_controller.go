@@ -70,7 +70,7 @@ var electionProblems = []*problemKind{
 		title:    "the preferred election of {partitions} failed",
 		cause:    "the first replica is down, shutting down or not in sync; the present leader stays",
 		next:     "kstate why partition {partition} says why that replica is not in sync",
-		severity: model.SeverityInfo, course: passes, every: rebalanced, patience: 2 * rebalanced,
+		severity: model.SeverityInfo, course: passes, every: rebalanced, patience: 2 * rebalanced, untilEach: leaderElected,
 		explain: means("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
 	},
 	{
@@ -103,7 +103,7 @@ var electionProblems = []*problemKind{
 		title:    "the controller could not move the leader of {partitions}",
 		cause:    "a preferred election, a shutdown or a reassignment asked for that, and no suitable replica was in sync; the present leader stays",
 		next:     "kstate why partition {partition} says which replica is not in sync, and why",
-		severity: model.SeverityWarning, course: passes, every: rebalanced, patience: 2 * rebalanced, quoted: true,
+		severity: model.SeverityWarning, course: passes, every: rebalanced, patience: 2 * rebalanced, untilEach: leaderElected, quoted: true,
 	},
 	{
 		logged:   []string{"Error completing replica leader election"},

@@ -57,7 +57,10 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	j := &judge{history: r.history, extent: c.Extent, ends: c.Ends,
 		effects: map[*tally][]*tally{}, endedBy: map[*run]*problemKind{}, repeated: map[*run]bool{}}
 	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
-		j.broker(writer).noteAlive(min(end.At, c.To))
+		b := j.broker(writer)
+		if end.At <= c.To {
+			b.noteAlive(end.At)
+		}
 	}
 	brokers := slices.SortedFunc(maps.Values(j.brokers), func(a, b *broker) int {
 		return cmp.Or(cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Log, b.Log))

@@ -128,7 +128,7 @@ func (j *judge) endingOfRunning(name string, r *run) model.SummaryEntry {
 	case r.phase == noPhase:
 		e.Text = "the log of " + name + " ends at " + j.clock(end)
 	case j.isCutShort(r.broker):
-		e.Text = name + " started at " + j.clock(r.since) + ", and has not stopped by " + j.clock(end)
+		e.Text = name + " started at " + j.clock(r.since) + ", and has logged no shutdown by " + j.clock(end)
 	default:
 		e.Text = name + " started at " + j.clock(r.since) + "; its log ends at " + j.clock(end) + " without a shutdown"
 	}

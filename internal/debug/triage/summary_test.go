@@ -196,7 +196,7 @@ func TestWhetherAProblemIsOver(t *testing.T) {
 func TestASummaryIsOfItsSpan(t *testing.T) {
 	log := logsOf(once(0, hasStarted) + during(10, 20, noACL) + once(200, "ERROR something new") + once(300, shuttingDown))
 	second := func(s int64) int64 { return logBegins.UnixMilli() + 1000*s }
-	says(t, "to", summaryIn(replay.Span{To: second(15)}, log), "1 problem", "has not stopped by 14:00:15", "6 times", "!something new")
+	says(t, "to", summaryIn(replay.Span{To: second(15)}, log), "1 problem", "has logged no shutdown by 14:00:15", "6 times", "!something new")
 	says(t, "from", summaryIn(replay.Span{From: second(100)}, log), "not serving", "shutting down", "1 error", "something new", "!ACL")
 }
 
