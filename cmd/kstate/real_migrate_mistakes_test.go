@@ -31,7 +31,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	// A new cluster id.
 	m.q.FormatAs("MkU3OEVBNTcwNTJENDM2Qk")
 	m.restartControllers(nil)
-	m.alarm(`(?s)another cluster id.*format them`)
+	m.alarm(`(?s)another cluster id.*Next: check whether.*format them`)
 	m.q.Kill(m.q.IDs()...)
 	m.q.Format()
 	m.run(operator, "migrate back --clean --yes").check(t, exitOK, "", "")

@@ -19,6 +19,8 @@ func Back(seen Observation) admin.Migration {
 	switch kraft := j.brokers(KRaftMode); {
 	case j.is(Finalized):
 		out.Against = "the migration is finalized: there is no way back"
+	case j.st.stall == otherCluster:
+		out.Against = j.st.Controllers.mismatch(j.st.clusterID) + ". kstate migrate status says what to check"
 	case len(kraft) > 0 && running:
 		out.Against = "a KRaft controller is running, and " + runsIn(kraft, "KRaft") + ". kstate migrate status says what to do first"
 	case running:

@@ -33,7 +33,7 @@ func (st *Status) Next() string {
 	case slices.Contains(problems, FlagMissing):
 		return st.restoreFlags()
 	case slices.Contains(problems, Stalled):
-		return stallSteps[st.stall]
+		return st.stallStep()
 	case slices.Contains(problems, NotHeard):
 		return "stop no broker. The server.log and state-change.log of the active controller tell the causes apart. " +
 			"Correct the controllers' files, and restart them; if the brokers' files need the change, roll back first"
@@ -67,8 +67,9 @@ func (st *Status) Next() string {
 
 // nextWithoutMigration has the last steps of a rollback, after which ZooKeeper has no trace of it.
 func (st *Status) nextWithoutMigration() string {
-	const check, deleteLogs = "see whether a migration would go through: kstate migrate check", "delete the log directories of the KRaft controllers"
+	const check = "see whether a migration would go through: kstate migrate check"
 	const oldFile = " without the migration flag, " + votersSetting + " and " + controllerListenersSetting
+	deleteLogs := "delete the log directories of " + st.ownControllers()
 	switch flagged, down := st.Brokers(HybridMode), st.Brokers(Down); {
 	case len(flagged) > 0 && len(down) > 0:
 		return "start " + naming(down) + oldFile + ", before you restart another"

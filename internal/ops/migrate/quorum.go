@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,11 +28,15 @@ type Controller struct {
 	Active  bool    `json:"active"`            // it is known to be the active controller
 	Problem string  `json:"problem,omitempty"` // why it did not tell everything
 
-	ofOtherCluster bool // it was formatted with another cluster id than ZooKeeper has
-	seesNoLeader   bool
-	unready        bool // it has not read the metadata log since it started
+	otherID      string // the cluster id with which it was formatted, or hiddenID, if ZooKeeper has another one
+	seesNoLeader bool
+	unready      bool // it has not read the metadata log since it started
 }
 
+// hiddenID stands for the cluster id of a controller that only rejects ours.
+const hiddenID = "not shown to this login"
+
+func (c Controller) foreign() bool   { return c.otherID != "" }
 func (c Controller) runs() bool      { return c.Contact != NoAnswer || c.Active }
 func (c Controller) silent() bool    { return !c.runs() }
 func (c Controller) refuses() bool   { return c.Contact == Refused }
@@ -61,6 +66,27 @@ func (cs Controllers) String() string {
 		names = append(names, c.name())
 	}
 	return cs.inflect("controller ", "controllers ") + strings.Join(names, ", ")
+}
+
+// withAddresses is "controller 3000 at host:9093". Ids alone are often the same in every cluster.
+func (cs Controllers) withAddresses() string {
+	var addresses []string
+	for _, c := range cs {
+		addresses = append(addresses, c.Address)
+	}
+	if cs.has(func(c Controller) bool { return c.ID == unknownID }) {
+		return cs.inflect("the controller at ", "the controllers at ") + strings.Join(addresses, ", ")
+	}
+	return cs.String() + " at " + strings.Join(addresses, ", ")
+}
+
+// mismatch names the controllers whose cluster id is not ours, and both ids. It is empty if there are none.
+func (cs Controllers) mismatch(ours string) string {
+	foreign := cs.where(Controller.foreign)
+	if len(foreign) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("KRaft %s %s another cluster id (%s) than ZooKeeper (%s)", foreign.withAddresses(), foreign.inflect("has", "have"), foreign[0].otherID, ours)
 }
 
 // inflect chooses the words that go with one controller or with several.

@@ -225,13 +225,16 @@ func (q *Quorum) compareClusterID(ctx context.Context, c *client.Client, id stri
 			continue
 		}
 		if described := describeClusterAt(ctx, c, k.Address); described != nil {
-			k.ofOtherCluster = described.ClusterID != id
+			if described.ClusterID != id {
+				k.otherID = described.ClusterID
+			}
 			continue
 		}
 		fetch := fetchLog(0, logPosition{})
 		fetch.ClusterID = &id
-		if r, err := c.AskAt(ctx, k.Address, fetch); err == nil {
-			k.ofOtherCluster = model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID
+		r, err := c.AskAt(ctx, k.Address, fetch)
+		if err == nil && model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID {
+			k.otherID = hiddenID
 		}
 	}
 }

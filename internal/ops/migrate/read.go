@@ -34,9 +34,10 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	if brokers == nil {
 		not = append(not, "what only the brokers know: their settings, and the topic ids that they use. Give --bootstrap-server")
 	} else {
-		nodes, err := AskBrokers(ctx, brokers)
+		id, _ := model.DecodeClusterID(model.ClusterIDPath, f.Znodes.Znode(model.ClusterIDPath).Data) // Check reports the error
+		nodes, err := askOwnBrokers(ctx, brokers, id)
 		if err != nil {
-			return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+			return nil, err
 		}
 		also.TopicIDs = AskTopicIDs(ctx, brokers, nodes)
 		for _, id := range slices.Sorted(maps.Keys(nodes)) {
@@ -151,18 +152,17 @@ type cues struct {
 	noTopics  bool
 	written   *model.MigrationState // nil if there is no /migration, or it can't be read
 	given     map[string]string     // the settings of the operator's files
-	clusterID string                // in ZooKeeper; empty once a KRaft controller has taken over, or if it is not known
+	clusterID string                // in ZooKeeper; empty if it is not known
+	byKRaft   bool                  // a KRaft controller has taken over
 	witnesses *witnesses            // nil unless a KRaft controller keeps ZooKeeper up to date
 }
 
 func cuesOf(s *state.Cluster) cues {
-	c := cues{noTopics: s.View().TopicCount == 0, given: s.Config().Settings.Texts()}
+	c := cues{noTopics: s.View().TopicCount == 0, byKRaft: s.View().KRaft, given: s.Config().Settings.Texts()}
 	if s.View().KRaft && s.Config().DualWrite {
 		c.witnesses = witnessesOf(s)
 	}
-	if z, ok := s.Znode(model.ClusterIDPath); ok && !s.View().KRaft {
-		c.clusterID, _ = model.DecodeClusterID(z.Path, z.Data) // migrate check reports the error
-	}
+	c.clusterID = clusterIDIn(s)
 	if z, ok := s.Znode(model.MigrationPath); ok {
 		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
 			c.written = &m
@@ -171,16 +171,44 @@ func cuesOf(s *state.Cluster) cues {
 	return c
 }
 
+// clusterIDIn returns "" if /cluster/id is missing or malformed, which migrate check reports.
+func clusterIDIn(s *state.Cluster) string {
+	z, _ := s.Znode(model.ClusterIDPath)
+	id, _ := model.DecodeClusterID(z.Path, z.Data)
+	return id
+}
+
+// askOwnBrokers is AskBrokers, but refuses the brokers of another cluster: all advice would be about the wrong nodes.
+func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
+	nodes, err := AskBrokers(ctx, brokers)
+	if err != nil {
+		return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+	}
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	theirs, _ := brokers.ClusterID(ctx) // a broker that has not heard from a controller may not answer this
+	if theirs != "" && clusterID != "" && theirs != clusterID {
+		return nil, source.Unknown(fmt.Errorf("the brokers at %s have another cluster id (%s) than ZooKeeper (%s): check --bootstrap-server and --zookeeper", brokers.Via, theirs, clusterID))
+	}
+	return nodes, nil
+}
+
 func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cues) (err error) {
 	if brokers == nil {
 		return nil
 	}
-	if seen.Nodes, err = AskBrokers(ctx, brokers); err != nil {
-		return source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+	seen.Nodes, err = askOwnBrokers(ctx, brokers, from.clusterID)
+	if err != nil {
+		return err
 	}
 	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, from.given, from.written)
 	if from.clusterID != "" {
 		seen.Quorum.compareClusterID(ctx, brokers, from.clusterID)
+	}
+	// Another cluster's controllers would make this migration look finalized.
+	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.foreign() }
+	if all := seen.Quorum.Controllers; from.byKRaft && all.has(Controller.foreign) && !all.has(isOurs) {
+		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", all.mismatch(from.clusterID), votersSetting))
 	}
 	if from.witnesses != nil {
 		askHearing(ctx, brokers, seen.Nodes, from.witnesses)
@@ -194,9 +222,9 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, from cu
 // AgainstAStop says why brokers may not be stopped in dual-write, or is empty. ZooKeeper does not show whether the
 // others would hear of the new leaders.
 func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client, stopping []int32) (string, error) {
-	nodes, err := AskBrokers(ctx, brokers)
+	nodes, err := askOwnBrokers(ctx, brokers, clusterIDIn(s))
 	if err != nil {
-		return "", source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+		return "", err
 	}
 	for _, id := range stopping {
 		delete(nodes, id)

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -39,8 +40,7 @@ const (
 // stallTexts have the possible causes, and stallSteps what tells them apart.
 var (
 	stallTexts = map[stall]string{
-		otherCluster: "KRaft controllers were formatted with another cluster id than ZooKeeper has, so they refuse every broker, and will never begin",
-		oldLogs:      "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
+		oldLogs: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
 		noZnode: "The KRaft controllers run, but have not created /migration. They may lack the brokers' ZooKeeper login (NoAuth), " +
 			"a zookeeper.connect that works, or the migration flag",
 		neverBegins: "Every broker is ready, and the migration does not begin. The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
@@ -51,12 +51,9 @@ var (
 			"The active KRaft controller may lack a permission in ZooKeeper (NoAuth), or fail at a znode",
 	}
 	stallSteps = map[stall]string{
-		otherCluster: "stop the controllers, delete their log directories, format them with the cluster.id in the brokers' meta.properties, and start them",
-		oldLogs:      "stop the controllers, delete their log directories, format them again, and start them",
-		noZnode:      "find the cause in the server.log of a controller, and restart them once it is removed. If one has started without the flag, format all again",
-		neverBegins:  "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
-		notWriting:   "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
-		notCopying:   "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
+		neverBegins: "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
+		notWriting:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
+		notCopying:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
 	}
 )
 
@@ -104,7 +101,7 @@ func (j *judge) hasLasted(d time.Duration, times ...int64) bool {
 // findStall needs the brokers' answers. It leaves out what another danger explains.
 func (j *judge) findStall() stall {
 	switch {
-	case !j.byKRaft && j.Quorum.Controllers.has(func(c Controller) bool { return c.ofOtherCluster }):
+	case !j.byKRaft && j.Quorum.Controllers.has(Controller.foreign):
 		return otherCluster
 	case j.Nodes == nil || j.unclear || j.st.leaderless || j.skipped() || slices.Contains(j.st.Dangers, LeftBehind):
 		return noStall
@@ -146,8 +143,35 @@ func (j *judge) stallBeforeTheCopy() stall {
 
 // stallText adds the causes that remain while no controller has told who is active.
 func (st *Status) stallText() string {
+	if st.stall == otherCluster {
+		return st.Controllers.mismatch(st.clusterID) + ". Either a flag or a copied file points to another cluster, " +
+			"or the controllers were formatted with the wrong id, and will never begin"
+	}
 	if st.stall == notWriting && slices.Contains(st.Phases, Finalized) {
 		return stallTexts[notWriting] + ". Or none is active, or the migration was finalized"
 	}
 	return stallTexts[st.stall]
+}
+
+// stallStep puts a check before each step that destroys a metadata log: the addresses may be those of a working cluster.
+func (st *Status) stallStep() string {
+	switch st.stall {
+	case otherCluster:
+		return "check whether you meant " + st.Controllers.where(Controller.foreign).withAddresses() + " for this cluster: see --zookeeper, and " +
+			votersSetting + " in --properties and on the brokers. Only if those controllers are new and serve no other cluster: " +
+			"stop them, delete their log directories, format them with cluster id " + st.clusterID + ", and start them"
+	case oldLogs:
+		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ", and that no broker runs in KRaft mode. " +
+			"Only then stop " + st.ownControllers() + ", delete their log directories, format them again, and start them"
+	case noZnode:
+		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ". " +
+			"Then find the cause in the server.log of a controller, and restart them once it is removed. " +
+			"If one has started without the flag, and no broker has ever run in KRaft mode, format " + st.ownControllers() + " again"
+	}
+	return stallSteps[st.stall]
+}
+
+// ownControllers names the controllers by what is on their disks, which no wrong flag changes.
+func (st *Status) ownControllers() string {
+	return "the KRaft controllers whose meta.properties has the cluster.id " + cmp.Or(st.clusterID, "of these brokers")
 }

@@ -88,8 +88,8 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"all are ready":        {moment{1, uncopied, young, false, first, hybrids, 0, Answered}, "", "Next: wait"},
 		"and nothing begins":   {moment{1, uncopied, old, false, first, hybrids, 0, Answered}, Stalled, "does not advance|NoAuth|server.log"},
 		"a broker is awaited":  {moment{1, uncopied, old, false, first, [2]Mode{HybridMode, ZooKeeperMode}, 0, Answered}, "", "Waits for broker 2"},
-		"old logs":             {moment{1, uncopied, young, false, returned, hybrids, 0, Answered}, Stalled, "earlier migration|format them again"},
-		"no /migration":        {moment{1, "", young, false, first, hybrids, 0, Answered}, Stalled, "have not created /migration"},
+		"old logs":             {moment{1, uncopied, young, false, returned, hybrids, 0, Answered}, Stalled, "earlier migration|Next: check|Only then|meta.properties|format them again"},
+		"no /migration":        {moment{1, "", young, false, first, hybrids, 0, Answered}, Stalled, "have not created /migration|Next: check|format|meta.properties"},
 		"no leader is named":   {moment{1, uncopied, young, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, Refused}, "", "Not known: whether the KRaft controllers have a leader"},
 		"no address is known":  {moment{1, uncopied, young, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "Next: before you restart a broker|--properties"},
 		"the copy runs":        {moment{3001, copying, young, false, first, hybrids, 0, Answered}, "", "Next: wait"},
@@ -111,7 +111,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"and a broker is down": {moment{1, "", old, false, nil, [2]Mode{Down, HybridMode}, 0, NoAnswer}, "", "Next: start broker 1 without|controller.listener.names"},
 		"step 2, halfway":      {moment{3001, copied, old, true, first, [2]Mode{Down, HybridMode}, Hears, Answered}, "", "Go back: yes, but first start broker 1"},
 		"no controller starts": {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, NoAnswer}, "", "none answers: their server.log"},
-		"step 6":               {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "delete the log directories"},
+		"step 6":               {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "delete the log directories|meta.properties"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			seen := c.seen()
@@ -165,6 +165,7 @@ func listeningBroker(t *testing.T, leaderEpoch int32, controllers ...int32) *fak
 				b.Host, b.Port = addressOf(t, n)
 				r.Brokers = append(r.Brokers, b)
 			}
+			r.ClusterID = new("ours")
 			r.ControllerID = controllers[rand.IntN(len(controllers))]
 			for _, topic := range q.(*kmsg.MetadataRequest).Topics {
 				r.Topics = append(r.Topics, kmsg.MetadataResponseTopic{Topic: topic.Topic, Partitions: []kmsg.MetadataResponseTopicPartition{{LeaderEpoch: leaderEpoch}}})
@@ -241,13 +242,23 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 				}
 			}
 		})
-		for id, want := range map[string]string{"theirs": "wait|not:|another cluster id", "ours": "another cluster id|Next: stop the controllers"} {
+		theirs := map[bool]string{true: "theirs", false: hiddenID}[describes]
+		warning := "controller 3001 at " + controller.address + " has another cluster id (" + theirs + ") than ZooKeeper (ours)|Next: check whether|" +
+			"Only if|with cluster id ours|not:|stop the KRaft controllers|restart it"
+		for id, want := range map[string]string{"theirs": "wait|not:|another cluster id", "ours": warning} {
 			seen := moment{1, uncopied, time.Second, false, nil, hybrids, 0, ""}.seen()
-			seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller.address, Contact: Answered}}
+			seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller.address, Contact: Answered, Flag: new(false)}}
+			seen.Cluster.Apply(model.Znode{Path: model.ClusterIDPath, Data: model.EncodeClusterID(id)})
 			seen.Quorum.compareClusterID(t.Context(), plainClient(t, controller.address), id)
 			seen.Suspected = []Danger{Stalled}
 			inOrder(t, textOf(t, StatusOf(seen)), want)
+			if against := Back(seen).Against; strings.Contains(against, "stop all") != (id == "theirs") {
+				t.Errorf("the way back in cluster %s: %s", id, against)
+			}
 		}
+		takenOver := cues{clusterID: "ours", byKRaft: true, given: map[string]string{votersSetting: "3001@" + controller.address}}
+		err := ask(t.Context(), plainClient(t, listeningBroker(t, 0, 1).address), &Observation{}, takenOver)
+		inOrder(t, fmt.Sprint(err), controller.address+" has another cluster id")
 	}
 }
 
@@ -300,4 +311,10 @@ func TestNoBrokerMayStopWhileAnotherDoesNotAnswer(t *testing.T) {
 	if against, err := AgainstAStop(t.Context(), cluster, brokers, []int32{3}); against != "" || err != nil {
 		t.Errorf("the silent one itself: %q, %v", against, err)
 	}
+}
+
+func TestBrokersOfAnotherClusterAreRefused(t *testing.T) {
+	address := listeningBroker(t, 0, 1).address
+	err := ask(t.Context(), plainClient(t, address), &Observation{}, cues{clusterID: "staging"})
+	inOrder(t, fmt.Sprint(err), address+"|another cluster id (ours) than ZooKeeper (staging)")
 }

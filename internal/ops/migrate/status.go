@@ -82,6 +82,7 @@ type Status struct {
 	silent         bool  // a KRaft controller has /controller, and no KRaft node answers
 	asked          bool  // the brokers were asked
 	stall          stall
+	clusterID      string   // in ZooKeeper; empty if it is not known
 	proofTopic     string   // a name for howToProve
 	suspected      []Danger // see Observation.Suspected
 }
@@ -105,13 +106,14 @@ func StatusOf(seen Observation) *Status { return newJudge(seen).st }
 func newJudge(seen Observation) *judge {
 	j := &judge{Observation: seen, st: &Status{Modes: map[string]Mode{}, Dangers: []Danger{}, WaitsFor: []string{}, NotKnown: []string{}}}
 	began := j.read()
+	j.st.clusterID = clusterIDIn(j.Cluster)
 	j.settleQuorum()
 	j.st.Phases = j.phases()
 	j.modes()
 	j.explainDoubt()
 	j.epochs()
 	j.dangers()
-	if j.is(Waiting) {
+	if j.is(Waiting) && !j.st.Controllers.has(Controller.foreign) {
 		j.waitsFor()
 		j.doubtLeader()
 	}

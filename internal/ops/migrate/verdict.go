@@ -73,6 +73,8 @@ func (j *judge) wayBack() Verdict {
 		return Verdict{Reason: "you are back, but the migration flag is still on " + naming(j.brokers(HybridMode))}
 	case !j.byKRaft && !j.maybe(Waiting):
 		return Verdict{Reason: "there is nothing to go back from"}
+	case j.st.stall == otherCluster:
+		return verdict(false, "stop no controller before you know which cluster it serves: its cluster id is not that of ZooKeeper")
 	case j.hidden != "":
 		return verdict(false, "permission denied on %s, which the rollback needs", j.hidden)
 	}
