@@ -48,11 +48,30 @@ type leaderEpochs map[string]map[int32]int32
 // witnesses are the changes that brokers are asked about.
 type witnesses struct {
 	recent, settled leaderEpochs
-	created         leaderEpochs // since the present controller has taken over
+	created         leaderEpochs          // since the present controller has taken over
+	ids             map[string]model.Uuid // of the created topics
 }
 
 func witnessesOf(s *state.Cluster) *witnesses {
-	return &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, hearingTime), created: createdInThisEpoch(s)}
+	w := &witnesses{recent: lastChanged(s, usualDelay), settled: lastChanged(s, hearingTime), created: createdInThisEpoch(s), ids: map[string]model.Uuid{}}
+	for name := range w.created {
+		w.ids[name] = s.View().Topic(name).ID
+	}
+	return w
+}
+
+// markNamesakes marks a created topic as unknown to a broker that lists an earlier topic of the same name.
+func (w *witnesses) markNamesakes(told *kmsg.MetadataResponse) {
+	for i, t := range told.Topics {
+		if w.listsCreated(t) && t.TopicID != w.ids[*t.Topic] {
+			told.Topics[i].ErrorCode = int16(model.ErrUnknownTopicOrPartition)
+		}
+	}
+}
+
+// listsCreated reports whether a broker lists one of the created topics. An error, such as a denial, is no proof.
+func (w *witnesses) listsCreated(t kmsg.MetadataResponseTopic) bool {
+	return t.Topic != nil && w.created[*t.Topic] != nil && t.ErrorCode == 0
 }
 
 // createdInThisEpoch takes the newest topics. Only they prove that a broker hears from the present controller: a broker
@@ -117,9 +136,11 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 	}
 	defer node.Close()
 	first, err := metadataOf(w.recent, w.settled, w.created).RequestWith(ctx, node)
-	switch {
-	case err != nil:
+	if err != nil {
 		return Unanswered
+	}
+	w.markNamesakes(first)
+	switch {
 	case first.ControllerID < 0:
 		return NeverHeard
 	case w.settled.areAheadOf(first):
@@ -139,15 +160,12 @@ func hearingAt(ctx context.Context, c *client.Client, address string, w *witness
 	return NeverHeard
 }
 
-// hearingOf judges a broker that has heard from some KRaft controller. An error for a topic, such as a denial, is no proof.
+// hearingOf judges a broker that has heard from some KRaft controller.
 func (w *witnesses) hearingOf(told *kmsg.MetadataResponse) Hearing {
-	isProof := func(t kmsg.MetadataResponseTopic) bool {
-		return t.Topic != nil && w.created[*t.Topic] != nil && t.ErrorCode == 0
-	}
 	switch {
 	case w.recent.areAheadOf(told):
 		return Behind
-	case slices.ContainsFunc(told.Topics, isProof):
+	case slices.ContainsFunc(told.Topics, w.listsCreated):
 		return Hears
 	}
 	return Unproven

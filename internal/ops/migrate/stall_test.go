@@ -318,3 +318,13 @@ func TestBrokersOfAnotherClusterAreRefused(t *testing.T) {
 	err := ask(t.Context(), plainClient(t, address), &Observation{}, cues{clusterID: "staging"})
 	inOrder(t, fmt.Sprint(err), address+"|another cluster id (ours) than ZooKeeper (staging)")
 }
+
+func TestAnEarlierTopicOfTheSameNameIsNoProof(t *testing.T) {
+	cluster := inDualWrite(claimZxid + 1)
+	cluster.Apply(model.Znode{Path: "/brokers/topics/t", Stat: model.Stat{Czxid: claimZxid + 2},
+		Data: []byte(`{"version":3,"topic_id":"MkU3OEVBNTcwNTJENDM2Qg","partitions":{"0":[1]}}`)})
+	against, err := AgainstAStop(t.Context(), cluster, plainClient(t, listeningBroker(t, 0, 1, 2).address), []int32{1})
+	if against == "" && err == nil {
+		t.Error("broker 1 may be stopped")
+	}
+}
