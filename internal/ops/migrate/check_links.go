@@ -66,6 +66,9 @@ func (c *checker) link(l link) {
 	case user == unknownUser:
 		c.controllersUsers(l)
 	case c.accepts(l, user):
+		if protocol == "SSL" && user != anonymous { // the controller's host may have another key store at that path
+			c.controllersUsers(l)
+		}
 	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
 		setting := clientAuthSetting
 		if l.own(l.to, setting) != "" { // that one wins
@@ -76,7 +79,11 @@ func (c *checker) link(l link) {
 	case user == anonymous && protocol == "SSL":
 		c.lacksKeyStore(l, l.from)
 	default:
-		c.broken(l, l.to, superUsersSetting, "its super.users lack "+user+", as whom "+l.from.Name+" connects to "+l.listener).First = "Add " + user + " to super.users."
+		why := "its super.users lack " + user + ", as whom " + l.from.Name + " connects to " + l.listener
+		if protocol == "SSL" {
+			why += " if its host has the same key store as this one"
+		}
+		c.broken(l, l.to, superUsersSetting, why).First = "Add " + user + " to super.users."
 	}
 }
 
