@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
@@ -60,6 +61,11 @@ func TestFirewallLeavesBrokersUnknown(t *testing.T) {
 			})
 			if why := s.BrokerAnswers().Unasked(); !strings.HasPrefix(why, want) || s.MayLead(2).Verdict != state.Undecided {
 				t.Errorf("%q, by %+v", why, s.Answer(2))
+			}
+			// The port is a socket whose backlog is full, as that of a hung broker is.
+			warnings := rules.OfCluster(s).FindingsOf(rules.ListenerUnreachable)
+			if anotherAnswers := first == 2; (len(warnings) > 0) != anotherAnswers {
+				t.Errorf("warnings: %+v", warnings)
 			}
 		})
 	}

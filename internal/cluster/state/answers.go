@@ -183,7 +183,7 @@ func (b *BrokerAnswer) HasFailedDir() bool {
 }
 
 // ConnectTimedOut reports whether nothing came back when kstate tried to connect. A firewall before a healthy broker
-// has that effect, so it is no evidence about the broker.
+// has that effect, and so has the full listen backlog of a hung one.
 func (b *BrokerAnswer) ConnectTimedOut() bool { return b.Contact == Unreachable && b.Err == TimedOut }
 
 // FindLog finds the broker's log of a partition.

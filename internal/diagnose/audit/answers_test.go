@@ -109,15 +109,17 @@ func behindFirewall(c *cluster, id int32) {
 	*c.ask(id) = state.BrokerAnswer{Epoch: 1, Address: "a:1", Contact: state.Unreachable, Err: state.TimedOut}
 }
 
-func TestFirewallBeforeOneBrokerIsNoFinding(t *testing.T) {
+func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
 	c := healthy()
 	c.needing("1")
 	behindFirewall(c, 2)
-	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || c.Brokers.Unasked() != "broker 2 could not be asked: a:1: timed out" {
-		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
+	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "warning  broker 2 is hung, or behind a firewall", "1. on the host of broker 2")
+	if o, err := ifDown(t, c, 3); err == nil && o.Safe {
+		t.Errorf("broker 3 may stop: %+v", o)
 	}
-	if o, err := ifDown(t, c, 3); err == nil {
-		t.Errorf("it is known whether broker 3 may stop: %+v", o)
+	e, err := auditOf(t, c.Snapshot).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "u"})
+	if err != nil || e.Availability != "unknown" {
+		t.Errorf("a partition that it leads: %+v, %v", e, err)
 	}
 	damage[rules.HighWatermarkStuck](c)
 	a := auditOf(t, c.Snapshot)
@@ -127,6 +129,17 @@ func TestFirewallBeforeOneBrokerIsNoFinding(t *testing.T) {
 		if strings.Contains(r.Do, "stop broker") || strings.Contains(r.Do, "restart") {
 			t.Errorf("the advice is to %s", r.Do)
 		}
+	}
+}
+
+func TestConnectTimeoutOfAllBrokersIsNoFinding(t *testing.T) {
+	c := healthy()
+	for id := int32(1); id <= 3; id++ {
+		behindFirewall(c, id)
+	}
+	c.Brokers.Bootstrapped = true // as through a tunnel
+	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || c.Brokers.Unasked() == "" {
+		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
 	}
 }
 

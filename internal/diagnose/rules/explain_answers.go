@@ -95,6 +95,9 @@ func (e *explainer) unserved(tp model.TopicPartition) (o opening) {
 		first := e.Causes[i]
 		e.Causes = slices.Insert(slices.Delete(e.Causes, i, i+1), 0, first)
 		e.Availability = unavailable
+		if e.hungOrFirewalled(leader) { // its clients may reach it
+			e.Availability = notKnown
+		}
 		o = unwell("%s has a leader in ZooKeeper, but %s", tp, first.Subject)
 	}
 	return o

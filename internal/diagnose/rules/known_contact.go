@@ -88,6 +88,10 @@ func (c *knownCluster) outOfAction(id int32) Kind {
 		return BrokerSilent
 	case state.NotConnecting:
 		return ListenerUnreachable
+	case state.TimingOut:
+		if c.hungOrFirewalled(id) {
+			return ListenerUnreachable
+		}
 	case state.Stopping:
 		return BrokerStopping
 	case state.StaleMetadata:
@@ -96,6 +100,13 @@ func (c *knownCluster) outOfAction(id int32) Kind {
 		}
 	}
 	return ""
+}
+
+// hungOrFirewalled reports whether connecting to a broker times out while another one answers. A process that has
+// stopped accepting connections looks like a firewall once its listen backlog is full.
+func (c *knownCluster) hungOrFirewalled(id int32) bool {
+	b := c.answer(id)
+	return b != nil && b.ConnectTimedOut() && slices.ContainsFunc(c.answers().IDs(), c.answers().HasAnswered)
 }
 
 // mayLead is state.Cluster.MayLead.

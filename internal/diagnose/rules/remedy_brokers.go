@@ -51,6 +51,10 @@ func (adv *adviser) reachListener(f *model.Finding) []Plan {
 	case adv.stopped(id):
 		check := byHand("check the process of broker %d at %s; if it is dead, the controller elects other leaders when its ZooKeeper session ends", id, f.Address)
 		return []Plan{then(check, readLogs("see in its server.log why it has stopped", serverLog))}
+	case adv.hungOrFirewalled(id):
+		check := look("on the host of broker %d, run ss -ltn: if Recv-Q has reached Send-Q for the port of %s, its listen backlog is full, and it is hung", id, f.Address)
+		hung := readLogs("if it is hung, find the cause in its server.log (a long garbage collection, a hanging disk, or a lack of heap or file descriptors)", serverLog)
+		return []Plan{then(check, hung, repairNetwork(fmt.Sprintf("if not, or if its host does not answer, repair the network path to broker %d", id), id))}
 	case adv.answer(id).Contact == state.Rejected:
 		causes := "the certificate, the authentication or the connection limits of listener " + f.Listener
 		return []Plan{then(findCause(id, causes, serverLog), byHand("remove that cause: other brokers accept the same client configuration"))}

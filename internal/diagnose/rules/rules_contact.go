@@ -48,13 +48,17 @@ var contactRules = []Rule{
 	},
 	{
 		Kind: ListenerUnreachable, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "asked: the address that a registered broker advertises refuses connections, cannot be resolved or routed, leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
+		Means: "asked: the address that a registered broker advertises refuses connections, times out while other brokers answer, cannot be resolved or routed, leads to another broker, or TLS or authentication fails only there. This is seen from kstate's machine; others may reach it",
 		Cluster: eachAnswer(func(r *finder, id int32, b *state.BrokerAnswer) {
 			role := r.ifController(id, "; it is the controller, so if it has died, no leader or ISR can change until its session ends")
 			switch {
 			case r.outOfAction(id) != ListenerUnreachable:
 			case r.stopped(id):
 				detailed(r.add(ofListener(id, b), "%s", stoppedText(id)), ": it answered at %s before%s", b.Address, role)
+			case r.hungOrFirewalled(id):
+				f := r.add(ofListener(id, b), "broker %d is hung, or behind a firewall", id)
+				detailed(f, ": connecting to %s times out, while other brokers answer; it leads %s%s", b.Address,
+					model.Plural(r.view.Leads(id), "partition"), r.ifController(id, ", and it is the controller"))
 			default:
 				detailed(r.add(ofListener(id, b), "%s", r.mayLead(id).Why), ", which it advertises for listener %s: %s%s", b.Listener, b.Err, role)
 			}
