@@ -94,7 +94,7 @@ func repairDir(id int32, how string) Plan {
 }
 
 func dropDir(id int32) Plan {
-	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the directory from log.dirs of broker %d", id), brokers: []int32{id}})
+	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the directory that has failed from log.dirs of broker %d", id), brokers: []int32{id}})
 }
 
 // removeLogs names the directories of a topic's partitions one by one, because a pattern could match those of

@@ -38,7 +38,7 @@ func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 // removeOldLog has the plans for such a log.
 func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
 	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, adv.logPath(id, tp, log))
-	recreate := byHand("delete it, which removes the old log too, and create it again").
+	recreate := byHand("delete the topic %s, which removes the old log too, and create it again", tp.Topic).
 		when(fmt.Sprintf("if %s was created again, and the new topic has no records yet", tp.Topic)).asRetreat()
 	if !adv.hasTopicID(tp.Topic) {
 		return []Plan{then(findCause(id, "an old log, or an error when it was loaded", stateChangeLog), move), recreate}

@@ -26,10 +26,10 @@ var comebackRules = []Rule{
 			back, _ := e.znodes.Comeback(f.Topic)
 			x.Evidence = []model.Evidence{e.at(model.TopicPath(f.Topic), fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x", back.New.Czxid, back.Old.Czxid), "")}
 		},
-		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
-			plan := byHand("stop its producers and consumers, and delete it again: with %s, a client that asks for a topic creates it", config.AutoCreateTopics)
+		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+			plan := byHand("stop its producers and consumers, and delete %s again: with %s, a client that asks for a topic creates it", f.Topic, config.AutoCreateTopics)
 			if on, known := adv.given().Switch(config.AutoCreateTopics); known && !on {
-				plan = byHand("find the program that does (%s is false), stop that, and delete the topic again", config.AutoCreateTopics)
+				plan = byHand("find the program that does (%s is false), stop that, and delete %s again", config.AutoCreateTopics, f.Topic)
 			}
 			return plan.when("if nobody meant to create it")
 		}),

@@ -28,7 +28,7 @@ var migrationRules = []Rule{
 				r.add(ofZnode(model.MigrationPath), "/migration was left behind by an earlier migration: the next one would copy nothing, and delete all topics")
 			}
 		},
-		Remedies: []Proposer{fixed(then(byHand("stop all KRaft controllers"), migrateBack("remove /migration", "--clean")))},
+		Remedies: []Proposer{fixed(then(byHand("stop all KRaft controllers of this cluster"), migrateBack("remove /migration", "--clean")))},
 	},
 	{
 		Kind: MigrationStatePresent, Severity: model.SeverityWarning, Needs: state.Znodes,
