@@ -57,3 +57,31 @@ func TestAPasteGetsThePreferredElection(t *testing.T) {
 		}
 	}
 }
+
+func TestAPasteWithEmptyISRsGetsOnePlanWithTheElection(t *testing.T) {
+	const online = "Partition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2"
+	text := spokenOfPaste(t, "", "PartitionCount: 3\tConfigs:", online,
+		"Partition: 1\tLeader: -1\tReplicas: 3,4\tIsr: ", "Partition: 2\tLeader: -1\tReplicas: 4,5\tIsr: ")
+	says(t, text, "start brokers 3, 4 and 5", "elect the replica with the most records")
+	if n := strings.Count(text, "Try:"); n != 1 {
+		t.Errorf("%d plans:\n%s", n, text)
+	}
+	allUp := spokenOfPaste(t, "partition t-1", "PartitionCount: 2\tConfigs:", online, "Partition: 1\tLeader: -1\tReplicas: 1,2\tIsr: ")
+	says(t, allUp, "elect the replica with the most records")
+}
+
+func TestAPasteSaysWhatUnfinishedWorkWaitsFor(t *testing.T) {
+	const plain = "PartitionCount: 1\tConfigs:"
+	const marked = plain + "\tMarkedForDeletion: true"
+	const lacking = "Partition: 0\tLeader: 1\tReplicas: 3,1\tIsr: 1"
+	const moving = "\tAdding Replicas: 3\tRemoving Replicas: 1"
+	for _, why := range []string{"", "topic t"} {
+		for _, text := range []string{spokenOfPaste(t, why, marked, lacking), spokenOfPaste(t, why, plain, lacking+moving)} {
+			says(t, text, "start broker 3 if it is down")
+			if strings.Count(text, "waits for broker 3") != 1 {
+				t.Errorf("the broker is not named once:\n%s", text)
+			}
+		}
+		says(t, spokenOfPaste(t, why, marked, lacking+",3"+moving), "waits for the reassignment of t-0")
+	}
+}

@@ -48,11 +48,9 @@ func (e *explainer) ofPaste() opening {
 func (e *explainer) topicOfPaste(t *model.Topic) opening {
 	if e.view.IsQueued(t.Name) {
 		e.State = deletionQueued
-		o := undecided("%s is marked for deletion. The paste does not show what that waits for", t.Name)
-		if absent := slices.DeleteFunc(slices.Clone(e.view.Assigned()), func(id int32) bool { return e.view.IsLive(id) || !hasReplicaOn(t, id) }); len(absent) > 0 {
-			o.words += fmt.Sprintf("; it needs %s, which %s not known to be up", brokers(absent), is(len(absent)))
-		}
-		return o
+		x := model.Cause{What: string(DeletionMarked), Subject: e.pastedDeletionWait(t), Holds: true, Evidence: []model.Evidence{inPaste("%s is marked for deletion", t.Name)}}
+		e.Causes = append(e.Causes, x)
+		return undecided("%s is marked for deletion: %s", t.Name, x.Subject)
 	}
 	return well("The paste shows %s of %s", model.Plural(t.PartitionCount(), "partition"), t.Name).then(and)
 }

@@ -22,6 +22,11 @@ type leaderless struct {
 	rivals []int32
 }
 
+// needsUncleanElection reports whether no start can give it a leader from its ISR, while there are replicas to choose from.
+func (x leaderless) needsUncleanElection() bool {
+	return len(x.holders) == 0 && !x.overdue && len(x.replicas) > 1
+}
+
 func (adv *adviser) findLeaderless() []leaderless {
 	list := make([]leaderless, 0, adv.view.OfflinePartitionCount)
 	down := adv.downBrokers()
@@ -270,7 +275,7 @@ func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 	var down []int32
 	incomplete := map[model.TopicPartition]bool{}
 	for _, x := range adv.leaderlessPartitions() {
-		if len(x.holders) > 0 || x.overdue || len(x.replicas) < 2 {
+		if !x.needsUncleanElection() {
 			continue
 		}
 		absent := slices.DeleteFunc(adv.downOf(x.replicas), adv.illegible)
@@ -280,13 +285,22 @@ func gatherReplicas(adv *adviser, same []*model.Finding) (out []Proposal) {
 	if len(down) == 0 {
 		return nil
 	}
-	plan := then(adv.bringBack(adv.entangled(down)), auditAgain().adding(", to elect the replica with the most records")).withoutTrial()
+	plan := then(adv.bringBack(adv.entangled(down)), adv.compareLogs()).withoutTrial()
 	for _, f := range same {
 		if incomplete[partitionOf(f)] {
 			out = append(out, Proposal{Plan: plan, For: f})
 		}
 	}
 	return out
+}
+
+// compareLogs is the step before an unclean election, once all replicas are up.
+func (adv *adviser) compareLogs() Plan {
+	audit := auditAgain()
+	if adv.pasted() {
+		audit = audit.adding(" and --zookeeper")
+	}
+	return audit.adding(", to elect the replica with the most records")
 }
 
 // startItself is startBrokers for the findings that brokers are down. Those get their remedy even if no copy can

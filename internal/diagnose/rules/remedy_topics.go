@@ -15,6 +15,15 @@ func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 	if f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic] {
 		return []Plan{look("give --zookeeper to see whether the brokers are registered and the states exist, and read controller.log")}
 	}
+	if f.Is(BrokerSuspect) && adv.pasteNeedsElection() {
+		return adv.lookAt([]int32{*f.Broker})
+	}
+	if f.Is(DeletionMarked) {
+		return append(adv.lookAt(adv.downOf(adv.hosts(f.Topic))), look("give --zookeeper to see what the deletion waits for, or read controller.log"))
+	}
+	if f.Is(ReassignmentInProgress) && adv.pasted() {
+		return adv.lookAt(adv.downOf(adv.view.Assignment(partitionOf(f)).Target()))
+	}
 	if !f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent, LeaderNotPreferred) {
 		return nil
 	}
@@ -33,6 +42,9 @@ func (adv *adviser) adviseByState(f *model.Finding) []Plan {
 
 // regain is lookAt for one partition, whose followers may only need time.
 func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
+	if !p.IsOnline() && len(p.ISR()) == 0 && len(adv.downOf(ids)) == 0 && adv.pasteNeedsElection() {
+		return []Plan{adv.compareLogs()}
+	}
 	list := append(adv.suspectLeader(tp, p), adv.lookAt(ids)...)
 	if adv.mayBeMoving(tp, p) {
 		list = slices.Insert(list, 0, lookForMoves())
@@ -46,7 +58,11 @@ func (adv *adviser) regain(tp model.TopicPartition, p *model.Partition, ids ...i
 // lookAt is the advice about brokers that a partition misses.
 func (adv *adviser) lookAt(ids []int32) (list []Plan) {
 	if group := adv.entangled(ids); len(group) > 0 {
-		list = append(list, adv.startInOrder(group, adv.leaderlessPartitions()).withoutTrial())
+		plan := adv.startInOrder(group, adv.leaderlessPartitions())
+		if adv.pasteNeedsElection() {
+			plan = then(adv.startInOrder(adv.downBrokers(), adv.leaderlessPartitions()), adv.compareLogs())
+		}
+		list = append(list, plan.withoutTrial())
 	}
 	for _, id := range ids {
 		if adv.view.IsLive(id) {
@@ -54,6 +70,13 @@ func (adv *adviser) lookAt(ids []int32) (list []Plan) {
 		}
 	}
 	return list
+}
+
+// pasteNeedsElection reports whether all brokers of a paste share one plan, like that of gatherReplicas.
+func (adv *adviser) pasteNeedsElection() bool {
+	return adv.pasted() && slices.ContainsFunc(adv.leaderlessPartitions(), func(x leaderless) bool {
+		return x.needsUncleanElection() && !adv.topicsWithoutISRs()[x.Topic]
+	})
 }
 
 func (adv *adviser) openMarkers() Plan {

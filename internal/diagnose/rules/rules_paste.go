@@ -50,11 +50,29 @@ var pasteRules = []Rule{{
 		}
 		for t := range r.view.Topics() {
 			if r.view.IsQueued(t.Name) {
-				detailed(r.add(model.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name), ": the paste does not show what that waits for")
+				f := r.add(model.Finding{Topic: t.Name, Because: r.firstDown(r.hosts(t.Name))}, "%s is marked for deletion", t.Name)
+				detailed(f, ": %s", r.pastedDeletionWait(t))
 			}
 		}
 	},
 }}
+
+// pastedDeletionWait says what the deletion of a topic waits for, as far as a paste shows it.
+func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
+	if absent := c.downOf(c.hosts(t.Name)); len(absent) > 0 {
+		return "it " + waitsIfDown(absent)
+	}
+	for n, p := range t.Partitions() {
+		if p.Reassigning {
+			return "it waits for the reassignment of " + model.TP(t.Name, n).String()
+		}
+	}
+	return "its brokers seem to be up, and the paste does not show what it waits for"
+}
+
+func waitsIfDown(ids []int32) string {
+	return "waits for " + byNumber(ids, brokers(ids)+", if that is down", "any of "+brokers(ids)+" that is down")
+}
 
 // suspects are the brokers that are not known to be up, and that a partition misses.
 func (r *finder) suspects() []int32 {

@@ -79,6 +79,10 @@ var requestRules = []Rule{
 		Means: "a partition is being reassigned", Many: "partitions are being reassigned",
 		Partition: eachMove(func(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 			switch to := brokers(p.Assignment.Target()); {
+			case r.pasted() && r.firstDown(p.Assignment.Target()) != "":
+				absent := r.downOf(p.Assignment.Target())
+				f := r.add(ofPartition(tp), "%s is being reassigned to %s, and %s", tp, to, waitsIfDown(absent))
+				f.Because = because(absent[0])
 			case r.pasted():
 				r.add(ofPartition(tp), "%s is being reassigned to %s", tp, to)
 			case len(m.addedDown) > 0: // ReassignmentTargetMissing says so
