@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/term"
 	"kstate/model"
@@ -41,6 +42,9 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 
 	t.outcome(provisos)
 	t.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(elections), "partition")))
+	if strategy == model.PreferredStrategy {
+		t.suggestReordering(now)
+	}
 	t.leaders()
 	t.changes()
 	t.others(model.CannotChange, term.Warn, "cannot change")
@@ -65,6 +69,21 @@ func writePreview(inv *invocation, strategy model.Strategy, elections []whatif.E
 		t.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
 	}
 	return t.Flush()
+}
+
+// suggestReordering names the first topic whose leaders a preferred election leaves on one broker.
+func (t *previewText) suggestReordering(now *state.Cluster) {
+	for i := range t.elections {
+		tp := t.elections[i].Partition
+		if tp.Partition != 0 || now.LacksOf(tp.Topic, state.Assignments) != nil {
+			continue
+		}
+		if id, found := leaders.FirstInEveryList(now.View(), tp.Topic); found {
+			t.Line(term.Plain.Sprintf("Broker %d is first in every replica list of %s. To spread its leaders: ", id, tp.Topic),
+				term.Command.Of("kstate elect balance --topic "+model.QuoteWord(tp.Topic)))
+			return
+		}
+	}
 }
 
 // previewResult is an election on the copy, seen from the cluster as it is now: a partition that has got a

@@ -111,3 +111,21 @@ func LookDrained(v *model.View) (ids []int32) {
 	}
 	return ids
 }
+
+// FirstInEveryList returns the broker that all partitions of a topic prefer, if another order would relieve it.
+func FirstInEveryList(v *model.View, topic string) (id int32, found bool) {
+	const minPartitions = 3 // fewer share a broker by chance
+	t := v.Topic(topic)
+	if t == nil || v.IsQueued(topic) {
+		return 0, false
+	}
+	first := map[int32]bool{}
+	for _, part := range t.Partitions() {
+		if part.Assignment == nil || len(part.ISR()) < 2 || len(part.Assignment.Replicas) < 2 || IsMoving(part) {
+			return 0, false
+		}
+		id = part.Assignment.Replicas[0]
+		first[id] = true
+	}
+	return id, len(first) == 1 && t.PartitionCount() >= minPartitions
+}

@@ -29,6 +29,11 @@ func (pl *planner) electAllPreferred() Plan {
 		changes: []model.Change{{Do: "elect_all_preferred"}}}).noting(pl.unaskedLeaders())
 }
 
+func balanceTopic(topic string) Plan {
+	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "reorder the replicas of " + topic + ", which copies no data",
+		command: kstate("elect balance", option("--topic", topic))})
+}
+
 func (pl *planner) balanceLeaders() Plan {
 	return planOf(action{kind: BalanceLeaders, verb: model.ActionRun, words: "balance the leaders, which copies no data",
 		command: kstate("elect balance"),

@@ -68,6 +68,11 @@ func (c *Checker) ExplainWith(s model.Subject, witness *Checker, ofFrame []model
 	if s.Kind != model.LeadershipSubject { // its table names them
 		e.addCauses()
 	}
+	if s.Kind == model.TopicSubject && len(e.Causes) == 0 {
+		if x := e.topicSkewCause(s.Topic); x != nil {
+			e.Causes = append(e.Causes, *x)
+		}
+	}
 	e.addStartCheck()
 	e.addNewIDs()
 	e.addStuckController()

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
@@ -193,7 +194,8 @@ const ReplicasUneven = "replicas-uneven"
 // skewCause is why the leaders would be uneven although each were the preferred one; nil if they would not.
 func (e *explainer) skewCause() *model.Cause {
 	skew := e.skew()
-	if e.view.KRaft || e.pasted() || !skew.Reordering && !skew.Placement {
+	misplaced := skew.Placement && !e.pasted() // other topics may make up for those of a paste
+	if e.view.KRaft || (!skew.Reordering && !misplaced) {
 		return nil
 	}
 	x := &model.Cause{What: string(PreferredReplicasUneven), Subject: "the preferred replicas are uneven, so elections alone won't even out the leaders: " + e.skewText()}
@@ -202,13 +204,30 @@ func (e *explainer) skewCause() *model.Cause {
 		x.What, x.Subject = ReplicasUneven, "the replicas are spread unevenly, so neither elections nor another order will even out the leaders: "+e.skewText()
 		x.Resumes = advise(fmt.Sprintf("reassign replicas to broker %d, which copies data (kstate reassign)", fewest.Broker))
 	}
+	if e.pasted() { // it has no finding that would bring the remedy
+		x.Resumes = e.hints(e.balanceLeaders().withoutTrial())
+	}
 	for t := range e.topicsPreferring() {
+		if e.pasted() && e.view.TopicCount == 1 {
+			x.Resumes = e.hints(balanceTopic(t.Name))
+		}
 		says := fmt.Sprintf("broker %d is first for %d of %s", most.Broker, e.firstIn(t, most.Broker), model.Plural(t.PartitionCount(), "partition"))
 		if x.Evidence = append(x.Evidence, e.at(model.TopicPath(t.Name), says, "")); len(x.Evidence) == FewLines {
 			break
 		}
 	}
 	return x
+}
+
+// topicSkewCause is nil unless one broker is first in every list of a topic.
+func (e *explainer) topicSkewCause(topic string) *model.Cause {
+	id, found := leaders.FirstInEveryList(e.view, topic)
+	if !found || e.view.KRaft || e.znodes.LacksOf(topic, state.Assignments) != nil {
+		return nil
+	}
+	return &model.Cause{What: string(PreferredReplicasUneven), Resumes: e.hints(balanceTopic(topic)),
+		Subject:  fmt.Sprintf("broker %d is first in every replica list of %s, so no election spreads its leaders", id, topic),
+		Evidence: []model.Evidence{e.znodeEvidence(model.TopicPath(topic))}}
 }
 
 func showRequestedMoves(e *explainer, _ *model.Finding, x *model.Cause) {
