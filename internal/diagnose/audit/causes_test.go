@@ -174,6 +174,15 @@ func TestSlowFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 	}
 }
 
+func TestStalledFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
+	c := healthy()
+	c.needing("1")
+	damage[rules.FollowerNotFetching](c)
+	c.lead("t", 1, 1, "1,2")
+	c.symptoms().Standstills = append(c.symptoms().Standstills, state.Standstill{Observed: observedT0, Follower: 3, Kind: state.FetchesNothing})
+	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "broker 3 does not fetch from brokers 1 and 2, or too slowly", "the leaders, brokers 1 and 2", "move only the damaged logs")
+}
+
 func TestStallSaysHowLongWritesWait(t *testing.T) {
 	c := &cluster{damaged(rules.HighWatermarkStuck)}
 	c.ask(1).Stalls[0].Seconds = 3

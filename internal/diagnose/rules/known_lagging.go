@@ -146,7 +146,7 @@ type blockage struct {
 }
 
 func (b *blockage) leaders() []int32 {
-	if b.copies {
+	if b.kind == FollowerNotFetching {
 		return b.ends[1:]
 	}
 	return []int32{b.leader}
@@ -174,8 +174,8 @@ func (c *knownCluster) findBlockages() blockages {
 		if b == nil {
 			continue
 		}
-		if leaders := slow[seen.Follower]; leaders != nil && b.kind != ISRNotExpanding {
-			b = &blockage{kind: FollowerNotFetching, ends: append([]int32{seen.Follower}, leaders...), leader: leaders[0], copies: true}
+		if whole := slow[seen.Follower]; whole != nil && b.kind != ISRNotExpanding {
+			b = whole
 		}
 		root := blockageRoot(b.kind, b.ends)
 		if all.byRoot[root] == nil {
@@ -194,24 +194,32 @@ func (c *knownCluster) findBlockages() blockages {
 	return all
 }
 
-// findSlowFollowers maps each follower that copies and still falls behind to all leaders that it lags behind, sorted.
-// It gets its records in bursts, so with some of them it may seem to stand still.
-func (c *knownCluster) findSlowFollowers() map[int32][]int32 {
+// findSlowFollowers has one blockage, with all its leaders, for each follower that copies and still falls behind, or
+// gets nothing from several leaders. A slow one gets its records in bursts, so it may seem to stand still.
+func (c *knownCluster) findSlowFollowers() map[int32]*blockage {
 	leaders := map[int32][]int32{}
 	copies := map[int32]bool{}
+	fetchesOthers := map[int32]bool{}
 	for _, seen := range c.answers().Symptoms.Standstills {
 		b := c.classifyStandstill(seen)
 		if b == nil || b.kind == ISRNotExpanding {
 			continue
 		}
 		leaders[seen.Follower] = append(leaders[seen.Follower], b.leader)
+		if b.kind == LogNotReplicating {
+			fetchesOthers[seen.Follower] = true
+		}
 		if log, _ := c.answers().Log(seen.Follower, seen.TopicPartition()); log.Growth > 0 && b.kind == FollowerNotFetching {
 			copies[seen.Follower] = true
 		}
 	}
-	slow := map[int32][]int32{}
-	for id := range copies {
-		slow[id] = slices.Compact(slices.Sorted(slices.Values(leaders[id])))
+	slow := map[int32]*blockage{}
+	for id, list := range leaders {
+		list = slices.Compact(slices.Sorted(slices.Values(list)))
+		getsNothing := len(list) > 1 && !fetchesOthers[id]
+		if copies[id] || getsNothing {
+			slow[id] = &blockage{kind: FollowerNotFetching, ends: append([]int32{id}, list...), leader: list[0], copies: copies[id]}
+		}
 	}
 	return slow
 }
@@ -278,7 +286,7 @@ func (c *knownCluster) describeBlockage(b *blockage) (headline, details string) 
 	case b.copies:
 		return fmt.Sprintf("%s fetches too slowly from %s", followers, brokers(b.leaders())), "it falls further behind with " + partitions
 	case b.kind == FollowerNotFetching:
-		return fmt.Sprintf("%s does not fetch from broker %d, or too slowly", followers, b.leader), "it makes no progress with " + partitions
+		return fmt.Sprintf("%s does not fetch from %s, or too slowly", followers, brokers(b.leaders())), "it makes no progress with " + partitions
 	case b.kind == LogNotReplicating:
 		return fmt.Sprintf("%s does not copy %s, or too slowly", followers, partitions),
 			fmt.Sprintf("it fetches other partitions from broker %d", b.leader)

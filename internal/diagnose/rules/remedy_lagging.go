@@ -93,7 +93,7 @@ func (adv *adviser) cureBlockage(b *blockage) (plans []Plan) {
 	}
 	leaderFirst := b.kind == FollowerNotFetching && adv.desertedLeaders()[b.leader] && adv.firstBlockage(b.leader) == nil
 	for _, id := range b.followers { // without writes, a follower that is cut off also looks as if it had caught up
-		repair := repairFetching(id, b.leader)
+		repair := repairFetching(id, b.leaders()...)
 		if leaderFirst {
 			repair = then(examineLeader(b.leader), repair)
 		}
@@ -137,13 +137,18 @@ func (adv *adviser) cureLog(b *blockage) (plans []Plan) {
 
 func replaceLogs(b *blockage) Plan {
 	follower := b.followers[0]
-	return startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, NamePartitions(b.partitions)).
+	logs := "only the damaged logs that are named there"
+	if len(b.partitions) == 1 {
+		logs = b.partitions[0].String()
+	}
+	return startByHand([]int32{follower}, "stop broker %d, move %s out of its log directories, and start it again", follower, logs).
 		when("if its server.log shows that the follower's own log is damaged")
 }
 
-// repairFetching is for a follower that gets nothing from a leader.
-func repairFetching(follower, leader int32) Plan {
-	repair := repairNetwork(fmt.Sprintf("remove that cause, so that broker %d can fetch from the leader, broker %d", follower, leader), follower, leader)
+// repairFetching is for a follower that gets nothing from its leaders.
+func repairFetching(follower int32, leaders ...int32) Plan {
+	words := fmt.Sprintf("remove that cause, so that broker %d can fetch from the %s, %s", follower, byNumber(leaders, "leader", "leaders"), brokers(leaders))
+	repair := repairNetwork(words, append([]int32{follower}, leaders...)...)
 	return then(findCause(follower, slowness+"; or "+connectionFaults, serverLog), repair)
 }
 
