@@ -16,7 +16,7 @@ type Read func(*model.Call) model.Result
 // Ask asks all registered brokers at once. cluster is what follows from snap. A broker that does not answer
 // is no error. It is one if there is no listener to use, if the bootstrap servers belong to another cluster,
 // or if ZooKeeper can't be read again. If snap has earlier answers, they tell where to look for brokers that have lost
-// their registration.
+// their registration, and which logs need no search.
 func (p *Prober) Ask(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read) (state.BrokerAnswers, error) {
 	answers := state.BrokerAnswers{At: time.Now().UnixMilli(), ControllerEpoch: cluster.View().Epoch, Brokers: map[int32]*state.BrokerAnswer{}}
 	r := &round{Prober: p, snap: snap, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}

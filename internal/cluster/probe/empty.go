@@ -143,9 +143,12 @@ func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPart
 		}
 	}
 	undated = undated[:r.allowance(b, state.AboutHistory, len(undated), "partitions")]
-	oldest := b.findOffsets(ctx, queriesAt(undated, 0))
+	startOf := func(tp model.TopicPartition) state.LogStart {
+		return state.LogStart{TopicPartition: tp, TopicCzxid: r.cluster.TopicCzxid(tp.Topic), LeaderEpoch: starts[tp].LeaderEpoch}
+	}
+	r.dateLogs(ctx, b, undated, startOf)
 	for _, tp := range undated {
-		if first := oldest[tp]; first.Offset == 0 && first.Timestamp > r.lastWritten(model.BrokerIDPath(b.id)) {
+		if b.StartedEmpty[startOf(tp)] {
 			empty = append(empty, tp)
 		} else {
 			kept = append(kept, tp)
@@ -153,4 +156,25 @@ func (r *round) splitByAge(ctx context.Context, b *broker, led []model.TopicPart
 	}
 	slices.SortFunc(empty, model.TopicPartition.Compare)
 	return empty, kept
+}
+
+// dateLogs fills b.StartedEmpty. A search by time makes the broker read a whole batch from its disk, so the results
+// of the round before are reused until the broker restarts.
+func (r *round) dateLogs(ctx context.Context, b *broker, logs []model.TopicPartition, startOf func(model.TopicPartition) state.LogStart) {
+	var earlier map[state.LogStart]bool
+	if before := r.snap.Brokers.Brokers[b.id]; before != nil && before.Epoch == b.Epoch {
+		earlier = before.StartedEmpty
+	}
+	b.StartedEmpty = map[state.LogStart]bool{}
+	var unknown []model.TopicPartition
+	for _, tp := range logs {
+		if empty, known := earlier[startOf(tp)]; known {
+			b.StartedEmpty[startOf(tp)] = empty
+		} else {
+			unknown = append(unknown, tp)
+		}
+	}
+	for tp, first := range b.findOffsets(ctx, queriesAt(unknown, 0)) {
+		b.StartedEmpty[startOf(tp)] = first.Offset == 0 && first.Timestamp > r.lastWritten(model.BrokerIDPath(b.id))
+	}
 }

@@ -79,7 +79,8 @@ func forward(client net.Conn, address string, decide func(kmsg.Key) fate) {
 // askedLab has two brokers with t-0, which broker 1 leads.
 type askedLab struct {
 	*labtest.Lab
-	prober probe.Prober
+	prober  probe.Prober
+	earlier state.BrokerAnswers // of the round before, as the dashboard passes them on
 }
 
 func startAskedLab(t *testing.T) *askedLab {
@@ -87,7 +88,7 @@ func startAskedLab(t *testing.T) *askedLab {
 	d := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}}}}})
 	d.Online(1, 2)
 	d.Settled()
-	return &askedLab{d, probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: time.Millisecond, RequestTimeout: 2 * time.Second}}
+	return &askedLab{Lab: d, prober: probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: time.Millisecond, RequestTimeout: 2 * time.Second}}
 }
 
 // ask lets edit change the registration of each broker first.
@@ -106,6 +107,7 @@ func (d *askedLab) ask(edit func(*model.Broker)) *state.Cluster {
 		edit(&b)
 		snap.Znodes.Edit(model.BrokerIDPath(b.ID)).Data = model.EncodeBroker(&b, 5, -1, 0)
 	}
+	snap.Brokers = d.earlier
 	answers, err := d.prober.Ask(ctx, snap, state.ClusterOf(snap), conn.Do)
 	if err != nil {
 		d.T.Fatal(err)
@@ -213,13 +215,40 @@ func TestStandInsHaveNotLostTheirRecords(t *testing.T) {
 	original.Cut(2)
 	original.Settled()
 	znodes := app.LabZnodes(state.SnapshotOf(original.Cluster().Store().Znodes(), nil))
-	d := &askedLab{labtest.Start(t, lab.Options{Brokers: 1, Znodes: znodes}), original.prober}
+	d := &askedLab{Lab: labtest.Start(t, lab.Options{Brokers: 1, Znodes: znodes}), prober: original.prober}
 	d.Online(1, 1)
 	d.Settled()
 	for standIns, want := range map[bool]int{false: 1, true: 0} {
 		d.prober.StandIns = standIns
 		if empty := d.ask(func(*model.Broker) {}).BrokerAnswers().Symptoms.EmptyStarts; len(empty) != want {
 			t.Errorf("with StandIns %t, these may have come back empty: %v", standIns, empty)
+		}
+	}
+}
+
+func TestALogIsSearchedByTimeOnceForEachRestart(t *testing.T) {
+	d := startAskedLab(t)
+	d.prober.RequestTimeout = time.Minute
+	d.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 5, Size: 10})
+	d.Cut(2)
+	listOffsets := func() int32 {
+		var count atomic.Int32
+		d.earlier = d.ask(func(b *model.Broker) {
+			b.Endpoints[0].Port = startProxy(t, b.Endpoints[0], func(key kmsg.Key) fate {
+				if key == kmsg.ListOffsets {
+					count.Add(1)
+				}
+				return passed
+			})
+		}).BrokerAnswers()
+		return count.Load()
+	}
+	for range 2 {
+		d.Cut(1)
+		d.Back(1)
+		d.Settled()
+		if got := []int32{listOffsets(), listOffsets(), listOffsets()}; got[1] >= got[0] || got[2] >= got[0] {
+			t.Errorf("ListOffsets requests in three rounds: %v", got)
 		}
 	}
 }

@@ -46,6 +46,8 @@ type BrokerAnswer struct {
 	Logs map[string][]Log `json:"logs,omitempty"` // by topic, sorted by partition
 	// Positions are those of the partitions that it leads, for a LossTracker.
 	Positions []Position `json:"-"`
+	// StartedEmpty has what searches by time have shown since it registered, so that the next round need not repeat them.
+	StartedEmpty map[LogStart]bool `json:"-"`
 
 	// The following were still so at a second look, and the znodes had not changed until then.
 	Stale    []Belief           `json:"stale,omitempty"`    // what differs from what the controller has decided
@@ -180,6 +182,13 @@ func (a BrokerAnswers) Log(broker int32, tp model.TopicPartition) (log Log, foun
 // HasFailedDir tells whether the broker has said that one of its log directories has failed.
 func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
+}
+
+// LogStart identifies the first record of a log, also across a deletion of its topic or a truncation.
+type LogStart struct {
+	model.TopicPartition
+	TopicCzxid  int64
+	LeaderEpoch int32
 }
 
 // ConnectTimedOut reports whether nothing came back when kstate tried to connect. A firewall before a healthy broker
