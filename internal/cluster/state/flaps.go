@@ -24,6 +24,7 @@ type Flaps struct {
 type FlapTracker struct {
 	registrations occurrences[int32]
 	exits         occurrences[model.Replica]
+	stopping      map[int32]bool // brokers seen in a controlled shutdown, whose next registration does not count
 
 	counted, newest int64 // zxids: a look at the past brings the same changes again
 	due             int64 // when the Flaps must be worked out again
@@ -57,11 +58,14 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	switch ref := model.ParsePath(z.Path); ref.Kind {
 	case model.BrokerZnode:
 		if was, up := s.registered[ref.Broker]; !up || was.Epoch != z.Stat.Czxid {
-			t.registrations[ref.Broker] = append(t.registrations[ref.Broker], now)
+			if !t.stopping[ref.Broker] {
+				t.registrations[ref.Broker] = append(t.registrations[ref.Broker], now)
+			}
+			delete(t.stopping, ref.Broker)
 			t.due = 0
 		}
 	case model.PartitionStateZnode:
-		for _, id := range s.dropouts(ref.TopicPartition(), z) {
+		for _, id := range t.noteISR(s, ref.TopicPartition(), z) {
 			r := model.Replica{TopicPartition: ref.TopicPartition(), Broker: id}
 			t.exits[r] = append(t.exits[r], now)
 			if len(t.exits[r]) >= flapLimit {
@@ -71,15 +75,29 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	}
 }
 
-// dropouts are the followers that a leader removes from the ISR with a new state. When the controller removes one,
+// noteISR returns the followers that a leader removes from the ISR with a new state. When the controller removes one,
 // for a shutdown, a move or a deletion, it raises the leader epoch.
-func (s *Cluster) dropouts(tp model.TopicPartition, z *model.Znode) []int32 {
+func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znode) (dropouts []int32) {
 	was := s.cluster.Leadership(tp)
 	now, _ := decodeState(z)
-	if was == nil || now.leadership == nil || was.LeaderEpoch != now.leadership.LeaderEpoch {
+	if was == nil || now.leadership == nil {
 		return nil
 	}
-	return model.Without(was.ISR, now.leadership.ISR)
+	for _, id := range model.Without(now.leadership.ISR, was.ISR) {
+		delete(t.stopping, id)
+	}
+	left := model.Without(was.ISR, now.leadership.ISR)
+	if was.LeaderEpoch == now.leadership.LeaderEpoch {
+		return left
+	}
+	for _, id := range left {
+		_, registered := s.registered[id] // one that has crashed loses its registration first
+		stays := slices.Contains(s.cluster.Assignment(tp).Target(), id) && !s.Lookup(model.DeleteTopicPath(tp.Topic)).Exists
+		if registered && stays {
+			t.stopping[id] = true
+		}
+	}
+	return nil
 }
 
 // Update gives the cluster its Flaps, and tells whether they have changed.
@@ -87,6 +105,7 @@ func (t *FlapTracker) Update(s *Cluster, now int64) (changed bool) {
 	const period = 10_000 // ms
 	if t.exits == nil {
 		t.registrations = occurrences[int32]{}
+		t.stopping = map[int32]bool{}
 		t.exits = occurrences[model.Replica]{}
 	}
 	t.counted = t.newest

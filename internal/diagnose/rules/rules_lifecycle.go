@@ -27,7 +27,7 @@ var lifecycleRules = []Rule{
 	},
 	{
 		Kind: BrokerFlapping, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers,
-		Means: "only on the dashboard: a broker has registered three times or more within ten minutes",
+		Means: "only on the dashboard: a broker has registered three times or more within ten minutes, not counting restarts after a controlled shutdown that kstate has seen",
 		Cluster: func(r *finder) {
 			counts := r.znodes.Flaps().Registrations
 			for _, id := range sorted(counts) {
