@@ -107,10 +107,7 @@ func (c *LeaderChange) String() string {
 		text += fmt.Sprintf(", replicas %s -> %s", JoinIDs(c.From), JoinIDs(c.To))
 	}
 	if c.Unclean {
-		text += ", UNCLEAN: records that it lacks are lost"
-	}
-	if c.Loss != "" {
-		text += "; " + c.Loss
+		text += ", UNCLEAN: " + cmp.Or(c.Loss, "records that it lacks are lost")
 	}
 	return text
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -191,7 +192,7 @@ func changeRow(x *model.LeaderChange) forecastRow {
 	}
 	switch {
 	case x.Unclean:
-		add(bad, fmt.Sprintf("Broker %d is not in sync: the records that it lacks are lost. %s", x.Leader, sentence(x.Loss)))
+		add(bad, fmt.Sprintf("Broker %d is not in sync: %s.", x.Leader, cmp.Or(x.Loss, "the records that it lacks are lost")))
 	case x.Election != 0 && x.Moves():
 		add(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election makes it the leader.", x.Leader))
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -200,6 +201,17 @@ start:
 	x.Do(model.CreateTopic{Topic: "orders", Assignment: [][]int32{{3, 1, 2}}})
 	x.expect(exitFound, "leader-not-serving partition=orders-0 broker=3 severity=error")
 	x.heal(model.DeleteTopic{Topic: "orders"})
+}
+
+func TestUncleanElectionNamesItsLossOnce(t *testing.T) {
+	x := causeInLab(t, shippedScenario("offline-unclean-election"))
+	broker := fmt.Sprint("127.0.0.1:", x.Frame().View.Broker(2).Endpoints[0].Port)
+	for _, line := range []string{"elect preview --strategy unclean", "elect run --strategy unclean --all --dry-run --bootstrap-server " + broker} {
+		o := kstate(t, strings.Fields(line+" --ask-brokers --zookeeper "+x.Cluster().Addr())...)
+		if !strings.Contains(o.out, "has a longer log") || regexp.MustCompile(`are lost.*are lost`).MatchString(o.out) {
+			t.Errorf("%s:\n%s%s", line, o.out, o.err)
+		}
+	}
 }
 
 func TestIncidentUncleanChoice(t *testing.T) {

@@ -102,6 +102,9 @@ func prospectOf(now *state.Cluster, tp model.TopicPartition, leader int32, uncle
 	p := Prospect{NotAdvised: now.ReplicaMayLead(tp, leader).Objection()}
 	if f, known := now.Furthest(tp, leader); known && unclean {
 		p.Furthest, p.Lost, p.loss = &f.Broker, &f.Lost, f.String()
+		if f.Lost == 0 && f.Diverged == nil { // the sentence that Text ends has the loss already
+			p.loss = state.NoLongerLog
+		}
 	}
 	return p
 }

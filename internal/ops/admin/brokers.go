@@ -154,19 +154,6 @@ func (d *draft) withoutUnfitLeaders(needed []model.PreviewResult) (fit []model.P
 	return fit, skips
 }
 
-// loss is the end of the line about an unclean election: what the brokers say of their logs, or what only they know.
-func (d *draft) loss(r *model.PreviewResult) string {
-	switch {
-	case r.Error != model.ErrNone:
-		return ""
-	case d.p.asked == nil && r.Verdict.Strategy == model.OfflineUncleanStrategy && !r.Verdict.Unclean:
-		return ", unless its log directory has failed"
-	case d.knownLoss(r) != "":
-		return "; " + d.knownLoss(r)
-	}
-	return ""
-}
-
 // knownLoss is what an unclean election loses according to the brokers; empty if they do not show that.
 func (d *draft) knownLoss(r *model.PreviewResult) string {
 	if d.p.asked == nil || !r.Verdict.Unclean {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -192,7 +193,7 @@ func (d *draft) toElect(v *model.View, s model.Strategy, scope electionScope) (p
 	slices.SortStableFunc(needed, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
 	for i := range needed {
 		r := &needed[i]
-		d.expect("%s: %s%s", r.TopicPartition, outcome(r), d.loss(r))
+		d.expect("%s: %s", r.TopicPartition, d.outcome(r))
 	}
 	d.plan.Outcome = tally.String()
 	if len(failing) > 0 {
@@ -242,13 +243,15 @@ func (d *draft) every() string {
 }
 
 // outcome is what an election that is needed comes to.
-func outcome(r *model.PreviewResult) string {
+func (d *draft) outcome(r *model.PreviewResult) string {
 	from, to := "leader "+model.LeaderName(r.OldLeader), r.Verdict.Leader
 	switch {
 	case r.Error != model.ErrNone:
 		return from + " stays: " + r.Why
 	case r.Verdict.Unclean:
-		return fmt.Sprintf("%s -> %d, UNCLEAN: records that it lacks are lost", from, to)
+		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "records that it lacks are lost"))
+	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.p.asked == nil:
+		return fmt.Sprintf("%s -> %d, which is in sync: no records are lost, unless its log directory has failed", from, to)
 	case r.Verdict.Strategy == model.OfflineUncleanStrategy:
 		return fmt.Sprintf("%s -> %d, which is in sync: no records are lost", from, to)
 	}
