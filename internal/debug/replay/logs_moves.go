@@ -46,6 +46,9 @@ func (k *logCluster) reassigned(text string, m []string) {
 // which need not show the end.
 func (k *logCluster) moveAnnounced(text string, m []string) {
 	k.leadershipNamed(text, m)
+	if strings.Contains(text, " to leader -1 ") { // if a new request removes the last in-sync replica, no election is tried
+		k.triage.NoteOffline(k.line, logtext.Partition(m[1]))
+	}
 	if k.controllerLogs[k.entry.Who] {
 		k.pendingMove(logtext.Partition(m[1]), text)
 	}

@@ -128,3 +128,20 @@ func (h *history) retire(t *tally, tp model.TopicPartition) {
 	t.retired[tp] = m
 	delete(t.partitions, tp)
 }
+
+// carryOver moves a partition that is still offline to the newest tally. Each controller logs the same outage again.
+func (h *history) carryOver(to *tally, tp model.TopicPartition) {
+	from := h.offline[tp]
+	h.offline[tp] = to
+	if from == nil || from == to || from.lines == 0 {
+		return
+	}
+	h.retire(from, tp)
+	if m, goesOn := from.partitions[tp]; goesOn {
+		delete(from.partitions, tp)
+		from.lines -= m.lines
+		to.partitions[tp] = m
+		to.lines += m.lines
+		to.first = min(to.first, m.first)
+	}
+}

@@ -84,6 +84,8 @@ func TestNoEndIsInvented(t *testing.T) {
 	} {
 		says(t, name, summaryOf(log), "1 problem to act on", "!Earlier")
 	}
+	again := logOf(goesOffline("a-1")) + once(3600, electedIn(5)) + once(3601, goesOffline("a-1"))
+	says(t, "the next controller", summaryOf(again), "To act on:", "(2 times, 14:00:00 to 15:00:01)", "!Not known", "!Earlier")
 	says(t, "a former controller", summaryOf(logOf(goesOffline("a-1"), resigned)), "1 problem not known to be over", "another broker's log", "!by itself")
 }
 

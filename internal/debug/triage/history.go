@@ -20,10 +20,11 @@ type history struct {
 	latest   map[tallyKey]*tally // the newest tally of each problem
 	harmless int                 // lines that healthy brokers log too
 
-	memberships  map[int32]*membership         // by broker id
-	firstListing int64                         // of the live brokers, by a controller
-	gone         map[string]int64              // has the topics that problems name, with the last time at which one did not exist
-	roles        map[model.TopicPartition]role // only of those topics
+	memberships  map[int32]*membership           // by broker id
+	firstListing int64                           // of the live brokers, by a controller
+	gone         map[string]int64                // has the topics that problems name, with the last time at which one did not exist
+	roles        map[model.TopicPartition]role   // only of those topics
+	offline      map[model.TopicPartition]*tally // see carryOver
 	term         controllerTerm
 
 	deletions map[string]*Work
@@ -106,7 +107,7 @@ const mostNames = 1000
 func newHistory(cluster Cluster, from int64) *history {
 	return &history{cluster: cluster, from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
 		memberships: map[int32]*membership{}, gone: map[string]int64{}, roles: map[model.TopicPartition]role{},
-		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}}
+		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}, offline: map[model.TopicPartition]*tally{}}
 }
 
 func (h *history) broker(w kafkalog.Writer) *broker {

@@ -86,6 +86,9 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 	for _, tp := range s.partitions {
 		r.history.watchTopic(tp.Topic)
 		r.history.retire(t, tp)
+		if kind == offlinePartition {
+			r.history.carryOver(t, tp)
+		}
 		before := t.partitions[tp]
 		t.partitions[tp] = mention{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.line,
 			known: r.history.cluster.LoggedLeadership(tp), needed: s.needed}
@@ -100,6 +103,11 @@ func about(tp model.TopicPartition) subjects { return subjects{partitions: []mod
 // NoteUncleanElection takes a line with a leader that was not in sync.
 func (r *Reader) NoteUncleanElection(l *kafkalog.Line, tp model.TopicPartition) {
 	r.count(l, uncleanElection, about(tp))
+}
+
+// NoteOffline takes a controller's line by which a partition has no leader.
+func (r *Reader) NoteOffline(l *kafkalog.Line, tp model.TopicPartition) {
+	r.count(l, offlinePartition, about(tp))
 }
 
 // NoteStaleVersion takes a line of a leader whose write ZooKeeper has refused.

@@ -48,6 +48,9 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 		return p
 	}
 	for _, t := range causes {
+		if t.lines == 0 { // see carryOver
+			continue
+		}
 		for tp := range t.partitions {
 			j.retire(t, tp)
 		}

@@ -77,13 +77,15 @@ func TestUnfinishedReassignments(t *testing.T) {
 		"a target is down":   {[]string{moveBegins, liveBrokers("1,3,4")}, []string{"To act on:", "a-1 waits for broker 2 ("}},
 		"its origin is down": {[]string{moveBegins, liveBrokers("2,3,4")}, copying},
 		"offline":            {[]string{moveBegins, goesOffline("a-1")}, []string{"1 problem to act on; 1 unfinished reassignment", "waits for a leader"}},
-		"completed":          {[]string{moveBegins, assigned + "(replicas=4,2, addingReplicas=, removingReplicas=)"}, over},
-		"its znode is gone":  {[]string{moveBegins, controller + "Removing partitions Map(a-1 -> List(5))" + removed}, copying},
-		"the next term":      {[]string{electedIn(1), moveBegins, resigned, electedIn(2)}, copying},
-		"a term is missing":  {[]string{electedIn(1), moveBegins, resigned, electedIn(3), liveBrokers("3")}, []string{"a-1 has not ended in these logs", "!To act on"}},
-		"by another":         {[]string{moveBegins, resigned, electedIn(3), controller + "List of topics ineligible for deletion: "}, over},
-		"before 2.4":         {[]string{oldBegins, oldLags}, copying},
-		"completed in 0.11":  {[]string{oldBegins, controller + "Removed partition [a,1]" + removed}, over},
-		"completed in 2.2":   {[]string{oldBegins, controller + "Removing partitions Set(b-0, a-1)" + removed}, over},
+		"its leader was removed": {[]string{moveBegins, "INFO [Controller id=3 epoch=1] Sent LeaderAndIsr request (Leader:-1,ISR:5,LeaderEpoch:8) " +
+			"to leader -1 for partition being reassigned a-1"}, []string{"To act on:", "a-1 went offline", "waits for a leader"}},
+		"completed":         {[]string{moveBegins, assigned + "(replicas=4,2, addingReplicas=, removingReplicas=)"}, over},
+		"its znode is gone": {[]string{moveBegins, controller + "Removing partitions Map(a-1 -> List(5))" + removed}, copying},
+		"the next term":     {[]string{electedIn(1), moveBegins, resigned, electedIn(2)}, copying},
+		"a term is missing": {[]string{electedIn(1), moveBegins, resigned, electedIn(3), liveBrokers("3")}, []string{"a-1 has not ended in these logs", "!To act on"}},
+		"by another":        {[]string{moveBegins, resigned, electedIn(3), controller + "List of topics ineligible for deletion: "}, over},
+		"before 2.4":        {[]string{oldBegins, oldLags}, copying},
+		"completed in 0.11": {[]string{oldBegins, controller + "Removed partition [a,1]" + removed}, over},
+		"completed in 2.2":  {[]string{oldBegins, controller + "Removing partitions Set(b-0, a-1)" + removed}, over},
 	})
 }

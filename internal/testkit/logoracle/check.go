@@ -28,10 +28,11 @@ type Moment struct {
 const listOfNames = `([\w.-]+(?:, [\w.-]+)*)(?: and (\d+) more)?`
 
 var (
-	namedDeletions = regexp.MustCompile(`(?m)^- the deletion of ` + listOfNames)
-	namedMoves     = regexp.MustCompile(`(?m)^- the reassignment of ` + listOfNames + ` (?:wait|has not)`)
-	namedOffline   = regexp.MustCompile(`(?m)^- ` + listOfNames + ` went offline`)
-	toActOn        = regexp.MustCompile(`(?m)^To act on:\n(?:[- ].*\n)*`)
+	namedDeletions  = regexp.MustCompile(`(?m)^- the deletion of ` + listOfNames)
+	namedMoves      = regexp.MustCompile(`(?m)^- the reassignment of ` + listOfNames + ` (?:wait|has not)`)
+	namedOffline    = regexp.MustCompile(`(?m)^- ` + listOfNames + ` went offline`)
+	namedUnfollowed = regexp.MustCompile(`could not follow ` + listOfNames)
+	toActOn         = regexp.MustCompile(`(?m)^To act on:\n(?:[- ].*\n)*`)
 )
 
 // Check reads the output of each broker up to the moment, at each usual level of logging.
@@ -50,13 +51,28 @@ func (m Moment) Check(t testing.TB, random *rand.Rand, outputs map[int32]string)
 			}
 		}
 		now := present(t, all)
-		if !namesExactly(now, namedDeletions, m.Deletions) || !namesExactly(now, namedMoves, m.Moves) || !namesExactly(now, namedOffline, m.Offline) {
+		offline := m.Offline
+		if l != allTrace && !strings.Contains(outputs[1], "INFO [Broker id=1] Handling LeaderAndIsr") {
+			offline = m.withoutUnlogged(now)
+		}
+		if !namesExactly(now, namedDeletions, m.Deletions) || !namesExactly(now, namedMoves, m.Moves) || !namesExactly(now, namedOffline, offline) {
 			t.Errorf("%s: ZooKeeper has the deletions %v, the moves %v, and offline %v:\n%s", where, m.Deletions, m.Moves, m.Offline, now)
 		}
 		if m.Clean {
 			checkNoAlarm(t, where, now)
 		}
 	}
+}
+
+// withoutUnlogged is for releases before 2.6 below their default level. If a reassignment takes a partition offline
+// there, only its followers log that.
+func (m Moment) withoutUnlogged(summary string) []string {
+	offline := strings.Join(namedOffline.FindAllString(summary, -1), "")
+	unfollowed := strings.Join(namedUnfollowed.FindAllString(summary, -1), "")
+	return slices.DeleteFunc(slices.Clone(m.Offline), func(tp string) bool {
+		mayBeNamed := strings.Contains(offline, tp) || strings.Contains(offline, " more")
+		return slices.Contains(m.Moves, tp) && strings.Contains(unfollowed, tp) && !mayBeNamed
+	})
 }
 
 // idleLine lets time pass, after which a problem without an end needs action.
