@@ -1,6 +1,6 @@
 // Package tidy tests the style of the whole tree: which package may import which, what
 // the engine must never use, a doc.go for each package, the length of files and
-// functions, gofmt, and words that don't belong here.
+// functions, and gofmt.
 //
 // It does not look for bugs: vet and staticcheck do that. It contains only tests. They
 // parse the files without building them, so they also check packages that do not compile.

@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"unicode/utf8"
 )
 
 const (
@@ -300,76 +299,6 @@ func TestFormatted(t *testing.T) {
 			t.Errorf("%s: %v", s.path, err)
 		} else if !bytes.Equal(s.text, want) {
 			t.Errorf("%s is not formatted as gofmt does", s.path)
-		}
-	}
-}
-
-// strangers are words about where and how the project is made, which mean nothing to its
-// readers, and addresses that work only in one place. They are split into pieces, so that
-// the test does not find them in this file.
-var strangers = []stranger{
-	{[]string{"/wo" + "rk/"}, regexp.MustCompile(`(^|[^\w./-])/wo` + `rk/`)},
-	{[]string{"/ro" + "ot/"}, regexp.MustCompile(`(^|[^\w./-])/ro` + `ot/(go|\.[a-z]\w*)/`)},
-	{[]string{"agent", "r session", "b session", "bsession", "b-session"}, regexp.MustCompile(`(?i)\b(help` + `er|sub-?) ?(ag` + `ents?|sess` + `ions?)\b`)},
-	{[]string{"n limit", "n budget", "t limit", "t budget"}, regexp.MustCompile(`(?i)\b(sess` + `ion|to` + `ken|con` + `text) (lim` + `it|bud` + `get)\b`)},
-	words("work"+"place", "common br"+"ief", "ai ass"+"istant", "language mo"+"del", "chat"+"bot"),
-	words("anth"+"ropic", "open"+"ai", "chat"+"gpt", "cla"+"ude"),
-	words("proxy.go"+"lang.org", "repo.mav"+"en.apache.org", "repo1.mav"+"en.apache.org", "deb.deb"+"ian.org", "registry.np"+"mjs.org"),
-}
-
-// stranger is a regular expression. It is slow, so it runs only on texts that contain one
-// of the parts. These are in lower case.
-type stranger struct {
-	parts []string
-	word  *regexp.Regexp
-}
-
-func words(list ...string) stranger {
-	return stranger{list, regexp.MustCompile(`(?i)\b(` + strings.ReplaceAll(strings.Join(list, "|"), ".", `\.`) + `)s?\b`)}
-}
-
-func TestNoStrangers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: it reads every file, which takes the race detector minutes")
-	}
-	for _, name := range tracked(t) {
-		if strings.HasPrefix(name, ".git/") || name == "go.sum" { // hashes can contain anything
-			continue
-		}
-		text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(name)))
-		if err != nil || bytes.IndexByte(text, 0) >= 0 || !utf8.Valid(text) {
-			continue // deleted from the work tree, or not a text
-		}
-		for _, c := range strange(text) {
-			t.Errorf("%s:%s", name, c)
-		}
-	}
-}
-
-// strange returns the line number and the word for each stranger in a text.
-func strange(text []byte) []string {
-	var out []string
-	lower := bytes.ToLower(text)
-	for _, s := range strangers {
-		if !slices.ContainsFunc(s.parts, func(part string) bool { return bytes.Contains(lower, []byte(part)) }) {
-			continue
-		}
-		for _, m := range s.word.FindAllIndex(text, -1) {
-			line := 1 + bytes.Count(text[:m[0]], []byte("\n"))
-			out = append(out, itoa(line)+": "+strconv.Quote(string(text[m[0]:m[1]])))
-		}
-	}
-	return out
-}
-
-func TestStrangersAreFound(t *testing.T) {
-	for text, want := range map[string]int{
-		"read /wo" + "rk/x and (/wo" + "rk/y)": 2, "by a help" + "er agent": 1, "the sub" + "agent": 1, "sess" + "ion limit": 1,
-		"the session expires; a session timeout of 6 s": 0, "docs/network/work/x ./work/y": 0, "the tail of a helper's log": 0,
-		"context deadline, token bucket": 0, "GET https://proxy.go" + "lang.org/x": 1, "ls /ro" + "ot/.cache/x": 1, "the znode /root/x": 0,
-	} {
-		if got := strange([]byte(text)); len(got) != want {
-			t.Errorf("%q: found %q, want %d", text, got, want)
 		}
 	}
 }

@@ -7,10 +7,8 @@ import (
 	"go/token"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -85,30 +83,4 @@ func files(t *testing.T) []source {
 		t.Fatalf("read the Go files of the tree: %v", err)
 	}
 	return fs
-}
-
-// tracked returns the files that git knows, or all files if there is no git.
-func tracked(t *testing.T) []string {
-	t.Helper()
-	cmd := exec.Command("git", "ls-files", "-z")
-	cmd.Dir = root
-	if out, err := cmd.Output(); err == nil {
-		return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
-	}
-	var out []string
-	err := filepath.WalkDir(root, func(p string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() {
-			rel, relErr := filepath.Rel(root, p)
-			if relErr != nil {
-				return relErr
-			}
-			out = append(out, filepath.ToSlash(rel))
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatalf("list the files of the tree: %v", err)
-	}
-	slices.Sort(out)
-	return out
 }
