@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheDashboardOfALogOpensOnItsSummary(t *testing.T) {
-	log := userfile.Path("../internal/debug/triage/testdata/rolling-restart-0.11.0.3-3.log.gz")
+	log := userfile.Path("../internal/logs/triage/testdata/rolling-restart-0.11.0.3-3.log.gz")
 	opt := replay.PastOptions{Files: []userfile.Source{log}, Say: func(string) {}}
 	s, err := app.ReplayScreen(t.Context(), opt, app.TimeOptions{HistoryBytes: 64 << 20})
 	if err != nil {

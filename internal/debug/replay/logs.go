@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"kstate/internal/debug/kafkalog"
-	"kstate/internal/debug/triage"
+	"kstate/internal/logs/kafkalog"
+	"kstate/internal/logs/triage"
 	"kstate/internal/userfile"
 	"kstate/model"
 )

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 	"kstate/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/debug/logtext"
-	"kstate/internal/debug/triage"
+	"kstate/internal/logs/logtext"
+	"kstate/internal/logs/triage"
 	"kstate/model"
 )
 

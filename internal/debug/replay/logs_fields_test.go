@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/debug/kafkalog"
-	"kstate/internal/debug/logtext"
-	"kstate/internal/debug/triage"
+	"kstate/internal/logs/kafkalog"
+	"kstate/internal/logs/logtext"
+	"kstate/internal/logs/triage"
 	"kstate/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 )
 
 // Whether a controller has reached a broker after it has warned of it. Kafka: RequestSendThread.

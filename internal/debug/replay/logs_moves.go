@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/internal/debug/logtext"
-	"kstate/internal/debug/triage"
+	"kstate/internal/logs/logtext"
+	"kstate/internal/logs/triage"
 	"kstate/model"
 )
 

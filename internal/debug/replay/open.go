@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"kstate/internal/debug/journal"
-	"kstate/internal/debug/kafkalog"
-	"kstate/internal/debug/triage"
 	"kstate/internal/limit"
+	"kstate/internal/logs/kafkalog"
+	"kstate/internal/logs/triage"
 	"kstate/internal/userfile"
 	"kstate/model"
 )

@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/internal/userfile"
 	"kstate/model"
 )

@@ -8,8 +8,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/debug/kafkalog"
-	"kstate/internal/debug/triage"
+	"kstate/internal/logs/kafkalog"
+	"kstate/internal/logs/triage"
 	"kstate/internal/progress"
 	"kstate/internal/query"
 	"kstate/internal/relay"

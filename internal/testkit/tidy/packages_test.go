@@ -2,7 +2,7 @@ package tidy
 
 // groups are the folders of internal/, from the top down. A package imports only from its own group
 // and from those below it.
-var groups = []string{"app", "debug", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
+var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
 var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay"}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"regexp"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 	"kstate/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 	"kstate/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/model"
 )
 

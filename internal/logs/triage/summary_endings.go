@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/model"
 )
 

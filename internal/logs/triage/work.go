@@ -4,7 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 )
 
 // judge decides which problems are of the present, once all lines are read.

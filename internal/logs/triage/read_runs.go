@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 )
 
 // How a broker starts and stops, as its server.log tells.

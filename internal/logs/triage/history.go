@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/model"
 )
 

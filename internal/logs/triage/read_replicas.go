@@ -3,7 +3,7 @@ package triage
 import (
 	"strings"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 	"kstate/model"
 )
 

@@ -1,6 +1,6 @@
 package triage
 
-import "kstate/internal/debug/kafkalog"
+import "kstate/internal/logs/kafkalog"
 
 // Only the controller logs the end of its work and of its problems. That a log lacks an end says nothing once another
 // broker is in charge.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/internal/debug/logtext"
+	"kstate/internal/logs/logtext"
 )
 
 var rule = logtext.NewRule[*Reader]

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/debug/triage"
 	"kstate/internal/limit"
+	"kstate/internal/logs/triage"
 	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/userfile"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/debug/replay"
-	"kstate/internal/debug/triage"
+	"kstate/internal/logs/triage"
 )
 
 func TestEachKindOfProblemHasAnEnd(t *testing.T) {

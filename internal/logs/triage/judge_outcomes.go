@@ -3,7 +3,7 @@ package triage
 import (
 	"slices"
 
-	"kstate/internal/debug/kafkalog"
+	"kstate/internal/logs/kafkalog"
 	"kstate/model"
 )
 
