@@ -15,7 +15,7 @@ bench: ## measure speed and memory (with real Kafka: make full STAGES=bench-real
 golden: ## write the expected screens and the generated documents again; then read the diff
 	go test ./ui ./model ./internal/cluster/report ./internal/diagnose/rules ./internal/diagnose/audit ./internal/ops/migrate -update
 	go test ./engine -run TestMirrors -update
-	go test ./cmd/kstate -run 'TestTheReferenceIsUpToDate|TestTheSamplesOfTheManual' -update
+	go test ./internal/cli -run 'TestTheReferenceIsUpToDate|TestTheSamplesOfTheManual' -update
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Java and Maven)
 	bash .ci/run full real
 sim: ## play 100 random clusters with faults

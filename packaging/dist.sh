@@ -22,7 +22,7 @@ for target in "${targets[@]}"; do
 	[[ $target != windows/* ]] || command -v zip >/dev/null || { echo "$target needs zip, which is not installed" >&2; exit 1; }
 done
 
-release=$(sed -n 's/^const release = "\(.*\)"$/\1/p' cmd/kstate/version.go)
+release=$(sed -n 's/^const release = "\(.*\)"$/\1/p' internal/cli/version.go)
 commit=$(git rev-parse --short=12 HEAD)
 [[ -z $(git status --porcelain) ]] || commit+=-dirty
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) # the time of the files in the packages

@@ -16,7 +16,7 @@ PATH=$work:$PATH
 
 writes() { # TREE EXIT-CODE SAMPLE [FLAG...]
 	local status=0
-	./kstate-metrics "$work/kstate.prom" --tree "../../cmd/kstate/testdata/promised/$1.json" "${@:4}" || status=$?
+	./kstate-metrics "$work/kstate.prom" --tree "../../internal/cli/testdata/promised/$1.json" "${@:4}" || status=$?
 	promtool check metrics <"$work/kstate.prom"
 	((status == $2)) && grep -Fx "$3" "$work/kstate.prom" && return
 	echo "$1: exit code $status; want $2 and the sample $3" >&2

@@ -10,7 +10,7 @@ import (
 )
 
 // updateCommand adds to all lists what is new.
-const updateCommand = "go test ./internal/testkit/compat ./cmd/kstate -run TestPromised -update"
+const updateCommand = "go test ./internal/testkit/compat ./internal/cli -run TestPromised -update"
 
 // List is a file of promises.
 type List struct {

@@ -179,7 +179,7 @@ func firstLines(text string, n int) string {
 }
 
 func FuzzJournal(f *testing.F) {
-	for name, text := range stored("cmd/kstate/testdata/releases/2847ee3") {
+	for name, text := range stored("internal/cli/testdata/releases/2847ee3") {
 		if strings.HasSuffix(name, ".journal") {
 			f.Add(firstLines(text, 40))
 		}
@@ -188,7 +188,7 @@ func FuzzJournal(f *testing.F) {
 }
 
 func FuzzBundle(f *testing.F) {
-	files := stored("cmd/kstate/testdata/format3/bundle.zip")
+	files := stored("internal/cli/testdata/format3/bundle.zip")
 	f.Add(files["versions.json"], files["tree.json"], firstLines(files["past.jsonl"], 5)+`{"at":1,"type":"transition","what":"x","subject":"a-0@1","from":"NewReplica","to":"OnlineReplica"}`)
 	f.Add(`{"kstate_bundle":1}`, "", `{"at":1,"type":"event","what":"begin Startup"}{"type":"write","what":"x","znodes":[{"path":"/brokers/topics/a","data":"{\"partitions\":{\"0\":[1]}}"}]}`)
 	f.Fuzz(func(_ *testing.T, versions, tree, past string) {

@@ -35,7 +35,8 @@ var packages = map[string]rule{
 	"ui/internal/graph":   {own: []string{"model"}},
 	"ui/internal/story":   {own: []string{"model", "ui/internal/graph"}},
 	"ui/internal/compare": {own: []string{"model"}},
-	"cmd/kstate":          {anything: true},
+	"cmd/kstate":          {own: []string{"internal/cli"}},
+	"internal/cli":        {anything: true},
 
 	"internal/permute":  {},
 	"internal/spell":    {},

@@ -87,7 +87,7 @@ func TestRules(t *testing.T) {
 		{"internal/kafka/wire", "github.com/twmb/franz-go/pkg/kmsg", true}, {"internal/kafka/wire", "github.com/twmb/franz-go/pkg/kgo", false},
 		{"internal/ops/admin", "kstate/internal/diagnose/whatif", true}, {"internal/diagnose/whatif", "kstate/internal/ops/admin", false},
 		{"internal/app", "kstate/ui", false}, {"internal/app", "kstate/internal/testkit/labtest", false},
-		{"cmd/kstate", "kstate/engine", true}, {"model", "kstate/engine", false},
+		{"cmd/kstate", "kstate/engine", false}, {"internal/cli", "kstate/engine", true}, {"model", "kstate/engine", false},
 	} {
 		if got := allows(c.pkg, c.path); got != c.want {
 			t.Errorf("%s may import %s: %v, want %v", c.pkg, c.path, got, c.want)

@@ -1,9 +1,0 @@
-//go:build !unix
-
-package main
-
-import "runtime/debug"
-
-// abortOnCrash lets a panic or a lack of memory end in an exception of Windows. Go would exit with 2,
-// which means "found a problem".
-func abortOnCrash() { debug.SetTraceback("wer") }

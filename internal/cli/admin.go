@@ -1,0 +1,60 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"kstate/internal/ops/admin"
+)
+
+func adminCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "admin",
+		Short: "Watch a live cluster, and change it after you confirm",
+		Long: `This is the dashboard of observe, with keys to create, extend and delete topics, elect leaders, reassign partitions and move the controller. Each change shows its plan and asks for confirmation. Nothing else is written.
+
+With --headless nobody can confirm, so nothing is written. Cancelling a reassignment needs --bootstrap-server. An unclean election needs that, or that the brokers are asked.`,
+		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
+		RunE:    running(runAdmin),
+	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())
+}
+
+func runAdmin(inv *invocation) error {
+	if !inv.has("zookeeper") {
+		return inv.misuse(whichLiveCluster)
+	}
+	s, err := adminSettings(inv)
+	if err != nil {
+		return err
+	}
+	log, closeLog, err := openLog(inv)
+	if err != nil {
+		return err
+	}
+	defer closeLog()
+	a := &admin.Administrator{Ctx: inv.ctx}
+	defer a.Close()
+	if inv.has("bootstrap-server") {
+		if a.Brokers, err = openBrokers(inv); err != nil {
+			return err
+		}
+	}
+	poller, err := pollerOf(inv)
+	if err != nil {
+		return err
+	}
+	if a.Probe, err = newProber(inv); err != nil {
+		return err
+	}
+	a.ProbeOff = func() bool { return !poller.Status().On }
+	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
+		return err
+	}
+	if err := needTerminal(inv); err != nil {
+		return err
+	}
+	if err := connectAdmin(inv, a, s); err != nil {
+		return err
+	}
+	a.FollowOrders()
+	return runObserver(inv, a.Conn, s.Broker, a, poller, log)
+}

@@ -1,0 +1,117 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// askFlags let a command ask the brokers what ZooKeeper does not show.
+func askFlags() flags {
+	return askFlagsWith("also query the brokers, on the listener of these addresses")
+}
+
+// askFlagsWith is askFlags for a command in which --bootstrap-server means more.
+func askFlagsWith(bootstrapUsage string) flags {
+	return slices.Concat(
+		toggle("ask-brokers", "also query the brokers at their registered addresses, read-only: whether they respond and lead, and what is on their disks"),
+		text("listener-name", "NAME", "query the brokers on this listener (default: the first with the security.protocol of --command-config)"),
+		toggle("ask-everything", "ask every broker about every topic; on a large cluster, the default is the topics that changed last and a share of the others"),
+		clientFlags(bootstrapUsage))
+}
+
+// askingFlags are those that only make sense if the brokers are asked, and so imply it.
+var askingFlags = []string{"ask-brokers", "listener-name", "ask-everything"}
+
+// proberOf is nil unless the flags say to ask the brokers.
+func proberOf(inv *invocation) (*probe.Prober, error) {
+	if !asksBrokers(inv) {
+		return nil, nil
+	}
+	return newProber(inv)
+}
+
+func asksBrokers(inv *invocation) bool {
+	return inv.command.Flags().Lookup("ask-brokers") != nil && (slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") || inv.has("command-config"))
+}
+
+// askPeriod is the shortest time between two rounds in which the screen asks the brokers.
+const askPeriod = 5 * time.Second
+
+// pollerOf asks the brokers for the screen: from the start if the flags say so, or else once its key is pressed.
+func pollerOf(inv *invocation) (*analysis.Poller, error) {
+	if inv.has("headless") && slices.ContainsFunc(askingFlags, inv.typed) {
+		return nil, inv.misuse("only the dashboard shows what the brokers say. Without one, use: kstate check --ask-brokers")
+	}
+	p, err := newProber(inv)
+	return analysis.NewPoller(p, askPeriod, asksBrokers(inv)), err
+}
+
+// newProber says how to ask the brokers, whether or not the flags say to do so.
+func newProber(inv *invocation) (*probe.Prober, error) {
+	p := &probe.Prober{Listener: inv.text("listener-name"), Everything: inv.has("ask-everything")}
+	var err error
+	if inv.has("bootstrap-server") {
+		if p.Bootstrap, err = bootstrapServers(inv); err != nil {
+			return nil, err
+		}
+	}
+	if p.Channel, err = clientChannel(inv); err != nil || inv.has("command-config") || inv.has("bootstrap-server") {
+		return p, err
+	}
+	if err := askAsBroker(inv, p); err != nil {
+		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or give a client's settings with --command-config", err)
+	}
+	if p.NoChannel != nil && asksBrokers(inv) { // or else the screen says so if it is told to ask
+		return nil, p.NoChannel
+	}
+	return p, nil
+}
+
+// askAsBroker takes the broker's own login from --properties, if there is no listener in plaintext.
+func askAsBroker(inv *invocation, p *probe.Prober) error {
+	b, settings, err := connectionSettings(inv)
+	listener, protocol, secured := b.SecuredListener(p.Listener)
+	if err != nil || !secured {
+		return err
+	}
+	channel, err := security.BrokerChannel(settings, listener, protocol)
+	if err == nil {
+		p.Listener, p.Channel = listener, channel
+	}
+	return err
+}
+
+// noBrokersFromFiles refuses to ask the brokers about a saved cluster: they may be another one's by now.
+// A plan may still name --bootstrap-server, to show the request that it would send.
+func noBrokersFromFiles(inv *invocation) error {
+	if inv.command.Flags().Lookup("ask-brokers") == nil {
+		return nil
+	}
+	if slices.ContainsFunc(askingFlags, inv.has) || inv.has("bootstrap-server") && !inv.has("dry-run") && !inv.has("list") && !inv.has("verify") {
+		return inv.misuse("the brokers can only be asked with --zookeeper. To have their answers in a file: kstate export --ask-brokers")
+	}
+	return nil
+}
+
+// askingArguments let a suggested command ask the brokers as this one does. They leave out --bootstrap-server,
+// which would change how some commands write.
+func askingArguments(inv *invocation, answers state.BrokerAnswers) (arguments string) {
+	if !answers.Asked() || !inv.has("zookeeper") {
+		return ""
+	}
+	arguments = " --ask-brokers"
+	if ids := answers.IDs(); len(ids) > 0 && (inv.has("listener-name") || inv.has("bootstrap-server")) {
+		arguments += " --listener-name " + model.QuoteTopic(answers.Brokers[ids[0]].Listener)
+	}
+	if inv.typed("command-config") {
+		arguments += " --command-config " + model.QuoteTopic(inv.text("command-config"))
+	}
+	return arguments
+}

@@ -1,0 +1,128 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/report"
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// How many partitions the text output names on a line.
+const terminalNames, defaultNames = 5, 12
+
+func auditCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "audit",
+		Short: "List everything that is wrong, worst first",
+		Long: `Findings are grouped by cause: a broker that is down is followed by the partitions, deletions and reassignments that wait for it. For their kinds, see kstate help findings.
+
+A remedy marked "Fix" has worked on an in-memory copy, and its kind is tested on real brokers. One marked "Try" has not passed both tests. With --json, "advice" has the remedies in a form that a program can follow.`,
+		Annotations: exits{
+			exitOK:      "nothing is wrong",
+			exitFound:   "there are errors or warnings; with --severity error, there are errors",
+			exitUnknown: "the cluster could not be read or its data may be stale; or nothing was found, but a znode or a broker could not be read",
+		}.annotations(),
+		Example: `  kstate audit --zookeeper zk1:2181/kafka
+  kstate audit --zookeeper zk1:2181/kafka --ask-brokers
+  kstate audit --tree tree.json --json`,
+		RunE: answering(runAudit),
+	}, sourceFlags(),
+		severityFlag("warning or error: leave out less severe findings, unless they cause a listed one"), jsonFlag(),
+		number("limit", "N", 0, unbounded, "name at most N partitions, topics or brokers on a line (default 12, on a terminal 5; 0: all, and every command of a remedy)"))
+}
+
+// audited looks for everything that is wrong with the cluster that the flags name.
+func audited(inv *invocation, detail rules.Detail) (from source.Source, a *audit.Result, err error) {
+	if from, err = sourceOf(inv); err != nil {
+		return nil, nil, err
+	}
+	a, err = audit.RunWith(inv.ctx, from, detail)
+	return from, a, err
+}
+
+func runAudit(inv *invocation) error {
+	detail := rules.ByBroker
+	if inv.has("json") {
+		detail = rules.ByReplica
+	}
+	from, a, err := audited(inv, detail)
+	if err != nil {
+		return err
+	}
+	if len(a.Findings) == 0 && len(inv.unsure) > 0 && !inv.has("json") {
+		fmt.Fprintln(inv.console.out, rules.Size(a.Cluster))
+		return inv.uncertain(inv.unsure[0])
+	}
+	a.Target = commandTarget(inv, from, a.Snapshot.Brokers)
+	trying := a.CountTries(inv.ctx)
+	a.AddRemedies(a.Findings)
+	trying.End()
+	if err := writeAudit(inv, a); err != nil {
+		return err
+	}
+	suggestLab(inv, a.Cluster.View())
+	v := a.Verdict(severityOf(inv), inv.unsure)
+	switch doubt := source.Doubtful(from.String(), a.Cluster); {
+	case isCertain(v.Healthy == state.No, a.Cluster):
+		return &exitCode{code: exitFound}
+	case doubt != nil:
+		return doubt
+	case v.Healthy == state.Undecided && !a.Cluster.Pasted(): // the audit of a paste is about the paste
+		return &exitCode{code: exitUnknown}
+	}
+	return nil
+}
+
+// isCertain tells that a problem was found which beats whatever could not be read. None does if the znodes may be
+// out of date.
+func isCertain(found bool, s *state.Cluster) bool { return found && s.Outdated() == "" }
+
+func writeAudit(inv *invocation, a *audit.Result) error {
+	out, shown := inv.console.out, a.Findings
+	if inv.has("severity") {
+		shown = severeFindings(shown, severityOf(inv))
+	}
+	hidden := len(a.Findings) - len(shown)
+	if hidden > 0 {
+		inv.say(fmt.Sprintf("--severity %s leaves out %s", severityOf(inv), model.Plural(hidden, "finding")))
+	}
+	switch {
+	case inv.has("json"):
+		return report.WriteAudit(out, a.Cluster, shown, rules.Advice(shown))
+	case hidden > 0 && len(shown) == 0:
+		_, err := fmt.Fprintf(out, "%s\nNo finding reaches the severity %s.\n", rules.Size(a.Cluster), severityOf(inv))
+		return err
+	}
+	return rules.WriteFindings(out, a.Cluster, shown, inv.limit(terminalNames, defaultNames), a.Target)
+}
+
+func severityFlag(usage string) flags {
+	return word("severity", "LEVEL", []string{string(model.SeverityError), string(model.SeverityWarning)}, usage)
+}
+
+func severityOf(inv *invocation) model.Severity {
+	return cmp.Or(model.Severity(inv.text("severity")), model.SeverityWarning)
+}
+
+// severeFindings are those of at least this severity, and their causes, which have the remedies.
+func severeFindings(all []model.Finding, least model.Severity) []model.Finding {
+	severe := func(f *model.Finding) bool { return f.Severity == model.SeverityError || f.Severity == least }
+	causes := map[string]bool{}
+	for i := range all {
+		if f := &all[i]; severe(f) && f.Because != "" {
+			causes[f.Because] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f model.Finding) bool {
+		root := rules.Of(&f).Root
+		return !severe(&f) && (root == nil || !causes[root(&f)])
+	})
+}

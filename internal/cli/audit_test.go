@@ -1,0 +1,238 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// auditWanted is what a report tree expects of an audit.
+type auditWanted struct {
+	Expect struct {
+		Controller    any              `json:"controller"`
+		LiveBrokers   any              `json:"live_brokers"`
+		Topics        any              `json:"topics"`
+		Partitions    any              `json:"partitions"`
+		Problems      []map[string]any `json:"problems"`
+		NoProblems    []string         `json:"no_problems"`
+		ProblemsExact bool             `json:"problems_exact"`
+	}
+}
+
+// holds tells whether have has everything that want has. The order of a list doesn't matter.
+func holds(want, have any) bool {
+	switch want := want.(type) {
+	case nil:
+		return have == nil
+	case map[string]any:
+		have, ok := have.(map[string]any)
+		for k, v := range want {
+			ok = ok && holds(v, have[k])
+		}
+		return ok
+	case []any:
+		have, _ := have.([]any)
+		texts := func(list []any) (out []string) {
+			for _, v := range list {
+				out = append(out, fmt.Sprint(v))
+			}
+			slices.Sort(out)
+			return out
+		}
+		return slices.Equal(texts(want), texts(have))
+	}
+	return reflect.DeepEqual(want, have)
+}
+
+func TestAuditOfBrokenTrees(t *testing.T) {
+	files, err := filepath.Glob(reports + "*.json")
+	if err != nil || len(files) < 40 {
+		t.Fatalf("only %d trees: %v", len(files), err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file)[:2], func(t *testing.T) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var want auditWanted
+			if err := json.Unmarshal(text, &want); err != nil {
+				t.Fatal(err)
+			}
+			o := kstate(t, "audit", "--tree", file, "--json")
+			var have struct {
+				Controller, Topics, Partitions any
+				LiveBrokers                    any `json:"live_brokers"`
+				Problems                       []map[string]any
+			}
+			if err := json.Unmarshal([]byte(o.out), &have); err != nil {
+				t.Fatalf("%v: %s%s", err, o.out, o.err)
+			}
+			e := &want.Expect
+			for _, c := range []struct {
+				name       string
+				want, have any
+			}{{"controller", e.Controller, have.Controller}, {"live_brokers", e.LiveBrokers, have.LiveBrokers}, {"topics", e.Topics, have.Topics}, {"partitions", e.Partitions, have.Partitions}} {
+				if c.want != nil && !holds(c.want, c.have) {
+					t.Errorf("%s: %v, want %v", c.name, c.have, c.want)
+				}
+			}
+			checkProblems(t, &want, have.Problems)
+			if worse := slices.ContainsFunc(have.Problems, func(p map[string]any) bool { return p["severity"] != string(model.SeverityInfo) }); o.code != map[bool]int{true: exitFound}[worse] {
+				t.Errorf("exit code %d with problems %v", o.code, have.Problems)
+			}
+		})
+	}
+}
+
+func checkProblems(t *testing.T, want *auditWanted, have []map[string]any) {
+	t.Helper()
+	var kinds []string
+	for _, p := range want.Expect.Problems {
+		kinds = append(kinds, fmt.Sprint(p["kind"]))
+		if !slices.ContainsFunc(have, func(h map[string]any) bool { return holds(p, h) }) {
+			t.Errorf("not found: %v", p)
+		}
+	}
+	for _, h := range have {
+		kind := fmt.Sprint(h["kind"])
+		if h["severity"] == "" || h["text"] == "" {
+			t.Errorf("a finding says nothing: %v", h)
+		}
+		if slices.Contains(want.Expect.NoProblems, kind) || want.Expect.ProblemsExact && h["severity"] != string(model.SeverityInfo) && !slices.Contains(kinds, kind) {
+			t.Errorf("false alarm: %v", h)
+		}
+	}
+}
+
+// TestAnswers asks about clusters of real operators. Each case lists what the answers must
+// name between them, and what they must not say.
+func TestAnswers(t *testing.T) {
+	files, err := filepath.Glob("testdata/answers/*.expect.json")
+	if err != nil || len(files) < 17 {
+		t.Fatalf("only %d cases: %v", len(files), err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file)[:2], func(t *testing.T) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var c struct {
+				Ask        []string
+				MustName   []string `json:"must_name"`
+				MustNotSay []string `json:"must_not_say"`
+				For        string
+				Kafka      struct {
+					Starts    any
+					Failover  any
+					Elections map[string]any
+				} `json:"kafka_3_9_1"`
+			}
+			if err := json.Unmarshal(text, &c); err != nil {
+				t.Fatal(err)
+			}
+			said := ""
+			for _, ask := range c.Ask {
+				args := strings.Fields(ask)[1:]
+				for i := range args {
+					if args[i] == "--tree" || args[i] == "--properties" || args[i] == "--from-state-change-log" {
+						args[i+1] = filepath.Join(filepath.Dir(file), args[i+1])
+					}
+				}
+				o := kstate(t, args...)
+				said += o.out + o.err
+			}
+			said = strings.ToLower(strings.Join(strings.Fields(said), " "))
+			for _, word := range c.MustName {
+				if !strings.Contains(said, strings.ToLower(word)) {
+					t.Errorf("%q is not named in %s", word, said)
+				}
+			}
+			for _, words := range c.MustNotSay {
+				if strings.Contains(said, strings.ToLower(words)) {
+					t.Errorf("%q is said in %s", words, said)
+				}
+			}
+			tree := filepath.Join(filepath.Dir(file), c.For)
+			if c.Kafka.Failover != nil {
+				sameAsKafka(t, c.Kafka.Failover, "failover", "--tree", tree)
+			}
+			if c.Kafka.Starts != nil {
+				sameAsKafka(t, map[string]any{"starts": c.Kafka.Starts}, "failover", "--tree", tree)
+			}
+			for strategy, want := range c.Kafka.Elections {
+				sameAsKafka(t, map[string]any{"elections": want}, "elect", "preview", "--strategy", strategy, "--all", "--tree", tree)
+			}
+		})
+	}
+}
+
+// sameAsKafka compares a prediction with what Kafka's own controller did.
+func sameAsKafka(t *testing.T, want any, args ...string) {
+	t.Helper()
+	var have any
+	if o := kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.out), &have) != nil || !holds(want, have) {
+		t.Errorf("%v: %s\nwant %v", args, o.out, want)
+	}
+}
+
+func TestDescribeWhere(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "tree.json")
+	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)}}}
+	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
+		t.Fatal(err)
+	}
+	if o := kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.out, "Partition: 1") || strings.Contains(o.out, "Partition: 0") {
+		t.Errorf("%+v", o)
+	}
+	kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").check(t, exitUsage, "", "isr< needs a value")
+}
+
+func TestDescribeDoesNotGuessMinISR(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "tree.json")
+	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
+		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1,"jmx_port":-1}`)},
+		{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)},
+		{Path: model.TopicPartitionStatePath(model.TP("orders", 0)), Data: []byte(`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1]}`)}}}
+	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"topics", "describe", "--tree", name, "--where", "under-min-isr"}
+	kstate(t, args...).check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
+	kstate(t, append(args, "--override", "min.insync.replicas=2")...).check(t, 0, "Partition: 0", "")
+}
+
+func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
+	for digest, shown := range map[string]string{"admin:hush": "<USER:PASSWORD>", "@login": "'@login'"} {
+		inv := &invocation{given: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}
+		if have, want := zookeeperLogin(inv), " --zookeeper-tls-ca 'my ca.pem' --zookeeper-digest "+shown; have != want {
+			t.Errorf("have %q, want %q", have, want)
+		}
+	}
+}
+
+func TestACertainProblemBeatsWhatCannotBeListed(t *testing.T) {
+	for _, closed := range []string{"/brokers/ids", "/brokers/topics"} {
+		for epoch, want := range map[string]int{"1": exitUnknown, "x": exitFound} {
+			tree := `{"format": 1, "znodes": [{"path": "` + closed + `", "error": "NoAuth"}, {"path": "/controller_epoch", "data": "` + epoch + `"},
+				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1,\"jmx_port\":-1}", "ephemeral": true},
+				{"path": "/controller", "data": "{\"version\":1,\"brokerid\":1}", "ephemeral": true}]}`
+			for _, command := range []string{"audit", "check", "why controller"} {
+				o := kstateWith(t, tree, strings.Fields(command+" --tree -")...)
+				if o.code != want || !strings.Contains(o.out+o.err, closed) {
+					t.Errorf("%s with epoch %s and without %s: want exit code %d, have %+v", command, epoch, closed, want, o)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/debug/replay"
+)
+
+// bundleMB is the memory for the past of a bundle, by default.
+const bundleMB = 512
+
+func bundleCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "bundle",
+		Short: "Save a cluster and its recent history in one file to share",
+		Long: `A bundle is a zip archive of text files: the ZooKeeper tree, the findings, the versions, the broker configs that affect the result, and the last minutes of --journal or --zookeeper-data. Open it with kstate replay.
+
+It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics those of topics. A masked bundle has no free text, and only numeric and boolean configs, whose names are kept. The findings describe the bundle's own contents.`,
+		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
+  kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
+		RunE: running(bundle),
+	}, sourceFlags(),
+		file("journal", "FILE", "take the history from this recording; without a cluster, also the tree"),
+		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, up to its last record (default 15m)"),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d)", bundleMB)),
+		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize the names of hosts or topics")),
+		file("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
+}
+
+func bundle(inv *invocation) (err error) {
+	now := time.Now()
+	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
+	if err := checkBundleOut(inv, name); err != nil {
+		return err
+	}
+	opt := replay.BundleOptions{Last: inv.duration("minutes", 15*time.Minute), Bytes: int64(inv.number("history-size", bundleMB)) << 20,
+		Versions: replay.Versions{Kstate: version(), Made: now.UnixMilli(), Masked: append([]string{}, inv.given["mask"]...)}}
+	switch {
+	case inv.has("zookeeper-data") && !inv.has("journal"):
+		err = cmp.Or(oneSource(inv), checkChroot(inv))
+		opt.Past = &replay.PastOptions{Data: inv.filesNamed(inv.given["zookeeper-data"]), ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")}}
+	case sources(inv) > 0 || !inv.has("journal") || inv.has("at"):
+		opt.Cluster, err = sourceOf(inv)
+	}
+	if err != nil {
+		return err
+	}
+	if inv.has("journal") {
+		opt.Past = &replay.PastOptions{File: inv.file(inv.text("journal"))}
+	}
+	if opt.Cluster == nil {
+		if opt.Past.Given, err = brokerSettings(inv); err != nil {
+			return err
+		}
+	}
+	if inv.has("properties") { // if the journal has the tree, they only give settings, and no cluster is needed
+		opt.Otherwise = func() (source.Source, error) {
+			if err := inv.addDefaultsFor("zookeeper"); err != nil {
+				return nil, err
+			}
+			return sourceOf(inv)
+		}
+	}
+	b, err := untilInterrupted(inv, func() (*replay.Bundle, error) { return replay.CollectBundle(inv.ctx, opt) })
+	if err != nil {
+		return err
+	}
+	if err := writeOut(inv, name, func(w io.Writer) error { return b.Write(inv.ctx, w) }); err != nil || name == "-" {
+		return err
+	}
+	if b.Past == nil {
+		inv.say("the bundle has no history; give --journal or --zookeeper-data to add it")
+	} else {
+		for _, n := range b.Past.Frame.Notices {
+			inv.say(n.Text)
+		}
+	}
+	inv.say("written; open it with: kstate replay " + name)
+	return nil
+}
+
+// checkBundleOut is checkOut for a file that must not be one of those that are read.
+func checkBundleOut(inv *invocation, name string) error {
+	out, _ := os.Stat(name)
+	for _, flag := range []string{"journal", "tree"} {
+		if in, err := os.Stat(inv.text(flag)); err == nil && os.SameFile(in, out) {
+			return inv.misuse("--out %s would replace the file in --%s", name, flag)
+		}
+	}
+	return checkOut(name)
+}

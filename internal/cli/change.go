@@ -1,0 +1,371 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/ops/admin"
+	"kstate/internal/progress"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+// followTimeout is how long kstate follows the outcome of a change by default.
+const followTimeout = time.Minute
+
+// writeFlags are the flags of all commands that can write to a live cluster.
+func writeFlags() flags {
+	return slices.Concat(auditLogFlag(), settingsFlags())
+}
+
+func auditLogFlag() flags {
+	return file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); without this record nothing is changed")
+}
+
+// changeFlags are the flags of the commands that make one change.
+func changeFlags() flags {
+	return slices.Concat(znodeFlags(),
+		toggle("dry-run", "print the whole plan with its exact writes, but write nothing; needed with --tree and --zookeeper-data"),
+		toggle("yes", "do not ask for confirmation, for scripts"),
+		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
+		number("limit", "N", 0, unbounded, "show at most N lines of what is expected, and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
+		writeFlags(), jsonFlag())
+}
+
+// changeDetail is the end of the help for these commands.
+const changeDetail = `
+
+The plan is printed first, for you to confirm; see kstate help changes.`
+
+var changeExits = exits{
+	exitOK:      "done, or the dry run has passed",
+	exitError:   "refused or failed",
+	exitFound:   "partly done, or blocked until you act, for example by starting a broker",
+	exitUnknown: "not finished within --timeout, no connection, permission denied, or the outcome is unknown",
+}
+
+// changeReport is the output of such a command with --json.
+type changeReport struct {
+	Plan      *planJSON                `json:"plan"`
+	DryRun    bool                     `json:"dry_run"`
+	Written   bool                     `json:"written"`
+	Outcome   *outcomeJSON             `json:"outcome"`
+	Elections map[string]*electionJSON `json:"elections,omitempty"`
+	leadersReport
+	failureJSON
+}
+
+type planJSON struct {
+	What      string              `json:"what"`
+	Source    string              `json:"source"`
+	Context   string              `json:"context,omitempty"`
+	ClusterID string              `json:"cluster_id"`
+	Verdict   planVerdict         `json:"verdict"`
+	Assumed   []string            `json:"assumed,omitempty"`
+	Writes    []admin.WriteRecord `json:"writes"`
+	Request   []string            `json:"request,omitempty"`
+	Checks    []checkJSON         `json:"checks"`
+	Nothing   string              `json:"nothing,omitempty"`
+	Expect    []string            `json:"expect"`
+	Notes     []string            `json:"notes"`
+	Warnings  []string            `json:"warnings"`
+}
+
+// planVerdict is what a script reads before it gives --yes.
+type planVerdict string
+
+const (
+	planRefused        planVerdict = "refused"
+	planChangesNothing planVerdict = "nothing-to-do"
+	planUnderWay       planVerdict = "in-progress"
+)
+
+var riskVerdicts = [...]planVerdict{
+	model.Untested:          "not-tested",
+	model.NoDataLoss:        "no-data-loss",
+	model.NoDataLossAssumed: "depends-on-assumption",
+	model.MayLoseData:       "may-lose-data",
+}
+
+func verdictOfPlan(p *model.Plan) planVerdict {
+	switch {
+	case p.Refused() != "":
+		return planRefused
+	case admin.UnderWay(p):
+		return planUnderWay
+	case p.Nothing != "":
+		return planChangesNothing
+	}
+	return riskVerdicts[p.Risk]
+}
+
+type checkJSON struct {
+	What string `json:"what"`
+	OK   bool   `json:"ok"`
+	Saw  string `json:"saw"`
+}
+
+type outcomeJSON struct {
+	State string `json:"state"`
+	Text  string `json:"text"`
+}
+
+type electionJSON struct {
+	Leader   *int32  `json:"leader"`
+	ISR      []int32 `json:"isr"`
+	Error    *string `json:"error"`
+	Why      string  `json:"why,omitempty"`
+	Verified bool    `json:"verified,omitempty"` // the leader has answered as one
+}
+
+func planAsJSON(p *model.Plan) *planJSON {
+	list := func(l []string) []string { return append([]string{}, l...) }
+	j := &planJSON{What: p.What, Source: p.Source, Context: p.Context, ClusterID: p.ClusterID, Writes: []admin.WriteRecord{}, Request: p.Request, Checks: []checkJSON{},
+		Verdict: verdictOfPlan(p), Assumed: p.Assumed, Nothing: p.Nothing, Expect: list(p.Expect), Notes: list(p.Notes), Warnings: list(p.Warnings)}
+	for i := range p.Writes {
+		j.Writes = append(j.Writes, admin.RecordOf(&p.Writes[i]))
+	}
+	for _, c := range p.Checks {
+		j.Checks = append(j.Checks, checkJSON(c))
+	}
+	return j
+}
+
+// runChange makes one change by writing znodes: it plans, asks, writes and follows the
+// outcome.
+func runChange(inv *invocation, plan admin.PlanFunc) error {
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Prepare(plan) })
+}
+
+// changing connects to the cluster, carries out a change, and prints the report.
+func changing(inv *invocation, plan func(*admin.Administrator) (*admin.Operation, error)) error {
+	a := &admin.Administrator{Ctx: inv.ctx}
+	defer a.Close()
+	var ch *admin.Operation
+	err := planning(inv, a, func() (err error) {
+		ch, err = plan(a)
+		return err
+	})
+	if err != nil && inv.has("json") { // here, because the error of an earlier deletion may be joined to it
+		return writeFailure(inv.console.out, inv.command, err)
+	}
+	if err != nil {
+		return err
+	}
+	c := &change{inv: inv}
+	if err = c.run(ch); !inv.has("json") {
+		return err
+	}
+	if err != nil {
+		c.report.failureJSON = failureOf(err)
+		err = &reportedError{err}
+	}
+	return errors.Join(err, writeJSON(inv.console.out, c.report))
+}
+
+// planning opens the cluster and calls plan. That changes nothing, so Ctrl-C ends it at once; its reads stop
+// when the caller closes a.
+func planning(inv *invocation, a *admin.Administrator, plan func() error) error {
+	if err := openPlanner(inv, a); err != nil {
+		return err
+	}
+	defer a.CountStages().End()
+	return doUntilInterrupted(inv, plan)
+}
+
+// openPlanner connects to the cluster in the flags, or reads the tree file.
+func openPlanner(inv *invocation, a *admin.Administrator) error {
+	if err := oneSource(inv); err != nil {
+		return err
+	}
+	saved := !inv.has("zookeeper")
+	if saved && !inv.has("dry-run") {
+		return inv.misuse("kstate only changes live clusters: give --dry-run")
+	}
+	if inv.has("audit-log") && !inv.has("dry-run") {
+		if err := admin.CheckAudit(inv.text("audit-log")); err != nil {
+			return err
+		}
+	}
+	s, err := adminSettings(inv)
+	if err != nil {
+		return err
+	}
+	if saved {
+		from, err := sourceWith(inv, s.Broker)
+		if err != nil {
+			return err
+		}
+		if a.Saved, err = readUntilInterrupted(inv, from, source.ControllerZnodes); err != nil {
+			return err
+		}
+		s.Broker = a.Saved.Config.Settings
+		a.Planner = &admin.Planner{Source: admin.OfSnapshot(a.Saved), Name: from.String(), Settings: s}
+	} else if err := connectAdmin(inv, a, s); err != nil {
+		return err
+	}
+	a.Planner.Pace = paceOf(inv)
+	if inv.has("bootstrap-server") {
+		if a.Brokers, err = openBrokers(inv); err != nil {
+			return err
+		}
+	}
+	a.Probe, err = proberOf(inv)
+	return err
+}
+
+func connectAdmin(inv *invocation, a *admin.Administrator, s admin.Settings) error {
+	if err := inv.mayWrite(); err != nil && !inv.has("dry-run") {
+		return source.Tag(errReadOnly, err)
+	}
+	opt, err := zookeeperOptions(inv)
+	if err != nil {
+		return err
+	}
+	defer showConnecting(inv, &opt)()
+	a.Ctx = inv.ctx
+	return inv.interruptedOr(a.Connect(opt, s, inv.has("dry-run")))
+}
+
+// adminSettings are the settings from --properties and --override that a change needs.
+func adminSettings(inv *invocation) (admin.Settings, error) {
+	given, err := brokerSettings(inv)
+	return admin.Settings{Broker: given, Context: inv.context.name, Identity: inv.has("zookeeper-digest") || inv.has("zookeeper-tls-cert")}, err
+}
+
+// change prints how a change goes.
+type change struct {
+	inv    *invocation
+	report changeReport
+	moving *progress.Task // counts the partitions of a large reassignment, or of batches; may be nil
+}
+
+// run carries out a change and decides on the exit code.
+func (c *change) run(ch *admin.Operation) error {
+	opt := admin.RunOptions{Show: c.show, DryRun: c.inv.has("dry-run"), AuditLog: c.inv.text("audit-log"),
+		Ask:     func(string) (string, error) { return c.ask(ch.Plan()) },
+		Timeout: c.inv.duration("timeout", followTimeout),
+		Wrote: func() {
+			if c.report.Written = true; len(ch.Plan().Request) == 0 {
+				c.say(term.Strong.Of("written"))
+			}
+		},
+		Tell: c.tell}
+	if c.inv.has("yes") {
+		opt.Ask = nil
+	}
+	end, err := ch.Run(opt)
+	c.moving.End()
+	if p := ch.Plan(); p.OrderFile != "" && (c.report.Written || p.Nothing != "" && !opt.DryRun) {
+		defer c.sayHowToRestore(p.OrderFile)
+	}
+	if err != nil && ch.Plan().Refused() != "" {
+		return source.Tag(errRefused, err)
+	}
+	unknown := hasType[*source.UnknownError](err)
+	if unknown && (c.report.Written || admin.UnderWay(ch.Plan())) {
+		err = source.Tag(errUnfinished, err)
+	}
+	if unknown && !opt.DryRun && !isPermissionDenied(err) {
+		err = fmt.Errorf("%w\nTo see what the cluster has now:\n  %s%s", err, ch.StatusCommand(), clusterFlagsOf(c.inv))
+	}
+	if end == nil {
+		return err
+	}
+	c.report.Outcome = &outcomeJSON{end.State, end.Text}
+	for _, r := range end.Denied {
+		c.say(term.Bad.Sprintf("%s  %s: ", r.TopicPartition, r.Error), term.Plain.Of(r.Message))
+	}
+	c.noteLeaders(end)
+	if err != nil && (end.Result == admin.Partly || end.Blocked) {
+		return &exitCode{exitFound, err}
+	}
+	return err
+}
+
+// show prints the plan.
+func (c *change) show(p *model.Plan) error {
+	c.report.Plan, c.report.DryRun = planAsJSON(p), c.inv.has("dry-run")
+	if c.inv.has("json") {
+		c.report.leadersReport = leadersAsJSON(p)
+	}
+	out := c.human()
+	if out == nil {
+		return nil
+	}
+	if (!c.report.DryRun || c.inv.briefPlan) && term.NewPrinter(out).OnTerminal() {
+		return writeDecision(out, p, c.inv.number("limit", -1))
+	}
+	if err := writePlan(out, p, c.inv.limit(defaultLimit, 0)); err != nil {
+		return err
+	}
+	if c.report.DryRun && !c.inv.has("out") && p.Refused() == "" && p.Nothing == "" {
+		c.say(term.Strong.Of("--dry-run: nothing was written"))
+	}
+	return nil
+}
+
+// human is where to print the plan as text, or nil.
+func (c *change) human() io.Writer {
+	switch {
+	case !c.inv.has("json"):
+		return c.inv.console.out
+	case !c.inv.has("yes") && !c.inv.has("dry-run"):
+		return c.inv.console.err
+	}
+	return nil
+}
+
+func (c *change) say(text ...term.Span) {
+	if out := c.human(); out != nil {
+		p := term.NewPrinter(out)
+		p.Line(text...)
+		p.Flush() // the change goes on, even if nobody reads this
+	}
+}
+
+func (c *change) ask(plan *model.Plan) (string, error) {
+	return c.inv.ask(c.human(), func(p *term.Printer) {
+		if !p.OnTerminal() { // the whole plan was printed, and its verdict is far above
+			p.Prompt(term.Plain.Of(plan.RiskText() + " "))
+		}
+		printQuestion(p, plan)
+	})
+}
+
+// ask returns what the operator types. It also returns after Ctrl-C, although the read
+// itself can't be stopped.
+func (inv *invocation) ask(out io.Writer, question func(*term.Printer)) (string, error) {
+	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
+		return "", inv.misuse("standard input is not a terminal, so you cannot confirm: give --yes to write without asking")
+	}
+	p := term.NewPrinter(out)
+	question(p)
+	if err := p.Flush(); err != nil {
+		return "", err
+	}
+	read, typed := make(chan string, 1), ""
+	go func() {
+		line, _ := bufio.NewReader(inv.console.in).ReadString('\n') // empty after an error
+		read <- line
+	}()
+	select {
+	case typed = <-read:
+		inv.status.Answered()
+	case <-inv.ctx.Done():
+	}
+	switch {
+	case inv.ctx.Err() != nil: // then it doesn't matter what was typed
+		fmt.Fprintln(out)
+		return "", source.Tag(errInterrupted, errors.New("interrupted: nothing was written"))
+	case typed == "":
+		return "", errors.New("not confirmed: nothing was written")
+	}
+	return typed, nil
+}

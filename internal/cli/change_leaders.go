@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/ops/admin"
+	"kstate/internal/progress"
+	"kstate/internal/term"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// leadersReport is the part of a changeReport for elections and reorders.
+type leadersReport struct {
+	Partitions map[string]partitionJSON `json:"partitions,omitzero"` // those that change, as they will be
+	Brokers    []model.BrokerLeaders    `json:"leaders,omitempty"`
+	LeftOut    map[string]string        `json:"left_out,omitempty"` // by the plan, and why
+	Missed     map[string]string        `json:"not_done,omitempty"` // although they were in it
+	OrderFile  string                   `json:"order_file,omitempty"`
+}
+
+type partitionJSON struct {
+	Replicas []int32 `json:"replicas"`
+	Leader   *int32  `json:"leader"`
+}
+
+func leadersAsJSON(p *model.Plan) (r leadersReport) {
+	if p.Leaders == nil {
+		return r
+	}
+	r = leadersReport{Partitions: map[string]partitionJSON{}, LeftOut: map[string]string{}}
+	if p.Refused() != "" {
+		return r
+	}
+	r.Brokers, r.OrderFile = p.Leaders.Brokers, p.OrderFile
+	for i := range p.Leaders.Changes {
+		c := &p.Leaders.Changes[i]
+		j := partitionJSON{Replicas: c.To}
+		if c.Leader != model.NoLeader {
+			j.Leader = &c.Leader
+		}
+		if c.Leader != c.OldLeader || c.Reorders() {
+			r.Partitions[c.TopicPartition.String()] = j
+		}
+	}
+	for _, skip := range p.Leaders.Skips {
+		for _, tp := range skip.Partitions {
+			r.LeftOut[tp.String()] = skip.Why
+		}
+	}
+	return r
+}
+
+// payloadLimit cuts the list of a large batch short. The audit log and --json have it whole.
+func payloadLimit(p *model.Plan) int {
+	const manyPartitions, bytesShown = 50, 200
+	if p.Leaders != nil && len(p.Leaders.Changes) > manyPartitions {
+		return bytesShown
+	}
+	return 0
+}
+
+// tell prints how far a change is.
+func (c *change) tell(o admin.Progress) {
+	out := c.human()
+	if out == nil {
+		return
+	}
+	p, now := term.NewPrinter(out), time.Now().Format("15:04:05")
+	defer p.Flush()
+	if b := o.Batches; b != nil && b.Of > 1 && !b.Over {
+		c.count(fmt.Sprintf("%d of %d batches done", b.Batch, b.Of), b.Done, b.Total)
+		if !p.OnTerminal() || c.moving == nil {
+			p.Line(term.Plain.Sprintf("%s %d of %d batches, %d of %d partitions", now, b.Batch, b.Of, b.Done, b.Total))
+		}
+		return
+	}
+	if p.OnTerminal() && o.Moves > movesTold && c.count("reassigning", o.Moved, o.Moves) {
+		return
+	}
+	p.Line(term.Faint.Of(now+" "), progressStyle(&o).Of(o.State+": "), term.Plain.Of(o.Text))
+}
+
+// movesTold is up to how many partitions a terminal gets a line for each one that has moved.
+const movesTold = 10
+
+// count shows on the status line how many partitions are done. It returns false for the first progress, and if
+// there is no status line.
+func (c *change) count(what string, done, total int) (counted bool) {
+	counted = c.moving != nil
+	if !counted {
+		c.moving = progress.Begin(c.inv.ctx, what, progress.Partitions)
+	}
+	c.moving.Rename(what)
+	c.moving.Set(done, total)
+	return counted
+}
+
+// noteLeaders reports what has become of the partitions of an election or a reorder.
+func (c *change) noteLeaders(end *admin.Progress) {
+	for i := range end.Leads {
+		c.noteElection(&end.Leads[i])
+	}
+	if p, leads := term.NewPrinter(c.inv.console.out), end.Leads; len(leads) > 0 && !c.inv.has("json") {
+		if p.OnTerminal() && end.Batches.Of > 1 { // their result would scroll away
+			leads = slices.DeleteFunc(slices.Clone(leads), wentWell)
+		}
+		printElected(p, leads, c.inv.limit(defaultLimit, 0))
+	}
+	c.report.Missed = map[string]string{}
+	for _, tp := range end.Pending {
+		c.report.Missed[tp.String()] = "the run has ended before its batch did"
+	}
+	for _, m := range end.Missed {
+		name := m.TopicPartition.String()
+		if c.report.Missed[name] = m.Why; c.report.Elections[name] == nil && !c.inv.has("json") {
+			c.say(term.Plain.Of(name+"  "), term.Bad.Of("not done: "+m.Why))
+		}
+	}
+}
+
+func (c *change) noteElection(o *admin.ElectionOutcome) {
+	if c.report.Elections == nil {
+		c.report.Elections = map[string]*electionJSON{}
+	}
+	j := &electionJSON{ISR: o.ISR, Why: o.Why, Verified: o.Verified}
+	if o.Leader != model.NoLeader {
+		j.Leader = &o.Leader
+	}
+	if o.Error != "" {
+		j.Error = &o.Error
+	}
+	c.report.Elections[o.TopicPartition.String()] = j
+}
+
+// sayHowToRestore gives the command that undoes a change.
+func (c *change) sayHowToRestore(file string) {
+	c.say(term.Plain.Of("To restore the replica order: "), term.Command.Of("kstate elect restore "+model.QuoteTopic(file)+clusterFlagsOf(c.inv)+brokerFlagsOf(c.inv)))
+}
+
+// brokerFlagsOf repeat a command's way to the brokers.
+func brokerFlagsOf(inv *invocation) (flags string) {
+	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
+		if inv.typed(name) {
+			flags += " --" + name + " " + model.QuoteTopic(inv.text(name))
+		}
+	}
+	if flags == "" && slices.ContainsFunc(askingFlags, inv.typed) {
+		return " --ask-brokers"
+	}
+	return flags
+}
+
+// clusterFlagsOf name the live cluster of a command.
+func clusterFlagsOf(inv *invocation) string {
+	if !inv.has("zookeeper") {
+		return clusterFlags(inv, nil)
+	}
+	return clusterFlags(inv, source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}})
+}

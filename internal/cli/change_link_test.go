@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/lab"
+	"kstate/internal/term"
+	"kstate/internal/testkit/labtest"
+)
+
+func TestAnUnknownOutcomeNamesTheCommandThatTells(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	d.Pause()
+	c := newChanger(t, d.Cluster().Addr())
+	o := c.with("", "topics delete orders --yes --timeout 50ms")
+	want := "\n  kstate why topic orders --zookeeper " + c.addr + "\n"
+	if o.code != exitUnknown || !strings.HasSuffix(o.err, want) {
+		t.Errorf("exit code %d\n%s", o.code, o.err)
+	}
+}
+
+func TestACommandWithoutATaskIsNotSilent(t *testing.T) {
+	t.Parallel()
+	shown := make(chan struct{})
+	terminal := &term.Terminal{Writer: &trigger{text: "working", do: func() { close(shown) }}}
+	inv := &invocation{ctx: t.Context(), command: newGroup("topics", ""), console: console{out: io.Discard, err: terminal}}
+	inv.showProgress()
+	defer inv.working.End()
+	select {
+	case <-shown:
+	case <-time.After(labtest.Timeout):
+		t.Error("there is no status line")
+	}
+}

@@ -1,0 +1,266 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// slowOperator is an input that lets something happen before it types what the question asks for.
+type slowOperator struct {
+	shown     *strings.Builder
+	meanwhile func()
+}
+
+func (o slowOperator) Read(p []byte) (int, error) {
+	o.meanwhile()
+	_, question, _ := strings.Cut(o.shown.String(), " Type ")
+	return copy(p, strings.Fields(question)[0]+"\n"), nil
+}
+
+// confirmAfter runs a command, and confirms its plan after meanwhile, which runs on the test's goroutine.
+func (c *changer) confirmAfter(line string, meanwhile func()) (code int, said string) {
+	c.t.Helper()
+	var out strings.Builder
+	asked, answer, done := make(chan struct{}), make(chan struct{}), make(chan int, 1)
+	in := slowOperator{&out, func() {
+		close(asked)
+		<-answer
+	}}
+	go func() {
+		done <- run(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log), console{in, &out, &out})
+	}()
+	select {
+	case <-done:
+		c.t.Fatalf("%s has not asked:\n%s", line, &out)
+	case <-asked:
+	}
+	meanwhile()
+	close(answer)
+	code = <-done
+	return code, out.String()
+}
+
+// everyChange has every command that writes. VIA stands for --bootstrap-server, and FILE for a saved order.
+var everyChange = []string{
+	"topics create --topic new --replica-assignment 1:2,2:3",
+	"topics alter --topic t --partitions 6",
+	"topics delete --topic t",
+	"topics delete --cancel --topic doomed",
+	"reassign --topic t --partition 0 --replicas 1,3",
+	"reassign --topic t --partition 0 --replicas 3,2 VIA",
+	"reassign --topic t --partition 0 --replicas 2,1",
+	"reassign --cancel --topic moving --partition 0 VIA",
+	"elect run --strategy preferred --topic skewed",
+	"elect run --strategy unclean --all VIA",
+	"elect run --leader 2 --topic t --partition 0",
+	"elect drain --broker 1 --topic t --batch-size 1 --pause 0 --save FILE",
+	"elect balance --topic t --save FILE",
+	"elect restore FILE",
+	"controller move",
+	"migrate back --clean",
+}
+
+// busyLab is a cluster on which each of everyChange has something to do. Broker 5 is down, and broker 4 copies nothing.
+type busyLab struct {
+	*labtest.Lab
+	changer *changer
+	rand    *rand.Rand
+	topic   model.CreateTopic
+}
+
+func startBusyLab(t *testing.T, seed uint64) *busyLab {
+	b := &busyLab{rand: rand.New(rand.NewPCG(seed, 0)), topic: model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}}
+	for range 2 + b.rand.IntN(3) {
+		b.topic.Assignment = append(b.topic.Assignment, [][]int32{{1, 2, 3}, {1, 3, 2}, {1, 3}}[b.rand.IntN(3)])
+	}
+	on := func(topic string, replicas ...int32) model.CreateTopic {
+		return model.CreateTopic{Topic: topic, Assignment: [][]int32{replicas}}
+	}
+	b.Lab = labtest.Start(t, lab.Options{Brokers: 5, Topics: []model.CreateTopic{b.topic, on("dark", 5, 4), on("doomed", 5, 3), on("moving", 1), on("skewed", 2, 3)}})
+	b.changer = newChanger(t, b.Cluster().Addr())
+	b.Await("all is online", func(f *model.Frame) bool {
+		return f.View.PartitionCounts[model.OnlinePartition] == len(b.topic.Assignment)+4
+	})
+	b.Cut(4)
+	b.Cut(5)
+	b.Back(4)
+	b.Do(model.SetBehavior{Broker: 4, Behavior: model.Lagging})
+	b.Do(model.DeleteTopic{Topic: "doomed"})
+	b.changer.json(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2")
+	b.Do(model.Reassign{TopicPartition: model.TP("moving", 0), Target: []int32{2, 4}})
+	b.Await("broker 2 has caught up", func(f *model.Frame) bool { return len(f.View.Partition(model.TP("moving", 0)).ISR()) == 2 })
+	return b
+}
+
+func (b *busyLab) expand(line string) string {
+	e := b.Frame().View.Broker(4).Endpoints[0]
+	file := filepath.Join(filepath.Dir(b.changer.log), "order.json")
+	return strings.NewReplacer("VIA", fmt.Sprintf("--bootstrap-server %s:%d", e.Host, e.Port), "FILE", file).Replace(line)
+}
+
+func (b *busyLab) read() *state.Cluster {
+	b.Settled()
+	snap, err := source.Live{ZooKeeper: zkwatch.Options{Servers: b.changer.addr}}.Snapshot(b.T.Context(), source.ControllerZnodes)
+	if err != nil {
+		b.T.Fatal(err)
+	}
+	return state.ClusterOf(snap)
+}
+
+// disturbance is something that happens while the question waits.
+type disturbance struct {
+	name      string
+	unrelated bool // to every change
+	happen    func(*busyLab)
+}
+
+var disturbances = []disturbance{
+	{"a broker dies", false, func(b *busyLab) { b.Cut(1 + b.rand.Int32N(3)) }},
+	{"the topic is created again", false, func(b *busyLab) {
+		b.changer.json(exitOK, "topics delete --topic t")
+		lists := strings.TrimSuffix(strings.Repeat("1:2,", len(b.topic.Assignment)), ",")
+		b.changer.json(exitOK, "topics create --topic t --replica-assignment "+lists)
+	}},
+	{"other moves end", false, func(b *busyLab) {
+		b.Do(model.HealBroker{Broker: 4})
+		b.changer.json(exitOK, "reassign --topic t --partition 0 --replicas 2,4")
+		b.Await("the move ends", func(f *model.Frame) bool { return !f.View.IsBeingReassigned(model.TP("moving", 0)) })
+	}},
+	{"the controller changes", false, func(b *busyLab) { b.changer.json(exitOK, "controller move") }},
+	{"a log grows, and another topic is created", true, func(b *busyLab) {
+		b.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
+		b.changer.json(exitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
+	}},
+}
+
+// carryOut returns what a command has changed after its confirmation.
+func (b *busyLab) carryOut(line string, meanwhile func(*busyLab)) (changes map[string]string, written bool) {
+	switch {
+	case strings.HasPrefix(line, "elect restore"):
+		b.changer.json(exitOK, b.expand("elect drain --broker 1 --topic t --save FILE"))
+	case strings.HasPrefix(line, "migrate"):
+		b.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(`{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`)})
+	}
+	planned := b.read()
+	var answered *state.Cluster
+	var records int
+	code, said := b.changer.confirmAfter(b.expand(line), func() {
+		meanwhile(b)
+		answered, records = b.read(), b.changer.records()
+	})
+	b.T.Log(said)
+	written = b.changer.records() > records
+	if !written && (code != exitError || !strings.Contains(said, "nothing was written, because")) {
+		b.T.Errorf("exit code %d, although nothing was written", code)
+	}
+	return changesBetween(planned, answered, b.read()), written
+}
+
+// changesBetween describes what differs from before to after, and marks topics that are not those of the plan.
+func changesBetween(planned, before, after *state.Cluster) map[string]string {
+	changes := map[string]string{}
+	if before.Controller().Epoch != after.Controller().Epoch {
+		changes["controller"] = fmt.Sprint("moved from the planned one: ", planned.Controller().Epoch == before.Controller().Epoch)
+	}
+	if before.Lookup(model.MigrationPath).Exists != after.Lookup(model.MigrationPath).Exists {
+		changes["migration"] = "removed"
+	}
+	was, is := partitionTexts(before), partitionTexts(after)
+	for _, side := range []map[model.TopicPartition]string{was, is} {
+		for tp := range side {
+			text := "deleted"
+			if is[tp] != "" {
+				text = fmt.Sprint(before.View().Assignment(tp).Replicas, " -> ", is[tp])
+			}
+			if planned.TopicCzxid(tp.Topic) != before.TopicCzxid(tp.Topic) {
+				text += " in another topic of this name"
+			}
+			if was[tp] != is[tp] {
+				changes[tp.String()] = text
+			}
+		}
+	}
+	return changes
+}
+
+func partitionTexts(s *state.Cluster) map[model.TopicPartition]string {
+	texts := map[model.TopicPartition]string{}
+	for t := range s.View().Topics() {
+		for n, p := range t.Partitions() {
+			texts[model.TP(t.Name, n)] = fmt.Sprint(p.Assignment.Replicas, " leader ", max(p.Leader(), model.NoLeader), " marked ", s.View().IsQueued(t.Name))
+		}
+	}
+	return texts
+}
+
+// What was confirmed is what the command does on a twin of the cluster, on which nothing happens meanwhile.
+func TestNothingIsWrittenOrWhatWasConfirmed(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(rounds.Tiered(1, len(everyChange), 3*len(everyChange))) {
+		line := everyChange[int(seed)%len(everyChange)]
+		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
+			t.Parallel()
+			confirmed, _ := startBusyLab(t, seed).carryOut(line, func(*busyLab) {})
+			if len(confirmed) == 0 {
+				t.Fatalf("%s changes nothing", line)
+			}
+			for i := range rounds.Of(2, len(disturbances)) {
+				d := disturbances[(int(seed)+4*i)%len(disturbances)]
+				t.Run(d.name, func(t *testing.T) {
+					changes, written := startBusyLab(t, seed).carryOut(line, d.happen)
+					if (written || d.unrelated || len(changes) > 0) && !maps.Equal(changes, confirmed) {
+						t.Errorf("%s has changed\n%v\nand this was confirmed:\n%v", line, changes, confirmed)
+					}
+				})
+			}
+		})
+	}
+}
+
+// A new topic's placement is random, and a drain's depends on the leaders of all topics.
+func TestARecheckKeepsTheConfirmedChoices(t *testing.T) {
+	t.Parallel()
+	d, c := skewedLab(t, 4)
+	for i, line := range []string{"elect drain --broker 1 --save " + filepath.Join(t.TempDir(), "order.json"), "topics create --topic new --partitions 3 --replication-factor 2"} {
+		code, said := c.confirmAfter(line, func() { c.json(exitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i)) })
+		if code != exitOK {
+			t.Errorf("exit code %d\n%s", code, said)
+		}
+	}
+	leadersAre(d, "[0 2 2] [0 2 2]")
+}
+
+func TestADrainIsDoneOnlyIfItsGoalHolds(t *testing.T) {
+	t.Parallel()
+	for other, want := range map[string]string{
+		"topics create --topic new --replica-assignment 1:2": "run it again for new-0 (led by broker 1)",
+		"elect run --leader 1 --topic t --partition 0":       "not t-0: it has changed again since its batch",
+	} {
+		_, c := skewedLab(t, 2)
+		drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + filepath.Join(t.TempDir(), "order.json")
+		code, said := c.meanwhile(drain, "1 of 2 batches", func(func()) { c.json(exitOK, other) })
+		if code != exitFound || !strings.Contains(said, want) {
+			t.Errorf("exit code %d\n%s", code, said)
+		}
+		c.json(exitOK, drain)
+	}
+}
+
+func TestADrainWarnsOfUndoingAnother(t *testing.T) {
+	t.Parallel()
+	_, c := skewedLab(t, 12)
+	c.json(exitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
+	c.with("", "elect drain --broker 2 --dry-run").check(t, exitOK, "drain them together: --broker 1,2", "")
+}

@@ -1,0 +1,136 @@
+package cli
+
+import (
+	"context"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+)
+
+var lagging = broker.Behavior{Mode: model.Lagging}
+
+// interrupts runs a command, and presses Ctrl-C as soon as it has written its change.
+func (c *changer) interrupts(line string) {
+	c.t.Helper()
+	ctx, interrupt := context.WithCancel(c.t.Context())
+	defer interrupt()
+	var out, errs sharedText
+	code := make(chan int, 1)
+	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.addr, "--audit-log", c.log)
+	go func() { code <- run(ctx, args, console{strings.NewReader(""), &out, &errs}) }()
+	await(c.t, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
+	interrupt()
+	if code := <-code; code != exitUnknown && code != exitFound {
+		c.t.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
+	}
+}
+
+// repeats runs a command whose work is held up. It must not call that done, and must write nothing more.
+func (c *changer) repeats(line string, want int) {
+	c.t.Helper()
+	records := c.records()
+	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
+		if o := c.with("", line+flags); o.code != want || strings.Contains(o.out, "nothing to do") || c.records() != records {
+			c.t.Fatalf("%s%s, repeated: exit code %d, want %d\n%s%s", line, flags, o.code, want, o.out, o.err)
+		}
+	}
+}
+
+// A request that the controller answers only when it is done, as for an unclean election or the cancellation of a move,
+// leaves no work that could be held up.
+func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
+	t.Parallel()
+	type change struct {
+		line     string
+		copies   bool   // a follower that does not fetch holds it up; otherwise the paused controller
+		before   string // prepares for it
+		repeated int    // the exit code meanwhile
+		goal     string // the replicas and leader of t-0, if the command then exits with 0
+	}
+	changes := []change{
+		{line: "reassign --replace-broker 1 --topic t", copies: true, repeated: exitUnknown, goal: "3,2 led by 3"},
+		{line: "reassign --replication-factor 3 --topic t", copies: true, repeated: exitUnknown, goal: "1,2,3 led by 1"},
+	}
+	if rounds.Thorough() {
+		changes = append(changes, []change{
+			{line: "reassign --replace-broker 1 --topic t", repeated: exitUnknown, goal: "3,2 led by 3"},
+			{line: "reassign --replication-factor 3 --topic t", repeated: exitUnknown, goal: "1,2,3 led by 1"},
+			{line: "reassign --topic t --partition 0 --replicas 1,3", copies: true, repeated: exitUnknown, goal: "1,3 led by 1"},
+			{line: "reassign --topic t --partition 0 --replicas 2,1", repeated: exitUnknown, goal: "2,1 led by 1"},
+			{line: "topics create new --replica-assignment 1:2", repeated: exitError},
+			{line: "topics alter t --partitions 3", repeated: exitError},
+			{line: "topics delete t", repeated: exitError},
+			{line: "topics delete t --cancel", before: "topics delete t --timeout 0", repeated: exitError},
+			{line: "controller move", repeated: exitError},
+			{line: "elect run --topic t", before: "reassign --topic t --partition 0 --replicas 2,1", repeated: exitError, goal: "2,1 led by 2"},
+			{line: "elect run --topic t --leader 2", repeated: exitError, goal: "2,1 led by 2"},
+			{line: "elect drain --topic t --broker 1", repeated: exitError, goal: "2,1 led by 2"},
+			{line: "elect balance --topic t", repeated: exitError},
+			{line: "elect restore ORDER", before: "elect drain --topic t --broker 1 --save ORDER", repeated: exitError, goal: "1,2 led by 1"},
+		}...)
+	}
+	for _, x := range changes {
+		t.Run(x.line, func(t *testing.T) {
+			t.Parallel()
+			d := labtest.Start(t, lab.Options{Brokers: 3})
+			d.Up()
+			c, follower := newChanger(t, d.Cluster().Addr()), d.Cluster().Cluster().Broker(3)
+			order := strings.NewReplacer("ORDER", filepath.Join(t.TempDir(), "order.json"))
+			line := order.Replace(x.line)
+			c.json(exitOK, "topics create t --replica-assignment 1:2,1:2")
+			d.Settled()
+			if strings.Contains(line, "--cancel") {
+				d.Cut(2)
+			}
+			if x.before != "" {
+				c.json(exitOK, order.Replace(x.before))
+				d.Settled()
+			}
+			if x.copies {
+				follower.SetBehavior(lagging)
+			} else {
+				d.Pause()
+			}
+			c.interrupts(line)
+			if x.copies {
+				d.Await("the copying", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP("t", 0)) && labtest.Idle(f) })
+			}
+			c.repeats(line, x.repeated)
+			if x.repeated == exitUnknown {
+				if r := c.json(exitOK, line+" --timeout 0"); r.Plan.Verdict != planUnderWay || r.Written {
+					t.Errorf("told not to wait: %+v", r.Plan)
+				}
+			}
+			if x.goal == "" {
+				return
+			}
+			follower.SetBehavior(broker.Behavior{})
+			d.Continue()
+			if x.repeated == exitError {
+				await(t, "the end of the request", func() bool { return c.with("", line+" --dry-run").code == exitOK })
+			}
+			c.json(exitOK, line)
+			_, now := (&planProperty{changer: c}).export()
+			p := state.ClusterOf(now).View().Partition(model.TP("t", 0))
+			if have := model.JoinIDs(p.Assignment.Replicas) + " led by " + model.LeaderName(p.Leader()); have != x.goal {
+				t.Errorf("exit code 0, but t-0 is on %s, want %s", have, x.goal)
+			}
+		})
+	}
+}
+
+func TestARepeatedWayBackIsNotCalledDone(t *testing.T) {
+	t.Parallel()
+	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
+	_, addr := labtest.ServeTree(t, f) // which has no broker that could become the controller
+	c := newChanger(t, addr+f.Chroot)
+	c.interrupts("migrate back")
+	c.repeats("migrate back", exitUnknown)
+}

@@ -1,0 +1,267 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/kafka/client"
+	"kstate/internal/ops/migrate"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+func checkCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "check",
+		Short: "Check that the cluster is healthy, or that brokers may be stopped",
+		Long:  `The answer is one line, for monitors and scripts. --if-down simulates the stop on an in-memory copy. It needs min.insync.replicas, which ZooKeeper may not show: give --ask-brokers or --properties. With --format nagios, the exit codes are those of a Nagios plugin.`,
+		Annotations: exits{
+			exitOK:    "healthy, or safe to stop",
+			exitError: "there is no such broker or rack, or another error",
+			exitFound: "not healthy, or not safe to stop",
+		}.annotations(),
+		Example: `  kstate check --zookeeper zk1:2181/kafka
+  kstate check --context prod --if-down 3 --ignore offline-partition:scratch
+  kstate check --context prod --format prometheus --timeout 30s`,
+		RunE: withDeadline(running(check)),
+	}, sourceFlags(),
+		brokerList("if-down", "check that these brokers may be stopped together"),
+		text("if-down-rack", "RACK", "the same for the brokers with this broker.rack"),
+		ignoreFlag(),
+		severityFlag("lowest severity that counts: warning (the default) or error"),
+		duration("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
+		word("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
+		text("cluster-label", "NAME", "with --format prometheus: give every series the label cluster=NAME"),
+		jsonToggle())
+}
+
+// checked is the result of a check.
+type checked struct {
+	Healthy      bool                   `json:"healthy"`
+	Verdict      string                 `json:"verdict"`
+	Assumed      string                 `json:"assumed,omitempty"` // what Healthy and the counts rest on, and kstate was not told
+	Complete     bool                   `json:"complete"`          // otherwise the counts are lower bounds
+	BrokersAsked bool                   `json:"brokers_asked"`
+	NotKnown     []string               `json:"not_known,omitempty"` // what they have not told, or ZooKeeper hides
+	Found        map[model.Severity]int `json:"findings"`
+	Health       model.Health           `json:"health"`
+	Ignored      int                    `json:"ignored"` // findings, and partitions of IfDown
+	IfDown       *audit.Outage          `json:"if_down,omitempty"`
+
+	unread state.Coverage
+	result *audit.Result
+}
+
+func ignoreFlag() flags {
+	return commaSeparated(newFlag("ignore", "accept a kind of finding, in all topics or in one (kstate help findings)", value{
+		kind:     "KIND[:TOPIC]",
+		complete: cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp),
+		check: func(text string) error {
+			_, err := audit.ParseIgnore(text)
+			return err
+		},
+	}))
+}
+
+// evaluate prints no answer, so that none can follow the report of a timeout.
+func evaluate(inv *invocation) (*checked, error) {
+	from, a, err := audited(inv, rules.ByReplica)
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range inv.given["ignore"] {
+		ignore, _ := audit.ParseIgnore(text) // the flag has already checked its value
+		a.Ignore = append(a.Ignore, ignore)
+	}
+	v := a.Verdict(severityOf(inv), inv.unsure)
+	aboutHealth := !inv.has("if-down") && !inv.has("if-down-rack")
+	if doubt := source.Doubtful(from.String(), a.Cluster); doubt != nil && !isCertain(aboutHealth && v.Healthy == state.No, a.Cluster) {
+		return nil, doubt
+	}
+	c := checkedOf(a, &v)
+	if c.IfDown, err = ifDown(inv, a); err != nil {
+		return nil, err
+	}
+	if err := c.askInDualWrite(inv, from); err != nil {
+		return nil, err
+	}
+	switch lack := c.unread.Lacks(state.AllFacts); {
+	case c.IfDown != nil:
+		c.Ignored += len(c.IfDown.Ignored)
+	case v.Healthy == state.Undecided && lack != nil && lack.Reason == state.PermissionDenied:
+		return nil, source.Tag(source.ErrNoPermission, inv.uncertain(v.Doubt))
+	case v.Healthy == state.Undecided:
+		return nil, inv.uncertain(v.Doubt)
+	}
+	if c.passed() && len(inv.unsure) > 0 {
+		return nil, inv.uncertain(inv.unsure[0])
+	}
+	return c, nil
+}
+
+func check(inv *invocation) error {
+	if inv.has("cluster-label") && inv.text("format") != formatPrometheus {
+		return inv.misuse("--cluster-label needs --format prometheus")
+	}
+	spareMemory(answerGrowth)
+	c, err := untilInterrupted(inv, func() (*checked, error) { return evaluate(inv) })
+	if err != nil {
+		return err
+	}
+	if err := c.write(inv); err != nil {
+		return err
+	}
+	if inv.text("format") == formatNagios {
+		return c.nagiosState().exit()
+	}
+	if !c.passed() {
+		return &exitCode{code: exitFound}
+	}
+	return nil
+}
+
+// ifDown answers --if-down and --if-down-rack. Without them, it returns nil.
+func ifDown(inv *invocation, a *audit.Result) (*audit.Outage, error) {
+	if lack := a.Cluster.Coverage().Unread().Lacks(state.Registrations); lack != nil && inv.has("if-down-rack") {
+		return nil, fmt.Errorf("cannot tell which brokers are in the rack: %w", lack)
+	}
+	if v := a.Cluster.View(); v.KRaft && inv.has("if-down-rack") {
+		for _, id := range v.Assigned() {
+			if !a.Cluster.Lookup(model.BrokerIDPath(id)).Exists {
+				return nil, source.Unknown(fmt.Errorf("cannot tell whether broker %d is in the rack: brokers in KRaft mode are not registered in ZooKeeper. Name the brokers with --if-down", id))
+			}
+		}
+	}
+	stopping, err := stoppingBrokers(inv, a.Cluster.View())
+	if len(stopping) == 0 {
+		return nil, err
+	}
+	o, err := a.IfDown(inv.ctx, stopping...)
+	if err != nil {
+		return nil, err
+	}
+	if note := leaders.RackUnknown(a.Cluster.View(), stopping); note != "" && inv.has("if-down-rack") {
+		o.Reason += ". " + note
+	}
+	return o, nil
+}
+
+// askInDualWrite lets the brokers in ZooKeeper mode object to a stop that ZooKeeper alone allows.
+func (c *checked) askInDualWrite(inv *invocation, from source.Source) error {
+	live, _ := from.(source.Live)
+	cluster := c.result.Cluster
+	if c.IfDown == nil || !c.IfDown.Safe || live.Brokers == nil || !cluster.View().KRaft {
+		return nil
+	}
+	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
+	if err != nil {
+		return source.Unknown(err)
+	}
+	if addresses == nil { // none is in ZooKeeper mode
+		return nil
+	}
+	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
+	if err != nil {
+		return err
+	}
+	defer brokers.Close()
+	against, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
+	if against != "" {
+		c.IfDown.Safe, c.IfDown.Reason = false, against
+	}
+	c.BrokersAsked = true
+	return err
+}
+
+// stoppingBrokers are those of --if-down and --if-down-rack.
+func stoppingBrokers(inv *invocation, v *model.View) ([]int32, error) {
+	ids := inv.brokers("if-down")
+	if !inv.has("if-down-rack") {
+		return ids, nil
+	}
+	inRack, err := leaders.InRack(v, inv.text("if-down-rack"))
+	if err != nil {
+		return nil, source.Tag(source.ErrNotFound, err)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(append(ids, inRack...)))), nil
+}
+
+func checkedOf(a *audit.Result, v *audit.Verdict) *checked {
+	c := &checked{
+		Healthy: v.Healthy == state.Yes, Verdict: v.Summary, Assumed: v.Assumed, NotKnown: v.NotKnown, Complete: v.Doubt == "",
+		BrokersAsked: a.Snapshot.Brokers.Asked(), Health: a.Cluster.Health(),
+		Found:  map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
+		unread: a.Cluster.Coverage().Unread(), result: a,
+	}
+	counted := a.Counted()
+	c.Ignored = len(a.Findings) - len(counted)
+	for i := range counted {
+		if severity := counted[i].Severity; severity != model.SeverityInfo {
+			c.Found[severity]++
+		}
+	}
+	return c
+}
+
+// passed reports whether the answer is yes: the broker may be stopped, or the cluster is healthy.
+func (c *checked) passed() bool {
+	if c.IfDown != nil {
+		return c.IfDown.Safe
+	}
+	return c.Healthy
+}
+
+func (c *checked) write(inv *invocation) error {
+	out := inv.console.out
+	verdict := c.Verdict
+	if c.Healthy && !c.BrokersAsked {
+		verdict += " as far as ZooKeeper shows"
+	}
+	if c.Healthy && c.Assumed != "" {
+		verdict += ", assuming that " + c.Assumed
+	}
+	if o := c.IfDown; o != nil {
+		verdict = fmt.Sprintf("do not stop %s: %s", state.NameBrokers(o.Brokers), o.Reason)
+		if o.Safe {
+			verdict = fmt.Sprintf("%s may be stopped: %s", state.NameBrokers(o.Brokers), o.Reason)
+		}
+	}
+	if inv.has("ignore") {
+		verdict += "; " + model.Plural(c.Ignored, "finding") + " ignored"
+	}
+	if c.passed() {
+		verdict += c.limits()
+	} else if lack := c.unread.Lacks(state.AllFacts); lack != nil && !strings.Contains(verdict, lack.Path) {
+		verdict += "; there may be more: " + lack.Why()
+	}
+	switch {
+	case inv.has("json"):
+		return writeJSON(out, c)
+	case inv.text("format") == formatNagios:
+		return c.writeNagios(out, verdict)
+	case inv.text("format") == formatPrometheus:
+		return c.writeMetrics(out, inv.text("cluster-label"))
+	}
+	p, style := term.NewPrinter(out), [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}[c.nagiosState()]
+	p.Verdict(style, style.Of(verdict))
+	return p.Flush()
+}
+
+// limits is the end of a verdict that says yes: what was not looked at.
+func (c *checked) limits() (text string) {
+	if !c.BrokersAsked {
+		text = "; " + state.NotAsked
+	}
+	if len(c.NotKnown) > 0 {
+		text += "; not known: " + strings.Join(c.NotKnown, "; ")
+	}
+	return text
+}

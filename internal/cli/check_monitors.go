@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// The values of --format that monitors read.
+const (
+	formatNagios     = "nagios"
+	formatPrometheus = "prometheus"
+)
+
+// tellMonitor writes the failure of a check in the monitor's format, because monitors ignore
+// standard error. It returns the error that is left to report.
+func tellMonitor(out io.Writer, args []string, err error) error {
+	if isVerdict(err) {
+		return err
+	}
+	switch rawFlag(args, "format") {
+	case formatNagios:
+		fmt.Fprintln(out, nagiosUnknown.line(plainly(err)))
+		return nagiosUnknown.exit()
+	case formatPrometheus:
+		m := metrics{cluster: rawFlag(args, "cluster-label")}
+		m.add(gaugeUp, 0)
+		given := rawFlag(args, "if-down")
+		if brokers, err := model.ParseIDs(given, ","); given != "" && err == nil {
+			m.mayStop(slices.Compact(slices.Sorted(slices.Values(brokers))), false)
+		} else if given == "" && rawFlag(args, "if-down-rack") == "" {
+			m.add(gaugeHealthy, 0)
+		}
+		fmt.Fprint(out, m.String())
+	}
+	return err
+}
+
+// nagiosState is the result of a Nagios plugin, and also its exit code.
+type nagiosState int
+
+const (
+	nagiosOK nagiosState = iota
+	nagiosWarning
+	nagiosCritical
+	nagiosUnknown
+)
+
+var nagiosWords = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
+
+// line is the status line. A "|" in the text would begin the performance data.
+func (s nagiosState) line(text string) string {
+	return "KSTATE " + nagiosWords[s] + " - " + strings.ReplaceAll(model.Printable(text), "|", "/")
+}
+
+func (s nagiosState) exit() error {
+	if s == nagiosOK {
+		return nil
+	}
+	return &exitCode{code: int(s)}
+}
+
+func (c *checked) nagiosState() nagiosState {
+	switch {
+	case c.passed():
+		return nagiosOK
+	case c.IfDown == nil && c.Found[model.SeverityError] == 0:
+		return nagiosWarning
+	}
+	return nagiosCritical
+}
+
+// count is a number for a monitor, with the facts that it rests on.
+type count struct {
+	name  string
+	n     int
+	needs state.Facts
+}
+
+func (c *checked) partitionCounts() []count {
+	return []count{
+		{"offline", c.Health.Offline, state.States},
+		{"under_replicated", c.Health.UnderReplicated, state.States},
+		{"under_min_isr", c.Health.UnderMinISR, state.States | state.TopicSettings},
+		{"leader_not_preferred", c.Health.NotPreferred, state.States},
+	}
+}
+
+// vouches is false for a 0 that may only be one because a znode could not be read. It would end an alert.
+func (c *checked) vouches(x count) bool { return x.n > 0 || c.unread.Lacks(x.needs) == nil }
+
+func (c *checked) writeNagios(out io.Writer, verdict string) error {
+	if c.Assumed != "" && c.nagiosState() == nagiosWarning {
+		verdict += "; it is critical unless " + c.Assumed
+	}
+	line := c.nagiosState().line(verdict) + " |"
+	for _, x := range c.partitionCounts() {
+		value := "U" // undetermined
+		if c.vouches(x) {
+			value = strconv.Itoa(x.n)
+		}
+		line += " " + x.name + "=" + value
+	}
+	_, err := fmt.Fprintln(out, line)
+	return err
+}

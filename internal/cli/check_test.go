@@ -1,0 +1,170 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+)
+
+// treeFile finds a report's tree by its number, or one of testdata/trees by its name.
+func treeFile(t *testing.T, name string) string {
+	t.Helper()
+	files, err := filepath.Glob(reports + name + "-*.json")
+	if len(files) == 0 {
+		files, err = filepath.Glob("testdata/trees/" + name + ".json")
+	}
+	if err != nil || len(files) != 1 {
+		t.Fatalf("tree %s: %v %v", name, files, err)
+	}
+	return files[0]
+}
+
+func TestCheck(t *testing.T) {
+	for _, c := range []struct {
+		tree    string
+		args    []string
+		code    int
+		out, in string // on standard output, on standard error
+	}{
+		{"52", nil, exitOK, "healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers)\n", ""},
+		{"20", nil, exitFound, "broker 2 is down; 2 partitions are offline; ", ""},
+		{"35", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is 1 (give --properties);", ""},
+		{"35", nil, exitFound, "t-9 has only 1 of 2 replicas in sync", ""},
+		{"52", []string{"--if-down", "2"}, exitOK, "broker 2 may be stopped: every partition that has a leader keeps one", ""},
+		{"20", []string{"--if-down", "3"}, exitFound, "do not stop broker 3: 1 partition would go offline: payments-1", ""},
+		{"20", []string{"--if-down", "2"}, exitOK, "broker 2 is already down", ""},
+		{"20", []string{"--if-down", "9"}, exitError, "", "there is no broker 9"},
+		{"41", []string{"--if-down", "1"}, exitFound, "nobody would elect new leaders, because there is no controller", ""},
+		{"17", []string{"--if-down", "1"}, exitFound, "nobody would elect new leaders, because the controller, broker 2, has stopped working", ""},
+		{"49", []string{"--if-down", "7"}, exitUnknown, "", "it is not known whether broker 7 is up"},
+		{"56", []string{"--if-down", "1"}, exitFound, "another broker would become the controller, which would do harm", ""},
+		{"kraft", []string{"--if-down", "2"}, exitUnknown, "", "a KRaft controller owns the cluster"},
+		{"last-broker", []string{"--if-down", "1"}, exitFound, "no other broker is up", ""},
+		{"registration-stays", []string{"--if-down", "2"}, exitFound, "nobody would notice", ""},
+		{"registration-stays", []string{"--if-down", "3"}, exitFound, "nobody would notice, because the registration of broker 3 belongs to no session", ""},
+		{"watch-lost", []string{"--if-down", "2"}, exitFound, "does not notice brokers that start or stop", ""},
+		{"state-from-later-epochs", []string{"--if-down", "2"}, exitFound, "4 partitions would refuse producers with acks=all", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2"}, exitUnknown, "", "would be left with one replica in sync (t-0), and ZooKeeper does not show min.insync.replicas. Give --ask-brokers, --properties"},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=1"}, exitOK, "may be stopped: every partition that has a leader keeps one, and enough replicas in sync; the brokers were not asked", ""},
+		{"two-of-three-in-sync", []string{"--severity", "error"}, exitOK, "shows, assuming that min.insync.replicas is at most 2", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=2"}, exitFound, "1 partition would refuse producers with acks=all: t-0", ""},
+		{"two-of-three-in-sync", []string{"--if-down", "2", "--override", "min.insync.replicas=3"}, exitOK, "in sync, except for 1 partition with too few already", ""},
+		{"negative-partition", []string{"--if-down", "2"}, exitOK, "may be stopped", ""},
+		{"no-permission", []string{"--format", "nagios"}, exitUnknown, "KSTATE UNKNOWN - ", ""},
+		{"07", []string{"--if-down", "2"}, exitUnknown, "", "the controller cannot be copied"},
+		{"33", []string{"--format", "nagios"}, exitFound, "KSTATE CRITICAL - broker 3 is down; ledger-0 refuses producers with acks=all", ""},
+		{"33", []string{"--format", "nagios"}, exitFound, "| offline=0 under_replicated=2 under_min_isr=1 leader_not_preferred=0\n", ""},
+		{"52", []string{"--format", "nagios"}, exitOK, "KSTATE OK - healthy as far as ZooKeeper shows; the brokers were not asked (--ask-brokers) |", ""},
+		{"33", []string{"--format", "prometheus"}, exitFound, "# TYPE kstate_healthy gauge\nkstate_healthy 0\n", ""},
+		{"52", []string{"--format", "prometheus", "--if-down", "1"}, exitOK, "kstate_may_stop_broker{broker=\"1\"} 1\n", ""},
+		{"20", []string{"--if-down", "3", "--json"}, exitFound, `"offline": [
+   "payments-1"
+  ]`, ""},
+	} {
+		kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, c.args...)...).check(t, c.code, c.out, c.in)
+	}
+}
+
+// A command that only reads takes any broker's file, and it stands in for /config/brokers.
+func TestCheckWithABrokersProperties(t *testing.T) {
+	properties := filepath.Join(t.TempDir(), "server.properties")
+	text := "min.insync.replicas=2\nauthorizer.class.name=com.example.Authorizer\nzookeeper.metadata.migration.enable=true\n"
+	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	kstate(t, "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties).check(t, exitFound, "would refuse producers", "")
+	kstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", "-").check(t, exitUnknown, "", "is not a broker's server.properties")
+
+	f := labtest.LoadTree(t, treeFile(t, "52"))
+	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
+	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + model.ConfigBrokersPath, Error: "NoAuth"})
+	var secured strings.Builder
+	if err := state.Write(&secured, f); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitOK, "not known: what is in /config/brokers", "")
+	kstateWith(t, secured.String(), "state", "--tree", "-").check(t, exitOK, "brokers up", "/config/brokers")
+	kstateWith(t, secured.String(), "audit", "--tree", "-").check(t, exitOK, "no permission to read /config/brokers", "")
+	kstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).check(t, exitOK, "healthy", "")
+	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").check(t, exitUnknown, "", "min.insync.replicas")
+	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).check(t, exitOK, "may be stopped", "")
+}
+
+// Each change is tried on a copy first. The plan says what comes of it.
+func TestChangesAreForeseen(t *testing.T) {
+	const move, remove, keep = "controller move", "topics delete --topic ", "topics delete --cancel --topic "
+	for _, c := range []struct {
+		tree, line string
+		code       int
+		out        string
+	}{
+		{"07", move, exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/moved"},
+		{"20", move, exitOK, "these partitions get a leader: payments-2"},
+		{"21", move, exitOK, "WARNING: leaders are elected that are not in sync, and records are LOST: events-0"},
+		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller invents one, and brokers then refuse to serve the topic"},
+		{"56", move, exitOK, "WARNING: the next controller replaces the broken znode of broken by one without partitions"},
+		{"no-replicas", move, exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/void"},
+		{"stray-znode", move, exitOK, "ok  a controller works afterwards: tested on a copy"},
+		{"17", move, exitOK, "WARNING: a blocked deletion resumes: scratch is deleted"},
+
+		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments waits for broker 2"},
+		{"01", remove + "clicks", exitOK, "nothing blocks the deletion"},
+		{"moved-to-the-only-copy", "reassign --cancel --topic t --partition 0 --bootstrap-server 127.0.0.1:1", exitError, "NO  the only replica in sync would be removed from t-0"},
+		{"20", "elect run --strategy unclean --topic payments --bootstrap-server 127.0.0.1:1", exitOK, "WARNING: leaders are elected that are not in sync, and records are LOST: payments-0"},
+
+		{"01", keep + "orders", exitOK, "orders: 3 partitions as before, because the deletion had not begun there"},
+		{"07", keep + "moved", exitError, "NO  no other broker can become the controller: each fails at /brokers/topics/moved"},
+		{"deletion-has-begun", keep + "t", exitOK, "t-0: offline until you start broker 3, which may still have its records"},
+		{"deletion-has-begun", keep + "t", exitOK, "these partitions come back empty, because all brokers that had their records may have been told to delete them: t-1"},
+		{"20", keep + "payments", exitError, "NO  nobody asked to delete payments"},
+	} {
+		kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", treeFile(t, c.tree))...).check(t, c.code, c.out, "")
+	}
+}
+
+// With --severity error, the warning about a znode that can't be read does not count. An outage may lie behind it.
+func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
+	for _, failure := range []string{"NoAuth", "ConnectionLoss"} {
+		f := labtest.LoadTree(t, treeFile(t, "52"))
+		i := slices.IndexFunc(f.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/state") })
+		f.Znodes[i] = state.Znode{Path: f.Znodes[i].Path, Error: failure}
+		var tree strings.Builder
+		if err := state.Write(&tree, f); err != nil {
+			t.Fatal(err)
+		}
+		check := func(more ...string) output {
+			return kstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
+		}
+		check().check(t, exitUnknown, "", f.Znodes[i].Path)
+		check("--format", "nagios").check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
+		check("--format", "prometheus").check(t, exitUnknown, "kstate_healthy 0\n", "")
+	}
+}
+
+// healthyWithout is a tree file of a healthy cluster, in which one znode may not be read.
+func healthyWithout(t *testing.T, path string) string { return reportWithout(t, "52", path) }
+
+func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
+	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
+		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
+		kstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitUnknown, "", path)
+	}
+}
+
+// An export has more than a controller needs, and Kafka itself closes some of that.
+func TestClosedZnodesOfOthersChangeNoAnswer(t *testing.T) {
+	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
+		tree := healthyWithout(t, path)
+		kstateWith(t, tree, "check", "--tree", "-", "--severity", "error").check(t, exitOK, "healthy", "")
+		kstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitOK, "may be stopped", "")
+	}
+}

@@ -1,0 +1,248 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"kstate/internal/progress"
+	"kstate/internal/spell"
+	"kstate/internal/term"
+	"kstate/zkwatch"
+)
+
+// withFlags adds flags to a command. The help lists them in this order; see helpTopics for the shared ones.
+func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
+	c.Flags().SortFlags = false
+	for _, f := range slices.Concat(groups...) {
+		c.Flags().AddFlag(f)
+	}
+	return c
+}
+
+// registerCompletions tells cobra how to complete the flags of a command and its subcommands. Cobra keeps
+// them in a global map for good, so call it only when a shell asks.
+func registerCompletions(c *cobra.Command) {
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if v, ok := f.Value.(*value); ok && v.complete != nil {
+			if err := c.RegisterFlagCompletionFunc(f.Name, v.complete); err != nil {
+				panic(err) // the same flag was used for two commands
+			}
+		}
+	})
+	for _, sub := range c.Commands() {
+		registerCompletions(sub)
+	}
+}
+
+// running makes a RunE for cobra. The command accepts arguments only if its Use names some.
+func running(run func(*invocation) error) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		inv := invocationOf(c, args)
+		if err := inv.check(); err != nil {
+			return err
+		}
+		inv.resolveFormat()
+		if ended, err := runInChild(inv); ended {
+			return err
+		}
+		inv.showProgress()
+		defer inv.working.End()
+		defer inv.status.Close()
+		inv.sayUnknownOverrides()
+		inv.sayZone()
+		if !inv.has("json") || printsStream(c) {
+			return inv.execute(run)
+		}
+		document := &jsonDocument{out: inv.console.out}
+		inv.console.out = document
+		return document.finish(inv.execute(run))
+	}
+}
+
+// execute completes the connection flags, and runs the command.
+func (inv *invocation) execute(run func(*invocation) error) error {
+	if err := doUntilInterrupted(inv, inv.addDefaults); err != nil { // it reads files, which may be pipes
+		return err
+	}
+	err := inv.withOrigins(run(inv))
+	if err == nil && len(inv.unsure) > 0 {
+		return &exitCode{code: exitUnknown}
+	}
+	return err
+}
+
+// newGroup is a command like "topics", which needs a second word.
+func newGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: name, Short: short, Args: cobra.ArbitraryArgs, RunE: noCommand, SuggestionsMinimumDistance: 2}
+	c.FParseErrWhitelist.UnknownFlags = true // report the wrong command, not its flags
+	c.AddCommand(commands...)
+	return c
+}
+
+// noCommand is the error if the command is missing or unknown.
+func noCommand(group *cobra.Command, args []string) error {
+	const help = "kstate help lists all commands.\n"
+	if len(args) == 0 {
+		var names []string
+		for _, c := range group.Commands() {
+			names = append(names, nameOf(c))
+		}
+		return &usageError{fmt.Sprintf("%s needs a subcommand. Choose one of %s", nameOf(group), strings.Join(names, ", ")), help}
+	}
+	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(nameOf(group)+" "+args[0]))
+	if like := group.SuggestionsFor(args[0]); len(like) > 0 {
+		text += "; did you mean " + strings.Join(like, " or ") + "?"
+	} else if group.Name() == "why" {
+		text += "; did you mean kstate why topic " + args[0] + "?"
+	} else if subcommands := group.Commands(); len(subcommands) == 1 {
+		text += "; did you mean " + subcommands[0].CommandPath() + " " + args[0] + "?"
+	}
+	return &usageError{text, help}
+}
+
+// nameOf is a command's name without "kstate", for example "topics list".
+func nameOf(c *cobra.Command) string {
+	return strings.TrimPrefix(strings.TrimPrefix(c.CommandPath(), "kstate"), " ")
+}
+
+// invocation is a parsed command line.
+type invocation struct {
+	ctx     context.Context
+	console console
+	command *cobra.Command
+	args    []string
+	given   map[string][]string // values by flag name, in their order
+	unsure  []string            // why what was read may not be the cluster as it is; see openPast and doubt
+	doubted bool                // doubt has printed a reason
+	files   loginFiles
+	status  *term.StatusLine // nil without a terminal
+	working *progress.Task   // see showProgress; may be nil
+
+	briefPlan bool // --dry-run was not typed, but follows from --out, so a terminal does not get the whole plan
+
+	failedAttempt atomic.Pointer[zkwatch.State] // to connect; nil while there is a connection
+
+	defaults           map[string]string // for each flag in given that was not typed, where it is from
+	addressInSettings  bool              // --zookeeper is from zookeeper.connect
+	context            contextInUse      // zero if there is none
+	readOnlyBy         string            // the context that forbids all writes; it may be one that is not in use
+	readOnlyEverywhere bool              // by KSTATE_READ_ONLY
+}
+
+func invocationOf(c *cobra.Command, args []string) *invocation {
+	inv := &invocation{ctx: c.Context(), console: console{c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()}, command: c, args: args,
+		given: map[string][]string{}, defaults: map[string]string{}}
+	c.Flags().Visit(func(f *pflag.Flag) {
+		if v, ok := f.Value.(*value); ok { // cobra itself adds --help
+			inv.given[f.Name] = v.given
+		}
+	})
+	return inv
+}
+
+// check finds mistakes that cobra doesn't check.
+func (inv *invocation) check() error {
+	c := inv.command
+	var twice string
+	c.Flags().Visit(func(f *pflag.Flag) {
+		if v, ok := f.Value.(*value); ok && len(v.given) > 1 && !v.repeat {
+			twice = f.Name
+		}
+	})
+	switch {
+	case twice != "":
+		return inv.misuse("--%s is given twice", twice)
+	case !strings.Contains(c.Use, " ") && len(inv.args) > 0 && inv.has("override"): // it may be part of a password
+		return inv.misuse("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", nameOf(c))
+	case !strings.Contains(c.Use, " ") && len(inv.args) > 0:
+		return inv.misuse("%s takes no arguments, but got %q", nameOf(c), inv.args[0])
+	case c.ValidArgs != nil:
+		for _, arg := range inv.args {
+			if !slices.Contains(c.ValidArgs, arg) {
+				return inv.misuse("%q is not one of %s", arg, strings.Join(c.ValidArgs, ", "))
+			}
+		}
+	}
+	return nil
+}
+
+// has reports whether a flag was given.
+func (inv *invocation) has(name string) bool { return len(inv.given[name]) > 0 }
+
+// text is the last value of a flag, or "".
+func (inv *invocation) text(name string) string {
+	if v := inv.given[name]; len(v) > 0 {
+		return v[len(v)-1]
+	}
+	return ""
+}
+
+// number is the value of a number flag, or byDefault.
+func (inv *invocation) number(name string, byDefault int) int {
+	if n, err := strconv.Atoi(inv.text(name)); err == nil { // the flag has already checked its value
+		return n
+	}
+	return byDefault
+}
+
+// limit is the value of --limit. Its default depends on whether a person reads the output.
+func (inv *invocation) limit(onTerminal, elsewhere int) int {
+	if term.NewPrinter(inv.console.out).OnTerminal() {
+		return inv.number("limit", onTerminal)
+	}
+	return inv.number("limit", elsewhere)
+}
+
+// misuse is a usage error of this command.
+func (inv *invocation) misuse(format string, args ...any) error {
+	return misuse(inv.command, format, args...)
+}
+
+func misuse(c *cobra.Command, format string, args ...any) error {
+	for i, arg := range args {
+		if err, ok := arg.(error); ok {
+			args[i] = plainly(err)
+		}
+	}
+	return &usageError{fmt.Sprintf(format, args...), fmt.Sprintf("Usage: %s\nHelp: kstate help %s\n", c.UseLine(), nameOf(c))}
+}
+
+// flagMisuse explains what is wrong with a flag. It never repeats what follows a "=",
+// because that may be a password.
+func flagMisuse(c *cobra.Command, err error) error {
+	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		return misuse(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
+	}
+	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
+		return misuse(c, "--%s needs a value: %s", e.GetFlag().Name, e.GetFlag().Value.Type())
+	}
+	flag := ""
+	if e, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		flag = "--" + e.GetSpecifiedName()
+		if short := e.GetSpecifiedShortnames(); short != "" {
+			flag = "-" + short
+		}
+	}
+	if e, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok {
+		flag = e.GetSpecifiedFlag()
+	}
+	flag, _, _ = strings.Cut(flag, "=")
+	group, _, _ := strings.Cut(nameOf(c), " ")
+	if other, ok := instead[group][flag]; ok {
+		return misuse(c, "%s has no flag %s: %s", nameOf(c), flag, other)
+	}
+	var names []string
+	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	if meant := spell.Meant(strings.TrimLeft(flag, "-"), names); meant != "" {
+		return misuse(c, "%s has no flag %s; did you mean --%s?", nameOf(c), flag, meant)
+	}
+	return misuse(c, "%s has no flag %s", nameOf(c), flag)
+}

@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+)
+
+// The help lists the commands in the order below, not alphabetically.
+func init() { cobra.EnableCommandSorting = false }
+
+// builder makes a command of the first level. Each is defined in its own file.
+type builder func() *cobra.Command
+
+// sections are those of the help.
+var sections = []struct {
+	title    string
+	commands []builder
+}{
+	{"Lab", []builder{labCommand, runCommand}},
+	{"Inspect a cluster", []builder{
+		observeCommand, stateCommand, auditCommand, checkCommand, whyCommand,
+		watchCommand, failoverCommand, exportCommand,
+	}},
+	{"Analyze history", []builder{replayCommand, historyCommand, bundleCommand}},
+	{"Manage a cluster", []builder{
+		adminCommand, controlCommand, topicsCommand,
+		reassignCommand, electCommand, controllerCommand,
+	}},
+	{"Migrate to KRaft", []builder{migrateCommand}},
+	{"Tools", []builder{contextCommand, completionCommand, manCommand, versionCommand}},
+}
+
+func topicsCommand() *cobra.Command {
+	return newGroup("topics", "List, describe, create, extend and delete topics",
+		topicsListCommand(), topicsDescribeCommand(), topicsCreateCommand(), topicsAlterCommand(), topicsDeleteCommand())
+}
+
+func electCommand() *cobra.Command {
+	return newGroup("elect", "Elect, balance and drain leaders",
+		electPreviewCommand(), electRunCommand(), electBalanceCommand(), electDrainCommand(), electRestoreCommand())
+}
+
+func controllerCommand() *cobra.Command {
+	return newGroup("controller", "Make another broker the controller", controllerMoveCommand())
+}
+
+func migrateCommand() *cobra.Command {
+	return newGroup("migrate", "Check, follow or roll back a migration to KRaft", migrateCheckCommand(), migrateStatusCommand(), migrateBackCommand())
+}
+
+// commands returns all commands of kstate.
+func commands() *cobra.Command {
+	root := newGroup("kstate", "A debugger and dashboard for Kafka clusters that use ZooKeeper")
+	root.Long = "Without a command, kstate starts the lab."
+	root.Example = `  kstate replay server.log*
+  kstate observe --zookeeper zk1:2181/kafka
+  kstate audit --zookeeper zk1:2181/kafka
+  kstate why topic orders --zookeeper zk1:2181/kafka`
+	for _, s := range sections {
+		root.AddGroup(&cobra.Group{ID: s.title, Title: s.title + ":"})
+		for _, build := range s.commands {
+			c := build()
+			c.GroupID = s.title
+			root.AddCommand(c)
+		}
+	}
+	root.AddCommand(simCommand())
+	root.SetGlobalNormalizationFunc(currentFlagName)
+	root.SetHelpCommand(helpCommand())
+	root.SetHelpCommandGroupID("Tools")
+	root.InitDefaultHelpCmd()
+	root.SetFlagErrorFunc(flagMisuse)
+	root.SilenceErrors, root.SilenceUsage = true, true // report prints them
+	return root
+}

@@ -1,0 +1,404 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
+	"kstate/internal/config/contexts"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/kafka/security"
+	"kstate/internal/term"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+func contextCommand() *cobra.Command {
+	list := withFlags(&cobra.Command{Use: "list", Short: "List the saved contexts", RunE: running(listContexts),
+		Long: "A * marks the one in KSTATE_CONTEXT. kstate context alone does the same."}, jsonFlag())
+	group := newGroup("context", "Save connection flags under a name, for --context",
+		list,
+		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show what a context holds", ValidArgsFunction: contextNames, RunE: running(showContext),
+			Long: "Without a name, it is the one in KSTATE_CONTEXT."}, jsonFlag()),
+		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
+			Long: `kstate connects first, and remembers the cluster's id: another cluster at that address is refused from then on. A context holds paths, never passwords. Only flags on this command line are saved.
+
+Use it with --context NAME, or set KSTATE_CONTEXT. See kstate help connection.`,
+			Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
+  kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`},
+			connectionFlags(),
+			toggle("read-only", "refuse every change of this cluster"),
+			toggle("read-write", "with --replace: allow changes, although the context was read-only"),
+			toggle("replace", "replace the context of this name, with all its flags and its cluster's id; a read-only one stays read-only"),
+			toggle("offline", "do not connect; kstate context test learns the cluster's id later")),
+		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test the connection and authentication of a context", ValidArgsFunction: contextNames, RunE: running(testContext),
+			Long: `Without a name, it is the one in KSTATE_CONTEXT. It only reads: ZooKeeper, and the brokers if the context says to ask them. A context without a cluster's id learns it.`,
+			Annotations: exits{
+				exitOK:      "it works",
+				exitError:   "it is another cluster, or the context is not valid",
+				exitUnknown: "no connection or no permission",
+			}.annotations()}),
+		withFlags(&cobra.Command{Use: "delete NAME", Short: "Delete a context", ValidArgsFunction: contextNames, RunE: running(deleteContext)}))
+	group.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return noCommand(c, args)
+		}
+		return list.RunE(c, nil)
+	}
+	return withFlags(group, jsonFlag())
+}
+
+// contextName is the argument. If it is optional, KSTATE_CONTEXT stands in.
+func contextName(inv *invocation, optional bool) (string, error) {
+	if name := os.Getenv(variableOf("context")); len(inv.args) == 0 && optional && name != "" {
+		return name, nil
+	}
+	if len(inv.args) != 1 {
+		return "", inv.misuse("name one context")
+	}
+	return inv.args[0], nil
+}
+
+// contextJSON is a context in the output of list and show. Only show has the flags.
+type contextJSON struct {
+	Name      string              `json:"name"`
+	Current   bool                `json:"current"`
+	ZooKeeper string              `json:"zookeeper"`
+	ClusterID string              `json:"cluster_id"`
+	ReadOnly  bool                `json:"read_only"`
+	Flags     map[string][]string `json:"flags,omitempty"`
+	Error     string              `json:"error,omitempty"`
+}
+
+func describeContext(name string) (contextJSON, layer, error) {
+	c, saved, err := loadContext(name)
+	return contextJSON{Name: name, Current: name == os.Getenv(variableOf("context")), ZooKeeper: saved.text("zookeeper"), ClusterID: c.clusterID, ReadOnly: c.readOnly}, saved, err
+}
+
+func (c *contextJSON) access() term.Span {
+	switch {
+	case c.Error != "":
+		return term.Bad.Of("not valid")
+	case c.ReadOnly:
+		return term.Plain.Of("read-only")
+	}
+	return term.Plain.Of("read-write")
+}
+
+func (c *contextJSON) id() term.Span {
+	if c.ClusterID == "" {
+		return term.Warn.Of("not known")
+	}
+	return term.Plain.Of(c.ClusterID)
+}
+
+// printDone prints one line of success.
+func printDone(inv *invocation, text ...term.Span) error {
+	out := term.NewPrinter(inv.console.out)
+	out.Verdict(term.Good, text...)
+	return out.Flush()
+}
+
+func listContexts(inv *invocation) error {
+	_, all, err := readContexts()
+	if err != nil {
+		return err
+	}
+	list := []contextJSON{}
+	var invalid error
+	for _, name := range all.Names() {
+		c, _, err := describeContext(name)
+		if err != nil {
+			c.Error, invalid = plainly(err), errors.Join(invalid, err)
+		}
+		list = append(list, c)
+	}
+	if inv.has("json") {
+		return errors.Join(writeJSON(inv.console.out, map[string][]contextJSON{"contexts": list}), invalid)
+	}
+	out := term.NewPrinter(inv.console.out)
+	if len(list) == 0 {
+		out.Line(term.Plain.Of("There are no contexts. To save one: "), term.Command.Of("kstate context save NAME --zookeeper HOST:PORT/CHROOT"))
+		return out.Flush()
+	}
+	table := term.NewTable("", "name", "access", "cluster id", "ZooKeeper")
+	for _, c := range list {
+		mark := ""
+		if c.Current {
+			mark = "*"
+		}
+		table.Row(term.Strong.Of(mark), term.Strong.Of(c.Name), c.access(), c.id(), term.Plain.Of(c.ZooKeeper))
+	}
+	out.Table(table)
+	return errors.Join(out.Flush(), invalid)
+}
+
+func showContext(inv *invocation) error {
+	name, err := contextName(inv, true)
+	if err != nil {
+		return err
+	}
+	c, saved, err := describeContext(name)
+	if err != nil {
+		return err
+	}
+	if inv.has("json") {
+		c.Flags = map[string][]string{}
+		for flag, values := range saved {
+			c.Flags[flag] = values
+		}
+		return writeJSON(inv.console.out, c)
+	}
+	file, err := contexts.DefaultFile()
+	if err != nil {
+		return err
+	}
+	table := term.NewTable()
+	table.Row(term.Faint.Of("access"), c.access())
+	table.Row(term.Faint.Of("cluster id"), c.id())
+	for _, flag := range slices.Sorted(maps.Keys(saved)) {
+		table.Row(term.Faint.Of("--"+flag), term.Plain.Of(strings.Join(saved[flag], ", ")))
+	}
+	out := term.NewPrinter(inv.console.out)
+	out.Line(term.Strong.Of(name), term.Plain.Sprintf(", in %s", file))
+	out.Table(table)
+	return out.Flush()
+}
+
+func saveContext(inv *invocation) error {
+	name, err := contextName(inv, false)
+	if err != nil {
+		return err
+	}
+	if err := contexts.CheckName(name); err != nil {
+		return inv.misuse("%v", err)
+	}
+	if inv.has("read-only") && inv.has("read-write") {
+		return inv.misuse("give --read-only or --read-write, not both")
+	}
+	file, all, err := readContexts()
+	if err != nil {
+		return err
+	}
+	free := func(all contexts.Set) error {
+		if _, taken := all[name]; taken && !inv.has("replace") {
+			return fmt.Errorf("there is a context %s already: add --replace to replace it", name)
+		}
+		return nil
+	}
+	if err := free(all); err != nil {
+		return err
+	}
+	c := contexts.Context{ReadOnly: inv.has("read-only")}
+	if c.Flags, err = flagsToSave(inv); err != nil {
+		return err
+	}
+	from, err := sourceOf(inv) // it checks the addresses, and reads the files
+	if err != nil {
+		return err
+	}
+	c.Connect = connectToSave(inv)
+	if !inv.has("offline") {
+		if c.ClusterID, err = tryConnection(inv, from); err != nil {
+			return &notedError{err, "nothing was saved; --offline saves without connecting"}
+		}
+	}
+	err = file.Update(func(all contexts.Set) error {
+		if err := free(all); err != nil {
+			return err
+		}
+		all[name] = keepGuards(inv, name, all[name], c)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	sayWhatIsNotSaved(inv)
+	return printDone(inv, term.Plain.Sprintf("Saved in %s. To use it: ", file), term.Command.Of("kstate observe --context "+name))
+}
+
+// keepGuards returns a context that replaces an old one, which may be the zero value. No guard goes without a word.
+func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
+	if old.ReadOnly && !c.ReadOnly && !inv.has("read-write") {
+		c.ReadOnly = true
+		inv.say(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
+	}
+	if c.ClusterID == "" && sameAddress(layer(old.Flags).text("zookeeper"), layer(c.Flags).text("zookeeper")) {
+		c.ClusterID = old.ClusterID
+	}
+	switch {
+	case c.ClusterID == "":
+		inv.say(withoutID(name))
+	case old.ClusterID != "" && old.ClusterID != c.ClusterID:
+		inv.say(fmt.Sprintf("context %s was for cluster %s, and this is another one", name, old.ClusterID))
+	}
+	return c
+}
+
+// sayWhatIsNotSaved names what the environment has, and another shell may lack.
+func sayWhatIsNotSaved(inv *invocation) {
+	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
+		inv.say("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + model.QuoteTopic(file))
+	}
+	for _, flag := range slices.Sorted(maps.Keys(environment())) {
+		if !inv.has(flag) {
+			inv.say(fmt.Sprintf("%s is not saved. To save it, add --replace and give --%s", variableOf(flag), flag))
+		}
+	}
+}
+
+// flagsToSave are the connection flags of the command line.
+func flagsToSave(inv *invocation) (layer, error) {
+	if err := inv.addAddress(); err != nil {
+		return nil, err
+	}
+	if !inv.has("zookeeper") {
+		return nil, inv.misuse(whichLiveCluster)
+	}
+	given := layer{}
+	for _, f := range connectionFlags() {
+		if inv.has(f.Name) {
+			given[f.Name] = inv.given[f.Name]
+		}
+	}
+	saved, err := storable(given, absolute)
+	if err != nil {
+		return nil, inv.misuse("%v", err)
+	}
+	return saved, nil
+}
+
+// connectToSave is zookeeper.connect in --properties, if that is a valid address.
+func connectToSave(inv *invocation) string {
+	b, _, _ := connectionSettings(inv) // flagsToSave has read them
+	connect, _ := b.Resolved(config.ZooKeeperConnect)
+	if _, err := zkwatch.ParseServers(connect); err != nil {
+		return ""
+	}
+	return connect
+}
+
+func testContext(inv *invocation) error {
+	name, err := contextName(inv, true)
+	if err != nil {
+		return err
+	}
+	// As a command that reads a cluster would, with --context and nothing else.
+	reader := withFlags(&cobra.Command{Use: inv.command.Use}, sourceFlags())
+	inv.command.Parent().AddCommand(reader) // for its name in errors
+	as := invocationOf(reader, nil)
+	as.ctx, as.console, as.given["context"] = inv.ctx, inv.console, []string{name}
+	if err := as.addDefaults(); err != nil {
+		return err
+	}
+	from, err := sourceOf(as)
+	if err != nil {
+		return as.withOrigins(err)
+	}
+	id, err := tryConnection(as, from)
+	if err != nil || id == "" || as.context.clusterID != "" {
+		return as.withOrigins(err)
+	}
+	return rememberID(inv, name, id)
+}
+
+func rememberID(inv *invocation, name, id string) error {
+	file, err := contexts.DefaultFile()
+	if err != nil {
+		return err
+	}
+	err = file.Update(func(all contexts.Set) error {
+		c, err := all.Get(name)
+		c.ClusterID = cmp.Or(c.ClusterID, id)
+		all[name] = c
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return printDone(inv, term.Plain.Sprintf("Context %s remembers this cluster's id.", name))
+}
+
+// tryConnection reads a live cluster, prints what has answered to whom, and returns its id if it has one.
+func tryConnection(inv *invocation, from source.Source) (id string, err error) {
+	live := from.(source.Live) // a context has an address
+	conn, err := source.Connect(inv.ctx, live.ZooKeeper)
+	if err != nil {
+		return "", inv.interruptedOr(err)
+	}
+	identity := conn.Identity()
+	conn.Close()
+	snap, err := readUntilInterrupted(inv, live, source.ControllerZnodes)
+	if err != nil {
+		return "", err
+	}
+	cluster := state.Decode(inv.ctx, snap)
+	if err := source.Unreadable(live.String(), cluster); err != nil {
+		return "", err
+	}
+	which := "a cluster without a readable id, which kstate cannot tell from another"
+	if z, there := cluster.Znode(model.ClusterIDPath); there {
+		if id, _ = model.DecodeClusterID(z.Path, z.Data); id != "" { // the line says if there is none
+			which = "cluster " + id
+		}
+	}
+	out := term.NewPrinter(inv.console.out)
+	out.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", live, which, rules.Size(cluster)))
+	if identity == "" {
+		out.Line(term.Plain.Of("kstate has not authenticated to ZooKeeper."))
+	} else {
+		out.Line(term.Plain.Sprintf("kstate has authenticated to ZooKeeper as %s.", identity))
+	}
+	if answers := cluster.BrokerAnswers(); answers.Asked() {
+		printContacts(out, answers, live.Brokers.Channel)
+	}
+	if len(inv.unsure) > 0 { // it was said already
+		err = &exitCode{exitUnknown, errors.New("the connection works only in part")}
+	}
+	return id, errors.Join(out.Flush(), err)
+}
+
+func printContacts(out *term.Printer, answers state.BrokerAnswers, how security.Channel) {
+	answered, said := 0, answers.Unasked()
+	for _, id := range answers.IDs() {
+		if b := answers.Brokers[id]; b.Contact == state.Answered {
+			answered++
+		} else if b.Err != "" && strings.HasSuffix(said, b.Err) {
+			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d could not be asked.", id))
+		} else {
+			out.Verdict(term.Warn, term.Plain.Sprintf("Broker %d has not answered: %s", id, cmp.Or(b.Err, string(b.Contact))))
+		}
+	}
+	if answered > 0 {
+		out.Verdict(term.Good, term.Plain.Sprintf("%s answered (%s).", model.Plural(answered, "broker"), how))
+	}
+}
+
+func deleteContext(inv *invocation) error {
+	name, err := contextName(inv, false)
+	if err != nil {
+		return err
+	}
+	file, err := contexts.DefaultFile()
+	if err != nil {
+		return err
+	}
+	err = file.Update(func(all contexts.Set) error {
+		_, err := all.Get(name)
+		delete(all, name)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return printDone(inv, term.Plain.Sprintf("Context %s is deleted.", name))
+}

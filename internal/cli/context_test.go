@@ -1,0 +1,298 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/kafka/client"
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// ownContexts gives a test a file of contexts of its own. Such a test can't be parallel.
+func ownContexts(t *testing.T) (path string) {
+	dir := t.TempDir()
+	t.Setenv("XDG_CONFIG_HOME", dir)
+	return filepath.Join(dir, "kstate", "contexts.json")
+}
+
+func writeContexts(t *testing.T, contexts string) (path string) {
+	path = ownContexts(t)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(`{"version": 1, "contexts": {`+contexts+`}}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// flagsAfterDefaults is what a command line comes to in an environment, or the error. Nothing connects.
+func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
+	words := strings.Fields(line)
+	for ; strings.Contains(words[0], "="); words = words[1:] {
+		name, value, _ := strings.Cut(words[0], "=")
+		t.Setenv("KSTATE_"+name, value)
+	}
+	root := commands()
+	c, rest, err := root.Find(complete(root, words[1:]))
+	if err == nil {
+		err = c.ParseFlags(rest)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	inv, stderr := invocationOf(c, nil), &strings.Builder{}
+	inv.console.err = stderr
+	if err := inv.addDefaults(); err != nil {
+		return "refused", err.Error()
+	}
+	got := []string{nameOf(c)}
+	for _, name := range []string{"zookeeper", "fork", "bootstrap-server", "read-rate", "zookeeper-tls"} {
+		if inv.has(name) {
+			got = append(got, name+"="+inv.text(name))
+		}
+	}
+	if inv.context.name != "" {
+		got = append(got, "in "+inv.context.name+"/"+inv.context.clusterID)
+	}
+	if inv.readOnly() {
+		got = append(got, "read-only")
+	}
+	return strings.Join(got, " "), stderr.String()
+}
+
+func TestWhichClusterIsMeant(t *testing.T) {
+	path := writeContexts(t, `
+		"prod": {"cluster_id": "P", "read_only": true, "flags": {"zookeeper": "p1,p2", "bootstrap-server": "pb:1", "read-rate": 1}},
+		"tls": {"flags": {"zookeeper": "t", "zookeeper-tls": true}},
+		"typo": {"flags": {"zookeeper": "t", "yes": true}},
+		"secret": {"flags": {"zookeeper": "t", "zookeeper-digest": "u:hush"}}`)
+	properties := filepath.Join(filepath.Dir(path), "server.properties")
+	if err := os.WriteFile(properties, []byte("zookeeper.connect=e:2181\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	const prod = "zookeeper=p1,p2 bootstrap-server=pb:1 read-rate=1 in prod/P read-only"
+	for _, c := range []struct{ line, want, said string }{
+		{"ZOOKEEPER=e READ_RATE=2 ZOOKEEPER_TLS=1 kstate state", "state zookeeper=e read-rate=2 zookeeper-tls=true", ""},
+		{"ZOOKEEPER=e READ_RATE=2 kstate state --read-rate 3", "state zookeeper=e read-rate=3", ""},
+		{"kstate state --context prod", "state " + prod, ""},
+		{"kstate --context prod state", "state " + prod, ""},
+		{"kstate --context=prod --ascii", "observe " + prod, ""},
+		{"CONTEXT=prod kstate state", "state " + prod, ""},
+		{"CONTEXT=tls kstate state --context prod", "state " + prod, ""},
+		{"CONTEXT=prod kstate state --context none", "state", ""},
+		{"CONTEXT=tls READ_RATE=2 ZOOKEEPER_TLS=false kstate state", "state zookeeper=t read-rate=2 in tls/", ""},
+
+		// Two clusters are named.
+		{"ZOOKEEPER=e BOOTSTRAP_SERVER=eb:1 READ_RATE=2 kstate state --zookeeper f", "state zookeeper=f read-rate=2", ""},
+		{"ZOOKEEPER=e BOOTSTRAP_SERVER=eb:1 kstate state --zookeeper e:2181", "state zookeeper=e:2181 bootstrap-server=eb:1", ""},
+		{"ZOOKEEPER=e READ_RATE=2 kstate state --context prod", "state " + prod, "KSTATE_ZOOKEEPER differs from context prod"},
+		{"BOOTSTRAP_SERVER=eb:1 kstate state --context prod", "state " + prod, "KSTATE_BOOTSTRAP_SERVER differs"},
+		{"ZOOKEEPER=e CONTEXT=prod kstate state", "refused", "KSTATE_CONTEXT and KSTATE_ZOOKEEPER have different addresses"},
+		{"CONTEXT=prod kstate state --zookeeper f", "state zookeeper=f read-only", "context prod from KSTATE_CONTEXT is not used"},
+		{"CONTEXT=prod kstate state --zookeeper p2:2181,p1", "state " + strings.Replace(prod, "p1,p2", "p2:2181,p1", 1), ""},
+		{"kstate state --context prod --zookeeper p3", "state " + strings.Replace(prod, "p1,p2", "p3", 1), ""},
+		{"kstate state --context tls --zookeeper f", "refused", "does not know its cluster's id"},
+		{"ZOOKEEPER=f kstate state --properties " + properties, "refused", "and KSTATE_ZOOKEEPER have different addresses"},
+		{"CONTEXT=prod kstate state --properties " + properties, "refused", "and context prod have different addresses"},
+		{"ZOOKEEPER=f kstate control --override zookeeper.connect=e", "refused", "and KSTATE_ZOOKEEPER have different addresses"},
+		{"PROPERTIES=" + properties + " kstate state", "state zookeeper=e:2181", ""},
+		{"ZOOKEEPER=e kstate state --properties " + properties, "state zookeeper=e", ""},
+		{"kstate state --context prod --properties " + properties, "refused", "If they are the same cluster, add --zookeeper p1,p2"},
+		{"kstate state --context prod --zookeeper p1,p2 --properties " + properties, "state " + prod, ""},
+		{"CONTEXT=prod PROPERTIES=" + properties + " kstate state", "refused", "and context prod have different addresses"},
+		{"ZOOKEEPER=f PROPERTIES=" + properties + " kstate state", "refused", "and KSTATE_ZOOKEEPER have different addresses"},
+		{"ZOOKEEPER=e,f PROPERTIES=" + properties + " kstate state", "state zookeeper=e,f", ""},
+		{"ZOOKEEPER=e/other PROPERTIES=" + properties + " kstate state", "refused", "different addresses"},
+		{"PROPERTIES=" + properties + " kstate state --zookeeper f", "state zookeeper=f", "KSTATE_PROPERTIES are used at f, although"},
+		{"kstate state --zookeeper f --properties " + properties, "state zookeeper=f", ""},
+
+		// Files and the lab.
+		{"ZOOKEEPER=e CONTEXT=missing kstate state --tree a", "state", ""},
+		{"ZOOKEEPER=e kstate state --zookeeper-data a", "state", ""},
+		{"ZOOKEEPER=e kstate bundle --journal a", "bundle", ""},
+		{"kstate state --tree a --context prod", "refused", "give only one of"},
+		{"ZOOKEEPER=e CONTEXT=missing READ_RATE=x kstate", "lab", ""},
+		{"ZOOKEEPER=e kstate lab --context none", "lab", ""},
+		{"READ_RATE=2 kstate lab --fork f", "lab fork=f read-rate=2", ""},
+		{"kstate lab --context prod", "lab fork=p1,p2 read-rate=1 in prod/P read-only", ""},
+
+		{"READ_ONLY=true kstate state --zookeeper f --context none", "state zookeeper=f read-only", ""},
+		{"READ_ONLY=true ZOOKEEPER=e kstate state --context tls", "state zookeeper=t zookeeper-tls=true in tls/ read-only", "KSTATE_ZOOKEEPER differs"},
+		{"READ_ONLY=false kstate state --context prod", "state " + prod, ""},
+		{"READ_ONLY=yes kstate state", "refused", "KSTATE_READ_ONLY must be true or false"},
+		{"ZOOKEPER=e kstate state", "state", "KSTATE_ZOOKEPER has no effect; did you mean KSTATE_ZOOKEEPER?"},
+		{"ZOOKEEPER_CONNECT=e kstate state", "state", "did you mean KSTATE_ZOOKEEPER?"},
+		{"READONLY=true kstate state", "state", "did you mean KSTATE_READ_ONLY?"},
+		{"DRY_RUN=true kstate topics create", "topics create", "give --dry-run on the command line"},
+		{"REAL=1 SWEEP=1 REQUIRE_KAFKA=1 CASES=1 COST_PROFILE=1 DIFF_SEED=1 SIM_HASH=1 TEST_AS_COMMAND=1 SCREEN_CHILD=1 kstate admin", "admin", ""},
+
+		{"READ_RATE=x kstate state", "refused", "KSTATE_READ_RATE: --read-rate x: must be a whole number"},
+		{"ZOOKEEPER_TLS=on kstate state", "refused", "KSTATE_ZOOKEEPER_TLS: --zookeeper-tls must be true or false"},
+		{"CONTEXT=prd kstate state", "refused", `KSTATE_CONTEXT: there is no context "prd"; choose one of prod, secret, tls, typo`},
+		{"kstate state --context typo", "refused", `context typo: "yes" is not a connection flag`},
+		{"kstate state --context secret", "refused", "a context holds no passwords"},
+	} {
+		t.Run("", func(t *testing.T) {
+			got, said := flagsAfterDefaults(t, c.line)
+			if got != c.want || !strings.Contains(said, c.said) || (said == "") != (c.said == "") || strings.Contains(said, "hush") {
+				t.Errorf("%s:\n got %s; %s\nwant %s; %s", c.line, got, said, c.want, c.said)
+			}
+		})
+	}
+	if o := kstate(t, "context"); o.code != exitError || strings.Count(o.out, "not valid") != 2 || strings.Contains(o.out+o.err, "hush") {
+		t.Errorf("%+v", o)
+	}
+}
+
+func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
+	path, dir := ownContexts(t), t.TempDir()
+	login := filepath.Join(dir, "login")
+	here, _ := os.Getwd()
+	relative, err := filepath.Rel(here, login)
+	if err := errors.Join(err, os.WriteFile(login, []byte("u:hush\n"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	const save = "context save a --offline "
+	for line, want := range map[string]string{
+		save + "--zookeeper z --zookeeper-digest u:hush":     "holds no passwords",
+		save + "--zookeeper u:hush@z":                        "holds no passwords",
+		save + "--zookeeper z --bootstrap-server u:hush@b:1": "holds no passwords",
+		save + "--zookeeper z --command-config -":            "not standard input",
+		save + "--zookeeper z --zookeeper-tls-ca gone":       "no such file",
+		save:                              "which cluster?",
+		"context save none --zookeeper z": "cannot be called none",
+		"context delete a":                `there is no context "a"`,
+	} {
+		if o := kstate(t, strings.Fields(line)...); o.code == exitOK || !strings.Contains(o.err, want) || strings.Contains(o.err, "hush") {
+			t.Errorf("%s: %+v", line, o)
+		}
+	}
+	kstate(t, "context").check(t, exitOK, "There are no contexts", "")
+	kstate(t, strings.Fields(save+"--zookeeper z --read-only --zookeeper-digest @"+relative)...).check(t, exitOK, path, "")
+	kstate(t, strings.Fields(save+"--zookeeper y")...).check(t, exitError, "", "add --replace")
+	kstate(t, "context", "show", "a").check(t, exitOK, "@"+login, "")
+	t.Run("what the environment has", func(t *testing.T) {
+		t.Setenv("KSTATE_READ_RATE", "5")
+		t.Setenv("KAFKA_OPTS", jaasOption+pemFile(t, "KafkaClient { a.B required; };"))
+		o := kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
+		for _, want := range []string{"KSTATE_READ_RATE is not saved", "the JAAS file in KAFKA_OPTS is not saved", "stays read-only", "does not know its cluster's id"} {
+			o.check(t, exitOK, "Saved", want)
+		}
+	})
+	if saved := string(contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
+		t.Error(saved)
+	}
+	kstate(t, "__complete", "state", "--context", "").check(t, exitOK, "a\n", "")
+	kstate(t, "context", "delete", "a").check(t, exitOK, "deleted", "")
+	kstate(t, "context", "list").check(t, exitOK, "There are no contexts", "")
+}
+
+func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
+	ownContexts(t)
+	properties := pemFile(t, "zookeeper.connect=e\n")
+	kstate(t, "context", "save", "file", "--offline", "--properties", properties).check(t, exitOK, "Saved", "")
+	kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").check(t, exitOK, "Saved", "")
+	if got, said := flagsAfterDefaults(t, "kstate state --context tunnel --properties "+properties); got == "refused" {
+		t.Errorf("the file that the context was saved with: %s", said)
+	}
+	for _, connect := range []string{"e", "moved"} {
+		if err := os.WriteFile(properties, []byte("zookeeper.connect="+connect), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"file", "tunnel"} {
+			if got, said := flagsAfterDefaults(t, "kstate state --context "+name); got == "refused" || strings.Contains(said, "If the cluster has moved") != (connect == "moved") {
+				t.Errorf("context %s, and %s in the file: %s; %s", name, connect, got, said)
+			}
+		}
+	}
+}
+
+func TestAContextGuardsItsCluster(t *testing.T) {
+	ownContexts(t)
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	addr, id := d.Cluster().Addr(), d.Cluster().ClusterID()
+	line := func(text string) output { return kstate(t, strings.Fields(text)...) }
+	line("context save prod --read-only --zookeeper "+addr).check(t, exitOK, "has cluster "+id+": 3 brokers", "")
+	line("context save rw --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
+	line("topics delete --topic orders --dry-run --context rw").check(t, exitOK, "", "would not notice another cluster")
+	line("context test rw").check(t, exitOK, "remembers this cluster's id", "")
+	line("context test prod").check(t, exitOK, "has not authenticated", "")
+	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
+	line("context save rw --replace --read-write --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
+	line("context show rw").check(t, exitOK, id, "")
+
+	const create = "topics create --topic new --replica-assignment 1 --yes "
+	line(create+"--context prod").check(t, exitError, "", "context prod is read-only")
+	line("admin --headless --context prod").check(t, exitError, "", "context prod is read-only")
+	line("control --headless --listener 127.0.0.1:0 --context prod").check(t, exitError, "", "context prod is read-only")
+	line(create+"--context prod --dry-run").check(t, exitOK, "on prod: cluster "+id, "")
+	line(create+"--context rw --json").check(t, exitOK, `"context": "rw"`, "")
+	line("__complete why topic --context rw n").check(t, exitOK, "new\n", "")
+
+	other := labtest.Start(t, lab.Options{Brokers: 3})
+	other.Up()
+	other.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("other"), -1))
+	for _, command := range []string{"state", "watch", "lab --headless", "control --headless --listener 127.0.0.1:0", create} {
+		flag := " --zookeeper "
+		if strings.HasPrefix(command, "lab") {
+			flag = " --fork "
+		}
+		line(command+" --context rw"+flag+other.Cluster().Addr()).check(t, exitError, "", "has cluster other, not "+id)
+	}
+
+	t.Run("KSTATE_READ_ONLY", func(t *testing.T) {
+		t.Setenv("KSTATE_READ_ONLY", "true")
+		line(create+"--context rw").check(t, exitError, "", "nothing was written: KSTATE_READ_ONLY is set")
+	})
+
+	t.Setenv("KSTATE_CONTEXT", "prod")
+	line("context list").check(t, exitOK, "*  prod", "")
+	line("topics describe gone").check(t, exitError, "", "(with --zookeeper from context prod)")
+	line(create+"--zookeeper "+other.Cluster().Addr()).check(t, exitError, "", "add --context none")
+	p := openPane(t, 80, 24, "observe")
+	p.await(testTimeout, "the context's name", holding("OBSERVE  prod "))
+	openPane(t, 120, 24, "lab", "--context", "rw").await(testTimeout, "the context's name", holding("COPY of rw ("))
+
+	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
+	line("context test prod").check(t, exitError, "", "(context prod is for another cluster")
+	line("context save prod --replace --zookeeper "+addr).check(t, exitOK, "has cluster new", "was for cluster "+id)
+	line(create).check(t, exitError, "", "context prod is read-only")
+}
+
+// The refusal in words is a courtesy. What counts is that the connections can't write.
+func TestAReadOnlyContextClosesTheGates(t *testing.T) {
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	broker, _ := d.Cluster().Cluster().Broker(1).Address()
+	inv := invocationOf(adminCommand(), nil)
+	inv.given["zookeeper"], inv.given["bootstrap-server"] = []string{"z"}, []string{fmt.Sprintf("%s:%d", broker.Host, broker.Port)}
+	inv.use(contextInUse{name: "prod", clusterID: "P", readOnly: true})
+	if opt, err := zookeeperOptions(inv); err != nil || !opt.ReadOnly || opt.ClusterID != "P" {
+		t.Errorf("%+v, %v", opt, err)
+	}
+	brokers, err := openBrokers(inv)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer brokers.Close()
+	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, testTimeout)
+	if _, stopped := errors.AsType[*client.NotReadingError](err); !stopped {
+		t.Errorf("the election was not stopped: %v", err)
+	}
+}
+
+func TestAContextTellsTwoLabsApart(t *testing.T) {
+	ownContexts(t)
+	a, b := launch(t, "lab", "--headless", "--brokers", "1"), launch(t, "lab", "--headless", "--brokers", "1")
+	kstate(t, "context", "save", "a", "--zookeeper", a.addr).check(t, exitOK, "Saved", "")
+	kstate(t, "state", "--context", "a", "--zookeeper", b.addr).check(t, exitError, "", "context a is for another cluster")
+}

@@ -1,0 +1,266 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/config"
+	"kstate/internal/debug/env"
+	"kstate/internal/kafka/security"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
+	"kstate/zkwatch"
+)
+
+// deadManSeconds is how long a paused controller waits for a command by default.
+const deadManSeconds = 20
+
+// readingTime replaces it while only the operator's own request waits. One step takes half a minute to read.
+const readingTime = 2 * time.Minute
+
+func controlCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "control",
+		Short: "Be the controller of real brokers, and step through what it does",
+		Long: `kstate runs Kafka's controller in its own process. To brokers and clients it looks like a broker without replicas. While a broker is the controller, kstate waits on standby. It takes over if you press M, if you give --take-over, or if it wins the election for a vacant /controller.
+
+To step through a topic deletion:
+  1. M shows what the takeover will do. Confirm with y, and close with esc.
+  2. D lists the topics. Choose one, press enter, type its name, and press enter.
+  3. s pauses the controller before the deletion's first effect. Q abandons it.
+  4. The right arrow takes a step. The step that destroys the data is marked.
+  5. space continues. V previews a preferred election; y runs it, and s steps it.
+  6. q and y quit, and a broker takes over.
+
+A paused controller does not react when a broker fails, so a pause ends by itself: after 2 minutes without a key while you step your own request, and after 20 seconds otherwise. If something urgent waits, only a step extends it. It ends at once when a broker that has replicas dies, except at a breakpoint or with --dead-man. A deletion that you were stepping is then abandoned, as it is if you quit.
+
+kstate takes the controller's configuration from the brokers; --properties and --override win. It does not take their authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
+		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
+  kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
+		RunE: running(runControl),
+	}, zookeeperFlags(),
+		repeated(text("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
+		number("id", "N", 0, unbounded, "broker id for kstate, which no broker may have (default: the lowest free one from 1000)"),
+		toggle("take-over", "print what the takeover will do, and replace the current controller without asking"),
+		text("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the brokers' own)"),
+		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, the listeners' security, and the controller's configuration"),
+		overrideFlag(), auditLogFlag(),
+		file("authorization", "FILE", "authorization rules, written like the options of kafka-acls (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
+		toggle("paused", "pause as soon as kstate has taken over"),
+		toggle("allow-faults", "let you inject faults: errors from ZooKeeper, an expired session, responses that are held, dropped or changed; never use it on a cluster that matters"),
+		duration("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller if you press no key for this long, and no sooner; 0: never. A broker's death then does not end the pause, and a second one can lose records (default: 2m for your own request, otherwise 20s)"),
+		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
+}
+
+func runControl(inv *invocation) error {
+	if err := inv.mayWrite(); err != nil {
+		return err
+	}
+	s, err := controllerSettings(inv)
+	if err != nil {
+		return err
+	}
+	opt := app.ControlOptions{Settings: s, Context: inv.context.name, ID: int32(inv.number("id", -1)), TakeOver: inv.has("take-over"), Paused: inv.has("paused"), AllowFaults: inv.has("allow-faults"),
+		DeadMan: inv.duration("dead-man", deadManSeconds*time.Second), Journal: journalOptions(inv), AuditLog: inv.text("audit-log"), Say: inv.say}
+	if !inv.has("dead-man") {
+		opt.ReadingTime = readingTime
+		opt.ResumeOnBrokerDeath = true
+	}
+	if opt.Time, err = timeOptions(inv, historyMB, ""); err != nil {
+		return err
+	}
+	if opt.Poller, err = pollerOf(inv); err != nil {
+		return err
+	}
+	if opt.Probe, err = newProber(inv); err != nil {
+		return err
+	}
+	if opt.Listeners, err = listeners(inv, s); err != nil {
+		return err
+	}
+	if opt.ZooKeeper, err = controlledZooKeeper(inv, s); err != nil {
+		return err
+	}
+	opt.ClusterFlags = clusterFlags(inv, source.Live{ZooKeeper: opt.ZooKeeper})
+	if opt.Rules, err = authorization(inv, s); err != nil {
+		return err
+	}
+	if err := needTerminal(inv); err != nil {
+		return err
+	}
+	log, closeLog, err := openLog(inv)
+	if err != nil {
+		return err
+	}
+	defer closeLog()
+	opt.StateChangeLog = log
+	connected := showConnecting(inv, &opt.ZooKeeper)
+	c, err := app.NewControl(inv.ctx, opt)
+	connected()
+	if taken, ok := errors.AsType[*app.TakenError](err); ok {
+		return inv.misuse("--id %v", taken)
+	}
+	if err != nil {
+		return err
+	}
+	signal.Ignore(syscall.SIGPIPE) // or a reader of the output that exits would kill the controller
+	spareMemory(60)                // a takeover has to be quick, too
+	if inv.has("headless") {
+		ctx, stop := signal.NotifyContext(inv.ctx, syscall.SIGTERM, syscall.SIGHUP)
+		defer stop()
+		return c.Run(ctx, nil)
+	}
+	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM, syscall.SIGHUP) // Ctrl-C is a key on the screen, and SIGHUP means that the terminal is lost
+	defer stop()
+	return c.Run(ctx, func(ctx context.Context, s app.Screen) error { return draw(ctx, inv, s) })
+}
+
+// listeners reads --listener.
+func listeners(inv *invocation, s *config.Controller) ([]env.Listener, error) {
+	var out []env.Listener
+	var missing, unmapped []string
+	names := []string{}
+	for _, text := range inv.given["listener"] {
+		name, address, named := strings.Cut(text, "://")
+		if !named {
+			name, address = "PLAINTEXT", text
+		}
+		name = strings.ToUpper(name)
+		host, port, err := splitPort(address)
+		if err != nil || port < 0 || port > 65535 {
+			return nil, inv.misuse("--listener %s: must be NAME://HOST:PORT or HOST:PORT", text)
+		}
+		if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+			return nil, inv.misuse("--listener %s: brokers and clients are told this address, so it needs a host that they can reach", text)
+		}
+		if slices.Contains(names, name) {
+			return nil, inv.misuse("--listener %s: the name %s is given twice", text, name)
+		}
+		names = append(names, name)
+		protocol, err := listenerProtocol(s, name)
+		switch {
+		case err != nil:
+			missing = append(missing, fmt.Sprintf("--listener %s: %v", text, err))
+		case protocol == "":
+			unmapped = append(unmapped, name+":PLAINTEXT")
+		default:
+			out = append(out, env.Listener{Name: name, Address: address, Protocol: protocol})
+		}
+	}
+	if len(names) == 0 {
+		return nil, inv.misuse("where can brokers and clients reach kstate? Give --listener")
+	}
+	if len(unmapped) > 0 && s.SecurityProtocols != nil {
+		missing = append(missing, fmt.Sprintf("listener.security.protocol.map has only %s: give --listener NAME://HOST:PORT for those that the brokers use",
+			strings.Join(slices.Sorted(maps.Keys(s.SecurityProtocols)), ", ")))
+	} else if len(unmapped) > 0 {
+		missing = append(missing, fmt.Sprintf("which security protocol has each --listener? Give a broker's server.properties with --properties, "+
+			"or --override listener.security.protocol.map=%s (or other protocols, with their ssl.* and sasl.* settings)", strings.Join(unmapped, ",")))
+	}
+	if want := s.Engine.InterBrokerListener; !slices.Contains(names, want) {
+		missing = append(missing, fmt.Sprintf("kstate takes %s for the inter-broker listener: give a --listener with that name, not only %s, "+
+			"or --override inter.broker.listener.name=NAME", want, strings.Join(names, ", ")))
+	}
+	missing = append(missing, missingSecurity(s, out)...)
+	if len(missing) > 0 {
+		return nil, inv.misuse("%s", strings.Join(missing, ". Also: "))
+	}
+	return out, nil
+}
+
+// listenerProtocol is the security protocol of a listener; empty if the settings do not say.
+// Kafka: listener.security.protocol.map.
+func listenerProtocol(s *config.Controller, name string) (security.Protocol, error) {
+	if s.SecurityProtocols == nil {
+		if p, err := security.ParseProtocol(name); err == nil {
+			return p, nil
+		}
+	}
+	mapped, ok := s.SecurityProtocols[name]
+	if !ok {
+		return "", nil
+	}
+	p, err := security.ParseProtocol(mapped)
+	if err != nil {
+		err = fmt.Errorf("listener.security.protocol.map: %w", err)
+	}
+	return p, err
+}
+
+// missingSecurity checks the TLS and SASL settings of all listeners, and those for
+// connections to brokers, before anything starts.
+func missingSecurity(s *config.Controller, listeners []env.Listener) (missing []string) {
+	unasked := func(string, security.Mechanism) (security.ScramCredential, bool, error) {
+		return security.ScramCredential{}, false, nil
+	}
+	for _, l := range listeners {
+		host, _, _ := splitPort(l.Address) // it has been checked
+		how, err := security.NewListener(l.Name, l.Protocol, s.Security, unasked)
+		if err != nil {
+			missing = append(missing, fmt.Sprintf("--listener %s://%s (%s): %v", l.Name, l.Address, l.Protocol, err))
+		} else if err := how.CheckHost(host); err != nil {
+			missing = append(missing, fmt.Sprintf("--listener %s://%s: %v", l.Name, l.Address, err))
+		}
+		if l.Name == s.Engine.InterBrokerListener {
+			if _, err := security.BrokerChannel(s.Security, l.Name, l.Protocol); err != nil {
+				missing = append(missing, fmt.Sprintf("cannot connect to brokers on listener %s (%s): %v", l.Name, l.Protocol, err))
+			}
+		}
+	}
+	return missing
+}
+
+// authorization reads --authorization. It returns nil without that flag, and then the
+// settings apply.
+func authorization(inv *invocation, s *config.Controller) (*security.Rules, error) {
+	name := inv.text("authorization")
+	if name == "" {
+		return nil, nil
+	}
+	if s.Authorizer != "" {
+		return nil, inv.misuse("--authorization %s: authorizer.class.name is set too; give only one of them", name)
+	}
+	text, err := userfile.Read(inv.file(name), limit.SmallFile)
+	if err != nil {
+		return nil, fmt.Errorf("--authorization %s: %w", name, err)
+	}
+	list, err := security.ReadRules([]byte(text))
+	if err != nil {
+		return nil, inv.misuse("--authorization %s: %v", name, err)
+	}
+	return security.NewRules(list, s.SuperUsers, s.EveryoneIfNone), nil
+}
+
+// controlledZooKeeper says how to reach the cluster. Flags win over settings.
+func controlledZooKeeper(inv *invocation, s *config.Controller) (zkwatch.Options, error) {
+	if !inv.has("zookeeper") {
+		return zkwatch.Options{}, inv.misuse(whichLiveCluster)
+	}
+	zk, err := zookeeperOptions(inv)
+	if err != nil {
+		return zk, err
+	}
+	if t := s.SessionTimeout; t > 0 && !inv.has("zookeeper-timeout") {
+		zk.SessionTimeout = t
+	}
+	zk.Window, zk.SetACL = s.Window, s.SetACL
+	if s.SetACL { // it can't protect a znode without an identity. Kafka: KafkaZkClient.createZkClient
+		zk.SASLOptional = false
+		if zk.SASL == nil && zk.Digest == "" && zk.TLSIdentity == "" {
+			return zk, inv.misuse("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Give the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
+		}
+	}
+	return zk, nil
+}

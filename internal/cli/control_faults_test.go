@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"testing"
+
+	"kstate/internal/lab/broker"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// With --allow-faults, faults work on a live cluster: the session really ends just before a
+// write, and a broker's answer is held back and released.
+func TestFaultsInControlMode(t *testing.T) {
+	t.Parallel()
+	l := keeper(t)
+	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--allow-faults",
+		"--inter-broker-protocol", "3.9", "--override", "auto.leader.rebalance.enable=false")
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate epoch 1"))
+	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
+	t.Cleanup(brokers.Close)
+	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
+		t.Fatal(err)
+	}
+	if err := brokers.Start(soon(t)); err != nil {
+		t.Fatal(err)
+	}
+	create := func(topic string) {
+		t.Helper()
+		a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, topic[0]}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}}}}
+		if r, _ := l.Store().Apply(0, server.Create("/kafka"+model.TopicPath(topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
+			t.Fatal(topic, r.Code)
+		}
+	}
+	// Events take their turns, so with this topic online, no write of the takeover is left to meet the fault.
+	create("first")
+	awaitState(t, l.Addr()+"/kafka", "that the first topic is online", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
+	p.asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
+	p.await(testTimeout, "the fault armed", holding("faults: 1"))
+	create("a")
+	p.await(testTimeout, "the next term", holding("controller kstate epoch 2"))
+	awaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clusterState) bool { return onlineIn(st, 2, 2) })
+	p.asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
+	p.await(testTimeout, "the fault armed, or met by a late answer", func(text string) bool {
+		return holding("faults: 1")(text) || holding("held responses: 1")(text)
+	})
+	create("b")
+	p.await(testTimeout, "the answer held", holding("held responses: 1"))
+	p.asked("F", "release those of broker 1", "End", "Up", "Up", "y") // the last two entries clear the faults
+	p.await(testTimeout, "it released", holding("released 1 answer"))
+	p.keys("q")
+}
+
+// Without the flag, the key must say why it does nothing.
+func TestNoFaultsWithoutTheFlag(t *testing.T) {
+	t.Parallel()
+	l := keeper(t)
+	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t))
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate"))
+	p.keys("F")
+	p.await(testTimeout, "why not", holding("--allow-faults"))
+	p.keys("q")
+}

@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"net"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+var countdown = regexp.MustCompile(`continues in [1-3] s`)
+
+// A deletion is paused in the middle, and then no key is pressed. The screen must show the
+// time that is left, and the deletion must then finish. If the terminal is lost, the
+// controller must resign.
+func TestAHeldControllerGoesOnByItself(t *testing.T) {
+	t.Parallel()
+	l := keeper(t)
+	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "3",
+		"--override", "auto.leader.rebalance.enable=false")
+	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate"))
+	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
+	t.Cleanup(brokers.Close)
+	for id := int32(1); id <= 3; id++ {
+		if _, err := brokers.Add(id, broker.Settings{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := brokers.Start(soon(t)); err != nil {
+		t.Fatal(err)
+	}
+	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1}}
+	for i := range int32(3) {
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: i, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}})
+	}
+	put := func(path string, data []byte) {
+		t.Helper()
+		if r, _ := l.Store().Apply(0, server.Create("/kafka"+path, data, 0)); r.Code != server.OK {
+			t.Fatal(path, r.Code)
+		}
+	}
+	put(model.TopicPath("orders"), model.EncodeTopic(a))
+	awaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clusterState) bool { return onlineIn(st, 3, 9) })
+	p.await(testTimeout, "the findings", holding("0 offline", "ZooKeeper shows nothing wrong"))
+	p.quiet("RUNNING", "idle") // otherwise it might pause at a late answer
+	p.keys("Space")
+	p.await(testTimeout, "that it is paused", holding("PAUSED"))
+	put(model.DeleteTopicPath("orders"), nil)
+	p.await(testTimeout, "the event, held", holding("next: Handle the event: the list of deletions changed"))
+	p.keys("Right")
+	p.await(testTimeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
+	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
+		t.Errorf("it did not hold: %v", code)
+	}
+	await(t, "the topic is gone", func() bool {
+		_, code := l.Store().Exists("/kafka" + model.TopicPath("orders"))
+		return code == server.NoNode
+	})
+	p.await(testTimeout, "that it went on by itself", holding("RUNNING", "without a command"))
+	pid, err := strconv.Atoi(strings.TrimSpace(p.tmux("display-message", "-p", "#{pane_pid}")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := syscall.Kill(pid, syscall.SIGHUP); err != nil {
+		t.Fatal(err)
+	}
+	await(t, "the role is given up", func() bool {
+		_, code := l.Store().Exists("/kafka" + model.ControllerPath)
+		return code == server.NoNode
+	})
+}
+
+// Without --dead-man, the death of a leader ends a pause, and the screen says so, also after a key.
+func TestThePauseEndsWhenALeaderDies(t *testing.T) {
+	t.Parallel()
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	l.Do(model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
+	p := openPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--paused")
+	p.await(testTimeout, "that it is paused", holding("PAUSED"))
+	l.Do(model.KillBroker{Broker: 2})
+	p.await(testTimeout, "why it continues", holding("RUNNING", "broker 2 died while it led"))
+	p.keys("2")
+	p.await(testTimeout, "the reason after a key", holding("the pause ended at", "broker 2 died"))
+}
+
+// freePort returns a local port that was free a moment ago.
+func freePort(t *testing.T) string {
+	t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ln.Close()
+	_, port, err := net.SplitHostPort(ln.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return port
+}

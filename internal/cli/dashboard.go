@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os/signal"
+	"slices"
+	"syscall"
+
+	"kstate/internal/app"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/term"
+	"kstate/internal/userfile"
+	"kstate/model"
+	"kstate/ui"
+)
+
+// dashboardFlags are the flags of all commands with a dashboard.
+func dashboardFlags() flags {
+	return slices.Concat(
+		toggle("headless", "run without a terminal"),
+		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition")),
+		file("breakpoints", "FILE", "load the breakpoints from this file, and save them there"),
+		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d; in a replay %d)", historyMB, replayMB)),
+		toggle("no-color", "use no colours; setting NO_COLOR does the same"),
+		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow for colour blindness"),
+		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
+		toggle("ascii", "draw with ASCII only; the default if TERM is vt100 or the like"),
+		toggle("no-mouse", "leave the mouse to the terminal"),
+		toggle("no-motion", "show each state of the graphs at once, without marks that travel along the edges"))
+}
+
+const historyMB, replayMB = 128, 512
+
+// timeOptions reads the flags for looking back. saved is the default of --breakpoints, or empty.
+func timeOptions(inv *invocation, megabytes int, saved string) (opt app.TimeOptions, err error) {
+	if inv.has("headless") {
+		if inv.has("break") || inv.has("breakpoints") {
+			err = inv.misuse("breakpoints need the dashboard: nobody could continue")
+		}
+		return opt, err
+	}
+	opt = app.TimeOptions{HistoryBytes: int64(inv.number("history-size", megabytes)) << 20, Breakpoints: &debugger.Breakpoints{}}
+	if saved = cmp.Or(inv.text("breakpoints"), saved); saved != "" {
+		if err := opt.Breakpoints.Keep(saved); err != nil {
+			return opt, err
+		}
+	}
+	for _, when := range inv.given["break"] {
+		if err := opt.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); err != nil {
+			return opt, inv.misuse("--break %s: %v", when, err)
+		}
+	}
+	return opt, nil
+}
+
+// runInChild runs a command with a dashboard in a child process, so that the terminal stays
+// usable if that crashes or is killed. If ended is false, this process has to run it.
+func runInChild(inv *invocation) (ended bool, err error) {
+	if inv.command.Flags().Lookup("headless") == nil || inv.has("headless") || inv.has("json") || !term.IsTerminal(inv.console.out) {
+		return false, nil
+	}
+	code, ended, err := ui.RunInChild()
+	if ended && err == nil {
+		err = &exitCode{code: code}
+	}
+	return ended, err
+}
+
+// needTerminal refuses a dashboard that nobody could see. Call it before anything starts: a
+// controller without a screen can't be stopped with a key.
+func needTerminal(inv *invocation) error {
+	if inv.has("headless") || term.IsTerminal(inv.console.out) {
+		return nil
+	}
+	return inv.misuse("standard output is not a terminal: give --headless to run without one")
+}
+
+// show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.
+func show(inv *invocation, s app.Screen) error {
+	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
+	defer stop()
+	return draw(ctx, inv, s)
+}
+
+// draw runs the dashboard until the operator quits or ctx ends.
+func draw(ctx context.Context, inv *invocation, s app.Screen) error {
+	inv.status.Close()
+	inv.working.End()
+	err := ui.Run(ctx, ui.Options{Frames: s.Frames, Do: s.Do, NoColor: inv.has("no-color"), Palette: inv.text("colors"), Background: inv.text("background"),
+		ASCII: inv.has("ascii") || term.OnlyASCII(), NoMouse: inv.has("no-mouse"), NoMotion: inv.has("no-motion"),
+		ClusterFlags: clusterFlagsOf(inv)})
+	if errors.Is(err, context.Canceled) {
+		return nil
+	}
+	return err
+}
+
+// openLog opens the file in --state-change-log to append to it. The name - stands for standard
+// output.
+func openLog(inv *invocation) (io.Writer, func() error, error) {
+	switch path := inv.text("state-change-log"); {
+	case path == "":
+		return nil, func() error { return nil }, nil
+	case path == "-" && !inv.has("headless"):
+		return nil, nil, inv.misuse("--state-change-log -: the dashboard already uses standard output; give a file, or --headless")
+	case path == "-":
+		return inv.console.out, func() error { return nil }, nil
+	default:
+		f, err := userfile.OpenLog(path)
+		if err != nil {
+			return nil, nil, fmt.Errorf("--state-change-log: %w", err)
+		}
+		return f, f.Close, nil
+	}
+}

@@ -1,0 +1,197 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/engine"
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/whatif"
+	"kstate/internal/ops/toolfile"
+	"kstate/model"
+)
+
+func electPreviewCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "preview",
+		Short: "Show who would be elected, and why",
+		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows the leader counts before and after, each change with its candidates, and why other partitions keep their leaders.
+
+For an offline partition, it also shows what the controller's next election will do, and whether that loses records. With --ask-brokers, it shows the log end offsets, the minimum loss of an unclean election, and leaders that are not advised.`,
+		Annotations: exits{
+			exitOK:      "every partition gets a new leader",
+			exitFound:   "some need no election (as on a balanced cluster), get no leader, or would get one that cannot lead",
+			exitUnknown: "no connection, or permission denied on a znode that a controller needs",
+		}.annotations(),
+		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
+  kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
+		RunE: answering(electPreview),
+	},
+		sourceFlags(),
+		word("strategy", "STRATEGY", strategyWords(), "one of "+strings.Join(strategyWords(), ", ")+" (default preferred)"),
+		toggle("all", "all partitions (the default)"),
+		topicFlag("the partitions of this topic"),
+		partitionsFlag(),
+		electionFileFlag(), jsonFlag(),
+		number("limit", "N", 0, unbounded, "show at most N entries of a list (default: 10 on a terminal, otherwise all; 0: all)"))
+}
+
+// electionFlags reads --strategy, and checks that the flags say which partitions to elect. It
+// names everything that is missing at once.
+func electionFlags(inv *invocation) (model.Strategy, error) {
+	var missing []string
+	if !inv.has("all") && !inv.has("topic") && !inv.has(electionFile) {
+		missing = append(missing, "which partitions? Give --all or --topic")
+	}
+	if inv.command.Flags().Lookup("tree") != nil && sources(inv) == 0 && !inv.has("bootstrap-server") { // oneSource has more to say of that
+		missing = append(missing, whichCluster)
+	}
+	switch {
+	case len(missing) > 0:
+		return 0, inv.misuse("%s", strings.Join(missing, "; "))
+	case inv.has("all") && inv.has("topic"):
+		return 0, inv.misuse("which partitions? Give only one of --all and --topic")
+	case inv.has(electionFile) && (inv.has("all") || inv.has("topic") || inv.has("leader")):
+		return 0, inv.misuse("--%s names the partitions: leave out --all, --topic and --leader", electionFile)
+	case inv.has("partition") && !inv.has("topic"):
+		return 0, inv.misuse("--partition needs --topic")
+	case !inv.has("strategy") && !inv.has("leader"):
+		return model.PreferredStrategy, nil
+	case !inv.has("strategy"): // the named leader is elected even if it is not in sync
+		return model.OfflineUncleanStrategy, nil
+	}
+	strategy, err := model.ParseStrategy(inv.text("strategy"))
+	if err != nil {
+		return 0, inv.misuse("--strategy: %v", err)
+	}
+	return strategy, nil
+}
+
+func electPreview(inv *invocation) error {
+	if !inv.has("topic") && !inv.has(electionFile) {
+		inv.given["all"] = []string{"true"}
+	}
+	strategy, err := electionFlags(inv)
+	if err != nil {
+		return err
+	}
+	tps, err := namedPartitions(inv)
+	if err != nil {
+		return err
+	}
+	f, err := snapshotOf(inv, source.ControllerZnodes)
+	if err != nil {
+		return err
+	}
+	now := state.Decode(inv.ctx, f)
+	elections, err := previewed(inv, f, now, strategy, tps)
+	if err != nil {
+		return err
+	}
+	whatif.NotePending(elections, now)
+	whatif.NoteAnswers(elections, now, strategy)
+	provisos := whatif.Provisos(elections, f, now)
+	if inv.has("json") {
+		report := previewReport{Strategy: strategy.String(), Elections: whatif.ByName(elections), BrokersAsked: f.Brokers.Asked(), NotKnown: notKnownToPreview(now)}
+		for _, p := range provisos {
+			report.Assumed = append(report.Assumed, p.Assumption.String())
+		}
+		err = writeJSON(inv.console.out, report)
+	} else {
+		err = writePreview(inv, strategy, elections, provisos, now)
+	}
+	if err == nil && slices.ContainsFunc(elections, func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }) {
+		err = &exitCode{code: exitFound}
+	}
+	return err
+}
+
+// previewReport is the output with --json.
+type previewReport struct {
+	Assumed      []string                    `json:"assumed,omitempty"`
+	BrokersAsked bool                        `json:"brokers_asked"`
+	Elections    map[string]*whatif.Election `json:"elections"`
+	NotKnown     []string                    `json:"not_known,omitempty"`
+	Strategy     string                      `json:"strategy"`
+}
+
+// notKnownToPreview names settings that could not be read only if a partition is offline: they decide no other election.
+func notKnownToPreview(now *state.Cluster) (lines []string) {
+	if now.Pasted() {
+		return now.NotKnown()
+	}
+	if now.View().PartitionCounts[model.OfflinePartition] == 0 {
+		return nil
+	}
+	settings := state.TopicSettings
+	if !now.BrokerAnswers().Asked() {
+		settings |= state.BrokerSettings
+	}
+	if paths := now.Coverage().Paths(settings); paths != nil {
+		lines = append(lines, "the settings in "+model.FirstOf(paths, terminalLimit, ", ")+", which cannot be read")
+	}
+	return lines
+}
+
+// previewed holds the elections on a copy, or works them out from a paste. tps are the partitions that are named.
+func previewed(inv *invocation, f *state.Snapshot, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
+	if now.Pasted() {
+		return previewedInPaste(inv, now, s, tps)
+	}
+	topics := map[string]bool{inv.text("topic"): true}
+	for _, tp := range tps {
+		topics[tp.Topic] = true
+	}
+	concern := whatif.InTopics(topics)
+	if tps == nil && inv.text("topic") == "" {
+		concern = whatif.Everything
+	}
+	c, t, err := whatif.StartFor(inv.ctx, concern, f, now)
+	if err != nil {
+		return nil, fmt.Errorf("copy of the tree: %w", err)
+	}
+	defer c.Close()
+	if !t.Starts {
+		return nil, fmt.Errorf("no controller can start on this tree, so there is no election: %s %s", t.ErrorClass, t.Error)
+	}
+	if tps == nil {
+		tps = c.Partitions(inv.text("topic"))
+	}
+	if len(tps) == 0 && inv.has("topic") {
+		return nil, source.Tag(source.ErrNotFound, fmt.Errorf("topic %s does not exist, or has no partitions", inv.text("topic")))
+	}
+	return c.Elect(inv.ctx, s, tps)
+}
+
+func previewedInPaste(inv *invocation, now *state.Cluster, s model.Strategy, tps []model.TopicPartition) ([]whatif.Election, error) {
+	switch topic := inv.text("topic"); {
+	case tps != nil:
+	case topic == "":
+		tps = engine.PartitionsOf(now.View(), model.Subject{})
+	default:
+		tps = engine.PartitionsOf(now.View(), model.Subject{Kind: model.TopicSubject, Topic: topic})
+	}
+	if i := slices.IndexFunc(tps, func(tp model.TopicPartition) bool { return now.View().Partition(tp) == nil }); i >= 0 {
+		return nil, source.Unknown(fmt.Errorf("the paste does not show partition %s", tps[i]))
+	}
+	if inv.has("topic") && len(tps) == 0 {
+		return nil, source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", inv.text("topic")))
+	}
+	return whatif.ElectInPaste(now, s, tps), nil
+}
+
+// namedPartitions are those that the flags name one by one; nil if they mean a whole topic, or all.
+func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
+	if inv.has(electionFile) {
+		return readFile(inv, electionFile, toolfile.ReadElection)
+	}
+	var named []model.TopicPartition
+	for _, n := range partitionsOf(inv) {
+		named = append(named, model.TP(inv.text("topic"), n))
+	}
+	return named, nil
+}

@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
+	for firsts, want := range map[string]bool{"111111": true, "121212": false, "11": false} {
+		paste := fmt.Sprintf("Topic: t\tPartitionCount: %d\tConfigs:\n", len(firsts))
+		for n, first := range firsts {
+			replicas := map[rune]string{'1': "1,2", '2': "2,1"}[first]
+			paste += fmt.Sprintf("\tTopic: t\tPartition: %d\tLeader: %c\tReplicas: %s\tIsr: 1,2\n", n, first, replicas)
+		}
+		for _, line := range []string{"why leadership", "why topic t", "elect preview"} {
+			o := kstateWith(t, paste, strings.Fields(line+" --tree -")...)
+			if strings.Contains(o.out, "kstate elect balance --topic t") != want {
+				t.Errorf("%s, with the first replicas %s:\n%s", line, firsts, o.out)
+			}
+		}
+	}
+}

@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/ops/admin"
+	"kstate/internal/ops/toolfile"
+	"kstate/model"
+)
+
+func electRunCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "run",
+		Short: "Elect leaders",
+		Long: `Only partitions that need it get an election: with preferred, those that another replica leads; with unclean, those without a live leader. unclean needs --bootstrap-server. The other strategies cannot be started from outside; kstate says what to do instead.
+
+--leader puts that broker first among the replicas, and then elects it. If it is not in sync, that is an unclean election, which Kafka holds only for a partition without a leader; --strategy preferred rules it out.` + batchDetail + changeDetail,
+		Annotations: changeExits.annotations(),
+		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
+  kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
+		RunE: running(electRun),
+	},
+		word("strategy", "STRATEGY", strategyWords(), "preferred or unclean (default preferred, except with --leader)"),
+		completed(number("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), brokerNames),
+		toggle("all", "all partitions"),
+		topicFlag("the partitions of this topic"),
+		partitionsFlag(),
+		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
+}
+
+// electionFile is kafka-leader-election's name of the flag.
+const electionFile = "path-to-json-file"
+
+func electionFileFlag() flags {
+	return file(electionFile, "FILE", "the partitions in this file, which is in the format of kafka-leader-election (-: standard input)")
+}
+
+// batchDetail is a part of the help for commands that elect or reorder.
+const batchDetail = `
+
+Many partitions are changed in batches. If the command is interrupted, run it again to continue.`
+
+// paceFlags are the flags of those commands.
+func paceFlags() flags {
+	return slices.Concat(
+		number("batch-size", "N", 1, unbounded, fmt.Sprintf("partitions in a batch (default %d, or %d if replicas are reordered); fewer if ZooKeeper's limit of 1 MB demands it", leaders.ElectionBatch, leaders.ReorderBatch)),
+		duration("pause", inMilliseconds, 0, maxTimeout, fmt.Sprintf("pause between two batches (default %s)", leaders.DefaultPause)))
+}
+
+func paceOf(inv *invocation) leaders.Pace {
+	return leaders.Pace{BatchSize: inv.number("batch-size", 0), Pause: inv.duration("pause", leaders.DefaultPause)}
+}
+
+func partitionsFlag() flags {
+	return commaSeparated(number("partition", "N", 0, unbounded, "only this partition of the topic"))
+}
+
+// partitionsOf reads --partition. Each is listed once.
+func partitionsOf(inv *invocation) (partitions []int32) {
+	for _, text := range inv.given["partition"] {
+		n, _ := strconv.Atoi(text) // the flag has already checked its value
+		partitions = append(partitions, int32(n))
+	}
+	slices.Sort(partitions)
+	return slices.Compact(partitions)
+}
+
+func strategyWords() (words []string) {
+	for _, s := range model.Strategies {
+		words = append(words, s.String())
+	}
+	return words
+}
+
+func electRun(inv *invocation) error {
+	strategy, err := electionFlags(inv)
+	if err != nil {
+		return err
+	}
+	partitions := partitionsOf(inv)
+	if inv.has("leader") {
+		if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
+			return inv.misuse("--leader goes with --strategy preferred or unclean, or with none")
+		}
+		return moveLeaders(inv, model.MoveLeaders{Goal: model.NamedLeader, Partitions: partitions,
+			Leader: int32(inv.number("leader", 0)), Unclean: strategy == model.OfflineUncleanStrategy})
+	}
+	if why := admin.NoWayFromOutside(strategy, inv.has("bootstrap-server")); why != "" {
+		return errors.New(why)
+	}
+	if inv.has(electionFile) {
+		return electListed(inv, strategy)
+	}
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.Elect(strategy, inv.text("topic"), partitions)
+	})
+}
+
+func electListed(inv *invocation, strategy model.Strategy) error {
+	if inv.text(electionFile) == "-" && !inv.has("yes") && !inv.has("dry-run") {
+		return inv.misuse("--%s -: you cannot confirm while the file comes from standard input: give --yes or --dry-run", electionFile)
+	}
+	list, err := readFile(inv, electionFile, toolfile.ReadElection)
+	if err != nil {
+		return err
+	}
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.ElectListed(strategy, list) })
+}

@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// An unclean election needs a request to the controller. The brokers that are being asked take it.
+func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
+	t.Parallel()
+	needTmux(t)
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	tp := model.TP("clicks", 0)
+	d.Cut(2)
+	d.Cut(1)
+	d.Back(2)
+	log := filepath.Join(t.TempDir(), "audit.log")
+	p := openPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
+	p.home()
+	p.follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a, to ask them"}, {"y", "Nothing was done: an unclean election needs"}})
+	p.leaveDialogs()
+	p.follow([][]string{{"a", "asking the brokers"}, {"V", "Elect leaders"}, {"3", "clicks-0 loses records", "p plan"}, {"p", "the brokers that kstate is asking", "To confirm, type clicks-0"}})
+	if leader := d.State(tp).Leader; leader != model.NoLeader {
+		t.Fatalf("broker %d leads before the confirmation", leader)
+	}
+	p.keys("clicks-0", "Enter")
+	d.Await("broker 2 leads", func(f *model.Frame) bool { return f.View.Partition(tp).Leader() == 2 })
+	if recorded, _ := os.ReadFile(log); !strings.Contains(string(recorded), "ElectLeaders UNCLEAN") {
+		t.Errorf("the audit log has: %s", recorded)
+	}
+}
+
+var lastAndNext = regexp.MustCompile(`Last ━ .*\n Next ═ .*`)
+
+// stepTo presses → until the next step begins with a text. It calls unchanged at each pause.
+func (p *pane) stepTo(next string, unchanged func()) {
+	p.t.Helper()
+	for seen := ""; ; p.keys("Right") {
+		before := seen
+		p.await(2*time.Minute, "another step, on the way to "+next, func(text string) bool {
+			seen = lastAndNext.FindString(text)
+			return seen != "" && seen != before && !strings.Contains(seen, "the controller is idle") && strings.Contains(text, "PAUSED")
+		})
+		unchanged()
+		if strings.Contains(seen, "Next ═  "+next) {
+			return
+		}
+		if strings.Contains(seen, "erases") { // control mode ignores a hurried key there
+			time.Sleep(time.Second)
+		}
+	}
+}
+
+// An election of each of Kafka's strategies is stepped, on real brokers with a producer. ZooKeeper has the old leader
+// until the step that announces the new one.
+func TestRealControlStepsThroughElections(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "18000"}})
+	p := openPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120",
+		"--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--override", "auto.leader.rebalance.enable=false")
+	p.await(time.Minute, "that it is the controller", holding("kstate epoch"))
+	c.StartAll()
+	c.CreateTopic("orders", [][]int32{{1, 2, 3}}, nil)
+	stop := produceUntilStopped(t, c, "orders")
+	tp := model.TP("orders", 0)
+	elected := func(strategy string, was, is int32, why string) {
+		t.Helper()
+		p.stepTo(fmt.Sprintf("Elect broker %d for orders-0 (strategy: %s)", is, strategy), func() {
+			if leader := stateInZooKeeper(t, c, tp).Leader; leader != was {
+				t.Fatalf("%s: broker %d leads before the announced step", strategy, leader)
+			}
+		})
+		p.await(testTimeout, "the reasons", holding("Election of orders-0", why))
+		screen, _ := p.capture()
+		t.Logf("%s:\n%s", strategy, screen)
+		p.follow([][]string{{"Right", "Last ━  Elected"}})
+		if leader := stateInZooKeeper(t, c, tp).Leader; leader != is {
+			t.Fatalf("%s: broker %d leads after the step", strategy, leader)
+		}
+		p.follow([][]string{{"Space", "RUNNING"}})
+	}
+
+	p.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
+	c.KillBroker(1)
+	elected("offline", 1, 2, "broker 1  down")
+
+	c.StartBroker(1)
+	c.WaitBrokers(1, 2, 3)
+	await(t, "broker 1 in sync", func() bool { return len(stateInZooKeeper(t, c, tp).ISR) == 3 })
+	p.follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Next ═  Elect"}})
+	elected("preferred", 2, 1, "broker 2  the leader so far")
+
+	p.follow([][]string{{"Space", "PAUSED"}})
+	broker, err := os.FindProcess(c.PID(1))
+	if err == nil {
+		err = broker.Signal(syscall.SIGTERM) // TermBroker would wait for the paused controller
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	elected("controlled shutdown", 1, 2, "broker 1  shutting down")
+	c.WaitBrokerExit(1)
+
+	p.follow([][]string{{"Space", "PAUSED"}})
+	c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}`)
+	elected("reassignment", 2, 3, "not a target of the reassignment")
+	stop()
+}

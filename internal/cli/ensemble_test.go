@@ -1,0 +1,26 @@
+package cli
+
+import (
+	"io"
+	"net"
+	"testing"
+)
+
+func TestAZooKeeperServerThatIsOutIsOnlyAWarning(t *testing.T) {
+	lonely := listenWith(t, func(client net.Conn) {
+		word := make([]byte, 4)
+		if io.ReadFull(client, word); string(word) == "srvr" {
+			io.WriteString(client, "This ZooKeeper instance is not currently serving requests\n")
+		}
+	})
+	whole := proxyTo(t, func(client, _ net.Conn) net.Conn { return client })
+	both := lonely + "," + whole
+	kstate(t, "check", "--zookeeper", both).check(t, exitFound, lonely+" is not serving requests", "")
+	ifDown := func(address string) string {
+		return kstate(t, "check", "--if-down", "2", "--override", "min.insync.replicas=1", "--zookeeper", address).out
+	}
+	if got, want := ifDown(both), ifDown(whole); got != want {
+		t.Errorf("--if-down says %q, want %q", got, want)
+	}
+	kstate(t, "audit", "--zookeeper", lonely).check(t, exitUnknown, "", "ZooKeeper has no quorum")
+}

@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/spell"
+)
+
+const variablePrefix = "KSTATE_"
+
+// variableOf is the environment variable of a flag.
+func variableOf(flag string) string {
+	return variablePrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
+// environment has the variables that are set. A flag that may be repeated takes a list with commas.
+func environment() layer {
+	env := layer{}
+	for _, f := range connectionFlags() {
+		switch text := os.Getenv(variableOf(f.Name)); {
+		case text == "":
+		case f.Value.(*value).repeat:
+			env[f.Name] = strings.Split(trimComma(text), ",")
+		default:
+			env[f.Name] = []string{text}
+		}
+	}
+	return env
+}
+
+// readOnlyVariable reads KSTATE_READ_ONLY. It holds for every cluster, and false does not open a read-only context.
+func (inv *invocation) readOnlyVariable() (bool, error) {
+	text := os.Getenv(variableOf("read-only"))
+	on, err := strconv.ParseBool(text)
+	if err != nil && text != "" {
+		return false, inv.misuse("%s must be true or false", variableOf("read-only"))
+	}
+	return on, nil
+}
+
+// sayUnknownVariables warns of those that look as if they were meant for this command. Others with the
+// prefix belong to somebody's scripts, or to kstate's tests.
+func (inv *invocation) sayUnknownVariables() {
+	known := []string{"context", "read-only"}
+	for _, f := range connectionFlags() {
+		known = append(known, f.Name)
+	}
+	for _, entry := range slices.Sorted(slices.Values(os.Environ())) {
+		variable, text, _ := strings.Cut(entry, "=")
+		name, ours := strings.CutPrefix(variable, variablePrefix)
+		if !ours || text == "" || slices.ContainsFunc(known, func(flag string) bool { return variableOf(flag) == variable }) {
+			continue
+		}
+		name = strings.ToLower(strings.ReplaceAll(name, "_", "-"))
+		if inv.command.Flags().Lookup(name) != nil && !slices.Contains(known, name) {
+			inv.say(fmt.Sprintf("%s has no effect: give --%s on the command line", variable, name))
+		} else if meant := meantFlag(name, known); meant != "" {
+			inv.say(fmt.Sprintf("%s has no effect; did you mean %s?", variable, variableOf(meant)))
+		}
+	}
+}
+
+// meantFlag is the known name of which this one is a slip, or else one that is like it, or "".
+func meantFlag(name string, known []string) string {
+	if meant := spell.Meant(name, known); meant != "" {
+		return meant
+	}
+	if near := spell.Near(name, known); len(near) > 0 {
+		return near[0]
+	}
+	return ""
+}

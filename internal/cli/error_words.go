@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"regexp"
+	"regexp/syntax"
+	"strconv"
+	"strings"
+)
+
+// plainly is the text of an error without the names of Go's functions and types, which the standard
+// library puts into its own errors. It finds those that are wrapped, however deep.
+func plainly(err error) string {
+	text := err.Error()
+	var visit func(error)
+	visit = func(err error) {
+		if words, ok := inOurWords(err); ok {
+			text = strings.ReplaceAll(text, err.Error(), words)
+			return
+		}
+		switch e := err.(type) {
+		case interface{ Unwrap() error }:
+			visit(e.Unwrap())
+		case interface{ Unwrap() []error }:
+			for _, each := range e.Unwrap() {
+				visit(each)
+			}
+		}
+	}
+	visit(err)
+	return text
+}
+
+var quotedSign = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
+
+func inOurWords(err error) (words string, ok bool) {
+	switch e := err.(type) {
+	case *fs.PathError:
+		return e.Path + ": " + e.Err.Error(), true
+	case *os.LinkError:
+		return e.New + ": " + e.Err.Error(), true
+	case *net.OpError:
+		if call, ok := errors.AsType[*os.SyscallError](e.Err); ok {
+			return call.Err.Error(), true
+		}
+		return e.Err.Error(), true
+	case *strconv.NumError:
+		return fmt.Sprintf("%.40q is not a valid value", e.Num), true
+	case *syntax.Error:
+		if e.Code == syntax.ErrInvalidPerlOp {
+			return "kstate's regular expressions have no " + e.Expr, true
+		}
+		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
+	case *json.SyntaxError:
+		if sign := quotedSign.FindString(e.Error()); sign != "" {
+			return "JSON cannot have " + sign + " there", true
+		}
+		return "the JSON is cut off", true
+	case *json.UnmarshalTypeError:
+		if e.Field == "" {
+			return fmt.Sprintf("it cannot be a JSON %.40s", e.Value), true
+		}
+		return fmt.Sprintf("field %s cannot be a JSON %.40s", e.Field, e.Value), true
+	}
+	return "", false
+}

@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/term"
+)
+
+// The exit codes. Don't change them: scripts rely on them.
+const (
+	exitOK      = 0
+	exitError   = 1
+	exitFound   = 2 // found what it was looking for, such as a problem
+	exitUnknown = 3 // could not find out: no connection, no permission
+	exitUsage   = 64
+)
+
+var exitMeanings = []struct {
+	code    int
+	meaning string
+}{
+	{exitOK, "success"},
+	{exitError, "error"},
+	{exitFound, "found a problem, or a change is only partly done"},
+	{exitUnknown, "unknown: no connection, permission denied, or a timeout"},
+	{exitUsage, "usage error"},
+}
+
+// exits say what exit codes mean in one command.
+type exits map[int]string
+
+// annotations are for cobra.Command.Annotations, where exitEntries finds them.
+func (e exits) annotations() map[string]string {
+	byText := map[string]string{}
+	for code, meaning := range e {
+		byText[strconv.Itoa(code)] = meaning
+	}
+	return byText
+}
+
+// exitCode is an error with an exit code of its own.
+type exitCode struct {
+	code int
+	err  error // nil to print nothing
+}
+
+func (e *exitCode) Error() string {
+	if e.err == nil {
+		return fmt.Sprintf("exit code %d", e.code)
+	}
+	return e.err.Error()
+}
+
+func (e *exitCode) Unwrap() error { return e.err }
+
+// usageError is an invalid command line. Its help is short, because the full help would
+// push the error off the screen.
+type usageError struct {
+	text string
+	help string // where to read more, as whole lines
+}
+
+func (e *usageError) Error() string { return e.text }
+
+// notedError is an error with a remark that gets a line of its own.
+type notedError struct {
+	error
+	note string
+}
+
+func (e *notedError) Unwrap() error { return e.error }
+
+// reportError prints an error and returns the exit code.
+func reportError(err error, stderr io.Writer) int {
+	if err == nil {
+		return exitOK
+	}
+	note := ""
+	if noted, ok := errors.AsType[*notedError](err); ok {
+		note = "\n(" + noted.note + ")"
+	}
+	if usage, ok := errors.AsType[*usageError](err); ok {
+		printMessage(stderr, term.Bad, usage.text+note)
+		fmt.Fprint(stderr, "\n", usage.help)
+		return exitUsage
+	}
+	if !isVerdict(err) {
+		printMessage(stderr, term.Bad, plainly(err)+note+labInstead(err))
+	}
+	return exitCodeOf(err)
+}
+
+// isVerdict tells that an error is only the exit code of an answer that has been printed.
+func isVerdict(err error) bool {
+	e, ok := errors.AsType[*exitCode](err)
+	return ok && e.err == nil
+}
+
+func exitCodeOf(err error) int {
+	switch e, explicit := errors.AsType[*exitCode](err); {
+	case hasType[*usageError](err):
+		return exitUsage
+	case explicit:
+		return e.code
+	case hasType[*source.UnknownError](err), hasType[*state.Lack](err):
+		return exitUnknown
+	}
+	return exitError
+}
+
+// say prints a message for the operator on standard error.
+func (inv *invocation) say(text string) { printMessage(inv.console.err, term.Faint, text) }
+
+// printMessage prints a text of one or more lines behind the program's name, which gets the style.
+func printMessage(w io.Writer, style term.Style, text string) {
+	p, lines := term.NewPrinter(w), strings.Split(text, "\n")
+	p.Line(style.Of("kstate: "), term.Plain.Of(lines[0]))
+	for _, line := range lines[1:] {
+		if strings.HasPrefix(line, "  kstate ") || strings.HasPrefix(line, "  zkCli.sh ") { // a command must not be wrapped, or it cannot be pasted
+			p.Fields(term.Command.Of(line))
+		} else {
+			p.Line(term.Plain.Of(line))
+		}
+	}
+	p.Flush() // there is nowhere left to report an error
+}

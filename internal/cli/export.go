@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/progress"
+	"kstate/model"
+)
+
+func exportCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "export",
+		Short: "Save the cluster's ZooKeeper tree to a file, for --tree",
+		Long: `The file holds every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are left out, and so are broker configs that Kafka does not know. Of --properties and --override, it saves only the configs that affect the result.
+
+A znode on which permission is denied is recorded as unreadable. Answers that depend on it are unknown for every reader of the file.`,
+		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
+		RunE: running(func(inv *invocation) error {
+			if !inv.has("out") {
+				return inv.misuse("which file? Give --out FILE")
+			}
+			name := inv.text("out")
+			if err := checkOut(name); err != nil {
+				return err
+			}
+			snap, err := snapshotOf(inv, source.AllZnodes)
+			if err != nil {
+				return err
+			}
+			saving := progress.Begin(inv.ctx, "saving the cluster", progress.Bytes)
+			defer saving.End()
+			snap, secrets := snap.WithoutSecrets()
+			f := snap.File()
+			err = writeOut(inv, name, func(w io.Writer) error { return state.Write(saving.Writer(inv.ctx, w), f) })
+			if err != nil || name == "-" {
+				return err
+			}
+			fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n", model.Plural(len(f.Znodes), "znode"), name, withoutSecrets(secrets))
+			return nil
+		}),
+	}, sourceFlags(),
+		file("out", "FILE", "file to write (-: standard output); an existing file is replaced at the end"))
+}
+
+// withoutSecrets is the part of a message that says how many znodes had secrets.
+func withoutSecrets(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; secrets left out of %s", model.Plural(n, "znode"))
+}

@@ -1,0 +1,186 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"kstate/model"
+)
+
+// flags is a list of flags. The functions below return lists, so that one flag and a group
+// of flags can be used in the same way.
+type flags []*pflag.Flag
+
+// value is the value of a flag. It implements pflag.Value.
+type value struct {
+	kind      string // its name in the help, such as N or FILE
+	check     func(string) error
+	complete  cobra.CompletionFunc // nil to complete file names
+	repeat    bool
+	path      bool                // it names a file
+	words     []string            // values that name no file, although path is set
+	normalize func(string) string // may be nil
+	split     bool                // commas separate several values
+	unit      timeUnit            // of a duration
+	given     []string
+}
+
+// isSwitch is the kind of a flag without a value. pflag requires this name.
+const isSwitch = "bool"
+
+// unbounded is the limit for numbers that have no other limit. Ids and partitions
+// must fit into 32 bits.
+const unbounded = math.MaxInt32
+
+func (v *value) Type() string   { return v.kind }
+func (v *value) String() string { return strings.Join(v.given, ",") }
+
+// Set adds a value. Its error continues a sentence that begins with the flag's name.
+func (v *value) Set(text string) error {
+	if v.kind != isSwitch && (text == "" || strings.HasPrefix(text, "--")) {
+		return errors.New("needs a value: " + v.kind)
+	}
+	if v.normalize != nil {
+		text = v.normalize(text)
+	}
+	values := []string{text}
+	if v.split {
+		values = strings.Split(trimComma(text), ",")
+		for i := range values {
+			values[i] = strings.TrimSpace(values[i])
+		}
+	}
+	for _, one := range values {
+		if err := v.check(one); err != nil {
+			return err
+		}
+	}
+	v.given = append(v.given, values...)
+	return nil
+}
+
+func newFlag(name, usage string, v value) flags {
+	return flags{{Name: name, Usage: usage, Value: &v}}
+}
+
+// toggle is a flag without a value.
+func toggle(name, usage string) flags {
+	f := newFlag(name, usage, value{kind: isSwitch, check: func(text string) error {
+		if text != "true" {
+			return errors.New("takes no value")
+		}
+		return nil
+	}})
+	f[0].NoOptDefVal = "true"
+	return f
+}
+
+func anything(string) error { return nil }
+
+// text is a flag with any value except an empty one.
+func text(name, kind, usage string) flags {
+	return newFlag(name, usage, value{kind: kind, check: anything, complete: cobra.NoFileCompletions})
+}
+
+// file is a flag for the name of a file.
+func file(name, kind, usage string) flags {
+	return newFlag(name, usage, value{kind: kind, check: anything, path: true})
+}
+
+// dir is a flag for the name of a directory.
+func dir(name, kind, usage string) flags {
+	return newFlag(name, usage, value{kind: kind, check: anything, complete: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+		return nil, cobra.ShellCompDirectiveFilterDirs
+	}})
+}
+
+// word is a flag that accepts only certain words, in upper or lower case. Its usage should name them.
+func word(name, kind string, words []string, usage string) flags {
+	return newFlag(name, usage, value{kind: kind, normalize: strings.ToLower, complete: cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp),
+		check: func(text string) error {
+			if !slices.Contains(words, text) {
+				return fmt.Errorf("%s: must be one of %s", text, strings.Join(words, ", "))
+			}
+			return nil
+		}})
+}
+
+// number is a flag for a number from least to most.
+func number(name, kind string, least, most int, usage string) flags {
+	return newFlag(name, usage, value{kind: kind, complete: cobra.NoFileCompletions, check: func(text string) error {
+		n, err := strconv.Atoi(text)
+		switch {
+		case err == nil && n >= least && n <= most:
+			return nil
+		case most == unbounded && (n < least || err != nil && !errors.Is(err, strconv.ErrRange)):
+			return fmt.Errorf("%s: must be a whole number from %d up", text, least)
+		}
+		return fmt.Errorf("%s: must be a whole number from %d to %d", text, least, most)
+	}})
+}
+
+// repeated allows a flag to be given more than once.
+func repeated(f flags) flags {
+	f[0].Usage += "; may be repeated"
+	f[0].Value.(*value).repeat = true
+	return f
+}
+
+// commaSeparated allows a flag to be repeated, and to have several values with commas between them.
+func commaSeparated(f flags) flags {
+	v := f[0].Value.(*value)
+	v.repeat, v.split = true, true
+	f[0].Usage += "; takes a comma-separated list"
+	return f
+}
+
+// normalized rewrites a flag's value before it is checked.
+func normalized(f flags, normalize func(string) string) flags {
+	f[0].Value.(*value).normalize = normalize
+	return f
+}
+
+// trimComma removes the comma that a script's loop leaves at the end of a list. A lone comma stays, and is refused.
+func trimComma(list string) string {
+	return cmp.Or(strings.TrimSuffix(strings.TrimSpace(list), ","), list)
+}
+
+// trimServerComma is trimComma for a ZooKeeper address, where the chroot follows the list.
+func trimServerComma(address string) string {
+	servers, _, _ := strings.Cut(address, "/")
+	return trimComma(servers) + address[len(servers):]
+}
+
+// completed adds completion to a flag's values.
+func completed(f flags, complete cobra.CompletionFunc) flags {
+	f[0].Value.(*value).complete = complete
+	return f
+}
+
+// brokerList is a flag for brokers with commas between them. invocation.brokers reads it.
+func brokerList(name, usage string) flags {
+	return newFlag(name, usage, value{kind: "BROKER[,...]", repeat: true, normalize: trimComma, complete: brokerNames, check: func(text string) error {
+		if ids, err := model.ParseIDs(text, ","); err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
+			return fmt.Errorf("%s: must be a whole number from 0 up, or several with commas between them", text)
+		}
+		return nil
+	}})
+}
+
+// brokers are the values of a brokerList, sorted and each once.
+func (inv *invocation) brokers(name string) (ids []int32) {
+	for _, text := range inv.given[name] {
+		some, _ := model.ParseIDs(text, ",") // the flag has already checked its value
+		ids = append(ids, some...)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}

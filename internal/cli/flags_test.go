@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestDurationsTakeUnits(t *testing.T) {
+	for line, want := range map[string]time.Duration{
+		"check --timeout 30": 30 * time.Millisecond, "reassign --timeout 30s": 30 * time.Second, "reassign --pause 1.5": 1500 * time.Microsecond,
+		"control --dead-man 30": 30 * time.Second, "control --dead-man 2m": 2 * time.Minute, "state --zookeeper-timeout 5s": 5 * time.Second,
+		"bundle --minutes 30": 30 * time.Minute, "bundle --minutes 1h": time.Hour, "lab --zookeeper-tick 1s": time.Second,
+	} {
+		c, args, _ := commands().Find(strings.Fields(line))
+		err := c.ParseFlags(args)
+		if got := invocationOf(c, nil).duration(strings.TrimPrefix(args[0], "--"), 0); err != nil || got != want {
+			t.Errorf("%s: %v, %v", line, got, err)
+		}
+	}
+}
+
+func TestSpellingsMeanTheSame(t *testing.T) {
+	const reassign = "reassign --dry-run --topic orders --partition 0 --replicas "
+	for a, b := range map[string]string{
+		"state --format json":                           "state --json",
+		"check --if-down 1,2,":                          "check --if-down 2 --if-down 1",
+		"topics delete orders --dry-run":                "topics delete --topic orders --dry-run",
+		"elect run --all --dry-run":                     "elect run --all --dry-run --strategy preferred",
+		"elect preview --topic orders --partition 0,1,": "elect preview --topic orders --partition 0 --partition 1",
+		reassign + "2,1,":                               reassign + "2,1",
+	} {
+		const tree = " --tree " + promised + "healthy.json"
+		if x, y := kstate(t, strings.Fields(a+tree)...), kstate(t, strings.Fields(b+tree)...); x != y || x.code == exitUsage {
+			t.Errorf("%s: %+v\n%s: %+v", a, x, b, y)
+		}
+	}
+	kstate(t, "topics", "list", "--zookeeper", serve(t, loadReport(t, "20-isr-only-member-dead.json"))+",/").check(t, exitOK, "payments", "")
+	kstate(t, "topics", "delete", "--topic", "a", "b").check(t, exitUsage, "", "not both")
+	kstate(t, "topics", "delete", "a", "-y").check(t, exitUsage, "", "no flag -y")
+}
+
+func TestAuditBySeverity(t *testing.T) {
+	kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "35")).check(t, exitOK, "No finding reaches", "leaves out")
+	kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "20")).check(t, exitFound, "broker 2 is down", "leaves out")
+}

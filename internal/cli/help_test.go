@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/term"
+)
+
+func helpOn(t *testing.T, name string) string {
+	t.Helper()
+	o := kstate(t, strings.Fields("help "+name)...)
+	o.check(t, exitOK, "", "")
+	return o.out
+}
+
+func checkWidth(t *testing.T, help, examples string, width int) {
+	t.Helper()
+	for line := range strings.SplitSeq(help, "\n") {
+		if len(line) > width && !strings.Contains(examples, line) {
+			t.Errorf("wider than %d columns: %q", width, line)
+		}
+	}
+}
+
+func TestHelpFitsAPipe(t *testing.T) {
+	var visit func(c *cobra.Command)
+	visit = func(c *cobra.Command) {
+		checkWidth(t, helpOn(t, nameOf(c)), c.Example, 80)
+		for _, sub := range c.Commands() {
+			visit(sub)
+		}
+	}
+	visit(commands())
+	for _, topic := range helpTopics() {
+		checkWidth(t, helpOn(t, topic.name), "", 80)
+	}
+	if rows := strings.Count(kstate(t, "check", "--help").out, "\n"); rows > 50 {
+		t.Errorf("check --help has %d rows", rows)
+	}
+}
+
+func TestHelpFitsANarrowTerminal(t *testing.T) {
+	var out strings.Builder
+	run(t.Context(), []string{"check", "--help"}, console{out: &term.Terminal{Writer: &out, Width: 60}, err: &out})
+	checkWidth(t, out.String(), checkCommand().Example, 60)
+}
+
+func TestHelpNamesEveryFlag(t *testing.T) {
+	for _, c := range runnable(commands()) {
+		words := strings.Fields(helpOn(t, nameOf(c)))
+		for _, f := range flagsOf(c) {
+			if !slices.Contains(words, "--"+f.Name) {
+				t.Errorf("the help of %s lacks --%s", nameOf(c), f.Name)
+			}
+		}
+	}
+}

@@ -1,0 +1,27 @@
+package cli
+
+import (
+	"slices"
+
+	"kstate/internal/debug/journal"
+)
+
+// recordingFlags say where to record what happens.
+func recordingFlags() flags {
+	return slices.Concat(
+		file("journal", "FILE", "record everything that the controller learns and does; an existing recording is renamed to FILE.1"),
+		number("journal-size", "MB", 1, 1<<20, "limit the recording and the three before it to this size together (default 1024); the oldest is deleted first"),
+		file("state-change-log", "FILE", "append the state changes in the format of Kafka's state-change.log (-: standard output, with --headless only)"))
+}
+
+// journalOptions reads the flags of the recording.
+func journalOptions(inv *invocation) journal.Options {
+	return journal.Options{Path: inv.text("journal"), MaxBytes: int64(inv.number("journal-size", 1024)) << 20, Header: journal.Header{Kstate: version()}}
+}
+
+// warn prints an error, but doesn't make the command fail.
+func warn(inv *invocation, err error) {
+	if err != nil {
+		inv.say(plainly(err))
+	}
+}

@@ -1,0 +1,207 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/journal"
+	"kstate/internal/testkit/testmain"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// TestMain makes sure that the controllers in these tests don't record into the user's home
+// directory.
+func TestMain(m *testing.M) {
+	dir, err := os.MkdirTemp("", "kstate")
+	if err == nil {
+		err = isolate(dir)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	code := testmain.Run(m, 12)
+	os.RemoveAll(dir)
+	os.Exit(code)
+}
+
+// isolate keeps the developer's own contexts, variables and logins from the tests, and the tests' files in dir.
+func isolate(dir string) error {
+	var errs []error
+	if own, err := os.UserConfigDir(); err == nil && os.Getenv("GOENV") == "" { // some tests run the go command
+		errs = append(errs, os.Setenv("GOENV", filepath.Join(own, "go", "env")))
+	}
+	for _, f := range slices.Concat(connectionFlags(), contextFlag(""), toggle("read-only", "")) {
+		errs = append(errs, os.Unsetenv(variableOf(f.Name)))
+	}
+	return errors.Join(append(errs, os.Unsetenv("KAFKA_OPTS"), os.Setenv("XDG_STATE_HOME", dir), os.Setenv("XDG_CONFIG_HOME", dir))...)
+}
+
+// A controller must record from start to end, by default in the user's state directory, and
+// the recording must be replayable.
+func TestControlRecords(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("XDG_STATE_HOME", home)
+	l := keeper(t)
+	c := startControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	path := c.says(`recording to (\S+)`)[1]
+	if filepath.Dir(path) != filepath.Join(home, "kstate") || !strings.HasSuffix(path, "_kafka-1000.journal") {
+		t.Error(path)
+	}
+	c.says(`is the controller, epoch 1`)
+	o := kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
+	o.check(t, exitError, "", "another kstate is writing to this file")
+	c.cancel()
+	if code := c.end(); code != exitOK {
+		t.Fatal(code)
+	}
+	in, err := journal.Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer in.Close()
+	if h := in.Header; h.Mode != model.ControlMode || h.Source != l.Addr()+"/kafka" || h.Kstate != version() {
+		t.Errorf("%+v", h)
+	}
+	p, err := debugger.NewReplay(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { p.Close() }()
+	was, last := false, ""
+	for err == nil {
+		var rec *journal.Record
+		if rec, err = p.Next(); err == nil && rec.Kind == journal.Taken {
+			was, last = was || p.Engine.IsActive(), rec.Text
+		}
+	}
+	if !errors.Is(err, io.EOF) || !was || last != "end ShutdownEventThread" {
+		t.Errorf("%v; it was the controller: %v; the last step is %s", err, was, last)
+	}
+}
+
+// If the controller can't record, it must not start, and must not change ZooKeeper.
+func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
+	l := keeper(t)
+	letter := filepath.Join(t.TempDir(), "letter")
+	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): "no such file or directory"} {
+		o := kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
+		o.check(t, exitError, "", why)
+		if !strings.Contains(o.err, "control mode requires a journal") {
+			t.Error(o.err)
+		}
+	}
+	if _, code := l.Store().Exists(model.BrokersPath); code == 0 {
+		t.Error("the paths of a cluster were made")
+	}
+	t.Setenv("XDG_STATE_HOME", "")
+	t.Setenv("HOME", "")
+	kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").check(t, exitError, "", "give --journal FILE")
+	kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").check(t, exitUsage, "", "no controller")
+}
+
+// An observer can record, too, but such a recording can't be replayed.
+func TestObserveRecords(t *testing.T) {
+	l := keeper(t)
+	c := startControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	c.says(`is the controller, epoch 1`)
+	path := filepath.Join(t.TempDir(), "seen")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var errs sharedText
+	done := make(chan int, 1)
+	go func() {
+		done <- run(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, console{strings.NewReader(""), io.Discard, &errs})
+	}()
+	// An early change would only be part of the first copy, so repeat it until it is
+	// recorded.
+	marker := "/kafka" + model.DeleteTopicPath("nothing")
+	await(t, "a change is in the journal", func() bool {
+		l.Store().Apply(0, server.Create(marker, nil, 0))
+		l.Store().Apply(0, server.Delete(marker, -1))
+		in, err := journal.Open(path, false)
+		if err != nil {
+			return false
+		}
+		defer in.Close()
+		for {
+			rec, err := in.Read()
+			if err != nil {
+				return false
+			}
+			if z, ok := rec.Input.(*model.ZnodeSeen); ok && z.Path == model.DeleteTopicPath("nothing") {
+				return true
+			}
+		}
+	})
+	cancel()
+	if code := <-done; code != exitOK {
+		t.Errorf("exit code %d: %s", code, errs.String())
+	}
+	in, err := journal.Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer in.Close()
+	if _, err := debugger.NewReplay(in); err == nil || !strings.Contains(err.Error(), "was recorded from outside") {
+		t.Error(err)
+	}
+}
+
+// After kill -9, everything up to the last half second must be in the journal, and it must
+// be replayable.
+func TestAKilledControllersJournalIsRead(t *testing.T) {
+	l := keeper(t)
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "killed")
+	cmd := exec.Command(self, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
+	cmd.Env = append(os.Environ(), asCommand+"=1")
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer cmd.Wait()
+	defer cmd.Process.Kill()
+	elected := func() (was bool, err error) {
+		in, err := journal.Open(path, false)
+		if err != nil {
+			return false, err
+		}
+		defer in.Close()
+		p, err := debugger.NewReplay(in)
+		if err != nil {
+			return false, err
+		}
+		defer func() { p.Close() }()
+		for err == nil {
+			if _, err = p.Next(); err == nil {
+				was = was || p.Engine.IsActive()
+			}
+		}
+		return was, err
+	}
+	await(t, "the election is in the journal", func() bool { was, _ := elected(); return was })
+	if err := cmd.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	cmd.Wait()
+	var tear *journal.Tear
+	if was, err := elected(); !was || !errors.Is(err, io.EOF) && !errors.As(err, &tear) {
+		t.Errorf("%v, %v", was, err)
+	}
+}

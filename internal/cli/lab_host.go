@@ -1,0 +1,191 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"regexp"
+	"strings"
+	"syscall"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/config/contexts"
+	"kstate/internal/lab"
+	"kstate/internal/lab/hosted"
+	"kstate/internal/term"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// This file has kstate lab --zookeeper. No variable, context or file selects it, because it writes to that server.
+
+// commandMissing is the error for a command line that has --zookeeper and no command, or nil for any other.
+func commandMissing(args []string) error {
+	args = flagsIn(args)
+	for i, arg := range args {
+		name, value, hasValue := strings.Cut(arg, "=")
+		if !strings.HasPrefix(name, "--") || currentFlagName(nil, name[2:]) != "zookeeper" {
+			continue
+		}
+		if !hasValue && i+1 < len(args) {
+			value = args[i+1]
+		}
+		address, err := zkwatch.ParseServers(trimServerComma(value))
+		if err != nil { // it may hold a password
+			address = zkwatch.Address{Servers: []string{"HOST:PORT"}}
+		}
+		return &usageError{"--zookeeper needs a command: put its name first. Nothing was written", fmt.Sprintf(
+			"To look at the Kafka cluster there, read-only:\n  kstate observe --zookeeper %s\n"+
+				"To run kstate's controller and simulated brokers there, in a new znode:\n  kstate lab --zookeeper %s\n",
+			addressWord(address.String()), addressWord(strings.Join(address.Servers, ",")))}
+	}
+	return nil
+}
+
+var plainAddress = regexp.MustCompile(`^[\w.,:/-]+$`)
+
+// addressWord quotes an address for a shell if it has to.
+func addressWord(address string) string {
+	if plainAddress.MatchString(address) {
+		return address
+	}
+	return model.QuoteTopic(address)
+}
+
+// hostMisuse rejects what cannot go with --zookeeper.
+func hostMisuse(inv *invocation) error {
+	for _, name := range []string{"fork", "tree", "zookeeper-port", "zookeeper-tick", "zookeeper-data"} {
+		if inv.has(name) {
+			return inv.misuse("give --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", name)
+		}
+	}
+	for _, f := range forkFlags() {
+		switch {
+		case !inv.has(f.Name), f.Name == "zookeeper-timeout", f.Name == "context" && !inv.namesContext():
+		case f.Name == "context":
+			return inv.misuse("give --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
+		case f.Name == "read-rate":
+			return inv.misuse("--read-rate needs --fork")
+		default:
+			return inv.misuse("--%s: the lab's simulated brokers have neither TLS nor a login, so --zookeeper needs a server that asks for neither", f.Name)
+		}
+	}
+	address, err := zkwatch.ParseServers(inv.text("zookeeper"))
+	switch brokers := inv.number("brokers", 1); {
+	case err != nil:
+		return inv.misuse("--zookeeper: %v", err)
+	case address.Chroot != "":
+		return inv.misuse("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n"+
+			"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s", addressWord(address.String()))
+	case brokers == 0:
+		return inv.misuse("--brokers 0 runs only the built-in ZooKeeper, which --zookeeper replaces")
+	case brokers > hosted.MaxBrokers:
+		return inv.misuse("--brokers: %v", lab.ErrTooManyBrokers)
+	}
+	return refuseReadOnly(inv)
+}
+
+// refuseReadOnly takes nothing from the current context but its ban on writes, which may be for this very server.
+func refuseReadOnly(inv *invocation) (err error) {
+	inv.readOnlyEverywhere, err = inv.readOnlyVariable()
+	if err != nil {
+		return err
+	}
+	if name := cmp.Or(inv.text("context"), os.Getenv(variableOf("context")), contexts.None); name != contexts.None {
+		current, _, err := loadContext(name)
+		if err != nil {
+			return fmt.Errorf("%s: %w", variableOf("context"), err)
+		}
+		if current.readOnly {
+			inv.readOnlyBy = name
+		}
+	}
+	return inv.mayWrite()
+}
+
+// runOnHost runs a lab in a new znode of the user's ZooKeeper, and removes that.
+func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
+	if opt.Scenario != nil {
+		if err := app.CheckHosted(opt.Scenario); err != nil {
+			return fmt.Errorf("nothing was written: %w", err)
+		}
+	}
+	address, _ := zkwatch.ParseServers(inv.text("zookeeper")) // hostMisuse has checked it
+	connection := zkwatch.Options{Servers: address.String(), SessionTimeout: inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout)}
+	connected := showConnecting(inv, &connection)
+	chroot, err := hosted.Connect(inv.ctx, address.Servers, connection.SessionTimeout, connection.OnState)
+	connected()
+	if err != nil {
+		return inv.interruptedOr(source.DialError(err))
+	}
+
+	signal.Ignore(syscall.SIGPIPE)
+	if !signal.Ignored(syscall.SIGHUP) { // as under nohup
+		var stop context.CancelFunc
+		inv.ctx, stop = signal.NotifyContext(inv.ctx, syscall.SIGHUP)
+		defer stop()
+	}
+	defer func() {
+		leftOver := chroot.Close()
+		if leftOver == nil && opt.Cluster.Host != nil {
+			inv.say(chroot.Address().Chroot + " is removed")
+		}
+		if leftOver != nil {
+			warn(inv, err)
+			err = leftOver
+		}
+	}()
+
+	left, lookErr := chroot.Abandoned(inv.ctx)
+	warn(inv, lookErr)
+	for _, other := range left {
+		inv.say(other.Chroot + " has no controller and no broker, so it seems to be left from a lab that was killed. " + hosted.HowToRemove(other))
+	}
+	if err := confirmHost(inv, chroot.Address()); err != nil {
+		return err
+	}
+	if err := chroot.Create(); err != nil {
+		return err
+	}
+	mirroring, stopMirror := context.WithCancel(inv.ctx)
+	defer stopMirror()
+	opt.Cluster.Host = app.HostIn(mirroring, chroot)
+	return inv.interruptedOr(serveLab(inv, opt))
+}
+
+// labInstead is what follows the error for a server without any Kafka cluster, or "" for another error.
+func labInstead(err error) string {
+	none, ok := errors.AsType[*zkwatch.NoKafkaError](err)
+	if !ok || len(none.Candidates) > 0 {
+		return ""
+	}
+	return "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + addressWord(strings.Join(none.Address.Servers, ","))
+}
+
+// suggestLab is for a server that has Kafka's empty znodes, as kstate control leaves them, and no cluster elsewhere.
+func suggestLab(inv *invocation, v *model.View) {
+	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
+	if servers != "" && v.ShowsWhoIsDown() && v.TopicCount+len(v.Brokers()) == 0 && !inv.has("json") {
+		inv.say("there is no broker and no topic. For simulated ones on this server:\n  kstate lab --zookeeper " + addressWord(servers))
+	}
+}
+
+func confirmHost(inv *invocation, at zkwatch.Address) error {
+	if inv.has("yes") {
+		return nil
+	}
+	typed, err := inv.ask(inv.console.err, func(p *term.Printer) {
+		p.Line(term.Plain.Sprintf("The lab will create %s on %s.", at.Chroot, strings.Join(at.Servers, ",")))
+		p.Line(term.Plain.Of("It writes nothing outside that znode, and removes it when it ends."))
+		p.Line(term.Plain.Sprintf("It has at most %d connections and %d partitions there.", hosted.MaxConnections, hosted.MaxPartitions))
+		p.Prompt(term.Plain.Of("Type "), term.Heading.Of("yes"), term.Plain.Of(" to write this. Anything else cancels: "))
+	})
+	if err == nil && strings.TrimSpace(typed) != "yes" {
+		return errors.New("not confirmed: nothing was written")
+	}
+	return err
+}

@@ -1,0 +1,482 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+)
+
+// stateCounts puts all counts of kstate state into one map.
+func stateCounts(st *clusterState) map[string]int {
+	out := map[string]int{}
+	maps.Copy(out, st.Counts.Partitions)
+	maps.Copy(out, st.Counts.Replicas)
+	delete(out, "unreadable")
+	return out
+}
+
+// openLab starts the lab in a terminal and waits until all partitions are online.
+func openLab(t *testing.T, width, height int, args ...string) (*pane, string) {
+	t.Helper()
+	p := openPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
+	p.home()
+	p.await(testTimeout, "the cluster", func(text string) bool {
+		n := graphCounts(text)
+		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
+	})
+	text, _ := p.capture()
+	addr := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(text)
+	if addr == "" {
+		t.Fatalf("no address on the screen:\n%s", text)
+	}
+	return p, addr
+}
+
+// clear is the key that empties a field.
+const clear = "C-u"
+
+// asked opens a dialog with key, waits for it, and presses the other keys.
+func (p *pane) asked(key, title string, keys ...string) {
+	p.t.Helper()
+	p.keys(key)
+	p.await(testTimeout, "the dialog "+title, holding(title))
+	p.keys(keys...)
+}
+
+// sound waits until the screen doesn't change any more, and checks it: it must have as many
+// lines as the terminal, no line may be too wide, and the first and last must be complete.
+func (p *pane) sound(width, height int) {
+	p.t.Helper()
+	last := ""
+	p.await(testTimeout, "a picture that stands still", func(text string) bool {
+		same := text == last
+		last = text
+		return same
+	})
+	lines := strings.Split(strings.TrimSuffix(last, "\n"), "\n")
+	if len(lines) != height {
+		p.t.Errorf("%d lines in a terminal of %d:\n%s", len(lines), height, last)
+	}
+	for i, l := range lines {
+		if w := ansi.StringWidth(l); w > width {
+			p.t.Errorf("line %d is %d wide: %s", i+1, w, l)
+		}
+	}
+	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || graphCounts(last) == nil {
+		p.t.Errorf("the picture is torn:\n%s", last)
+	}
+}
+
+// sizes are the terminal sizes to test.
+func sizes() [][2]int {
+	if !rounds.Thorough() {
+		return [][2]int{{80, 24}}
+	}
+	return [][2]int{{80, 24}, {160, 50}}
+}
+
+// agrees waits until ZooKeeper shows that an action is done, and then until the graphs show
+// the same.
+func (p *pane) agrees(addr, action string, done func(*clusterState) bool) {
+	p.t.Helper()
+	awaitState(p.t, addr, "the end of: "+action, done)
+	began := time.Now()
+	var want, have map[string]int
+	for {
+		text, err := p.capture()
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		have = graphCounts(text)
+		st, err := liveState(p.t, addr)
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		if want = stateCounts(&st); maps.Equal(want, have) {
+			break
+		}
+		if time.Since(began) > testTimeout {
+			p.t.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
+			return
+		}
+	}
+	p.t.Logf("%s: the screen agreed after %v", action, time.Since(began).Round(time.Millisecond))
+}
+
+func TestTheScreenAgreesWithTheTree(t *testing.T) {
+	t.Parallel()
+	for _, size := range sizes() {
+		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
+			p, addr := openLab(t, size[0], size[1])
+			check := func(action string, done func(*clusterState) bool) {
+				t.Helper()
+				p.agrees(addr, action, done)
+				p.sound(size[0], size[1])
+			}
+			online := func(partitions, replicas int) func(*clusterState) bool {
+				return func(st *clusterState) bool { return onlineIn(st, partitions, replicas) }
+			}
+			check("start", online(6, 15))
+			p.asked("K", "Kill a broker", clear, "3", "y")
+			check("kill broker 3", online(6, 11))
+			p.asked("S", "Start a broker", clear, "3", "y")
+			check("start broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
+			p.asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter", "y")
+			check("create a topic", online(10, 23))
+			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter", "y")
+			check("add partitions", online(12, 27))
+			p.asked("V", "Elect leaders")
+			p.await(testTimeout, "the preview", holding("preferred]", "will change"))
+			p.keys("y")
+			p.await(testTimeout, "the election", holding("1 leader changed: broker 3 now leads orders-2"))
+			p.leaveDialogs()
+			check("elect", online(12, 27))
+			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter", "y")
+			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
+			p.asked("d", "Shut a broker down", clear, "2", "y")
+			check("shut broker 2 down", func(st *clusterState) bool {
+				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
+			})
+			p.asked("X", "Reset the lab", "y")
+			check("reset the lab", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+		})
+	}
+}
+
+func isrOf(st *clusterState, topic string, partition int32) []int32 {
+	for i := range st.Partitions {
+		if p := &st.Partitions[i]; p.Topic == topic && p.Partition == partition {
+			return p.ISR
+		}
+	}
+	return nil
+}
+
+// If a deletion is stuck, the controller's memory differs from ZooKeeper. The screen must
+// show the memory, and kstate state ZooKeeper. The inspector must mark the difference.
+func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
+	t.Parallel()
+	for _, size := range sizes() {
+		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
+			p, addr := openLab(t, size[0], size[1])
+			p.asked("K", "Kill a broker", clear, "3", "y")
+			p.agrees(addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
+			p.asked("D", "Delete a topic", "orders", "Enter", "y", "1")
+			awaitState(t, addr, "orders is queued", func(st *clusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
+			st, err := liveState(t, addr)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := map[string]int{}
+			for name := range stateCounts(&st) {
+				want[name] = 0
+			}
+			for _, x := range st.Partitions {
+				if x.Topic != "orders" {
+					want[x.State]++
+				}
+			}
+			for _, r := range st.Replicas {
+				if r.Topic != "orders" {
+					want[r.State]++
+				}
+			}
+			// In memory, the topic has no partitions any more. Two brokers have deleted
+			// their replicas, and the third is dead.
+			want["NonExistentPartition"] += 3
+			want["ReplicaDeletionSuccessful"] += 6
+			want["OfflineReplica"] += 3
+			p.await(testTimeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(graphCounts(text), want) })
+			p.sound(size[0], size[1])
+			p.keys("4", "4")
+			p.await(testTimeout, "the reason", holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
+			p.keys("2")
+			p.await(testTimeout, "the topics", holding("TOPIC"))
+			p.keys("Home", "Down", "Right") // the partitions of orders
+			p.await(testTimeout, "the partitions", holding("orders-0"))
+			p.keys("Enter")
+			p.await(testTimeout, "the difference", func(text string) bool {
+				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
+			})
+			p.keys("1")
+			p.asked("S", "Start a broker", clear, "3", "y")
+			p.agrees(addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+		})
+	}
+}
+
+// Plain kstate shows a deletion at enter and s, and → alone takes it through every state to its end.
+func TestADeletionByKeys(t *testing.T) {
+	t.Parallel()
+	p, addr := openLab(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
+	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
+	p.follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
+	most, last := map[string]int{}, ""
+	p.await(testTimeout, "its end", func(text string) bool {
+		_, told, _ := strings.Cut(text, "Last ━")
+		if told, _, _ = strings.Cut(told, "Then"); told != last && (last == "" || strings.Contains(text, "PAUSED") && !strings.Contains(told, "idle")) {
+			for state, n := range graphCounts(text) {
+				most[state] = max(most[state], n)
+			}
+			last = told
+			p.keys("Right")
+		}
+		return strings.Contains(text, "orders is deleted")
+	})
+	for state, n := range map[string]int{"NonExistentPartition": 3, "OfflineReplica": 9, "ReplicaDeletionStarted": 9, "ReplicaDeletionSuccessful": 9, "ReplicaDeletionIneligible": 0} {
+		if most[state] != n {
+			t.Errorf("at most %d in %s, want %d", most[state], state, n)
+		}
+	}
+	p.keys("1")
+	p.agrees(addr, "the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+}
+
+// The election of the first screen is left to the operator.
+func TestThePlainLabHasNoBalancer(t *testing.T) {
+	t.Parallel()
+	p, _ := openLab(t, 120, 36)
+	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
+	p.keys("8")
+	p.await(testTimeout, "the controller's settings", holding("auto.leader.rebalance.enable=false"))
+}
+
+// Runs an unclean election by key. The preview must say what it costs, and the result must
+// match the preview.
+func TestAnElectionByKeys(t *testing.T) {
+	t.Parallel()
+	p, addr := openLab(t, 80, 24)
+	kill := func(id string, replicas int) {
+		p.asked("K", "Kill a broker", clear, id, "y")
+		awaitState(t, addr, "broker "+id+" is gone", func(st *clusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
+		p.await(testTimeout, "the same on the screen", func(text string) bool { return graphCounts(text)["OnlineReplica"] == replicas })
+	}
+	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
+	kill("1", 4) // now none of the ISR is alive
+	p.asked("S", "Start a broker", clear, "2", "y")
+	p.await(testTimeout, "the offline partitions", func(text string) bool {
+		n := graphCounts(text)
+		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
+	})
+	p.keys("2", "2")
+	p.await(testTimeout, "the partitions", holding("clicks-0"))
+	p.keys("Home")
+	p.asked("V", "Elect leaders", "3")
+	p.await(testTimeout, "the preview", holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
+	p.keys("y")
+	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
+		for i := range st.Partitions {
+			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {
+				return x.Leader != nil && *x.Leader == 2 && slices.Equal(x.ISR, []int32{2})
+			}
+		}
+		return false
+	})
+	p.keys("1")
+	p.await(testTimeout, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
+}
+
+func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
+	t.Parallel()
+	p, addr := openLab(t, 160, 50)
+	c := labtest.Client(t, addr)
+	labtest.CreateMarker(t, c, "orders")
+	p.await(testTimeout, "the deletion", func(text string) bool {
+		n := graphCounts(text)
+		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "9 of 9  deleted")
+	})
+	if err := c.Delete(model.ControllerPath, -1); err != nil {
+		t.Fatal(err)
+	}
+	p.await(testTimeout, "the failover", func(text string) bool {
+		n := graphCounts(text)
+		return strings.Contains(text, "epoch 2") && n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6
+	})
+	p.keys("v") // the log with its steps
+	p.await(testTimeout, "the steps of the failover", func(text string) bool {
+		if strings.Contains(text, "begin Reelect") {
+			return true
+		}
+		p.keys("Up", "Up", "Up") // scroll in small steps, so that no row is missed
+		return false
+	})
+}
+
+// openShell starts a shell in a terminal. $KSTATE is the program.
+func openShell(t *testing.T, width, height int, env ...string) *pane {
+	t.Helper()
+	needTmux(t)
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &pane{t: t, socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
+	command := []string{"-f", os.DevNull, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
+		"env", asCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
+	p.tmux(append(append(command, env...), "sh")...)
+	t.Cleanup(func() {
+		if t.Failed() {
+			text, _ := p.capture()
+			t.Logf("the pane at the end:\n%s", text)
+		}
+		_ = exec.Command("tmux", "-L", p.socket, "kill-server").Run()
+	})
+	p.await(testTimeout, "a prompt", holding("$"))
+	return p
+}
+
+// labUp waits for the dashboard of a lab.
+func (p *pane) labUp() {
+	p.t.Helper()
+	p.home()
+	p.await(testTimeout, "the dashboard", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
+}
+
+// The terminal must work normally afterwards, whether the operator or a signal ends kstate, or
+// a crash.
+func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
+	t.Parallel()
+	key := func(names ...string) func(*pane, int) error {
+		return func(p *pane, _ int) error { p.keys(names...); return nil }
+	}
+	toParent := func(s syscall.Signal) func(*pane, int) error {
+		return func(_ *pane, pid int) error { return syscall.Kill(pid, s) }
+	}
+	toChild := func(s syscall.Signal) func(*pane, int) error {
+		return func(_ *pane, pid int) error {
+			out, err := exec.Command("pgrep", "-P", strconv.Itoa(pid)).Output()
+			if err != nil {
+				return fmt.Errorf("look for the child of %d: %w", pid, err)
+			}
+			child, err := strconv.Atoi(strings.TrimSpace(string(out)))
+			if err != nil {
+				return err
+			}
+			return syscall.Kill(child, s)
+		}
+	}
+	for name, c := range map[string]struct {
+		end  func(p *pane, pid int) error
+		says []string
+	}{
+		"q":                       {key("q"), []string{"\nended 0"}},
+		"ctrl-c":                  {key("C-c"), []string{"\nended 0"}},
+		"SIGTERM":                 {toParent(syscall.SIGTERM), []string{"\nended 0"}},
+		"SIGINT":                  {toParent(syscall.SIGINT), []string{"\nended 0"}},
+		"SIGQUIT":                 {toParent(syscall.SIGQUIT), []string{"crashed: SIGQUIT", "report is in", "\nended 1"}},
+		"SIGKILL":                 {toChild(syscall.SIGKILL), []string{"killed from outside", "\nended 1"}},
+		"SIGKILL to the parent":   {toParent(syscall.SIGKILL), []string{"the parent process was killed"}},
+		"a panic in a goroutine":  {toChild(syscall.SIGUSR1), []string{"crashed: panic: on demand", "report is in", "\nended 1"}},
+		"an error of the runtime": {toChild(syscall.SIGUSR2), []string{"crashed: fatal error: sync: unlock", "report is in", "\nended 1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			pidFile := filepath.Join(dir, "pid")
+			p := openShell(t, 80, 24, "PIDFILE="+pidFile, "TMPDIR="+dir)
+			p.keys("before=$(stty -g); sh -c 'echo $$ >$PIDFILE; exec $KSTATE lab'; echo ended $?", "Enter")
+			p.labUp()
+			text, err := os.ReadFile(pidFile)
+			if err != nil {
+				t.Fatal(err)
+			}
+			pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := c.end(p, pid); err != nil {
+				t.Fatal(err)
+			}
+			p.await(testTimeout, "how it has ended", holding(c.says...))
+			p.keys("test \"$before\" = \"$(stty -g)\" && echo sane", "Enter")
+			p.await(testTimeout, "the terminal as it was", holding("\nsane"))
+			if got := strings.TrimSpace(p.tmux("display-message", "-p", "#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{keypad_cursor_flag}")); got != "0 1 0 0" {
+				t.Errorf("alternate screen, cursor, mouse, keypad: %s, want 0 1 0 0", got)
+			}
+		})
+	}
+}
+
+// If the terminal closes, kstate and its lab must end, too.
+func TestAHangupEndsTheLab(t *testing.T) {
+	t.Parallel()
+	p, addr := openLab(t, 80, 24)
+	pid, err := strconv.Atoi(strings.TrimSpace(p.tmux("display-message", "-p", "#{pane_pid}")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.tmux("kill-server")
+	for end := time.Now().Add(testTimeout); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("the process lives on")
+		}
+	}
+	if c, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
+		c.Close()
+		t.Error("its ZooKeeper still listens")
+	}
+}
+
+func TestTheTerminalIsResized(t *testing.T) {
+	t.Parallel()
+	p, _ := openLab(t, 80, 24)
+	for _, size := range [][2]int{{160, 50}, {100, 30}, {80, 24}, {200, 60}, {80, 24}} {
+		p.tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
+		p.await(testTimeout, "the graphs at that size", func(text string) bool {
+			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+			return len(lines) == size[1] && graphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
+		})
+		p.sound(size[0], size[1])
+	}
+	p.tmux("resize-window", "-x", "70", "-y", "20")
+	p.await(testTimeout, "the counts without graphs", holding("Replicas   15 Online", "q quit"))
+	p.tmux("resize-window", "-x", "40", "-y", "10")
+	p.await(testTimeout, "that it is too small", holding("Terminal too small.", "this is 40x10"))
+	p.tmux("resize-window", "-x", "80", "-y", "24")
+	p.await(testTimeout, "the graphs again", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
+	p.sound(80, 24)
+}
+
+func TestATerminalWithoutColour(t *testing.T) {
+	t.Parallel()
+	colour := regexp.MustCompile(`\x1b\[[0-9;]*(3[0-7]|4[0-7]|9[0-7]|[34]8;[25])[0-9;]*m`)
+	for _, c := range []struct {
+		env  []string
+		args string
+		want bool
+	}{{nil, "", true}, {[]string{"NO_COLOR=1"}, "", false}, {nil, " --no-color", false}} {
+		p := openShell(t, 80, 24, c.env...)
+		p.keys("$KSTATE lab"+c.args, "Enter")
+		p.labUp()
+		if got := colour.MatchString(p.tmux("capture-pane", "-e", "-p")); got != c.want {
+			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
+		}
+		p.keys("q")
+		p.await(testTimeout, "the shell", func(text string) bool { return graphCounts(text) == nil })
+	}
+}
+
+func TestADashboardSaysThatItIsConnecting(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	addr := silent.Addr().String()
+	openPane(t, 120, 24, "observe", "--zookeeper", addr).await(time.Minute, "that it connects", holding("connecting to ZooKeeper at "+addr))
+}

@@ -1,0 +1,446 @@
+package cli
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/rounds"
+	"kstate/model"
+)
+
+// process is kstate in its own process, without a terminal.
+type process struct {
+	t    testing.TB
+	cmd  *exec.Cmd
+	addr string // of its ZooKeeper
+	out  bytes.Buffer
+	mu   sync.Mutex // protects errs
+	errs strings.Builder
+	done chan error
+}
+
+var addressLine = regexp.MustCompile(`ZooKeeper (?:is )?at (\S+)`)
+
+// launch starts kstate and waits until it prints the address of its ZooKeeper, or ends.
+func launch(t testing.TB, args ...string) *process {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &process{t: t, cmd: exec.Command(self, args...), done: make(chan error, 1)}
+	p.cmd.Env = append(os.Environ(), asCommand+"=1")
+	stdout, err := p.cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	stderr, err := p.cmd.StderrPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := p.cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	address := make(chan string, 2)
+	var readers sync.WaitGroup
+	read := func(r *bufio.Scanner, to func(string)) {
+		readers.Go(func() {
+			for r.Scan() {
+				to(r.Text())
+				if m := addressLine.FindStringSubmatch(r.Text()); m != nil {
+					address <- m[1]
+				}
+			}
+		})
+	}
+	read(bufio.NewScanner(stdout), func(line string) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.out.WriteString(line + "\n")
+	})
+	read(bufio.NewScanner(stderr), func(line string) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.errs.WriteString(line + "\n")
+	})
+	ended := make(chan struct{})
+	go func() {
+		readers.Wait()
+		close(ended)
+		p.done <- p.cmd.Wait()
+	}()
+	t.Cleanup(func() { p.cmd.Process.Kill() })
+	select {
+	case p.addr = <-address:
+	case <-ended:
+		select {
+		case p.addr = <-address:
+		default:
+		}
+	case <-time.After(testTimeout):
+		t.Fatalf("kstate %q prints no address: %s", args, p.said())
+	}
+	return p
+}
+
+// said returns its output so far.
+func (p *process) said() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.out.String() + p.errs.String()
+}
+
+// end sends a signal and waits until the process has ended.
+func (p *process) end(s syscall.Signal) error {
+	p.t.Helper()
+	if err := p.cmd.Process.Signal(s); err != nil {
+		p.t.Fatal(err)
+	}
+	return p.wait()
+}
+
+func (p *process) wait() error {
+	p.t.Helper()
+	select {
+	case err := <-p.done:
+		return err
+	case <-time.After(testTimeout):
+		p.t.Fatalf("it does not end: %s", p.said())
+		return nil
+	}
+}
+
+// clusterState is the output of kstate state --json, with the names that scripts use.
+type clusterState struct {
+	Controller struct {
+		Status string
+		Epoch  *int32
+	}
+	Brokers []struct {
+		ID    int32
+		State string
+	}
+	Counts   struct{ Partitions, Replicas map[string]int }
+	Replicas []struct {
+		Topic     string
+		Partition int32
+		Broker    int32
+		State     string
+	}
+	Partitions []struct {
+		Topic     string
+		Partition int32
+		State     string
+		Leader    *int32
+		ISR       []int32
+		Epoch     *int32 `json:"leader_epoch"`
+	}
+	Deletion struct{ Queued []string }
+}
+
+// liveState reads a cluster with kstate state --json.
+func liveState(t testing.TB, addr string) (st clusterState, err error) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	defer cancel()
+	var out, errs bytes.Buffer
+	if code := run(ctx, []string{"state", "--json", "--zookeeper", addr}, console{strings.NewReader(""), &out, &errs}); code != exitOK {
+		return st, fmt.Errorf("exit code %d: %s", code, errs.String())
+	}
+	return st, json.Unmarshal(out.Bytes(), &st)
+}
+
+// awaitState waits until the state of a cluster meets a condition.
+func awaitState(t testing.TB, addr, what string, holds func(*clusterState) bool) {
+	t.Helper()
+	var last string
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		st, err := liveState(t, addr)
+		if err == nil && holds(&st) {
+			return
+		}
+		last = fmt.Sprintf("%+v, %v", st.Counts, err)
+	}
+	t.Fatalf("within %v the state did not say %s: %s", testTimeout, what, last)
+}
+
+func onlineIn(st *clusterState, partitions, replicas int) bool {
+	return st.Counts.Partitions["OnlinePartition"] == partitions && st.Counts.Replicas["OnlineReplica"] == replicas
+}
+
+// Measures from the start of the process until the cluster works. The aim is a second.
+func BenchmarkStartingALab(b *testing.B) {
+	for b.Loop() {
+		p := launch(b, "lab", "--headless")
+		awaitState(b, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+		b.StopTimer()
+		if err := p.end(syscall.SIGTERM); err != nil {
+			b.Errorf("SIGTERM: %v: %s", err, p.said())
+		}
+		b.StartTimer()
+	}
+}
+
+// hangupIgnored is true if the tests run under nohup, because then kstate ignores SIGHUP,
+// too. It must be checked before a test listens for signals.
+var hangupIgnored = signal.Ignored(syscall.SIGHUP)
+
+func TestSignalsEndTheLab(t *testing.T) {
+	for _, s := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP} {
+		if s == syscall.SIGHUP && hangupIgnored {
+			continue
+		}
+		p := launch(t, "lab", "--headless")
+		err := p.end(s)
+		if s == syscall.SIGHUP { // kstate doesn't handle this one
+			err = nil
+		}
+		if err != nil {
+			t.Errorf("%s: %v: %s", s, err, p.said())
+		}
+		if c, err := net.DialTimeout("tcp", p.addr, time.Second); err == nil {
+			c.Close()
+			t.Errorf("after %s its ZooKeeper still listens", s)
+		}
+	}
+}
+
+func TestTheZooKeeperServerAlone(t *testing.T) {
+	p := launch(t, "lab", "--brokers", "0")
+	c := labtest.Client(t, p.addr)
+	names, _, err := c.Children("/")
+	if err != nil || !slices.Equal(names, []string{"zookeeper"}) {
+		t.Errorf("children of /: %q, %v", names, err)
+	}
+	c.Close()
+	if err := p.end(syscall.SIGTERM); err != nil {
+		t.Errorf("%v: %s", err, p.said())
+	}
+	p = launch(t, "lab", "--brokers", "0", "--tree", reports+"20-isr-only-member-dead.json")
+	st, err := liveState(t, p.addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want clusterState
+	if err := json.Unmarshal([]byte(kstate(t, "state", "--json", "--tree", reports+"20-isr-only-member-dead.json").out), &want); err != nil {
+		t.Fatal(err)
+	}
+	if fmt.Sprint(st.Counts) != fmt.Sprint(want.Counts) || len(st.Brokers) != len(want.Brokers) {
+		t.Errorf("the served tree has %v and %d brokers, the file %v and %d", st.Counts, len(st.Brokers), want.Counts, len(want.Brokers))
+	}
+}
+
+func TestTwentyBrokers(t *testing.T) {
+	d := labtest.Start(t, lab.Options{Brokers: 20})
+	d.Up()
+	d.Do(model.CreateTopic{Topic: "wide", Partitions: 40, ReplicationFactor: 5})
+	f := d.Online(46, 215)
+	if n := len(f.View.Live()); n != 20 || len(f.Channels) != 20 {
+		t.Errorf("%d brokers, %d channels", n, len(f.Channels))
+	}
+	st, err := liveState(t, d.Cluster().Addr())
+	if err != nil || !onlineIn(&st, 46, 215) || len(st.Brokers) != 20 {
+		t.Errorf("state: %v %v, %d brokers", err, st.Counts, len(st.Brokers))
+	}
+}
+
+func TestTheDataDirectoryIsReadBack(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	const session = 40 * time.Second // the longest that the server allows
+	t.Run("first", func(t *testing.T) {
+		d := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir, SessionTimeout: session})
+		d.Up()
+		d.Do(model.CreateTopic{Topic: "kept", Partitions: 4, ReplicationFactor: 3})
+		d.Do(model.DeleteTopic{Topic: "unclean"})
+		d.Online(9, 25)
+		d.Cut(3)
+		d.Settled()
+	})
+	t.Run("second", func(t *testing.T) {
+		began := time.Now()
+		d := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir})
+		f := d.Online(9, 25)
+		if took := time.Since(began); took > session*3/4 {
+			t.Errorf("it took %v: old registrations were waited for", took)
+		}
+		if f.View.KnowsTopic("unclean") || !f.View.KnowsTopic("kept") || f.Controller.Epoch != 2 {
+			t.Errorf("kept %v, unclean %v, epoch %d", f.View.KnowsTopic("kept"), f.View.KnowsTopic("unclean"), f.Controller.Epoch)
+		}
+	})
+	t.Run("killed", func(t *testing.T) {
+		p := launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 9, 25) })
+		q := launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		if err := q.wait(); err == nil || q.cmd.ProcessState.ExitCode() != exitError || !strings.Contains(q.said(), dir) {
+			t.Errorf("two labs on one directory: %v: %s", err, q.said())
+		}
+		p.end(syscall.SIGKILL)
+		p = launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 9, 25) && len(st.Brokers) == 3 })
+	})
+}
+
+// A client writes as fast as it can while the lab's ZooKeeper is killed. What was
+// acknowledged must be there afterwards.
+func TestKillingLosesNoAcknowledgedWrite(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	acknowledged := []string{}
+	kills := rounds.Of(3, 50)
+	for round := range kills + 1 {
+		p := launch(t, "lab", "--headless", "--brokers", "0", "--zookeeper-data", dir)
+		c := labtest.Client(t, p.addr)
+		for _, path := range acknowledged {
+			if there, _, err := c.Exists(path); !there || err != nil {
+				t.Fatalf("after %d kills %s is lost (%v)", round, path, err)
+			}
+		}
+		if round == kills {
+			break
+		}
+		enough, ended := make(chan struct{}), make(chan struct{})
+		go func() {
+			defer close(ended)
+			for i := 0; ; i++ {
+				path, err := c.Create(fmt.Sprintf("/w-%d-%d", round, i), []byte("x"), 0, zk.WorldACL(zk.PermAll))
+				if err != nil {
+					return
+				}
+				if acknowledged = append(acknowledged, path); i == 100 {
+					close(enough)
+				}
+			}
+		}()
+		<-enough
+		p.end(syscall.SIGKILL)
+		c.Close()
+		<-ended
+	}
+	t.Logf("killed %d times: all %d acknowledged writes are there", kills, len(acknowledged))
+}
+
+func TestAPortInUse(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	_, port, _ := net.SplitHostPort(l.Addr().String())
+	for _, more := range [][]string{nil, {"--brokers", "0"}, {"--zookeeper-data", t.TempDir()}} {
+		kstate(t, append([]string{"lab", "--headless", "--zookeeper-port", port}, more...)...).
+			check(t, exitError, "", "cannot listen on port "+port)
+	}
+}
+
+func TestWrongLabFlags(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing")
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"--brokers -1", exitUsage, "must be a whole number from 0 to 200"},
+		{"--brokers many", exitUsage, "must be a whole number from 0 to 200"},
+		{"--zookeeper-tick 0", exitUsage, "--zookeeper-tick 0: must be at least 50ms"},
+		{"--zookeeper-tick 5", exitUsage, "--zookeeper-tick 5: must be at least 50ms"},
+		{"--zookeeper-port 70000", exitUsage, "--zookeeper-port 70000: must be a whole number from 0 to 65535"},
+		{"--state-change-log -", exitUsage, "the dashboard already uses standard output"},
+		{"--tree " + missing, exitError, "missing"},
+		{"--state-change-log " + filepath.Join(missing, "x") + " --headless", exitError, "--state-change-log"},
+		{"somewhere", exitUsage, "neither a file nor one of the built-in scenarios"},
+	} {
+		kstate(t, append([]string{"lab"}, strings.Fields(c.args)...)...).check(t, c.code, "", c.want)
+	}
+}
+
+var stateChangeLine = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}\] (INFO|TRACE) \[Controller id=1000 epoch=1\] (Changed (partition \S+ state|state of replica \d+ for partition \S+) from \w+ to \w+( with assigned replicas \d+(,\d+)*)?|Changed partition \S+ from \w+ to OnlinePartition with state LeaderAndIsr\(leader=\d.*\)|Partition \S+ state changed to \(Leader:-?\d+,ISR:\d.*\) after removing replica \d+ from the ISR) \(state\.change\.logger\)$`)
+
+func TestTheStateChangeLog(t *testing.T) {
+	t.Parallel()
+	name := filepath.Join(t.TempDir(), "state-change.log")
+	p := launch(t, "lab", "--headless", "--state-change-log", name)
+	awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) })
+	c := labtest.Client(t, p.addr)
+	if _, err := c.Create(model.DeleteTopicPath("unclean"), nil, 0, nil); err == nil {
+		t.Error("an empty ACL was taken")
+	}
+	labtest.CreateMarker(t, c, "unclean")
+	awaitState(t, p.addr, "that the topic is gone", func(st *clusterState) bool { return onlineIn(st, 5, 13) && len(st.Deletion.Queued) == 0 })
+	if err := p.end(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+	var of []string
+	for _, l := range lines {
+		if !stateChangeLine.MatchString(l) {
+			t.Errorf("not as in Kafka's log: %s", l)
+		}
+		if _, rest, ok := strings.Cut(l, "Changed "); ok && strings.Contains(l, "unclean-0") {
+			of = append(of, strings.TrimSuffix(rest, " (state.change.logger)"))
+		}
+	}
+	if line := "partition unclean-0 from NewPartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=0, isr=List(2, 3), leaderRecoveryState=RECOVERED, partitionEpoch=0)"; !slices.Contains(of, line) {
+		t.Errorf("the log lacks %q; it has %q", line, of)
+	}
+	for _, edge := range []string{"OnlineReplica to OfflineReplica", "OfflineReplica to ReplicaDeletionStarted", "ReplicaDeletionStarted to ReplicaDeletionSuccessful", "ReplicaDeletionSuccessful to NonExistentReplica"} {
+		for _, b := range []string{"2", "3"} {
+			if line := "state of replica " + b + " for partition unclean-0 from " + edge; !slices.Contains(of, line) {
+				t.Errorf("the log lacks %q; it has %q", line, of)
+			}
+		}
+	}
+	p = launch(t, "lab", "--headless", "--state-change-log", "-")
+	awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) })
+	p.end(syscall.SIGTERM)
+	if !strings.Contains(p.out.String(), "Changed partition orders-0 from NewPartition to OnlinePartition with state LeaderAndIsr(") {
+		t.Errorf("standard output: %s", p.out.String())
+	}
+}
+
+// It must not be a problem if a controller is stopped while it is still starting.
+func TestALabIsEndedWhileItStarts(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	var errs strings.Builder
+	code := run(ctx, []string{"lab", "--headless"}, console{strings.NewReader(""), &strings.Builder{}, &errs})
+	if code != exitOK && code != exitUnknown {
+		t.Errorf("exit code %d: %s", code, errs.String())
+	}
+}
+
+func TestALabFromAFileSaysWhatTheFileLacks(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "tree.json")
+	const tree = `{"format": 1, "znodes": [{"path": "/brokers/topics/a", "error": "NoAuth"}]}`
+	if err := os.WriteFile(file, []byte(tree), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p := launch(t, "lab", "--brokers", "0", "--tree", file)
+	err := p.end(syscall.SIGTERM)
+	if err != nil || !strings.Contains(p.said(), "/brokers/topics/a is not in the copy: NoAuth") {
+		t.Errorf("%v: %s", err, p.said())
+	}
+}

@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	"kstate/internal/config"
+	"kstate/internal/kafka/jaas"
+	"kstate/internal/kafka/security"
+	"kstate/internal/userfile"
+	"kstate/zkwatch"
+)
+
+// noJAAS is the value of --jaas that keeps the file in KAFKA_OPTS from being used.
+const noJAAS = "none"
+
+// loginFlags say as whom to log in, apart from a certificate.
+func loginFlags() flags {
+	jaasFlag := file("jaas", "FILE", "a JAAS file: its section Client authenticates to ZooKeeper with Kerberos or DIGEST-MD5, KafkaClient and KafkaServer to brokers (default: the file that KAFKA_OPTS names; none: no file)")
+	jaasFlag[0].Value.(*value).words = []string{noJAAS}
+	return slices.Concat(jaasFlag,
+		text("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme, which is not SASL; @FILE reads the value from a file, which is safer: other users can see command lines"))
+}
+
+// loginFiles has what an invocation has read to connect. A file may be a pipe, and so is read once.
+type loginFiles struct {
+	properties map[string][]config.Process // by the name of the file
+	java       *security.Java
+	client     *security.Channel // of --command-config
+}
+
+func systemProperties() jaas.Properties { return jaas.ParseOptions(os.Getenv("KAFKA_OPTS")) }
+
+// java is what Kafka's tools would get from KAFKA_OPTS, with the file of --jaas.
+func (inv *invocation) java() security.Java {
+	if inv.files.java == nil {
+		properties := systemProperties()
+		name := cmp.Or(inv.text("jaas"), properties.FileName())
+		if name == noJAAS {
+			name = ""
+		}
+		java := security.NewJava(properties, name)
+		inv.files.java = &java
+	}
+	return *inv.files.java
+}
+
+// hasJAAS reports whether --jaas names a file.
+func (inv *invocation) hasJAAS() bool { return inv.has("jaas") && inv.text("jaas") != noJAAS }
+
+// addLogin sets the logins to ZooKeeper. One that nobody has asked for by a flag may fail, because most
+// clusters let everybody read.
+func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
+	if opt.Digest, err = digest(inv); err != nil {
+		return err
+	}
+	opt.SASLOptional = !inv.has("jaas")
+	if opt.SASLOptional && systemProperties().Off("zookeeper.sasl.client") {
+		return nil
+	}
+	var once sync.Once // a command may connect several times
+	opt.OnAnonymous = func(why error) {
+		once.Do(func() {
+			inv.say(fmt.Sprintf("%v. Continuing without SASL authentication. To skip it: --jaas none", why))
+		})
+	}
+	opt.SASL, err = inv.java().ZooKeeperLogin()
+	if err != nil && opt.SASLOptional {
+		opt.OnAnonymous(fmt.Errorf("KAFKA_OPTS: %w", err))
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("--jaas: %w", err)
+	}
+	if opt.SASL == nil && inv.hasJAAS() && !asksBrokers(inv) && nameOf(inv.command) != "control" { // those may need it for the brokers
+		inv.say(fmt.Sprintf("--jaas %s has no section Client, so it has no credentials for ZooKeeper", inv.text("jaas")))
+	}
+	return nil
+}
+
+// digest reads the ZooKeeper password. With @FILE, it doesn't appear on the command line.
+func digest(inv *invocation) (string, error) {
+	name, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
+	if !fromFile {
+		if inv.has("zookeeper-digest") && strings.Index(name, ":") < 1 {
+			return "", inv.misuse("--zookeeper-digest must be USER:PASSWORD or @FILE")
+		}
+		return name, nil
+	}
+	text, err := userfile.ReadFile(name)
+	if err != nil {
+		return "", fmt.Errorf("--zookeeper-digest: cannot read %s: %w", name, err)
+	}
+	return strings.TrimSpace(text), nil
+}

@@ -1,0 +1,159 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/userfile"
+	"kstate/ui"
+)
+
+// Main runs this process as kstate, and returns its exit code. builtFrom is a commit, and may be empty.
+func Main(builtFrom string) int {
+	commit = builtFrom
+	abortOnCrash()
+	adoptZone()
+	if os.Getpid() == 1 { // in a container: this process can't die of a signal, so a crash would exit with 2 after all
+		if code, ended, err := ui.RunInChild(); ended {
+			return cmp.Or(reportError(err, os.Stderr), code)
+		}
+	}
+	return command()
+}
+
+// command runs the command line of this process and returns the exit code.
+func command() int {
+	args, c := os.Args[1:], console{os.Stdin, os.Stdout, os.Stderr}
+	if len(args) > 0 && slices.Contains(onlyPrint, args[0]) {
+		return run(context.Background(), args, c)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, func() { time.AfterFunc(time.Minute, func() { os.Exit(exitError) }) }) // some commands only compute
+	defer stop()
+	defer userfile.RemoveTempFiles()
+	return run(ctx, args, c)
+}
+
+// onlyPrint are commands that have nothing to clean up after a signal. To catch one takes two more threads, and
+// an eighth of their time.
+var onlyPrint = []string{"version", "help"}
+
+// console has the standard input and output of a command.
+type console struct {
+	in       io.Reader
+	out, err io.Writer
+}
+
+// run runs the command line in args and returns the exit code.
+func run(ctx context.Context, args []string, c console) int {
+	root := commands()
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		registerCompletions(root)
+	}
+	root.SetIn(c.in)
+	root.SetOut(c.out)
+	root.SetErr(c.err)
+	completed := complete(root, args)
+	if len(completed) > len(args) && completed[0] == "lab" {
+		if err := commandMissing(args); err != nil {
+			return reportError(err, c.err)
+		}
+	}
+	root.SetArgs(completed)
+	ran, err := root.ExecuteContextC(ctx)
+	switch {
+	case err == nil:
+		return exitOK
+	case wantsJSON(args) || nameOf(ran) == "watch":
+		err = writeFailure(c.out, ran, err)
+	case nameOf(ran) == "check":
+		err = tellMonitor(c.out, args, err)
+	}
+	code := reportError(err, c.err)
+	if nameOf(ran) == "check" && !isVerdict(err) && rawFlag(args, "format") == formatNagios { // with --json
+		return int(nagiosUnknown)
+	}
+	return code
+}
+
+// flagsIn is the part of a command line that may have flags.
+func flagsIn(args []string) []string {
+	if i := slices.Index(args, "--"); i >= 0 {
+		return args[:i]
+	}
+	return args
+}
+
+// rawFlag finds a flag's values in a command line that may be invalid, and joins them with commas, in lower case.
+// The parser can't do that: it stops at the first bad flag.
+func rawFlag(args []string, name string) string {
+	var values []string
+	for i, arg := range flagsIn(args) {
+		if value, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
+			values = append(values, trimComma(value))
+		} else if arg == "--"+name && i+1 < len(args) {
+			values = append(values, trimComma(args[i+1]))
+		}
+	}
+	return strings.ToLower(strings.Join(slices.Compact(values), ","))
+}
+
+// complete fills in what a command line leaves out. Without a command, it adds "lab".
+// As with kubectl, --context may come before the command; alone, it opens its cluster. --help and --version win over everything else.
+func complete(root *cobra.Command, args []string) []string {
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		return args // a shell asks for completions
+	}
+	flags := flagsIn(args)
+	switch {
+	case slices.Contains(flags, "--help"), slices.Contains(flags, "-h"):
+		asked, _, _ := root.Find(flags) // the root if there is no such command
+		return append([]string{"help"}, strings.Fields(nameOf(asked))...)
+	case slices.Contains(flags, "--version") && wantsJSON(args):
+		return []string{"version", "--json"}
+	case slices.Contains(flags, "--version"):
+		return []string{"version"}
+	case len(args) > 0 && (args[0] == "--context" || strings.HasPrefix(args[0], "--context=")):
+		if named, _, _ := root.Find(args); named == root {
+			return append([]string{"observe"}, args...)
+		}
+	case len(args) == 0, strings.HasPrefix(args[0], "-"):
+		return append([]string{"lab"}, args...)
+	}
+	return namesLast(root, actionAsCommand(args))
+}
+
+// namesLast puts a topic that begins with a dash behind "--", where it is not taken for flags. kstate has no
+// flags with one dash, but what looks like one that lacks a dash is left for the error about it.
+func namesLast(root *cobra.Command, args []string) []string {
+	c, _, _ := root.Find(args)
+	if !strings.Contains(c.Use, "TOPIC") || slices.Contains(args, "--") || c.Flags().Lookup("yes") != nil { // a change must not take -y for a topic
+		return args
+	}
+	var others, names []string
+	for i, arg := range args {
+		isValue := false
+		if name, long := strings.CutPrefix(args[max(i-1, 0)], "--"); long {
+			f := c.Flags().Lookup(name)
+			isValue = f != nil && f.NoOptDefVal == ""
+		}
+		if name, dash := strings.CutPrefix(arg, "-"); dash && !isValue && name != "" && name[0] != '-' && !strings.Contains(name, "=") && c.Flags().Lookup(name) == nil {
+			names = append(names, arg)
+		} else {
+			others = append(others, arg)
+		}
+	}
+	if names == nil {
+		return args
+	}
+	return slices.Concat(others, []string{"--"}, names)
+}

@@ -1,0 +1,475 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/lab/script"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+)
+
+const reports = "../../internal/cluster/state/testdata/reports/"
+
+// testTimeout is how long a test waits for something that must happen.
+const testTimeout = labtest.Timeout
+
+// commandTimeout interrupts a command that hangs. On a busy machine, one for 30,000 partitions takes over a minute.
+const commandTimeout = 5 * time.Minute
+
+// output is the result of a command line.
+type output struct {
+	code     int
+	out, err string
+}
+
+func kstate(t testing.TB, args ...string) output {
+	t.Helper()
+	return kstateWith(t, "", args...)
+}
+
+func kstateWith(t testing.TB, in string, args ...string) output {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
+	defer cancel()
+	var out, errs bytes.Buffer
+	code := run(ctx, args, console{strings.NewReader(in), &out, &errs})
+	return output{code, out.String(), errs.String()}
+}
+
+// check compares the exit code, and checks that standard output and standard error contain
+// the given texts.
+func (o output) check(t *testing.T, code int, inOut, inErr string) {
+	t.Helper()
+	if o.code != code || !strings.Contains(o.out, inOut) || !strings.Contains(o.err, inErr) {
+		t.Errorf("exit code %d, want %d; want %q in\n%s\nand %q in\n%s", o.code, code, inOut, o.out, inErr, o.err)
+	}
+}
+
+func TestCommandLinesThatMeanNothing(t *testing.T) {
+	for _, c := range []struct {
+		args, want string
+	}{
+		{"nonsense", `"nonsense" is not a command`},
+		{"stat --tree a", `"stat" is not a command; did you mean state?`},
+		{"topics lst", `"topics lst" is not a command; did you mean list?`},
+		{"history orders-0", "did you mean kstate history partition orders-0?"},
+		{"--zookeeper h:1 audit", "put its name first"},
+		{"audit --ignore broker-down", "use kstate check --ignore"},
+		{"topics", "one of topics list, topics describe, topics create, topics alter, topics delete"},
+		{"state", "which cluster? Give --zookeeper, --tree or --zookeeper-data"},
+		{"state --tree a --zookeeper b:1", "give only one of --zookeeper, --tree and --zookeeper-data"},
+		{"state --tree a --at 03:12", "--at and --chroot need --zookeeper-data"},
+		{"state --zookeeper-data a --chroot b", "--chroot b: not a path"},
+		{"replay", "which recording?"},
+		{"state --tree", "--tree needs a value: FILE"},
+		{"state --tree --json", "--tree needs a value: FILE"},
+		{"state --tree a --tree b", "--tree is given twice"},
+		{"state --tree=", "--tree needs a value: FILE"},
+		{"state --json=yes --tree a", "--json takes no value"},
+		{"state --tree a --limit -1", "must be a whole number from 0 up"},
+		{"state --zookeeper h:1 --read-rate 1.5", "must be a whole number from 0 up"},
+		{"state --tree a --limit x", "must be a whole number from 0 up"},
+		{"elect preview --tree a --partition 4294967296", "must be a whole number from 0 to 2147483647"},
+		{"elect preview --tree a --partition 99999999999999999999", "must be a whole number from 0 to 2147483647"},
+		{"control --zookeeper h:1 --id 4294967297", "must be a whole number from 0 to 2147483647"},
+		{"state --zookeeper h:1 --zookeeper-timeout 0", "must be at least 100ms"},
+		{"state --zookeeper h:1 --zookeeper-timeout 3600001", "must be at most 1h"},
+		{"lab --brokers 100000", "must be a whole number from 0 to 200"},
+		{"lab --zookeeper-tick 1800001", "must be at most 30m"},
+		{"lab --zookeeper-port 65536", "must be a whole number from 0 to 65535"},
+		{"state --tree a extra", `takes no arguments, but got "extra"`},
+		{"state -tree a", "state has no flag -tree"},
+		{"state --nonsense", "state has no flag --nonsense"},
+		{"topics list --topic ( --tree a", "--topic (: not a regular expression (missing closing ))"},
+		{"state --zookeeper zk://x", "leave out zk://"},
+		{"state --zookeeper h:1 --zookeeper-tls-cert a", "or neither"},
+		{"export --tree a", "which file? Give --out FILE"},
+		{"export --out a", "which cluster?"},
+		{"completion", "name one shell"},
+		{"completion csh", `"csh" is not one of bash, zsh, fish, powershell`},
+		{"help nonsense", `"nonsense" is not a command`},
+	} {
+		kstate(t, strings.Fields(c.args)...).check(t, exitUsage, "", c.want)
+	}
+}
+
+// After a wrong command line, the error must fit on the screen, with the command to type
+// for more help.
+func TestErrorsStayOnTheScreen(t *testing.T) {
+	for _, args := range []string{"nonsense", "topics", "lab no-such-scenario", "lab --no-such-flag", "run", "control --zookeeper h:1 --id x"} {
+		o := kstate(t, strings.Fields(args)...)
+		if n := strings.Count(o.err, "\n"); o.code != exitUsage || n > 5 || !strings.Contains(o.err, "kstate help ") {
+			t.Errorf("%s: exit code %d, %d lines\n%s", args, o.code, n, o.err)
+		}
+	}
+}
+
+// Errors repeat what was typed, so they must not contain control characters.
+func TestErrorsHoldNoControlCharacters(t *testing.T) {
+	const odd = "a\x1b[2J\u202e\u009b\xff"
+	const shown = `a\x1b[2J\u202e\u009b\xff`
+	for _, args := range [][]string{
+		{odd}, {"state", odd}, {"state", "--" + odd}, {"state", "--limit", odd}, {"state", "--tree", odd},
+		{"state", "--zookeeper", odd + ":1"}, {"state", "--zookeeper", "h:1", "--zookeeper-digest", "@" + odd},
+		{"topics", "list", "--tree", "-", "--topic", "(" + odd}, {"failover", "--tree", "-", "--steps", odd},
+		{"elect", "preview", "--tree", "-", "--strategy", "offline", "--topic", odd}, {"help", odd}, {"completion", odd},
+	} {
+		o := kstateWith(t, `{"format":1,"znodes":[]}`, args...)
+		if o.code == exitOK || !strings.Contains(o.err, shown) || visible(o.err) != o.err {
+			t.Errorf("%q: exit code %d, error %q", args, o.code, o.err)
+		}
+	}
+}
+
+// Names and payloads may contain anything, but what is printed cannot send a terminal
+// commands or turn its text around, as text and as JSON.
+func TestAnswersHoldNoControlCharacters(t *testing.T) {
+	const tree = `{"format":1,"znodes":[
+{"path":"/brokers/ids/1","data":"{\"version\":5,\"host\":\"h\\u202e\",\"port\":1,\"jmx_port\":-1,\"timestamp\":\"1\",\"endpoints\":[\"PLAINTEXT://h:1\"],\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},\"rack\":\"r\\u009b31m\"}"},
+{"path":"/brokers/topics/a\u202eb","data":"{\"version\":3,\"partitions\":{\"0\":[1]}}"},
+{"path":"/brokers/topics/a\u202eb/partitions/0/state","data":"{\"version\":1,\"leader\":2,\"leader_epoch\":0,\"isr\":[2],\"controller_epoch\":1}"},
+{"path":"/admin/reassign_partitions","data":"{\"version\":1,\"partitions\":[{\"topic\":\"a\\u202eb\",\"partition\":0,\"replicas\":[2]}]}"}]}`
+	for _, args := range []string{"state", "topics list", "topics describe", "why controller", "why topic a\u202eb", "failover", "failover --steps 1000", "elect preview --strategy offline --all", "export --out -"} {
+		for _, form := range []string{"", " --json"} {
+			if strings.HasPrefix(args, "export") && form != "" {
+				continue
+			}
+			fields := strings.Fields(args + " --tree -" + form)
+			o := kstateWith(t, tree, fields...)
+			if out := strings.ReplaceAll(o.out, "\t", " "); visible(out) != out || visible(o.err) != o.err {
+				t.Errorf("%q: %q\n%q", fields, o.out, o.err)
+			}
+			if o.code == exitUsage {
+				t.Errorf("%q: %s", fields, o.err)
+			}
+		}
+	}
+}
+
+// If a wrong command line contains a password, the error must leave it out.
+func TestErrorsHoldNoPassword(t *testing.T) {
+	for _, args := range []string{
+		"state --zookeper-digest=user:hush --zookeeper h:1", "state -zookeeper-digest=user:hush", "state --zookeeper-digest user:hush",
+		"state --zookeeper h:1 --zookeeper-digest hush", "state --zookeeper-digest user:hush --zookeeper-digest user:hush",
+		"state --zookeeper user:hush@h:1", "admin --zookeeper h:1 --bootstrap-server user:hush@h:1", "observe --zookeeper zk://user:hush@h", "control --listener h:1 --override zookeeper.connect=user:hush@h",
+		"state --zookeeper h:1/a//b --zookeeper-digest user:hush", "observe --zookeeper-digest=user:hush extra",
+	} {
+		if o := kstate(t, strings.Fields(args)...); o.code != exitUsage || strings.Contains(o.out+o.err, "hush") {
+			t.Errorf("%s: exit code %d\n%s%s", args, o.code, o.out, o.err)
+		}
+	}
+}
+
+func TestHelpAndVersion(t *testing.T) {
+	for _, c := range []struct{ args, want string }{
+		{"help", "\nInspect a cluster:\n"},
+		{"--help", "\nInspect a cluster:\n"},
+		{"help topics list", "Usage:\n  kstate topics list [flags]\n"},
+		{"topics describe x --help", "Usage:\n  kstate topics describe [TOPIC...] [flags]\n"},
+		{"topics --help", "\n  describe "},
+		{"state -h", "--limit N"},
+		{"state --tree --help", "--limit N"},
+		{"state --nonsense --help", "--limit N"},
+		{"--version", "kstate "},
+		{"version", "go1."},
+	} {
+		kstate(t, strings.Fields(c.args)...).check(t, exitOK, c.want, "")
+	}
+	kstate(t, "topics", "describe", "--tree", reports+"14-delete-zero-partition-topic.json", "--", "--help").
+		check(t, exitError, "", "no such topic: --help")
+}
+
+// runnable returns the commands that do something, including those in groups.
+func runnable(c *cobra.Command) (list []*cobra.Command) {
+	if !c.HasSubCommands() {
+		return []*cobra.Command{c}
+	}
+	for _, sub := range c.Commands() {
+		list = append(list, runnable(sub)...)
+	}
+	return list
+}
+
+// A line of the help may not end inside a flag: "--" and "solution" are not what to type.
+func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
+	for _, c := range runnable(commands()) {
+		o := kstate(t, append([]string{"help"}, strings.Fields(nameOf(c))...)...)
+		if at := strings.Index(o.out, "-\n"); at >= 0 {
+			t.Errorf("%s: %q", nameOf(c), o.out[max(0, at-20):at+20])
+		}
+	}
+}
+
+// Scripts rely on these names, so they must have the same style everywhere.
+func TestTheTableOfCommands(t *testing.T) {
+	meaning := map[string]string{}
+	names := map[string]bool{}
+	for _, c := range runnable(commands()) {
+		if names[nameOf(c)] || c.Short == "" || strings.HasSuffix(c.Short, ".") || c.RunE == nil {
+			t.Errorf("command %q: twice, without Short or RunE, or a Short with a full stop", nameOf(c))
+		}
+		names[nameOf(c)] = true
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			kind := "text"
+			if v := f.Value.(*value); v.kind == isSwitch {
+				kind = "switch"
+			} else if v.check("no number and no word") != nil {
+				kind = "number or word"
+			}
+			if before := meaning[f.Name]; before != "" && before != kind || f.Usage == "" || strings.HasSuffix(f.Usage, ".") || f.Value.Type() == "" {
+				t.Errorf("%s --%s: %s here, %s elsewhere, or without usage or name of its value", nameOf(c), f.Name, kind, before)
+			}
+			meaning[f.Name] = kind
+		})
+	}
+}
+
+func TestStateOfEveryReport(t *testing.T) {
+	t.Parallel()
+	files, err := filepath.Glob(reports + "*.json")
+	if err != nil || len(files) < 40 {
+		t.Fatalf("only %d report trees: %v", len(files), err)
+	}
+	for _, file := range files {
+		for _, args := range [][]string{{"state"}, {"topics", "list"}, {"topics", "describe"}} {
+			kstate(t, append(args, "--tree", file)...).check(t, exitOK, "", "")
+			o := kstate(t, append(args, "--json", "--tree", file)...)
+			if o.code != exitOK || !json.Valid([]byte(o.out)) {
+				t.Errorf("%v --json --tree %s: exit code %d, valid JSON %t", args, file, o.code, json.Valid([]byte(o.out)))
+			}
+		}
+	}
+}
+
+func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
+	for file, want := range map[string]string{
+		"56-topic-znode-malformed-json.json": "kstate: znode /brokers/topics/broken: payload is ",
+		"55-topic-znode-null-data.json":      "kstate: znode /brokers/topics/empty: has no data (null)",
+		"62-state-znode-unparsable.json":     `kstate: znode /brokers/topics/stuck/partitions/0/state: payload is "\x00\x00lost"`,
+		"77-no-auth-on-some-paths.json":      "kstate: znode /config/users cannot be read: NoAuth",
+	} {
+		kstate(t, "state", "--json", "--tree", reports+file).check(t, exitOK, `{"mode": "tree"`, want)
+	}
+	broken := `{"format": 1, "chroot": "", "znodes": [
+		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"},
+		{"path": "/brokers/topics/t/partitions/0/state", "data": "{\"leader\":1,\"leader_epoch\":\"x\",\"isr\":[1],\"controller_epoch\":1}"}]}`
+	kstateWith(t, broken, "state", "--json", "--tree", "-").check(t, exitOK, `"topic": "t", "partition": 0, "state": "unreadable", "leader": null`,
+		"kstate: znode /brokers/topics/t/partitions/0/state: field leader_epoch is \"x\"")
+	kstateWith(t, broken, "state", "--tree", "-").check(t, exitOK, "znodes that cannot be read: 1, named on standard error", "leader_epoch")
+}
+
+func TestTreeFilesThatCannotBeRead(t *testing.T) {
+	kstate(t, "state", "--tree", "testdata/nothing.json").check(t, exitError, "", "tree file testdata/nothing.json: no such file")
+	kstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
+	kstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").check(t, exitError, "", "format 99, but this kstate reads format 1")
+}
+
+func TestATreeWithoutKafka(t *testing.T) {
+	o := kstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
+	o.check(t, exitOK, `"brokers": []`, "tree file -: ignored outside the chroot /x: 1 znode\n")
+	o.check(t, exitOK, `"controller": {"status":"absent","id":null,"epoch":null}`, "")
+	kstate(t, "state", "--json", "--tree", reports+"74-wrong-chroot.json").check(t, exitOK, `"partitions": []`, "")
+}
+
+func TestNoPermissionForAnything(t *testing.T) {
+	kstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers", "error": "NoAuth"}, {"path": "/controller", "error": "NoAuth"}]}`, "state", "--tree", "-").
+		check(t, exitUnknown, "", "no permission to read anything")
+	kstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics"}]}`, "state", "--tree", "-").
+		check(t, exitUnknown, "", "no permission to read /brokers/ids, so the answer is incomplete")
+}
+
+func TestTopicsByName(t *testing.T) {
+	file := reports + "67-odd-topic-names.json"
+	kstate(t, "topics", "list", "--tree", file, "--topic", "orders.*,a%2Fb").check(t, exitOK, "a%2Fb\norders.eu\norders_eu\n", "")
+	if o := kstate(t, "topics", "list", "--tree", file, "--exclude-internal"); strings.Contains(o.out, "__transaction_state") {
+		t.Errorf("an internal topic is listed:\n%s", o.out)
+	}
+	kstate(t, "topics", "describe", "bad name", "--tree", file).check(t, exitOK, "\tTopic: bad name\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tState: OnlinePartition\n", "")
+	o := kstate(t, "topics", "describe", "--tree", file, "orders.eu", "gone")
+	if o.check(t, exitError, "", "no such topic: gone"); o.out != "" {
+		t.Errorf("an answer beside the error:\n%s", o.out)
+	}
+	kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", reports+"20-isr-only-member-dead.json").
+		check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
+}
+
+func TestExportIsReadBack(t *testing.T) {
+	out := filepath.Join(t.TempDir(), "tree.json")
+	file := reports + "62-state-znode-unparsable.json"
+	kstate(t, "export", "--tree", file, "--out", out).check(t, exitOK, "", "znodes written to "+out)
+	sameState(t, kstate(t, "state", "--json", "--tree", file), kstate(t, "state", "--json", "--tree", out))
+	kstate(t, "export", "--tree", out, "--out", "-").check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
+	kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).check(t, exitError, "", "--out")
+}
+
+// sameState compares the state of a live cluster with that of its tree file. It ignores the
+// mode, the source, and what the file doesn't contain.
+func sameState(t *testing.T, a, b output) {
+	t.Helper()
+	var states [2]map[string]any
+	for i, o := range []output{a, b} {
+		if o.code != exitOK {
+			t.Fatalf("exit code %d: %s", o.code, o.err)
+		}
+		if err := json.Unmarshal([]byte(o.out), &states[i]); err != nil {
+			t.Fatal(err)
+		}
+		delete(states[i], "mode")
+		delete(states[i], "source")
+		for _, broker := range states[i]["brokers"].([]any) {
+			delete(broker.(map[string]any), "epoch")
+		}
+	}
+	first, _ := json.Marshal(states[0])
+	second, _ := json.Marshal(states[1])
+	if string(first) != string(second) {
+		t.Errorf("one says\n%s\nthe other\n%s", first, second)
+	}
+}
+
+// serve loads a tree file into an embedded ZooKeeper and returns its address. The ephemeral
+// znodes belong to a session of the server.
+func serve(t testing.TB, f *state.File) string {
+	t.Helper()
+	_, addr := labtest.ServeTree(t, f)
+	return addr
+}
+
+func loadReport(t *testing.T, name string) *state.File {
+	t.Helper()
+	return labtest.LoadTree(t, reports+name)
+}
+
+func TestALiveClusterIsSeenAsItsFile(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"} {
+		addr := serve(t, loadReport(t, name))
+		live := kstate(t, "state", "--json", "--zookeeper", addr)
+		live.check(t, exitOK, `{"mode": "observe", "source": "`+addr+`"`, "")
+		sameState(t, kstate(t, "state", "--json", "--tree", reports+name), live)
+		out := filepath.Join(t.TempDir(), "tree.json")
+		kstate(t, "export", "--zookeeper", addr, "--out", out).check(t, exitOK, "", "znodes written")
+		sameState(t, live, kstate(t, "state", "--json", "--tree", out))
+	}
+}
+
+func TestAChrootIsFollowed(t *testing.T) {
+	f := loadReport(t, "20-isr-only-member-dead.json")
+	for i := range f.Znodes {
+		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
+	}
+	addr := serve(t, f)
+	kstate(t, "topics", "list", "--zookeeper", addr+"/a/b").check(t, exitOK, "payments\n", "")
+	kstate(t, "state", "--zookeeper", addr+"/a").check(t, exitError, "", "there is one under /a/b")
+	kstate(t, "export", "--zookeeper", addr+"/a/b", "--out", "-").check(t, exitOK, `"path":"/a/b/brokers/topics/payments"`, "")
+}
+
+func TestAnEmptyTreeBesideARealOne(t *testing.T) {
+	addr := serve(t, loadReport(t, "74-wrong-chroot.json"))
+	kstate(t, "state", "--zookeeper", addr).check(t, exitError, "", "there are Kafka trees under /")
+}
+
+func TestLivePermissions(t *testing.T) {
+	f := loadReport(t, "04-delete-decommissioned-broker.json")
+	for i := range f.Znodes {
+		if strings.HasPrefix(f.Znodes[i].Path, "/brokers/topics/old-events/partitions/0") {
+			f.Znodes[i].Error = "NoAuth"
+		}
+	}
+	addr := serve(t, f)
+	kstate(t, "state", "--json", "--zookeeper", addr).check(t, exitOK, `"topic": "old-events", "partition": 0, "state": "`,
+		"kstate: znode /brokers/topics/old-events/partitions/0")
+	kstate(t, "state", "--json", "--zookeeper", addr, "--zookeeper-digest", "kafka:secret").check(t, exitOK,
+		`"topic": "old-events", "partition": 0, "state": "OnlinePartition"`, "")
+	secret := filepath.Join(t.TempDir(), "digest")
+	if err := os.WriteFile(secret, []byte("kafka:secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	kstate(t, "topics", "describe", "old-events", "--zookeeper", addr, "--zookeeper-digest", "@"+secret).check(t, exitOK, "State: OnlinePartition", "")
+
+	for i := range f.Znodes {
+		f.Znodes[i].Error = "NoAuth"
+	}
+	kstate(t, "state", "--zookeeper", serve(t, f)).check(t, exitUnknown, "", "NOAUTH")
+}
+
+func TestNoZooKeeper(t *testing.T) {
+	t.Parallel()
+	o := kstate(t, "state", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
+	if o.check(t, exitUnknown, "", "127.0.0.1:1"); o.out != "" {
+		t.Errorf("an answer without a cluster:\n%s", o.out)
+	}
+	kstate(t, "export", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300", "--out", "-").check(t, exitUnknown, "", "127.0.0.1:1")
+}
+
+// TestCompletion asks for completions in the same way as the shells' scripts.
+func TestCompletion(t *testing.T) {
+	file := reports + "04-delete-decommissioned-broker.json"
+	addr := serve(t, loadReport(t, filepath.Base(file)))
+	for _, c := range []struct {
+		line string // the last word is incomplete
+		want string
+	}{
+		{"sta", "state"},
+		{"topics ", "alter create delete describe list"},
+		{"topics des", "describe"},
+		{"topics describe --una", "--unavailable-partitions"},
+		{"state --js", "--json"},
+		{"completion z", "zsh"},
+		{"help topics des", "describe"},
+		{"elect run --strategy pre", "preferred"},
+		{"topics describe --tree " + file + " old", "old-events"},
+		{"topics delete --zookeeper " + addr + " --topic old", "old-events"},
+		{"why partition --tree " + file + " old", "old-events-"},
+		{"why broker --zookeeper " + addr + " ", "1 2"},
+		{"why broker --zookeeper 127.0.0.1:1 ", ""},
+		{"why topic --tree no-such-file ", ""},
+		{"run dead-", strings.Join(slices.DeleteFunc(script.Names(), func(n string) bool { return !strings.HasPrefix(n, "dead-") }), " ")},
+	} {
+		o := kstate(t, append([]string{"__completeNoDesc"}, strings.Split(c.line, " ")...)...)
+		typed := c.line[strings.LastIndex(c.line, " ")+1:]
+		var have []string
+		for word := range strings.Lines(o.out) {
+			if word = strings.TrimSpace(word); !strings.HasPrefix(word, ":") && strings.HasPrefix(word, typed) { // the shell filters the others
+				have = append(have, word)
+			}
+		}
+		slices.Sort(have)
+		if o.code != exitOK || strings.Join(have, " ") != c.want {
+			t.Errorf("%q: %v, want %s", c.line, have, c.want)
+		}
+	}
+}
+
+// Checks the scripts with the parsers of those shells that are installed.
+func TestCompletionScripts(t *testing.T) {
+	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
+		script := kstate(t, "completion", shell).out
+		if !strings.Contains(script, "__complete") {
+			t.Errorf("%s: the script does not ask kstate", shell)
+		}
+		path, err := exec.LookPath(shell)
+		if err != nil || shell == "powershell" {
+			t.Logf("%s is not there to parse its script", shell)
+			continue
+		}
+		cmd := exec.Command(path, "-n")
+		cmd.Stdin = strings.NewReader(script)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("%s -n: %v %s", shell, err, out)
+		}
+	}
+}

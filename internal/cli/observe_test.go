@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/term"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// observeHeadless runs kstate observe --headless for some time.
+func observeHeadless(t *testing.T, span time.Duration, args ...string) output {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), span)
+	defer cancel()
+	var out, errs bytes.Buffer
+	code := run(ctx, append([]string{"observe", "--headless"}, args...), console{strings.NewReader(""), &out, &errs})
+	return output{code, out.String(), errs.String()}
+}
+
+// observeBriefly observes for two seconds, and for longer if a slow machine was still connecting by then.
+func observeBriefly(t *testing.T, zookeeper string) output {
+	t.Helper()
+	for span := 2 * time.Second; ; span *= 2 {
+		o := observeHeadless(t, span, "--zookeeper", zookeeper)
+		if !strings.Contains(o.err, "interrupted") || span > testTimeout {
+			return o
+		}
+	}
+}
+
+// If the chroot is wrong, kstate must not show a healthy, empty cluster.
+func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
+	t.Parallel()
+	f := loadReport(t, "20-isr-only-member-dead.json")
+	for i := range f.Znodes {
+		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
+	}
+	addr := serve(t, f)
+	observeBriefly(t, addr+"/a/b").check(t, exitOK, "", "")
+	observeHeadless(t, testTimeout, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
+	observeHeadless(t, testTimeout, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
+	observeHeadless(t, testTimeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
+	observeHeadless(t, testTimeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").check(t, exitUnknown, "", "127.0.0.1:1")
+	observeHeadless(t, testTimeout).check(t, exitUsage, "", "which cluster?")
+	for i := range f.Znodes {
+		f.Znodes[i].Error = "NoAuth"
+	}
+	observeHeadless(t, testTimeout, "--zookeeper", serve(t, f)+"/a/b").check(t, exitUnknown, "", "NOAUTH")
+}
+
+// A new cluster without brokers and topics is also valid.
+func TestObserveOfAFreshCluster(t *testing.T) {
+	t.Parallel()
+	store := server.NewStore(server.Options{})
+	if err := store.Load([]server.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
+		t.Fatal(err)
+	}
+	addr := serveStore(t, store)
+	observeBriefly(t, addr+"/kafka").check(t, exitOK, "", "")
+	kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").check(t, exitOK, `"partitions": []`, "")
+}
+
+func TestADashboardNeedsATerminal(t *testing.T) {
+	addr := serve(t, loadReport(t, "20-isr-only-member-dead.json"))
+	for _, args := range [][]string{
+		{"lab"},
+		{"observe", "--zookeeper", addr},
+		{"admin", "--zookeeper", addr},
+		{"control", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", filepath.Join(t.TempDir(), "journal")},
+	} {
+		o := kstate(t, args...)
+		o.check(t, exitUsage, "", "")
+		if !strings.HasPrefix(o.err, "kstate: standard output is not a terminal") { // nothing was started before
+			t.Errorf("%s says %s", args[0], o.err)
+		}
+	}
+	kstate(t, "lab", "--list").check(t, exitOK, "deletion-dead-broker", "")
+}
+
+// /dev/null is a character device, too.
+func TestNullIsNoTerminal(t *testing.T) {
+	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer null.Close()
+	if term.IsTerminal(null) {
+		t.Error("a screen would be drawn into it, and a confirmation read from it")
+	}
+}
+
+// serveStore returns the address of a ZooKeeper server that ends with the test.
+func serveStore(t testing.TB, store *server.Store) string {
+	t.Helper()
+	zooKeeper := server.NewServer(store, server.ServerOptions{})
+	t.Cleanup(func() { zooKeeper.Close() })
+	address, err := zooKeeper.Listen("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return address.String()
+}

@@ -1,0 +1,179 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/paste"
+	"kstate/internal/cluster/state"
+	"kstate/internal/lab"
+	"kstate/model"
+)
+
+const (
+	pastedHead    = "Topic: jobs\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=2\n"
+	pastedWell    = "\tTopic: jobs\tPartition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2\n"
+	pastedOffline = "\tTopic: jobs\tPartition: 1\tLeader: none\tReplicas: 3,1\tIsr: 3\n"
+	pasted        = pastedHead + pastedWell + pastedOffline
+)
+
+func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
+	exported := kstateWith(t, pasted, "export", "--tree", "-", "--out", "-").out
+	stored, err := os.ReadFile("testdata/format4/tree.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"audit", exitFound, "look at broker 3"},
+		{"state", exitOK, "controller  unknown\n"},
+		{"state --json", exitOK, `"leader_epoch": null`},
+		{"why partition jobs:1", exitFound, "only broker 3 could lead it"},
+		{"why broker 3", exitFound, "It is not known whether broker 3 is up"},
+		{"why broker 7", exitUnknown, "it has 1, 2, 3"},
+		{"why topic other", exitUnknown, "The paste shows no partition of topic other"},
+		{"why controller", exitUnknown, "It is not known who the controller is"},
+		{"why leadership", exitFound, "broker 3 is not known to be up"},
+		{"check", exitFound, "jobs-1 is offline"},
+		{"check --if-down 2", exitFound, "do not stop broker 2: 1 partition would refuse producers"},
+		{"check --if-down 3", exitUnknown, "cannot tell whether broker 3 may be stopped"},
+		{"elect preview", exitFound, "1 -> 2"},
+		{"elect preview --strategy unclean", exitFound, "Assuming that broker 3 cannot lead"},
+		{"failover", exitUnknown, "failover needs the cluster's znodes"},
+		{"bundle --out -", exitUnknown, "bundle needs the cluster's znodes"},
+		{"topics delete --topic jobs --dry-run", exitUnknown, "topics delete needs the cluster's znodes"},
+	} {
+		for _, in := range []string{pasted, exported, string(stored)} {
+			o := kstateWith(t, in, append(strings.Fields(c.args), "--tree", "-")...)
+			said := o.out + o.err
+			if o.code != c.code || !strings.Contains(said, c.want) {
+				t.Errorf("%s: exit code %d, want %d and %q in\n%s", c.args, o.code, c.code, c.want, said)
+			}
+			for _, claim := range []string{"3 is down", "dead", "no controller is up", "there is no controller", "absent", "epoch 0", "epoch -1", "/brokers/", "healthy"} {
+				if strings.Contains(said, claim) {
+					t.Errorf("%s says %q:\n%s", c.args, claim, said)
+				}
+			}
+		}
+	}
+}
+
+func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
+	kstateWith(t, pastedWell, "check", "--tree", "-").check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
+	kstateWith(t, pastedWell, "audit", "--tree", "-").check(t, exitOK, "Not known: the other partitions of these topics.", "")
+	kstateWith(t, pastedWell, "topics", "describe", "--json", "--tree", "-").check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
+}
+
+func TestADeletionInAPasteIsAFinding(t *testing.T) {
+	marked := strings.Replace(pasted, "\n", "\tMarkedForDeletion: true\n", 1)
+	kstateWith(t, marked, "audit", "--tree", "-").check(t, exitFound, "jobs is marked for deletion", "")
+}
+
+func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
+	want := kstateWith(t, pasted, "state", "--json", "--tree", "-").out
+	for _, flags := range [][]string{nil, {"--json"}} {
+		own := kstateWith(t, pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).out
+		got := kstateWith(t, own, "state", "--json", "--tree", "-").out
+		if strings.Replace(got, "kstate topics describe", "kafka-topics --describe", 1) != want {
+			t.Errorf("%s\nis read as\n%s", own, got)
+		}
+	}
+}
+
+func TestALabStartsWithAPaste(t *testing.T) {
+	read, err := paste.Read(strings.NewReader(pasted))
+	if err != nil {
+		t.Fatal(err)
+	}
+	snap, _ := paste.Staged(read.Snapshot)
+	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3, Znodes: app.LabZnodes(snap)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).check(t, exitFound, "start broker 3", "")
+}
+
+// threeTopics writes a tree in which partition 0 of each topic lacks its preferred leader.
+func threeTopics(t *testing.T) string {
+	t.Helper()
+	read, err := paste.Read(strings.NewReader(pastedHead + pastedWell + strings.ReplaceAll(pastedWell, "jobs", "-x") + strings.ReplaceAll(pastedWell, "jobs", "rest") +
+		"Topic: jobs Partition: 1 Leader: 1 Replicas: 1,2 Isr: 1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	snap, _ := paste.Staged(read.Snapshot)
+	snap.Apply(model.Znode{Path: model.ControllerEpochPath, Data: []byte("1")})
+	snap.Apply(model.Znode{Path: model.ControllerPath, Data: model.EncodeController(1, 1, 0, 0), Stat: model.Stat{EphemeralOwner: 1}})
+	for _, path := range model.PersistentPaths() {
+		snap.Znodes.Make(path)
+	}
+	name := filepath.Join(t.TempDir(), "tree.json")
+	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, snap.File()) }); err != nil {
+		t.Fatal(err)
+	}
+	return name
+}
+
+func TestWhatPeopleType(t *testing.T) {
+	tree := threeTopics(t)
+	const plan = `{"partitions":[{"topic":"jobs","partition":0,"replicas":[%s]}]}`
+	generated := "Current partition replica assignment\n" + fmt.Sprintf(plan, "2,1") + "\n\nProposed partition reassignment configuration\n" + fmt.Sprintf(plan, "1") + "\n$ "
+	for _, c := range []struct {
+		in, args     string
+		code         int
+		inOut, inErr string
+	}{
+		{"", "why partition -x:0", exitOK, "-x-0 is online", ""},
+		{"", "why replica --topic=-x --partition 0 --broker 2", exitOK, "of -x-0 on broker 2", ""},
+		{"", "why topic -x", exitOK, "-x-0 is led by broker 1", ""},
+		{"", "why partition --topic jobs", exitUsage, "", "Give one TOPIC-PARTITION, or --topic and --partition"},
+		{"", "why topic jobs -json", exitUsage, "", "did you mean --json?"},
+		{"", "topics --topic jobs,Rest --describe", exitOK, "Topic: jobs", "no topic matches --topic Rest; did you mean rest?"},
+		{"", "topics --describe --under-min-isr-partitions", exitOK, "Partition: 1\tLeader: 1", "assumes that min.insync.replicas is 1"},
+		{"", "topics --describe --at-min-isr-partitions", exitOK, "jobs\tPartition: 0", ""},
+		{"", "topics --describe --topics-with-overrides", exitOK, "Configs: min.insync.replicas=2", ""},
+		{"", "topics --alter --topic jobs --config a=b", exitUsage, "", "kafka-configs --alter"},
+		{"", "topics --create --topic n --partitions 1 --replication-factor 1 --config retension.ms=1 --dry-run", exitError, "", "did you mean retention.ms?"},
+		{"", "elect run --election-type PREFERRED --all-topic-partitions --dry-run", exitOK, "3 leaders will change", ""},
+		{`{"partitions":[{"topic":"jobs","partition":0},{"topic":"-x","partition":0}]}`, "elect run --election-type preferred --path-to-json-file - --dry-run", exitOK, "2 leaders will change", ""},
+		{`{"partitions":[{"topic":"jobs","partition":7}]}`, "elect run --election-type preferred --path-to-json-file - --dry-run", exitError, "", "there is no partition jobs-7"},
+		{`{"partitions":[]}`, "elect run --election-type preferred --path-to-json-file - --dry-run", exitError, "", "it lists no partition"},
+		{`{"partitions":[{"topic":"jobs","partition":0}]}`, "elect run --election-type preferred --path-to-json-file -", exitUsage, "", "you cannot confirm"},
+		{generated, "reassign --execute --reassignment-json-file - --dry-run", exitOK, `"replicas":[1]`, "takes the proposed plan"},
+		{"", "reassign --execute --throttle 5", exitUsage, "", "kafka-reassign-partitions --execute --throttle"},
+		{"", "reassign --topic jobs --partition 0 --replicas [1,2] --dry-run", exitOK, `"replicas":[1,2]`, ""},
+		{"", "state --override min.insync.replica=2", exitOK, "", "did you mean min.insync.replicas?"},
+		{"broker.id=1\nunclean.leader.election.enabled=true", "state --properties -", exitOK, "", "did you mean unclean.leader.election.enable?"},
+	} {
+		t.Run(c.args, func(t *testing.T) {
+			kstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...).check(t, c.code, c.inOut, c.inErr)
+		})
+	}
+}
+
+func TestErrorsHaveNoWordsOfGo(t *testing.T) {
+	tree, gone := threeTopics(t), filepath.Join(t.TempDir(), "no", "such")
+	goWords := regexp.MustCompile(`strconv|json: |Go (struct|value)|invalid character|(open|stat|read|mkdir) /|error parsing|\bEOF\b|parsing time`)
+	for _, c := range [][2]string{{"x", "failover --steps -"}, {`{"steps":5}`, "failover --steps -"}, {"", "failover --steps -"}, {"", "export --out " + gone},
+		{"", "bundle --out - --journal " + gone}, {"", "topics list --topic a["}, {"{x", "reassign --dry-run --reassignment-json-file -"}} {
+		if o := kstateWith(t, c[0], append(strings.Fields(c[1]), "--tree", tree)...); o.code == exitOK || goWords.MatchString(o.err) {
+			t.Errorf("%s: exit code %d, %s", c[1], o.code, o.err)
+		}
+	}
+}
+
+func TestABundleServesAsATree(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "bundle.zip")
+	kstate(t, "bundle", "--tree", treeFile(t, "52"), "--out", name).check(t, exitOK, "", "written")
+	kstate(t, "topics", "list", "--tree", name).check(t, exitOK, kstate(t, "topics", "list", "--tree", treeFile(t, "52")).out, "")
+}

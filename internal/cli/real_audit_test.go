@@ -1,0 +1,116 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// audits runs kstate audit until a finding of this kind is there, or is gone, and returns it.
+func audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f model.Finding) {
+	t.Helper()
+	took := time.Duration(0)
+	await(t, kind, func() bool {
+		began := time.Now()
+		o := kstate(t, "audit", "--json", "--zookeeper", c.Connect())
+		took = time.Since(began)
+		var report struct{ Problems []model.Finding }
+		if err := json.Unmarshal([]byte(o.out), &report); err != nil {
+			t.Fatalf("%v in %s%s", err, o.out, o.err)
+		}
+		i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == kind })
+		if i >= 0 {
+			f = report.Problems[i]
+		}
+		return (i >= 0) == there
+	})
+	if there {
+		t.Logf("%s, in %v: %s; %+v", kind, took.Round(time.Millisecond), f.Text, f.Fix)
+		if len(f.Fix) == 0 {
+			t.Fatalf("no remedy for %+v", f)
+		}
+	}
+	return f
+}
+
+// kstate audit must name what is wrong with a real cluster, and its first remedy must help when it
+// is carried out as it is printed.
+func TestRealRemediesHelp(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Brokers: 3})
+	ch := newChanger(t, c.Connect())
+	for _, topic := range []string{"orders", "clicks"} {
+		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
+	}
+	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
+	p.await(testTimeout, "a healthy cluster", holding("ZooKeeper shows nothing wrong"))
+	follow := func(f model.Finding, want string, do func()) {
+		t.Helper()
+		if !strings.HasPrefix(f.Fix[0].Do, want) {
+			t.Fatalf("the first remedy for %s is %q, want %q", f.Kind, f.Fix[0].Do, want)
+		}
+		p.keys("/", clear, "kind="+f.Kind, "Enter")
+		title := fmt.Sprintf("filter kind=%.8s", f.Kind) // the pane is too narrow for the rest
+		p.await(testTimeout, "the same on the screen", holding(title, "f "+want))
+		do()
+		audits(t, c, f.Kind, false)
+		p.await(testTimeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
+	}
+
+	c.KillBroker(3)
+	follow(audits(t, c, "broker-down", true), "start broker 3", func() { c.StartBroker(3) })
+	audits(t, c, "under-replicated", false) // until then, it can't lead
+	moved := audits(t, c, "leader-not-preferred", true)
+	follow(moved, "elect the preferred leaders", func() { ch.json(exitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
+
+	c.KillBroker(3)
+	audits(t, c, "broker-down", true)
+	ch.json(exitFound, "topics delete --topic clicks --timeout 2000")
+	follow(audits(t, c, "deletion-blocked", true), "start broker 3", func() { c.StartBroker(3) })
+	c.WaitBrokers(1, 2, 3)
+
+	const rate = "follower.replication.throttled.rate"
+	configure := func(kind kmsg.ConfigResourceType, name, key string, value *string) {
+		t.Helper()
+		entry := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
+		entry.Name, entry.Value = key, value
+		if value == nil {
+			entry.Op = kmsg.IncrementalAlterConfigOpDelete
+		}
+		r := kmsg.NewIncrementalAlterConfigsRequestResource()
+		r.ResourceType, r.ResourceName, r.Configs = kind, name, []kmsg.IncrementalAlterConfigsRequestResourceConfig{entry}
+		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+		req.Resources = append(req.Resources, r)
+		if _, err := req.RequestWith(soon(t), c.Client()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.CreateTopic("metrics", [][]int32{{1, 2}}, nil)
+	producer, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(c.Bootstrap(), ",")...), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer producer.Close()
+	for range 8 {
+		if err := producer.ProduceSync(soon(t), &kgo.Record{Topic: "metrics", Value: make([]byte, 900_000)}).FirstErr(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
+	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
+	ch.json(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
+	fixes := audits(t, c, "reassignment-throttled", true).Fix
+	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower limit of broker 3") {
+		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)
+	}
+	configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil)
+	audits(t, c, "reassignment-in-progress", false)
+}

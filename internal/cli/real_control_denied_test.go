@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"kstate/internal/testkit/realkafka"
+)
+
+// An ACL takes ClusterAction away during a term.
+func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
+	const authorizer = "kafka.security.authorizer.AclAuthorizer"
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Brokers: 1,
+		BrokerConf: map[string]string{"authorizer.class.name": authorizer, "allow.everyone.if.no.acl.found": "true"}})
+	r := takeControl(t, c, "--take-over", "--override", "authorizer.class.name="+authorizer, "--override", "allow.everyone.if.no.acl.found=true")
+	r.says(time.Minute, "is the controller, epoch 2")
+	onlyDescribe := kadm.NewACLs().Clusters().Allow("User:ANONYMOUS").Operations(kadm.OpDescribe).ResourcePatternType(kadm.ACLPatternLiteral)
+	created, err := kadm.NewClient(c.Client()).CreateACLs(soon(t), onlyDescribe)
+	if err != nil || created[0].Err != nil {
+		t.Fatalf("%+v, %v", created, err)
+	}
+	c.Put("/brokers/topics/t", string(topicZnode(9, []int32{1})))
+	r.says(time.Minute, "resigned as the controller: no broker accepts kstate")
+	if r.ends() == nil {
+		t.Error("it has ended without an error")
+	}
+	awaitController(t, c, func(id int32) bool { return id == 1 })
+	takeControl(t, c, "--take-over").says(time.Minute, "cannot take over: no broker accepts kstate (broker 1: kstate's principal lacks")
+}

@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// receipts are what a broker writes to its state-change log for a request about the partition 0 of a topic.
+var receipts = map[string]string{
+	"LeaderAndIsr":             `Received LeaderAndIsr request .*topicName='%s'`,
+	"UpdateMetadata":           `(Cached leader info .* for|Deleted) partition %s-0 `,
+	"StopReplica delete=false": `Received StopReplica request .*deletePartition=false.* %s-0`,
+	"StopReplica delete=true":  `Received StopReplica request .*deletePartition=true.* %s-0`,
+}
+
+// stepOnBrokers also holds the pane Sends against the logs of the brokers.
+func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
+	x.t.Helper()
+	seen := map[int32]int{}
+	for _, id := range x.c.IDs() {
+		seen[id] = len(contents(x.t, x.c.LogPath(id)))
+	}
+	screen = x.stepAsAnnounced(next, func(path string) string {
+		data, _, err := x.c.Conn.Get(x.c.Chroot + path)
+		if err == nil && len(data) == 0 {
+			return "empty"
+		}
+		return string(data)
+	})
+	announced := map[string]string{}
+	for _, m := range announcedSend.FindAllStringSubmatch(screen, -1) {
+		announced[m[1]] = m[2]
+	}
+	for request, receipt := range receipts {
+		if request == "UpdateMetadata" && announced[request] == "" { // an ISR report may be passed at any time
+			continue
+		}
+		pattern := regexp.MustCompile(fmt.Sprintf(receipt, topic))
+		await(x.t, request+" at the brokers "+announced[request], func() bool {
+			var ids []int32
+			for _, id := range x.c.IDs() {
+				if pattern.Match(contents(x.t, x.c.LogPath(id))[seen[id]:]) {
+					ids = append(ids, id)
+				}
+			}
+			return model.JoinIDs(ids) == announced[request]
+		})
+	}
+	return screen
+}
+
+// There are three ZooKeeper servers and three brokers, which ask for a login, and producers write throughout.
+func TestRealControlPanesAreRight(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	x := &pausing{t: t, c: c}
+	first := c.ControllerID()
+	kept := x.writeTo("kept", first, first%3+1, (first+1)%3+1)
+
+	observer := openPane(t, 200, 50, "observe", "--zookeeper", c.Connect())
+	observer.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))
+	c.KillBroker(first)
+	observer.await(2*time.Minute, "the death", holding(fmt.Sprintf("broker %d went down; ", first), "controller elected"))
+	c.StartBroker(first)
+	x.awaitISR("kept", 1, 2, 3)
+
+	x.writeTo("doomed", 1, 2, 3)
+	x.takeOver()
+	x.tmux("resize-window", "-x", "200", "-y", "50")
+	x.follow([][]string{{"V", "1 leader will change", "p plan"}, {"s"}})
+	screen := x.stepOnBrokers("kept", "Elect broker")
+	if !holding("PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")(screen) {
+		t.Errorf("the election:\n%s", screen)
+	}
+	x.follow([][]string{{"Space", "RUNNING"}})
+
+	x.nameForDeletion("doomed")
+	x.follow([][]string{{"Enter", "s step  y delete"}, {"s"}})
+	var all string
+	for _, next := range []string{"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask", "Record", "Record", "Record", "Remove 3 replicas", "Remove the znodes"} {
+		all += x.stepOnBrokers("doomed", next)
+	}
+	if !holding("delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")(all) || logsOnDisk(c, "doomed-0") > 0 {
+		t.Errorf("the deletion:\n%s", all)
+	}
+	x.await(testTimeout, "the end", holding("doomed is deleted"))
+	kept.checkLosses(&model.Remedy{})
+}

@@ -1,0 +1,278 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// pausing is a real cluster whose controller kstate becomes, in a terminal of the usual size.
+type pausing struct {
+	*pane
+	t     *testing.T
+	c     *realkafka.Cluster
+	admin *kadm.Client
+}
+
+func (x *pausing) writeTo(topic string, replicas ...int32) *writer {
+	return (&prover{t: x.t, c: x.c}).topic(topic, nil, replicas...)
+}
+
+func (x *pausing) takeOver(args ...string) {
+	protocol := "PLAINTEXT"
+	if strings.Contains(string(contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
+		protocol = "SASL_PLAINTEXT"
+	}
+	x.pane = openPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
+		"--listener", protocol + "://127.0.0.1:" + freePort(x.t), "--audit-log", filepath.Join(x.t.TempDir(), "audit.log")}, args...)...)
+	x.await(time.Minute, "the takeover", holding("kstate epoch", "RUNNING"))
+}
+
+func (x *pausing) quit() {
+	x.follow([][]string{{"q", "y quit"}})
+	x.keys("y")
+	x.ended()
+}
+
+// terminate sends kstate SIGTERM.
+func (x *pausing) terminate() {
+	pid, err := strconv.Atoi(strings.TrimSpace(x.tmux("display-message", "-p", "#{pane_pid}")))
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	process, err := os.FindProcess(pid)
+	if err == nil {
+		err = process.Signal(syscall.SIGTERM)
+	}
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	x.ended()
+}
+
+func (x *pausing) state(topic string) partitionZnode {
+	return stateInZooKeeper(x.t, x.c, model.TP(topic, 0))
+}
+
+func (x *pausing) awaitISR(topic string, ids ...int32) {
+	x.t.Helper()
+	await(x.t, fmt.Sprint("the ISR ", ids, " of ", topic), func() bool { return slices.Equal(slices.Sorted(slices.Values(x.state(topic).ISR)), ids) })
+}
+
+// hold keeps a pause from timing out until the screen shows some words.
+func (x *pausing) hold(words ...string) {
+	x.t.Helper()
+	x.await(2*time.Minute, words[0], func(text string) bool {
+		x.keys("C-l")
+		time.Sleep(300 * time.Millisecond)
+		return holding(words...)(text)
+	})
+}
+
+// pauseEndings each end a pause at an outdated step, and then kstate.
+var pauseEndings = []struct {
+	name string
+	end  func(*pausing)
+}{
+	{"key", func(x *pausing) {
+		x.await(testTimeout, "the trial of the new term", func(text string) bool {
+			return holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
+		})
+		x.follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
+		x.quit()
+	}},
+	{"timer", func(x *pausing) {
+		x.await(testTimeout, "the end of the pause", holding("The step was dropped", "RUNNING"))
+		x.quit()
+	}},
+	{"quit", (*pausing).quit},
+	{"signal", (*pausing).terminate},
+	{"move", func(x *pausing) {
+		kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
+		x.await(testTimeout, "the loss of the role", holding("The step was dropped: kstate has lost the role")) // it may win it again
+		x.quit()
+	}},
+}
+
+// The cluster changes during a pause before an election, and the pause ends in each way. There are three ZooKeeper
+// servers and three brokers, which ask for a login.
+func TestRealControlDropsOutdatedElections(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	for _, ending := range pauseEndings {
+		t.Log("by ", ending.name)
+		x := &pausing{t: t, c: c}
+		x.inSyncBrokerReturns("ledger-"+ending.name, ending.end)
+		x.chosenBrokerDies("orders-"+ending.name, ending.end)
+	}
+}
+
+// beforeUncleanElection takes over, and pauses before it elects broker 1. Broker 2 has more records, and is down.
+func (x *pausing) beforeUncleanElection(topic string) *writer {
+	w := x.writeTo(topic, 2, 1)
+	x.c.TermBroker(1)
+	x.awaitISR(topic, 2)
+	w.succeeds()
+	x.c.KillBroker(2)
+	x.c.StartBroker(1)
+	x.c.WaitBrokers(1, 3)
+	await(x.t, "an offline partition", func() bool { return x.state(topic).Leader == model.NoLeader })
+
+	x.takeOver("--dead-man", "8s")
+	x.follow([][]string{{"V", "Elect leaders"}, {"3", "loses records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
+		{"Enter", "Elect broker 1 for " + topic, "NO WAY BACK", "Q abandon", "drops the step in"}})
+	return w
+}
+
+func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
+	w := x.beforeUncleanElection(topic)
+	x.c.StartBroker(2)
+	x.hold("OUTDATED", "broker 2 is back")
+	end(x)
+
+	await(x.t, "a leader", func() bool { return x.state(topic).Leader != model.NoLeader })
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+	x.awaitISR(topic, 1, 2)
+	x.removeTopic(topic)
+}
+
+// chosenBrokerDies pauses before the preferred election of broker 3, and kills that.
+func (x *pausing) chosenBrokerDies(topic string, end func(*pausing)) {
+	w := x.writeTo(topic, 1, 2, 3)
+	kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
+	before := x.state(topic)
+
+	x.takeOver("--dead-man", "8s")
+	x.follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Elect broker 3 for " + topic}})
+	x.c.KillBroker(3)
+	x.hold("OUTDATED", "broker 3 is down")
+	end(x)
+
+	x.awaitISR(topic, 1, 2)
+	if now := x.state(topic); now.Leader != 1 || now.Epoch != before.Epoch+1 { // only the ISR has shrunk
+		x.t.Errorf("%s is %+v, and was %+v", topic, now, before)
+	}
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+	x.c.StartBroker(3)
+	x.c.WaitBrokers(1, 2, 3)
+	x.removeTopic(topic)
+}
+
+func (x *pausing) removeTopic(topic string) {
+	if err := x.c.DeleteTopic(topic); err != nil {
+		x.t.Fatal(err)
+	}
+	await(x.t, "the deletion of "+topic, func() bool {
+		there, _, err := x.c.Conn.Exists(x.c.Chroot + model.TopicPath(topic))
+		return err == nil && !there
+	})
+}
+
+func TestRealControlAbandons(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{BrokerConf: map[string]string{"offsets.topic.num.partitions": "1"}})
+	x := &pausing{t: t, c: c, admin: kadm.NewClient(c.Client())}
+	x.abandonElection("ledger")
+	x.takeOver("--dead-man", "2m")
+	x.follow([][]string{{"4", "[4 Step]"}})
+	for steps := 0; !x.abandonDeletion(fmt.Sprint("doomed", steps), steps); steps++ {
+	}
+	x.abandonReassignment("moved")
+}
+
+// abandonElection follows the remedy that is offered during that pause.
+func (x *pausing) abandonElection(topic string) {
+	w := x.beforeUncleanElection(topic)
+	x.follow([][]string{{"1", "abandon the unclean election of " + topic, "start broker 2"}, {"Q", "no data loss", "y abandon"},
+		{"y", "is abandoned", "PAUSED"}, {"Space", "RUNNING"}})
+	x.c.StartBroker(2)
+	x.awaitISR(topic, 1, 2)
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+	x.quit()
+}
+
+// abandonDeletion abandons a deletion after some steps. It reports whether the next one would have deleted the logs.
+func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
+	w := x.writeTo(topic, 1, 2, 3)
+	var offsets kadm.Offsets
+	offsets.AddOffset(topic, 0, 3, -1)
+	await(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(soon(x.t), "readers", offsets) == nil })
+
+	x.quiet("RUNNING")
+	x.follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
+		{"Enter", "stays paused"}, {"y", "Handle the event", "Q abandon"}})
+	announced, screen := false, ""
+	for step := 0; ; step++ {
+		x.quiet("PAUSED")
+		if screen, _ = x.capture(); step == steps {
+			break
+		}
+		announced = announced || strings.Contains(screen, "erases the consumers' committed offsets")
+		x.stepDeliberately()
+	}
+	x.follow([][]string{{"Q", "abandon the deletion of " + topic, "every record stays"}})
+	question, _ := x.capture()
+	if strings.Contains(question, "WARNING: The consumers' committed offsets") != announced {
+		x.t.Errorf("the loss of the offsets was announced: %v; the question is\n%s", announced, question)
+	}
+	x.confirm(question)
+	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
+	x.follow([][]string{{"Space", "RUNNING"}})
+
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+	x.awaitISR(topic, 1, 2, 3)
+	committed, err := x.admin.FetchOffsets(soon(x.t), "readers")
+	if offset, has := committed.Lookup(topic, 0); err != nil || (has && offset.At == 3) == announced {
+		x.t.Errorf("after %d steps the group has %+v, %v; the loss of its offsets was announced: %v", steps, committed, err, announced)
+	}
+	return strings.Contains(screen, "NO WAY BACK")
+}
+
+func (x *pausing) confirm(question string) {
+	if strings.Contains(question, "To confirm, type") {
+		x.keys("abandon", "Enter")
+	} else {
+		x.keys("y")
+	}
+}
+
+// abandonReassignment waits until the new replica is in sync and has been chosen, and the old one is about to go.
+func (x *pausing) abandonReassignment(topic string) {
+	w := x.writeTo(topic, 1, 2)
+	x.quiet("RUNNING")
+	x.follow([][]string{{"Space", "PAUSED"}})
+	x.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[3,2]}]}`)
+	x.stepTo("Elect broker 3 for "+topic, func() {})
+	if isr := x.state(topic).ISR; !slices.Contains(isr, 3) {
+		x.t.Fatalf("the ISR is %v", isr)
+	}
+	x.follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 1,2"}})
+	question, _ := x.capture()
+	x.confirm(question)
+	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
+	x.follow([][]string{{"Space", "RUNNING"}})
+
+	x.awaitISR(topic, 1, 2)
+	await(x.t, "the removal of the added replica", func() bool { return logsOnDisk(x.c, topic+"-0") == 2 })
+	data, _, err := x.c.Conn.Get(x.c.Chroot + model.TopicPath(topic))
+	if text := string(data); err != nil || !strings.Contains(text, `"partitions":{"0":[1,2]}`) || !strings.Contains(text, `"removing_replicas":{}`) {
+		x.t.Errorf("the assignment is %s, %v", data, err)
+	}
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+}

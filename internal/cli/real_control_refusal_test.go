@@ -1,0 +1,211 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// A leader loses power during a pause, and starts again without the end of its log. There are three ZooKeeper servers
+// and three brokers, which ask for a login.
+func TestRealControlForgetsNoRestart(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	longPause := []string{"--dead-man", "2m"}
+	for i, round := range []struct {
+		name  string
+		flags []string
+		pause func(x *pausing, topic string, flags []string)
+		end   func(*pausing)
+	}{
+		{"a failover and space", longPause, (*pausing).restartDuringFailover, (*pausing).continueAndQuit},
+		{"a failover and the default timer", nil, (*pausing).restartDuringFailover, (*pausing).awaitTimerAndQuit},
+		{"a failover and Q", longPause, (*pausing).restartDuringFailover, (*pausing).abandonAndQuit},
+		{"a failover and SIGTERM", longPause, (*pausing).restartDuringFailover, (*pausing).terminate},
+		{"another election and Q", longPause, (*pausing).restartDuringElection, (*pausing).abandonAndQuit},
+		{"another election and q", longPause, (*pausing).restartDuringElection, (*pausing).quit},
+	} {
+		t.Log(round.name)
+		x := &pausing{t: t, c: c}
+		topic := fmt.Sprint("ledger", i)
+		w := x.writeTo(topic, 1, 2, 3)
+		await(t, "some records", func() bool { return w.count() >= 50 })
+		round.pause(x, topic, round.flags)
+		round.end(x)
+
+		w.succeeds()
+		x.awaitISR(topic, 1, 2, 3)
+		w.checkLosses(&model.Remedy{})
+	}
+}
+
+// cutPower kills broker 1, and cuts off two thirds of its log of a topic.
+func (x *pausing) cutPower(topic string) {
+	x.c.KillBroker(1)
+	segment := filepath.Join(x.c.DataDir(1), topic+"-0", "00000000000000000000.log")
+	if err := os.Truncate(segment, int64(len(contents(x.t, segment))/3)); err != nil {
+		x.t.Fatal(err)
+	}
+}
+
+func (x *pausing) isRegistered(id int32) bool {
+	there, _, err := x.c.Conn.Exists(x.c.Chroot + model.BrokerIDPath(id))
+	return err == nil && there
+}
+
+func (x *pausing) startAgain(id int32) {
+	await(x.t, "the end of the broker's session", func() bool { return !x.isRegistered(id) })
+	x.c.StartBroker(id)
+	await(x.t, "the broker's registration", func() bool { return x.isRegistered(id) })
+}
+
+func (x *pausing) restartDuringFailover(topic string, flags []string) {
+	x.takeOver(append(flags, "--break", "event=BrokerChange")...)
+	x.cutPower(topic)
+	x.await(testTimeout, "the breakpoint", holding("PAUSED"))
+	x.keys("4")
+	x.stepTo("Elect ", func() {})
+	x.startAgain(1)
+}
+
+func (x *pausing) restartDuringElection(topic string, flags []string) {
+	other := topic + "-other"
+	x.c.CreateTopic(other, [][]int32{{2, 3}}, nil)
+	kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
+	x.takeOver(flags...)
+	x.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
+	x.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})))
+	x.stepTo("Elect broker 3 for "+other, func() {})
+	x.cutPower(topic)
+	x.startAgain(1)
+	x.await(testTimeout, "the news", holding("broker 1 has restarted"))
+}
+
+// continueAndQuit passes the breakpoint, which the broker's return hits again.
+func (x *pausing) continueAndQuit() {
+	x.await(testTimeout, "a running controller", func(text string) bool {
+		if strings.Contains(text, "PAUSED") {
+			x.keys("Space")
+		}
+		time.Sleep(time.Second)
+		return strings.Contains(text, "RUNNING")
+	})
+	x.quit()
+}
+
+func (x *pausing) awaitTimerAndQuit() {
+	x.await(testTimeout, "the end of the pause", holding("RUNNING"))
+	x.quit()
+}
+
+func (x *pausing) abandonAndQuit() {
+	x.follow([][]string{{"Q", "First kstate takes broker 1 out of the ISRs"}})
+	x.confirmAbandonment()
+	x.quit()
+}
+
+// confirmAbandonment answers the question of Q, and waits until the controller is paused again.
+func (x *pausing) confirmAbandonment() {
+	x.await(testTimeout, "the question", holding("─ Confirm ─", "esc cancel"))
+	question, _ := x.capture()
+	x.confirm(question)
+	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
+}
+
+// awaitRequest steps through a tool's questions, up to the request that can be abandoned.
+func (x *pausing) awaitRequest() {
+	x.await(testTimeout, "the request", func(text string) bool {
+		if strings.Contains(text, "Q abandon") {
+			return true
+		}
+		if strings.Contains(text, "continues in") {
+			x.keys("Right")
+			time.Sleep(500 * time.Millisecond)
+		}
+		return false
+	})
+}
+
+// Kafka's own tools ask a paused controller, and the operator abandons their requests.
+func TestRealControlTellsKafkasToolsNo(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	c := realkafka.StartCluster(t, jars, realkafka.Options{})
+	x := &pausing{t: t, c: c}
+	w := x.writeTo("tooled", 1, 2)
+	x.takeOver("--dead-man", "2m")
+	x.follow([][]string{{"4", "[4 Step]"}})
+
+	abandon := func(what string, step func(), tool string, args ...string) {
+		x.quiet("RUNNING")
+		x.follow([][]string{{"Space", "PAUSED"}})
+		printed := make(chan string, 1)
+		go func() {
+			out, errs, err := jars.Run(t, "", "org.apache.kafka.tools."+tool, append(args, "--bootstrap-server", c.Bootstrap())...)
+			printed <- fmt.Sprintf("failed: %v\n%s%s", err != nil, out, errs)
+		}()
+		x.awaitRequest()
+		step()
+		x.follow([][]string{{"Q", "abandon " + what}})
+		x.confirmAbandonment()
+		if text := <-printed; !strings.HasPrefix(text, "failed: true") || !strings.Contains(text, "has abandoned "+what) {
+			t.Errorf("%s has %s", tool, text)
+		}
+		x.follow([][]string{{"Space", "RUNNING"}})
+		w.succeeds()
+	}
+	const reassignTool = "reassign.ReassignPartitionsCommand"
+	move := []string{"--execute", "--reassignment-json-file", reassignment(t, map[string][]int32{"0": {3}})}
+	toFirstWrite := func() { x.stepTo("Add broker 3", func() {}) }
+	abandon("the reassignment of tooled-0", toFirstWrite, reassignTool, move...)
+	abandon("the reassignment of tooled-0", func() {
+		toFirstWrite()
+		x.keys("Right")
+		time.Sleep(35 * time.Second) // request.timeout.ms of the tool, which then sends its request again
+	}, reassignTool, move...)
+	abandon("the deletion of tooled", func() { x.stepTo("Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
+
+	kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").check(t, exitOK, "", "")
+	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
+
+	x.awaitISR("tooled", 1, 2)
+	await(t, "the removal of the added replica", func() bool { return logsOnDisk(c, "tooled-0") == 2 })
+	if leader := x.state("tooled").Leader; leader != 1 {
+		t.Errorf("broker %d leads", leader)
+	}
+	w.checkLosses(&model.Remedy{})
+}
+
+// Before inter-broker protocol 2.7, a leader shrinks its ISR without the controller.
+func TestRealControlRestoresNoOldISR(t *testing.T) {
+	keepsSession := map[string]string{"zookeeper.session.timeout.ms": "40000"}
+	c := realkafka.StartCluster(t, realkafka.Require(t, "2.4.1"), realkafka.Options{BrokerConf: keepsSession})
+	x := &pausing{t: t, c: c}
+	w := x.writeTo("ledger", 1, 2, 3)
+	x.takeOver("--dead-man", "2m")
+	x.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
+	c.Put(model.DeleteTopicPath("ledger"), "")
+	c.PauseBroker(2)
+	x.awaitISR("ledger", 1, 3)
+	w.succeeds()
+
+	x.stepTo("Ask brokers", func() {})
+	x.follow([][]string{{"Q", "This is a rescue"}})
+	x.confirmAbandonment()
+	if state := x.state("ledger"); state.Leader != 1 || !slices.Equal(state.ISR, []int32{1, 3}) || !x.isRegistered(2) {
+		t.Fatalf("the state is %+v; broker 2 is registered: %v", state, x.isRegistered(2))
+	}
+	x.follow([][]string{{"Space", "RUNNING"}})
+	c.KillBroker(1)
+	c.ResumeBroker(2)
+	await(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
+	w.succeeds()
+	w.checkLosses(&model.Remedy{})
+}

@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// stepToNoWayBack takes over with the default flags, and steps a deletion up to the step that deletes its logs.
+func (x *pausing) stepToNoWayBack(topic string) {
+	x.beginSteppedDeletion(topic)
+	x.stepUntilTheDataGoes()
+}
+
+func (x *pausing) beginSteppedDeletion(topic string) {
+	x.takeOver()
+	x.quiet("RUNNING")
+	x.nameForDeletion(topic)
+	x.follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
+}
+
+func (x *pausing) isMarked(topic string) bool {
+	there, _, err := x.c.Conn.Exists(x.c.Chroot + model.DeleteTopicPath(topic))
+	return err != nil || there
+}
+
+// The operator does not take the step that deletes the logs. There are three ZooKeeper servers and four brokers, which
+// ask for a login, and a producer writes throughout.
+func TestRealControlKeepsASteppedDeletion(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4, Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	x := &pausing{t: t, c: c}
+	unrelated := x.writeTo("unrelated", 4, 1, 2)
+	for _, round := range []struct {
+		topic string
+		end   func()
+	}{
+		{"reads-help", func() {
+			x.follow([][]string{{"?", "─ Help ─", "abandons your deletion in"}})
+			x.await(readingTime+testTimeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
+			x.follow([][]string{{"Escape", "is abandoned", "RUNNING"}})
+			x.quit()
+		}},
+		{"reads-dialog", func() {
+			x.follow([][]string{{"Q", "every record stays", "abandons your deletion in"}})
+			x.await(readingTime+testTimeout, "the timer", holding("is abandoned", "RUNNING"))
+			x.quit()
+		}},
+		{"loses-terminal", func() { x.tmux("kill-server") }},
+		{"presses-p", func() {
+			x.follow([][]string{{"p"}, {"N", "p does nothing here"}, {"Escape", "NO WAY BACK", "Q abandon"}})
+			x.quit()
+		}},
+		{"gets-sigterm", func() {
+			x.terminate()
+			x.await(testTimeout, "the result on standard error", holding("gets-sigterm is abandoned"))
+		}},
+		{"leader-dies", func() {
+			c.KillBroker(4)
+			x.hold("is abandoned", "RUNNING", "broker 4 died") // and not the timer
+			unrelated.succeeds()
+			x.quit()
+		}},
+	} {
+		t.Log(round.topic)
+		w := x.writeTo(round.topic, 1, 2, 3)
+		x.stepToNoWayBack(round.topic)
+		round.end()
+
+		await(t, "the withdrawal", func() bool { return !x.isMarked(round.topic) })
+		w.succeeds()
+		x.awaitISR(round.topic, 1, 2, 3)
+		w.checkLosses(&model.Remedy{})
+	}
+	unrelated.checkLosses(&model.Remedy{})
+}
+
+func TestRealControlStepsAtAReadersPace(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})
+	x := &pausing{t: t, c: c}
+	x.writeTo("doomed", 1, 2, 3)
+	x.beginSteppedDeletion("doomed")
+	for keys := 0; x.isMarked("doomed"); keys++ {
+		time.Sleep(time.Minute)
+		if text, _ := x.capture(); !strings.Contains(text, "PAUSED") || keys > 12 {
+			t.Fatalf("after %d keys:\n%s", keys, text)
+		}
+		x.keys("s")
+		x.quiet("PAUSED")
+	}
+	x.await(testTimeout, "the end", holding("doomed is deleted", "PAUSED"))
+	if n := logsOnDisk(c, "doomed-0"); n != 0 {
+		t.Errorf("%d logs are left", n)
+	}
+}

@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// A running controller is stepped from the questions alone, without space. There are three ZooKeeper servers and three
+// brokers, which ask for a login, and producers write throughout.
+func TestRealControlStepsFromItsQuestions(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	x := &pausing{t: t, c: c}
+	orders, payments := x.writeTo("orders", 1, 2, 3), x.writeTo("payments", 1, 3, 2)
+	c.CreateTopic("doomed", [][]int32{{2, 1, 3}}, nil)
+	await(t, "the logs", func() bool { return logsOnDisk(c, "doomed-0") == 3 })
+	x.takeOver()
+
+	x.stepDrain()
+	x.stepDeletion()
+
+	for _, w := range []*writer{orders, payments} {
+		w.succeeds()
+		w.checkLosses(&model.Remedy{})
+	}
+	x.quit()
+}
+
+// stepDrain takes broker 1's two leaders away in two steps.
+func (x *pausing) stepDrain() {
+	x.quiet("RUNNING")
+	x.follow([][]string{{"V", "7 drain"}, {"7", "Name the brokers"}, {"1"}, {"Enter", "s step", "p plan"},
+		{"s", "Next ═  Reorder the replicas of 2 partitions", "PAUSED"}, {"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
+	if leader := x.state("orders").Leader; leader != 1 {
+		x.t.Errorf("broker %d leads before the election was stepped", leader)
+	}
+	x.keys("Right")
+	await(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
+	x.follow([][]string{{"c", "RUNNING"}})
+}
+
+// stepDeletion mistypes the name, and loses a broker right before the logs are deleted.
+func (x *pausing) stepDeletion() {
+	x.quiet("RUNNING")
+	x.nameForDeletion("doomed")
+	x.follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After at most 120 s without a key"},
+		{"s", "[4 Step]", "clients notice nothing yet", "PAUSED"}})
+	if state := x.state("doomed"); state.Leader != 2 || len(state.ISR) != 3 {
+		x.t.Errorf("before the first step, doomed-0 is %+v", state)
+	}
+	x.stepUntilTheDataGoes()
+	if n := logsOnDisk(x.c, "doomed-0"); n != 3 {
+		x.t.Errorf("%d logs are left before the marked step", n)
+	}
+
+	time.Sleep(time.Second)
+	x.c.KillBroker(3)
+	x.keys("Right") // before its session has ended
+	x.await(2*time.Minute, "the failover", holding("RUNNING", "waits for broker 3", "without a key"))
+	x.c.StartBroker(3)
+	x.await(2*time.Minute, "the end of the deletion", holding("doomed is deleted"))
+	x.awaitISR("orders", 1, 2, 3)
+}

@@ -1,0 +1,149 @@
+package cli
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// day is an operator who changes a real cluster while producers write to it. ZooKeeper and the producers judge.
+type day struct {
+	*prover
+	*changer
+	t          *testing.T
+	hasRequest bool // the release has the requests of Kafka 2.4
+}
+
+func TestRealOperatorsDayOnReleases(t *testing.T) {
+	newest := realkafka.Require(t, realkafka.Versions[0])
+	for _, version := range append([]string{newest.Version}, realkafka.Unrecorded...) {
+		t.Run(version, func(t *testing.T) {
+			c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,
+				BrokerConf: map[string]string{"delete.topic.enable": "true", "zookeeper.session.timeout.ms": "12000", "replica.lag.time.max.ms": "10000"}})
+			d := &day{prover: &prover{t: t, c: c, down: map[int32]bool{}}, changer: newChanger(t, c.Connect()), t: t, hasRequest: version >= "2.4"}
+			orders := d.topic("orders", nil, 1, 2)
+			d.drainsAndRestores()
+			d.deletesWhileABrokerIsDown()
+			d.electsPreferred()
+			d.controls(orders)
+			d.recoversAndRetires()
+			orders.succeeds()
+			orders.checkLosses(&model.Remedy{})
+		})
+	}
+}
+
+// eventually repeats a command until it exits with 0: the leaders of old releases report changes of an ISR late.
+func (d *day) eventually(line string) {
+	d.t.Helper()
+	var o output
+	defer func() { d.t.Logf("%s\n%s%s", line, o.out, o.err) }()
+	await(d.t, line, func() bool {
+		if o = kstate(d.t, append(strings.Fields(line), "--zookeeper", d.addr)...); o.code != exitOK {
+			time.Sleep(time.Second)
+		}
+		return o.code == exitOK
+	})
+}
+
+func (d *day) isLedBy(topic string, want int32) {
+	d.t.Helper()
+	if leader, _, _ := d.partition0(topic); leader != want {
+		d.t.Fatalf("%s-0 is led by %d, want %d", topic, leader, want)
+	}
+}
+
+// byRequest makes a change through a broker. A release without that request must refuse the plan, and name the other way.
+func (d *day) byRequest(line, otherWay string) {
+	d.t.Helper()
+	line += " --bootstrap-server " + d.c.Bootstrap()
+	if d.hasRequest {
+		d.json(exitOK, line)
+	} else if r := d.json(exitError, line+" --dry-run"); r.Plan.Verdict != planRefused || !strings.Contains(r.Error, otherWay) {
+		d.t.Fatalf("%s: %s", line, r.Error)
+	}
+}
+
+func (d *day) drainsAndRestores() {
+	d.json(exitOK, "topics create clicks --partitions 3 --replication-factor 3")
+	d.eventually("audit --ask-brokers")
+	d.eventually("check --if-down 1 --ask-brokers")
+	order := filepath.Join(d.t.TempDir(), "order.json")
+	d.json(exitOK, "elect drain --broker 1 --save "+order)
+	d.isLedBy("orders", 2)
+	d.json(exitOK, "elect restore "+order)
+	d.isLedBy("orders", 1)
+}
+
+func (d *day) deletesWhileABrokerIsDown() {
+	d.json(exitOK, "topics create spare --replica-assignment 3:2")
+	d.stop(3)
+	d.awaitISR("spare", 2)
+	d.json(exitFound, "topics delete clicks --timeout 10s")
+	if o := d.why("topic clicks", "--ask-brokers"); !strings.Contains(o.out, "start broker 3") {
+		d.t.Fatalf("%+v", o)
+	}
+	d.start(3)
+	await(d.t, "the deletion", func() bool { _, _, replicas := d.partition0("clicks"); return replicas == nil })
+	d.awaitISR("spare", 2, 3)
+	d.eventually("audit --ask-brokers")
+}
+
+func (d *day) electsPreferred() {
+	const byZnode = "--ask-brokers instead of --bootstrap-server"
+	d.isLedBy("spare", 2)
+	d.byRequest("elect run --all", byZnode)
+	d.eventually("elect run --all --ask-brokers --yes --audit-log " + d.log)
+	d.isLedBy("spare", 3)
+	d.byRequest("reassign --topic spare --partition 0 --replicas 3,2,1", byZnode)
+	d.json(exitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
+	d.awaitISR("spare", 1, 2, 3)
+	d.json(exitOK, "topics delete spare")
+}
+
+func (d *day) controls(orders *writer) {
+	control := takeControl(d.t, d.c, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
+	control.says(time.Minute, "is the controller, epoch")
+	d.json(exitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
+	d.json(exitOK, "topics delete visits")
+	d.stop(1)
+	d.awaitISR("orders", 2)
+	orders.succeeds()
+	d.start(1)
+	d.awaitISR("orders", 1, 2)
+	d.eventually("elect run --all --yes --audit-log " + d.log)
+	d.isLedBy("orders", 1)
+	control.signal(syscall.SIGTERM)
+	if err := control.ends(); err != nil {
+		d.t.Fatal(err)
+	}
+	awaitController(d.t, d.c, func(id int32) bool { return slices.Contains(d.c.IDs(), id) })
+	d.eventually("audit --ask-brokers")
+}
+
+// recoversAndRetires loses broker 3 while it has the only replica of ledger that is in sync.
+func (d *day) recoversAndRetires() {
+	d.json(exitOK, "topics create ledger --replica-assignment 3:2")
+	d.stop(2)
+	d.awaitISR("ledger", 3)
+	d.stop(3)
+	d.start(2)
+	d.awaitISR("orders", 1, 2)
+	d.byRequest("elect run --strategy unclean --all", model.UncleanSetting)
+	if !d.hasRequest {
+		d.start(3)
+		d.awaitISR("ledger", 2, 3)
+		d.stop(3)
+		d.awaitISR("ledger", 2)
+	}
+	d.isLedBy("ledger", 2)
+	d.json(exitOK, "reassign --replace-broker 3")
+	d.awaitReplicas("ledger", 1, 2)
+	d.eventually("audit --ask-brokers")
+}

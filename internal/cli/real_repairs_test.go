@@ -1,0 +1,373 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+// repair is a fault, with the remedy that edits a znode, a setting or an ACL against it.
+type repair struct {
+	name       string            // also of its topic
+	covers     string            // the functions or the kinds of rules that propose the edits
+	since      string            // the first release on which it can happen
+	assignment [][]int32         // nil: one partition on brokers 3, 2 and 1
+	settings   map[string]string // nil: retention.ms=-1
+	run        func(r *repairer)
+}
+
+var repairs = slices.Concat(settingRepairs, topicRepairs, requestRepairs, controllerRepairs, aclRepairs, stateRepairs)
+
+// Running brokers hide a bad repair, because they remember settings, partitions and epochs. So after all rows the
+// controller moves and each broker restarts, and then every topic must take writes and have all its records.
+func TestRealRemediesSurviveRestarts(t *testing.T) {
+	for _, release := range []string{"3.9.2", "2.4.1"} {
+		t.Run(release, func(t *testing.T) { runRepairs(t, realkafka.Require(t, release)) })
+	}
+}
+
+func runRepairs(t *testing.T, jars *realkafka.Jars) {
+	c := realkafka.StartCluster(t, jars, realkafka.Options{BrokerConf: map[string]string{
+		"log.retention.check.interval.ms": "1000", "replica.fetch.backoff.ms": "200", "controlled.shutdown.retry.backoff.ms": "500"}})
+	p := &prover{t: t, c: c, jars: jars, admin: kadm.NewClient(c.Client()), down: map[int32]bool{}}
+	var repaired []*repairer
+	for _, row := range repairs {
+		if jars.Version < row.since { // the fault does not exist there
+			continue
+		}
+		passed := t.Run(row.name, func(t *testing.T) {
+			p.t = t
+			r := &repairer{prover: p, topic: row.name}
+			r.create(row.assignment, row.settings)
+			row.run(r)
+			r.write()
+			r.awaitHealth()
+			repaired = append(repaired, r)
+		})
+		if !passed {
+			return // the cluster may be broken
+		}
+	}
+	p.t = t
+	restartEverything(p)
+	for _, r := range repaired {
+		t.Run(r.topic+"-after-restarts", func(t *testing.T) {
+			p.t = t
+			r.write()
+			r.readBack()
+		})
+	}
+}
+
+// restartEverything returns when each broker has applied the retention. A topic that has lost its setting shows that.
+func restartEverything(p *prover) {
+	r := &repairer{prover: p, topic: "unprotected"}
+	r.create([][]int32{{1}, {2}, {3}}, nil)
+	r.overwriteConfig("")
+	r.moveController()
+	for _, id := range p.c.IDs() {
+		p.stop(id)
+		p.start(id)
+		r.awaitHealth()
+	}
+	await(p.t, "that the brokers delete old records", func() bool {
+		starts, err := p.admin.ListStartOffsets(soon(p.t), r.topic)
+		own := starts[r.topic]
+		return err == nil && min(own[0].Offset, own[1].Offset, own[2].Offset) > 0
+	})
+}
+
+var throttled = map[string]string{"retention.ms": "-1", "follower.replication.throttled.replicas": "*"}
+
+var settingRepairs = []repair{
+	{name: "invalid-retention", covers: "correctSettings", run: func(r *repairer) {
+		r.overwriteConfig(`"retention.ms":"365d"`)
+		r.repair("retention.ms", "-1")
+	}},
+	{name: "invalid-policy", covers: "correctSettings", settings: map[string]string{"cleanup.policy": "compact"}, run: func(r *repairer) {
+		r.overwriteConfig(`"cleanup.policy":"compacted"`)
+		r.repair("cleanup.policy", "compact")
+	}},
+	{name: "invalid-others", covers: "correctSettings", run: func(r *repairer) {
+		r.overwriteConfig(`"retention.ms":"-1","segment.ms":"1d","min.insync.replicas":"all","delete.retention.ms":"1y","min.compaction.lag.ms":"1y"`)
+		r.repair("segment.ms", "31536000000", "31536000000", "2", "86400000")
+	}},
+	{name: "broken-config", covers: "ConfigUnparsable removeInvalidSettings", run: func(r *repairer) {
+		r.repair("write the configuration", r.overwrite(model.TopicConfigPath(r.topic), `{"version":1,"config":{"retention.ms":-1}}`))
+	}},
+	{name: "orphan-config", covers: "OrphanTopicConfig", run: func(r *repairer) {
+		r.c.Put(model.TopicConfigPath("gone"), string(model.EncodeConfig(nil)))
+		r.repair("delete /config/topics/gone")
+	}},
+	{name: "fatal-orphan-config", covers: "removeFatalSettings", since: "3.6", run: func(r *repairer) {
+		r.c.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
+		r.repair("delete /config/topics/gone")
+	}},
+	{name: "throttle", covers: "removeLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
+		produceMegabytes(r.t, r.c, r.topic, 0, 8)
+		_, err := r.admin.AlterBrokerConfigs(soon(r.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
+		r.must(err)
+		r.write()
+		r.reassign(r.topic, 3, 1)
+		r.repair("remove the follower limit")
+		r.repair("remove follower.replication.throttled.replicas")
+	}},
+	{name: "minimum-too-high", covers: "lowerMinISR", run: func(r *repairer) {
+		_, err := r.admin.AlterTopicConfigs(soon(r.t), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
+		r.must(err)
+		r.repair("set min.insync.replicas=3")
+	}},
+	{name: "unclean-imminent", covers: "switchUncleanOff", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
+		r.stop(2)
+		r.write()
+		r.stop(3)
+		r.start(2)
+		r.awaitController()
+		r.overwriteConfig(`"retention.ms":"-1","unclean.leader.election.enable":"true"`)
+		r.repair("set unclean.leader.election.enable=false")
+		r.moveController()
+		r.repair("start broker 3")
+	}},
+}
+
+var twoPartitions = [][]int32{{3, 2, 1}, {3, 2, 1}}
+
+func withoutSecondPartition(t *model.TopicAssignment) { t.Partitions = t.Partitions[:1] }
+
+var topicRepairs = []repair{
+	{name: "broken-topic", covers: "repairTopic", run: func(r *repairer) {
+		r.repair("with the replicas of each partition", r.overwrite(model.TopicPath(r.topic), "{"))
+	}},
+	{name: "lost-id", covers: "restoreTopicID", since: "2.8", run: func(r *repairer) {
+		r.c.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil)
+		r.repair("topic_id", r.editTopic(func(t *model.TopicAssignment) { t.ID = model.Uuid{} }))
+	}},
+	{name: "no-replicas", covers: "assignReplicas", run: func(r *repairer) {
+		r.repair("write replicas", r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Replicas = nil }))
+	}},
+	{name: "move-to-nobody", covers: "withoutMoves", run: func(r *repairer) {
+		r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Removing = t.Partitions[0].Replicas })
+		r.repair("remove adding_replicas")
+	}},
+	{name: "orphan-in-use", covers: "addOrphansBack", assignment: twoPartitions, run: func(r *repairer) {
+		r.editTopic(withoutSecondPartition)
+		r.repair(r.topic) // whatever comes first
+	}},
+	{name: "orphan-forgotten", covers: "addOrphansBack", assignment: twoPartitions, run: func(r *repairer) {
+		r.editTopic(withoutSecondPartition)
+		r.moveController()
+		r.repair(r.topic)
+	}},
+	{name: "orphan-unused", covers: "settleOrphan", run: func(r *repairer) {
+		r.c.Put(model.ParentPath(r.statePath(1)), "")
+		r.c.Put(r.statePath(1), r.state(0, 1))
+		r.repair("delete " + model.ParentPath(r.statePath(1)))
+	}},
+}
+
+// stray is a row for a znode that only has to go.
+func stray(name, covers, path, data string) repair {
+	return repair{name: name, covers: covers, run: func(r *repairer) {
+		r.c.Put(path, data)
+		r.repair("delete " + path)
+	}}
+}
+
+// creation is Put as a part of a transaction.
+func (r *repairer) creation(path, data string) *zk.CreateRequest {
+	return &zk.CreateRequest{Path: r.c.Chroot + path, Data: []byte(data), Acl: zk.WorldACL(zk.PermAll)}
+}
+
+// replace creates a znode anew, so that it has no owner and is at version 0.
+func (r *repairer) replace(path, data string) {
+	_, err := r.c.Conn.Multi(&zk.DeleteRequest{Path: r.c.Chroot + path, Version: -1}, r.creation(path, data))
+	r.must(err)
+}
+
+// putTopic creates a second topic by its znode, which may name broker 9. That one never starts.
+func (r *repairer) putTopic(name, replicas string) {
+	r.c.Put(model.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
+	r.awaitController()
+}
+
+var requestRepairs = []repair{
+	stray("broken-election", "withdrawRequest", model.PreferredReplicaElectionPath, `{"version":1}`),
+	{name: "broken-reassignment", covers: "withdrawRequest", run: func(r *repairer) {
+		r.c.Put(model.ReassignPartitionsPath, "{")
+		r.repair("delete " + model.ReassignPartitionsPath)
+		r.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+r.topic+`","partition":0,"replicas":[3,1,2]}]}`)
+		r.awaitReplicas(r.topic, 3, 1, 2)
+	}},
+	stray("empty-migration", "continueMigration", model.MigrationPath, ""),
+	{name: "impossible-election", covers: "withdrawRequest", run: func(r *repairer) {
+		r.putTopic("nowhere", "9")
+		r.c.Put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"topic":"nowhere","partition":0}]}`)
+		r.repair("delete " + model.PreferredReplicaElectionPath)
+		r.removeTree(model.TopicPath("nowhere"))
+	}},
+	{name: "marker-with-child", covers: "DeleteMarkerNotRemovable", run: func(r *repairer) {
+		r.putTopic("marked", "1")
+		marker := model.DeleteTopicPath("marked")
+		_, err := r.c.Conn.Multi(r.creation(marker, ""), r.creation(marker+"/child", ""))
+		r.must(err)
+		r.repair("delete " + marker + "/child")
+		r.repair("move the controller")
+	}},
+	{name: "retired-broker", covers: "editOut", run: func(r *repairer) {
+		r.putTopic("blocked", "1,9")
+		r.c.Put(model.DeleteTopicPath("blocked"), "")
+		r.repair("remove broker 9 from")
+	}},
+	{name: "half-deleted", covers: "unblockTopic", run: func(r *repairer) {
+		r.putTopic("half", "9")
+		r.c.Put(model.DeleteTopicPath("half"), "")
+		r.awaitController()
+		r.overwrite(model.TopicPath("half"), `{"version":1,"partitions":{"0":"x"}}`)
+		r.repair("delete " + model.TopicPath("half"))
+	}},
+}
+
+var controllerRepairs = []repair{
+	stray("no-broker-id", "BrokerIDNotInteger", model.BrokerIDsPath+"/one", ""),
+	{name: "broken-registration", covers: "BrokerZnodeUnparsable", run: func(r *repairer) {
+		_, err := r.c.Conn.Create(r.c.Chroot+model.BrokerIDPath(9), []byte("{"), zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
+		r.must(err)
+		r.repair("delete " + model.BrokerIDPath(9))
+	}},
+	{name: "lasting-registration", covers: "BrokerZnodePersistent", run: func(r *repairer) {
+		r.replace(model.BrokerIDPath(3), r.get(model.BrokerIDPath(3)))
+		r.repair("delete " + model.BrokerIDPath(3))
+	}},
+	{name: "lasting-controller", covers: "ControllerZnodePersistent", run: func(r *repairer) {
+		r.replace(model.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
+		r.repair("delete /controller")
+	}},
+	{name: "broken-controller", covers: "ControllerZnodeUnparsable", run: func(r *repairer) {
+		r.overwrite(model.ControllerPath, "{}")
+		r.repair("delete /controller")
+	}},
+	{name: "lost-epoch", covers: "raiseEpoch", run: func(r *repairer) {
+		r.repairEpoch(func() { r.removeTree(model.ControllerEpochPath) })
+	}},
+	{name: "earlier-epoch", covers: "raiseEpoch", run: func(r *repairer) {
+		r.repairEpoch(func() { r.overwrite(model.ControllerEpochPath, "0") })
+	}},
+}
+
+// repairEpoch lets the brokers hear epochs that no state has, and checks that they obey the controller afterwards.
+func (r *repairer) repairEpoch(damage func()) {
+	for range 3 {
+		r.moveController()
+	}
+	damage()
+	r.repair("into /controller_epoch")
+	later := &repairer{prover: r.prover, topic: "after-" + r.topic}
+	later.create(nil, nil)
+}
+
+const openACL = "world:anyone:cdrwa"
+
+// lock lets only a tool change a znode.
+func (r *repairer) lock(path string) {
+	r.login = "tool:secret"
+	user, password, _ := strings.Cut(r.login, ":")
+	_, err := r.c.Conn.SetACL(r.c.Chroot+path, append(zk.DigestACL(zk.PermAll, user, password), zk.WorldACL(zk.PermRead)...), -1)
+	r.must(err)
+}
+
+var aclRepairs = []repair{
+	{name: "locked-markers", covers: "openMarkers", run: func(r *repairer) {
+		r.putTopic("doomed", "1")
+		r.lock(model.DeleteTopicsPath)
+		r.repair("the access control list", openACL)
+		r.c.Put(model.DeleteTopicPath("doomed"), "")
+	}},
+	{name: "locked-state", covers: "openToBrokers", run: func(r *repairer) {
+		r.lock(r.statePath(0))
+		r.stop(3)
+		r.repair("let all brokers write", openACL)
+		r.write()
+		r.start(3)
+	}},
+}
+
+const brokenState = `{"version":1}`
+
+var stateRepairs = []repair{
+	{name: "edited-state", covers: "writeBelief", run: func(r *repairer) {
+		r.overwrite(r.statePath(0), r.state(0, 1))
+		r.repair("write the leader and the ISR that the brokers have")
+	}},
+	{name: "empty-isr", covers: "forceElection", run: func(r *repairer) {
+		r.overwrite(r.statePath(0), r.state(1))
+		r.moveController()
+		r.repair("write the replica with the most records", r.state(2, 3))
+	}},
+	{name: "broken-states", covers: "correctBlockers writeStateBack", assignment: twoPartitions, run: func(r *repairer) {
+		r.overwrite(r.statePath(0), brokenState)
+		r.overwrite(r.statePath(1), brokenState)
+		r.repair("correct "+r.statePath(0), r.state(1, 3, 2, 1))
+		r.repair("write its last leader and ISR", r.state(1, 3, 2, 1))
+	}},
+	{name: "given-up-state", covers: "removeState", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
+		r.overwrite(r.statePath(0), brokenState)
+		r.repair("delete " + r.statePath(0))
+	}},
+	{name: "low-leader-epoch", covers: "raiseLeaderEpochs", since: "2.8", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
+		for range 4 { // raises the leader epoch above what the restarts reach
+			r.changeLeader(r.topic)
+		}
+		r.write()
+		time.Sleep(11 * time.Second) // a state that is created sooner looks like the first
+		r.removeTree(model.ParentPath(r.statePath(0)))
+		r.repair("to clear the old leader epoch")
+		// The state of an earlier row was created again, too. Until that partition is in sync, the advice includes it.
+		await(r.t, "that the other topics are in sync", func() bool {
+			return r.inSyncEverywhere(2, r.topic) && r.inSyncEverywhere(3, r.topic)
+		})
+		r.repair("raise the leader epoch")
+	}},
+	{name: "missing-topic", covers: "createZnodesOf", run: func(r *repairer) {
+		config, topic := r.get(model.TopicConfigPath(r.topic)), r.get(model.TopicPath(r.topic))
+		r.removeTree(model.TopicPath(r.topic))
+		r.removeTree(model.TopicConfigPath(r.topic))
+		r.repair("create "+model.TopicPath(r.topic), config, topic, r.state(1_000_000, 3, 2, 1))
+	}},
+	{name: "restored", covers: "fenceController writeMovedReplicas", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
+		r.restoreAfterMove()
+		r.repair("write the replicas that the brokers have")
+		r.repair("so that they accept the restored znodes")
+	}},
+	{name: "restored-and-changed", covers: "writeLargestLog", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
+		for r.c.ControllerID() == 3 {
+			r.moveController()
+		}
+		r.restoreAfterMove()
+		r.stop(3)
+		r.repair("which has the largest log")
+		r.repair("so that they accept the restored znodes")
+		r.repair("start broker 3")
+	}},
+}
+
+// restoreAfterMove takes the znodes of the topic back to before its move to brokers 3 and 2.
+func (r *repairer) restoreAfterMove() {
+	topic, state := r.get(model.TopicPath(r.topic)), r.get(r.statePath(0))
+	r.reassign(r.topic, 3, 2)
+	r.awaitReplicas(r.topic, 3, 2)
+	r.write()
+	if r.jars.Version < "2.7" {
+		// The leader announces the ISR of the move up to 7.5 s later. The controller would then read the state in the
+		// middle of the repair, and tell it to the brokers. Kafka: ReplicaManager.maybePropagateIsrChanges.
+		time.Sleep(10 * time.Second)
+	}
+	r.overwrite(model.TopicPath(r.topic), topic)
+	r.replace(r.statePath(0), state)
+}

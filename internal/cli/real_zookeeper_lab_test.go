@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab/script"
+	"kstate/internal/testkit/realkafka"
+	"kstate/model"
+)
+
+func TestRealHostedLab(t *testing.T) {
+	for name, start := range map[string]func(*testing.T) string{
+		"ZooKeeper 3.4": func(t *testing.T) string { return realkafka.StartZooKeeper(t, realkafka.Require(t, "2.2.2")).Addr },
+		"ZooKeeper 3.8": func(t *testing.T) string { return realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2")).Addr },
+		"an ensemble": func(t *testing.T) string {
+			return strings.TrimSuffix(realkafka.StartSecured(t, realkafka.Require(t, "3.9.2"), realkafka.Security{Servers: 3}).Connect, "/kafka")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			servers := start(t)
+			t.Run("demos", func(t *testing.T) { playDemosAt(t, servers) })
+			playScenariosAt(t, servers, script.Names())
+		})
+	}
+}
+
+func TestRealHostedLabOutlastsItsServer(t *testing.T) {
+	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
+	p, chroot := openHostedLab(t, server.Addr)
+	server.Stop()
+	p.await(testTimeout, "the loss", holding("no connection", "health not known"))
+	p.follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
+	server.Start()
+	// A broker that connects while the server starts may get no answer and lose its session, so leaders may have moved.
+	p.await(testTimeout, "the return", holding("0 offline  0 under-replicated", "controller kstate"))
+	p.follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"}})
+	server.Stop()
+	p.keys("q")
+	p.await(testTimeout, "the command", holding("deleteall", chroot))
+}
+
+// writtenPath finds the paths in a line of ZooKeeper's tool. In a transaction, each follows its length in binary.
+var writtenPath = regexp.MustCompile(`(?:create2?|delete|setData|setACL)(?: '?|:\x00{3}.)(/[\w./-]*)`)
+
+func TestRealHostedLabsBesideKafka(t *testing.T) {
+	jars := realkafka.Require(t, "3.9.2")
+	server := realkafka.StartZooKeeper(t, jars)
+	x := &pausing{t: t, c: realkafka.StartCluster(t, jars, realkafka.Options{ZooKeeper: server.Addr, Chroot: "/", Login: true})}
+	producer := x.writeTo("orders", 1, 2, 3)
+	ofKafka := map[uint64]bool{}
+	for _, txn := range server.Transactions() {
+		ofKafka[txn.Session] = true
+	}
+
+	first, a := openHostedLab(t, server.Addr)
+	second, b := openHostedLab(t, server.Addr)
+	for _, p := range []*pane{first, second} {
+		p.follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"},
+			{"K", "Kill a broker"}, {"1"}, {"y", "1 broker down"}, {"X", "y reset"}, {"y", "3 topics", "Nothing is wrong"}})
+	}
+	first.keys("q")
+	first.ended()
+	x.pane = second
+	x.terminate()
+
+	writes := 0
+	chrootOf := map[uint64]string{}
+	for _, txn := range server.Transactions() {
+		if ofKafka[txn.Session] || strings.HasSuffix(txn.Type, "Session") || txn.Type == "error" || strings.Contains(txn.Line, "error:") {
+			continue
+		}
+		paths := writtenPath.FindAllStringSubmatch(txn.Line, -1)
+		if paths == nil {
+			t.Errorf("no path was found in %q", txn.Line)
+		}
+		for _, m := range paths {
+			writes++
+			chroot := "/" + strings.Split(strings.TrimSpace(m[1]), "/")[1]
+			if (chroot != a && chroot != b) || (chrootOf[txn.Session] != "" && chrootOf[txn.Session] != chroot) {
+				t.Errorf("a lab has written outside its chroot: %s", txn)
+			}
+			chrootOf[txn.Session] = chroot
+		}
+	}
+	t.Logf("%d writes in %d sessions", writes, len(chrootOf))
+	if left := labsAt(t, server.Addr); len(left) > 0 || writes == 0 {
+		t.Errorf("%v are left, after %d writes", left, writes)
+	}
+	producer.succeeds()
+	producer.checkLosses(&model.Remedy{})
+}

@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/limit"
+	"kstate/internal/ops/admin"
+	"kstate/internal/ops/toolfile"
+	"kstate/internal/term"
+	"kstate/model"
+)
+
+func reassignCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "reassign",
+		Short: "Start, list, verify or cancel partition reassignments",
+		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a running reassignment. If only the order of replicas changes, it runs in batches.
+
+With --replace-broker or --replication-factor, kstate chooses the new brokers: across racks, and then those with the fewest replicas. It moves no other replica. Partitions that cannot be reassigned now are named and left out, with exit code 2. If you repeat the command while its reassignments run, it waits for them.
+
+--list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
+		Annotations: changeExits.annotations(),
+		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
+  kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
+  kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
+  kstate reassign --list --zookeeper zk1:2181/kafka`,
+		RunE: running(reassign),
+	},
+		topicFlag("topic of the partitions"),
+		number("partition", "N", 0, unbounded, "number of the partition"),
+		normalized(text("replicas", "1,2,3", "its new brokers, the preferred leader first"), trimComma),
+		file("reassignment-json-file", "FILE", "reassign the partitions in this file, a plan for kafka-reassign-partitions or the output of its --generate (-: standard input)"),
+		toggle("execute", "start the reassignment (the default)"),
+		toggle("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
+		toggle("list", "list the running reassignments"),
+		toggle("verify", "show the progress of these partitions"),
+		repairFlags(), paceFlags(), requestFlags(), changeFlags())
+}
+
+func reassign(inv *invocation) error {
+	modes := 0
+	for _, m := range []string{"execute", "cancel", "list", "verify"} {
+		if inv.has(m) {
+			modes++
+		}
+	}
+	if modes > 1 {
+		return inv.misuse("give only one of --execute, --cancel, --list and --verify")
+	}
+	if err := checkRepairFlags(inv); err != nil {
+		return err
+	}
+	if isRepair(inv) {
+		return repairReplicas(inv)
+	}
+	if inv.has("list") {
+		return doUntilInterrupted(inv, func() error { return showMoves(inv, nil) })
+	}
+	list, err := reassignmentList(inv)
+	if err != nil {
+		return err
+	}
+	switch {
+	case inv.has("verify"):
+		return doUntilInterrupted(inv, func() error { return showMoves(inv, list) })
+	case inv.has("cancel") && !inv.has("bootstrap-server"):
+		return errors.New(admin.NoCancelFromOutside)
+	case !inv.has("bootstrap-server"):
+		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
+	}
+	targets := admin.Targets(list, inv.has("cancel"))
+	return changing(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.AskReassignment(targets) })
+}
+
+// reassignmentList reads the partitions and their new replicas from the flags.
+func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
+	one := inv.has("topic") || inv.has("partition") || inv.has("replicas")
+	switch {
+	case one == inv.has("reassignment-json-file"):
+		return nil, inv.misuse("which partitions? Give --topic, --partition and --replicas, or --reassignment-json-file")
+	case !one && inv.text("reassignment-json-file") == "-" && !inv.has("yes") && !inv.has("dry-run") && !inv.has("verify"):
+		return nil, inv.misuse("--reassignment-json-file -: you cannot confirm while the file comes from standard input: give --yes or --dry-run")
+	case !one:
+		plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
+		if err == nil && plan.Proposed {
+			inv.say("the file is the output of --generate, and kstate takes the proposed plan in it")
+		}
+		return plan.List, err
+	case !inv.has("topic") || !inv.has("partition"):
+		return nil, inv.misuse("which partition? Give --topic and --partition")
+	}
+	e := model.PartitionReassignment{TopicPartition: model.TP(inv.text("topic"), int32(inv.number("partition", 0)))}
+	if inv.has("cancel") {
+		return []model.PartitionReassignment{e}, nil
+	}
+	if !inv.has("replicas") {
+		return nil, inv.misuse("to which brokers? Give --replicas")
+	}
+	var err error
+	if e.Replicas, err = model.ParseIDs(inv.text("replicas"), ","); err != nil {
+		return nil, inv.misuse("--replicas %s: %v; an example: 1,2,3", inv.text("replicas"), err)
+	}
+	if err := limit.Replicas.Check(int64(len(e.Replicas))); err != nil {
+		return nil, inv.misuse("--replicas: %v", err)
+	}
+	return []model.PartitionReassignment{e}, nil
+}
+
+// movesReport is the output of --list and --verify with --json.
+type movesReport struct {
+	Moves          []admin.Move `json:"reassignments"`
+	StillThrottled []string     `json:"still_throttled,omitempty"`
+}
+
+// showMoves prints the running moves, or with --verify how far those in the list are.
+func showMoves(inv *invocation, list []model.PartitionReassignment) error {
+	src, err := openSource(inv, source.ControllerZnodes)
+	if err != nil {
+		return err
+	}
+	moves, left := admin.Moves(src.survey.View()), 0
+	if inv.has("verify") {
+		moves, left = admin.VerifyMoves(src.survey.View(), list)
+	}
+	admin.AddProgress(moves, src.survey)
+	throttled := admin.StillThrottled(moves, src.survey)
+	if inv.has("json") {
+		err = writeJSON(inv.console.out, movesReport{moves, throttled})
+	} else {
+		p := term.NewPrinter(inv.console.out)
+		for i := range moves {
+			p.Line(term.Plain.Of(moves[i].String()))
+		}
+		if len(moves) == 0 && inv.has("list") {
+			p.Line(term.Plain.Of("no partition is being reassigned"))
+		} else if inv.has("list") && src.survey.Predates24() {
+			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4, and cannot cancel a reassignment"))
+		}
+		for _, topic := range throttled {
+			p.Line(term.Warn.Sprintf("WARNING: the throttle of %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does", topic))
+		}
+		err = p.Flush()
+	}
+	if err = src.close(err); err == nil && left > 0 {
+		err = &exitCode{code: exitFound}
+	}
+	return err
+}

@@ -1,0 +1,241 @@
+package cli
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/source"
+	"kstate/internal/debug/replay"
+	"kstate/internal/jsonout"
+	"kstate/internal/logs/triage"
+	"kstate/internal/term"
+	"kstate/internal/zk/datadir"
+	"kstate/model"
+)
+
+func replayCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:   "replay [FILE...]",
+		Short: "Replay a journal, a bundle, ZooKeeper's data or Kafka's logs",
+		Long: `FILE is a journal, a bundle, or Kafka's logs: server.log, controller.log and state-change.log, of any brokers. On a terminal, it opens in the dashboard: [ and ] jump between events, the step keys go forwards, or backwards with Shift, and L continues from any moment in a lab.
+
+With --headless, with --json or in a pipe, the records are listed. ! marks what is damaged, missing or uncertain, and ~ what is inferred.
+
+Kafka's logs get a summary, on which the dashboard opens and with which the text ends: first how each log ends and the problems of the present, each with its cause and the next step; then the earlier ones, a line each. It does not change the exit code, and --json leaves it out.
+
+ZooKeeper's data is listed as transactions, unless you give --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users; requests of admin tools that go through a broker count as that broker's. Refused requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
+		Annotations: exits{
+			exitOK:      "the history is complete, except perhaps for a truncated last record",
+			exitUnknown: "something is damaged, missing or uncertain",
+		}.annotations(),
+		Example: `  kstate replay server.log*
+  kstate replay incident.journal
+  kstate replay --zookeeper-data /var/lib/zookeeper --chroot /kafka --at 03:12
+  kstate replay broker-*/state-change.log* broker-*/controller.log*
+  kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
+		RunE: running(runReplay),
+	}, recordedFlags(),
+		moment("at", "open the dashboard at this moment (default: the end)"),
+		toggle("transitions", "with --zookeeper-data: list the cluster's state changes and the inferred controller steps, instead of transactions"),
+		settingsFlags(), jsonFlag(), dashboardFlags())
+}
+
+// recordedFlags say which past to read, together with the files in the arguments.
+func recordedFlags() flags {
+	return slices.Concat(dataFlag("read the history in ZooKeeper's transaction logs"),
+		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, which FILE does too: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
+		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
+		moment("to", "end here (default: the end of the data)"))
+}
+
+// pastOptions reads them.
+func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
+	opt := replay.PastOptions{Data: inv.filesNamed(inv.given["zookeeper-data"]), At: inv.text("at"), Derive: inv.has("transitions"), Say: inv.say,
+		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")}}
+	logs := inv.given["from-state-change-log"]
+	switch {
+	case opt.Data != nil && len(logs)+len(files) == 0:
+		return opt, checkChroot(inv)
+	case opt.Data != nil || logs == nil && len(files) == 0:
+		return opt, inv.misuse("which recording? Give one journal or bundle, or Kafka's logs, or --zookeeper-data")
+	case inv.has("chroot"):
+		return opt, inv.misuse("--chroot needs --zookeeper-data")
+	case logs == nil:
+		opt.Files = inv.filesNamed(expandPatterns(files))
+		return opt, nil
+	}
+	opt.Logs = inv.filesNamed(expandPatterns(slices.Concat(logs, files)))
+	return opt, nil
+}
+
+// expandPatterns does what a shell would, because the argv of a remedy is run without one.
+func expandPatterns(names []string) (expanded []string) {
+	for _, name := range names {
+		matches, _ := filepath.Glob(name) // a malformed pattern is just a name
+		if _, err := os.Lstat(name); err == nil || matches == nil {
+			matches = []string{name}
+		}
+		expanded = append(expanded, matches...)
+	}
+	return expanded
+}
+
+func runReplay(inv *invocation) error {
+	opt, err := pastOptions(inv, inv.args)
+	switch {
+	case err != nil:
+		return err
+	case !inv.has("headless") && !inv.has("json") && term.IsTerminal(inv.console.out):
+		return showReplay(inv, opt)
+	case inv.has("break") || inv.has("breakpoints"):
+		return inv.misuse("breakpoints are for the dashboard")
+	case inv.has("properties") || inv.has("override"):
+		return inv.misuse("--properties and --override are for the dashboard: they do not affect a list")
+	case inv.has("at"):
+		return inv.misuse("--at is for the dashboard: for a list, give --from and --to, or one of them")
+	}
+	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })
+}
+
+func listReplay(inv *invocation, opt replay.PastOptions) error {
+	if opt.Data != nil && !opt.Derive {
+		return listTransactions(inv, opt)
+	}
+	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
+		return r.LinesAndSummary(r.Span, print)
+	})
+}
+
+func showReplay(inv *invocation, opt replay.PastOptions) error {
+	t, err := timeOptions(inv, replayMB, "")
+	if err != nil {
+		return err
+	}
+	if opt.Given, err = brokerSettings(inv); err != nil {
+		return err
+	}
+	spareMemory(observerGrowth)
+	s, err := untilInterrupted(inv, func() (app.Screen, error) { return app.ReplayScreen(inv.ctx, opt, t) })
+	if err != nil {
+		return rangeMisuse(inv, err)
+	}
+	return show(inv, s)
+}
+
+func rangeMisuse(inv *invocation, err error) error {
+	if empty, ok := errors.AsType[*source.EmptyRangeError](err); ok {
+		return inv.misuse("%v", empty)
+	}
+	if errors.Is(err, replay.ErrNotAlone) {
+		return inv.misuse("%v", err)
+	}
+	return err
+}
+
+// lister passes the lines of a past, and may return a summary.
+type lister func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
+
+// printLines prints what list finds in a past.
+func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
+	var notes []string // they wait while lines are printed, or one could land inside a line
+	opt.Say = func(text string) { notes = append(notes, text) }
+	sayNotes := func() {
+		for _, text := range notes {
+			inv.say(text)
+		}
+		notes = nil
+	}
+	r, err := replay.OpenRecording(inv.ctx, opt)
+	sayNotes()
+	if err != nil {
+		return rangeMisuse(inv, err)
+	}
+	p := newReplayPrinter(inv)
+	summary, err := list(r, func(l *replay.Line) error { return p.line(l, l) })
+	if err == nil && !p.json {
+		triage.Print(p.text, summary)
+	}
+	err = cmp.Or(err, p.flush())
+	sayNotes()
+	if err == nil && p.unknown {
+		return &exitCode{code: exitUnknown}
+	} else if err == nil && !p.any {
+		inv.say(r.Name + " has no records from that time")
+	}
+	return err
+}
+
+func listTransactions(inv *invocation, opt replay.PastOptions) error {
+	dir, err := source.OpenData(opt.Data)
+	if err != nil {
+		return fmt.Errorf("--zookeeper-data: %w", err)
+	}
+	p := newReplayPrinter(inv)
+	if err := cmp.Or(replay.ListTransactions(dir, opt.ReplayOptions, p.print), p.flush()); err != nil {
+		return rangeMisuse(inv, err)
+	}
+	if !p.any && !p.unknown {
+		if dir.First.Zxid == 0 {
+			return &source.UnknownError{Err: fmt.Errorf("%s has no transaction logs, only snapshots. %s", dir, datadir.LogsApart)}
+		}
+		inv.say(fmt.Sprintf("no transactions%s; the data ends at %s", source.ReplayRange(dir, opt.ReplayOptions), dir.Last))
+	}
+	if p.refused > 0 && !p.json {
+		inv.say(model.Plural(p.refused, "refused request") + " not listed")
+	}
+	if p.unknown {
+		return &exitCode{code: exitUnknown}
+	}
+	return nil
+}
+
+// replayPrinter prints a replay.
+type replayPrinter struct {
+	out     *bufio.Writer
+	lines   *json.Encoder // to out
+	text    *term.Printer
+	json    bool
+	any     bool // transaction was passed
+	refused int
+	unknown bool // something could not be read
+}
+
+func newReplayPrinter(inv *invocation) *replayPrinter {
+	out := bufio.NewWriter(inv.console.out)
+	return &replayPrinter{out: out, lines: jsonout.NewEncoder(out, jsonout.Compact), text: term.NewPrinter(inv.console.out), json: inv.has("json")}
+}
+
+func (p *replayPrinter) flush() error { return cmp.Or(p.out.Flush(), p.text.Flush()) }
+
+// line prints a line, or with --json the object.
+func (p *replayPrinter) line(l *replay.Line, object any) error {
+	p.any = p.any || l.Doubt == ""
+	p.unknown = p.unknown || l.Doubt != "" && l.Doubt != string(datadir.Torn)
+	if p.json {
+		return p.lines.Encode(object)
+	}
+	p.text.Line(l.Spans()...)
+	return p.text.Err()
+}
+
+func (p *replayPrinter) print(x *replay.Replayed, doubt *replay.ReplayedDoubt) error {
+	switch {
+	case doubt != nil:
+		return p.line(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)
+	case x.Failed && !p.json:
+		p.any = true
+		p.refused++
+		return nil
+	}
+	return p.line(&replay.Line{At: x.At, Zxid: x.Zxid, Who: x.Who(), What: x.Text()}, x)
+}

@@ -1,0 +1,196 @@
+package cli
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// past is what a real cluster left behind: broker 1 died at 0x4e.
+const past = "../../internal/cluster/source/testdata/past"
+
+// Every command that reads a cluster can look at ZooKeeper's own files.
+func TestCommandsReadThePast(t *testing.T) {
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"state --at 0x4e", exitOK, "orders-0      OfflinePartition  1       [1,2]"},
+		{"state --json --at 0x4e", exitOK, `"mode": "tree"`},
+		{"topics list --chroot /kafka", exitOK, "payments"},
+		{"topics describe --topic orders", exitOK, "orders"},
+		{"why partition orders-0 --at 0x4e", exitFound, "orders-0 is offline"},
+		{"why topic payments", exitFound, "broker 1 is down"},
+		{"audit", exitFound, "the deletion of payments waits for broker 1"},
+		{"check", exitFound, "broker 1 is down"},
+		{"check --at 0x4d", exitOK, "healthy"},
+		{"failover", exitOK, "starts"},
+		{"elect preview --strategy preferred --all", exitFound, "orders-0"},
+		{"topics delete --topic orders --dry-run", exitOK, "create /admin/delete_topics/orders"},
+		{"reassign --list", exitOK, "no partition is being reassigned"},
+		{"export --out -", exitOK, `"path":"/kafka/brokers/topics/orders"`},
+	} {
+		o := kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
+		if o.code != c.code || !strings.Contains(o.out, c.want) {
+			t.Errorf("%s: exit code %d, want %d and %q in\n%s%s", c.args, o.code, c.code, c.want, o.out, o.err)
+		}
+	}
+	kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").check(t, exitUnknown, "", "ends at 0x88")
+	kstate(t, "state", "--zookeeper-data", past, "--at", "noon").check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
+	kstate(t, "state", "--zookeeper-data", t.TempDir()).check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
+	kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).check(t, exitUsage, "", "kstate only changes live clusters: give --dry-run")
+}
+
+func TestReplay(t *testing.T) {
+	o := kstate(t, "replay", "--zookeeper-data", past, "--from", "0x4e", "--to", "0x5d")
+	o.check(t, exitOK, "  0x57  broker 2  orders-0: leader none -> 2, ISR 2\n", "1 refused request not listed")
+	if lines := strings.Count(o.out, "\n"); lines != 15 {
+		t.Errorf("%d lines\n%s", lines, o.out)
+	}
+	o = kstate(t, "replay", "--zookeeper-data", past, "--json")
+	var first, multi struct {
+		Zxid, Session, Type string
+		At                  int64
+		Ops                 []struct{ Type, Path string }
+	}
+	lines := strings.Split(strings.TrimSpace(o.out), "\n")
+	if err := json.Unmarshal([]byte(lines[0]), &first); err != nil || len(lines) != 136 {
+		t.Fatalf("%v, %d lines", err, len(lines))
+	}
+	if first.Zxid != "0x1" || first.At != 1797524694993 || first.Session != "0x1000073e43b0000" || first.Type != "createSession" {
+		t.Errorf("%+v", first)
+	}
+	if err := json.Unmarshal([]byte(lines[0x1e-1]), &multi); err != nil || len(multi.Ops) != 2 || multi.Ops[0].Type != "create" || multi.Ops[0].Path != "/kafka/controller" {
+		t.Errorf("%v, %+v", err, multi)
+	}
+}
+
+// Damage is named on a line of its own, and what can be read is still listed.
+func TestReplayOfDamagedFiles(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"log.1.gz", "log.55.gz"} {
+		data, err := os.ReadFile(filepath.Join(past, "version-2", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if name == "log.1.gz" {
+			data = data[:len(data)/2]
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), data, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o := kstate(t, "replay", "--zookeeper-data", dir)
+	o.check(t, exitUnknown, "! log.1.gz, byte ", "")
+	o.check(t, exitUnknown, "to 0x54 are missing\n", "")
+	o.check(t, exitUnknown, "payments-0: leader none -> 2, ISR 2\n", "")
+	o = kstate(t, "replay", "--zookeeper-data", dir, "--json")
+	o.check(t, exitUnknown, `{"doubt":"missing",`, "")
+}
+
+// halfOfThePast has the first 0x4c transactions. What follows in their log is cut off.
+func halfOfThePast(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, size := range map[string]int{"log.1.gz": 2800, "snapshot.0": 457} {
+		data, err := os.ReadFile(filepath.Join(past, "version-2", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), data[:size], 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// No answer about a doubtful tree ends with exit code 0.
+func TestADoubtfulPast(t *testing.T) {
+	dir := halfOfThePast(t)
+	const why = "log.1.gz, byte 10231: damaged: its gzip data is cut off. This is the cluster at 0x4c; what came later is not known"
+	for _, c := range []struct{ args, want string }{
+		{"state", "brokers: 2"},
+		{"audit", "2 brokers"},
+		{"check", ""},
+		{"check --format nagios", "KSTATE UNKNOWN - nothing is wrong in what can be read, but that is not certain: log.1.gz"},
+		{"topics list", "orders"},
+		{"export --out -", "/kafka/brokers/ids/1"},
+		{"migrate status", "No migration is under way"},
+		{"migrate check", "Not checked: " + why},
+		{"migrate check --json", `"outcome": "unknown"`},
+		{"migrate check --json", `"not_checked": [
+  "` + why},
+	} {
+		kstate(t, append(strings.Fields(c.args), "--zookeeper-data", dir)...).check(t, exitUnknown, c.want, why)
+	}
+	for _, from := range []string{"0x40", "0x4d", "0x60"} { // the damage may hide what was asked for
+		kstate(t, "replay", "--from", from, "--zookeeper-data", dir).check(t, exitUnknown, "! log.1.gz, byte 10231: damaged", "")
+	}
+	kstate(t, "replay", "--to", "0x40", "--zookeeper-data", dir).check(t, exitOK, "  0x40  ", "")
+	kstate(t, "check", "--at", "0x4b", "--zookeeper-data", dir).check(t, exitOK, "healthy", "")
+	kstate(t, "why", "partition", "nowhere-0", "--zookeeper-data", dir).check(t, exitError, "", why)
+}
+
+func TestTimesWithoutADay(t *testing.T) {
+	end := time.UnixMilli(1797524736630)
+	clock := func(after time.Duration) string { return end.Add(after).Format("15:04:05") }
+	kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).check(t, exitFound, "broker 1 is down",
+		"this is the cluster on "+end.Add(time.Minute).Format("2006-01-02 at 15:04:05")+", after transaction 0x88 ")
+	kstate(t, "replay", "--zookeeper-data", past, "--from", clock(-time.Second), "--to", clock(time.Minute)).check(t, exitOK, "  0x88  ", "")
+	kstate(t, "replay", "--zookeeper-data", past, "--from", clock(time.Minute)).check(t, exitOK, "",
+		"no transactions from "+end.Add(time.Minute).Format("2006-01-02 15:04:05")+"; the data ends at 0x88 ")
+}
+
+func TestRangesThatMeanNothing(t *testing.T) {
+	for args, want := range map[string]string{
+		"--at 16:25":                       "--at is for the dashboard: for a list, give --from and --to",
+		"--from 0x9 --to 0x7":              "--to 0x7 is before --from 0x9",
+		"--from 0x88 --to 0x87":            "--to 0x87 is before --from 0x88",
+		"--from 2030-01-01T00:00 --to 0x7": "--to 0x7 is before --from 2030-01-01 00:00:00",
+	} {
+		kstate(t, append([]string{"replay", "--zookeeper-data", past}, strings.Fields(args)...)...).check(t, exitUsage, "", want)
+	}
+}
+
+// A range that begins before the logs is not known as a whole.
+func TestReplayFromBeforeTheLogs(t *testing.T) {
+	dir := t.TempDir()
+	data, err := os.ReadFile(filepath.Join(past, "version-2", "log.55.gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "log.55.gz"), data, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x50").check(t, exitUnknown, "! the logs begin only at 0x55 (", "")
+	kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x55").check(t, exitOK, "  0x55  ", "")
+}
+
+func TestHistoryAndBundle(t *testing.T) {
+	t.Parallel()
+	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/debug/replay/testdata/kafka-3.9.2/broker-1/"
+	file := filepath.Join(t.TempDir(), "bundle.zip")
+	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).check(t, exitOK, change, "")
+	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").check(t, exitOK, "at the beginning: leader none", "")
+	kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).check(t, exitError, "", "nothing about the leader of orders-9")
+	kstate(t, "bundle", "--zookeeper-data", past, "--out", file).check(t, exitOK, "", "kstate replay "+file)
+	kstate(t, "bundle", "--journal", file, "--out", file).check(t, exitUsage, "", "would replace")
+	kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").check(t, exitOK, "at the beginning: leader 2", "")
+	kstate(t, "history", "partition", "orders-0", file).check(t, exitOK, change, "")
+	kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
+	kstate(t, "replay", logs+"controller.log.gz").check(t, exitOK, "\nSummary of ", "")
+}
+
+// With 2>&1, a note must not land inside a line of the list.
+func TestANoteComesAfterTheList(t *testing.T) {
+	var both strings.Builder
+	args := []string{"replay", "../../internal/logs/triage/testdata/outage.log.gz"}
+	code := run(t.Context(), args, console{strings.NewReader(""), &both, &both})
+	if text := both.String(); code != exitOK || !strings.HasSuffix(text, "\nkstate: skipped (duplicate): 3 lines\n") {
+		t.Errorf("exit code %d, and the output ends with:\n%s", code, text[max(0, len(text)-300):])
+	}
+}

@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/app"
+	"kstate/internal/lab"
+	"kstate/internal/lab/script"
+	"kstate/model"
+)
+
+func runCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               "run SCENARIO",
+		ValidArgsFunction: scenarioNames,
+		Short:             "Play a scenario in the lab and print its steps",
+		Long:              `Each line is an action (>), a step of the controller, a fault (!) or a check (ok, FAIL). Without --solution only the scenario's start is played, and the goal is not checked. kstate lab --list names the built-in scenarios; docs/scenarios.md describes how to write one.`,
+		Annotations: exits{
+			exitOK:    "all checks passed",
+			exitError: "a check failed",
+			exitUsage: "the scenario has a mistake in it",
+		}.annotations(),
+		Example: `  kstate run --solution deletion-dead-broker
+  kstate run --quiet my-scenario.kstate`,
+		RunE: running(runScript),
+	},
+		toggle("solution", "play the solution too, and check that it reaches the goal"),
+		jsonFlag(),
+		toggle("quiet", "leave out the controller's steps"),
+		number("seed", "N", 0, unbounded, "the same seed gives the same topic ids and speed of replication (default 1; 0: random)"))
+}
+
+func runScript(inv *invocation) error {
+	if len(inv.args) != 1 {
+		return inv.misuse("which scenario? Give a file, or a name from kstate lab --list")
+	}
+	s, err := loadScenario(inv, inv.args[0])
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriter(inv.console.out)
+	p := &printer{out: out, json: inv.has("json"), quiet: inv.has("quiet")}
+	opt := app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
+	failed, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
+	p.sum(failed, err)
+	if flushErr := out.Flush(); err == nil && flushErr != nil {
+		err = flushErr
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", s.Name, err)
+	case failed > 0:
+		return &exitCode{exitError, nil}
+	}
+	return nil
+}
+
+// printer prints a scenario while it runs. It implements app.ScenarioReport.
+type printer struct {
+	out   io.Writer
+	json  bool
+	quiet bool
+	err   error // the first error when writing; after it, nothing more is written
+	steps int
+	good  int
+}
+
+// printed is a line of the output with --json.
+type printed struct {
+	Kind  string `json:"kind"` // step, remark, do, expect, say or end
+	Grain string `json:"grain,omitempty"`
+	Line  int    `json:"line,omitempty"` // in the scenario
+	Text  string `json:"text"`
+	Holds *bool  `json:"holds,omitempty"`
+	Found string `json:"found,omitempty"`
+	Steps int    `json:"steps,omitempty"`
+}
+
+func (p *printer) put(x printed, text string) {
+	if p.err != nil {
+		return
+	}
+	if p.json {
+		data, err := json.Marshal(x)
+		if p.err = err; err == nil {
+			_, p.err = p.out.Write(append(model.PrintableJSON(data), '\n'))
+		}
+		return
+	}
+	_, p.err = fmt.Fprintln(p.out, visible(text))
+}
+
+// indents are the indentations that show the structure of the steps.
+var indents = map[model.Grain]string{model.EventGrain: "  ", model.BatchGrain: "    ", model.TransitionGrain: "      ", model.NoteGrain: "      ", model.IOGrain: "      "}
+
+// Record prints a step of the controller, or a remark.
+func (p *printer) Record(r model.Record) {
+	if s := r.Step; s != nil {
+		p.steps++
+		if !p.quiet {
+			text := s.String()
+			p.put(printed{Kind: "step", Grain: s.Grain().String(), Text: text}, indents[s.Grain()]+text)
+		}
+		return
+	}
+	if m, ok := r.Input.(*model.Remarked); ok {
+		p.put(printed{Kind: "remark", Text: m.Text}, "! "+m.Text)
+	}
+}
+
+// Begin prints a line of the scenario before it runs, unless it is an expectation.
+func (p *printer) Begin(l script.Line) {
+	text := l.Do.String()
+	switch x := l.Do.(type) {
+	case *script.Expect:
+	case *script.Say:
+		p.put(printed{Kind: "say", Line: l.Number, Text: x.Text}, "# "+x.Text)
+	default:
+		p.put(printed{Kind: "do", Line: l.Number, Text: text}, "> "+text)
+	}
+}
+
+// End prints the result of a line.
+func (p *printer) End(o script.Outcome) {
+	text := o.Line.Do.String()
+	if _, expect := o.Line.Do.(*script.Expect); !expect {
+		if o.Failed {
+			p.put(printed{Kind: "error", Line: o.Line.Number, Text: text, Found: o.Text}, fmt.Sprintf("FAIL line %d: %s: %s", o.Line.Number, text, o.Text))
+		}
+		return
+	}
+	holds := !o.Failed
+	x := printed{Kind: "expect", Line: o.Line.Number, Text: text, Holds: &holds, Found: o.Text}
+	if holds {
+		p.good++
+		p.put(x, "ok   "+text)
+		return
+	}
+	p.put(x, fmt.Sprintf("FAIL line %d: %s: found: %s", o.Line.Number, text, o.Text))
+}
+
+// sum prints the summary.
+func (p *printer) sum(failed int, err error) {
+	text := fmt.Sprintf("checks: %d passed, %d failed; steps: %d", p.good, failed, p.steps)
+	if err != nil {
+		text += "; not played to its end"
+	}
+	holds := failed == 0 && err == nil
+	p.put(printed{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
+}
+
+// visible replaces control characters, but keeps line breaks.
+func visible(text string) string {
+	lines := strings.Split(text, "\n")
+	for i := range lines {
+		lines[i] = model.Printable(lines[i])
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/config"
+	"kstate/internal/kafka/security"
+)
+
+const password = "hunter2"
+
+// swallowed are ways in which a password ends up in the value of another setting.
+var swallowed = []string{"x ssl.key.password=" + password, "xssl.key.password:" + password, "x\rsasl.jaas.config=M required user_a=\"" + password + "\";",
+	"x vendor.key " + password, "-----BEGIN PRIVATE KEY----- " + password}
+
+func keepsTheSecret(t *testing.T, what, text string) {
+	t.Helper()
+	if strings.Contains(strings.ToLower(text), password) {
+		t.Errorf("%s: the password is in %q", what, text)
+	}
+}
+
+func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
+	good := map[string]string{"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "ssl.truststore.type": "PEM", "ssl.keystore.type": "PEM"}
+	for _, name := range []string{"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.enabled.protocols", "ssl.cipher.suites",
+		"ssl.endpoint.identification.algorithm", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.location", "ssl.truststore.certificates"} {
+		for _, value := range append(swallowed, "password:"+password+" required;") {
+			values := maps.Clone(good)
+			if values[name] = value; name == "ssl.truststore.type" {
+				values["ssl.truststore.location"] = "store"
+			}
+			_, err := security.ClientChannel(security.Settings{Values: values})
+			if err == nil || !strings.HasPrefix(err.Error(), name) {
+				t.Fatalf("%s=%q: %v", name, value, err)
+			}
+			keepsTheSecret(t, name, err.Error())
+		}
+	}
+}
+
+func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
+	for _, name := range config.Names() {
+		for _, value := range swallowed {
+			if _, err := config.Read(map[string]string{name: value}); err != nil {
+				keepsTheSecret(t, name, err.Error())
+			}
+		}
+	}
+}
+
+func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
+	for _, args := range [][]string{{"ssl.key.password", password}, {"ssl.key.password=a", password}, {"ssl.key.password:" + password}, {"=" + password}} {
+		r := kstate(t, append([]string{"check", "--tree", treeFile(t, "52"), "--override"}, args...)...)
+		r.check(t, exitUsage, "", "KEY=VALUE")
+		keepsTheSecret(t, "--override", r.out+r.err)
+	}
+}
+
+func TestACommandConfigWithCRLineEnds(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "client.properties")
+	text := "security.protocol=SASL_PLAINTEXT\rsasl.mechanism=PLAIN\r" +
+		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + password + "\";\r"
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"),
+		"--bootstrap-server", "127.0.0.1:1", "--command-config", file)
+	r.check(t, exitOK, "SASL_PLAINTEXT, PLAIN as ann", "")
+	keepsTheSecret(t, "--command-config", r.out+r.err)
+}

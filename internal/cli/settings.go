@@ -1,0 +1,232 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/engine"
+	"kstate/internal/cluster/source"
+	"kstate/internal/config"
+	"kstate/internal/kafka/security"
+)
+
+// settingsFlags give what ZooKeeper does not show. Every command that judges a cluster has them.
+func settingsFlags() flags {
+	return slices.Concat(
+		file("properties", "FILE", "a broker's server.properties: for ZooKeeper's address and TLS, and for broker configs that ZooKeeper does not show, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and inter.broker.protocol.version"),
+		overrideFlag())
+}
+
+func overrideFlag() flags {
+	return repeated(text("override", "KEY=VALUE", "one broker config; overrides --properties"))
+}
+
+// properties reads a properties file that a flag names. That of --properties may instead have the
+// variables of containers. There is at least one process.
+func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
+	if list, ok := inv.files.properties[name]; ok {
+		return list, nil
+	}
+	file, err := config.ParseProperties(inv.file(name))
+	list := []config.Process{{Values: file.Values}}
+	if err == nil && flag == "properties" {
+		list, err = file.Processes()
+	}
+	if err != nil {
+		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
+	}
+	if inv.files.properties == nil {
+		inv.files.properties = map[string][]config.Process{}
+	}
+	inv.files.properties[name] = list
+	for _, s := range file.Swallowed {
+		inv.say(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two", flag, name, s.Name, s.Line))
+	}
+	for _, p := range list {
+		for _, key := range slices.Sorted(maps.Keys(p.Values)) {
+			meant := config.Meant(key)
+			if _, alsoThere := p.Values[meant]; meant != "" && !alsoThere {
+				inv.say(fmt.Sprintf("--%s %s: %s is no setting, so it has no effect; did you mean %s?", flag, name, key, meant))
+			}
+		}
+	}
+	return list, nil
+}
+
+// settingsIn reads the file that a flag names, and resolves its providers.
+func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
+	list, err := inv.properties(flag, name)
+	if err != nil {
+		return nil, err
+	}
+	origin := "--" + flag + " " + name
+	broker, err := config.OneBroker(list)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", origin, err)
+	}
+	return config.OfFile(origin, broker.Values), nil
+}
+
+// securitySettings are those for TLS and SASL in the file that a flag names.
+func securitySettings(inv *invocation, flag string) (security.Settings, error) {
+	b, err := settingsIn(inv, flag, inv.text(flag))
+	s := b.Security()
+	s.Origin, s.Java = inv.text(flag), inv.java()
+	return s, err
+}
+
+// connectionSettings are those by which a broker connects: --override, and the first file of --properties
+// that has zookeeper.connect, or else the first. b may be nil.
+func connectionSettings(inv *invocation) (b *config.Broker, s security.Settings, err error) {
+	var origins []string
+	for _, name := range inv.given["properties"] {
+		file, err := settingsIn(inv, "properties", name)
+		if err != nil {
+			return nil, s, err
+		}
+		_, connects := file.Lookup(config.ZooKeeperConnect)
+		if connects || b == nil {
+			b, origins = file, []string{name}
+		}
+		if connects {
+			break
+		}
+	}
+	if inv.has("override") {
+		origins = append(origins, config.OverrideSource)
+	}
+	b, err = addOverrides(inv, b)
+	s = b.Security()
+	s.Origin, s.Java = strings.Join(origins, " or "), inv.java()
+	return b, s, err
+}
+
+// addAddress takes ZooKeeper's address from the settings, if nothing else has given one.
+func (inv *invocation) addAddress() error {
+	if inv.has("zookeeper") {
+		return nil
+	}
+	b, _, err := connectionSettings(inv)
+	if err != nil {
+		return err
+	}
+	connect, err := b.Resolved(config.ZooKeeperConnect)
+	switch from, _ := b.Lookup(config.ZooKeeperConnect); {
+	case err != nil:
+		return err
+	case connect != "":
+		inv.given["zookeeper"], inv.defaults["zookeeper"] = []string{trimServerComma(connect)}, from.Source
+		inv.addressInSettings = true
+	case inv.has("properties"):
+		return inv.misuse("which cluster? --properties %s has no zookeeper.connect. Give a broker's server.properties, or --zookeeper", inv.text("properties"))
+	}
+	return nil
+}
+
+// brokerSettings reads --properties and --override for a command that judges a cluster. It is nil
+// without these flags.
+func brokerSettings(inv *invocation) (*config.Broker, error) {
+	b, err := readSettings(inv)
+	if err != nil || !inv.has("properties") {
+		return b, err
+	}
+	name := inv.text("properties")
+	text := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still not known"
+	if !config.HasSettings(inv.files.properties[name][0].Values) { // it may have them in a form that kstate does not read
+		inv.doubt(text + ". " + config.GiveSettings)
+	} else if !b.Says() {
+		inv.say(text)
+	}
+	return b, nil
+}
+
+// readSettings reads --properties, and then --override, which wins.
+func readSettings(inv *invocation) (b *config.Broker, err error) {
+	for _, name := range inv.given["properties"] {
+		inFile, err := settingsIn(inv, "properties", name)
+		if err != nil {
+			return nil, err
+		}
+		b = inFile.Over(b)
+	}
+	return withOverrides(inv, b)
+}
+
+// withOverrides adds --override to settings, which may be nil, and checks them all.
+func withOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
+	b, err := addOverrides(inv, b)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.Check(); err != nil {
+		return nil, inv.misuse("%v", err)
+	}
+	return b, nil
+}
+
+// sayUnknownOverrides only warns, because a plugin may have such a setting.
+func (inv *invocation) sayUnknownOverrides() {
+	for _, o := range inv.given["override"] {
+		key, _, isPair := strings.Cut(o, "=")
+		if key = strings.TrimSpace(key); !isPair || key == "" || config.Knows(key) || strings.ContainsAny(key, ": ") { // the last may hold a password
+			continue
+		}
+		text := "--override " + key + ": kstate knows no such setting of a broker, so it has no effect"
+		if meant := config.Meant(key); meant != "" {
+			text += "; did you mean " + meant + "?"
+		}
+		inv.say(text)
+	}
+}
+
+func addOverrides(inv *invocation, b *config.Broker) (*config.Broker, error) {
+	for _, o := range inv.given["override"] {
+		k, v, ok := strings.Cut(o, "=")
+		if k = strings.TrimSpace(k); !ok || k == "" { // don't repeat the text, because it may contain a password
+			k, _, _ = strings.Cut(strings.ReplaceAll(k, ":", " "), " ")
+			return nil, inv.misuse("--override %s...: must be KEY=VALUE", k)
+		}
+		b = b.With(config.OverrideSource, k, v)
+	}
+	return b, nil
+}
+
+// controllerSettings reads the same flags for a controller of kstate's.
+func controllerSettings(inv *invocation) (*config.Controller, error) {
+	b, err := readSettings(inv)
+	if err != nil {
+		return nil, err
+	}
+	s, err := b.Controller()
+	if err != nil {
+		return nil, inv.misuse("%v", err)
+	}
+	if _, s.Security, err = connectionSettings(inv); err != nil {
+		return nil, err
+	}
+	if s.Engine.Fix, err = fixes(inv); err != nil {
+		return nil, err
+	}
+	if v := inv.text("inter-broker-protocol"); v != "" {
+		if err := s.Set("inter.broker.protocol.version", v); err != nil {
+			return nil, inv.misuse("--inter-broker-protocol: %v", err)
+		}
+	}
+	return s, nil
+}
+
+// fixFlag says which known bugs of Kafka's controller to fix.
+func fixFlag() flags {
+	return text("fix", "NAME[,NAME]", "fix these known bugs of Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
+}
+
+// fixes reads --fix.
+func fixes(inv *invocation) (engine.Fixes, error) {
+	m, err := engine.ParseFixes(inv.text("fix"))
+	if err != nil {
+		return m, inv.misuse("--fix %s: %v", inv.text("fix"), err)
+	}
+	return m, nil
+}

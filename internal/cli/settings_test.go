@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"archive/zip"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/timeline"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+)
+
+// ofABroker has settings that change answers, secrets, and what only kstate control must refuse.
+const ofABroker = `broker.id=1
+min.insync.replicas=3
+unclean.leader.election.enable=true
+create.topic.policy.class.name=com.example.Policy
+ssl.keystore.password=hunter2
+zookeeper.connect=hunter2.example:2181
+authorizer.class.name=com.example.Authorizer
+zookeeper.metadata.migration.enable=true
+`
+
+const refusesProducers = "t-0 refuses producers"
+
+func brokersProperties(t *testing.T) string {
+	path := filepath.Join(t.TempDir(), "server.properties")
+	if err := os.WriteFile(path, []byte(ofABroker), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestWhatReadsAClusterTakesItsSettings(t *testing.T) {
+	for _, c := range runnable(commands()) {
+		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
+		overrides := has("override") || nameOf(c) == "context save" // a context holds no settings, which may be passwords
+		if (has("zookeeper") || has("tree")) && !(has("properties") && overrides) {
+			t.Errorf("%s lacks --properties or --override", c.CommandPath())
+		}
+	}
+}
+
+func TestOnlyControlHasLimits(t *testing.T) {
+	properties := brokersProperties(t)
+	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
+		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
+		o := kstate(t, append(strings.Fields(line), "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
+		if o.code != exitOK && o.code != exitFound {
+			t.Errorf("%s: exit code %d: %s", line, o.code, o.err)
+		}
+	}
+	kstate(t, "control", "--headless", "--properties", properties).check(t, exitUsage, "", "authorizer.class.name")
+}
+
+// Each answer changes with the setting, from a file and from a live cluster alike.
+func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
+	t.Parallel()
+	const minISR, unclean = "min.insync.replicas=3", model.UncleanSetting + "=true"
+	for _, c := range []struct{ tree, line, setting, want string }{
+		{"two-of-three-in-sync", "audit", minISR, refusesProducers},
+		{"20", "audit --json", unclean, "unclean-election-imminent"},
+		{"20", "why partition payments-0", unclean, "the next election loses records"},
+		{"20", "failover --json", unclean, `"leader_recovery_state": 1`},
+		{"20", "state --json", "delete.topic.enable=false", `"enabled":false`},
+		{"two-of-three-in-sync", "why partition t-0", minISR, "acks=all"},
+		{"two-of-three-in-sync", "topics describe", minISR, "UnderMinIsr: 1"},
+	} {
+		file := treeFile(t, c.tree)
+		for _, from := range [][]string{{"--tree", file}, {"--zookeeper", serve(t, labtest.LoadTree(t, file))}} {
+			args := append(strings.Fields(c.line), from...)
+			without, with := kstate(t, args...), kstate(t, append(args, "--override", c.setting)...)
+			if strings.Contains(without.out, c.want) || !strings.Contains(with.out, c.want) {
+				t.Errorf("%s %s: want %q only with %s\nwithout: %.1500s\nwith: %.1500s%s", c.line, from[0], c.want, c.setting, without.out, with.out, with.err)
+			}
+		}
+	}
+}
+
+func TestAnExportGivesTheSameAnswers(t *testing.T) {
+	tree, properties := treeFile(t, "two-of-three-in-sync"), brokersProperties(t)
+	saved := kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").out
+	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
+		t.Errorf("the export is:\n%s", saved)
+	}
+	kstateWith(t, saved, "audit", "--json", "--tree", "-").check(t, exitFound, kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).out, "")
+	kstateWith(t, saved, "export", "--tree", "-", "--out", "-").check(t, exitOK, saved, "")
+	for _, flags := range [][]string{{"--override", "min.insync.replicas=2"}, {"--properties", "testdata/format2/defaults.properties"}} {
+		if o := kstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.code != exitFound || strings.Contains(o.out, refusesProducers) {
+			t.Errorf("%v does not win over the file: %s%s", flags, o.out, o.err)
+		}
+	}
+	broken := strings.Replace(saved, `"min.insync.replicas":"3"`, `"min.insync.replicas":"many"`, 1)
+	kstateWith(t, broken, "audit", "--tree", "-").check(t, exitError, "", "field broker_settings")
+}
+
+func inBundle(t *testing.T, bundle, name string) string {
+	t.Helper()
+	files, err := zip.NewReader(strings.NewReader(bundle), int64(len(bundle)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := fs.ReadFile(files, name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
+	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
+		flags = append(flags, "--tree", treeFile(t, "20"), "--out", "-")
+		kstate(t, append([]string{"export"}, flags...)...).check(t, exitOK, `{"format": 1,`, "")
+		if versions := inBundle(t, kstate(t, append([]string{"bundle"}, flags...)...).out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
+			t.Error(versions)
+		}
+	}
+}
+
+func TestABundleHasTheGivenSettings(t *testing.T) {
+	args := []string{"bundle", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
+	plain, masked := kstate(t, args...).out, kstate(t, append(args, "--mask", "hosts")...).out
+	for _, name := range []string{"versions.json", "tree.json"} {
+		if text := inBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
+			t.Errorf("%s: %s", name, text)
+		}
+		if text := inBundle(t, masked, name); strings.Contains(text, "example") || !strings.Contains(text, `"min.insync.replicas":"3"`) {
+			t.Errorf("%s, masked: %s", name, text)
+		}
+	}
+	if findings := inBundle(t, plain, "findings.json"); !strings.Contains(findings, refusesProducers) {
+		t.Error(findings)
+	}
+}
+
+// The files in testdata/format2 never change.
+func TestStoredSettings(t *testing.T) {
+	kstate(t, "audit", "--tree", "testdata/format2/tree.json").check(t, exitFound, refusesProducers, "")
+	past := loadPast(t, "testdata/format2/bundle.zip")
+	end := timeline.FrameAt(&past.Frame, past.Frame.History, past.Last)
+	snap := past.Snapshot(end, timeline.Znodes(end), nil)
+	if h := state.ClusterOf(snap).Health(); h.UnderMinISR != 1 || !snap.Config.UncleanElection() {
+		t.Errorf("the bundle has lost its settings: %+v", h)
+	}
+}
+
+func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
+	o := kstate(t, "audit", "--tree", treeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
+	if !strings.Contains(o.out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.out, "hunter2") {
+		t.Error(o.out)
+	}
+}
+
+func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
+	tree := treeFile(t, "20")
+	o := kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
+	o.check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
+
+	tree = treeFile(t, "67")
+	kstate(t, "audit", "--tree", tree).check(t, exitFound, " --tree '"+tree+"'\n", "")
+}
+
+func TestStoredAnswers(t *testing.T) {
+	kstate(t, "audit", "--tree", "testdata/format3/tree.json").check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
+	if b := loadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
+		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
+	}
+}
+
+func TestABundleTakesTheAddressOnlyIfTheJournalHasNoTree(t *testing.T) {
+	t.Parallel()
+	bundle := func(journal, address string) output {
+		return kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", pemFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
+	}
+	bundle("observe.journal", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).check(t, exitOK, "", "written")
+	bundle("lab.journal", "not an address").check(t, exitOK, "", "written")
+}

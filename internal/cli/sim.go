@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/app/sim"
+	"kstate/internal/debug/journal"
+	"kstate/internal/progress"
+	"kstate/model"
+)
+
+// maxTraces is the number of failed seeds for which a trace is written.
+const maxTraces = 5
+
+func simCommand() *cobra.Command {
+	var plants []string
+	for _, p := range sim.Plants {
+		plants = append(plants, string(p))
+	}
+	return withFlags(&cobra.Command{
+		Use:    "sim",
+		Hidden: true, // it tests kstate, and says nothing about a cluster
+		Short:  "Test the controller on random clusters with faults, in simulated time",
+		Long:   `Each seed is a cluster and its faults. After they end, the cluster has to settle in good order. A seed that fails leaves a trace and a journal. docs/dev/sim.md lists the faults and the checks.`,
+		Annotations: exits{
+			exitOK:    "no seed has failed",
+			exitFound: "one has",
+		}.annotations(),
+		RunE: running(runSim),
+	}, number("seeds", "N", 1, 10_000_000, "play N seeds (default 100)"),
+		simNumber("from", "SEED", "the first of them (default 1)"),
+		simNumber("seed", "SEED", "play only this seed, and leave its trace"),
+		number("max-steps", "N", 1, unbounded, fmt.Sprintf("a seed fails if it has not settled after so many steps (default %d)", sim.DefaultSteps)),
+		word("plant", "BUG", plants, "add a bug, to see that it is found: "+strings.Join(plants, ", ")),
+		dir("traces", "DIR", "where traces and journals are written (default: here)"),
+		number("workers", "N", 1, 1024, "seeds at a time (default: the number of processors)"),
+		jsonFlag(),
+		toggle("dashboard", "with --seed: open a controller in the dashboard, shortly before the step that failed"),
+		simNumber("at", "STEP", "with --dashboard: pause at this step of the controller"),
+		simNumber("controller", "ID", "with --dashboard: open this controller (1000, 1001, ...)"),
+		dashboardFlags())
+}
+
+func simNumber(name, kind, usage string) flags { return number(name, kind, 0, unbounded, usage) }
+
+func runSim(inv *invocation) error {
+	switch {
+	case inv.has("seed") && (inv.has("seeds") || inv.has("from")):
+		return inv.misuse("--seed plays one seed: leave out --seeds and --from")
+	case inv.has("dashboard") && !inv.has("seed"):
+		return inv.misuse("--dashboard needs --seed")
+	case !inv.has("dashboard") && (inv.has("at") || inv.has("controller") || inv.has("headless")):
+		return inv.misuse("--at, --controller and --headless need --dashboard")
+	}
+	opt := sim.Options{Seed: uint64(inv.number("seed", inv.number("from", 1))), Steps: inv.number("max-steps", 0), Plant: sim.Plant(inv.text("plant"))}
+	if inv.has("dashboard") {
+		return showSeed(inv, opt)
+	}
+	seeds := inv.number("seeds", 100)
+	if inv.has("seed") {
+		seeds = 1
+	}
+	report, err := sweep(inv, opt, seeds)
+	if err != nil {
+		return err
+	}
+	if inv.has("json") {
+		err = writeJSON(inv.console.out, report)
+	} else {
+		_, err = fmt.Fprintf(inv.console.out, "%s%d failed, in %.1f s\n", report.Figures, len(report.Failures), report.Seconds)
+	}
+	switch {
+	case err != nil:
+		return err
+	case report.Figures.Seeds < seeds:
+		return fmt.Errorf("interrupted after %d of %d seeds", report.Figures.Seeds, seeds)
+	case len(report.Failures) > 0:
+		return &exitCode{code: exitFound}
+	}
+	return nil
+}
+
+// simReport is what --json writes.
+type simReport struct {
+	From     uint64        `json:"from"`
+	Plant    sim.Plant     `json:"plant,omitempty"`
+	Seconds  float64       `json:"seconds"`
+	Figures  sim.Stats     `json:"figures"`
+	Failures []sim.Failure `json:"failures"`
+}
+
+// sweep plays seeds, and tells of those that fail as they do.
+func sweep(inv *invocation, opt sim.Options, seeds int) (r simReport, err error) {
+	r = simReport{From: opt.Seed, Plant: opt.Plant, Figures: sim.NewStats(), Failures: []sim.Failure{}}
+	began, task := time.Now(), progress.Begin(inv.ctx, "playing", "seed")
+	defer task.End()
+	task.Set(0, seeds)
+	sim.Sweep(inv.ctx, opt, seeds, inv.number("workers", runtime.GOMAXPROCS(0)), func(o sim.Outcome) bool {
+		task.Add(1)
+		r.Figures.Add(o.Stats)
+		if o.Failure != nil {
+			if r.Failures = append(r.Failures, *o.Failure); !inv.has("json") {
+				fmt.Fprintln(inv.console.out, o.Failure)
+			}
+		}
+		if o.Failure != nil && len(r.Failures) <= maxTraces || inv.has("seed") {
+			if err = traceSeed(inv, opt, o); err != nil {
+				err = fmt.Errorf("the trace of seed %d: %w", o.Seed, err)
+			}
+		}
+		return err == nil
+	})
+	r.Seconds = math.Round(time.Since(began).Seconds()*1000) / 1000
+	return r, err
+}
+
+// traceSeed plays a seed again and writes everything that happens to a file. If the seed has
+// failed, it also records the controller that caused the failure.
+func traceSeed(inv *invocation, opt sim.Options, o sim.Outcome) (err error) {
+	opt.Seed = o.Seed
+	name := filepath.Join(inv.text("traces"), fmt.Sprintf("kstate-sim-%d", o.Seed))
+	file, err := os.Create(name + ".txt")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	inv.say("writing " + file.Name())
+	if o.Failure != nil {
+		opt.Of = o.Failure.Controller
+		opt.Journal, err = journal.Create(journal.Options{Path: name + ".journal",
+			Header: journal.Header{Kstate: version(), Mode: model.LabMode, Source: fmt.Sprintf("seed %d", o.Seed)}})
+		if err != nil {
+			return err
+		}
+		inv.say("writing " + name + ".journal")
+	}
+	lines := bufio.NewWriter(file)
+	opt.Trace = lines
+	sim.Play(opt)
+	return errors.Join(lines.Flush(), opt.Journal.Close())
+}

@@ -1,0 +1,138 @@
+package cli
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/binary"
+	"encoding/pem"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/labtest"
+)
+
+// An export may hold a znode whose read had failed.
+func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
+	const file = `{"format":1,"znodes":[{"path":"/brokers/ids"},{"path":"/controller_epoch","data":"1"},{"path":"/brokers/topics/a","error":"CODE(-127)"}]}`
+	// That there is no controller is certain, whatever the znode holds.
+	for command, code := range map[string]int{"check": exitFound, "audit": exitFound, "topics list": exitUnknown, "state": exitUnknown} {
+		r := kstateWith(t, file, strings.Fields(command+" --tree -")...)
+		r.check(t, code, "", "")
+		if said := r.out + r.err; strings.Contains(said, "permission") || !strings.Contains(said, "/brokers/topics/a cannot be read: CODE(-127)") {
+			t.Errorf("%s does not name the true cause:\n%s%s", command, r.out, r.err)
+		}
+	}
+}
+
+// proxyTo serves a healthy cluster behind a proxy. greet gets both connections first, and returns
+// that to the client, or nil to close them.
+func proxyTo(t *testing.T, greet func(client, server net.Conn) net.Conn) string {
+	f := labtest.LoadTree(t, treeFile(t, "52"))
+	_, address := labtest.ServeTree(t, f)
+	address, _, _ = strings.Cut(address, "/")
+	return listenWith(t, func(client net.Conn) {
+		server, err := net.Dial("tcp", address)
+		if err != nil {
+			return
+		}
+		defer server.Close()
+		if client = greet(client, server); client != nil {
+			go func() { io.Copy(client, server); client.Close() }()
+			io.Copy(server, client)
+		}
+	}) + f.Chroot
+}
+
+// frameFrom reads a frame with its length. It is nil if that fails.
+func frameFrom(c net.Conn) []byte {
+	head := make([]byte, 4)
+	if _, err := io.ReadFull(c, head); err != nil {
+		return nil
+	}
+	body := make([]byte, binary.BigEndian.Uint32(head))
+	if _, err := io.ReadFull(c, body); err != nil {
+		return nil
+	}
+	return append(head, body...)
+}
+
+func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
+	address := proxyTo(t, func(client, server net.Conn) net.Conn {
+		hello := frameFrom(client)
+		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
+			return nil
+		}
+		server.Write(hello)
+		answer := frameFrom(server)
+		answer[len(answer)-1] = 1
+		client.Write(answer)
+		return client
+	})
+	const stale = "has no quorum and is in read-only mode, so its data may be stale"
+	kstate(t, "topics", "list", "--zookeeper", address).check(t, exitUnknown, "\n", stale)
+	for _, command := range []string{"check", "audit"} {
+		r := kstate(t, command, "--zookeeper", address)
+		if r.check(t, exitUnknown, "", "that is not certain, for the reason above"); strings.Count(r.err, stale) != 1 || strings.Contains(r.out, "healthy") || strings.Contains(r.out, "Nothing is wrong") {
+			t.Errorf("%s says %q", command, r.out)
+		}
+	}
+	kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).check(t, exitUnknown, "KSTATE UNKNOWN", stale)
+	kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
+}
+
+// selfSigned makes a certificate with the common name zk1, and a file that has it.
+func selfSigned(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: "zk1"}, DNSNames: dnsNames, NotAfter: time.Now().AddDate(1, 0, 0)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, file
+}
+
+func TestTheNameInZooKeepersCertificate(t *testing.T) {
+	cert, ca := selfSigned(t)
+	address := proxyTo(t, func(client, _ net.Conn) net.Conn {
+		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
+	})
+	kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
+		"--zookeeper-tls-server-name", "zk0", "--zookeeper-tls-server-name", "zk1").check(t, exitOK, "healthy", "")
+
+	named, namedCA := selfSigned(t, "zk2")
+	for _, c := range []struct {
+		cert           tls.Certificate
+		ca, name, want string
+	}{
+		{cert, ca, "zk2", "the certificate is for zk1, not for zk2"},
+		{cert, namedCA, "zk1", "unknown authority"},
+		{named, namedCA, "zk1", "the certificate is for zk2, not for zk1"},
+		{named, namedCA, "zk2", ""},
+	} {
+		opt, err := zookeeperOptions(&invocation{given: map[string][]string{"zookeeper": {"zk"}, "zookeeper-tls-ca": {c.ca}, "zookeeper-tls-server-name": {c.name}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		conn, err := tls.Dial("tcp", listenWith(t, func(client net.Conn) {
+			tls.Server(client, &tls.Config{Certificates: []tls.Certificate{c.cert}}).Handshake()
+		}), opt.TLS)
+		if err == nil {
+			conn.Close()
+		}
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: error %v, want %q", c.name, err, c.want)
+		}
+	}
+}

@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"cmp"
+	"strings"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// commandTarget leads the commands that an answer suggests to the cluster that it is about.
+func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
+	to := rules.Target{Flags: clusterFlags(inv, from) + askingArguments(inv, answers)}
+	if saved := savedArguments(inv); saved != "" {
+		to.WhyFlags = saved + settingsArguments(inv)
+	}
+	if _, live := from.(source.Live); live {
+		to.ZooKeeper = from.String()
+		to.ZooKeeperTLS = inv.text("zk-tls-config-file")
+		to.CommandConfig = inv.text("command-config")
+	}
+	return to
+}
+
+// savedArguments repeat the files that the cluster was read from; empty for a live one.
+func savedArguments(inv *invocation) (flags string) {
+	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
+		for _, value := range inv.given[name] {
+			if value == "-" { // standard input can't be read again
+				value = "..."
+			}
+			flags += " --" + name + " " + model.QuoteTopic(value)
+		}
+	}
+	return flags
+}
+
+// clusterFlags name a live cluster and the brokers' settings, for the commands that kstate suggests.
+func clusterFlags(inv *invocation, from source.Source) string {
+	flags := " --zookeeper ..."
+	if _, live := from.(source.Live); live {
+		flags = addressArguments(inv, from) + zookeeperLogin(inv)
+	}
+	return flags + settingsArguments(inv)
+}
+
+// settingsArguments repeat the brokers' settings. Without them, a command would judge differently.
+func settingsArguments(inv *invocation) (flags string) {
+	if inv.typed("properties") {
+		flags += " --properties " + model.QuoteTopic(inv.text("properties"))
+	}
+	for _, override := range inv.given["override"] {
+		key, value, _ := strings.Cut(override, "=")
+		if key = strings.TrimSpace(key); !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
+			flags += " --override " + key + "=" + model.QuoteTopic(value)
+		}
+	}
+	return flags
+}
+
+// addressArguments prefer a context, which guards the suggested command as it does this one.
+func addressArguments(inv *invocation, from source.Source) (flags string) {
+	if name := cmp.Or(inv.context.name, inv.text("context")); name != "" {
+		flags = " --context " + name
+	}
+	if inv.context.name == "" || inv.typed("zookeeper") {
+		flags += " --zookeeper " + from.String()
+	}
+	return flags
+}
+
+// zookeeperLogin repeats how the operator has got into ZooKeeper, but never a password.
+func zookeeperLogin(inv *invocation) (flags string) {
+	if inv.typed("zookeeper-tls") {
+		flags = " --zookeeper-tls"
+	}
+	for _, name := range []string{"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key", "zookeeper-tls-server-name", "zookeeper-digest"} {
+		if !inv.typed(name) {
+			continue
+		}
+		for _, value := range inv.given[name] {
+			word := model.QuoteTopic(value)
+			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
+				word = rules.BlankLogin
+			}
+			flags += " --" + name + " " + word
+		}
+	}
+	return flags
+}

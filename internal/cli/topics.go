@@ -1,0 +1,233 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/report"
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/query"
+	"kstate/internal/spell"
+	"kstate/model"
+)
+
+// topicFlags select topics.
+func topicFlags() flags {
+	return slices.Concat(
+		completed(text("topic", "REGEX", "only topics whose whole name matches; separate several expressions by commas"), topicNames),
+		toggle("exclude-internal", "leave out Kafka's internal topics"))
+}
+
+func topicsListCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:     "list",
+		Short:   "List the topics, and mark those that are being deleted or cannot be read",
+		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
+		RunE: answering(func(inv *invocation) error {
+			filter, err := topicFilter(inv)
+			if err != nil {
+				return err
+			}
+			src, err := openSource(inv, source.Extent{Topics: filter.Match, NoStates: true})
+			if err != nil {
+				return err
+			}
+			sayUnmatched(inv, src)
+			list := report.TopicList(src.survey, filter)
+			if inv.has("json") {
+				return src.close(report.WriteTopicListJSON(inv.console.out, list))
+			}
+			return src.close(report.WriteTopicList(inv.console.out, list))
+		}),
+	}, znodeFlags(), settingsFlags(), topicFlags(), jsonFlag())
+}
+
+func topicsDescribeCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               "describe [TOPIC...]",
+		ValidArgsFunction: topicNames,
+		Short:             "Show each partition's leader, replicas, in-sync replicas and state",
+		Long:              `The format is that of kafka-topics --describe, followed by each partition's state and the reason if it is not online. Without a name, all topics are described.`,
+		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
+  kstate topics describe --unavailable-partitions --tree tree.json`,
+		RunE: answering(describeTopics),
+	}, znodeFlags(), settingsFlags(), topicFlags(),
+		toggle("unavailable-partitions", "only partitions that are not online"),
+		toggle("under-replicated-partitions", "only partitions with replicas that are out of sync"),
+		toggle("under-min-isr-partitions", "only partitions that are online, with fewer replicas in sync than min.insync.replicas"),
+		toggle("at-min-isr-partitions", "only partitions that are online, with exactly min.insync.replicas in sync"),
+		toggle("topics-with-overrides", "only topics with config overrides, without their partitions"),
+		text("where", "FILTER", "only partitions that match, as in 'isr<3 broker:2'; see kstate help filters"),
+		jsonFlag())
+}
+
+func describeTopics(inv *invocation) error {
+	filter, err := topicFilter(inv)
+	if err != nil {
+		return err
+	}
+	src, err := openSource(inv, source.Extent{Topics: filter.Match})
+	if err != nil {
+		return err
+	}
+	if len(inv.args) > 0 {
+		if err := allThere(src.survey, inv.args); err != nil {
+			return src.close(err)
+		}
+	}
+	sayUnmatched(inv, src)
+	if filter.UnderMinISR || filter.AtMinISR {
+		filter.MinISR = src.survey.MinISRs()
+		sayLimitsOfMinISR(inv, src.survey, filter)
+	}
+	describe := report.DescribeTopics
+	if inv.has("json") {
+		describe = report.DescribeTopicsJSON
+	}
+	var doubt filterDoubt
+	if filter.Where != nil {
+		filter.MinISR, filter.Where = src.survey.MinISRs(), doubt.watch(filter.Where, query.Partitions.Unknown(inv.text("where")))
+	}
+	_, err = describe(inv.console.out, src.survey, filter)
+	return cmp.Or(src.close(err), doubt.err())
+}
+
+var looksAround = regexp.MustCompile(`\(\?<?[=!]`)
+
+// wholeName compiles an expression of --topic.
+func wholeName(text string) (*regexp.Regexp, error) {
+	return regexp.Compile("^(?:" + strings.TrimSpace(text) + ")$")
+}
+
+// sayUnmatched names each expression of --topic that no topic matches.
+func sayUnmatched(inv *invocation, src *readCluster) {
+	if !inv.has("topic") || source.Unreadable("", src.survey) != nil {
+		return
+	}
+	names := slices.Clone(src.unread)
+	for status := range src.survey.Topics() {
+		if status.Exists {
+			names = append(names, status.Name)
+		}
+	}
+	parts := strings.Split(inv.text("topic"), ",")
+	if strings.ContainsAny(inv.text("topic"), `([{\`) { // a comma may be within an expression
+		parts = []string{strings.Join(parts, "|")}
+	}
+	for _, part := range parts {
+		if e, err := wholeName(part); part == "" || err != nil || slices.ContainsFunc(names, e.MatchString) {
+			continue
+		}
+		text := "no topic matches --topic " + part
+		if near := spell.Near(part, names); len(near) > 0 {
+			text += "; did you mean " + strings.Join(near, ", ") + "?"
+		}
+		inv.say(text)
+	}
+}
+
+// sayLimitsOfMinISR says where the list differs from that of kafka-topics, which asks the brokers.
+func sayLimitsOfMinISR(inv *invocation, s *state.Cluster, f report.TopicFilter) {
+	offline, assumed := 0, 0
+	for t := range s.View().Topics() {
+		if f.Match != nil && !f.Match(t.Name) {
+			continue
+		}
+		for _, p := range t.Partitions() {
+			if p.IsOffline() {
+				offline++
+			} else if f.MinISR.Of(t.Name, p) == 0 {
+				assumed++
+			}
+		}
+	}
+	if assumed > 0 {
+		inv.say(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(assumed, "partition"), state.EnoughInSync(1, cmp.Or(s.Coverage().Unread().Lacks(state.TopicSettings|state.BrokerSettings), &state.Lack{Reason: state.NotGiven}))))
+	}
+	if offline > 0 && f.UnderMinISR && !f.Unavailable {
+		inv.say(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", model.Plural(offline, "partition")))
+	}
+}
+
+// filterDoubt collects the partitions of which a filter can't tell whether they match.
+type filterDoubt struct {
+	partitions map[model.TopicPartition]bool
+	why        string
+}
+
+func (d *filterDoubt) watch(matches func(query.Partition) bool, unknown func(query.Partition) string) func(query.Partition) bool {
+	d.partitions = map[model.TopicPartition]bool{}
+	return func(p query.Partition) bool {
+		if why := unknown(p); why != "" {
+			d.partitions[p.Name], d.why = true, why
+		}
+		return matches(p)
+	}
+}
+
+func (d *filterDoubt) err() error {
+	if len(d.partitions) == 0 {
+		return nil
+	}
+	return source.Unknown(fmt.Errorf("--where: cannot tell for %s: %s", model.Plural(len(d.partitions), "partition"), d.why))
+}
+
+// allThere returns an error if a topic that was given by name doesn't exist.
+func allThere(s *state.Cluster, names []string) error {
+	there := map[string]bool{}
+	for status := range s.Topics() {
+		there[status.Name] = status.Exists
+	}
+	var missing []string
+	for _, name := range names {
+		if !there[name] {
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	if s.Pasted() {
+		return source.Unknown(fmt.Errorf("the paste does not show %s", strings.Join(missing, ", ")))
+	}
+	return source.Tag(source.ErrNotFound, fmt.Errorf("no such topic: %s", strings.Join(missing, ", ")))
+}
+
+func topicFilter(inv *invocation) (report.TopicFilter, error) {
+	f := report.TopicFilter{ExcludeInternal: inv.has("exclude-internal"), Unavailable: inv.has("unavailable-partitions"),
+		UnderReplicated: inv.has("under-replicated-partitions"), UnderMinISR: inv.has("under-min-isr-partitions"), AtMinISR: inv.has("at-min-isr-partitions"),
+		WithOverrides: inv.has("topics-with-overrides")}
+	if f.WithOverrides && (f.Unavailable || f.UnderReplicated || f.UnderMinISR || f.AtMinISR || inv.has("where")) {
+		return f, inv.misuse("--topics-with-overrides shows no partitions: leave out the flags that choose some")
+	}
+	if text := inv.text("where"); text != "" {
+		var err error
+		if f.Where, err = query.Partitions.Compile(text); err != nil {
+			return f, inv.misuse("--where: %v", err)
+		}
+	}
+	var expression *regexp.Regexp
+	if text := inv.text("topic"); text != "" {
+		e, err := wholeName(strings.ReplaceAll(text, ",", "|"))
+		if err != nil && looksAround.MatchString(text) {
+			return f, inv.misuse("--topic %s: unlike Java, kstate has no lookahead or lookbehind. To leave out Kafka's own topics, give --exclude-internal", text)
+		}
+		if err != nil {
+			return f, inv.misuse("--topic %s: %v; an example: 'orders.*'", text, err)
+		}
+		expression = e
+	}
+	names := inv.args
+	if expression != nil || len(names) > 0 {
+		f.Match = func(topic string) bool {
+			return slices.Contains(names, topic) || expression != nil && expression.MatchString(topic)
+		}
+	}
+	return f, nil
+}

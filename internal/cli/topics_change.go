@@ -1,0 +1,183 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/limit"
+	"kstate/internal/ops/admin"
+	"kstate/model"
+)
+
+func topicsCreateCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:         "create TOPIC",
+		Short:       "Create a topic",
+		Long:        "Replicas are spread over the live brokers as Kafka does it, and over racks if every broker has one." + changeDetail,
+		Annotations: changeExits.annotations(),
+		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
+		RunE:        running(withTopic(createTopic)),
+	},
+		text("topic", "TOPIC", "the topic, in place of the argument"),
+		number("partitions", "N", 1, unbounded, "number of partitions"),
+		number("replication-factor", "N", 1, 32767, "number of replicas of each partition"),
+		assignmentFlag(),
+		repeated(text("config", "KEY=VALUE", "a topic config")),
+		askFlags(), changeFlags())
+}
+
+func topicsAlterCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               "alter TOPIC",
+		ValidArgsFunction: topicNames,
+		Short:             "Add partitions to a topic",
+		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions; that of kafka-topics lists the old ones too." + changeDetail,
+		Annotations:       changeExits.annotations(),
+		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
+		RunE:              running(withTopic(alterTopic)),
+	},
+		topicFlag("the topic, in place of the argument"),
+		number("partitions", "N", 1, unbounded, "new number of partitions, the old ones included"),
+		assignmentFlag(), askFlags(), changeFlags())
+}
+
+func topicsDeleteCommand() *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               "delete TOPIC...",
+		ValidArgsFunction: topicNames,
+		Short:             "Delete topics, or cancel a deletion",
+		Long: `A topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: each one follows when the one before is gone, or has to wait. kstate stops if one is refused or fails.
+
+A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan says whether it is, and which consumer groups read the topic.
+
+--cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. The consumers' committed offsets for it are usually gone. Another broker becomes the controller, because the current one remembers the deletion.` + changeDetail,
+		Annotations: changeExits.annotations(),
+		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
+		RunE:        running(withTopic(deleteTopics)),
+	}, repeated(topicFlag("the topic, in place of the argument")), toggle("cancel", "keep the topic"), askFlags(), changeFlags())
+}
+
+// withTopic requires a topic, and turns the arguments into --topic.
+func withTopic(run func(*invocation) error) func(*invocation) error {
+	return func(inv *invocation) error {
+		several := inv.command.Flags().Lookup("topic").Value.(*value).repeat
+		switch {
+		case inv.has("topic") && len(inv.args) > 0: // a stray word must not become a topic to delete
+			return inv.misuse("name topics either as arguments or with --topic, not both")
+		case inv.has("topic"):
+			return run(inv)
+		case len(inv.args) == 0 || slices.Contains(inv.args, ""):
+			return inv.misuse("which topic? Give --topic, or the name as an argument")
+		case len(inv.args) > 1 && !several:
+			return inv.misuse("%s takes one topic", nameOf(inv.command))
+		}
+		inv.given["topic"] = inv.args
+		return run(inv)
+	}
+}
+
+func assignmentFlag() flags {
+	return normalized(text("replica-assignment", "1:2,2:3", "choose the brokers yourself: colons between brokers, commas between partitions"), trimComma)
+}
+
+func createTopic(inv *invocation) error {
+	c := model.CreateTopic{Topic: inv.text("topic"), Partitions: inv.number("partitions", 0), ReplicationFactor: inv.number("replication-factor", 0)}
+	byNumber := inv.has("partitions") || inv.has("replication-factor")
+	switch {
+	case inv.has("replica-assignment") && byNumber:
+		return inv.misuse("--replica-assignment already gives the number of partitions and replicas: leave out --partitions and --replication-factor")
+	case !inv.has("replica-assignment") && (c.Partitions == 0 || c.ReplicationFactor == 0):
+		return inv.misuse("how many partitions and replicas? Give --partitions and --replication-factor, or --replica-assignment")
+	}
+	var err error
+	if c.Assignment, err = readAssignment(inv); err != nil {
+		return err
+	}
+	for _, pair := range inv.given["config"] {
+		k, v, err := model.ParseSetting(pair)
+		if err != nil {
+			return inv.misuse("--config %s: must be KEY=VALUE", pair)
+		}
+		if c.Config == nil {
+			c.Config = map[string]string{}
+		}
+		c.Config[k] = v
+	}
+	return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(c) })
+}
+
+func alterTopic(inv *invocation) error {
+	if !inv.has("partitions") {
+		return inv.misuse("how many partitions? Give --partitions")
+	}
+	c := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0)}
+	var err error
+	if c.Assignment, err = readAssignment(inv); err != nil {
+		return err
+	}
+	return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(c) })
+}
+
+// deleteTopics deletes one topic after the other, or cancels their deletions. One that has to
+// wait does not hold up the others.
+func deleteTopics(inv *invocation) error {
+	if inv.has("cancel") { // all together: the controller has to change for it, and then deletes the others
+		return runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(inv.given["topic"]...) })
+	}
+	if err := deletable(inv); err != nil {
+		return err
+	}
+	var waits error
+	for _, topic := range inv.given["topic"] {
+		err := runChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+		if e, ok := errors.AsType[*exitCode](err); ok && e.code == exitFound {
+			waits = errors.Join(waits, err)
+		} else if err != nil {
+			return errors.Join(err, waits)
+		}
+	}
+	return waits
+}
+
+// deletable checks all topics before the first one is deleted.
+func deletable(inv *invocation) error {
+	if len(inv.given["topic"]) < 2 {
+		return nil
+	}
+	a := &admin.Administrator{Ctx: inv.ctx}
+	defer a.Close()
+	return planning(inv, a, func() error {
+		for _, topic := range inv.given["topic"] {
+			p, err := a.Planner.DeleteTopic(topic)
+			if err != nil {
+				return err
+			}
+			if why := p.Refused(); why != "" {
+				return source.Tag(errRefused, fmt.Errorf("nothing was deleted: cannot %s: %s", p.What, why))
+			}
+		}
+		return nil
+	})
+}
+
+// readAssignment reads --replica-assignment, in the format of Kafka's tools.
+func readAssignment(inv *invocation) ([][]int32, error) {
+	text := inv.text("replica-assignment")
+	if text == "" {
+		return nil, nil
+	}
+	lists, err := model.ParseAssignment(text, ",", ":")
+	if err != nil {
+		return nil, inv.misuse("--replica-assignment %s: %v; an example: 1:2,2:3", text, err)
+	}
+	for _, replicas := range lists {
+		if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
+			return nil, inv.misuse("--replica-assignment: %v", err)
+		}
+	}
+	return lists, nil
+}

@@ -1,0 +1,60 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kstate/internal/cluster/paste"
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/replay"
+	"kstate/internal/limit"
+	"kstate/internal/userfile"
+)
+
+// readPastes are the commands, and groups of them, that know what a paste does not show. Any other
+// would take a missing znode for a fact.
+var readPastes = []string{"state", "audit", "check", "why", "topics list", "topics describe", "elect preview", "export", "lab"}
+
+// loadTree reads --tree: a tree file, a bundle or a paste.
+func loadTree(inv *invocation) (*state.Snapshot, error) {
+	name := inv.text("tree")
+	read, err := untilInterrupted(inv, func() (*paste.Result, error) {
+		return userfile.Parse(replay.TreeOf(inv.file(name)), limit.Tree, paste.Read)
+	})
+	if errors.Is(err, userfile.ErrDirectory) {
+		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, give --zookeeper-data", name, err)
+	}
+	if err != nil {
+		return nil, inv.interruptedOr(source.Tag(errBadFile, fmt.Errorf("tree file %s: %w", name, err)))
+	}
+	snap, command := read.Snapshot, nameOf(inv.command)
+	if snap.Config.Pasted() && !slices.Contains(readPastes, command) && !slices.Contains(readPastes, nameOf(inv.command.Parent())) {
+		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Give --zookeeper, or a file that kstate export has read from there. These read a paste: %s",
+			command, name, snap.Config.Paste.Tool, strings.Join(readPastes, ", ")))
+	}
+	for _, note := range read.Notes {
+		inv.say(note)
+	}
+	for _, why := range read.Doubts {
+		inv.doubt(why)
+	}
+	snap.Source = name
+	return snap, nil
+}
+
+// staged is a snapshot that a lab can start with. It says what it makes up for a paste.
+func staged(inv *invocation, snap *state.Snapshot) *state.Snapshot {
+	if !snap.Config.Pasted() {
+		return snap
+	}
+	snap, stopped := paste.Staged(snap)
+	text := "the lab makes up what the paste does not show, such as the controller and the epochs"
+	if len(stopped) > 0 {
+		text += ". It leaves stopped what is not known to be up: " + state.NameBrokers(stopped)
+	}
+	inv.say(text)
+	return snap
+}

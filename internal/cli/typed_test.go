@@ -1,0 +1,20 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestValuesThatAreRefusedInFewWords(t *testing.T) {
+	for args, want := range map[string]string{
+		"topics list --topic (?!__).*":     "give --exclude-internal",
+		"topics describe --topic .*(?<!x)": "no lookahead or lookbehind",
+		"reassign --dry-run --topic a --partition 0 --replicas 1" + strings.Repeat(",2", 1000):  "--replicas: too large",
+		"topics create --dry-run --topic a --replica-assignment 1" + strings.Repeat(":2", 1000): "--replica-assignment: too large",
+	} {
+		o := kstateWith(t, "", append(strings.Fields(args), "--tree", "-")...)
+		if o.code != exitUsage || !strings.Contains(o.err, want) || len(o.err) > 300 {
+			t.Errorf("%.60s: exit code %d, %.400s", args, o.code, o.err)
+		}
+	}
+}

@@ -1,0 +1,168 @@
+package cli
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/diagnose/whatif"
+	"kstate/model"
+)
+
+// defaultCauses is how many causes and table rows the text output shows.
+const defaultCauses = 40
+
+const whyDetail = `Each cause comes with its evidence (path, version and content of the znode) and its remedy. The causes include what audit finds about the subject. The answer also says what ZooKeeper cannot show.`
+
+var whyExits = exits{
+	exitOK:      "nothing is blocked or unavailable; there may be warnings",
+	exitError:   "there is no such name, or another error",
+	exitFound:   "something is blocked or unavailable, or audit finds an error in the subject or in a partition of the topic",
+	exitUnknown: "the cluster or some evidence could not be read",
+}
+
+// whyCommand explains one subject.
+func whyCommand() *cobra.Command {
+	return newGroup("why", "Explain what is wrong, and how to fix it",
+		whyOne(model.TopicSubject, " TOPIC", " orders", topicNames, "Explain why the deletion of a topic is stuck, or what is wrong with its partitions"),
+		whyOne(model.PartitionSubject, " TOPIC-PARTITION", " orders-0", childNames(model.TopicsPath, "-"), "Explain why a partition is unavailable, and how to bring it back"),
+		whyOne(model.ReplicaSubject, " TOPIC-PARTITION@BROKER", " orders-0@3", childNames(model.TopicsPath, "-"), "Explain why a replica is offline or out of sync"),
+		whyOne(model.BrokerSubject, " BROKER", " 3", brokerNames, "Explain what is wrong with a broker, and what waits for it"),
+		whyOne(model.LeadershipSubject, "", "", cobra.NoFileCompletions, "Show how leaders are spread over the brokers, and what automatic balancing would change"),
+		whyOne(model.ControllerSubject, "", "", cobra.NoFileCompletions, "Show who the controller is, and what waits for it"))
+}
+
+func whyOne(kind model.SubjectKind, args, example string, names cobra.CompletionFunc, summary string) *cobra.Command {
+	return withFlags(&cobra.Command{
+		Use:               kind.String() + args,
+		ValidArgsFunction: names,
+		Short:             summary,
+		Long:              whyDetail,
+		Annotations:       whyExits.annotations(),
+		Example:           "  kstate why " + kind.String() + example + " --zookeeper zk1:2181/kafka",
+		RunE:              answering(func(inv *invocation) error { return why(inv, kind) }),
+	}, sourceFlags(), subjectFlags(kind), jsonFlag(),
+		number("limit", "N", 0, unbounded, "show at most N causes and N rows of a table (default 40; 0: all, and every command of a remedy)"))
+}
+
+// subjectParts are the flags that name a subject in place of the argument, each with what stands
+// before its value in that argument.
+var subjectParts = map[model.SubjectKind][]struct{ flag, after string }{
+	model.TopicSubject:     {{"topic", ""}},
+	model.PartitionSubject: {{"topic", ""}, {"partition", "-"}},
+	model.ReplicaSubject:   {{"topic", ""}, {"partition", "-"}, {"broker", "@"}},
+	model.BrokerSubject:    {{"broker", ""}},
+}
+
+func subjectFlags(kind model.SubjectKind) (list flags) {
+	for _, part := range subjectParts[kind] {
+		if usage := "the " + part.flag + ", in place of the argument"; part.flag == "topic" {
+			list = append(list, topicFlag(usage)...)
+		} else {
+			list = append(list, number(part.flag, "N", 0, unbounded, usage)...)
+		}
+	}
+	return list
+}
+
+// subjectOf reads the argument, or the flags in its place.
+func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
+	name, given, parts := strings.Join(inv.args, ""), 0, subjectParts[kind]
+	var names []string
+	for _, part := range parts {
+		if names = append(names, "--"+part.flag); inv.has(part.flag) {
+			name, given = name+part.after+inv.text(part.flag), given+1
+		}
+	}
+	byArgument, byFlags := len(inv.args) == 1 && given == 0, len(inv.args) == 0 && given == len(parts)
+	if _, wanted, _ := strings.Cut(inv.command.Use, " "); !byArgument && !byFlags {
+		return model.Subject{}, inv.misuse("which %s? Give one %s, or %s", kind, wanted, strings.Join(names, " and "))
+	}
+	subject, err := model.ParseSubject(kind, name)
+	if err != nil {
+		return subject, inv.misuse("%v", err)
+	}
+	return subject, nil
+}
+
+// snapshotAbout reads only the subject's topic if nothing is wrong with that. Otherwise it reads all: the cause
+// can be another topic, and advice is tried on a copy of the whole cluster.
+func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject) (*state.Snapshot, error) {
+	from, end, err := source.InOneSession(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+	if subject.Topic != "" {
+		f, err := from.Snapshot(ctx, source.Extent{Topics: func(topic string) bool { return topic == subject.Topic }, Outlines: true})
+		if err != nil || len(f.Unread) == 0 {
+			return f, err
+		}
+		if isWell(state.ClusterOf(f), subject) {
+			return f, nil
+		}
+	}
+	return from.Snapshot(ctx, source.ControllerZnodes)
+}
+
+// isWell tells that nothing is wrong with a subject, and nothing in its topic may keep a controller from starting.
+func isWell(s *state.Cluster, subject model.Subject) bool {
+	e, err := rules.OfCluster(s).Explain(subject)
+	return err == nil && len(e.Causes)+len(e.Problems) == 0 && !e.Found && !e.Undecided && !slices.Contains(whatif.Doubtful(s), subject.Topic)
+}
+
+func why(inv *invocation, kind model.SubjectKind) error {
+	subject, err := subjectOf(inv, kind)
+	if err != nil {
+		return err
+	}
+	from, err := sourceOf(inv)
+	if err != nil {
+		return err
+	}
+	f, err := snapshotAbout(inv.ctx, from, subject)
+	if err != nil {
+		return err
+	}
+	if past, ok := from.(*source.DataDir); ok && kind == model.TopicSubject {
+		if f.Ended, err = past.EndedTopics(subject.Topic); err != nil {
+			return err
+		}
+	}
+	a, err := audit.Of(inv.ctx, from, f)
+	if err != nil {
+		return err
+	}
+	src := &readCluster{survey: a.Cluster, name: from.String(), stderr: inv.console.err}
+	a.Target = commandTarget(inv, from, f.Brokers)
+	trying := a.CountTries(inv.ctx)
+	e, explainErr := a.Explain(subject)
+	trying.End()
+	if explainErr == nil {
+		e.Flags, e.WhyFlags = a.Target.Flags, a.Target.WhyFlags
+		if inv.has("json") {
+			err = rules.WriteJSON(inv.console.out, e)
+		} else {
+			err = rules.WriteText(inv.console.out, e, inv.number("limit", defaultCauses))
+		}
+	}
+	switch doubt := src.close(nil); {
+	case err != nil:
+		return err
+	case explainErr == nil && isCertain(e.Found, a.Cluster):
+		return &exitCode{code: exitFound}
+	case doubt != nil: // if the tree can't be read, we can't tell whether the name exists
+		return doubt
+	case explainErr != nil:
+		return explainErr
+	case e.Undecided:
+		return &exitCode{code: exitUnknown}
+	}
+	return nil
+}

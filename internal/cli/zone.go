@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+	_ "time/tzdata" // a container may have no zones
+
+	"github.com/spf13/pflag"
+)
+
+// Go takes a TZ that is no name of a zone for UTC, without a word.
+
+// posixText has the groups name, name in summer, and the days on which they change.
+var posixText = regexp.MustCompile(`^([A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[\d:]*(?:([A-Za-z]{3,}|<[\w+-]+>)[\d:+-]*(,.+)?)?$`)
+
+// zoneRemark is what there is to say about TZ. Only adoptZone sets it.
+var zoneRemark struct {
+	text    string
+	unknown bool // TZ is no zone at all
+}
+
+// adoptZone makes a TZ in the form of POSIX the local zone. Call it before any goroutine starts.
+func adoptZone() {
+	tz := strings.TrimPrefix(os.Getenv("TZ"), ":")
+	if tz == "" || tz == "UTC" || time.Local.String() != "UTC" {
+		return
+	}
+	zone, remark := posixZone(tz)
+	if zoneRemark.text, zoneRemark.unknown = remark, zone == nil; zone != nil {
+		time.Local = zone
+	}
+}
+
+// posixZone reads a zone such as CET-1CEST,M3.5.0,M10.5.0/3; it is nil if tz is none. remark says what may surprise.
+func posixZone(tz string) (zone *time.Location, remark string) {
+	m := posixText.FindStringSubmatch(tz)
+	zone, err := time.LoadLocationFromTZData(tz, zoneFile(tz))
+	if m == nil || err != nil || time.Now().In(zone).Format("MST") == noZone {
+		return nil, fmt.Sprintf("TZ=%.60s is no time zone, so kstate uses UTC; an example: TZ=Europe/Berlin", tz)
+	}
+	switch offset := time.Now().In(zone).Format("-07:00"); {
+	case m[2] != "" && m[3] == "":
+		remark = fmt.Sprintf("TZ=%s does not say when daylight saving time begins and ends, so kstate takes the days of the USA. Better give a name, as in TZ=Europe/Berlin", tz)
+	case (m[1] == "UTC" || m[1] == "GMT") && offset != "+00:00":
+		remark = fmt.Sprintf("TZ=%s means %s, because POSIX counts westwards. If you meant the opposite, turn the sign around", tz, offset)
+	}
+	return zone, remark
+}
+
+// noZone is the name that a zoneFile falls back to if its rule is invalid.
+const noZone = "?"
+
+// zoneFile is a TZif file (RFC 8536) with nothing but a rule, which is the only way to hand one to Go.
+func zoneFile(rule string) []byte {
+	const versionAndReserved, localTimeType = 16, 6
+	block := append([]byte("TZif2"), make([]byte, versionAndReserved-1)...)
+	for _, count := range []int{0, 0, 0, 0, 1, len(noZone) + 1} { // the last two count types of local time, and their names' bytes
+		block = binary.BigEndian.AppendUint32(block, uint32(count))
+	}
+	block = append(append(block, make([]byte, localTimeType)...), noZone+"\x00"...)
+	return fmt.Appendf(nil, "%s%s\n%s\n", block, block, rule) // for 32 bits, and for 64
+}
+
+// sayZone always names a TZ that is ignored. One that may surprise matters only where times are read.
+func (inv *invocation) sayZone() {
+	matters := zoneRemark.unknown || inv.has("from-state-change-log") || inv.command.Flags().Lookup("from-state-change-log") != nil && len(inv.args) > 0
+	inv.command.Flags().Visit(func(f *pflag.Flag) { matters = matters || f.Value.Type() == "TIME" })
+	if matters && zoneRemark.text != "" {
+		inv.say(zoneRemark.text)
+	}
+}
