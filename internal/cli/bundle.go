@@ -27,7 +27,7 @@ It never contains secrets, users, tokens or ACLs. --mask hosts replaces the name
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),
 	}, sourceFlags(),
-		file("journal", "FILE", "take the history from this recording; without a cluster, also the tree"),
+		file("journal", "FILE", "take the history from this recording, and the tree too if no cluster is given"),
 		duration("minutes", inMinutes, time.Second, (1<<20)*time.Minute, "how much history to include, up to its last record (default 15m)"),
 		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d)", bundleMB)),
 		commaSeparated(word("mask", "NAMES", []string{"hosts", "topics"}, "anonymize the names of hosts or topics")),

@@ -25,7 +25,7 @@ func writeFlags() flags {
 }
 
 func auditLogFlag() flags {
-	return file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); without this record nothing is changed")
+	return file("audit-log", "FILE", "record every change here, as JSON lines (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); a change that cannot be recorded is refused")
 }
 
 // changeFlags are the flags of the commands that make one change.
@@ -34,7 +34,7 @@ func changeFlags() flags {
 		toggle("dry-run", "print the whole plan with its exact writes, but write nothing; needed with --tree and --zookeeper-data"),
 		toggle("yes", "do not ask for confirmation, for scripts"),
 		duration("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		number("limit", "N", 0, unbounded, "show at most N lines of what is expected, and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
+		number("limit", "N", 0, unbounded, "show at most N lines of the expected outcome, and N elected leaders (default: up to 40 on a terminal, otherwise all; 0: all)"),
 		writeFlags(), jsonFlag())
 }
 

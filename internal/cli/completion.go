@@ -18,7 +18,7 @@ func completionCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print a completion script for your shell",
-		Long:  "Names of topics and brokers complete too, once the line or the environment names a cluster. The script for bash needs the package bash-completion, the one for zsh needs compinit.",
+		Long:  "Topics and brokers are completed too, if the command line or the environment names a cluster. The script for bash needs the package bash-completion, the one for zsh needs compinit.",
 		Example: `  source <(kstate completion bash)
   source <(kstate completion zsh)
   kstate completion fish | source

@@ -24,11 +24,11 @@ import (
 
 func contextCommand() *cobra.Command {
 	list := withFlags(&cobra.Command{Use: "list", Short: "List the saved contexts", RunE: running(listContexts),
-		Long: "A * marks the one in KSTATE_CONTEXT. kstate context alone does the same."}, jsonFlag())
+		Long: "A * marks the context that KSTATE_CONTEXT names. kstate context without a subcommand prints the same list."}, jsonFlag())
 	group := newGroup("context", "Save connection flags under a name, for --context",
 		list,
 		withFlags(&cobra.Command{Use: "show [NAME]", Short: "Show what a context holds", ValidArgsFunction: contextNames, RunE: running(showContext),
-			Long: "Without a name, it is the one in KSTATE_CONTEXT."}, jsonFlag()),
+			Long: "NAME defaults to the value of KSTATE_CONTEXT."}, jsonFlag()),
 		withFlags(&cobra.Command{Use: "save NAME", Short: "Save connection flags under a name", RunE: running(saveContext),
 			Long: `kstate connects first, and remembers the cluster's id: another cluster at that address is refused from then on. A context holds paths, never passwords. Only flags on this command line are saved.
 
@@ -39,9 +39,9 @@ Use it with --context NAME, or set KSTATE_CONTEXT. See kstate help connection.`,
 			toggle("read-only", "refuse every change of this cluster"),
 			toggle("read-write", "with --replace: allow changes, although the context was read-only"),
 			toggle("replace", "replace the context of this name, with all its flags and its cluster's id; a read-only one stays read-only"),
-			toggle("offline", "do not connect; kstate context test learns the cluster's id later")),
+			toggle("offline", "do not connect; kstate context test saves the cluster id later")),
 		withFlags(&cobra.Command{Use: "test [NAME]", Short: "Test the connection and authentication of a context", ValidArgsFunction: contextNames, RunE: running(testContext),
-			Long: `Without a name, it is the one in KSTATE_CONTEXT. It only reads: ZooKeeper, and the brokers if the context says to ask them. A context without a cluster's id learns it.`,
+			Long: `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper, and from the brokers if the context says to ask them. It does not change the cluster. If the context has no cluster id yet, kstate saves it.`,
 			Annotations: exits{
 				exitOK:      "it works",
 				exitError:   "it is another cluster, or the context is not valid",

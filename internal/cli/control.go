@@ -44,9 +44,9 @@ To step through a topic deletion:
   5. space continues. V previews a preferred election; y runs it, and s steps it.
   6. q and y quit, and a broker takes over.
 
-A paused controller does not react when a broker fails, so a pause ends by itself: after 2 minutes without a key while you step your own request, and after 20 seconds otherwise. If something urgent waits, only a step extends it. It ends at once when a broker that has replicas dies, except at a breakpoint or with --dead-man. A deletion that you were stepping is then abandoned, as it is if you quit.
+A paused controller does not react when a broker fails, so a pause ends by itself: after 2 minutes without a key while you step your own request, and after 20 seconds otherwise. While urgent work is waiting, only a step extends the pause. It ends at once when a broker that has replicas dies, except at a breakpoint or with --dead-man. A deletion that you were stepping is then abandoned, as it is if you quit.
 
-kstate takes the controller's configuration from the brokers; --properties and --override win. It does not take their authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
+kstate takes the controller's configuration from the brokers; --properties and --override take precedence. It does not copy the brokers' authorizer: give that with --properties. Every change has a plan, a confirmation and a record in the audit log, and the journal records every step. More: docs/control.md.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: running(runControl),

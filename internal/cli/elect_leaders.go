@@ -12,7 +12,7 @@ import (
 const savingDetail = ` kstate first saves the current replica order in a file, for kstate elect restore.`
 
 func saveFlag() flags {
-	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); only the file of an unfinished run of the same command may exist")
+	return file("save", "FILE", "save the current replica order here (default: a new file in kstate/orders in $XDG_STATE_HOME or ~/.local/state); an existing file is refused, unless it is from an unfinished run of the same command")
 }
 
 func electBalanceCommand() *cobra.Command {
@@ -25,8 +25,8 @@ func electBalanceCommand() *cobra.Command {
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
 		RunE:        running(func(inv *invocation) error { return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders}) }),
 	},
-		toggle("all", "all partitions, as without --topic"),
-		topicFlag("only this topic, whose own leaders are then even"),
+		toggle("all", "all partitions (the default)"),
+		topicFlag("balance only the leaders of this topic"),
 		saveFlag(), paceFlags(), requestFlags(), changeFlags())
 }
 
@@ -34,7 +34,7 @@ func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "drain",
 		Short: "Move leadership away from some brokers",
-		Long: `Each partition that these brokers lead gets another in-sync replica as its leader, so that the others lead as evenly as possible. The drained brokers go to the end of its replicas, or the automatic balancer would bring the leaders back. No data is copied. Partitions that can't get a new leader are named, and the exit code is then 2, also with --dry-run.` +
+		Long: `Each partition that these brokers lead gets another in-sync replica as its leader, chosen to spread the leaders as evenly as possible. The drained brokers move to the end of its replica list, so that the automatic balancer does not elect them again. No data is copied. Partitions that can't get a new leader are named, and the exit code is then 2, even with --dry-run.` +
 			savingDetail + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
@@ -66,7 +66,7 @@ func electRestoreCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "restore FILE",
 		Short: "Restore the replica order that balance or drain has saved",
-		Long: `Each partition in the file gets its earlier order, and its first replica as the leader. One that somebody has changed since is left out, with a note. If a first replica is not in sync yet, its partition gets only the order, and the exit code is 2: run the command again later. A file of another cluster is refused.` +
+		Long: `kstate restores the replica order of each partition in the file, and elects its first replica. A partition that somebody has changed in the meantime is skipped, with a note. If a first replica is not in sync yet, only the order is restored, and the exit code is 2: run the command again later. A file of another cluster is refused.` +
 			batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,

@@ -18,9 +18,9 @@ func electRunCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "run",
 		Short: "Elect leaders",
-		Long: `Only partitions that need it get an election: with preferred, those that another replica leads; with unclean, those without a live leader. unclean needs --bootstrap-server. The other strategies cannot be started from outside; kstate says what to do instead.
+		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader, and needs --bootstrap-server. The other strategies cannot be started from outside; kstate says what to do instead.
 
---leader puts that broker first among the replicas, and then elects it. If it is not in sync, that is an unclean election, which Kafka holds only for a partition without a leader; --strategy preferred rules it out.` + batchDetail + changeDetail,
+--leader puts that broker first among the replicas, and then elects it. If it is not in sync, that is an unclean election, which Kafka allows only for a partition without a leader; --strategy preferred rules it out.` + batchDetail + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,

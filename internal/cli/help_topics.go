@@ -34,9 +34,9 @@ const connectionHelp = `Name a live cluster with --zookeeper, --context, or a br
 
 The flags for a live cluster, except --override and --ask-everything, can also be set as environment variables, such as KSTATE_ZOOKEEPER for --zookeeper, or saved with kstate context save. A flag overrides a variable, which overrides a context. KSTATE_READ_ONLY=true forbids all changes.`
 
-const changesHelp = `Every change begins with a plan: the expected outcome and the risks, which on a terminal come last, worst first. --dry-run also prints the exact writes with each znode's version and content, and stops there.
+const changesHelp = `Every change begins with a plan: the expected outcome and the risks. On a terminal, the risks are at the end, starting with the worst. --dry-run also prints the exact writes with each znode's version and content, and stops there.
 
-You confirm with y, or with the name if data can be lost. kstate then plans again on current data, and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits until --timeout, and verifies the result. A command that you repeat while its work runs exits with 0 only once the goal is reached, unless you give --timeout 0.
+You confirm with y, or by typing the name if data can be lost. kstate then plans again on current data, and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits until --timeout, and verifies the result. If you repeat a command while its change is still running, it exits with 0 only once the goal is reached, unless you give --timeout 0.
 
 A script should run --dry-run --json, and read plan.verdict before it gives --yes. The verdict is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
 
@@ -103,7 +103,7 @@ var nagiosEntries = []entry{
 	{"0", "OK"},
 	{"1", "WARNING: there are only warnings"},
 	{"2", "CRITICAL: there is an error, or the brokers may not be stopped"},
-	{"3", "UNKNOWN: the check failed, also because of an invalid flag"},
+	{"3", "UNKNOWN: the check failed, or a flag is invalid"},
 }
 
 func errorEntries() (entries []entry) {

@@ -14,11 +14,11 @@ func historyCommand() *cobra.Command {
 	return newGroup("history", "List what happened to one partition", withFlags(&cobra.Command{
 		Use:   "partition TOPIC-PARTITION [FILE...]",
 		Short: "List each change of a partition's leader and ISR: when, and who made it",
-		Long: `It reads what kstate replay reads: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, also while the server runs. To see the whole cluster at one of the changes, give its time or zxid to kstate replay --at.
+		Long: `It reads what kstate replay reads: a journal, a bundle or Kafka's logs (FILE), or ZooKeeper's data, even while the server runs. To see the whole cluster at one of the changes, give its time or zxid to kstate replay --at.
 
 From Kafka's logs it also lists the warnings and errors about the partition, such as a failed election. Their type is failure, and they have no leader or isr.
 
-With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr, and as far as the source knows them who, zxid and session. Lines with doubt say what is damaged or missing.`,
+With --json, each line is an object with at (milliseconds since 1970), type, what, subject, leader (-1: none), leader_epoch and isr. It also has who, zxid and session if the source records them. Lines with the field doubt say what is damaged or missing.`,
 		Annotations: exits{
 			exitOK:      "the history is complete",
 			exitError:   "the recording does not contain this partition, or another error",

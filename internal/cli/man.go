@@ -17,7 +17,7 @@ func manCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:     "man DIR",
 		Short:   "Write the man pages into a directory",
-		Long:    "There is one for each command. The deb and rpm packages have them already.",
+		Long:    "Each command has its own page. The deb and rpm packages have them already.",
 		Example: `  kstate man ~/.local/share/man/man1`,
 		RunE: running(func(inv *invocation) error {
 			if len(inv.args) != 1 {

@@ -13,7 +13,7 @@ func migrateBackCommand() *cobra.Command {
 		Short: "Roll back a migration to KRaft, so that a broker is the controller again",
 		Long: `First restart each KRaft broker in ZooKeeper mode, with the migration flag. Then stop all KRaft controllers. The command is refused until you have done so.
 
-It raises the controller's epoch above every other, and deletes /controller and /migration, all in one transaction. Without the higher epoch, some partitions would refuse producers with acks=all after the next failure (KAFKA-20488).` + changeDetail,
+It raises the controller epoch above all epochs in use, and deletes /controller and /migration, all in one transaction. Without the higher epoch, some partitions would refuse producers with acks=all after the next failure (KAFKA-20488).` + changeDetail,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,

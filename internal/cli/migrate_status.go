@@ -28,7 +28,7 @@ func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
 		Short: "Show the phase of a migration, and whether you can finalize or roll back",
-		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated. With --bootstrap-server it also asks the KRaft controllers, with the login of --command-config. Until a broker has the migration flag, their addresses come from --properties. Before it says that they do not advance, it looks again after ten seconds.`,
+		Long:  `If the evidence fits several phases, all are listed. The command takes two seconds, to see whether ZooKeeper is still being updated. With --bootstrap-server it also asks the KRaft controllers, with the login of --command-config. Until a broker has the migration flag, the controllers' addresses come from --properties. If they seem to make no progress, kstate checks again after ten seconds before it reports that.`,
 		Annotations: exits{
 			exitOK:      "all is well, or --until was reached",
 			exitFound:   "a problem needs action; with --until, only an urgent one counts",

@@ -19,7 +19,7 @@ func reassignCommand() *cobra.Command {
 		Short: "Start, list, verify or cancel partition reassignments",
 		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server it asks the controller instead, which can also replace or cancel a running reassignment. If only the order of replicas changes, it runs in batches.
 
-With --replace-broker or --replication-factor, kstate chooses the new brokers: across racks, and then those with the fewest replicas. It moves no other replica. Partitions that cannot be reassigned now are named and left out, with exit code 2. If you repeat the command while its reassignments run, it waits for them.
+With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, and then prefers the brokers with the fewest replicas. It moves no other replica. Partitions that cannot be reassigned now are named and left out, with exit code 2. If you repeat the command while its reassignments run, it waits for them.
 
 --list and --verify only read; if they ask the brokers, they say how much is copied and how long the rest takes. --verify ends with exit code 2 if some partitions are not where they should be.` + changeDetail,
 		Annotations: changeExits.annotations(),

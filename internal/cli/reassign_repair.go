@@ -25,7 +25,7 @@ const (
 
 func repairFlags() flags {
 	return slices.Concat(
-		brokerList("replace-broker", "move all replicas of these brokers, or those of --topic, to other brokers; this copies data"),
+		brokerList("replace-broker", "move the replicas on these brokers to other brokers (with --topic: only that topic's); this copies data"),
 		toggle("allow-fewer-replicas", "with --replace-broker: drop a replica if no broker is left to take it"),
 		number("replication-factor", "N", 1, unbounded, "add replicas until each partition of --topic has N; this copies data"),
 		file("out", "FILE", "change nothing, but save that plan for kafka-reassign-partitions, and print the commands that run it with a throttle; FILE.first, written if a broker is down, is deprecated"))

@@ -30,7 +30,7 @@ func replayCommand() *cobra.Command {
 
 With --headless, with --json or in a pipe, the records are listed. ! marks what is damaged, missing or uncertain, and ~ what is inferred.
 
-Kafka's logs get a summary, on which the dashboard opens and with which the text ends: first how each log ends and the problems of the present, each with its cause and the next step; then the earlier ones, a line each. It does not change the exit code, and --json leaves it out.
+For Kafka's logs, kstate summarises current and earlier problems, and unfinished deletions and reassignments. It says how each log ends, and gives the cause and the next step for each current problem. The dashboard shows the summary first, and text output has it at the end. The summary does not change the exit code, and --json leaves it out.
 
 ZooKeeper's data is listed as transactions, unless you give --transitions. Each is attributed to a broker or a session, because ZooKeeper records no hosts or users; requests of admin tools that go through a broker count as that broker's. Refused requests are listed only with --json. The last transactions in one server's log may never have been committed.`,
 		Annotations: exits{
@@ -53,7 +53,7 @@ ZooKeeper's data is listed as transactions, unless you give --transitions. Each 
 func recordedFlags() flags {
 	return slices.Concat(dataFlag("read the history in ZooKeeper's transaction logs"),
 		text("chroot", "/PATH", "with --zookeeper-data: where the cluster is in the tree"),
-		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, which FILE does too: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
+		repeated(file("from-state-change-log", "FILE...", "read Kafka's logs, like the FILE argument: files, directories or archives, in any layout and order (-: standard input); times without a zone count as local, so set TZ to the brokers' zone")),
 		moment("from", "begin here: "+source.MomentHelp+" (default: the beginning of the data)"),
 		moment("to", "end here (default: the end of the data)"))
 }

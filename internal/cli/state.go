@@ -21,7 +21,7 @@ func stateCommand() *cobra.Command {
 - unreadable: a field is missing in the state znode.
 - OnlineReplica: the broker is registered.
 
-After a KRaft controller has taken over, brokers need not be registered. While it keeps ZooKeeper up to date, the leaders and in-sync replicas in the state znodes are up. Otherwise the tree may be old, for example because the migration is finalized: what it doesn't show is unknown, and the exit code is 3.
+After a KRaft controller has taken over, brokers need not be registered. While that controller keeps ZooKeeper up to date, a broker counts as up if a state znode names it as a leader or an in-sync replica. Otherwise the tree may be outdated, for example because the migration is finalized. Anything that it does not show is then unknown, and the exit code is 3.
 
 Znodes that cannot be read are listed on standard error.`,
 		Annotations: exits{

@@ -35,7 +35,7 @@ func topicsAlterCommand() *cobra.Command {
 		Use:               "alter TOPIC",
 		ValidArgsFunction: topicNames,
 		Short:             "Add partitions to a topic",
-		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions; that of kafka-topics lists the old ones too." + changeDetail,
+		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions, whereas kafka-topics expects the existing ones too." + changeDetail,
 		Annotations:       changeExits.annotations(),
 		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
 		RunE:              running(withTopic(alterTopic)),
@@ -50,9 +50,9 @@ func topicsDeleteCommand() *cobra.Command {
 		Use:               "delete TOPIC...",
 		ValidArgsFunction: topicNames,
 		Short:             "Delete topics, or cancel a deletion",
-		Long: `A topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: each one follows when the one before is gone, or has to wait. kstate stops if one is refused or fails.
+		Long: `A topic is a name, not a regular expression as in kafka-topics. Several topics are deleted one after the other: the next deletion starts when the previous one has finished or is blocked. kstate stops if one is refused or fails.
 
-A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan says whether it is, and which consumer groups read the topic.
+A client that still uses a deleted topic creates it again if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting, and which consumer groups read the topic.
 
 --cancel keeps a topic whose deletion is stuck. kstate shows first what is left of it. The consumers' committed offsets for it are usually gone. Another broker becomes the controller, because the current one remembers the deletion.` + changeDetail,
 		Annotations: changeExits.annotations(),

@@ -25,16 +25,16 @@ func watchCommand() *cobra.Command {
 - controller: who the controller is; status, controller, controller_epoch.
 - not_answering: what is on or off; reason says what the controller has not reacted to for 90 seconds.
 - flapping: what is broker or replica; it has registered, or dropped out of the ISR, three times within ten minutes.
-- connection: what is lost or synced; since is when the last data came before the loss. What changed in the gap is reported right before synced, also with since: it happened at some time between since and at.
+- connection: what is lost or synced; since is when the last data came before the loss. Changes during the gap are reported right before synced. They also have since, and happened at some time between since and at.
 - following: what is on or off; transitions are reported only while it is on.
-- migration: what is the phase in words; migration has phases, brokers by mode, next and dangers, and is missing once nothing is left of it. The modes need --bootstrap-server.
+- migration: what is the phase in words; migration has phases, brokers by mode, next and dangers, and is omitted once no trace of the migration is left. The modes need --bootstrap-server.
 - notice: anything else.
 
-Ctrl-C ends it, and so does the end of the program that reads it. Nothing is written to the cluster.`,
+The command runs until you press Ctrl-C, or the program that reads its output exits. Nothing is written to the cluster.`,
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    running(runWatch),
 	}, zookeeperFlags(), settingsFlags(), brokerFlags(),
-		toggle("json", "print JSON, as without this flag"), word("format", "FORMAT", []string{formatJSON}, "json, the only format"))
+		toggle("json", "print JSON (the default)"), word("format", "FORMAT", []string{formatJSON}, "json, the only format"))
 }
 
 func runWatch(inv *invocation) error {
