@@ -109,6 +109,18 @@ func (k *logCluster) replicasNotDeleted(text string, _ []string) {
 	}
 }
 
+var offlineReplica = regexp.MustCompile(namedReplica.String() + ` -> (?:OfflineReplica|ReplicaDeletionIneligible)`)
+
+// replicaStatesListed reads the only line in which a new controller names what an inherited deletion waits for.
+// Kafka: ReplicaStateMachine.startup.
+func (k *logCluster) replicaStatesListed(text string, _ []string) {
+	for _, m := range offlineReplica.FindAllStringSubmatch(text, -1) {
+		if k.triage.IsPendingDeletion(m[1]) {
+			k.haltDeletion(m[1], logtext.Number(m[2]))
+		}
+	}
+}
+
 func (k *logCluster) haltDeletion(topic string, broker int32) {
 	w := k.queueDeletion(topic)
 	if !w.Halted {

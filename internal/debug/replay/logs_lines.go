@@ -67,6 +67,7 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Handling deletion for topics ", logtext.Expression(`^([\w.,-]+)`), (*logCluster).deletionsHandled),
 	rule("Halted deletion of topics ", logtext.Expression(`^([\w.,-]+)(?: due to (\w+))?`), (*logCluster).deletionsHalted),
 	rule("Not retrying deletion of topic ", logtext.Expression(`^([\w.-]+)`), (*logCluster).deletionPutOff),
+	rule("Started replica state machine with initial state", logtext.Expression(`^`), (*logCluster).replicaStatesListed),
 	rule("Dead Replicas (", logtext.Expression(`^`), (*logCluster).replicasNotDeleted),
 	rule("Deletion failed for replicas ", logtext.Expression(`^`), (*logCluster).replicasNotDeleted),
 	rule("Retrying delet", logtext.Expression(`^(?:e topic for|ion of) topic`), (*logCluster).deletionRetried),

@@ -95,4 +95,12 @@ func TestALaterStartDoesNotHideThatABrokerWasDown(t *testing.T) {
 	says(t, "stopped", summaryIn(span, logsOf(logOf(hasStarted, shuttingDown, hasShutDown)+later)), "broker 3 shut down cleanly")
 	const listing = "INFO [Controller id=1] Newly added brokers: , all live brokers: "
 	says(t, "killed", summaryIn(span, logsOf(once(0, hasStarted)+later, once(1, listing+"1,3")+once(20, listing+"1"))), "the controller lost it at 14:00:20")
+	stopping := logOf(listing+"1,3", "INFO [Controller id=1] Shutting down broker 3", listing+"1")
+	says(t, "asked to stop", summaryOf(once(0, hasStarted), stopping), "after a controlled shutdown\n  - ")
+}
+
+func TestAProblemFromBeforeTheSpanIsReportedWhileItLasts(t *testing.T) {
+	span := replay.Span{From: logBegins.UnixMilli() + 60_000}
+	log := logOf(liveBrokers("3"), moveBegins, goesOffline("a-1"), noConnection) + once(100, idleLine)
+	says(t, "offline", summaryIn(span, logsOf(log)), "To act on:", "a-1 went offline", "down: brokers 1,2,4", "!could not fetch")
 }

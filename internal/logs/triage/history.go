@@ -12,7 +12,7 @@ import (
 // history is what the logs have shown so far. All times in this package are ms since 1970, or 0 if they are not known.
 type history struct {
 	cluster Cluster
-	from    int64 // earlier lines are not counted
+	from    int64 // of earlier lines, only the problems that still need action are reported
 	line    int   // the number of the last one; times are too coarse to order the lines of one request
 	brokers map[kafkalog.Writer]*broker
 

@@ -104,6 +104,9 @@ func ledSince(j *judge, t *tally) (bool, string) {
 	if len(hosts) > 0 {
 		text += ", and replicas on " + brokersText(hosts, "")
 	}
+	if down := j.downAmong(hosts); len(down) > 0 && j.followsController(t.run, t.last) {
+		text += "; down: " + brokersText(down, "")
+	}
 	return false, text
 }
 

@@ -46,7 +46,7 @@ var offlinePartition = &problemKind{
 	logged:   []string{"from OfflinePartition to OnlinePartition", "NoReplicaOnlineException", "under strategy OfflinePartition"},
 	title:    "{partitions} went offline, and the controller could not elect a leader",
 	cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, came back with another id, or were reassigned away",
-	next:     "start those brokers with their data and their ids; kstate audit names them, and finds a changed id",
+	next:     "start the brokers that were last in sync, with their data and their ids; kstate audit names them, and finds a changed id",
 	severity: model.SeverityError, untilEach: leaderElected, outcome: ledSince,
 	explain: means("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 }

@@ -41,7 +41,7 @@ type Reading struct {
 	Failure *Failure // nil unless the line is a warning or an error
 }
 
-// NewReader returns a reader that counts no problem before from, in ms since 1970.
+// NewReader returns a reader that leaves out what was over before from, in ms since 1970.
 func NewReader(cluster Cluster, from int64) *Reader {
 	return &Reader{history: newHistory(cluster, from), meanings: map[message]*meaning{}, cutOff: map[string]bool{}}
 }

@@ -108,8 +108,9 @@ func (r *Reader) readFailure(text string, _ []string) {
 		kind = droppedRecords
 	}
 	run := r.broker.last
+	isProblem := kind != nil && kind.course != routine
 	switch {
-	case r.line.At < r.history.from:
+	case r.line.At < r.history.from && !isProblem:
 	case kind == nil:
 		run.unexplained.add(unexplainedLine(r.line.At, &f))
 	case kind.course == routine:
@@ -118,7 +119,7 @@ func (r *Reader) readFailure(text string, _ []string) {
 	default:
 		r.countFailure(kind, m)
 	}
-	if kind != nil && kind.course != routine {
+	if isProblem {
 		r.explain(&f, kind, m)
 	}
 	run.forced = run.forced || kind == forcedShutdown

@@ -213,7 +213,7 @@ func (s *summary) leftovers() (entries []model.SummaryEntry) {
 		lacking = append(lacking, "a broker's start or stop (server.log and its rolled files)")
 	}
 	if !s.StateChanges {
-		lacking = append(lacking, "elections, and the partitions that a broker refuses (state-change.log)")
+		lacking = append(lacking, "elections, offline or refused partitions, and inherited reassignments (state-change.log)")
 	}
 	if !s.Controller {
 		lacking = append(lacking, "deletions and reassignments (the controller's controller.log)")

@@ -39,6 +39,10 @@ func (j *judge) endings(writers []*broker) (endings []ending) {
 			e.lost = true
 			e.Severity = model.SeverityWarning
 			e.Text += "; the controller lost it at " + j.clock(lost)
+			if j.memberships[b.Broker].stopping {
+				e.Text += ", after a controlled shutdown"
+				e.open = false
+			}
 		}
 		endings = append(endings, e)
 	}

@@ -55,9 +55,14 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 			j.retire(t, tp)
 		}
 		status, evidence := j.status(t)
+		if t.last < j.from && (status != needsAction || t.kind.losesRecords) {
+			continue
+		}
 		shown := t
 		if status != earlier && len(t.retired) > 0 && j.recurrence(t) == "" {
-			add(t.part(t.retired), earlier, string(t.kind.untilEach))
+			if over := t.part(t.retired); over.last >= j.from {
+				add(over, earlier, string(t.kind.untilEach))
+			}
 			shown = t.part(t.partitions)
 		}
 		p := add(shown, status, evidence)
@@ -154,10 +159,13 @@ func (p *problem) entry(extent Extent) model.SummaryEntry {
 	if p.status == mayPass {
 		e.Severity = model.SeverityWarning
 	}
-	if p.status == mayPass && kind.course == passes {
-		detail("It usually ends by itself. If it goes on", next)
-	} else {
+	switch {
+	case p.status != mayPass:
 		detail("Next", next)
+	case kind.course == passes:
+		detail("It usually ends by itself. If it goes on", next)
+	default:
+		detail("Next", "kstate audit --ask-brokers shows whether it is over. If not, "+next)
 	}
 	return e
 }

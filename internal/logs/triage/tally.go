@@ -93,9 +93,6 @@ const mostTallies = 20_000
 
 // count returns the tally of a line, to which the caller may add.
 func (h *history) count(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
-	if at < h.from {
-		return &tally{tallyKey: tallyKey{kind: kind, broker: r.broker}, partitions: map[model.TopicPartition]mention{}}
-	}
 	t := h.tallyFor(keyOf(r.broker, kind, s, exception), r, at)
 	if t.lines > 0 {
 		t = h.continueAt(t, at, s)

@@ -31,6 +31,9 @@ func (r *Reader) PendingDeletion(l *kafkalog.Line, topic string) *Work {
 	return w
 }
 
+// IsPendingDeletion reports whether a deletion has neither ended nor been refused.
+func (r *Reader) IsPendingDeletion(topic string) bool { return r.history.deletions[topic] != nil }
+
 // PendingMove takes a line by which a partition is being reassigned.
 func (r *Reader) PendingMove(l *kafkalog.Line, tp model.TopicPartition) *Work {
 	w := r.confirm(l, r.history.moves[tp])

@@ -50,6 +50,8 @@ func TestUnfinishedDeletions(t *testing.T) {
 			[]string{": 1 unfinished deletion and 1 unfinished reassignment.", "a waits for a reassignment", "!to act on"}},
 		"unanswered": {[]string{requested, deletionManager + "Deletion for replicas 2 for partition a-0 of topic a in progress"}, []string{"To act on:", "a has not ended", "broker 2"}},
 		"inherited":  {[]string{electedIn(2), queue + "a", ineligible + "a,b"}, []string{"To act on:", "of a is blocked (since 14:00:01 or earlier"}},
+		"inherited, at DEBUG": {[]string{liveBrokers("3"), queue + "a", "DEBUG Started replica state machine with initial state -> Map(" +
+			"[Topic=a,Partition=0,Replica=2] -> OfflineReplica, [Topic=b,Partition=0,Replica=1] -> OfflineReplica)"}, []string{"of a waits for broker 2 ("}},
 		"resigned":   {[]string{requested, dead, resigned}, []string{": 1 unfinished deletion.", "another broker's log", "last waited for broker 2", "!To act on"}},
 		"killed":     {[]string{requested, dead, "INFO [ControllerEventThread controllerId=3] Starting"}, []string{": 1 unfinished deletion."}},
 		"turned off": {[]string{queue + "a", deletionManager + "Removing Set(a) since delete topic is disabled"}, []string{"dropped the request", "!the deletion of"}},
