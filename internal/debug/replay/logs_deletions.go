@@ -25,6 +25,9 @@ func topicsIn(list string) []string {
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
 }
 
+// isWhole is false for a list in a long message, which kafkalog cuts behind a comma.
+func isWhole(list string) bool { return !strings.HasSuffix(list, ",") }
+
 func topicSet(list string) map[string]bool {
 	set := map[string]bool{}
 	for _, topic := range topicsIn(list) {
@@ -55,7 +58,7 @@ func (k *logCluster) deletionsInherited(text string, m []string) {
 	}
 	listed := topicSet(m[1])
 	for _, topic := range slices.Collect(k.TopicsToBeDeleted.All()) {
-		if !listed[topic] {
+		if !listed[topic] && isWhole(m[1]) {
 			k.DequeueTopicDeletion(topic)
 			k.triage.EndDeletion(topic)
 		}
@@ -69,7 +72,7 @@ func (k *logCluster) ineligibleListed(text string, m []string) {
 		k.remark(text, nil)
 	}
 	listed := topicSet(m[1])
-	k.triage.EndMoves(func(topic string) bool { return !listed[topic] })
+	k.triage.EndMoves(func(topic string) bool { return !listed[topic] && isWhole(m[1]) })
 	for topic := range listed {
 		if k.IsQueued(topic) {
 			k.queueDeletion(topic).Halted = true

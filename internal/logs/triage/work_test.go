@@ -2,6 +2,7 @@ package triage_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -89,5 +90,15 @@ func TestUnfinishedReassignments(t *testing.T) {
 		"before 2.4":        {[]string{oldBegins, oldLags}, copying},
 		"completed in 0.11": {[]string{oldBegins, controller + "Removed partition [a,1]" + removed}, over},
 		"completed in 2.2":  {[]string{oldBegins, controller + "Removing partitions Set(b-0, a-1)" + removed}, over},
+	})
+}
+
+func TestAShortenedListNeitherEndsNorInventsWork(t *testing.T) {
+	name := strings.Repeat("x", 200)
+	list := strings.Repeat(name+",", 1000) + "a"
+	checkWorkCases(t, map[string]workCase{
+		"a reassignment": {[]string{moveBegins, controller + "List of topics ineligible for deletion: " + list}, []string{"1 unfinished reassignment"}},
+		"a deletion": {[]string{deletionManager + "Handling deletion for topics a", controller + "List of topics to be deleted: " + list},
+			[]string{"the deletion of a, " + name + " has not ended"}},
 	})
 }
