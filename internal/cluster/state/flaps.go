@@ -25,6 +25,7 @@ type FlapTracker struct {
 	registrations occurrences[int32]
 	exits         occurrences[model.Replica]
 	stopping      map[int32]bool // brokers seen in a controlled shutdown, whose next registration does not count
+	returning     map[int32]bool // brokers that have registered, and joined no ISR since
 
 	counted, newest int64 // zxids: a look at the past brings the same changes again
 	due             int64 // when the Flaps must be worked out again
@@ -62,6 +63,7 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 				t.registrations[ref.Broker] = append(t.registrations[ref.Broker], now)
 			}
 			delete(t.stopping, ref.Broker)
+			t.returning[ref.Broker] = true
 			t.due = 0
 		}
 	case model.PartitionStateZnode:
@@ -85,6 +87,7 @@ func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znod
 	}
 	for _, id := range model.Without(now.leadership.ISR, was.ISR) {
 		delete(t.stopping, id)
+		delete(t.returning, id)
 	}
 	left := model.Without(was.ISR, now.leadership.ISR)
 	if was.LeaderEpoch == now.leadership.LeaderEpoch {
@@ -93,7 +96,7 @@ func (t *FlapTracker) noteISR(s *Cluster, tp model.TopicPartition, z *model.Znod
 	for _, id := range left {
 		_, registered := s.registered[id] // one that has crashed loses its registration first
 		stays := slices.Contains(s.cluster.Assignment(tp).Target(), id) && !s.Lookup(model.DeleteTopicPath(tp.Topic)).Exists
-		if registered && stays {
+		if registered && stays && !t.returning[id] { // the controller may handle a crash only after the return
 			t.stopping[id] = true
 		}
 	}
@@ -105,6 +108,7 @@ func (t *FlapTracker) Update(s *Cluster, now int64) (changed bool) {
 	const period = 10_000 // ms
 	if t.exits == nil {
 		t.registrations = occurrences[int32]{}
+		t.returning = map[int32]bool{}
 		t.stopping = map[int32]bool{}
 		t.exits = occurrences[model.Replica]{}
 	}

@@ -12,6 +12,7 @@ func TestFlapsLeaveOutCleanRestarts(t *testing.T) {
 		"removed down up rejoins": 0, // a controlled shutdown
 		"down removed up rejoins": 3, // a crash
 		"down up removed rejoins": 3, // it is back before the controller notices
+		"down up removed":         3, // and dies again before it is in sync
 		"lags down up rejoins":    3,
 	} {
 		s := NewCluster(DefaultConfig())
