@@ -150,7 +150,7 @@ func TestRealIncidents(t *testing.T) {
 	x.logs(x.failedLogDir) // these two end with a start, after which the failure is over
 	x.logs(x.lostLogDir, `elected a leader of pair-0 that was not in sync`)
 	x.logs(x.wrongListener)
-	x.logs(x.strayReplica, `broker 3 refused old-0`) // these two move the controller
+	x.logs(x.strayReplica) // these two move the controller
 	x.logs(x.editedState)
 }
 
@@ -403,9 +403,11 @@ func (x *realIncident) strayReplica() {
 		})
 	})
 	x.says(exitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
+	created := x.mark(3)
 	x.c.CreateTopic("old", [][]int32{{3, 2}}, nil)
 	x.expect("leader-not-serving partition=old-0 broker=3 severity=error")
 	x.says(exitFound, "why partition old-0", "its log is of an earlier topic with this name")
+	x.summarySince(created, `To act on:\n  - broker 3 refused old-0`)
 	x.heal("old")
 }
 
