@@ -236,7 +236,8 @@ func (m *securedMigration) mend() {
 	m.t.Helper()
 	m.restartControllers(nil)
 	m.awaitWithProof(m.statusLine(), "Next: restart broker 1 in KRaft mode")
-	m.await(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1", exitOK, "")
+	// The status may have read ZooKeeper just before the new controller took over, which needs a proof of its own.
+	m.awaitWithProof("check --override min.insync.replicas=2 --if-down 1", "")
 	m.shows(migrate.DualWrite, migrate.HybridMode)
 }
 
