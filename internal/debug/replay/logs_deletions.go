@@ -75,7 +75,9 @@ func (k *logCluster) ineligibleListed(text string, m []string) {
 	k.triage.EndMoves(func(topic string) bool { return !listed[topic] && isWhole(m[1]) })
 	for topic := range listed {
 		if k.IsQueued(topic) {
-			k.queueDeletion(topic).Halted = true
+			w := k.queueDeletion(topic)
+			w.Halted = true
+			w.Reason = "" // that of an earlier controller may no longer hold
 		}
 	}
 }
@@ -151,6 +153,7 @@ func (k *logCluster) deletionInProgress(_ string, m []string) {
 func (k *logCluster) deletionResumed(_ string, m []string) {
 	w := k.queueDeletion(m[1])
 	w.Halted = false
+	w.Reason = ""
 	w.Awaited = nil
 	w.Resumed = k.line.At
 }

@@ -53,6 +53,8 @@ func TestUnfinishedDeletions(t *testing.T) {
 		"inherited":  {[]string{electedIn(2), queue + "a", ineligible + "a,b"}, []string{"To act on:", "of a is blocked (since 14:00:01 or earlier"}},
 		"inherited, at DEBUG": {[]string{liveBrokers("3"), queue + "a", "DEBUG Started replica state machine with initial state -> Map(" +
 			"[Topic=a,Partition=0,Replica=2] -> OfflineReplica, [Topic=b,Partition=0,Replica=1] -> OfflineReplica)"}, []string{"of a waits for broker 2 ("}},
+		"an old reason": {[]string{halted + " due to topic reassignment in progress", resigned, electedIn(3), queue + "a", ineligible + "a"},
+			[]string{"To act on:", "of a is blocked", "!waits for a reassignment"}},
 		"resigned":   {[]string{requested, dead, resigned}, []string{": 1 unfinished deletion.", "another broker's log", "last waited for broker 2", "!To act on"}},
 		"killed":     {[]string{requested, dead, "INFO [ControllerEventThread controllerId=3] Starting"}, []string{": 1 unfinished deletion."}},
 		"turned off": {[]string{queue + "a", deletionManager + "Removing Set(a) since delete topic is disabled"}, []string{"dropped the request", "!the deletion of"}},
