@@ -118,5 +118,5 @@ func TestQEndsTheWaitForZooKeeper(t *testing.T) {
 	p := openPane(t, 160, 24, "observe", "--zookeeper", closed.Addr().String())
 	p.await(testTimeout, "the refusal", holding("q cancels", "connection refused; trying again"))
 	p.keys("q")
-	p.await(testTimeout, "its end", holding(errInterrupted.Error()))
+	p.await(testTimeout, "its end", holding("interrupted"))
 }

@@ -79,19 +79,19 @@ func (c *changer) asks(line, effect string) {
 	c.t.Helper()
 	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
 	var plan, out, errs strings.Builder
-	run(c.t.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.addr, "--audit-log", c.log),
-		console{strings.NewReader(""), &plan, &errs})
-	var r changeReport
+	execute(c.t.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.addr, "--audit-log", c.log),
+		strings.NewReader(""), &plan, &errs)
+	var r changeOutput
 	if json.Unmarshal([]byte(plan.String()), &r) != nil || r.Plan == nil {
 		c.t.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
 	}
 	records := c.records()
-	run(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log),
-		console{strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs})
+	execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log),
+		strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs)
 	if !strings.HasSuffix(out.String(), "Anything else cancels: ") || c.records() != records {
 		c.t.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)
 	}
-	risk := model.Risk(slices.Index(riskVerdicts[:], r.Plan.Verdict))
+	risk := model.Risk(slices.Index(riskVerdicts[:], planVerdict(r.Plan.Verdict)))
 	verdict := (&model.Plan{Risk: risk, Assumed: r.Plan.Assumed, Erases: strings.HasPrefix(r.Plan.What, "delete topic")}).RiskText()
 	checkDecision(c.t, out.String(), r.Plan.Warnings, r.Plan.What, r.Plan.ClusterID, r.Plan.Source, effect, verdict)
 	if strings.Contains(out.String(), "which must") {
@@ -169,7 +169,7 @@ func TestTheQuestionInATerminal(t *testing.T) {
 	t.Parallel()
 	_, c := plainCluster(t)
 	topic, _ := topicOf(t)
-	p := openPane(t, screenColumns, screenRows, "topics", "delete", topic, "--zookeeper", c.addr, "--audit-log", c.log)
+	p := openPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.addr, "--audit-log", c.log)
 	p.await(testTimeout, "the decision", holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
 }
 

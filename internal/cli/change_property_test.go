@@ -209,7 +209,7 @@ func (p *planProperty) check(c writingCommand) {
 	p.awaitExport(line+" has led to\n"+want, func(f *state.Snapshot) bool { return standingOf(f) == want })
 }
 
-func reportOf(t *testing.T, o output) (r changeReport) {
+func reportOf(t *testing.T, o output) (r changeOutput) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(o.out), &r); err != nil || r.Plan == nil {
 		t.Fatalf("no plan: %v\n%s%s", err, o.out, o.err)
@@ -220,16 +220,16 @@ func reportOf(t *testing.T, o output) (r changeReport) {
 var newTopicID = regexp.MustCompile(`topic_id\\":\\"[^\\]*`)
 
 // planText is a plan without the random id of a new topic, and what depends on its source.
-func planText(plan *planJSON) string {
+func planText(plan *planOutput) string {
 	same := *plan
 	same.Source = ""
-	same.Checks = slices.DeleteFunc(slices.Clone(same.Checks), func(c checkJSON) bool { return c.What == "the brokers belong to this cluster" })
+	same.Checks = slices.DeleteFunc(slices.Clone(same.Checks), func(c checkOutput) bool { return c.What == "the brokers belong to this cluster" })
 	text, _ := json.MarshalIndent(same, "", " ")
 	return newTopicID.ReplaceAllString(string(text), "")
 }
 
 // standingAfter is the cluster after a command, on a copy of all of it.
-func standingAfter(t *testing.T, before *state.Snapshot, command writingCommand, r changeReport) string {
+func standingAfter(t *testing.T, before *state.Snapshot, command writingCommand, r changeOutput) string {
 	t.Helper()
 	kinds := map[string]model.OpKind{"create": model.OpCreate, "set": model.OpSet, "delete": model.OpDelete}
 	var ops []model.Op

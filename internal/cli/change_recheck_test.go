@@ -39,7 +39,7 @@ func (c *changer) confirmAfter(line string, meanwhile func()) (code int, said st
 		<-answer
 	}}
 	go func() {
-		done <- run(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log), console{in, &out, &out})
+		done <- execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log), in, &out, &out)
 	}()
 	select {
 	case <-done:

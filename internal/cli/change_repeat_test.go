@@ -24,7 +24,7 @@ func (c *changer) interrupts(line string) {
 	var out, errs sharedText
 	code := make(chan int, 1)
 	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.addr, "--audit-log", c.log)
-	go func() { code <- run(ctx, args, console{strings.NewReader(""), &out, &errs}) }()
+	go func() { code <- execute(ctx, args, strings.NewReader(""), &out, &errs) }()
 	await(c.t, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
 	interrupt()
 	if code := <-code; code != exitUnknown && code != exitFound {
@@ -104,7 +104,7 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			}
 			c.repeats(line, x.repeated)
 			if x.repeated == exitUnknown {
-				if r := c.json(exitOK, line+" --timeout 0"); r.Plan.Verdict != planUnderWay || r.Written {
+				if r := c.json(exitOK, line+" --timeout 0"); r.Plan.Verdict != "in-progress" || r.Written {
 					t.Errorf("told not to wait: %+v", r.Plan)
 				}
 			}

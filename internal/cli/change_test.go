@@ -38,7 +38,7 @@ func (c *changer) with(typed, line string) output {
 }
 
 // json runs a command with --json --yes and decodes the output.
-func (c *changer) json(code int, line string) (r changeReport) {
+func (c *changer) json(code int, line string) (r changeOutput) {
 	c.t.Helper()
 	o := c.with("", line+" --json --yes")
 	if o.code != code {
@@ -64,7 +64,7 @@ func TestChangesOfALab(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	c := newChanger(t, d.Cluster().Addr())
-	done := func(line string) changeReport {
+	done := func(line string) changeOutput {
 		t.Helper()
 		r := c.json(exitOK, line)
 		if !r.Written || r.Outcome == nil || r.Outcome.State != "done" {
@@ -330,7 +330,7 @@ func TestConsentIsInterrupted(t *testing.T) {
 	var out, errs sharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- run(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.addr, "--audit-log", c.log}, console{in, &out, &errs})
+		done <- execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.addr, "--audit-log", c.log}, in, &out, &errs)
 	}()
 	await(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
 	cancel()
@@ -357,7 +357,7 @@ func TestFollowingIsInterrupted(t *testing.T) {
 	var out, errs sharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- run(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.addr, "--audit-log", c.log}, console{strings.NewReader(""), &out, &errs})
+		done <- execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.addr, "--audit-log", c.log}, strings.NewReader(""), &out, &errs)
 	}()
 	await(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
 	cancel()

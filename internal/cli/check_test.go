@@ -17,7 +17,7 @@ func treeFile(t *testing.T, name string) string {
 	t.Helper()
 	files, err := filepath.Glob(reports + name + "-*.json")
 	if len(files) == 0 {
-		files, err = filepath.Glob("testdata/trees/" + name + ".json")
+		files, err = filepath.Glob(testdata + "trees/" + name + ".json")
 	}
 	if err != nil || len(files) != 1 {
 		t.Fatalf("tree %s: %v %v", name, files, err)

@@ -36,7 +36,7 @@ func commandRole(args []string) (err error) {
 	var c commandCost
 	began := time.Now()
 	c.Objects, c.Bytes = cost.Allocations(func() {
-		c.Code = run(context.Background(), args, console{strings.NewReader(""), io.Discard, os.Stderr})
+		c.Code = Run(context.Background(), args, strings.NewReader(""), io.Discard, os.Stderr)
 	})
 	c.Millis, c.CPUMillis = time.Since(began).Milliseconds(), cpuTime().Milliseconds()
 	if c.PeakMB, err = cost.Peak(os.Getpid()); err != nil {

@@ -59,7 +59,7 @@ func startCommand(t testing.TB, args ...string) *controlled {
 	ctx, cancel := context.WithCancel(context.Background())
 	c := &controlled{t: t, cancel: cancel, done: make(chan int, 1)}
 	go func() {
-		c.done <- run(ctx, args, console{strings.NewReader(""), &c.out, &c.errs})
+		c.done <- execute(ctx, args, strings.NewReader(""), &c.out, &c.errs)
 	}()
 	t.Cleanup(func() {
 		cancel()

@@ -40,7 +40,7 @@ func TestRealDrillOnOlderReleases(t *testing.T) {
 }
 
 func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	return run(ctx, args, console{strings.NewReader(""), stdout, stderr})
+	return execute(ctx, args, strings.NewReader(""), stdout, stderr)
 }
 
 // parallelIfFew lets a drill wait beside other tests. The labs of a thorough run, and those of the race stage

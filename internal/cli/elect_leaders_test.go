@@ -44,7 +44,7 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "order.json")
 	r := c.json(exitOK, "elect drain --broker 1 --batch-size 4 --pause 0 --save "+file)
 	if p := r.Partitions["t-0"]; len(r.Partitions) != 6 || p.Replicas[0] != *p.Leader || p.Replicas[2] != 1 || r.OrderFile != file || c.records() != 9 {
-		t.Errorf("%+v; %d records, want an intent and an outcome for each of four steps, and the end", r.leadersReport, c.records())
+		t.Errorf("%+v; %d records, want an intent and an outcome for each of four steps, and the end", r, c.records())
 	}
 	leadersAre(d, "[0 3 3] [0 3 3]")
 	if r := c.json(exitError, "elect balance --save "+file); !strings.Contains(r.Error, "does not overwrite it") {
@@ -74,7 +74,7 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	if r := c.json(exitOK, "elect restore "+file+"3"); r.Plan.Nothing != "no partition was reordered" {
 		t.Errorf("%+v", r.Plan)
 	}
-	other := "../../internal/ops/order/testdata/format-1.json"
+	other := projectRoot + "internal/ops/order/testdata/format-1.json"
 	if r := c.json(exitError, "elect restore "+other); !strings.Contains(r.Error, "was saved on cluster Ppe9KEmQX9qcLzd4XX9U1Q") {
 		t.Errorf("%+v", r)
 	}
@@ -101,7 +101,7 @@ func (c *changer) meanwhile(line, text string, do func(interrupt func())) (code 
 	defer cancel()
 	out := &trigger{text: text, do: func() { do(cancel) }}
 	args := append(strings.Fields(line), "--yes", "--zookeeper", c.addr, "--audit-log", c.log)
-	return run(ctx, args, console{strings.NewReader(""), out, out}), out.String()
+	return execute(ctx, args, strings.NewReader(""), out, out), out.String()
 }
 
 func TestAnInterruptedDrainGoesOnAndKeepsTheFirstOrder(t *testing.T) {
@@ -195,8 +195,8 @@ func TestARunSaysWhatIsNotDone(t *testing.T) {
 		}
 	}()
 	var out strings.Builder
-	run(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.addr+" --audit-log "+c.log), console{strings.NewReader(""), &out, io.Discard})
-	var r changeReport
+	execute(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.addr+" --audit-log "+c.log), strings.NewReader(""), &out, io.Discard)
+	var r changeOutput
 	if err := json.Unmarshal([]byte(out.String()), &r); err != nil || len(r.Missed) != 1 || r.Missed["t-1"] == "" {
 		t.Errorf("%v\n%s", err, &out)
 	}

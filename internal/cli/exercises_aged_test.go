@@ -113,7 +113,7 @@ func (x agedExercise) ask(limit time.Duration, line string) output {
 	ctx, cancel := context.WithTimeout(state.WithPatience(x.t.Context(), x.patience), limit)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := run(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), console{strings.NewReader(""), &out, &errs})
+	code := execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)
 	said := out.String() + errs.String()
 	blames := slices.ContainsFunc(blame, func(words string) bool { return strings.Contains(said, words) })
 	switch {

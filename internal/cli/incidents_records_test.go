@@ -120,5 +120,5 @@ write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\
 }
 
 func TestStoredSymptoms(t *testing.T) {
-	kstate(t, "audit", "--tree", "testdata/format5/tree.json").check(t, exitFound, "if it had records before", "")
+	kstate(t, "audit", "--tree", testdata+"format5/tree.json").check(t, exitFound, "if it had records before", "")
 }

@@ -112,7 +112,7 @@ func TestIncidentStuckHighWatermark(t *testing.T) {
 	})
 	x.expect(exitFound, "high-watermark-stuck partition=orders-0 broker=2 severity=error")
 	for _, line := range []string{"elect run --leader 2", "reassign --replicas 2,3"} {
-		var r changeReport
+		var r changeOutput
 		x.ask(&r, strings.Fields(line+" --topic orders --partition 0 --dry-run")...)
 		if !strings.Contains(r.Error, "broker 2 counts as in sync, but does not fetch") {
 			t.Errorf("%s: %q", line, r.Error)
@@ -310,7 +310,7 @@ start:
 	if e := x.preview("unclean"); e.Leader != 3 || !e.Unclean {
 		t.Errorf("the preview: %+v", e)
 	}
-	var plan changeReport
+	var plan changeOutput
 	x.ask(&plan, "elect", "run", "--strategy", "unclean", "--topic", "orders", "--dry-run", "--bootstrap-server", x.prober.Bootstrap[0])
 	if !strings.HasPrefix(plan.Plan.Expect[0], "orders-0: leader none -> 3, UNCLEAN") {
 		t.Errorf("the plan: %q", plan.Plan.Expect)

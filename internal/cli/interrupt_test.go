@@ -41,7 +41,7 @@ func expectInterrupted(t *testing.T, task, line string) {
 			cancel(errors.New("interrupt signal received"))
 		}
 	}
-	code := run(watching{ctx, interrupt}, strings.Fields(line), console{strings.NewReader(troubledTree()), &out, &errs})
+	code := execute(watching{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
 	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
 		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
 	}

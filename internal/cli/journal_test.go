@@ -3,49 +3,18 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	"kstate/internal/testkit/testmain"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
-
-// TestMain makes sure that the controllers in these tests don't record into the user's home
-// directory.
-func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "kstate")
-	if err == nil {
-		err = isolate(dir)
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	code := testmain.Run(m, 12)
-	os.RemoveAll(dir)
-	os.Exit(code)
-}
-
-// isolate keeps the developer's own contexts, variables and logins from the tests, and the tests' files in dir.
-func isolate(dir string) error {
-	var errs []error
-	if own, err := os.UserConfigDir(); err == nil && os.Getenv("GOENV") == "" { // some tests run the go command
-		errs = append(errs, os.Setenv("GOENV", filepath.Join(own, "go", "env")))
-	}
-	for _, f := range slices.Concat(connectionFlags(), contextFlag(""), toggle("read-only", "")) {
-		errs = append(errs, os.Unsetenv(variableOf(f.Name)))
-	}
-	return errors.Join(append(errs, os.Unsetenv("KAFKA_OPTS"), os.Setenv("XDG_STATE_HOME", dir), os.Setenv("XDG_CONFIG_HOME", dir))...)
-}
 
 // A controller must record from start to end, by default in the user's state directory, and
 // the recording must be replayable.
@@ -124,7 +93,7 @@ func TestObserveRecords(t *testing.T) {
 	var errs sharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- run(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, console{strings.NewReader(""), io.Discard, &errs})
+		done <- execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
 	}()
 	// An early change would only be part of the first copy, so repeat it until it is
 	// recorded.

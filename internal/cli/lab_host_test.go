@@ -126,6 +126,13 @@ func TestHostedLabIsNamedByControl(t *testing.T) {
 	}
 }
 
+// scenarioLog is an app.ScenarioReport that logs the outcome of each line.
+type scenarioLog struct{ t *testing.T }
+
+func (scenarioLog) Record(model.Record)    {}
+func (scenarioLog) Begin(script.Line)      {}
+func (l scenarioLog) End(o script.Outcome) { l.t.Logf("%+v", o) }
+
 // playScenariosAt plays the solutions of scenarios on a server.
 func playScenariosAt(t *testing.T, servers string, names []string) {
 	for _, name := range names {
@@ -145,10 +152,9 @@ func playScenariosAt(t *testing.T, servers string, names []string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var said strings.Builder
 			opt := app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: 1, Host: app.HostIn(t.Context(), chroot)}}
-			if failed, err := app.PlayScenario(t.Context(), opt, true, &printer{out: &said, quiet: true}); failed > 0 || err != nil {
-				t.Errorf("%v\n%s", err, said.String())
+			if failed, err := app.PlayScenario(t.Context(), opt, true, scenarioLog{t}); failed > 0 || err != nil {
+				t.Errorf("%d checks failed; error: %v", failed, err)
 			}
 		})
 	}

@@ -163,7 +163,7 @@ func liveState(t testing.TB, addr string) (st clusterState, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	var out, errs bytes.Buffer
-	if code := run(ctx, []string{"state", "--json", "--zookeeper", addr}, console{strings.NewReader(""), &out, &errs}); code != exitOK {
+	if code := execute(ctx, []string{"state", "--json", "--zookeeper", addr}, strings.NewReader(""), &out, &errs); code != exitOK {
 		return st, fmt.Errorf("exit code %d: %s", code, errs.String())
 	}
 	return st, json.Unmarshal(out.Bytes(), &st)
@@ -426,7 +426,7 @@ func TestALabIsEndedWhileItStarts(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var errs strings.Builder
-	code := run(ctx, []string{"lab", "--headless"}, console{strings.NewReader(""), &strings.Builder{}, &errs})
+	code := execute(ctx, []string{"lab", "--headless"}, strings.NewReader(""), &strings.Builder{}, &errs)
 	if code != exitOK && code != exitUnknown {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}

@@ -30,6 +30,11 @@ func Main(builtFrom string) int {
 	return command()
 }
 
+// Run runs a command line within this process, and returns its exit code. Unlike Main, it handles no signals.
+func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
+	return run(ctx, args, console{in, out, errs})
+}
+
 // command runs the command line of this process and returns the exit code.
 func command() int {
 	args, c := os.Args[1:], console{os.Stdin, os.Stdout, os.Stderr}

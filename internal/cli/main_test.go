@@ -21,7 +21,9 @@ import (
 	"kstate/model"
 )
 
-const reports = "../../internal/cluster/state/testdata/reports/"
+var reports = projectRoot + "internal/cluster/state/testdata/reports/"
+
+func TestMain(m *testing.M) { runTests(m, Main, Run) }
 
 // testTimeout is how long a test waits for something that must happen.
 const testTimeout = labtest.Timeout
@@ -45,7 +47,7 @@ func kstateWith(t testing.TB, in string, args ...string) output {
 	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := run(ctx, args, console{strings.NewReader(in), &out, &errs})
+	code := execute(ctx, args, strings.NewReader(in), &out, &errs)
 	return output{code, out.String(), errs.String()}
 }
 

@@ -80,7 +80,7 @@ func playSample(t *testing.T, scenario, shown string) string {
 	addr, stateHome := sampleLab(t, scenario), t.TempDir()
 	t.Setenv("XDG_STATE_HOME", stateHome)
 	toLab := strings.NewReplacer("zk1:2181/kafka", addr, "host1:9092", "127.0.0.1:0",
-		"/var/lib/zookeeper", absolute(projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+		"/var/lib/zookeeper", absolutePath(t, projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 	toPage := strings.NewReplacer(addr, "zk1:2181/kafka",
 		stateHome, "~/.local/state", os.Getenv("XDG_CONFIG_HOME"), "~/.config", strings.ReplaceAll(addr, ":", "_"), "zk1_2181_kafka")
 	var printed strings.Builder

@@ -14,8 +14,6 @@ import (
 
 // These tests run the commands of the manual as they are written there.
 
-const projectRoot = "../../"
-
 var (
 	// runner is the line above a block that needs more than a lab. It names the script or the test that runs it.
 	runner     = regexp.MustCompile(`^<!-- (\S+) runs the next block`)
@@ -64,7 +62,7 @@ func (c manualCommand) arguments(t *testing.T, examples *strings.Replacer) []str
 	}
 	for i, word := range words {
 		if _, err := os.Stat(projectRoot + word); err == nil && strings.Contains(word, "/") {
-			word = absolute(projectRoot + word)
+			word = absolutePath(t, projectRoot+word)
 		}
 		if words[i] = examples.Replace(word); strings.Contains(word, ":") && words[i] == word {
 			t.Fatalf("%q: %s may be an address, and only those of the test's own cluster are used", c.line, word)
@@ -87,8 +85,8 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", keeper(t).Addr(),
 				"/etc/kafka/server.properties", properties,
 				"/etc/kafka/kafka_server_jaas.conf", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };"),
-				"server.log", absolute("testdata/answers/412-broker-stops-with-a-failed-directory.log"),
-				"/var/lib/zookeeper", absolute(projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+				"server.log", absolutePath(t, testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
+				"/var/lib/zookeeper", absolutePath(t, projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 			ran := map[string]bool{}
 			for _, c := range commandsOf(t, page) {
 				if c.runner != "" {
@@ -135,14 +133,13 @@ func checkRunner(t *testing.T, name string) {
 // runAsReader waits for the screen of a command that has one. Any other must succeed, or find something,
 // and a change is confirmed.
 func runAsReader(t *testing.T, args []string) {
-	root := commands()
-	if c, _, _ := root.Find(complete(root, args)); c.Flags().Lookup("headless") != nil {
+	if strings.Contains(kstate(t, append(slices.Clone(args), "--help")...).out, " --headless ") || len(args) == 0 {
 		mark := "epoch"
 		if strings.HasSuffix(strings.Join(args, " "), ".log*") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
 		p := openPane(t, 100, 30, args...)
-		if c.Name() == "lab" && slices.Contains(args, "--zookeeper") {
+		if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
 			p.await(testTimeout, "the question", holding("Type yes"))
 			p.keys("yes", "Enter")
 		}

@@ -13,7 +13,7 @@ import (
 	"kstate/internal/zk/server"
 )
 
-const migrationTrees = "../../internal/ops/migrate/testdata/trees/"
+var migrationTrees = projectRoot + "internal/ops/migrate/testdata/trees/"
 
 func TestMigrateCheck(t *testing.T) {
 	for _, c := range []struct {

@@ -20,7 +20,7 @@ func observeHeadless(t *testing.T, span time.Duration, args ...string) output {
 	ctx, cancel := context.WithTimeout(context.Background(), span)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := run(ctx, append([]string{"observe", "--headless"}, args...), console{strings.NewReader(""), &out, &errs})
+	code := execute(ctx, append([]string{"observe", "--headless"}, args...), strings.NewReader(""), &out, &errs)
 	return output{code, out.String(), errs.String()}
 }
 

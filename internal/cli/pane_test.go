@@ -5,53 +5,16 @@ import (
 	"maps"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
-	"kstate/internal/testkit/cost"
 	"kstate/model"
 )
-
-// asCommand is an environment variable that makes this test binary run as kstate.
-const asCommand = "KSTATE_TEST_AS_COMMAND"
-
-// peakTo names the file to which such a kstate writes how many MB it has used, when it ends.
-const peakTo = "KSTATE_TEST_PEAK_TO"
-
-func init() {
-	if os.Getenv(asCommand) == "1" {
-		go crashOnDemand()
-		code := command()
-		if file := os.Getenv(peakTo); file != "" {
-			peak, err := cost.Peak(os.Getpid())
-			if err == nil {
-				err = os.WriteFile(file, []byte(strconv.Itoa(peak)), 0o600)
-			}
-			if err != nil {
-				fmt.Fprintln(os.Stderr, err)
-			}
-		}
-		os.Exit(code)
-	}
-}
-
-// crashOnDemand lets a test crash this process in ways that no signal can.
-func crashOnDemand() {
-	demand := make(chan os.Signal, 1)
-	signal.Notify(demand, syscall.SIGUSR1, syscall.SIGUSR2)
-	if <-demand == syscall.SIGUSR1 {
-		panic("on demand")
-	}
-	new(sync.Mutex).Unlock() // a fatal error, which recover can't catch either
-}
 
 // pane is kstate in a tmux terminal.
 type pane struct {

@@ -22,7 +22,7 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 	c.WaitBrokers(1, 2)
 	ch := newChanger(t, c.Connect())
 	began := time.Now()
-	done := func(line string) changeReport {
+	done := func(line string) changeOutput {
 		t.Helper()
 		r := ch.json(exitOK, line)
 		if !r.Written || r.Outcome == nil || r.Outcome.State != "done" {
@@ -30,7 +30,7 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 		}
 		return r
 	}
-	elected := func(r changeReport, tp string, leader int32) {
+	elected := func(r changeOutput, tp string, leader int32) {
 		t.Helper()
 		if e := r.Elections[tp]; e == nil || e.Error != nil || e.Leader == nil || *e.Leader != leader {
 			t.Errorf("%s: elections %+v, want leader %d", tp, e, leader)

@@ -45,7 +45,7 @@ func runBeside(t *testing.T, args ...string) *beside {
 	go func() {
 		defer out.Close()
 		defer errs.Close()
-		b.code <- run(ctx, args, console{strings.NewReader(""), out, errs})
+		b.code <- execute(ctx, args, strings.NewReader(""), out, errs)
 	}()
 	t.Cleanup(cancel)
 	return b

@@ -9,6 +9,9 @@ import (
 	"kstate/model"
 )
 
+// timeToRead is how long a stepped deletion waits for a key.
+const timeToRead = 2 * time.Minute
+
 // stepToNoWayBack takes over with the default flags, and steps a deletion up to the step that deletes its logs.
 func (x *pausing) stepToNoWayBack(topic string) {
 	x.beginSteppedDeletion(topic)
@@ -41,13 +44,13 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 	}{
 		{"reads-help", func() {
 			x.follow([][]string{{"?", "─ Help ─", "abandons your deletion in"}})
-			x.await(readingTime+testTimeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
+			x.await(timeToRead+testTimeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
 			x.follow([][]string{{"Escape", "is abandoned", "RUNNING"}})
 			x.quit()
 		}},
 		{"reads-dialog", func() {
 			x.follow([][]string{{"Q", "every record stays", "abandons your deletion in"}})
-			x.await(readingTime+testTimeout, "the timer", holding("is abandoned", "RUNNING"))
+			x.await(timeToRead+testTimeout, "the timer", holding("is abandoned", "RUNNING"))
 			x.quit()
 		}},
 		{"loses-terminal", func() { x.tmux("kill-server") }},

@@ -65,7 +65,7 @@ func (d *day) byRequest(line, otherWay string) {
 	line += " --bootstrap-server " + d.c.Bootstrap()
 	if d.hasRequest {
 		d.json(exitOK, line)
-	} else if r := d.json(exitError, line+" --dry-run"); r.Plan.Verdict != planRefused || !strings.Contains(r.Error, otherWay) {
+	} else if r := d.json(exitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
 		d.t.Fatalf("%s: %s", line, r.Error)
 	}
 }

@@ -1,8 +1,7 @@
 package cli
 
 import (
-	"bytes"
-	"context"
+	"path/filepath"
 	"testing"
 
 	"kstate/internal/app"
@@ -18,13 +17,11 @@ func tryOnAFork(t *testing.T, c *realkafka.Cluster) {
 	t.Helper()
 	txns := c.ZooKeeper.Transactions()
 	last := txns[len(txns)-1].Zxid
-	var said bytes.Buffer
-	inv := &invocation{ctx: context.Background(), command: labCommand(), given: map[string][]string{"fork": {c.Connect()}}, console: console{err: &said}}
-	znodes, source, err := fork(inv)
-	if err != nil {
-		t.Fatal(err)
-	}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = source })
+	fork := launch(t, "lab", "--headless", "--fork", c.Connect())
+	// A headless lab cannot start a broker, so the test continues in a lab of its own with the same znodes.
+	tree := filepath.Join(t.TempDir(), "fork.json")
+	kstate(t, "export", "--zookeeper", fork.addr, "--out", tree).check(t, exitOK, "", "znodes written")
+	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: app.LabZnodes(labtest.LoadSnapshot(t, tree))})
 	d.Await("every partition is online, broker 3 is down", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)
 	})

@@ -35,7 +35,7 @@ func TestRealIncidentsLeaveThePastBehind(t *testing.T) {
 
 // loggedCluster has a producer and a consumer group.
 type loggedCluster struct {
-	pausing
+	*prover
 	orders   *writer
 	consumed atomic.Int64
 }
@@ -44,8 +44,8 @@ func startLoggedCluster(t *testing.T, version string) *loggedCluster {
 	ensemble := realkafka.StartSecured(t, realkafka.Require(t, "3.9.2"), realkafka.Security{Servers: 3})
 	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka"),
 		BrokerConf: map[string]string{"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "3", "group.initial.rebalance.delay.ms": "0"}})
-	x := &loggedCluster{pausing: pausing{t: t, c: c}}
-	x.orders = x.writeTo("orders", 3, 2, 1)
+	x := &loggedCluster{prover: &prover{t: t, c: c}}
+	x.orders = x.topic("orders", nil, 3, 2, 1)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	t.Cleanup(func() {

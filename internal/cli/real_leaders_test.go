@@ -93,9 +93,9 @@ func (m *maintenance) change(line, leaders string) {
 	m.t.Helper()
 	before, began := m.snapshot(), time.Now()
 	var out, errs bytes.Buffer
-	var r changeReport
+	var r changeOutput
 	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.addr, "--audit-log", m.changer.log)
-	code := run(minutes(m.t, 10), args, console{strings.NewReader(""), &out, &errs}) // on a busy machine, this outlasts testTimeout
+	code := execute(minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
 	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != exitOK {
 		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
 	}

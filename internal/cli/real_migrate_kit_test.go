@@ -62,7 +62,7 @@ func (m *migration) run(as realkafka.User, line string) output {
 	if strings.HasPrefix(line, "topics describe") { // it reads only ZooKeeper
 		flags = flags[:2]
 	}
-	code := run(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), console{strings.NewReader(""), &out, &errs})
+	code := execute(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), strings.NewReader(""), &out, &errs)
 	m.t.Logf("kstate %s, as %s: exit code %d\n%s%s", line, as, code, out.String(), errs.String())
 	return output{code, out.String(), errs.String()}
 }

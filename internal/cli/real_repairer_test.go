@@ -42,7 +42,7 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 	audit := func(more ...string) string {
 		var out strings.Builder
 		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.c.Connect()}, more...)
-		run(state.WithPatience(soon(r.t), shortPatience), args, console{strings.NewReader(""), &out, new(strings.Builder)})
+		execute(state.WithPatience(soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
 	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {

@@ -160,7 +160,10 @@ func (p *prover) startWithKafkasTool(id int32, topic string) (verify func()) {
 	o := kstate(p.t, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
 		"--out", filepath.Join(p.t.TempDir(), "plan.json"), "--zookeeper", p.c.Connect())
 	p.t.Log(o.out, o.err)
-	classes := map[string]string{reassignTool: "org.apache.kafka.tools.reassign.ReassignPartitionsCommand", configsTool: "kafka.admin.ConfigCommand"}
+	classes := map[string]string{
+		"kafka-reassign-partitions.sh": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
+		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
+	}
 	call := func(argv []string) string {
 		code, out := p.tools.Run(classes[argv[0]], argv[1:]...)
 		if code != 0 {

@@ -161,7 +161,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 		t.Errorf("it did not hold: %v, %v", there, err)
 	}
 	goneFrom(t, c, "held")
-	if waited := time.Since(stopped); waited < (deadManSeconds-5)*time.Second {
+	if waited := time.Since(stopped); waited < 15*time.Second { // the timer has 20 s
 		t.Errorf("it went on after %v", waited)
 	}
 	p.await(testTimeout, "that it went on by itself", holding("RUNNING", "without a command"))

@@ -112,7 +112,7 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 	done := make(chan int)
 	var said sharedText
 	go func() {
-		done <- run(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, console{strings.NewReader(""), io.Discard, &said})
+		done <- execute(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, strings.NewReader(""), io.Discard, &said)
 	}()
 	t.Cleanup(func() {
 		cancel()

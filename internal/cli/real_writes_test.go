@@ -368,9 +368,8 @@ func (w *twins) takesOver(topic string, act func()) {
 
 // ranEveryCommand fails for a new command that writes, until it is part of this test.
 func (w *twins) ranEveryCommand() {
-	for _, c := range runnable(commands()) {
-		name := strings.TrimPrefix(c.CommandPath(), "kstate ")
-		if c.Flags().Lookup("dry-run") != nil && !slices.ContainsFunc(w.ran, func(line string) bool { return strings.HasPrefix(line, name) }) {
+	for _, name := range commandsWith(w.t, "--dry-run") {
+		if !slices.ContainsFunc(w.ran, func(line string) bool { return strings.HasPrefix(line, name) }) {
 			w.t.Errorf("kstate %s was not run", name)
 		}
 	}
@@ -392,4 +391,17 @@ func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 	if f := audits(w.t, w.c, "topic-setting-stops-brokers", true); !strings.Contains(f.Fix[0].Do, name) {
 		w.t.Errorf("no remedy: %+v", f)
 	}
+}
+
+// commandsWith returns the names of the commands that have a flag.
+func commandsWith(t *testing.T, flag string) (names []string) {
+	for line := range strings.Lines(string(contents(t, commandList))) {
+		if name, ok := strings.CutSuffix(line, " "+flag+"\n"); ok {
+			names = append(names, strings.TrimPrefix(name, "kstate "))
+		}
+	}
+	if len(names) == 0 {
+		t.Fatalf("no command has %s", flag)
+	}
+	return names
 }

@@ -83,7 +83,7 @@ func (w *twins) kafka(line, topic string) (ok bool, printed string) {
 }
 
 // kstate runs a command that writes. The report is empty if the command line was refused.
-func (w *twins) kstate(line, topic string) (o output, r changeReport) {
+func (w *twins) kstate(line, topic string) (o output, r changeOutput) {
 	w.t.Helper()
 	w.ran = append(w.ran, line)
 	o = kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.addr, "--audit-log", w.changer.log, "--json", "--yes")...)

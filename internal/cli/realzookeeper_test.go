@@ -314,7 +314,7 @@ func TestRealReadOnly(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	var out, errs bytes.Buffer
-	if code := run(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, console{strings.NewReader(""), &out, &errs}); code != exitOK {
+	if code := execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != exitOK {
 		t.Errorf("observe --headless: exit code %d: %s", code, errs.String())
 	}
 	p.leaveDialogs()

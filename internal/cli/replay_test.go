@@ -189,7 +189,7 @@ func TestHistoryAndBundle(t *testing.T) {
 func TestANoteComesAfterTheList(t *testing.T) {
 	var both strings.Builder
 	args := []string{"replay", "../../internal/logs/triage/testdata/outage.log.gz"}
-	code := run(t.Context(), args, console{strings.NewReader(""), &both, &both})
+	code := execute(t.Context(), args, strings.NewReader(""), &both, &both)
 	if text := both.String(); code != exitOK || !strings.HasSuffix(text, "\nkstate: skipped (duplicate): 3 lines\n") {
 		t.Errorf("exit code %d, and the output ends with:\n%s", code, text[max(0, len(text)-300):])
 	}

@@ -121,7 +121,7 @@ const requestsChroot = "/kafka"
 // asksAsKafka runs the script with kstate as the controller, and compares its requests with
 // those of Kafka's own controller.
 func asksAsKafka(t *testing.T, zookeeper, release string, protocol model.InterBrokerProtocol) {
-	data, err := os.ReadFile("testdata/kafka-" + release + "-requests.json")
+	data, err := os.ReadFile(testdata + "kafka-" + release + "-requests.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,5 +37,5 @@ func TestARefusedShutdownIsSeenAndSaved(t *testing.T) {
 }
 
 func TestStoredShutdown(t *testing.T) {
-	kstate(t, "audit", "--tree", "testdata/format6/shutdown.json").check(t, exitFound, "broker 2 is shutting down", "")
+	kstate(t, "audit", "--tree", testdata+"format6/shutdown.json").check(t, exitFound, "broker 2 is shutting down", "")
 }

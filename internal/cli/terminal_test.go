@@ -56,7 +56,7 @@ func troubledTree() string {
 // onTerminal is the output of a command line on a terminal with colours, 80 columns wide.
 func onTerminal(in string, args ...string) output {
 	var out, errs strings.Builder
-	code := run(context.Background(), args, console{strings.NewReader(in), &term.Terminal{Writer: &out, Width: 80, Colors: colorprofile.ANSI256}, &errs})
+	code := execute(context.Background(), args, strings.NewReader(in), &term.Terminal{Writer: &out, Width: 80, Colors: colorprofile.ANSI256}, &errs)
 	return output{code, out.String(), errs.String()}
 }
 

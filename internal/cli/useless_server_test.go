@@ -57,7 +57,7 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 				go func() {
 					var errs bytes.Buffer
 					e := end{line: line}
-					code := run(context.Background(), args, console{strings.NewReader(""), io.Discard, &errs})
+					code := execute(context.Background(), args, strings.NewReader(""), io.Discard, &errs)
 					if code != exitUnknown || !strings.Contains(errs.String(), address) {
 						e.wrong = fmt.Sprintf("exit code %d: %s", code, errs.String())
 					}

@@ -123,7 +123,7 @@ func TestWatchEndsWhenNobodyReads(t *testing.T) {
 	}{{syscall.EPIPE, exitOK, ""}, {errors.New("the disk is full"), exitError, "the disk is full"}} {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		out, errs := &refusing{with: c.with}, &strings.Builder{}
-		code := run(ctx, []string{"watch", "--zookeeper", addr}, console{strings.NewReader(""), out, errs})
+		code := execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), out, errs)
 		if code != c.code || !strings.Contains(errs.String(), c.said) || ctx.Err() != nil {
 			t.Errorf("%v: exit code %d, said %q, %v", c.with, code, errs.String(), ctx.Err())
 		}

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/testmain"
+)
+
+// runFunc is the type of cli.Run.
+type runFunc func(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int
+
+// execute is cli.Run, once TestMain has begun.
+var execute runFunc
+
+// asCommand is an environment variable that makes this test binary run as kstate.
+const asCommand = "KSTATE_TEST_AS_COMMAND"
+
+// peakTo names the file to which such a kstate writes how many MB it has used, when it ends.
+const peakTo = "KSTATE_TEST_PEAK_TO"
+
+// runTests is the body of a TestMain. It is given cli.Main and cli.Run, because the tests of package cli
+// could not use a package that imports them.
+func runTests(m *testing.M, main func(commit string) int, run runFunc) {
+	if os.Getenv(asCommand) == "1" {
+		go crashOnDemand()
+		code := main("")
+		reportPeak()
+		os.Exit(code)
+	}
+	execute = run
+	dir, err := os.MkdirTemp("", "kstate")
+	if err == nil {
+		err = isolate(dir)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	code := testmain.Run(m, 12)
+	os.RemoveAll(dir)
+	os.Exit(code)
+}
+
+func reportPeak() {
+	file := os.Getenv(peakTo)
+	if file == "" {
+		return
+	}
+	peak, err := cost.Peak(os.Getpid())
+	if err == nil {
+		err = os.WriteFile(file, []byte(strconv.Itoa(peak)), 0o600)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+	}
+}
+
+// crashOnDemand lets a test crash this process in ways that no signal can.
+func crashOnDemand() {
+	demand := make(chan os.Signal, 1)
+	signal.Notify(demand, syscall.SIGUSR1, syscall.SIGUSR2)
+	if <-demand == syscall.SIGUSR1 {
+		panic("on demand")
+	}
+	new(sync.Mutex).Unlock() // a fatal error, which recover can't catch either
+}
+
+// isolate keeps the developer's own contexts, variables and logins from the tests, and the tests' files in dir.
+func isolate(dir string) error {
+	commands, err := os.ReadFile(commandList)
+	if err != nil {
+		return err
+	}
+	var errs []error
+	if own, err := os.UserConfigDir(); err == nil && os.Getenv("GOENV") == "" { // some tests run the go command
+		errs = append(errs, os.Setenv("GOENV", filepath.Join(own, "go", "env")))
+	}
+	for word := range strings.FieldsSeq(string(commands)) {
+		if flag, ok := strings.CutPrefix(word, "--"); ok {
+			errs = append(errs, os.Unsetenv("KSTATE_"+strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))))
+		}
+	}
+	errs = append(errs, os.Unsetenv("KAFKA_OPTS"), os.Setenv("XDG_STATE_HOME", dir), os.Setenv("XDG_CONFIG_HOME", dir))
+	return errors.Join(errs...)
+}
