@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -77,11 +78,11 @@ func TestChangesByKeys(t *testing.T) {
 }
 
 func TestAdminNeedsATerminal(t *testing.T) {
-	kstate(t, "admin").check(t, exitUsage, "", "which cluster?")
+	Kstate(t, "admin").Check(t, exitUsage, "", "which cluster?")
 	_, c := plainCluster(t)
-	kstate(t, "admin", "--zookeeper", c.addr, "--audit-log", c.log).check(t, exitUsage, "", "standard output is not a terminal")
-	kstate(t, "admin", "--zookeeper", "h:1", "--audit-log", "/dev/null/x").check(t, exitError, "", "audit log /dev/null/x")
-	kstate(t, "admin", "--zookeeper", "h:1", "--bootstrap-server", "nowhere").check(t, exitUsage, "", "must be HOST:PORT")
+	Kstate(t, "admin", "--zookeeper", c.addr, "--audit-log", c.log).Check(t, exitUsage, "", "standard output is not a terminal")
+	Kstate(t, "admin", "--zookeeper", "h:1", "--audit-log", "/dev/null/x").Check(t, exitError, "", "audit log /dev/null/x")
+	Kstate(t, "admin", "--zookeeper", "h:1", "--bootstrap-server", "nowhere").Check(t, exitUsage, "", "must be HOST:PORT")
 }
 
 // Which writes are folded into one event depends on the pauses between them, so the events are not counted here.

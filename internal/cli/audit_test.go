@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -68,14 +69,14 @@ func TestAuditOfBrokenTrees(t *testing.T) {
 			if err := json.Unmarshal(text, &want); err != nil {
 				t.Fatal(err)
 			}
-			o := kstate(t, "audit", "--tree", file, "--json")
+			o := Kstate(t, "audit", "--tree", file, "--json")
 			var have struct {
 				Controller, Topics, Partitions any
 				LiveBrokers                    any `json:"live_brokers"`
 				Problems                       []map[string]any
 			}
-			if err := json.Unmarshal([]byte(o.out), &have); err != nil {
-				t.Fatalf("%v: %s%s", err, o.out, o.err)
+			if err := json.Unmarshal([]byte(o.Out), &have); err != nil {
+				t.Fatalf("%v: %s%s", err, o.Out, o.Err)
 			}
 			e := &want.Expect
 			for _, c := range []struct {
@@ -87,8 +88,8 @@ func TestAuditOfBrokenTrees(t *testing.T) {
 				}
 			}
 			checkProblems(t, &want, have.Problems)
-			if worse := slices.ContainsFunc(have.Problems, func(p map[string]any) bool { return p["severity"] != string(model.SeverityInfo) }); o.code != map[bool]int{true: exitFound}[worse] {
-				t.Errorf("exit code %d with problems %v", o.code, have.Problems)
+			if worse := slices.ContainsFunc(have.Problems, func(p map[string]any) bool { return p["severity"] != string(model.SeverityInfo) }); o.Code != map[bool]int{true: exitFound}[worse] {
+				t.Errorf("exit code %d with problems %v", o.Code, have.Problems)
 			}
 		})
 	}
@@ -149,8 +150,8 @@ func TestAnswers(t *testing.T) {
 						args[i+1] = filepath.Join(filepath.Dir(file), args[i+1])
 					}
 				}
-				o := kstate(t, args...)
-				said += o.out + o.err
+				o := Kstate(t, args...)
+				said += o.Out + o.Err
 			}
 			said = strings.ToLower(strings.Join(strings.Fields(said), " "))
 			for _, word := range c.MustName {
@@ -181,8 +182,8 @@ func TestAnswers(t *testing.T) {
 func sameAsKafka(t *testing.T, want any, args ...string) {
 	t.Helper()
 	var have any
-	if o := kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.out), &have) != nil || !holds(want, have) {
-		t.Errorf("%v: %s\nwant %v", args, o.out, want)
+	if o := Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !holds(want, have) {
+		t.Errorf("%v: %s\nwant %v", args, o.Out, want)
 	}
 }
 
@@ -192,10 +193,10 @@ func TestDescribeWhere(t *testing.T) {
 	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 		t.Fatal(err)
 	}
-	if o := kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.out, "Partition: 1") || strings.Contains(o.out, "Partition: 0") {
+	if o := Kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.Out, "Partition: 1") || strings.Contains(o.Out, "Partition: 0") {
 		t.Errorf("%+v", o)
 	}
-	kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").check(t, exitUsage, "", "isr< needs a value")
+	Kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").Check(t, exitUsage, "", "isr< needs a value")
 }
 
 func TestDescribeDoesNotGuessMinISR(t *testing.T) {
@@ -208,8 +209,8 @@ func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := []string{"topics", "describe", "--tree", name, "--where", "under-min-isr"}
-	kstate(t, args...).check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
-	kstate(t, append(args, "--override", "min.insync.replicas=2")...).check(t, 0, "Partition: 0", "")
+	Kstate(t, args...).Check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
+	Kstate(t, append(args, "--override", "min.insync.replicas=2")...).Check(t, 0, "Partition: 0", "")
 }
 
 func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
@@ -228,8 +229,8 @@ func TestACertainProblemBeatsWhatCannotBeListed(t *testing.T) {
 				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1,\"jmx_port\":-1}", "ephemeral": true},
 				{"path": "/controller", "data": "{\"version\":1,\"brokerid\":1}", "ephemeral": true}]}`
 			for _, command := range []string{"audit", "check", "why controller"} {
-				o := kstateWith(t, tree, strings.Fields(command+" --tree -")...)
-				if o.code != want || !strings.Contains(o.out+o.err, closed) {
+				o := KstateWith(t, tree, strings.Fields(command+" --tree -")...)
+				if o.Code != want || !strings.Contains(o.Out+o.Err, closed) {
 					t.Errorf("%s with epoch %s and without %s: want exit code %d, have %+v", command, epoch, closed, want, o)
 				}
 			}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -21,11 +22,11 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, treeFile(t, "52")), operator, everybody)
 	c := newChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.with("", create).check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
-	c.with("", create+" --zookeeper-digest eve:other").check(t, exitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
+	c.with("", create).Check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
+	c.with("", create+" --zookeeper-digest eve:other").Check(t, exitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
 	allowed := c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
-	if allowed.check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.out, "may create") {
-		t.Errorf("a warning for who has the right:\n%s", allowed.out)
+	if allowed.Check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.Out, "may create") {
+		t.Errorf("a warning for who has the right:\n%s", allowed.Out)
 	}
 	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
 		if _, code := store.Exists(path); code != server.OK {
@@ -50,7 +51,7 @@ func TestSetACLOnAnOpenClusterNeedsALogin(t *testing.T) {
 	t.Parallel()
 	c := newChanger(t, serve(t, labtest.LoadTree(t, treeFile(t, "52"))))
 	c.with("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
-		check(t, exitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
+		Check(t, exitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
 }
 
 // A controller's znodes get its own identity, which has to be that of the brokers.
@@ -59,10 +60,10 @@ func TestControlNeedsTheBrokersIdentity(t *testing.T) {
 	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
 	_, addr := labtest.ServeTree(t, &state.File{Znodes: []state.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}}}, everybody)
 	control := []string{"--zookeeper", addr, "--listener", "127.0.0.1:0", "--override", "zookeeper.set.acl=true"}
-	refused := func(flags ...string) output {
-		return kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
+	refused := func(flags ...string) Output {
+		return Kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
 	}
-	refused().check(t, exitUsage, "", "there are no credentials for ZooKeeper")
-	refused("--zookeeper-digest", "ops:other").check(t, exitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
+	refused().Check(t, exitUsage, "", "there are no credentials for ZooKeeper")
+	refused("--zookeeper-digest", "ops:other").Check(t, exitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
 	startControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).says("listening on")
 }

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/term"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -79,14 +80,14 @@ func (c *changer) asks(line, effect string) {
 	c.t.Helper()
 	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
 	var plan, out, errs strings.Builder
-	execute(c.t.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.addr, "--audit-log", c.log),
+	Execute(c.t.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.addr, "--audit-log", c.log),
 		strings.NewReader(""), &plan, &errs)
 	var r changeOutput
 	if json.Unmarshal([]byte(plan.String()), &r) != nil || r.Plan == nil {
 		c.t.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
 	}
 	records := c.records()
-	execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log),
+	Execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log),
 		strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs)
 	if !strings.HasSuffix(out.String(), "Anything else cancels: ") || c.records() != records {
 		c.t.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)

@@ -19,8 +19,8 @@ func TestAnUnknownOutcomeNamesTheCommandThatTells(t *testing.T) {
 	c := newChanger(t, d.Cluster().Addr())
 	o := c.with("", "topics delete orders --yes --timeout 50ms")
 	want := "\n  kstate why topic orders --zookeeper " + c.addr + "\n"
-	if o.code != exitUnknown || !strings.HasSuffix(o.err, want) {
-		t.Errorf("exit code %d\n%s", o.code, o.err)
+	if o.Code != exitUnknown || !strings.HasSuffix(o.Err, want) {
+		t.Errorf("exit code %d\n%s", o.Code, o.Err)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
@@ -178,7 +179,7 @@ func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool
 func (p *planProperty) export(flags ...string) (path string, f *state.Snapshot) {
 	p.t.Helper()
 	path = filepath.Join(p.t.TempDir(), "tree.json")
-	kstate(p.t, append([]string{"export", "--zookeeper", p.addr, "--out", path}, flags...)...).check(p.t, exitOK, "", "")
+	Kstate(p.t, append([]string{"export", "--zookeeper", p.addr, "--out", path}, flags...)...).Check(p.t, exitOK, "", "")
 	return path, labtest.LoadSnapshot(p.t, path)
 }
 
@@ -192,7 +193,7 @@ func (p *planProperty) check(c writingCommand) {
 	}
 	line += " " + strings.Join(asking, " ")
 	path, before := p.export(asking...)
-	saved := reportOf(t, kstate(t, append(strings.Fields(line), "--dry-run", "--tree", path)...))
+	saved := reportOf(t, Kstate(t, append(strings.Fields(line), "--dry-run", "--tree", path)...))
 	live := reportOf(t, p.with("", line+" --yes"))
 	if a, b := planText(saved.Plan), planText(live.Plan); a != b {
 		t.Fatalf("%s: the plan for the export is\n%s\nand for the cluster\n%s", line, a, b)
@@ -209,10 +210,10 @@ func (p *planProperty) check(c writingCommand) {
 	p.awaitExport(line+" has led to\n"+want, func(f *state.Snapshot) bool { return standingOf(f) == want })
 }
 
-func reportOf(t *testing.T, o output) (r changeOutput) {
+func reportOf(t *testing.T, o Output) (r changeOutput) {
 	t.Helper()
-	if err := json.Unmarshal([]byte(o.out), &r); err != nil || r.Plan == nil {
-		t.Fatalf("no plan: %v\n%s%s", err, o.out, o.err)
+	if err := json.Unmarshal([]byte(o.Out), &r); err != nil || r.Plan == nil {
+		t.Fatalf("no plan: %v\n%s%s", err, o.Out, o.Err)
 	}
 	return r
 }

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -39,7 +40,7 @@ func (c *changer) confirmAfter(line string, meanwhile func()) (code int, said st
 		<-answer
 	}}
 	go func() {
-		done <- execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log), in, &out, &out)
+		done <- Execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log), in, &out, &out)
 	}()
 	select {
 	case <-done:
@@ -262,5 +263,5 @@ func TestADrainWarnsOfUndoingAnother(t *testing.T) {
 	t.Parallel()
 	_, c := skewedLab(t, 12)
 	c.json(exitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
-	c.with("", "elect drain --broker 2 --dry-run").check(t, exitOK, "drain them together: --broker 1,2", "")
+	c.with("", "elect drain --broker 2 --dry-run").Check(t, exitOK, "drain them together: --broker 1,2", "")
 }

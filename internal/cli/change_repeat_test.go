@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -24,7 +25,7 @@ func (c *changer) interrupts(line string) {
 	var out, errs sharedText
 	code := make(chan int, 1)
 	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.addr, "--audit-log", c.log)
-	go func() { code <- execute(ctx, args, strings.NewReader(""), &out, &errs) }()
+	go func() { code <- Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
 	await(c.t, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
 	interrupt()
 	if code := <-code; code != exitUnknown && code != exitFound {
@@ -37,8 +38,8 @@ func (c *changer) repeats(line string, want int) {
 	c.t.Helper()
 	records := c.records()
 	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
-		if o := c.with("", line+flags); o.code != want || strings.Contains(o.out, "nothing to do") || c.records() != records {
-			c.t.Fatalf("%s%s, repeated: exit code %d, want %d\n%s%s", line, flags, o.code, want, o.out, o.err)
+		if o := c.with("", line+flags); o.Code != want || strings.Contains(o.Out, "nothing to do") || c.records() != records {
+			c.t.Fatalf("%s%s, repeated: exit code %d, want %d\n%s%s", line, flags, o.Code, want, o.Out, o.Err)
 		}
 	}
 }
@@ -114,7 +115,7 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			follower.SetBehavior(broker.Behavior{})
 			d.Continue()
 			if x.repeated == exitError {
-				await(t, "the end of the request", func() bool { return c.with("", line+" --dry-run").code == exitOK })
+				await(t, "the end of the request", func() bool { return c.with("", line+" --dry-run").Code == exitOK })
 			}
 			c.json(exitOK, line)
 			_, now := (&planProperty{changer: c}).export()

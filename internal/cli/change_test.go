@@ -15,6 +15,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -32,20 +33,20 @@ func newChanger(t *testing.T, addr string) *changer {
 }
 
 // with runs a command line on the cluster. typed is the operator's input.
-func (c *changer) with(typed, line string) output {
+func (c *changer) with(typed, line string) Output {
 	c.t.Helper()
-	return kstateWith(c.t, typed, append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log)...)
+	return KstateWith(c.t, typed, append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log)...)
 }
 
 // json runs a command with --json --yes and decodes the output.
 func (c *changer) json(code int, line string) (r changeOutput) {
 	c.t.Helper()
 	o := c.with("", line+" --json --yes")
-	if o.code != code {
-		c.t.Fatalf("%s: exit code %d, want %d\n%s%s", line, o.code, code, o.out, o.err)
+	if o.Code != code {
+		c.t.Fatalf("%s: exit code %d, want %d\n%s%s", line, o.Code, code, o.Out, o.Err)
 	}
-	if err := json.Unmarshal([]byte(o.out), &r); err != nil {
-		c.t.Fatalf("%s: %v in\n%s", line, err, o.out)
+	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
+		c.t.Fatalf("%s: %v in\n%s", line, err, o.Out)
 	}
 	return r
 }
@@ -155,53 +156,53 @@ func TestConsent(t *testing.T) {
 	topic, marker := topicOf(t)
 	there := func() bool { _, code := store.Exists(marker); return code == server.OK }
 	before := store.Zxid()
-	c.with("", "topics delete --topic "+topic+" --dry-run").check(t, exitOK, "--dry-run: nothing was written", "")
+	c.with("", "topics delete --topic "+topic+" --dry-run").Check(t, exitOK, "--dry-run: nothing was written", "")
 	if n := store.Zxid() - before; n != 2 || c.records() != 0 {
 		t.Errorf("%d transactions, want a session's begin and end; %d records", n, c.records())
 	}
 	for _, typed := range []string{"", "\n", topic + "x\n", "y\n", strings.ToUpper(topic) + "\n"} {
-		c.with(typed, "topics delete --topic "+topic).check(t, exitError, "Type "+topic, "nothing was written")
+		c.with(typed, "topics delete --topic "+topic).Check(t, exitError, "Type "+topic, "nothing was written")
 	}
 	if there() || c.records() != 0 {
 		t.Fatal("it was written without consent")
 	}
-	kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.addr, "--audit-log", "/dev/null/x").check(t, exitError, "", "audit log /dev/null/x")
+	Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.addr, "--audit-log", "/dev/null/x").Check(t, exitError, "", "audit log /dev/null/x")
 	if there() {
 		t.Fatal("it was written without a record")
 	}
-	c.with(topic+"\n", "topics delete --topic "+topic+" --timeout 0").check(t, exitOK, "written", "")
+	c.with(topic+"\n", "topics delete --topic "+topic+" --timeout 0").Check(t, exitOK, "written", "")
 	if !there() || c.records() != 2 {
 		t.Errorf("the marker is there: %v; %d records", there(), c.records())
 	}
-	c.with("", "controller move --yes --timeout 300").check(t, exitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
+	c.with("", "controller move --yes --timeout 300").Check(t, exitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
 }
 
 func TestWithoutPermission(t *testing.T) {
 	store, c := plainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
 	topic, marker := topicOf(t)
-	c.with("", "topics delete --topic "+topic+" --yes").check(t, exitUnknown, "", "NOAUTH: permission denied; nothing was written")
+	c.with("", "topics delete --topic "+topic+" --yes").Check(t, exitUnknown, "", "NOAUTH: permission denied; nothing was written")
 	if _, code := store.Exists(marker); code != server.NoNode || c.records() != 2 {
 		t.Errorf("the marker: %v; %d records", code, c.records())
 	}
-	c.with("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").check(t, exitOK, "written", "")
+	c.with("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").Check(t, exitOK, "written", "")
 }
 
 func TestPlansOnATreeFile(t *testing.T) {
 	topic, _ := topicOf(t)
 	file := reports + "35-auto-rebalance-imbalance.json"
-	kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").check(t, exitOK, "create /admin/delete_topics/"+topic, "")
-	kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").check(t, exitError, "NO ", "false in --override")
-	kstate(t, "topics", "delete", "--topic", topic, "--tree", file).check(t, exitUsage, "", "kstate only changes live clusters")
-	kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").check(t, exitOK, `"path": "/admin/preferred_replica_election"`, "")
-	kstate(t, "topics", "delete", "--topic", topic, "--tree", reports+"40-kraft-controller-left-behind.json", "--dry-run").check(t, exitError, "", "KRaft controller")
+	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").Check(t, exitOK, "create /admin/delete_topics/"+topic, "")
+	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").Check(t, exitError, "NO ", "false in --override")
+	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, exitUsage, "", "kstate only changes live clusters")
+	Kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").Check(t, exitOK, `"path": "/admin/preferred_replica_election"`, "")
+	Kstate(t, "topics", "delete", "--topic", topic, "--tree", reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, exitError, "", "KRaft controller")
 	list := filepath.Join(t.TempDir(), "moves.json")
 	if err := os.WriteFile(list, []byte(`{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[1],"log_dirs":["any"]}]}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--dry-run").check(t, exitOK, "create /admin/reassign_partitions", "")
-	kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--verify").check(t, exitFound, "not as asked for", "")
-	kstate(t, "reassign", "--list", "--tree", file).check(t, exitOK, "no partition is being reassigned", "")
-	kstate(t, "reassign", "--list", "--json", "--tree", reports+"69-reassignment-target-dead.json").check(t, exitOK, `"adding": [`, "")
+	Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--dry-run").Check(t, exitOK, "create /admin/reassign_partitions", "")
+	Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--verify").Check(t, exitFound, "not as asked for", "")
+	Kstate(t, "reassign", "--list", "--tree", file).Check(t, exitOK, "no partition is being reassigned", "")
+	Kstate(t, "reassign", "--list", "--json", "--tree", reports+"69-reassignment-target-dead.json").Check(t, exitOK, `"adding": [`, "")
 }
 
 func TestChangesThatMeanNothing(t *testing.T) {
@@ -228,7 +229,7 @@ func TestChangesThatMeanNothing(t *testing.T) {
 		{"elect run --zookeeper h:1 --all --strategy unclean", "--bootstrap-server", exitError},
 		{"elect run --zookeeper h:1 --all --strategy offline --bootstrap-server h:1", "you cannot ask for an offline election", exitError},
 	} {
-		kstate(t, strings.Fields(c.line)...).check(t, c.code, "", c.want)
+		Kstate(t, strings.Fields(c.line)...).Check(t, c.code, "", c.want)
 	}
 }
 
@@ -286,15 +287,15 @@ func TestChangesOverTheWire(t *testing.T) {
 	if r := c.json(exitOK, "reassign --topic t --partition 0 --cancel"+wire); r.Outcome == nil || r.Outcome.State != "done" {
 		t.Errorf("cancelled: %+v %+v", r, r.Outcome)
 	}
-	kstate(t, "reassign", "--topic", "t", "--partition", "0", "--replicas", "3,2", "--verify", "--zookeeper", c.addr).check(t, exitOK, "done", "")
+	Kstate(t, "reassign", "--topic", "t", "--partition", "0", "--replicas", "3,2", "--verify", "--zookeeper", c.addr).Check(t, exitOK, "done", "")
 	store, other := plainCluster(t)
 	topic, _ := topicOf(t)
 	before := store.Zxid()
-	other.with("", "elect run --strategy preferred --topic "+topic+" --yes --bootstrap-server "+address).check(t, exitError, "", "belongs to cluster")
+	other.with("", "elect run --strategy preferred --topic "+topic+" --yes --bootstrap-server "+address).Check(t, exitError, "", "belongs to cluster")
 	if n := store.Zxid() - before; n != 2 {
 		t.Errorf("%d transactions in the other cluster", n)
 	}
-	c.with("", "elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server 127.0.0.1:1").check(t, exitUnknown, "", "127.0.0.1:1")
+	c.with("", "elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server 127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
 }
 
 // changedOverSaslSsl makes a change as user ann, with the client settings in a file, and
@@ -306,8 +307,8 @@ func changedOverSaslSsl(t *testing.T, zookeeper, address, authority string) stri
 	ask := func(code int, inOut, inErr string, settings ...string) {
 		t.Helper()
 		o := c.with("", "reassign --topic over-tls --partition 0 --replicas 1 --yes --timeout 20000 --bootstrap-server "+address+" --command-config "+pemFile(t, strings.Join(settings, "\n")))
-		o.check(t, code, inOut, inErr)
-		said += o.out + o.err
+		o.Check(t, code, inOut, inErr)
+		said += o.Out + o.Err
 	}
 	jaas := func(password string) string {
 		return `sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="ann" password="` + password + `";`
@@ -330,7 +331,7 @@ func TestConsentIsInterrupted(t *testing.T) {
 	var out, errs sharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.addr, "--audit-log", c.log}, in, &out, &errs)
+		done <- Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.addr, "--audit-log", c.log}, in, &out, &errs)
 	}()
 	await(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
 	cancel()
@@ -345,8 +346,8 @@ func TestConsentIsInterrupted(t *testing.T) {
 
 func TestMovesFromStandardInput(t *testing.T) {
 	file := reports + "35-auto-rebalance-imbalance.json"
-	kstateWith(t, "", "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").check(t, exitError, "", "--reassignment-json-file -: it is empty")
-	kstateWith(t, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`, "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").check(t, exitOK, "topic t exists", "")
+	KstateWith(t, "", "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, exitError, "", "--reassignment-json-file -: it is empty")
+	KstateWith(t, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`, "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, exitOK, "topic t exists", "")
 }
 
 // If Ctrl-C stops a command that follows a change, it must say how far the change is.
@@ -357,7 +358,7 @@ func TestFollowingIsInterrupted(t *testing.T) {
 	var out, errs sharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.addr, "--audit-log", c.log}, strings.NewReader(""), &out, &errs)
+		done <- Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.addr, "--audit-log", c.log}, strings.NewReader(""), &out, &errs)
 	}()
 	await(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
 	cancel()

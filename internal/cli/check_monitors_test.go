@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
@@ -28,9 +29,9 @@ func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
 	} {
 		rest := append([]string{"--tree", treeFile(t, c.tree)}, c.args...)
 		for _, args := range [][]string{slices.Concat([]string{"check", "--format", "nagios"}, rest), slices.Concat([]string{"check"}, rest, []string{"--format=nagios"})} {
-			r := kstate(t, args...)
-			if r.code != int(c.code) || !strings.HasPrefix(r.out, c.line) || strings.Count(r.out, "\n") != 1 {
-				t.Errorf("%q: exit code %d and %q, want %d and one line %q", args, r.code, r.out, c.code, c.line)
+			r := Kstate(t, args...)
+			if r.Code != int(c.code) || !strings.HasPrefix(r.Out, c.line) || strings.Count(r.Out, "\n") != 1 {
+				t.Errorf("%q: exit code %d and %q, want %d and one line %q", args, r.Code, r.Out, c.code, c.line)
 			}
 		}
 	}
@@ -47,13 +48,13 @@ func TestPrometheusAlwaysGetsSamples(t *testing.T) {
 		{"kraft", []string{"--if-down", "2"}, exitUnknown, []string{"kstate_up 0", `kstate_may_stop_broker{broker="2"} 0`}},
 		{"52", []string{"--if-down", "1\"} 1\nx"}, exitUsage, []string{"kstate_up 0"}},
 	} {
-		r := kstate(t, slices.Concat([]string{"check", "--tree", treeFile(t, c.tree)}, c.args, []string{"--format", "prometheus"})...)
-		samples := slices.DeleteFunc(strings.Split(strings.TrimSpace(r.out), "\n"), func(line string) bool { return strings.HasPrefix(line, "# ") })
-		if r.code != c.code || !slices.Equal(samples, c.samples) || r.err == "" {
-			t.Errorf("%s %q: exit code %d, samples %q, error %q; want %d, %q and an error", c.tree, c.args, r.code, samples, r.err, c.code, c.samples)
+		r := Kstate(t, slices.Concat([]string{"check", "--tree", treeFile(t, c.tree)}, c.args, []string{"--format", "prometheus"})...)
+		samples := slices.DeleteFunc(strings.Split(strings.TrimSpace(r.Out), "\n"), func(line string) bool { return strings.HasPrefix(line, "# ") })
+		if r.Code != c.code || !slices.Equal(samples, c.samples) || r.Err == "" {
+			t.Errorf("%s %q: exit code %d, samples %q, error %q; want %d, %q and an error", c.tree, c.args, r.Code, samples, r.Err, c.code, c.samples)
 		}
 	}
-	kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, "35")).check(t, exitFound, "\nkstate_up 1\n", "")
+	Kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, "35")).Check(t, exitFound, "\nkstate_up 1\n", "")
 }
 
 func TestCheckIgnores(t *testing.T) {
@@ -75,7 +76,7 @@ func TestCheckIgnores(t *testing.T) {
 		{"41", "--if-down 1 --ignore no-controller", exitFound, "nobody would elect"},
 		{"no-permission", "--ignore no-permission", exitUnknown, ""},
 	} {
-		kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, strings.Fields(c.args)...)...).check(t, c.code, c.out, "")
+		Kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, strings.Fields(c.args)...)...).Check(t, c.code, c.out, "")
 	}
 }
 
@@ -87,20 +88,20 @@ func TestMetricsTellProblemsApart(t *testing.T) {
 		"41":                     {"controller_active 0"},
 		"moved-to-the-only-copy": {"reassignments 1"},
 	} {
-		o := kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, tree))
+		o := Kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, tree))
 		for _, sample := range samples {
-			o.check(t, exitFound, "\nkstate_"+sample+"\n", "")
+			o.Check(t, exitFound, "\nkstate_"+sample+"\n", "")
 		}
 	}
-	o := kstateWith(t, reportWithout(t, "20", "/brokers/topics/payments/partitions/1/state"), "check", "--format", "prometheus", "--tree", "-")
-	o.check(t, exitFound, "\nkstate_unknown_partitions 1\n", "")
-	if strings.Contains(o.out, "kstate_topic_deletions_blocked") {
-		t.Errorf("a count that is not known:\n%s", o.out)
+	o := KstateWith(t, reportWithout(t, "20", "/brokers/topics/payments/partitions/1/state"), "check", "--format", "prometheus", "--tree", "-")
+	o.Check(t, exitFound, "\nkstate_unknown_partitions 1\n", "")
+	if strings.Contains(o.Out, "kstate_topic_deletions_blocked") {
+		t.Errorf("a count that is not known:\n%s", o.Out)
 	}
 }
 
 func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
-	alerts := string(contents(t, projectRoot+"packaging/monitoring/kstate-alerts.yml"))
+	alerts := string(contents(t, ProjectRoot+"packaging/monitoring/kstate-alerts.yml"))
 	known := rules.Kinds()
 	for _, g := range gauges {
 		known = append(known, g.name)
@@ -115,9 +116,9 @@ func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
 }
 
 func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
-	guide := string(contents(t, projectRoot+"docs/monitoring.md"))
+	guide := string(contents(t, ProjectRoot+"docs/monitoring.md"))
 	for _, format := range []string{formatText, formatNagios} {
-		if out := kstate(t, "check", "--format", format, "--tree", promised+"offline.json").out; out == "" || !strings.Contains(guide, "\n"+out) {
+		if out := Kstate(t, "check", "--format", format, "--tree", promised+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
 			t.Errorf("docs/monitoring.md lacks %q", out)
 		}
 	}
@@ -130,7 +131,7 @@ func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
 		"prometheus --override min.insync.replicas=2": "\nkstate_assumptions 0\n",
 		"nagios": "critical unless min.insync.replicas is 1",
 	} {
-		if o := kstate(t, append(check, strings.Fields(flags)...)...); !strings.Contains(o.out, want) {
+		if o := Kstate(t, append(check, strings.Fields(flags)...)...); !strings.Contains(o.Out, want) {
 			t.Errorf("%s: %+v", flags, o)
 		}
 	}
@@ -138,8 +139,8 @@ func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
 
 func TestEverySeriesHasTheClusterLabel(t *testing.T) {
 	for _, tree := range []string{"offline", "missing"} {
-		o := kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `a"b`)
-		for line := range strings.SplitSeq(strings.TrimSpace(o.out), "\n") {
+		o := Kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `a"b`)
+		for line := range strings.SplitSeq(strings.TrimSpace(o.Out), "\n") {
 			if !strings.HasPrefix(line, "#") && !strings.Contains(line, `{cluster="a\"b"`) {
 				t.Errorf("%s: %q", tree, line)
 			}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -44,14 +45,14 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 		{"--if-down 1,x", exitUsage, "", "must be a whole number"},
 		{"--if-down-rack d", exitError, "", "the racks are a, b, c"},
 	} {
-		kstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).check(t, c.code, c.out, c.err)
+		KstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).Check(t, c.code, c.out, c.err)
 	}
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
 	tree.Reset()
 	if err := state.Write(&tree, f); err != nil {
 		t.Fatal(err)
 	}
-	if o := kstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.out, "a broker that is down, so this leaves out broker 2") {
+	if o := KstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.Out, "a broker that is down, so this leaves out broker 2") {
 		t.Errorf("%+v", o)
 	}
 }

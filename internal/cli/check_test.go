@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -17,7 +18,7 @@ func treeFile(t *testing.T, name string) string {
 	t.Helper()
 	files, err := filepath.Glob(reports + name + "-*.json")
 	if len(files) == 0 {
-		files, err = filepath.Glob(testdata + "trees/" + name + ".json")
+		files, err = filepath.Glob(Testdata + "trees/" + name + ".json")
 	}
 	if err != nil || len(files) != 1 {
 		t.Fatalf("tree %s: %v %v", name, files, err)
@@ -67,7 +68,7 @@ func TestCheck(t *testing.T) {
    "payments-1"
   ]`, ""},
 	} {
-		kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, c.args...)...).check(t, c.code, c.out, c.in)
+		Kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, c.args...)...).Check(t, c.code, c.out, c.in)
 	}
 }
 
@@ -78,8 +79,8 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties).check(t, exitFound, "would refuse producers", "")
-	kstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", "-").check(t, exitUnknown, "", "is not a broker's server.properties")
+	Kstate(t, "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would refuse producers", "")
+	KstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", "-").Check(t, exitUnknown, "", "is not a broker's server.properties")
 
 	f := labtest.LoadTree(t, treeFile(t, "52"))
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
@@ -91,12 +92,12 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	kstateWith(t, secured.String(), "check", "--tree", "-").check(t, exitOK, "not known: what is in /config/brokers", "")
-	kstateWith(t, secured.String(), "state", "--tree", "-").check(t, exitOK, "brokers up", "/config/brokers")
-	kstateWith(t, secured.String(), "audit", "--tree", "-").check(t, exitOK, "no permission to read /config/brokers", "")
-	kstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).check(t, exitOK, "healthy", "")
-	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").check(t, exitUnknown, "", "min.insync.replicas")
-	kstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).check(t, exitOK, "may be stopped", "")
+	KstateWith(t, secured.String(), "check", "--tree", "-").Check(t, exitOK, "not known: what is in /config/brokers", "")
+	KstateWith(t, secured.String(), "state", "--tree", "-").Check(t, exitOK, "brokers up", "/config/brokers")
+	KstateWith(t, secured.String(), "audit", "--tree", "-").Check(t, exitOK, "no permission to read /config/brokers", "")
+	KstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).Check(t, exitOK, "healthy", "")
+	KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").Check(t, exitUnknown, "", "min.insync.replicas")
+	KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).Check(t, exitOK, "may be stopped", "")
 }
 
 // Each change is tried on a copy first. The plan says what comes of it.
@@ -127,7 +128,7 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"deletion-has-begun", keep + "t", exitOK, "these partitions come back empty, because all brokers that had their records may have been told to delete them: t-1"},
 		{"20", keep + "payments", exitError, "NO  nobody asked to delete payments"},
 	} {
-		kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", treeFile(t, c.tree))...).check(t, c.code, c.out, "")
+		Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", treeFile(t, c.tree))...).Check(t, c.code, c.out, "")
 	}
 }
 
@@ -141,12 +142,12 @@ func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 		if err := state.Write(&tree, f); err != nil {
 			t.Fatal(err)
 		}
-		check := func(more ...string) output {
-			return kstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
+		check := func(more ...string) Output {
+			return KstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
 		}
-		check().check(t, exitUnknown, "", f.Znodes[i].Path)
-		check("--format", "nagios").check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
-		check("--format", "prometheus").check(t, exitUnknown, "kstate_healthy 0\n", "")
+		check().Check(t, exitUnknown, "", f.Znodes[i].Path)
+		check("--format", "nagios").Check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
+		check("--format", "prometheus").Check(t, exitUnknown, "kstate_healthy 0\n", "")
 	}
 }
 
@@ -156,7 +157,7 @@ func healthyWithout(t *testing.T, path string) string { return reportWithout(t, 
 func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
 	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
 		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
-		kstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitUnknown, "", path)
+		KstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitUnknown, "", path)
 	}
 }
 
@@ -164,7 +165,7 @@ func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
 func TestClosedZnodesOfOthersChangeNoAnswer(t *testing.T) {
 	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
 		tree := healthyWithout(t, path)
-		kstateWith(t, tree, "check", "--tree", "-", "--severity", "error").check(t, exitOK, "healthy", "")
-		kstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").check(t, exitOK, "may be stopped", "")
+		KstateWith(t, tree, "check", "--tree", "-", "--severity", "error").Check(t, exitOK, "healthy", "")
+		KstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitOK, "may be stopped", "")
 	}
 }

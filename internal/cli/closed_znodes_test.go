@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -59,10 +60,10 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		{"52", model.ConfigBrokersPath, "check --if-down 2 --format prometheus --properties " + properties, exitOK, "kstate_assumptions 1\n", "kstate_up 0"},
 	} {
 		t.Run(c.report+c.closed, func(t *testing.T) {
-			o := kstateWith(t, reportWithout(t, c.report, c.closed), append(strings.Fields(c.line), "--tree", "-")...)
-			o.check(t, c.code, c.says, "")
-			if strings.Contains(o.out, c.never) {
-				t.Errorf("with %s closed, it says %q:\n%s", c.closed, c.never, o.out)
+			o := KstateWith(t, reportWithout(t, c.report, c.closed), append(strings.Fields(c.line), "--tree", "-")...)
+			o.Check(t, c.code, c.says, "")
+			if strings.Contains(o.Out, c.never) {
+				t.Errorf("with %s closed, it says %q:\n%s", c.closed, c.never, o.Out)
 			}
 		})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -147,7 +148,7 @@ func TestWhichClusterIsMeant(t *testing.T) {
 			}
 		})
 	}
-	if o := kstate(t, "context"); o.code != exitError || strings.Count(o.out, "not valid") != 2 || strings.Contains(o.out+o.err, "hush") {
+	if o := Kstate(t, "context"); o.Code != exitError || strings.Count(o.Out, "not valid") != 2 || strings.Contains(o.Out+o.Err, "hush") {
 		t.Errorf("%+v", o)
 	}
 }
@@ -171,35 +172,35 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 		"context save none --zookeeper z": "cannot be called none",
 		"context delete a":                `there is no context "a"`,
 	} {
-		if o := kstate(t, strings.Fields(line)...); o.code == exitOK || !strings.Contains(o.err, want) || strings.Contains(o.err, "hush") {
+		if o := Kstate(t, strings.Fields(line)...); o.Code == exitOK || !strings.Contains(o.Err, want) || strings.Contains(o.Err, "hush") {
 			t.Errorf("%s: %+v", line, o)
 		}
 	}
-	kstate(t, "context").check(t, exitOK, "There are no contexts", "")
-	kstate(t, strings.Fields(save+"--zookeeper z --read-only --zookeeper-digest @"+relative)...).check(t, exitOK, path, "")
-	kstate(t, strings.Fields(save+"--zookeeper y")...).check(t, exitError, "", "add --replace")
-	kstate(t, "context", "show", "a").check(t, exitOK, "@"+login, "")
+	Kstate(t, "context").Check(t, exitOK, "There are no contexts", "")
+	Kstate(t, strings.Fields(save+"--zookeeper z --read-only --zookeeper-digest @"+relative)...).Check(t, exitOK, path, "")
+	Kstate(t, strings.Fields(save+"--zookeeper y")...).Check(t, exitError, "", "add --replace")
+	Kstate(t, "context", "show", "a").Check(t, exitOK, "@"+login, "")
 	t.Run("what the environment has", func(t *testing.T) {
 		t.Setenv("KSTATE_READ_RATE", "5")
 		t.Setenv("KAFKA_OPTS", jaasOption+pemFile(t, "KafkaClient { a.B required; };"))
-		o := kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
+		o := Kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
 		for _, want := range []string{"KSTATE_READ_RATE is not saved", "the JAAS file in KAFKA_OPTS is not saved", "stays read-only", "does not know its cluster's id"} {
-			o.check(t, exitOK, "Saved", want)
+			o.Check(t, exitOK, "Saved", want)
 		}
 	})
 	if saved := string(contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
 		t.Error(saved)
 	}
-	kstate(t, "__complete", "state", "--context", "").check(t, exitOK, "a\n", "")
-	kstate(t, "context", "delete", "a").check(t, exitOK, "deleted", "")
-	kstate(t, "context", "list").check(t, exitOK, "There are no contexts", "")
+	Kstate(t, "__complete", "state", "--context", "").Check(t, exitOK, "a\n", "")
+	Kstate(t, "context", "delete", "a").Check(t, exitOK, "deleted", "")
+	Kstate(t, "context", "list").Check(t, exitOK, "There are no contexts", "")
 }
 
 func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
 	ownContexts(t)
 	properties := pemFile(t, "zookeeper.connect=e\n")
-	kstate(t, "context", "save", "file", "--offline", "--properties", properties).check(t, exitOK, "Saved", "")
-	kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").check(t, exitOK, "Saved", "")
+	Kstate(t, "context", "save", "file", "--offline", "--properties", properties).Check(t, exitOK, "Saved", "")
+	Kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").Check(t, exitOK, "Saved", "")
 	if got, said := flagsAfterDefaults(t, "kstate state --context tunnel --properties "+properties); got == "refused" {
 		t.Errorf("the file that the context was saved with: %s", said)
 	}
@@ -220,23 +221,23 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	addr, id := d.Cluster().Addr(), d.Cluster().ClusterID()
-	line := func(text string) output { return kstate(t, strings.Fields(text)...) }
-	line("context save prod --read-only --zookeeper "+addr).check(t, exitOK, "has cluster "+id+": 3 brokers", "")
-	line("context save rw --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
-	line("topics delete --topic orders --dry-run --context rw").check(t, exitOK, "", "would not notice another cluster")
-	line("context test rw").check(t, exitOK, "remembers this cluster's id", "")
-	line("context test prod").check(t, exitOK, "has not authenticated", "")
-	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
-	line("context save rw --replace --read-write --offline --zookeeper "+addr).check(t, exitOK, "Saved", "")
-	line("context show rw").check(t, exitOK, id, "")
+	line := func(text string) Output { return Kstate(t, strings.Fields(text)...) }
+	line("context save prod --read-only --zookeeper "+addr).Check(t, exitOK, "has cluster "+id+": 3 brokers", "")
+	line("context save rw --offline --zookeeper "+addr).Check(t, exitOK, "Saved", "")
+	line("topics delete --topic orders --dry-run --context rw").Check(t, exitOK, "", "would not notice another cluster")
+	line("context test rw").Check(t, exitOK, "remembers this cluster's id", "")
+	line("context test prod").Check(t, exitOK, "has not authenticated", "")
+	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).Check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
+	line("context save rw --replace --read-write --offline --zookeeper "+addr).Check(t, exitOK, "Saved", "")
+	line("context show rw").Check(t, exitOK, id, "")
 
 	const create = "topics create --topic new --replica-assignment 1 --yes "
-	line(create+"--context prod").check(t, exitError, "", "context prod is read-only")
-	line("admin --headless --context prod").check(t, exitError, "", "context prod is read-only")
-	line("control --headless --listener 127.0.0.1:0 --context prod").check(t, exitError, "", "context prod is read-only")
-	line(create+"--context prod --dry-run").check(t, exitOK, "on prod: cluster "+id, "")
-	line(create+"--context rw --json").check(t, exitOK, `"context": "rw"`, "")
-	line("__complete why topic --context rw n").check(t, exitOK, "new\n", "")
+	line(create+"--context prod").Check(t, exitError, "", "context prod is read-only")
+	line("admin --headless --context prod").Check(t, exitError, "", "context prod is read-only")
+	line("control --headless --listener 127.0.0.1:0 --context prod").Check(t, exitError, "", "context prod is read-only")
+	line(create+"--context prod --dry-run").Check(t, exitOK, "on prod: cluster "+id, "")
+	line(create+"--context rw --json").Check(t, exitOK, `"context": "rw"`, "")
+	line("__complete why topic --context rw n").Check(t, exitOK, "new\n", "")
 
 	other := labtest.Start(t, lab.Options{Brokers: 3})
 	other.Up()
@@ -246,26 +247,26 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 		if strings.HasPrefix(command, "lab") {
 			flag = " --fork "
 		}
-		line(command+" --context rw"+flag+other.Cluster().Addr()).check(t, exitError, "", "has cluster other, not "+id)
+		line(command+" --context rw"+flag+other.Cluster().Addr()).Check(t, exitError, "", "has cluster other, not "+id)
 	}
 
 	t.Run("KSTATE_READ_ONLY", func(t *testing.T) {
 		t.Setenv("KSTATE_READ_ONLY", "true")
-		line(create+"--context rw").check(t, exitError, "", "nothing was written: KSTATE_READ_ONLY is set")
+		line(create+"--context rw").Check(t, exitError, "", "nothing was written: KSTATE_READ_ONLY is set")
 	})
 
 	t.Setenv("KSTATE_CONTEXT", "prod")
-	line("context list").check(t, exitOK, "*  prod", "")
-	line("topics describe gone").check(t, exitError, "", "(with --zookeeper from context prod)")
-	line(create+"--zookeeper "+other.Cluster().Addr()).check(t, exitError, "", "add --context none")
+	line("context list").Check(t, exitOK, "*  prod", "")
+	line("topics describe gone").Check(t, exitError, "", "(with --zookeeper from context prod)")
+	line(create+"--zookeeper "+other.Cluster().Addr()).Check(t, exitError, "", "add --context none")
 	p := openPane(t, 80, 24, "observe")
 	p.await(testTimeout, "the context's name", holding("OBSERVE  prod "))
 	openPane(t, 120, 24, "lab", "--context", "rw").await(testTimeout, "the context's name", holding("COPY of rw ("))
 
 	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
-	line("context test prod").check(t, exitError, "", "(context prod is for another cluster")
-	line("context save prod --replace --zookeeper "+addr).check(t, exitOK, "has cluster new", "was for cluster "+id)
-	line(create).check(t, exitError, "", "context prod is read-only")
+	line("context test prod").Check(t, exitError, "", "(context prod is for another cluster")
+	line("context save prod --replace --zookeeper "+addr).Check(t, exitOK, "has cluster new", "was for cluster "+id)
+	line(create).Check(t, exitError, "", "context prod is read-only")
 }
 
 // The refusal in words is a courtesy. What counts is that the connections can't write.
@@ -293,6 +294,6 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 func TestAContextTellsTwoLabsApart(t *testing.T) {
 	ownContexts(t)
 	a, b := launch(t, "lab", "--headless", "--brokers", "1"), launch(t, "lab", "--headless", "--brokers", "1")
-	kstate(t, "context", "save", "a", "--zookeeper", a.addr).check(t, exitOK, "Saved", "")
-	kstate(t, "state", "--context", "a", "--zookeeper", b.addr).check(t, exitError, "", "context a is for another cluster")
+	Kstate(t, "context", "save", "a", "--zookeeper", a.addr).Check(t, exitOK, "Saved", "")
+	Kstate(t, "state", "--context", "a", "--zookeeper", b.addr).Check(t, exitError, "", "context a is for another cluster")
 }

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -82,7 +83,7 @@ func onStandby(t *testing.T, l *labtest.Lab, operate func(controlDesk)) (auditLo
 	if err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "replay", opt.Journal.Path).check(t, exitOK, "OperatorTakeover", "")
+	Kstate(t, "replay", opt.Journal.Path).Check(t, exitOK, "OperatorTakeover", "")
 	return opt.AuditLog
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -59,7 +60,7 @@ func startCommand(t testing.TB, args ...string) *controlled {
 	ctx, cancel := context.WithCancel(context.Background())
 	c := &controlled{t: t, cancel: cancel, done: make(chan int, 1)}
 	go func() {
-		c.done <- execute(ctx, args, strings.NewReader(""), &c.out, &c.errs)
+		c.done <- Execute(ctx, args, strings.NewReader(""), &c.out, &c.errs)
 	}()
 	t.Cleanup(func() {
 		cancel()
@@ -440,16 +441,16 @@ func TestControlRefuses(t *testing.T) {
 		if !strings.Contains(c.args, "--listener") {
 			args = append(args, "--listener", "127.0.0.1:0")
 		}
-		o := kstate(t, args...)
+		o := Kstate(t, args...)
 		if c.chroot == "/broken" {
 			c.want = "no controller can start on this tree"
 		}
-		if o.code != c.code || !strings.Contains(o.err, c.want) {
-			t.Errorf("%s %s: exit code %d, want %d; want %q in\n%s", c.chroot, c.args, o.code, c.code, c.want, o.err)
+		if o.Code != c.code || !strings.Contains(o.Err, c.want) {
+			t.Errorf("%s %s: exit code %d, want %d; want %q in\n%s", c.chroot, c.args, o.Code, c.code, c.want, o.Err)
 		}
 	}
-	kstate(t, "control", "--headless", "--zookeeper", l.Addr()).check(t, exitUsage, "", "Give --listener")
-	kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").check(t, exitUsage, "", "Give --zookeeper")
+	Kstate(t, "control", "--headless", "--zookeeper", l.Addr()).Check(t, exitUsage, "", "Give --listener")
+	Kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").Check(t, exitUsage, "", "Give --zookeeper")
 	if _, code := l.Store().Exists("/x"); code != server.NoNode {
 		t.Error("a command line that means nothing made the chroot")
 	}

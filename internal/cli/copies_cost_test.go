@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -60,7 +61,7 @@ var onCopies = []struct {
 
 func answerOn(t testing.TB, file, line, says string) {
 	t.Helper()
-	if o := kstate(t, append(strings.Fields(line), "--tree", file)...); !strings.Contains(o.out, says) {
+	if o := Kstate(t, append(strings.Fields(line), "--tree", file)...); !strings.Contains(o.Out, says) {
 		t.Fatalf("%s: %+v", line, o)
 	}
 }

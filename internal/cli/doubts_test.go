@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestADoubtAboutTheSettingsHoldsForEverySource(t *testing.T) {
@@ -15,8 +17,8 @@ func TestADoubtAboutTheSettingsHoldsForEverySource(t *testing.T) {
 		"--tree":           "testdata/format5/tree.json",
 		"--zookeeper-data": "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
 	} {
-		if o := kstate(t, "state", flag, place, "--properties", properties); o.code != exitUnknown {
-			t.Errorf("%s: exit code %d\n%s", flag, o.code, o.err)
+		if o := Kstate(t, "state", flag, place, "--properties", properties); o.Code != exitUnknown {
+			t.Errorf("%s: exit code %d\n%s", flag, o.Code, o.Err)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/rounds"
@@ -40,7 +41,7 @@ func TestRealDrillOnOlderReleases(t *testing.T) {
 }
 
 func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	return execute(ctx, args, strings.NewReader(""), stdout, stderr)
+	return Execute(ctx, args, strings.NewReader(""), stdout, stderr)
 }
 
 // parallelIfFew lets a drill wait beside other tests. The labs of a thorough run, and those of the race stage

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 )
@@ -48,17 +49,17 @@ func TestAMigrationIsExplained(t *testing.T) {
 	}
 	out.Close()
 	for _, c := range duringMigration {
-		kstate(t, append(c.args, "--tree", dualWrite)...).check(t, c.code, c.out, "")
-		kstate(t, append(c.args, "--tree", finalized)...).check(t, exitUnknown, c.unknown, "KRaft controller 3000 owns the cluster, and kstate did not see it write to ZooKeeper")
+		Kstate(t, append(c.args, "--tree", dualWrite)...).Check(t, c.code, c.out, "")
+		Kstate(t, append(c.args, "--tree", finalized)...).Check(t, exitUnknown, c.unknown, "KRaft controller 3000 owns the cluster, and kstate did not see it write to ZooKeeper")
 	}
 }
 
 func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
-	check := func(args ...string) output {
-		return kstate(t, append([]string{"check", "--tree", dualWrite}, args...)...)
+	check := func(args ...string) Output {
+		return Kstate(t, append([]string{"check", "--tree", dualWrite}, args...)...)
 	}
-	check("--if-down", "3").check(t, exitFound, "4 partitions would go offline", "")
-	check("--if-down-rack", "a").check(t, exitUnknown, "", "Name the brokers with --if-down")
+	check("--if-down", "3").Check(t, exitFound, "4 partitions would go offline", "")
+	check("--if-down-rack", "a").Check(t, exitUnknown, "", "Name the brokers with --if-down")
 }
 
 func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
@@ -68,8 +69,8 @@ func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
 		tool + " --topic orders --partition 1":                                     {"--topic", "orders", "--partition", "1"},
 		"for p in $(seq 0 2); do " + tool + " --topic orders --partition $p; done": {"--topic", "orders"},
 	} {
-		o := kstate(t, append([]string{"elect", "run", "--strategy", "preferred", "--dry-run", "--tree", dualWrite}, scope...)...)
-		if o.code != exitError || !strings.Contains(o.out+o.err, want) {
+		o := Kstate(t, append([]string{"elect", "run", "--strategy", "preferred", "--dry-run", "--tree", dualWrite}, scope...)...)
+		if o.Code != exitError || !strings.Contains(o.Out+o.Err, want) {
 			t.Errorf("%v: %+v", scope, o)
 		}
 	}
@@ -79,7 +80,7 @@ func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
 func TestAMigrationOfALiveCluster(t *testing.T) {
 	t.Parallel()
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, dualWrite))
-	kstate(t, "check", "--zookeeper", addr).check(t, exitUnknown, "", "What ZooKeeper shows may be old")
+	Kstate(t, "check", "--zookeeper", addr).Check(t, exitUnknown, "", "What ZooKeeper shows may be old")
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)
@@ -95,9 +96,9 @@ func TestAMigrationOfALiveCluster(t *testing.T) {
 	}()
 	defer func() { close(stop); <-stopped }()
 	for _, c := range duringMigration[:5] {
-		kstate(t, append(c.args, "--zookeeper", addr)...).check(t, c.code, c.out, "")
+		Kstate(t, append(c.args, "--zookeeper", addr)...).Check(t, c.code, c.out, "")
 	}
 	saved := filepath.Join(t.TempDir(), "tree.json")
-	kstate(t, "export", "--zookeeper", addr, "--out", saved).check(t, exitOK, "", "")
-	kstate(t, "state", "--tree", saved).check(t, exitOK, "OfflinePartition", "")
+	Kstate(t, "export", "--zookeeper", addr, "--out", saved).Check(t, exitOK, "", "")
+	Kstate(t, "state", "--tree", saved).Check(t, exitOK, "OfflinePartition", "")
 }

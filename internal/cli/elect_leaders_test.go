@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -74,7 +75,7 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	if r := c.json(exitOK, "elect restore "+file+"3"); r.Plan.Nothing != "no partition was reordered" {
 		t.Errorf("%+v", r.Plan)
 	}
-	other := projectRoot + "internal/ops/order/testdata/format-1.json"
+	other := ProjectRoot + "internal/ops/order/testdata/format-1.json"
 	if r := c.json(exitError, "elect restore "+other); !strings.Contains(r.Error, "was saved on cluster Ppe9KEmQX9qcLzd4XX9U1Q") {
 		t.Errorf("%+v", r)
 	}
@@ -101,7 +102,7 @@ func (c *changer) meanwhile(line, text string, do func(interrupt func())) (code 
 	defer cancel()
 	out := &trigger{text: text, do: func() { do(cancel) }}
 	args := append(strings.Fields(line), "--yes", "--zookeeper", c.addr, "--audit-log", c.log)
-	return execute(ctx, args, strings.NewReader(""), out, out), out.String()
+	return Execute(ctx, args, strings.NewReader(""), out, out), out.String()
 }
 
 func TestAnInterruptedDrainGoesOnAndKeepsTheFirstOrder(t *testing.T) {
@@ -151,7 +152,7 @@ func TestANamedLeaderThatIsNotInSync(t *testing.T) {
 	}
 	e := up.View.Broker(2).Endpoints[0]
 	o := c.with("y\n", fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
-	if o.code != exitError || !strings.Contains(o.out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.out, "records are LOST: t-0") || !strings.Contains(o.err, "you did not type t") {
+	if o.Code != exitError || !strings.Contains(o.Out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.Out, "records are LOST: t-0") || !strings.Contains(o.Err, "you did not type t") {
 		t.Errorf("%+v", o)
 	}
 	c.json(exitOK, fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
@@ -195,12 +196,12 @@ func TestARunSaysWhatIsNotDone(t *testing.T) {
 		}
 	}()
 	var out strings.Builder
-	execute(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.addr+" --audit-log "+c.log), strings.NewReader(""), &out, io.Discard)
+	Execute(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.addr+" --audit-log "+c.log), strings.NewReader(""), &out, io.Discard)
 	var r changeOutput
 	if err := json.Unmarshal([]byte(out.String()), &r); err != nil || len(r.Missed) != 1 || r.Missed["t-1"] == "" {
 		t.Errorf("%v\n%s", err, &out)
 	}
-	c.with("", "elect run --leader 2 --topic t --yes --timeout 0").check(t, exitOK, "requested: not followed", "")
+	c.with("", "elect run --leader 2 --topic t --yes --timeout 0").Check(t, exitOK, "requested: not followed", "")
 	leadersAre(d, "[0 2 0] [0 2 0]")
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -13,12 +14,12 @@ import (
 func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 	t.Parallel()
 	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", reports + "21-unclean-enabled-on-topic.json"}
-	o := kstate(t, args...)
-	o.check(t, exitFound, "which is not in sync: records that it lacks are LOST", "")
-	if first, _, _ := strings.Cut(o.out, "\n"); !strings.HasSuffix(first, "lose records.") {
+	o := Kstate(t, args...)
+	o.Check(t, exitFound, "which is not in sync: records that it lacks are LOST", "")
+	if first, _, _ := strings.Cut(o.Out, "\n"); !strings.HasSuffix(first, "lose records.") {
 		t.Errorf("the preview begins with %q", first)
 	}
-	kstate(t, append(args, "--json")...).check(t, exitFound, `"loses_records": true`, "")
+	Kstate(t, append(args, "--json")...).Check(t, exitFound, `"loses_records": true`, "")
 }
 
 func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
@@ -29,8 +30,8 @@ func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
 	if err := state.Write(&tree, snap.File()); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(line string) output { return kstateWith(t, tree.String(), strings.Fields(line+" --tree -")...) }
-	ask("elect preview").check(t, exitFound, "Otherwise the controller's next election loses records of events-0", "")
-	ask("controller move --dry-run").check(t, exitOK, "No data loss, assuming that unclean.leader.election.enable is false (no permission to read /config/topics/events", "")
-	ask("controller move --dry-run --json").check(t, exitOK, `"verdict": "depends-on-assumption"`, "")
+	ask := func(line string) Output { return KstateWith(t, tree.String(), strings.Fields(line+" --tree -")...) }
+	ask("elect preview").Check(t, exitFound, "Otherwise the controller's next election loses records of events-0", "")
+	ask("controller move --dry-run").Check(t, exitOK, "No data loss, assuming that unclean.leader.election.enable is false (no permission to read /config/topics/events", "")
+	ask("controller move --dry-run --json").Check(t, exitOK, `"verdict": "depends-on-assumption"`, "")
 }

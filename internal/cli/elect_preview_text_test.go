@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
@@ -14,9 +16,9 @@ func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
 			paste += fmt.Sprintf("\tTopic: t\tPartition: %d\tLeader: %c\tReplicas: %s\tIsr: 1,2\n", n, first, replicas)
 		}
 		for _, line := range []string{"why leadership", "why topic t", "elect preview"} {
-			o := kstateWith(t, paste, strings.Fields(line+" --tree -")...)
-			if strings.Contains(o.out, "kstate elect balance --topic t") != want {
-				t.Errorf("%s, with the first replicas %s:\n%s", line, firsts, o.out)
+			o := KstateWith(t, paste, strings.Fields(line+" --tree -")...)
+			if strings.Contains(o.Out, "kstate elect balance --topic t") != want {
+				t.Errorf("%s, with the first replicas %s:\n%s", line, firsts, o.Out)
 			}
 		}
 	}

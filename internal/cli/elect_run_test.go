@@ -15,7 +15,7 @@ func TestAnElectionThatChangesNothingNamesTheTrueReason(t *testing.T) {
 	d.Up()
 	d.Cut(3)
 	c := newChanger(t, d.Cluster().Addr())
-	if o := c.with("", "elect run --topic orders"); o.code != exitFound || !strings.Contains(o.err, "no leader can be elected now") {
+	if o := c.with("", "elect run --topic orders"); o.Code != exitFound || !strings.Contains(o.Err, "no leader can be elected now") {
 		t.Errorf("there is nothing to confirm: %+v", o)
 	}
 	r := c.json(exitFound, "elect run --strategy preferred --topic orders")

@@ -18,6 +18,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
@@ -37,7 +38,7 @@ func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
 
 	self, _ := os.Executable()
 	first := exec.Command(self, append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", c.addr, "--audit-log", c.log)...)
-	first.Env = append(os.Environ(), asCommand+"=1")
+	first.Env = append(os.Environ(), AsCommand+"=1")
 	out, _ := first.StdoutPipe()
 	if err := first.Start(); err != nil {
 		t.Fatal(err)
@@ -84,7 +85,7 @@ func BenchmarkBalance(b *testing.B) {
 	for source, name := range map[string]string{"--tree": file, "--zookeeper": serve(b, f)} {
 		measure := func(sum *spent, says string, args ...string) {
 			began, cpu := time.Now(), cpuTime()
-			if o := kstate(b, append(args, source, name)...); o.code != exitOK || !strings.Contains(o.out, says) {
+			if o := Kstate(b, append(args, source, name)...); o.Code != exitOK || !strings.Contains(o.Out, says) {
 				b.Fatalf("%+v", o)
 			}
 			sum.wall, sum.cpu = sum.wall+time.Since(began), sum.cpu+cpuTime()-cpu

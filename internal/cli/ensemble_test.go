@@ -4,6 +4,8 @@ import (
 	"io"
 	"net"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestAZooKeeperServerThatIsOutIsOnlyAWarning(t *testing.T) {
@@ -15,12 +17,12 @@ func TestAZooKeeperServerThatIsOutIsOnlyAWarning(t *testing.T) {
 	})
 	whole := proxyTo(t, func(client, _ net.Conn) net.Conn { return client })
 	both := lonely + "," + whole
-	kstate(t, "check", "--zookeeper", both).check(t, exitFound, lonely+" is not serving requests", "")
+	Kstate(t, "check", "--zookeeper", both).Check(t, exitFound, lonely+" is not serving requests", "")
 	ifDown := func(address string) string {
-		return kstate(t, "check", "--if-down", "2", "--override", "min.insync.replicas=1", "--zookeeper", address).out
+		return Kstate(t, "check", "--if-down", "2", "--override", "min.insync.replicas=1", "--zookeeper", address).Out
 	}
 	if got, want := ifDown(both), ifDown(whole); got != want {
 		t.Errorf("--if-down says %q, want %q", got, want)
 	}
-	kstate(t, "audit", "--zookeeper", lonely).check(t, exitUnknown, "", "ZooKeeper has no quorum")
+	Kstate(t, "audit", "--zookeeper", lonely).Check(t, exitUnknown, "", "ZooKeeper has no quorum")
 }

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 )
 
@@ -109,11 +110,11 @@ type agedExercise struct {
 }
 
 // ask runs a command for at most so long, and holds what it says of the controller against the cause.
-func (x agedExercise) ask(limit time.Duration, line string) output {
+func (x agedExercise) ask(limit time.Duration, line string) Output {
 	ctx, cancel := context.WithTimeout(state.WithPatience(x.t.Context(), x.patience), limit)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)
+	code := Execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)
 	said := out.String() + errs.String()
 	blames := slices.ContainsFunc(blame, func(words string) bool { return strings.Contains(said, words) })
 	switch {
@@ -124,18 +125,18 @@ func (x agedExercise) ask(limit time.Duration, line string) output {
 	case x.cause.held && strings.Contains(line, "--if-down") && code == exitOK:
 		x.t.Errorf("%s relies on a controller that is held:\n%s", line, said)
 	}
-	return output{code, out.String(), errs.String()}
+	return Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 // awaitWords asks until the answer has the words, and holds that it fails.
 func (x agedExercise) awaitWords(line, words string) {
 	for deadline := time.Now().Add(testTimeout); ; {
 		o := x.ask(testTimeout, line)
-		if o.code != exitOK && strings.Contains(o.out, words) {
+		if o.Code != exitOK && strings.Contains(o.Out, words) {
 			return
 		}
 		if time.Now().After(deadline) {
-			x.t.Errorf("%s exits with %d, and must say %q:\n%s", line, o.code, words, o.out)
+			x.t.Errorf("%s exits with %d, and must say %q:\n%s", line, o.Code, words, o.Out)
 			return
 		}
 	}
@@ -146,7 +147,7 @@ func (x agedExercise) audit(brokers string) {
 	for deadline := time.Now().Add(testTimeout); ; {
 		var report auditReport
 		o := x.ask(testTimeout, "audit --json"+brokers)
-		err := json.Unmarshal([]byte(o.out), &report)
+		err := json.Unmarshal([]byte(o.Out), &report)
 		wrong := slices.DeleteFunc(report.alarms(), func(kind string) bool { return slices.Contains(x.cause.alarms, rules.Kind(kind)) })
 		missed := brokers != "" && x.cause.named != "" && !slices.Contains(report.alarms(), string(x.cause.named))
 		if err == nil && len(wrong) == 0 && !missed {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -33,8 +34,8 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 	var runs sync.WaitGroup // they mostly wait, to count elections
 	for name, f := range trees {
 		addr, export := labtest.ServeTreeOfUnknownAge(t, f)+f.Chroot, filepath.Join(t.TempDir(), "tree.json")
-		kstate(t, "export", "--zookeeper", addr, "--out", export)
-		topics := strings.Fields(kstate(t, "topics", "list", "--tree", export).out)
+		Kstate(t, "export", "--zookeeper", addr, "--out", export)
+		topics := strings.Fields(Kstate(t, "topics", "list", "--tree", export).Out)
 		if name == "twins" && len(topics) < 3 {
 			t.Fatalf("only %v", topics)
 		}
@@ -42,10 +43,10 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 			runs.Go(func() {
 				for _, question := range [][]string{{"why", "topic", "--json", "--topic"}, {"why", "partition", "--json", "--partition", "0", "--topic"},
 					{"topics", "describe", "--topic"}, {"topics", "list", "--json", "--topic"}} {
-					live := kstate(t, slices.Concat(question, []string{topic, "--zookeeper", addr})...)
-					saved := kstate(t, slices.Concat(question, []string{topic, "--tree", export})...)
-					if out := strings.ReplaceAll(times.ReplaceAllString(live.out, ""), "--zookeeper "+addr, "--tree "+export); live.code != saved.code || withoutSteps(out) != withoutSteps(saved.out) {
-						t.Errorf("%s: %v %s: live, exit code %d:\n%s\nfrom the export, exit code %d:\n%s", name, question, topic, live.code, out, saved.code, saved.out)
+					live := Kstate(t, slices.Concat(question, []string{topic, "--zookeeper", addr})...)
+					saved := Kstate(t, slices.Concat(question, []string{topic, "--tree", export})...)
+					if out := strings.ReplaceAll(times.ReplaceAllString(live.Out, ""), "--zookeeper "+addr, "--tree "+export); live.Code != saved.Code || withoutSteps(out) != withoutSteps(saved.Out) {
+						t.Errorf("%s: %v %s: live, exit code %d:\n%s\nfrom the export, exit code %d:\n%s", name, question, topic, live.Code, out, saved.Code, saved.Out)
 					}
 				}
 			})
@@ -68,7 +69,7 @@ func withTwoBlockers(t *testing.T) *state.File {
 
 func TestARepairHasItsPriceWhileAnotherTopicBlocksToo(t *testing.T) {
 	t.Parallel()
-	kstate(t, "why", "partition", "wide-00-0", "--zookeeper", serve(t, withTwoBlockers(t))).check(t, exitOK, "brokers refuse the controller for wide-00-1", "wide-00")
+	Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", serve(t, withTwoBlockers(t))).Check(t, exitOK, "brokers refuse the controller for wide-00-1", "wide-00")
 }
 
 func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
@@ -76,7 +77,7 @@ func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
 	f := loadReport(t, "30-broker-out-of-every-isr.json")
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPartitionsPath("a") })
 	f.Znodes = append(f.Znodes, state.Znode{Path: model.TopicPartitionsPath("a"), Error: "NoAuth"})
-	kstate(t, "why", "partition", "a-0", "--zookeeper", serve(t, f)).check(t, exitUnknown, "It is not known whether a-0 is online", "cannot be read")
+	Kstate(t, "why", "partition", "a-0", "--zookeeper", serve(t, f)).Check(t, exitUnknown, "It is not known whether a-0 is online", "cannot be read")
 }
 
 // withTwin adds two copies of a topic, which have its id and names that collide.

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestDurationsTakeUnits(t *testing.T) {
@@ -31,16 +33,16 @@ func TestSpellingsMeanTheSame(t *testing.T) {
 		reassign + "2,1,":                               reassign + "2,1",
 	} {
 		const tree = " --tree " + promised + "healthy.json"
-		if x, y := kstate(t, strings.Fields(a+tree)...), kstate(t, strings.Fields(b+tree)...); x != y || x.code == exitUsage {
+		if x, y := Kstate(t, strings.Fields(a+tree)...), Kstate(t, strings.Fields(b+tree)...); x != y || x.Code == exitUsage {
 			t.Errorf("%s: %+v\n%s: %+v", a, x, b, y)
 		}
 	}
-	kstate(t, "topics", "list", "--zookeeper", serve(t, loadReport(t, "20-isr-only-member-dead.json"))+",/").check(t, exitOK, "payments", "")
-	kstate(t, "topics", "delete", "--topic", "a", "b").check(t, exitUsage, "", "not both")
-	kstate(t, "topics", "delete", "a", "-y").check(t, exitUsage, "", "no flag -y")
+	Kstate(t, "topics", "list", "--zookeeper", serve(t, loadReport(t, "20-isr-only-member-dead.json"))+",/").Check(t, exitOK, "payments", "")
+	Kstate(t, "topics", "delete", "--topic", "a", "b").Check(t, exitUsage, "", "not both")
+	Kstate(t, "topics", "delete", "a", "-y").Check(t, exitUsage, "", "no flag -y")
 }
 
 func TestAuditBySeverity(t *testing.T) {
-	kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "35")).check(t, exitOK, "No finding reaches", "leaves out")
-	kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "20")).check(t, exitFound, "broker 2 is down", "leaves out")
+	Kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "35")).Check(t, exitOK, "No finding reaches", "leaves out")
+	Kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "leaves out")
 }

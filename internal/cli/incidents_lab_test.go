@@ -15,6 +15,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -55,7 +56,7 @@ func shippedScenario(name string) string {
 
 // ask runs a command on a tree file with the brokers' answers. That way the test can shorten the pause
 // between the two looks.
-func (x *labIncident) ask(into any, args ...string) output {
+func (x *labIncident) ask(into any, args ...string) Output {
 	x.t.Helper()
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: x.Cluster().Addr()}, Brokers: &x.prober, OnUnasked: func(string) {}}
 	snap, err := live.Snapshot(x.t.Context(), source.ControllerZnodes)
@@ -66,9 +67,9 @@ func (x *labIncident) ask(into any, args ...string) output {
 	if err := state.Write(&tree, snap.File()); err != nil {
 		x.t.Fatal(err)
 	}
-	o := kstateWith(x.t, tree.String(), append(args, "--json", "--tree", "-")...)
-	if err := json.Unmarshal([]byte(o.out), into); err != nil {
-		x.t.Fatalf("%v: %v\n%s", args, err, o.err)
+	o := KstateWith(x.t, tree.String(), append(args, "--json", "--tree", "-")...)
+	if err := json.Unmarshal([]byte(o.Out), into); err != nil {
+		x.t.Fatalf("%v: %v\n%s", args, err, o.Err)
 	}
 	return o
 }
@@ -80,11 +81,11 @@ func (x *labIncident) expect(code int, facts ...string) *auditReport {
 		a := &auditReport{}
 		a.output = x.ask(a, "audit")
 		wrong := slices.DeleteFunc(slices.Clone(facts), a.has)
-		if len(wrong) == 0 && a.output.code == code {
+		if len(wrong) == 0 && a.output.Code == code {
 			return a
 		}
 		if time.Now().After(limit) {
-			x.t.Fatalf("exit code %d, want %d; not so: %q\n%s%s", a.output.code, code, wrong, a.output.out, a.output.err)
+			x.t.Fatalf("exit code %d, want %d; not so: %q\n%s%s", a.output.Code, code, wrong, a.output.Out, a.output.Err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -43,8 +44,8 @@ func TestIncidentZombie(t *testing.T) {
 cut broker 1 from zookeeper
 expire session of broker 1
 expect eventually leader orders-0 2`)
-	if a := x.expect(exitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.output.out, "is down") {
-		t.Error(a.output.out)
+	if a := x.expect(exitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.output.Out, "is down") {
+		t.Error(a.output.Out)
 	}
 	x.heal(model.HealBroker{Broker: 1})
 }
@@ -65,8 +66,8 @@ func TestIncidentLeaderComesBackEmpty(t *testing.T) {
 			x.expect(exitFound, alarms)
 			x.Settled()
 			x.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
-			if a := x.expect(exitFound, alarms); strings.Contains(a.output.out, "save-logs") != wiped {
-				t.Error(a.output.out)
+			if a := x.expect(exitFound, alarms); strings.Contains(a.output.Out, "save-logs") != wiped {
+				t.Error(a.output.Out)
 			}
 		})
 	}
@@ -104,8 +105,8 @@ start:
 	if e := x.preview("unclean"); e.Leader != 2 || e.Furthest != 2 || e.Lost != 200 {
 		t.Errorf("%+v", e)
 	}
-	if a := x.expect(exitFound); !strings.Contains(a.only("offline-partition").commands(), "--leader 1 ") || !strings.Contains(a.output.out, "at least 300") {
-		t.Error(a.output.out)
+	if a := x.expect(exitFound); !strings.Contains(a.only("offline-partition").commands(), "--leader 1 ") || !strings.Contains(a.output.Out, "at least 300") {
+		t.Error(a.output.Out)
 	}
 }
 
@@ -114,11 +115,11 @@ func TestIncidentZnodeGoesBack(t *testing.T) {
 expect eventually leader orders-0 2
 wait idle
 write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1,2]}"`)
-	if a := x.expect(exitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.has("offline-partition") || strings.Contains(a.output.out, "controller move") {
-		t.Error(a.output.out)
+	if a := x.expect(exitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.has("offline-partition") || strings.Contains(a.output.Out, "controller move") {
+		t.Error(a.output.Out)
 	}
 }
 
 func TestStoredSymptoms(t *testing.T) {
-	kstate(t, "audit", "--tree", testdata+"format5/tree.json").check(t, exitFound, "if it had records before", "")
+	Kstate(t, "audit", "--tree", Testdata+"format5/tree.json").Check(t, exitFound, "if it had records before", "")
 }

@@ -26,5 +26,5 @@ func TestIncidentNoStopBesideABrokenLink(t *testing.T) {
 	x.broker(2).CutFromLeader(1, true)
 	x.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
 	x.expect(exitFound, "follower-not-fetching brokers=[2,1]")
-	x.ask(&struct{}{}, "check", "--if-down", "3").check(t, exitFound, "broker 2 does not fetch from broker 1", "")
+	x.ask(&struct{}{}, "check", "--if-down", "3").Check(t, exitFound, "broker 2 does not fetch from broker 1", "")
 }

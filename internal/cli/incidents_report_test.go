@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 // auditFinding is one of the problems in audit --json.
@@ -19,7 +21,7 @@ func (f auditFinding) commands() (all string) {
 
 type auditReport struct {
 	Problems []auditFinding
-	output   output
+	output   Output
 }
 
 // alarms are the kinds of the errors and warnings, sorted.

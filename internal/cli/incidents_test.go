@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -31,8 +32,8 @@ func TestIncidentCalm(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"wait idle")
 	for _, flags := range []string{"--ask-brokers", "--bootstrap-server " + x.prober.Bootstrap[0]} {
 		cluster := strings.Fields(flags + " --json --zookeeper " + x.Cluster().Addr())
-		kstate(t, append([]string{"audit"}, cluster...)...).check(t, exitOK, `"problems": []`, "")
-		kstate(t, append(strings.Fields("elect preview --strategy offline --topic orders"), cluster...)...).check(t, exitOK, `"metadata_stale": false`, "")
+		Kstate(t, append([]string{"audit"}, cluster...)...).Check(t, exitOK, `"problems": []`, "")
+		Kstate(t, append(strings.Fields("elect preview --strategy offline --topic orders"), cluster...)...).Check(t, exitOK, `"metadata_stale": false`, "")
 	}
 }
 
@@ -44,9 +45,9 @@ func TestIncidentBusy(t *testing.T) {
 		var alarms []string
 		for range rounds.Of(1, 10) {
 			var a auditReport
-			o := kstate(t, "audit", "--json", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
-			if err := json.Unmarshal([]byte(o.out), &a); err != nil {
-				t.Errorf("%v: %s", err, o.err)
+			o := Kstate(t, "audit", "--json", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
+			if err := json.Unmarshal([]byte(o.Out), &a); err != nil {
+				t.Errorf("%v: %s", err, o.Err)
 			}
 			alarms = append(alarms, a.alarms()...)
 		}
@@ -76,8 +77,8 @@ func TestIncidentDeafBroker(t *testing.T) {
 cut broker 3 from controller
 reassign orders-0 to 3,1,2
 expect eventually replicas orders-0 3,1,2`)
-	if a := x.expect(exitFound, "broker-metadata-stale broker=3 partitions=[orders-0]"); strings.Contains(a.output.out, "elect run") {
-		t.Errorf("an election towards broker 3 is advised:\n%s", a.output.out)
+	if a := x.expect(exitFound, "broker-metadata-stale broker=3 partitions=[orders-0]"); strings.Contains(a.output.Out, "elect run") {
+		t.Errorf("an election towards broker 3 is advised:\n%s", a.output.Out)
 	}
 	if c := x.preview("preferred").Candidates[0]; c.Broker != 3 || !c.Stale {
 		t.Errorf("the first candidate: %+v", c)
@@ -93,7 +94,7 @@ write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\
 expect writable orders-0`)
 	a := x.expect(exitFound, "alarms state-differs-from-brokers", "state-differs-from-brokers partition=orders-0 zookeeper_leader=2 brokers_leader=1")
 	if commands := a.only("state-differs-from-brokers").commands(); !strings.Contains(commands, "controller move") {
-		t.Errorf("no fix moves the controller:\n%s", a.output.out)
+		t.Errorf("no fix moves the controller:\n%s", a.output.Out)
 	}
 	x.heal(model.MoveController{})
 }
@@ -174,8 +175,8 @@ start:
 	move, left := a.only("reassignment-in-progress"), (total-after)/rate
 	done, _ := move["bytes_copied"].(float64)
 	seconds, _ := move["seconds_left"].(float64)
-	if move["bytes_total"] != float64(total) || done < before || done > after || seconds < left/2 || seconds > left*2 || strings.Contains(a.output.out, "not begun") {
-		t.Errorf("%.0f to %.0f of %d bytes are copied, and %.0f s are left:\n%s", before, after, total, left, a.output.out)
+	if move["bytes_total"] != float64(total) || done < before || done > after || seconds < left/2 || seconds > left*2 || strings.Contains(a.output.Out, "not begun") {
+		t.Errorf("%.0f to %.0f of %d bytes are copied, and %.0f s are left:\n%s", before, after, total, left, a.output.Out)
 	}
 	x.Do(throttle("1000000000"))
 	x.Await("the move ends", func(f *model.Frame) bool { return slices.Equal(f.View.Assignment(orders0).Replicas, []int32{3}) })
@@ -207,9 +208,9 @@ func TestUncleanElectionNamesItsLossOnce(t *testing.T) {
 	x := causeInLab(t, shippedScenario("offline-unclean-election"))
 	broker := fmt.Sprint("127.0.0.1:", x.Frame().View.Broker(2).Endpoints[0].Port)
 	for _, line := range []string{"elect preview --strategy unclean", "elect run --strategy unclean --all --dry-run --bootstrap-server " + broker} {
-		o := kstate(t, strings.Fields(line+" --ask-brokers --zookeeper "+x.Cluster().Addr())...)
-		if !strings.Contains(o.out, "has a longer log") || regexp.MustCompile(`are lost.*are lost`).MatchString(o.out) {
-			t.Errorf("%s:\n%s%s", line, o.out, o.err)
+		o := Kstate(t, strings.Fields(line+" --ask-brokers --zookeeper "+x.Cluster().Addr())...)
+		if !strings.Contains(o.Out, "has a longer log") || regexp.MustCompile(`are lost.*are lost`).MatchString(o.Out) {
+			t.Errorf("%s:\n%s%s", line, o.Out, o.Err)
 		}
 	}
 }
@@ -247,10 +248,10 @@ func TestIncidentFullDisk(t *testing.T) {
 // What a missing ACL hides is not known. It is neither a finding nor healthy.
 func TestIncidentNoACLs(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"wait idle\nmake broker 1 denying\nmake broker 2 denying\nmake broker 3 denying")
-	o := kstate(t, "audit", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
+	o := Kstate(t, "audit", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
 	for _, right := range []string{"Describe on the cluster", "DescribeConfigs on the cluster", "Describe on some topics"} {
-		if o.code == exitFound || !strings.Contains(o.out+o.err, right) {
-			t.Errorf("exit code %d, want a word about %s:\n%s%s", o.code, right, o.out, o.err)
+		if o.Code == exitFound || !strings.Contains(o.Out+o.Err, right) {
+			t.Errorf("exit code %d, want a word about %s:\n%s%s", o.Code, right, o.Out, o.Err)
 		}
 	}
 }
@@ -270,7 +271,7 @@ elect preferred topic news
 expect eventually leader news-0 2
 wait idle`)
 	file := filepath.Join(t.TempDir(), "incident.zip")
-	kstate(t, "bundle", "--ask-brokers", "--zookeeper", x.Cluster().Addr(), "--out", file).check(t, exitOK, "", "")
+	Kstate(t, "bundle", "--ask-brokers", "--zookeeper", x.Cluster().Addr(), "--out", file).Check(t, exitOK, "", "")
 	screen, err := app.ReplayScreen(t.Context(), replay.PastOptions{File: userfile.Path(file)}, app.TimeOptions{HistoryBytes: 1 << 20})
 	if err != nil {
 		t.Fatal(err)
@@ -325,5 +326,5 @@ start:
 	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or replace") {
 		t.Errorf("%s\n%s", why.Answer, advice)
 	}
-	kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).check(t, exitFound, "that does not help if a log directory has failed", "")
+	Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, exitFound, "that does not help if a log directory has failed", "")
 }

@@ -15,6 +15,7 @@ import (
 
 	"kstate/internal/ops/admin"
 	"kstate/internal/progress"
+	. "kstate/internal/testkit/clitest"
 )
 
 // watching is a context that calls look whenever the work looks at it, so no clock decides where that is.
@@ -41,7 +42,7 @@ func expectInterrupted(t *testing.T, task, line string) {
 			cancel(errors.New("interrupt signal received"))
 		}
 	}
-	code := execute(watching{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
+	code := Execute(watching{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
 	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
 		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
 	}
@@ -97,7 +98,7 @@ func TestABadOutIsRefusedBeforeReading(t *testing.T) {
 	dir := t.TempDir()
 	for _, command := range []string{"bundle", "export"} {
 		for _, out := range []string{dir, filepath.Join(dir, "missing", "x")} {
-			kstateWith(t, "not a tree", command, "--tree", "-", "--out", out).check(t, exitError, "", "--out "+out+": ")
+			KstateWith(t, "not a tree", command, "--tree", "-", "--out", out).Check(t, exitError, "", "--out "+out+": ")
 		}
 	}
 }
@@ -144,7 +145,7 @@ func TestWhatCanBeCheckedIsCheckedBeforeReading(t *testing.T) {
 		"elect balance --yes --audit-log " + dir + live:      "audit log " + dir,
 		"elect preview --path-to-json-file " + letter + live: letter,
 	} {
-		kstateWith(t, "not a tree", strings.Fields(line)...).check(t, exitError, "", why)
+		KstateWith(t, "not a tree", strings.Fields(line)...).Check(t, exitError, "", why)
 	}
 	if files, _ := os.ReadDir(dir); len(files) != 1 {
 		t.Errorf("left behind: %v", files)

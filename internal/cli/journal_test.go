@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -28,8 +29,8 @@ func TestControlRecords(t *testing.T) {
 		t.Error(path)
 	}
 	c.says(`is the controller, epoch 1`)
-	o := kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
-	o.check(t, exitError, "", "another kstate is writing to this file")
+	o := Kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
+	o.Check(t, exitError, "", "another kstate is writing to this file")
 	c.cancel()
 	if code := c.end(); code != exitOK {
 		t.Fatal(code)
@@ -67,10 +68,10 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): "no such file or directory"} {
-		o := kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
-		o.check(t, exitError, "", why)
-		if !strings.Contains(o.err, "control mode requires a journal") {
-			t.Error(o.err)
+		o := Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
+		o.Check(t, exitError, "", why)
+		if !strings.Contains(o.Err, "control mode requires a journal") {
+			t.Error(o.Err)
 		}
 	}
 	if _, code := l.Store().Exists(model.BrokersPath); code == 0 {
@@ -78,8 +79,8 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	}
 	t.Setenv("XDG_STATE_HOME", "")
 	t.Setenv("HOME", "")
-	kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").check(t, exitError, "", "give --journal FILE")
-	kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").check(t, exitUsage, "", "no controller")
+	Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, exitError, "", "give --journal FILE")
+	Kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").Check(t, exitUsage, "", "no controller")
 }
 
 // An observer can record, too, but such a recording can't be replayed.
@@ -93,7 +94,7 @@ func TestObserveRecords(t *testing.T) {
 	var errs sharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
+		done <- Execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
 	}()
 	// An early change would only be part of the first copy, so repeat it until it is
 	// recorded.
@@ -140,7 +141,7 @@ func TestAKilledControllersJournalIsRead(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "killed")
 	cmd := exec.Command(self, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
-	cmd.Env = append(os.Environ(), asCommand+"=1")
+	cmd.Env = append(os.Environ(), AsCommand+"=1")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 // neededArguments get a command past its usage errors.
@@ -18,10 +20,10 @@ var neededArguments = map[string]string{
 
 func checkFailure(t *testing.T, line string, exit int, code errorCode) {
 	t.Helper()
-	o := kstate(t, strings.Fields(line)...)
-	objects := jsonValues[failureJSON](t, o.out)
-	if o.code != exit || len(objects) != 1 || objects[0].Code != code || objects[0].Error == "" || !strings.Contains(o.err, objects[0].Error) {
-		t.Errorf("%s: exit code %d and %+v, want %d and %s\n%s", line, o.code, objects, exit, code, o.err)
+	o := Kstate(t, strings.Fields(line)...)
+	objects := jsonValues[failureJSON](t, o.Out)
+	if o.Code != exit || len(objects) != 1 || objects[0].Code != code || objects[0].Error == "" || !strings.Contains(o.Err, objects[0].Error) {
+		t.Errorf("%s: exit code %d and %+v, want %d and %s\n%s", line, o.Code, objects, exit, code, o.Err)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -195,9 +196,9 @@ func TestWrongForkFlags(t *testing.T) {
 		{"--read-rate 3", "needs --fork"},
 		{"--zookeeper-tls", "needs --fork"},
 	} {
-		kstate(t, append([]string{"lab", "--headless"}, strings.Fields(c.args)...)...).check(t, exitUsage, "", c.want)
+		Kstate(t, append([]string{"lab", "--headless"}, strings.Fields(c.args)...)...).Check(t, exitUsage, "", c.want)
 	}
-	kstate(t, "lab", "--headless", "--zookeeper-timeout", "200", "--fork", "127.0.0.1:1").check(t, exitUnknown, "", "127.0.0.1:1")
+	Kstate(t, "lab", "--headless", "--zookeeper-timeout", "200", "--fork", "127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
 }
 
 // The copy must fail if a znode is missing that a controller needs. Other missing znodes
@@ -230,16 +231,16 @@ func TestAForkDoesNotCoverAnotherCluster(t *testing.T) {
 	if err := first.end(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).check(t, exitError, "", "already has a cluster")
+	Kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).Check(t, exitError, "", "already has a cluster")
 }
 
 func TestAnExportHoldsNoSecrets(t *testing.T) {
 	src := serveSource(t)
-	o := kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
-	o.check(t, exitOK, "/kafka/config/users/u", "")
-	if strings.Contains(o.out, "hunter2") || strings.Contains(o.out, "/delegation_token/tokens/t") {
-		t.Errorf("exported was\n%s", o.out)
+	o := Kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
+	o.Check(t, exitOK, "/kafka/config/users/u", "")
+	if strings.Contains(o.Out, "hunter2") || strings.Contains(o.Out, "/delegation_token/tokens/t") {
+		t.Errorf("exported was\n%s", o.Out)
 	}
 	file := filepath.Join(t.TempDir(), "tree.json")
-	kstate(t, "export", "--zookeeper", src.addr, "--out", file).check(t, exitOK, "", "secrets left out of 3 znodes")
+	Kstate(t, "export", "--zookeeper", src.addr, "--out", file).Check(t, exitOK, "", "secrets left out of 3 znodes")
 }

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/hosted"
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
@@ -59,22 +60,22 @@ func TestHostedLabRefusals(t *testing.T) {
 		{"observe --zookeeper AT", exitError, "kstate lab --zookeeper AT"},
 	} {
 		args := strings.Fields(strings.ReplaceAll(c.line, "AT", at) + " --headless")
-		kstateWith(t, "no\n", args...).check(t, c.code, "", strings.ReplaceAll(c.says, "AT", at))
+		KstateWith(t, "no\n", args...).Check(t, c.code, "", strings.ReplaceAll(c.says, "AT", at))
 	}
-	kstate(t, "audit", "--zookeeper", at).check(t, exitError, "", "kstate lab --zookeeper "+at)
+	Kstate(t, "audit", "--zookeeper", at).Check(t, exitError, "", "kstate lab --zookeeper "+at)
 	for _, line := range []string{"check --format nagios", "audit --json"} {
-		out := kstate(t, append(strings.Fields(line), "--zookeeper", at)...).out
+		out := Kstate(t, append(strings.Fields(line), "--zookeeper", at)...).Out
 		if !strings.Contains(out, "no Kafka cluster") || strings.Contains(out, "kstate lab") {
 			t.Errorf("%s gives a program %q", line, out)
 		}
 	}
 
 	t.Setenv("KSTATE_READ_ONLY", "true")
-	kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).check(t, exitError, "", "KSTATE_READ_ONLY")
+	Kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).Check(t, exitError, "", "KSTATE_READ_ONLY")
 	t.Setenv("KSTATE_READ_ONLY", "")
 
 	outside.Store().Apply(0, server.Op{Kind: server.OpSetACL, Path: "/", Version: -1, ACL: []server.ACL{{Perms: 1, Scheme: "world", ID: "anyone"}}})
-	kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).check(t, exitError, "", "NOAUTH")
+	Kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).Check(t, exitError, "", "NOAUTH")
 	if !isUnwritten(outside) {
 		t.Error("something was written")
 	}
@@ -85,8 +86,8 @@ func TestHostedLabIsNotChosenByTheEnvironment(t *testing.T) {
 	production.Up()
 	at := production.Cluster().Addr()
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
-	kstate(t, "context", "save", "prod", "--zookeeper", at).check(t, exitOK, "", "")
-	kstate(t, "context", "save", "guarded", "--read-only", "--zookeeper", at).check(t, exitOK, "", "")
+	Kstate(t, "context", "save", "prod", "--zookeeper", at).Check(t, exitOK, "", "")
+	Kstate(t, "context", "save", "guarded", "--read-only", "--zookeeper", at).Check(t, exitOK, "", "")
 	before, _ := production.Cluster().Store().Exists("/")
 	for variable, value := range map[string]string{"KSTATE_ZOOKEEPER": at, "KSTATE_CONTEXT": "prod"} {
 		t.Setenv(variable, value)
@@ -98,7 +99,7 @@ func TestHostedLabIsNotChosenByTheEnvironment(t *testing.T) {
 		t.Setenv(variable, "")
 	}
 	t.Setenv("KSTATE_CONTEXT", "guarded")
-	kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).check(t, exitError, "", "read-only")
+	Kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).Check(t, exitError, "", "read-only")
 	if after, _ := production.Cluster().Store().Exists("/"); after != before {
 		t.Error("the root has changed")
 	}
@@ -108,8 +109,8 @@ func TestHostedLabIsNoClusterToASearch(t *testing.T) {
 	t.Parallel()
 	at := keeper(t).Addr()
 	running := startCommand(t, "lab", "--headless", "--yes", "--zookeeper", at)
-	kstate(t, "topics", "list", "--zookeeper", running.says(`ZooKeeper is at (\S+)`)[1]).check(t, exitOK, "orders", "")
-	kstate(t, "audit", "--zookeeper", at).check(t, exitError, "", "no cluster under any other chroot")
+	Kstate(t, "topics", "list", "--zookeeper", running.says(`ZooKeeper is at (\S+)`)[1]).Check(t, exitOK, "orders", "")
+	Kstate(t, "audit", "--zookeeper", at).Check(t, exitError, "", "no cluster under any other chroot")
 	running.cancel()
 	if code, left := running.end(), labsAt(t, at); code != exitOK || len(left) > 0 {
 		t.Errorf("exit code %d, and %v is left", code, left)
@@ -121,7 +122,7 @@ func TestHostedLabIsNamedByControl(t *testing.T) {
 	at := keeper(t).Addr()
 	p := openPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:"+freePort(t))
 	p.await(testTimeout, "the way out", holding("[1 Home]", "kstate lab --zookeeper "+at))
-	if said := kstate(t, "audit", "--zookeeper", at).err; !strings.Contains(said, "kstate lab --zookeeper "+at) {
+	if said := Kstate(t, "audit", "--zookeeper", at).Err; !strings.Contains(said, "kstate lab --zookeeper "+at) {
 		t.Errorf("audit says %q", said)
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -328,7 +329,7 @@ func openShell(t *testing.T, width, height int, env ...string) *pane {
 	}
 	p := &pane{t: t, socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
 	command := []string{"-f", os.DevNull, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
-		"env", asCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
+		"env", AsCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
 	p.tmux(append(append(command, env...), "sh")...)
 	t.Cleanup(func() {
 		if t.Failed() {

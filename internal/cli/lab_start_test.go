@@ -22,6 +22,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -48,7 +49,7 @@ func launch(t testing.TB, args ...string) *process {
 		t.Fatal(err)
 	}
 	p := &process{t: t, cmd: exec.Command(self, args...), done: make(chan error, 1)}
-	p.cmd.Env = append(os.Environ(), asCommand+"=1")
+	p.cmd.Env = append(os.Environ(), AsCommand+"=1")
 	stdout, err := p.cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -163,7 +164,7 @@ func liveState(t testing.TB, addr string) (st clusterState, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	var out, errs bytes.Buffer
-	if code := execute(ctx, []string{"state", "--json", "--zookeeper", addr}, strings.NewReader(""), &out, &errs); code != exitOK {
+	if code := Execute(ctx, []string{"state", "--json", "--zookeeper", addr}, strings.NewReader(""), &out, &errs); code != exitOK {
 		return st, fmt.Errorf("exit code %d: %s", code, errs.String())
 	}
 	return st, json.Unmarshal(out.Bytes(), &st)
@@ -241,7 +242,7 @@ func TestTheZooKeeperServerAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	var want clusterState
-	if err := json.Unmarshal([]byte(kstate(t, "state", "--json", "--tree", reports+"20-isr-only-member-dead.json").out), &want); err != nil {
+	if err := json.Unmarshal([]byte(Kstate(t, "state", "--json", "--tree", reports+"20-isr-only-member-dead.json").Out), &want); err != nil {
 		t.Fatal(err)
 	}
 	if fmt.Sprint(st.Counts) != fmt.Sprint(want.Counts) || len(st.Brokers) != len(want.Brokers) {
@@ -347,8 +348,8 @@ func TestAPortInUse(t *testing.T) {
 	defer l.Close()
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	for _, more := range [][]string{nil, {"--brokers", "0"}, {"--zookeeper-data", t.TempDir()}} {
-		kstate(t, append([]string{"lab", "--headless", "--zookeeper-port", port}, more...)...).
-			check(t, exitError, "", "cannot listen on port "+port)
+		Kstate(t, append([]string{"lab", "--headless", "--zookeeper-port", port}, more...)...).
+			Check(t, exitError, "", "cannot listen on port "+port)
 	}
 }
 
@@ -369,7 +370,7 @@ func TestWrongLabFlags(t *testing.T) {
 		{"--state-change-log " + filepath.Join(missing, "x") + " --headless", exitError, "--state-change-log"},
 		{"somewhere", exitUsage, "neither a file nor one of the built-in scenarios"},
 	} {
-		kstate(t, append([]string{"lab"}, strings.Fields(c.args)...)...).check(t, c.code, "", c.want)
+		Kstate(t, append([]string{"lab"}, strings.Fields(c.args)...)...).Check(t, c.code, "", c.want)
 	}
 }
 
@@ -426,7 +427,7 @@ func TestALabIsEndedWhileItStarts(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var errs strings.Builder
-	code := execute(ctx, []string{"lab", "--headless"}, strings.NewReader(""), &strings.Builder{}, &errs)
+	code := Execute(ctx, []string{"lab", "--headless"}, strings.NewReader(""), &strings.Builder{}, &errs)
 	if code != exitOK && code != exitUnknown {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -34,9 +35,9 @@ func TestDecisionsDoNotTrustALaggingServer(t *testing.T) {
 		"check --if-down 1": "do not stop broker 1",
 		"reassign --topic orders-of-the-day-0000 --partition 0 --replicas 2,3 --dry-run": "broker 2 is down",
 	} {
-		o := kstate(t, append(strings.Fields(line), "--zookeeper", serveLagging(t))...)
-		if o.code == exitOK || !strings.Contains(o.out+o.err, want) {
-			t.Errorf("%s: exit code %d, want %q in\n%s%s", line, o.code, want, o.out, o.err)
+		o := Kstate(t, append(strings.Fields(line), "--zookeeper", serveLagging(t))...)
+		if o.Code == exitOK || !strings.Contains(o.Out+o.Err, want) {
+			t.Errorf("%s: exit code %d, want %q in\n%s%s", line, o.Code, want, o.Out, o.Err)
 		}
 	}
 }

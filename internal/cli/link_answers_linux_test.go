@@ -18,6 +18,7 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -70,9 +71,9 @@ var askers = map[string]func(t *testing.T, zooKeeper string) claims{
 
 func askByCommand(args ...string) func(*testing.T, string) claims {
 	return func(t *testing.T, zooKeeper string) claims {
-		o := kstate(t, slices.Concat(args, []string{"--ask-brokers", "--zookeeper", zooKeeper, "--zookeeper-timeout", "4s"})...)
-		c := claims{complete: o.code != exitUnknown, text: fmt.Sprintf("exit code %d\n%s%s", o.code, o.out, o.err)}
-		if o.code == exitError || o.code == exitUsage {
+		o := Kstate(t, slices.Concat(args, []string{"--ask-brokers", "--zookeeper", zooKeeper, "--zookeeper-timeout", "4s"})...)
+		c := claims{complete: o.Code != exitUnknown, text: fmt.Sprintf("exit code %d\n%s%s", o.Code, o.Out, o.Err)}
+		if o.Code == exitError || o.Code == exitUsage {
 			t.Errorf("the way is taken for an error: %s", c.text)
 		}
 		for _, answer := range jsonValues[struct {
@@ -80,7 +81,7 @@ func askByCommand(args ...string) func(*testing.T, string) claims {
 			NotKnown         []any `json:"not_known"`
 			Complete         *bool
 			Findings         map[string]int // of check, by severity
-		}](t, o.out) {
+		}](t, o.Out) {
 			for _, f := range slices.Concat(answer.Problems, answer.Causes) {
 				if f.Severity != model.SeverityInfo {
 					c.alarms = append(c.alarms, f.Kind+" "+f.Partition)

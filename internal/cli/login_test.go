@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/testcert"
 )
@@ -18,15 +19,15 @@ func TestTheAddressInABrokersProperties(t *testing.T) {
 	tree := treeFile(t, "52")
 	address := serve(t, labtest.LoadTree(t, tree))
 	here, nowhere := "\ufeffzookeeper.connect = "+address+" \r\n", pemFile(t, "zookeeper.connect=127.0.0.1:1\n")
-	kstateWith(t, here, "state", "--json", "--properties", "-").check(t, exitOK, address, "")
-	kstateWith(t, here, "topics", "create", "--topic", "x", "--replica-assignment", "1", "--dry-run", "--properties", "-").check(t, exitOK, address, "")
-	kstate(t, "state", "--json", "--properties", nowhere, "--zookeeper", address).check(t, exitOK, address, "")
-	kstate(t, "state", "--json", "--properties", nowhere, "--tree", tree).check(t, exitOK, `"mode": "tree"`, "")
-	if r := kstateWith(t, here, "migrate", "check", "--json", "--properties", "-", "--properties", nowhere); !strings.Contains(r.out, `"outcome"`) {
+	KstateWith(t, here, "state", "--json", "--properties", "-").Check(t, exitOK, address, "")
+	KstateWith(t, here, "topics", "create", "--topic", "x", "--replica-assignment", "1", "--dry-run", "--properties", "-").Check(t, exitOK, address, "")
+	Kstate(t, "state", "--json", "--properties", nowhere, "--zookeeper", address).Check(t, exitOK, address, "")
+	Kstate(t, "state", "--json", "--properties", nowhere, "--tree", tree).Check(t, exitOK, `"mode": "tree"`, "")
+	if r := KstateWith(t, here, "migrate", "check", "--json", "--properties", "-", "--properties", nowhere); !strings.Contains(r.Out, `"outcome"`) {
 		t.Errorf("the first of two files: %+v", r)
 	}
-	kstateWith(t, "KAFKA_ZOOKEEPER_CONNECT="+address, "state", "--properties", "-").check(t, exitOK, "", "")
-	kstateWith(t, "broker.id=1", "state", "--properties", "-").check(t, exitUsage, "", "has no zookeeper.connect")
+	KstateWith(t, "KAFKA_ZOOKEEPER_CONNECT="+address, "state", "--properties", "-").Check(t, exitOK, "", "")
+	KstateWith(t, "broker.id=1", "state", "--properties", "-").Check(t, exitUsage, "", "has no zookeeper.connect")
 }
 
 func TestWhereZooKeepersTLSComesFrom(t *testing.T) {
@@ -44,52 +45,52 @@ func TestWhereZooKeepersTLSComesFrom(t *testing.T) {
 	settings := func(keys, trust string) string {
 		return pemFile(t, fmt.Sprintf("zookeeper.connect=%s\nzookeeper.ssl.client.enable=true\nzookeeper.ssl.keystore.location=%s\nzookeeper.ssl.truststore.location=%s\n", address, keys, trust))
 	}
-	check := func(flags ...string) output { return kstate(t, append([]string{"check"}, flags...)...) }
+	check := func(flags ...string) Output { return Kstate(t, append([]string{"check"}, flags...)...) }
 	good, stale := settings(keys, trust), settings(keys+"-gone", trust+"-gone")
-	check("--properties", good).check(t, exitOK, "healthy", "")
-	check("--properties", stale).check(t, exitError, "", "zookeeper.ssl.truststore.location in "+stale+": cannot read")
-	check("--properties", stale, "--zk-tls-config-file", good).check(t, exitOK, "healthy", "")
-	check("--properties", stale, "--zk-tls-config-file", settings(keys, trust+"-gone"), "--zookeeper-tls-ca", trust).check(t, exitOK, "healthy", "")
-	check("--properties", stale, "--zookeeper", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).check(t, exitOK, "healthy", "connecting without TLS")
-	check("--zookeeper", address, "--zk-tls-config-file", pemFile(t, "ssl.truststore.location="+trust)).check(t, exitError, "", "does not turn TLS on")
-	check("--properties", settings("", trust)).check(t, exitUnknown, "", "refuses TLS without a client certificate")
+	check("--properties", good).Check(t, exitOK, "healthy", "")
+	check("--properties", stale).Check(t, exitError, "", "zookeeper.ssl.truststore.location in "+stale+": cannot read")
+	check("--properties", stale, "--zk-tls-config-file", good).Check(t, exitOK, "healthy", "")
+	check("--properties", stale, "--zk-tls-config-file", settings(keys, trust+"-gone"), "--zookeeper-tls-ca", trust).Check(t, exitOK, "healthy", "")
+	check("--properties", stale, "--zookeeper", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).Check(t, exitOK, "healthy", "connecting without TLS")
+	check("--zookeeper", address, "--zk-tls-config-file", pemFile(t, "ssl.truststore.location="+trust)).Check(t, exitError, "", "does not turn TLS on")
+	check("--properties", settings("", trust)).Check(t, exitUnknown, "", "refuses TLS without a client certificate")
 	cert, key = testcert.NewAuthority(t).Issue(t, pkix.Name{CommonName: "eve"}, "")
 	keys = pemFile(t, key+cert)
-	check("--properties", settings(keys, trust)).check(t, exitUnknown, "", "refuses TLS with the certificate CN=eve in "+keys)
+	check("--properties", settings(keys, trust)).Check(t, exitUnknown, "", "refuses TLS with the certificate CN=eve in "+keys)
 }
 
 // The lab's ZooKeeper has no SASL.
 func TestAJAASFileThatNobodyAskedFor(t *testing.T) {
 	address := serve(t, labtest.LoadTree(t, treeFile(t, "52")))
-	check := func(flags ...string) output {
-		return kstate(t, append([]string{"check", "--zookeeper", address}, flags...)...)
+	check := func(flags ...string) Output {
+		return Kstate(t, append([]string{"check", "--zookeeper", address}, flags...)...)
 	}
 	broken := pemFile(t, "Client {\n a.DigestLoginModule required password="+password+"\n};")
 	t.Setenv("KAFKA_OPTS", jaasOption+broken)
-	for _, r := range []output{check(), check("--jaas", broken)} {
-		keepsTheSecret(t, "--jaas", r.err)
+	for _, r := range []Output{check(), check("--jaas", broken)} {
+		keepsTheSecret(t, "--jaas", r.Err)
 	}
-	check().check(t, exitOK, "healthy", broken+": line 2: the semicolon")
-	check("--jaas", broken).check(t, exitError, "", broken+": line 2: the semicolon")
-	check("--jaas", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };")).check(t, exitOK, "healthy", "it has no SASL")
-	check("--jaas", pemFile(t, "KafkaClient { a.B required; };")).check(t, exitOK, "healthy", "has no section Client")
-	if r := check("--jaas", "none"); r.code != exitOK || r.err != "" {
+	check().Check(t, exitOK, "healthy", broken+": line 2: the semicolon")
+	check("--jaas", broken).Check(t, exitError, "", broken+": line 2: the semicolon")
+	check("--jaas", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };")).Check(t, exitOK, "healthy", "it has no SASL")
+	check("--jaas", pemFile(t, "KafkaClient { a.B required; };")).Check(t, exitOK, "healthy", "has no section Client")
+	if r := check("--jaas", "none"); r.Code != exitOK || r.Err != "" {
 		t.Errorf("--jaas none: %+v", r)
 	}
 }
 
 func TestClientSettingsWithoutAProtocolAreNotTakenInSilence(t *testing.T) {
 	plan := []string{"elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"), "--bootstrap-server", "127.0.0.1:1", "--command-config", "-"}
-	kstateWith(t, "\ufeffsecurity.protocol=SSL\r\n", plan...).check(t, exitOK, "127.0.0.1:1, SSL", "")
-	kstateWith(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", plan...).check(t, exitOK, "PLAINTEXT", "has no line security.protocol")
+	KstateWith(t, "\ufeffsecurity.protocol=SSL\r\n", plan...).Check(t, exitOK, "127.0.0.1:1, SSL", "")
+	KstateWith(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", plan...).Check(t, exitOK, "PLAINTEXT", "has no line security.protocol")
 }
 
 func TestAFailedConnectionSaysWhatToDo(t *testing.T) {
 	t.Parallel()
 	address := serve(t, labtest.LoadTree(t, treeFile(t, "20")))
 	kerberos := pemFile(t, `Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
-	o := kstate(t, "check", "--properties", pemFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
-	o.check(t, exitUnknown, "", "\n(most clusters can be read without authentication: --jaas none)")
+	o := Kstate(t, "check", "--properties", pemFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
+	o.Check(t, exitUnknown, "", "\n(most clusters can be read without authentication: --jaas none)")
 
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -102,6 +103,6 @@ func TestAFailedConnectionSaysWhatToDo(t *testing.T) {
 			go func() { io.Copy(io.Discard, conn); conn.Close() }()
 		}
 	}()
-	kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--timeout", "5000", "--zookeeper", address, "--bootstrap-server", listener.Addr().String()).
-		check(t, exitUnknown, "", "this listener uses TLS. Give a client's settings for it with --command-config")
+	Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--timeout", "5000", "--zookeeper", address, "--bootstrap-server", listener.Addr().String()).
+		Check(t, exitUnknown, "", "this listener uses TLS. Give a client's settings for it with --command-config")
 }

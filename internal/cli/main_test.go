@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"os"
 	"os/exec"
@@ -10,55 +8,23 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
 
-var reports = projectRoot + "internal/cluster/state/testdata/reports/"
+var reports = ProjectRoot + "internal/cluster/state/testdata/reports/"
 
-func TestMain(m *testing.M) { runTests(m, Main, Run) }
+func TestMain(m *testing.M) { RunTests(m, Main, Run) }
 
 // testTimeout is how long a test waits for something that must happen.
 const testTimeout = labtest.Timeout
-
-// commandTimeout interrupts a command that hangs. On a busy machine, one for 30,000 partitions takes over a minute.
-const commandTimeout = 5 * time.Minute
-
-// output is the result of a command line.
-type output struct {
-	code     int
-	out, err string
-}
-
-func kstate(t testing.TB, args ...string) output {
-	t.Helper()
-	return kstateWith(t, "", args...)
-}
-
-func kstateWith(t testing.TB, in string, args ...string) output {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
-	defer cancel()
-	var out, errs bytes.Buffer
-	code := execute(ctx, args, strings.NewReader(in), &out, &errs)
-	return output{code, out.String(), errs.String()}
-}
-
-// check compares the exit code, and checks that standard output and standard error contain
-// the given texts.
-func (o output) check(t *testing.T, code int, inOut, inErr string) {
-	t.Helper()
-	if o.code != code || !strings.Contains(o.out, inOut) || !strings.Contains(o.err, inErr) {
-		t.Errorf("exit code %d, want %d; want %q in\n%s\nand %q in\n%s", o.code, code, inOut, o.out, inErr, o.err)
-	}
-}
 
 func TestCommandLinesThatMeanNothing(t *testing.T) {
 	for _, c := range []struct {
@@ -104,7 +70,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"completion csh", `"csh" is not one of bash, zsh, fish, powershell`},
 		{"help nonsense", `"nonsense" is not a command`},
 	} {
-		kstate(t, strings.Fields(c.args)...).check(t, exitUsage, "", c.want)
+		Kstate(t, strings.Fields(c.args)...).Check(t, exitUsage, "", c.want)
 	}
 }
 
@@ -112,9 +78,9 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 // for more help.
 func TestErrorsStayOnTheScreen(t *testing.T) {
 	for _, args := range []string{"nonsense", "topics", "lab no-such-scenario", "lab --no-such-flag", "run", "control --zookeeper h:1 --id x"} {
-		o := kstate(t, strings.Fields(args)...)
-		if n := strings.Count(o.err, "\n"); o.code != exitUsage || n > 5 || !strings.Contains(o.err, "kstate help ") {
-			t.Errorf("%s: exit code %d, %d lines\n%s", args, o.code, n, o.err)
+		o := Kstate(t, strings.Fields(args)...)
+		if n := strings.Count(o.Err, "\n"); o.Code != exitUsage || n > 5 || !strings.Contains(o.Err, "kstate help ") {
+			t.Errorf("%s: exit code %d, %d lines\n%s", args, o.Code, n, o.Err)
 		}
 	}
 }
@@ -129,9 +95,9 @@ func TestErrorsHoldNoControlCharacters(t *testing.T) {
 		{"topics", "list", "--tree", "-", "--topic", "(" + odd}, {"failover", "--tree", "-", "--steps", odd},
 		{"elect", "preview", "--tree", "-", "--strategy", "offline", "--topic", odd}, {"help", odd}, {"completion", odd},
 	} {
-		o := kstateWith(t, `{"format":1,"znodes":[]}`, args...)
-		if o.code == exitOK || !strings.Contains(o.err, shown) || visible(o.err) != o.err {
-			t.Errorf("%q: exit code %d, error %q", args, o.code, o.err)
+		o := KstateWith(t, `{"format":1,"znodes":[]}`, args...)
+		if o.Code == exitOK || !strings.Contains(o.Err, shown) || visible(o.Err) != o.Err {
+			t.Errorf("%q: exit code %d, error %q", args, o.Code, o.Err)
 		}
 	}
 }
@@ -150,12 +116,12 @@ func TestAnswersHoldNoControlCharacters(t *testing.T) {
 				continue
 			}
 			fields := strings.Fields(args + " --tree -" + form)
-			o := kstateWith(t, tree, fields...)
-			if out := strings.ReplaceAll(o.out, "\t", " "); visible(out) != out || visible(o.err) != o.err {
-				t.Errorf("%q: %q\n%q", fields, o.out, o.err)
+			o := KstateWith(t, tree, fields...)
+			if out := strings.ReplaceAll(o.Out, "\t", " "); visible(out) != out || visible(o.Err) != o.Err {
+				t.Errorf("%q: %q\n%q", fields, o.Out, o.Err)
 			}
-			if o.code == exitUsage {
-				t.Errorf("%q: %s", fields, o.err)
+			if o.Code == exitUsage {
+				t.Errorf("%q: %s", fields, o.Err)
 			}
 		}
 	}
@@ -169,8 +135,8 @@ func TestErrorsHoldNoPassword(t *testing.T) {
 		"state --zookeeper user:hush@h:1", "admin --zookeeper h:1 --bootstrap-server user:hush@h:1", "observe --zookeeper zk://user:hush@h", "control --listener h:1 --override zookeeper.connect=user:hush@h",
 		"state --zookeeper h:1/a//b --zookeeper-digest user:hush", "observe --zookeeper-digest=user:hush extra",
 	} {
-		if o := kstate(t, strings.Fields(args)...); o.code != exitUsage || strings.Contains(o.out+o.err, "hush") {
-			t.Errorf("%s: exit code %d\n%s%s", args, o.code, o.out, o.err)
+		if o := Kstate(t, strings.Fields(args)...); o.Code != exitUsage || strings.Contains(o.Out+o.Err, "hush") {
+			t.Errorf("%s: exit code %d\n%s%s", args, o.Code, o.Out, o.Err)
 		}
 	}
 }
@@ -188,10 +154,10 @@ func TestHelpAndVersion(t *testing.T) {
 		{"--version", "kstate "},
 		{"version", "go1."},
 	} {
-		kstate(t, strings.Fields(c.args)...).check(t, exitOK, c.want, "")
+		Kstate(t, strings.Fields(c.args)...).Check(t, exitOK, c.want, "")
 	}
-	kstate(t, "topics", "describe", "--tree", reports+"14-delete-zero-partition-topic.json", "--", "--help").
-		check(t, exitError, "", "no such topic: --help")
+	Kstate(t, "topics", "describe", "--tree", reports+"14-delete-zero-partition-topic.json", "--", "--help").
+		Check(t, exitError, "", "no such topic: --help")
 }
 
 // runnable returns the commands that do something, including those in groups.
@@ -208,9 +174,9 @@ func runnable(c *cobra.Command) (list []*cobra.Command) {
 // A line of the help may not end inside a flag: "--" and "solution" are not what to type.
 func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
 	for _, c := range runnable(commands()) {
-		o := kstate(t, append([]string{"help"}, strings.Fields(nameOf(c))...)...)
-		if at := strings.Index(o.out, "-\n"); at >= 0 {
-			t.Errorf("%s: %q", nameOf(c), o.out[max(0, at-20):at+20])
+		o := Kstate(t, append([]string{"help"}, strings.Fields(nameOf(c))...)...)
+		if at := strings.Index(o.Out, "-\n"); at >= 0 {
+			t.Errorf("%s: %q", nameOf(c), o.Out[max(0, at-20):at+20])
 		}
 	}
 }
@@ -247,10 +213,10 @@ func TestStateOfEveryReport(t *testing.T) {
 	}
 	for _, file := range files {
 		for _, args := range [][]string{{"state"}, {"topics", "list"}, {"topics", "describe"}} {
-			kstate(t, append(args, "--tree", file)...).check(t, exitOK, "", "")
-			o := kstate(t, append(args, "--json", "--tree", file)...)
-			if o.code != exitOK || !json.Valid([]byte(o.out)) {
-				t.Errorf("%v --json --tree %s: exit code %d, valid JSON %t", args, file, o.code, json.Valid([]byte(o.out)))
+			Kstate(t, append(args, "--tree", file)...).Check(t, exitOK, "", "")
+			o := Kstate(t, append(args, "--json", "--tree", file)...)
+			if o.Code != exitOK || !json.Valid([]byte(o.Out)) {
+				t.Errorf("%v --json --tree %s: exit code %d, valid JSON %t", args, file, o.Code, json.Valid([]byte(o.Out)))
 			}
 		}
 	}
@@ -263,70 +229,70 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 		"62-state-znode-unparsable.json":     `kstate: znode /brokers/topics/stuck/partitions/0/state: payload is "\x00\x00lost"`,
 		"77-no-auth-on-some-paths.json":      "kstate: znode /config/users cannot be read: NoAuth",
 	} {
-		kstate(t, "state", "--json", "--tree", reports+file).check(t, exitOK, `{"mode": "tree"`, want)
+		Kstate(t, "state", "--json", "--tree", reports+file).Check(t, exitOK, `{"mode": "tree"`, want)
 	}
 	broken := `{"format": 1, "chroot": "", "znodes": [
 		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"},
 		{"path": "/brokers/topics/t/partitions/0/state", "data": "{\"leader\":1,\"leader_epoch\":\"x\",\"isr\":[1],\"controller_epoch\":1}"}]}`
-	kstateWith(t, broken, "state", "--json", "--tree", "-").check(t, exitOK, `"topic": "t", "partition": 0, "state": "unreadable", "leader": null`,
+	KstateWith(t, broken, "state", "--json", "--tree", "-").Check(t, exitOK, `"topic": "t", "partition": 0, "state": "unreadable", "leader": null`,
 		"kstate: znode /brokers/topics/t/partitions/0/state: field leader_epoch is \"x\"")
-	kstateWith(t, broken, "state", "--tree", "-").check(t, exitOK, "znodes that cannot be read: 1, named on standard error", "leader_epoch")
+	KstateWith(t, broken, "state", "--tree", "-").Check(t, exitOK, "znodes that cannot be read: 1, named on standard error", "leader_epoch")
 }
 
 func TestTreeFilesThatCannotBeRead(t *testing.T) {
-	kstate(t, "state", "--tree", "testdata/nothing.json").check(t, exitError, "", "tree file testdata/nothing.json: no such file")
-	kstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
-	kstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").check(t, exitError, "", "format 99, but this kstate reads format 1")
+	Kstate(t, "state", "--tree", "testdata/nothing.json").Check(t, exitError, "", "tree file testdata/nothing.json: no such file")
+	KstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").Check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
+	KstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").Check(t, exitError, "", "format 99, but this kstate reads format 1")
 }
 
 func TestATreeWithoutKafka(t *testing.T) {
-	o := kstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
-	o.check(t, exitOK, `"brokers": []`, "tree file -: ignored outside the chroot /x: 1 znode\n")
-	o.check(t, exitOK, `"controller": {"status":"absent","id":null,"epoch":null}`, "")
-	kstate(t, "state", "--json", "--tree", reports+"74-wrong-chroot.json").check(t, exitOK, `"partitions": []`, "")
+	o := KstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
+	o.Check(t, exitOK, `"brokers": []`, "tree file -: ignored outside the chroot /x: 1 znode\n")
+	o.Check(t, exitOK, `"controller": {"status":"absent","id":null,"epoch":null}`, "")
+	Kstate(t, "state", "--json", "--tree", reports+"74-wrong-chroot.json").Check(t, exitOK, `"partitions": []`, "")
 }
 
 func TestNoPermissionForAnything(t *testing.T) {
-	kstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers", "error": "NoAuth"}, {"path": "/controller", "error": "NoAuth"}]}`, "state", "--tree", "-").
-		check(t, exitUnknown, "", "no permission to read anything")
-	kstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics"}]}`, "state", "--tree", "-").
-		check(t, exitUnknown, "", "no permission to read /brokers/ids, so the answer is incomplete")
+	KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers", "error": "NoAuth"}, {"path": "/controller", "error": "NoAuth"}]}`, "state", "--tree", "-").
+		Check(t, exitUnknown, "", "no permission to read anything")
+	KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics"}]}`, "state", "--tree", "-").
+		Check(t, exitUnknown, "", "no permission to read /brokers/ids, so the answer is incomplete")
 }
 
 func TestTopicsByName(t *testing.T) {
 	file := reports + "67-odd-topic-names.json"
-	kstate(t, "topics", "list", "--tree", file, "--topic", "orders.*,a%2Fb").check(t, exitOK, "a%2Fb\norders.eu\norders_eu\n", "")
-	if o := kstate(t, "topics", "list", "--tree", file, "--exclude-internal"); strings.Contains(o.out, "__transaction_state") {
-		t.Errorf("an internal topic is listed:\n%s", o.out)
+	Kstate(t, "topics", "list", "--tree", file, "--topic", "orders.*,a%2Fb").Check(t, exitOK, "a%2Fb\norders.eu\norders_eu\n", "")
+	if o := Kstate(t, "topics", "list", "--tree", file, "--exclude-internal"); strings.Contains(o.Out, "__transaction_state") {
+		t.Errorf("an internal topic is listed:\n%s", o.Out)
 	}
-	kstate(t, "topics", "describe", "bad name", "--tree", file).check(t, exitOK, "\tTopic: bad name\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tState: OnlinePartition\n", "")
-	o := kstate(t, "topics", "describe", "--tree", file, "orders.eu", "gone")
-	if o.check(t, exitError, "", "no such topic: gone"); o.out != "" {
-		t.Errorf("an answer beside the error:\n%s", o.out)
+	Kstate(t, "topics", "describe", "bad name", "--tree", file).Check(t, exitOK, "\tTopic: bad name\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tState: OnlinePartition\n", "")
+	o := Kstate(t, "topics", "describe", "--tree", file, "orders.eu", "gone")
+	if o.Check(t, exitError, "", "no such topic: gone"); o.Out != "" {
+		t.Errorf("an answer beside the error:\n%s", o.Out)
 	}
-	kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", reports+"20-isr-only-member-dead.json").
-		check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
+	Kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", reports+"20-isr-only-member-dead.json").
+		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
 }
 
 func TestExportIsReadBack(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "tree.json")
 	file := reports + "62-state-znode-unparsable.json"
-	kstate(t, "export", "--tree", file, "--out", out).check(t, exitOK, "", "znodes written to "+out)
-	sameState(t, kstate(t, "state", "--json", "--tree", file), kstate(t, "state", "--json", "--tree", out))
-	kstate(t, "export", "--tree", out, "--out", "-").check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
-	kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).check(t, exitError, "", "--out")
+	Kstate(t, "export", "--tree", file, "--out", out).Check(t, exitOK, "", "znodes written to "+out)
+	sameState(t, Kstate(t, "state", "--json", "--tree", file), Kstate(t, "state", "--json", "--tree", out))
+	Kstate(t, "export", "--tree", out, "--out", "-").Check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
+	Kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).Check(t, exitError, "", "--out")
 }
 
 // sameState compares the state of a live cluster with that of its tree file. It ignores the
 // mode, the source, and what the file doesn't contain.
-func sameState(t *testing.T, a, b output) {
+func sameState(t *testing.T, a, b Output) {
 	t.Helper()
 	var states [2]map[string]any
-	for i, o := range []output{a, b} {
-		if o.code != exitOK {
-			t.Fatalf("exit code %d: %s", o.code, o.err)
+	for i, o := range []Output{a, b} {
+		if o.Code != exitOK {
+			t.Fatalf("exit code %d: %s", o.Code, o.Err)
 		}
-		if err := json.Unmarshal([]byte(o.out), &states[i]); err != nil {
+		if err := json.Unmarshal([]byte(o.Out), &states[i]); err != nil {
 			t.Fatal(err)
 		}
 		delete(states[i], "mode")
@@ -359,12 +325,12 @@ func TestALiveClusterIsSeenAsItsFile(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"} {
 		addr := serve(t, loadReport(t, name))
-		live := kstate(t, "state", "--json", "--zookeeper", addr)
-		live.check(t, exitOK, `{"mode": "observe", "source": "`+addr+`"`, "")
-		sameState(t, kstate(t, "state", "--json", "--tree", reports+name), live)
+		live := Kstate(t, "state", "--json", "--zookeeper", addr)
+		live.Check(t, exitOK, `{"mode": "observe", "source": "`+addr+`"`, "")
+		sameState(t, Kstate(t, "state", "--json", "--tree", reports+name), live)
 		out := filepath.Join(t.TempDir(), "tree.json")
-		kstate(t, "export", "--zookeeper", addr, "--out", out).check(t, exitOK, "", "znodes written")
-		sameState(t, live, kstate(t, "state", "--json", "--tree", out))
+		Kstate(t, "export", "--zookeeper", addr, "--out", out).Check(t, exitOK, "", "znodes written")
+		sameState(t, live, Kstate(t, "state", "--json", "--tree", out))
 	}
 }
 
@@ -374,14 +340,14 @@ func TestAChrootIsFollowed(t *testing.T) {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
 	addr := serve(t, f)
-	kstate(t, "topics", "list", "--zookeeper", addr+"/a/b").check(t, exitOK, "payments\n", "")
-	kstate(t, "state", "--zookeeper", addr+"/a").check(t, exitError, "", "there is one under /a/b")
-	kstate(t, "export", "--zookeeper", addr+"/a/b", "--out", "-").check(t, exitOK, `"path":"/a/b/brokers/topics/payments"`, "")
+	Kstate(t, "topics", "list", "--zookeeper", addr+"/a/b").Check(t, exitOK, "payments\n", "")
+	Kstate(t, "state", "--zookeeper", addr+"/a").Check(t, exitError, "", "there is one under /a/b")
+	Kstate(t, "export", "--zookeeper", addr+"/a/b", "--out", "-").Check(t, exitOK, `"path":"/a/b/brokers/topics/payments"`, "")
 }
 
 func TestAnEmptyTreeBesideARealOne(t *testing.T) {
 	addr := serve(t, loadReport(t, "74-wrong-chroot.json"))
-	kstate(t, "state", "--zookeeper", addr).check(t, exitError, "", "there are Kafka trees under /")
+	Kstate(t, "state", "--zookeeper", addr).Check(t, exitError, "", "there are Kafka trees under /")
 }
 
 func TestLivePermissions(t *testing.T) {
@@ -392,29 +358,29 @@ func TestLivePermissions(t *testing.T) {
 		}
 	}
 	addr := serve(t, f)
-	kstate(t, "state", "--json", "--zookeeper", addr).check(t, exitOK, `"topic": "old-events", "partition": 0, "state": "`,
+	Kstate(t, "state", "--json", "--zookeeper", addr).Check(t, exitOK, `"topic": "old-events", "partition": 0, "state": "`,
 		"kstate: znode /brokers/topics/old-events/partitions/0")
-	kstate(t, "state", "--json", "--zookeeper", addr, "--zookeeper-digest", "kafka:secret").check(t, exitOK,
+	Kstate(t, "state", "--json", "--zookeeper", addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
 		`"topic": "old-events", "partition": 0, "state": "OnlinePartition"`, "")
 	secret := filepath.Join(t.TempDir(), "digest")
 	if err := os.WriteFile(secret, []byte("kafka:secret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "topics", "describe", "old-events", "--zookeeper", addr, "--zookeeper-digest", "@"+secret).check(t, exitOK, "State: OnlinePartition", "")
+	Kstate(t, "topics", "describe", "old-events", "--zookeeper", addr, "--zookeeper-digest", "@"+secret).Check(t, exitOK, "State: OnlinePartition", "")
 
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	kstate(t, "state", "--zookeeper", serve(t, f)).check(t, exitUnknown, "", "NOAUTH")
+	Kstate(t, "state", "--zookeeper", serve(t, f)).Check(t, exitUnknown, "", "NOAUTH")
 }
 
 func TestNoZooKeeper(t *testing.T) {
 	t.Parallel()
-	o := kstate(t, "state", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
-	if o.check(t, exitUnknown, "", "127.0.0.1:1"); o.out != "" {
-		t.Errorf("an answer without a cluster:\n%s", o.out)
+	o := Kstate(t, "state", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
+	if o.Check(t, exitUnknown, "", "127.0.0.1:1"); o.Out != "" {
+		t.Errorf("an answer without a cluster:\n%s", o.Out)
 	}
-	kstate(t, "export", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300", "--out", "-").check(t, exitUnknown, "", "127.0.0.1:1")
+	Kstate(t, "export", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300", "--out", "-").Check(t, exitUnknown, "", "127.0.0.1:1")
 }
 
 // TestCompletion asks for completions in the same way as the shells' scripts.
@@ -441,16 +407,16 @@ func TestCompletion(t *testing.T) {
 		{"why topic --tree no-such-file ", ""},
 		{"run dead-", strings.Join(slices.DeleteFunc(script.Names(), func(n string) bool { return !strings.HasPrefix(n, "dead-") }), " ")},
 	} {
-		o := kstate(t, append([]string{"__completeNoDesc"}, strings.Split(c.line, " ")...)...)
+		o := Kstate(t, append([]string{"__completeNoDesc"}, strings.Split(c.line, " ")...)...)
 		typed := c.line[strings.LastIndex(c.line, " ")+1:]
 		var have []string
-		for word := range strings.Lines(o.out) {
+		for word := range strings.Lines(o.Out) {
 			if word = strings.TrimSpace(word); !strings.HasPrefix(word, ":") && strings.HasPrefix(word, typed) { // the shell filters the others
 				have = append(have, word)
 			}
 		}
 		slices.Sort(have)
-		if o.code != exitOK || strings.Join(have, " ") != c.want {
+		if o.Code != exitOK || strings.Join(have, " ") != c.want {
 			t.Errorf("%q: %v, want %s", c.line, have, c.want)
 		}
 	}
@@ -459,7 +425,7 @@ func TestCompletion(t *testing.T) {
 // Checks the scripts with the parsers of those shells that are installed.
 func TestCompletionScripts(t *testing.T) {
 	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
-		script := kstate(t, "completion", shell).out
+		script := Kstate(t, "completion", shell).Out
 		if !strings.Contains(script, "__complete") {
 			t.Errorf("%s: the script does not ask kstate", shell)
 		}

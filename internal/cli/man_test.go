@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestEveryCommandHasAManPage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
-	kstate(t, "man", dir).check(t, exitOK, "", "")
+	Kstate(t, "man", dir).Check(t, exitOK, "", "")
 	for _, c := range runnable(commands()) {
 		if c.Hidden {
 			continue
@@ -35,5 +37,5 @@ func TestTheVersionNamesTheCommit(t *testing.T) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
-	kstate(t, "version").check(t, exitOK, "kstate "+release+" (commit ", "")
+	Kstate(t, "version").Check(t, exitOK, "kstate "+release+" (commit ", "")
 }

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -29,9 +30,9 @@ const ellipsis = "...\n"
 
 // Each sample is what its commands print on a lab with the named scenario.
 func TestTheSamplesOfTheManual(t *testing.T) {
-	pages, _ := filepath.Glob(projectRoot + "docs/*.md") // the pattern is valid
+	pages, _ := filepath.Glob(ProjectRoot + "docs/*.md") // the pattern is valid
 	samples := 0
-	for _, page := range append(pages, projectRoot+"README.md") {
+	for _, page := range append(pages, ProjectRoot+"README.md") {
 		text := string(contents(t, page))
 		for _, m := range sampleBlock.FindAllStringSubmatch(text, -1) {
 			samples++
@@ -60,7 +61,7 @@ func TestTheSamplesOfTheManual(t *testing.T) {
 func sampleLab(t *testing.T, name string) string {
 	text := shippedScenario(name)
 	if text == "" {
-		text = string(contents(t, projectRoot+name))
+		text = string(contents(t, ProjectRoot+name))
 	}
 	scenario, err := script.Parse(name, text)
 	if err != nil {
@@ -80,7 +81,7 @@ func playSample(t *testing.T, scenario, shown string) string {
 	addr, stateHome := sampleLab(t, scenario), t.TempDir()
 	t.Setenv("XDG_STATE_HOME", stateHome)
 	toLab := strings.NewReplacer("zk1:2181/kafka", addr, "host1:9092", "127.0.0.1:0",
-		"/var/lib/zookeeper", absolutePath(t, projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+		"/var/lib/zookeeper", absolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 	toPage := strings.NewReplacer(addr, "zk1:2181/kafka",
 		stateHome, "~/.local/state", os.Getenv("XDG_CONFIG_HOME"), "~/.config", strings.ReplaceAll(addr, ":", "_"), "zk1_2181_kafka")
 	var printed strings.Builder
@@ -100,11 +101,11 @@ func playSample(t *testing.T, scenario, shown string) string {
 // sampleOutput runs a command. Control mode does not end by itself, so it is stopped after some lines.
 func sampleOutput(t *testing.T, args []string, lines int) string {
 	if args[0] != "control" {
-		o := kstate(t, args...)
-		if o.code != exitOK && o.code != exitFound {
-			t.Fatalf("%v: exit code %d\n%s%s", args, o.code, o.out, o.err)
+		o := Kstate(t, args...)
+		if o.Code != exitOK && o.Code != exitFound {
+			t.Fatalf("%v: exit code %d\n%s%s", args, o.Code, o.Out, o.Err)
 		}
-		return o.out + o.err
+		return o.Out + o.Err
 	}
 	control := runBeside(t, append(args, "--headless")...)
 	defer control.end()

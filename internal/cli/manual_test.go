@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
@@ -31,7 +32,7 @@ type manualCommand struct {
 func commandsOf(t *testing.T, page string) (found []manualCommand) {
 	t.Helper()
 	var fence, by string
-	for line := range strings.Lines(string(contents(t, projectRoot+page))) {
+	for line := range strings.Lines(string(contents(t, ProjectRoot+page))) {
 		switch line = strings.TrimSpace(line); {
 		case fence != "" && line == "```":
 			fence, by = "", ""
@@ -61,8 +62,8 @@ func (c manualCommand) arguments(t *testing.T, examples *strings.Replacer) []str
 		t.Fatalf("nothing runs %q: put it into a block below a line that names its runner", c.line)
 	}
 	for i, word := range words {
-		if _, err := os.Stat(projectRoot + word); err == nil && strings.Contains(word, "/") {
-			word = absolutePath(t, projectRoot+word)
+		if _, err := os.Stat(ProjectRoot + word); err == nil && strings.Contains(word, "/") {
+			word = absolutePath(t, ProjectRoot+word)
 		}
 		if words[i] = examples.Replace(word); strings.Contains(word, ":") && words[i] == word {
 			t.Fatalf("%q: %s may be an address, and only those of the test's own cluster are used", c.line, word)
@@ -85,8 +86,8 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", keeper(t).Addr(),
 				"/etc/kafka/server.properties", properties,
 				"/etc/kafka/kafka_server_jaas.conf", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };"),
-				"server.log", absolutePath(t, testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
-				"/var/lib/zookeeper", absolutePath(t, projectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+				"server.log", absolutePath(t, Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
+				"/var/lib/zookeeper", absolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 			ran := map[string]bool{}
 			for _, c := range commandsOf(t, page) {
 				if c.runner != "" {
@@ -104,7 +105,7 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 }
 
 func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
-	readme, help := string(contents(t, projectRoot+"README.md")), kstate(t, "--help").out
+	readme, help := string(contents(t, ProjectRoot+"README.md")), Kstate(t, "--help").Out
 	sentence, _, _ := strings.Cut(help, "\n")
 	if !strings.HasPrefix(readme, "# kstate\n\n"+sentence+"\n") {
 		t.Errorf("README.md does not begin with %q", sentence)
@@ -117,9 +118,9 @@ func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
 // checkRunner makes sure that the script or the test is there, and reads the README.
 func checkRunner(t *testing.T, name string) {
 	t.Helper()
-	files, want := []string{projectRoot + name}, "README.md"
+	files, want := []string{ProjectRoot + name}, "README.md"
 	if strings.HasPrefix(name, "Test") {
-		files, _ = filepath.Glob("*_test.go") // the pattern is valid
+		files, _ = filepath.Glob(ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
 		want = "func " + name + "("
 	}
 	for _, file := range files {
@@ -133,7 +134,7 @@ func checkRunner(t *testing.T, name string) {
 // runAsReader waits for the screen of a command that has one. Any other must succeed, or find something,
 // and a change is confirmed.
 func runAsReader(t *testing.T, args []string) {
-	if strings.Contains(kstate(t, append(slices.Clone(args), "--help")...).out, " --headless ") || len(args) == 0 {
+	if strings.Contains(Kstate(t, append(slices.Clone(args), "--help")...).Out, " --headless ") || len(args) == 0 {
 		mark := "epoch"
 		if strings.HasSuffix(strings.Join(args, " "), ".log*") { // a broker's log may name no controller
 			mark = "Summary of"
@@ -146,7 +147,7 @@ func runAsReader(t *testing.T, args []string) {
 		p.await(testTimeout, "the first screen", holding("1 Home", mark))
 		return
 	}
-	if o := kstateWith(t, "y\n", args...); o.code != exitOK && o.code != exitFound || o.out+o.err == "" {
-		t.Errorf("exit code %d\n%s%s", o.code, o.out, o.err)
+	if o := KstateWith(t, "y\n", args...); o.Code != exitOK && o.Code != exitFound || o.Out+o.Err == "" {
+		t.Errorf("exit code %d\n%s%s", o.Code, o.Out, o.Err)
 	}
 }

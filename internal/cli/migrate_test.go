@@ -9,11 +9,12 @@ import (
 	"testing"
 
 	"kstate/internal/ops/migrate"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 )
 
-var migrationTrees = projectRoot + "internal/ops/migrate/testdata/trees/"
+var migrationTrees = ProjectRoot + "internal/ops/migrate/testdata/trees/"
 
 func TestMigrateCheck(t *testing.T) {
 	for _, c := range []struct {
@@ -47,7 +48,7 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
 		{"secured-hidden-and-broker-gone", nil, exitFound, "Broker 4 is down"},
 	} {
 		args := append([]string{"migrate", "check", "--tree", migrationTrees + c.tree + ".json"}, c.args...)
-		kstate(t, args...).check(t, c.code, c.out, "")
+		Kstate(t, args...).Check(t, c.code, c.out, "")
 	}
 }
 
@@ -55,7 +56,7 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
 func TestMigrateCheckOfASecuredCluster(t *testing.T) {
 	f := labtest.LoadTree(t, migrationTrees+"healthy-one-broker.json")
 	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).check(t, exitOK, "note     Znodes belong to digest:kafka\n", "")
+	Kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).Check(t, exitOK, "note     Znodes belong to digest:kafka\n", "")
 }
 
 // A live cluster gives the same answers as its saved tree.
@@ -72,21 +73,21 @@ func TestMigrateCheckOfALiveCluster(t *testing.T) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			f := labtest.LoadTree(t, file)
 			_, addr := labtest.ServeTree(t, f)
-			live := kstate(t, "migrate", "check", "--json", "--zookeeper", addr+f.Chroot)
-			saved := kstate(t, "migrate", "check", "--json", "--tree", file)
-			if a, b := predicted(t, live), predicted(t, saved); live.code != saved.code || !reflect.DeepEqual(a, b) {
-				t.Errorf("live: exit code %d, %v\nsaved: exit code %d, %v", live.code, a, saved.code, b)
+			live := Kstate(t, "migrate", "check", "--json", "--zookeeper", addr+f.Chroot)
+			saved := Kstate(t, "migrate", "check", "--json", "--tree", file)
+			if a, b := predicted(t, live), predicted(t, saved); live.Code != saved.Code || !reflect.DeepEqual(a, b) {
+				t.Errorf("live: exit code %d, %v\nsaved: exit code %d, %v", live.Code, a, saved.Code, b)
 			}
 		})
 	}
 }
 
 // predicted is the report in the output, without what only one of the sources can know.
-func predicted(t *testing.T, o output) migrate.Report {
+func predicted(t *testing.T, o Output) migrate.Report {
 	t.Helper()
 	var r migrate.Report
-	if err := json.Unmarshal([]byte(o.out), &r); err != nil {
-		t.Fatalf("%v in %s %s", err, o.out, o.err)
+	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
+		t.Fatalf("%v in %s %s", err, o.Out, o.Err)
 	}
 	r.NotChecked = nil
 	r.Findings = slices.DeleteFunc(r.Findings, func(f migrate.Finding) bool { return f.Kind == "secured-znodes" })
@@ -118,7 +119,7 @@ Next: see whether a migration would go through: kstate migrate check
 		{"healthy-one-broker", []string{"--until", "dual-write"}, exitUsage, ""},
 	} {
 		args := append([]string{"migrate", "status", "--tree", migrationTrees + c.tree + ".json"}, c.args...)
-		kstate(t, args...).check(t, c.code, c.out, "")
+		Kstate(t, args...).Check(t, c.code, c.out, "")
 	}
 }
 
@@ -161,17 +162,17 @@ func TestMigrateBack(t *testing.T) {
 	t.Parallel()
 	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
 	store, addr := labtest.ServeTree(t, f)
-	back := func(args ...string) output {
+	back := func(args ...string) Output {
 		args = append([]string{"migrate", "back", "--zookeeper", addr + f.Chroot, "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--timeout", "0"}, args...)
-		return kstate(t, args...)
+		return Kstate(t, args...)
 	}
-	back("--dry-run").check(t, exitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
-	back("--clean", "--yes").check(t, exitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
+	back("--dry-run").Check(t, exitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
+	back("--clean", "--yes").Check(t, exitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
 	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == server.OK }
 	if !there("/migration") {
 		t.Fatal("it was written without consent")
 	}
-	back("--yes").check(t, exitOK, "written\n", "")
+	back("--yes").Check(t, exitOK, "written\n", "")
 	for _, path := range []string{"/controller", "/migration"} {
 		if there(path) {
 			t.Errorf("%s is still there", path)
@@ -180,7 +181,7 @@ func TestMigrateBack(t *testing.T) {
 	if data, _, _ := store.Get(f.Chroot + "/controller_epoch"); string(data) != "13" {
 		t.Errorf("epoch %s, want 13", data)
 	}
-	back("--yes").check(t, exitOK, "there is nothing to roll back", "")
+	back("--yes").Check(t, exitOK, "there is nothing to roll back", "")
 }
 
 // Without this, the operator learns of it when the controllers are stopped already.
@@ -188,5 +189,5 @@ func TestADryRunOfTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
 	t.Parallel()
 	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).check(t, exitError, "", "kstate is not authenticated")
+	Kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).Check(t, exitError, "", "kstate is not authenticated")
 }

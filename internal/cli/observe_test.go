@@ -10,26 +10,27 @@ import (
 	"time"
 
 	"kstate/internal/term"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // observeHeadless runs kstate observe --headless for some time.
-func observeHeadless(t *testing.T, span time.Duration, args ...string) output {
+func observeHeadless(t *testing.T, span time.Duration, args ...string) Output {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), span)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := execute(ctx, append([]string{"observe", "--headless"}, args...), strings.NewReader(""), &out, &errs)
-	return output{code, out.String(), errs.String()}
+	code := Execute(ctx, append([]string{"observe", "--headless"}, args...), strings.NewReader(""), &out, &errs)
+	return Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 // observeBriefly observes for two seconds, and for longer if a slow machine was still connecting by then.
-func observeBriefly(t *testing.T, zookeeper string) output {
+func observeBriefly(t *testing.T, zookeeper string) Output {
 	t.Helper()
 	for span := 2 * time.Second; ; span *= 2 {
 		o := observeHeadless(t, span, "--zookeeper", zookeeper)
-		if !strings.Contains(o.err, "interrupted") || span > testTimeout {
+		if !strings.Contains(o.Err, "interrupted") || span > testTimeout {
 			return o
 		}
 	}
@@ -43,16 +44,16 @@ func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
 	addr := serve(t, f)
-	observeBriefly(t, addr+"/a/b").check(t, exitOK, "", "")
-	observeHeadless(t, testTimeout, "--zookeeper", addr).check(t, exitError, "", "there is one under /a/b")
-	observeHeadless(t, testTimeout, "--zookeeper", addr+"/nowhere").check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, testTimeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).check(t, exitError, "", "there are Kafka trees under /")
-	observeHeadless(t, testTimeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").check(t, exitUnknown, "", "127.0.0.1:1")
-	observeHeadless(t, testTimeout).check(t, exitUsage, "", "which cluster?")
+	observeBriefly(t, addr+"/a/b").Check(t, exitOK, "", "")
+	observeHeadless(t, testTimeout, "--zookeeper", addr).Check(t, exitError, "", "there is one under /a/b")
+	observeHeadless(t, testTimeout, "--zookeeper", addr+"/nowhere").Check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
+	observeHeadless(t, testTimeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).Check(t, exitError, "", "there are Kafka trees under /")
+	observeHeadless(t, testTimeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, exitUnknown, "", "127.0.0.1:1")
+	observeHeadless(t, testTimeout).Check(t, exitUsage, "", "which cluster?")
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	observeHeadless(t, testTimeout, "--zookeeper", serve(t, f)+"/a/b").check(t, exitUnknown, "", "NOAUTH")
+	observeHeadless(t, testTimeout, "--zookeeper", serve(t, f)+"/a/b").Check(t, exitUnknown, "", "NOAUTH")
 }
 
 // A new cluster without brokers and topics is also valid.
@@ -63,8 +64,8 @@ func TestObserveOfAFreshCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	addr := serveStore(t, store)
-	observeBriefly(t, addr+"/kafka").check(t, exitOK, "", "")
-	kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").check(t, exitOK, `"partitions": []`, "")
+	observeBriefly(t, addr+"/kafka").Check(t, exitOK, "", "")
+	Kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").Check(t, exitOK, `"partitions": []`, "")
 }
 
 func TestADashboardNeedsATerminal(t *testing.T) {
@@ -75,13 +76,13 @@ func TestADashboardNeedsATerminal(t *testing.T) {
 		{"admin", "--zookeeper", addr},
 		{"control", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", filepath.Join(t.TempDir(), "journal")},
 	} {
-		o := kstate(t, args...)
-		o.check(t, exitUsage, "", "")
-		if !strings.HasPrefix(o.err, "kstate: standard output is not a terminal") { // nothing was started before
-			t.Errorf("%s says %s", args[0], o.err)
+		o := Kstate(t, args...)
+		o.Check(t, exitUsage, "", "")
+		if !strings.HasPrefix(o.Err, "kstate: standard output is not a terminal") { // nothing was started before
+			t.Errorf("%s says %s", args[0], o.Err)
 		}
 	}
-	kstate(t, "lab", "--list").check(t, exitOK, "deletion-dead-broker", "")
+	Kstate(t, "lab", "--list").Check(t, exitOK, "deletion-dead-broker", "")
 }
 
 // /dev/null is a character device, too.

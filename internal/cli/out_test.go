@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestOutDoesNotReplaceASavedOrder(t *testing.T) {
@@ -18,7 +20,7 @@ func TestOutDoesNotReplaceASavedOrder(t *testing.T) {
 	}
 	for _, command := range [][]string{{"reassign", "--replace-broker", "3"}, {"export"}, {"bundle"}} {
 		args := append(command, "--tree", "testdata/promised/healthy.json", "--out", file)
-		kstate(t, args...).check(t, exitError, "", "kstate elect restore needs that file")
+		Kstate(t, args...).Check(t, exitError, "", "kstate elect restore needs that file")
 		if now, _ := os.ReadFile(file); !bytes.Equal(now, saved) {
 			t.Fatalf("%s has replaced it", command[0])
 		}

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -56,7 +57,7 @@ func openPane(t testing.TB, width, height int, args ...string) *pane {
 		t.Fatal(err)
 	}
 	command := []string{"-f", config, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
-		"env", asCommand + "=1", "TERM=xterm-256color", self}
+		"env", AsCommand + "=1", "TERM=xterm-256color", self}
 	p.tmux(append(command, args...)...)
 	t.Cleanup(func() {
 		if t.Failed() {

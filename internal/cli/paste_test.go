@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -24,7 +25,7 @@ const (
 )
 
 func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
-	exported := kstateWith(t, pasted, "export", "--tree", "-", "--out", "-").out
+	exported := KstateWith(t, pasted, "export", "--tree", "-", "--out", "-").Out
 	stored, err := os.ReadFile("testdata/format4/tree.json")
 	if err != nil {
 		t.Fatal(err)
@@ -53,10 +54,10 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 		{"topics delete --topic jobs --dry-run", exitUnknown, "topics delete needs the cluster's znodes"},
 	} {
 		for _, in := range []string{pasted, exported, string(stored)} {
-			o := kstateWith(t, in, append(strings.Fields(c.args), "--tree", "-")...)
-			said := o.out + o.err
-			if o.code != c.code || !strings.Contains(said, c.want) {
-				t.Errorf("%s: exit code %d, want %d and %q in\n%s", c.args, o.code, c.code, c.want, said)
+			o := KstateWith(t, in, append(strings.Fields(c.args), "--tree", "-")...)
+			said := o.Out + o.Err
+			if o.Code != c.code || !strings.Contains(said, c.want) {
+				t.Errorf("%s: exit code %d, want %d and %q in\n%s", c.args, o.Code, c.code, c.want, said)
 			}
 			for _, claim := range []string{"3 is down", "dead", "no controller is up", "there is no controller", "absent", "epoch 0", "epoch -1", "/brokers/", "healthy"} {
 				if strings.Contains(said, claim) {
@@ -68,21 +69,21 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 }
 
 func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
-	kstateWith(t, pastedWell, "check", "--tree", "-").check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
-	kstateWith(t, pastedWell, "audit", "--tree", "-").check(t, exitOK, "Not known: the other partitions of these topics.", "")
-	kstateWith(t, pastedWell, "topics", "describe", "--json", "--tree", "-").check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
+	KstateWith(t, pastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
+	KstateWith(t, pastedWell, "audit", "--tree", "-").Check(t, exitOK, "Not known: the other partitions of these topics.", "")
+	KstateWith(t, pastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
 }
 
 func TestADeletionInAPasteIsAFinding(t *testing.T) {
 	marked := strings.Replace(pasted, "\n", "\tMarkedForDeletion: true\n", 1)
-	kstateWith(t, marked, "audit", "--tree", "-").check(t, exitFound, "jobs is marked for deletion", "")
+	KstateWith(t, marked, "audit", "--tree", "-").Check(t, exitFound, "jobs is marked for deletion", "")
 }
 
 func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
-	want := kstateWith(t, pasted, "state", "--json", "--tree", "-").out
+	want := KstateWith(t, pasted, "state", "--json", "--tree", "-").Out
 	for _, flags := range [][]string{nil, {"--json"}} {
-		own := kstateWith(t, pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).out
-		got := kstateWith(t, own, "state", "--json", "--tree", "-").out
+		own := KstateWith(t, pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).Out
+		got := KstateWith(t, own, "state", "--json", "--tree", "-").Out
 		if strings.Replace(got, "kstate topics describe", "kafka-topics --describe", 1) != want {
 			t.Errorf("%s\nis read as\n%s", own, got)
 		}
@@ -100,7 +101,7 @@ func TestALabStartsWithAPaste(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).check(t, exitFound, "start broker 3", "")
+	Kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).Check(t, exitFound, "start broker 3", "")
 }
 
 // threeTopics writes a tree in which partition 0 of each topic lacks its preferred leader.
@@ -156,7 +157,7 @@ func TestWhatPeopleType(t *testing.T) {
 		{"broker.id=1\nunclean.leader.election.enabled=true", "state --properties -", exitOK, "", "did you mean unclean.leader.election.enable?"},
 	} {
 		t.Run(c.args, func(t *testing.T) {
-			kstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...).check(t, c.code, c.inOut, c.inErr)
+			KstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...).Check(t, c.code, c.inOut, c.inErr)
 		})
 	}
 }
@@ -166,14 +167,14 @@ func TestErrorsHaveNoWordsOfGo(t *testing.T) {
 	goWords := regexp.MustCompile(`strconv|json: |Go (struct|value)|invalid character|(open|stat|read|mkdir) /|error parsing|\bEOF\b|parsing time`)
 	for _, c := range [][2]string{{"x", "failover --steps -"}, {`{"steps":5}`, "failover --steps -"}, {"", "failover --steps -"}, {"", "export --out " + gone},
 		{"", "bundle --out - --journal " + gone}, {"", "topics list --topic a["}, {"{x", "reassign --dry-run --reassignment-json-file -"}} {
-		if o := kstateWith(t, c[0], append(strings.Fields(c[1]), "--tree", tree)...); o.code == exitOK || goWords.MatchString(o.err) {
-			t.Errorf("%s: exit code %d, %s", c[1], o.code, o.err)
+		if o := KstateWith(t, c[0], append(strings.Fields(c[1]), "--tree", tree)...); o.Code == exitOK || goWords.MatchString(o.Err) {
+			t.Errorf("%s: exit code %d, %s", c[1], o.Code, o.Err)
 		}
 	}
 }
 
 func TestABundleServesAsATree(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "bundle.zip")
-	kstate(t, "bundle", "--tree", treeFile(t, "52"), "--out", name).check(t, exitOK, "", "written")
-	kstate(t, "topics", "list", "--tree", name).check(t, exitOK, kstate(t, "topics", "list", "--tree", treeFile(t, "52")).out, "")
+	Kstate(t, "bundle", "--tree", treeFile(t, "52"), "--out", name).Check(t, exitOK, "", "written")
+	Kstate(t, "topics", "list", "--tree", name).Check(t, exitOK, Kstate(t, "topics", "list", "--tree", treeFile(t, "52")).Out, "")
 }

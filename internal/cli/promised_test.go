@@ -18,6 +18,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/ops/migrate"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/compat"
 	"kstate/internal/testkit/labtest"
 )
@@ -62,7 +63,7 @@ func TestPromisedCommands(t *testing.T) {
 			}
 		}
 	}
-	for line := range strings.Lines(kstate(t, "lab", "--list").out) {
+	for line := range strings.Lines(Kstate(t, "lab", "--list").Out) {
 		facts = append(facts, "kstate run "+strings.Fields(line)[0])
 	}
 	checkPromises(t, "commands.txt", facts)
@@ -109,22 +110,22 @@ func TestPromisedFields(t *testing.T) {
 	for _, line := range onEachTree {
 		name, args := commandLine(line)
 		for _, tree := range []string{"healthy", "offline", "stuck", "damaged"} {
-			facts = append(facts, fields(t, name, kstate(t, append(args, "--tree", promised+tree+".json")...).out)...)
+			facts = append(facts, fields(t, name, Kstate(t, append(args, "--tree", promised+tree+".json")...).Out)...)
 		}
 	}
 	for _, line := range onThePast {
 		name, args := commandLine(line)
-		facts = append(facts, fields(t, name, kstate(t, args...).out)...)
+		facts = append(facts, fields(t, name, Kstate(t, args...).Out)...)
 	}
 	for _, tree := range []string{"healthy", "offline"} {
-		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(kstate(t, "check", "--format", "prometheus", "--tree", promised+tree+".json").out, -1) {
+		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(Kstate(t, "check", "--format", "prometheus", "--tree", promised+tree+".json").Out, -1) {
 			facts = append(facts, "check --format prometheus: "+m)
 		}
 	}
-	facts = append(facts, fields(t, "version --json", kstate(t, "version", "--json").out)...)
-	simulated := kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
-	simulated.check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
-	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t), fieldsOfAMigration(t)))
+	facts = append(facts, fields(t, "version --json", Kstate(t, "version", "--json").Out)...)
+	simulated := Kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
+	simulated.Check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
+	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.Out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t), fieldsOfAMigration(t)))
 }
 
 // fieldsOfAMigration include those that only KRaft controllers, or the nodes' files, bring about.
@@ -140,9 +141,9 @@ func fieldsOfAMigration(t *testing.T) []string {
 }
 
 func fieldsOfAContext(t *testing.T) []string {
-	kstate(t, "context", "save", "promised", "--replace", "--offline", "--zookeeper", "z").check(t, exitOK, "", "")
-	return slices.Concat(fields(t, "context list --json", kstate(t, "context", "list", "--json").out),
-		fields(t, "context show --json", kstate(t, "context", "show", "promised", "--json").out))
+	Kstate(t, "context", "save", "promised", "--replace", "--offline", "--zookeeper", "z").Check(t, exitOK, "", "")
+	return slices.Concat(fields(t, "context list --json", Kstate(t, "context", "list", "--json").Out),
+		fields(t, "context show --json", Kstate(t, "context", "show", "promised", "--json").Out))
 }
 
 // fieldsOfAJournal are those of its header, its settings and its steps. What else it has depends on timing.
@@ -164,7 +165,7 @@ func fieldsOfAChange(t *testing.T) []string {
 	watching := runBeside(t, "watch", "--zookeeper", addr)
 	watched := func() string { return string(contents(t, watching.out)) }
 	await(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
-	change := kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
+	change := Kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
 	await(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
 	watching.end()
 	var ofTheTopic string // what else it reports depends on timing
@@ -173,7 +174,7 @@ func fieldsOfAChange(t *testing.T) []string {
 			ofTheTopic += line
 		}
 	}
-	return slices.Concat(fields(t, "topics create --json", change.out), fields(t, "the audit log", string(contents(t, log))), fields(t, "watch", ofTheTopic))
+	return slices.Concat(fields(t, "topics create --json", change.Out), fields(t, "the audit log", string(contents(t, log))), fields(t, "watch", ofTheTopic))
 }
 
 // keyedByData matches objects whose keys are data, not fields.
@@ -233,10 +234,10 @@ func contents(t *testing.T, path string) []byte {
 }
 
 func TestFormerWordsWorkAndAreHidden(t *testing.T) {
-	kstate(t, "lab", "--headless", "--mend", "nothing").check(t, exitUsage, "", `there is no fix "nothing"`)
-	kstate(t, "sim", "--seeds", "2").check(t, exitOK, "2 seeds", "")
-	kstate(t, "sim", "--seed", "1", "--seeds", "2").check(t, exitUsage, "", "--seed plays one seed")
-	if help := kstate(t, "help").out + kstate(t, "help", "lab").out; regexp.MustCompile(`(?m)--mend|^  sim `).MatchString(help) {
+	Kstate(t, "lab", "--headless", "--mend", "nothing").Check(t, exitUsage, "", `there is no fix "nothing"`)
+	Kstate(t, "sim", "--seeds", "2").Check(t, exitOK, "2 seeds", "")
+	Kstate(t, "sim", "--seed", "1", "--seeds", "2").Check(t, exitUsage, "", "--seed plays one seed")
+	if help := Kstate(t, "help").Out + Kstate(t, "help", "lab").Out; regexp.MustCompile(`(?m)--mend|^  sim `).MatchString(help) {
 		t.Errorf("the help shows a former word:\n%s", help)
 	}
 }

@@ -92,7 +92,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *changer, elect func(l
 	c.StartBroker(2)
 	c.WaitBrokers(2)
 	state("no leader", model.NoLeader, 1)
-	if o := ch.with("", "elect run --strategy unclean --topic torn --yes"); o.code == exitOK || !strings.Contains(o.err, "--bootstrap-server") {
+	if o := ch.with("", "elect run --strategy unclean --topic torn --yes"); o.Code == exitOK || !strings.Contains(o.Err, "--bootstrap-server") {
 		t.Errorf("unclean without the wire: %+v", o)
 	}
 	elect("elect run --strategy unclean --topic torn")

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -21,11 +22,11 @@ func audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f mode
 	took := time.Duration(0)
 	await(t, kind, func() bool {
 		began := time.Now()
-		o := kstate(t, "audit", "--json", "--zookeeper", c.Connect())
+		o := Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
 		took = time.Since(began)
 		var report struct{ Problems []model.Finding }
-		if err := json.Unmarshal([]byte(o.out), &report); err != nil {
-			t.Fatalf("%v in %s%s", err, o.out, o.err)
+		if err := json.Unmarshal([]byte(o.Out), &report); err != nil {
+			t.Fatalf("%v in %s%s", err, o.Out, o.Err)
 		}
 		i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == kind })
 		if i >= 0 {

@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -45,7 +46,7 @@ func runBeside(t *testing.T, args ...string) *beside {
 	go func() {
 		defer out.Close()
 		defer errs.Close()
-		b.code <- execute(ctx, args, strings.NewReader(""), out, errs)
+		b.code <- Execute(ctx, args, strings.NewReader(""), out, errs)
 	}()
 	t.Cleanup(cancel)
 	return b

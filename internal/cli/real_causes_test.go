@@ -14,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 )
 
@@ -57,13 +58,13 @@ func (x *realIncident) mark(id int32) logMark {
 	return logMark{id, strings.LastIndexByte(string(x.logOf(id)), '\n') + 1}
 }
 
-func (x *realIncident) replaySince(m logMark) output {
+func (x *realIncident) replaySince(m logMark) Output {
 	x.t.Helper()
 	file := filepath.Join(x.t.TempDir(), "server.log")
 	if err := os.WriteFile(file, x.logOf(m.broker)[m.offset:], 0o600); err != nil {
 		x.t.Fatal(err)
 	}
-	return kstate(x.t, "replay", file)
+	return Kstate(x.t, "replay", file)
 }
 
 // lasting matches the problems that end by themselves, and that a slow machine can make last too long.
@@ -80,7 +81,7 @@ func (x *realIncident) logs(incident func(), causes ...string) {
 	incident()
 	var claims []string
 	for _, m := range marks {
-		claims = append(claims, drill.Claims(x.replaySince(m).out)...)
+		claims = append(claims, drill.Claims(x.replaySince(m).Out)...)
 	}
 	for _, cause := range causes {
 		others := slices.DeleteFunc(slices.Clone(claims), regexp.MustCompile(cause).MatchString)
@@ -98,8 +99,8 @@ func (x *realIncident) logs(incident func(), causes ...string) {
 func (x *realIncident) summarySince(m logMark, want string) {
 	x.t.Helper()
 	o := x.replaySince(m)
-	_, summary, _ := strings.Cut(o.out, "\nSummary")
-	x.t.Logf("kstate replay server.log\n%s%s", summary, o.err)
+	_, summary, _ := strings.Cut(o.Out, "\nSummary")
+	x.t.Logf("kstate replay server.log\n%s%s", summary, o.Err)
 	if !regexp.MustCompile(want).MatchString(summary) || strings.Contains(summary, "nothing to act on.") {
 		x.t.Errorf("the summary does not match %q, or gives an all-clear", want)
 	}
@@ -215,11 +216,11 @@ func TestRealIncidentsOfASlowFollower(t *testing.T) {
 		x.expect("follower-not-fetching broker=3") // once it has had replica.lag.time.max.ms
 		for range 4 {
 			o := x.run("audit")
-			t.Logf("at %d%%:\n%s", percent, o.out)
-			if !strings.Contains(o.out, "broker 3 fetches too slowly from broker 1") {
+			t.Logf("at %d%%:\n%s", percent, o.Out)
+			if !strings.Contains(o.Out, "broker 3 fetches too slowly from broker 1") {
 				t.Errorf("it is not called slow")
 			}
-			if strings.Contains(o.out, "restart") || strings.Contains(o.out, " left") {
+			if strings.Contains(o.Out, "restart") || strings.Contains(o.Out, " left") {
 				t.Errorf("a restart is advised, or there is an estimate")
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -34,17 +35,17 @@ func TestRealATopicComesBack(t *testing.T) {
 			old := idOf(new(w.frame()))
 
 			changer := newChanger(t, c.Connect())
-			changer.with("", "topics delete --topic unread --ask-brokers --dry-run").check(t, exitOK, "no consumer group reads the topic", "")
+			changer.with("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, exitOK, "no consumer group reads the topic", "")
 			plan := changer.with("", "topics delete --topic orders --ask-brokers --yes")
 			for _, words := range []string{"auto.create.topics.enable is true (from the brokers)", "still read the topic: billing\n", "subscribes to it: archive."} {
-				plan.check(t, exitOK, words, "")
+				plan.Check(t, exitOK, words, "")
 			}
 
 			w.await(testTimeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
 			ids := "its id was " + old.String() + ", and is now " + idOf(new(w.frame())).String()
 			w.await(testTimeout, "a notice has both ids", func(*model.Frame) bool { return holding(ids)(w.said()) })
-			if why := kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !holding(ids)(why.out) {
-				t.Errorf("why lacks %q:\n%s%s", ids, why.out, why.err)
+			if why := Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !holding(ids)(why.Out) {
+				t.Errorf("why lacks %q:\n%s%s", ids, why.Out, why.Err)
 			}
 		})
 	}

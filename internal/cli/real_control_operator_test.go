@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -107,7 +108,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	c.CreateTopic("doomed", [][]int32{{1, 2, 3}}, nil)
 	skewed, untouched := model.TP("orders", 0), model.TP("orders", 1)
 	stop := produceUntilStopped(t, c, "orders")
-	kstate(t, "reassign", "--topic", "orders", "--partition", "0", "--replicas", "3,2,1", "--zookeeper", c.Connect(), "--yes").check(t, exitOK, "", "")
+	Kstate(t, "reassign", "--topic", "orders", "--partition", "0", "--replicas", "3,2,1", "--zookeeper", c.Connect(), "--yes").Check(t, exitOK, "", "")
 	before, holder := stateInZooKeeper(t, c, untouched), c.ControllerID()
 
 	audit := filepath.Join(t.TempDir(), "audit.log")

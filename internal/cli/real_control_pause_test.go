@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -99,7 +100,7 @@ var pauseEndings = []struct {
 	{"quit", (*pausing).quit},
 	{"signal", (*pausing).terminate},
 	{"move", func(x *pausing) {
-		kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
+		Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
 		x.await(testTimeout, "the loss of the role", holding("The step was dropped: kstate has lost the role")) // it may win it again
 		x.quit()
 	}},
@@ -152,7 +153,7 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 // chosenBrokerDies pauses before the preferred election of broker 3, and kills that.
 func (x *pausing) chosenBrokerDies(topic string, end func(*pausing)) {
 	w := x.writeTo(topic, 1, 2, 3)
-	kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
+	Kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
 	before := x.state(topic)
 
 	x.takeOver("--dead-man", "8s")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -79,7 +80,7 @@ func (x *pausing) restartDuringFailover(topic string, flags []string) {
 func (x *pausing) restartDuringElection(topic string, flags []string) {
 	other := topic + "-other"
 	x.c.CreateTopic(other, [][]int32{{2, 3}}, nil)
-	kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").check(x.t, exitOK, "", "")
+	Kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
 	x.takeOver(flags...)
 	x.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	x.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})))
@@ -172,7 +173,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	}, reassignTool, move...)
 	abandon("the deletion of tooled", func() { x.stepTo("Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
 
-	kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").check(t, exitOK, "", "")
+	Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, exitOK, "", "")
 	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
 
 	x.awaitISR("tooled", 1, 2)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -36,7 +37,7 @@ func takeControl(t testing.TB, c *realkafka.Cluster, args ...string) *realContro
 	r := &realControl{t: t, log: filepath.Join(t.TempDir(), "state-change.log"), done: make(chan error, 1)}
 	r.cmd = exec.Command(self, append([]string{"control", "--headless", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:0",
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000", "--state-change-log", r.log}, args...)...)
-	r.cmd.Env = append(os.Environ(), asCommand+"=1")
+	r.cmd.Env = append(os.Environ(), AsCommand+"=1")
 	r.cmd.Stderr = &r.errs
 	r.cmd.Stdout = &bytes.Buffer{}
 	if err := r.cmd.Start(); err != nil {

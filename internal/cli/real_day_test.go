@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -42,13 +43,13 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 // eventually repeats a command until it exits with 0: the leaders of old releases report changes of an ISR late.
 func (d *day) eventually(line string) {
 	d.t.Helper()
-	var o output
-	defer func() { d.t.Logf("%s\n%s%s", line, o.out, o.err) }()
+	var o Output
+	defer func() { d.t.Logf("%s\n%s%s", line, o.Out, o.Err) }()
 	await(d.t, line, func() bool {
-		if o = kstate(d.t, append(strings.Fields(line), "--zookeeper", d.addr)...); o.code != exitOK {
+		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.addr)...); o.Code != exitOK {
 			time.Sleep(time.Second)
 		}
-		return o.code == exitOK
+		return o.Code == exitOK
 	})
 }
 
@@ -86,7 +87,7 @@ func (d *day) deletesWhileABrokerIsDown() {
 	d.stop(3)
 	d.awaitISR("spare", 2)
 	d.json(exitFound, "topics delete clicks --timeout 10s")
-	if o := d.why("topic clicks", "--ask-brokers"); !strings.Contains(o.out, "start broker 3") {
+	if o := d.why("topic clicks", "--ask-brokers"); !strings.Contains(o.Out, "start broker 3") {
 		d.t.Fatalf("%+v", o)
 	}
 	d.start(3)

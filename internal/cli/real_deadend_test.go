@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -52,9 +53,9 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 	if !there() {
 		t.Fatal("Kafka's controller has deleted the topic: this is no dead end")
 	}
-	o := kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot)
-	o.check(t, exitFound, "kstate controller move", "")
-	for _, command := range regexp.MustCompile(`zookeeper-shell\.sh (.*)`).FindAllStringSubmatch(o.out, -1) {
+	o := Kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot)
+	o.Check(t, exitFound, "kstate controller move", "")
+	for _, command := range regexp.MustCompile(`zookeeper-shell\.sh (.*)`).FindAllStringSubmatch(o.Out, -1) {
 		args := strings.Fields("-server " + strings.ReplaceAll(command[1], "'", "")) // the quoted JSON has no spaces
 		if out, err := jars.Tool(t, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil {
 			t.Fatalf("%s: %v\n%s", command[0], err, out)

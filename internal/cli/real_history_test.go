@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 )
@@ -102,7 +103,7 @@ func (x *loggedCluster) summary(ids ...int32) string {
 	for _, id := range ids {
 		args = append(args, x.c.LogPath(id))
 	}
-	_, summary, _ := strings.Cut(kstate(x.t, args...).out, "\nSummary")
+	_, summary, _ := strings.Cut(Kstate(x.t, args...).Out, "\nSummary")
 	x.t.Logf("brokers %v:%s", ids, summary)
 	return summary
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -39,15 +40,15 @@ func startRealIncidents(t *testing.T, version string, conf map[string]string) *r
 	return x
 }
 
-func (x *realIncident) run(args string) output {
-	return kstate(x.t, append(strings.Fields(args), "--zookeeper", x.c.Connect(), "--bootstrap-server", x.c.Bootstrap())...)
+func (x *realIncident) run(args string) Output {
+	return Kstate(x.t, append(strings.Fields(args), "--zookeeper", x.c.Connect(), "--bootstrap-server", x.c.Bootstrap())...)
 }
 
 func (x *realIncident) audit() *auditReport {
 	x.t.Helper()
 	a := &auditReport{output: x.run("audit --json")}
-	if err := json.Unmarshal([]byte(a.output.out), a); err != nil {
-		x.t.Fatalf("%v: %s", err, a.output.err)
+	if err := json.Unmarshal([]byte(a.output.Out), a); err != nil {
+		x.t.Fatalf("%v: %s", err, a.output.Err)
 	}
 	return a
 }
@@ -62,7 +63,7 @@ func (x *realIncident) expect(facts ...string) *auditReport {
 			return a
 		}
 		if time.Now().After(limit) {
-			x.t.Fatalf("not so: %q\n%s", wrong, x.run("audit").out)
+			x.t.Fatalf("not so: %q\n%s", wrong, x.run("audit").Out)
 		}
 	}
 }
@@ -71,9 +72,9 @@ func (x *realIncident) expect(facts ...string) *auditReport {
 func (x *realIncident) says(code int, args, text string) {
 	x.t.Helper()
 	o := x.run(args)
-	x.t.Logf("kstate %s\n%s%s", args, o.out, o.err)
-	if o.code != code || !strings.Contains(o.out+o.err, text) {
-		x.t.Errorf("exit code %d, want %d and %q", o.code, code, text)
+	x.t.Logf("kstate %s\n%s%s", args, o.Out, o.Err)
+	if o.Code != code || !strings.Contains(o.Out+o.Err, text) {
+		x.t.Errorf("exit code %d, want %d and %q", o.Code, code, text)
 	}
 }
 
@@ -184,8 +185,8 @@ func (x *realIncident) calm() {
 		var all []string
 		for ctx.Err() == nil {
 			var a auditReport
-			if o := x.run("audit --json"); json.Unmarshal([]byte(o.out), &a) != nil {
-				all = append(all, o.err)
+			if o := x.run("audit --json"); json.Unmarshal([]byte(o.Out), &a) != nil {
+				all = append(all, o.Err)
 			}
 			all = append(all, a.alarms()...)
 		}
@@ -344,11 +345,11 @@ func (x *realIncident) lostLogDir() {
 	x.summarySince(m, failedDirComesFirst)
 	x.c.Link(2).Repair()
 	o := x.run("why broker 2")
-	command := regexp.MustCompile(`(?s)its data is lost.*? kstate (elect run [^\n]*)\n.*remove the directory`).FindStringSubmatch(o.out)
-	if x.t.Log(o.out); command == nil {
+	command := regexp.MustCompile(`(?s)its data is lost.*? kstate (elect run [^\n]*)\n.*remove the directory`).FindStringSubmatch(o.Out)
+	if x.t.Log(o.Out); command == nil {
 		x.t.Fatal("no election comes first")
 	}
-	kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.log)...).check(x.t, exitOK, "leader 3", "")
+	Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.log)...).Check(x.t, exitOK, "leader 3", "")
 	x.c.TermBroker(2)
 	if err := os.Remove(disk); err != nil { // the broker makes it anew, empty
 		x.t.Fatal(err)
@@ -439,7 +440,7 @@ func (x *realIncident) withoutRights() {
 		}
 	}
 	await(x.t, "that the ACLs hold", func() bool {
-		return strings.Contains(x.run("audit").out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
+		return strings.Contains(x.run("audit").Out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
 	x.says(exitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
 	x.says(exitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")

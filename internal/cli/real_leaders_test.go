@@ -16,6 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -95,7 +96,7 @@ func (m *maintenance) change(line, leaders string) {
 	var out, errs bytes.Buffer
 	var r changeOutput
 	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.addr, "--audit-log", m.changer.log)
-	code := execute(minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
+	code := Execute(minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
 	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != exitOK {
 		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -47,12 +48,12 @@ func TestRealLogins(t *testing.T) {
 // run runs a command with the operator's flags. It must succeed without a word on standard error.
 func (s *securedSetup) run(c *realkafka.SecuredCluster, inOut string, args ...string) {
 	s.t.Helper()
-	r := kstate(s.t, slices.Concat(args, []string{"--properties", c.Properties}, s.flags)...)
-	r.check(s.t, exitOK, inOut, "")
-	if strings.Contains(r.err, "log in") || strings.Contains(r.err, "cannot authenticate") {
-		s.t.Errorf("%s: %s", args, r.err)
+	r := Kstate(s.t, slices.Concat(args, []string{"--properties", c.Properties}, s.flags)...)
+	r.Check(s.t, exitOK, inOut, "")
+	if strings.Contains(r.Err, "log in") || strings.Contains(r.Err, "cannot authenticate") {
+		s.t.Errorf("%s: %s", args, r.Err)
 	}
-	s.keptSecret(args[0], r.out+r.err)
+	s.keptSecret(args[0], r.Out+r.Err)
 }
 
 func (s *securedSetup) keptSecret(where, text string) {
@@ -149,9 +150,9 @@ func (s *securedSetup) control(c *realkafka.SecuredCluster) {
 		s.t.Errorf("exit code %d: %s", code, controller.errs.String())
 	}
 	s.keptSecret("what control says", controller.errs.String())
-	replayed := kstate(s.t, "replay", journal, "--json")
-	replayed.check(s.t, exitOK, "served", "")
-	s.keptSecret("the journal", replayed.out)
+	replayed := Kstate(s.t, "replay", journal, "--json")
+	replayed.Check(s.t, exitOK, "served", "")
+	s.keptSecret("the journal", replayed.Out)
 }
 
 // kafkaTree gives a ZooKeeper without brokers what kstate takes for a cluster.
@@ -165,17 +166,17 @@ func kafkaTree(t *testing.T, c *realkafka.SecuredCluster) {
 }
 
 // refused tries a login that can't work. Asked for, it is an error; from KAFKA_OPTS, a warning.
-func (s *securedSetup) refused(c *realkafka.SecuredCluster, login string, says ...string) output {
+func (s *securedSetup) refused(c *realkafka.SecuredCluster, login string, says ...string) Output {
 	s.t.Helper()
 	file := s.jaas("tried.jaas", "Client", login)
-	asked := kstate(s.t, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
+	asked := Kstate(s.t, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
 	s.t.Setenv("KAFKA_OPTS", jaasOption+file)
-	unasked := kstate(s.t, "topics", "list", "--zookeeper", c.Connect)
+	unasked := Kstate(s.t, "topics", "list", "--zookeeper", c.Connect)
 	for _, text := range append(says, "section Client of "+file) {
-		asked.check(s.t, exitUnknown, "", text)
-		unasked.check(s.t, exitOK, "there", text)
+		asked.Check(s.t, exitUnknown, "", text)
+		unasked.Check(s.t, exitOK, "there", text)
 	}
-	s.keptSecret("an error", asked.err+unasked.err)
+	s.keptSecret("an error", asked.Err+unasked.Err)
 	return asked
 }
 
@@ -188,7 +189,7 @@ func TestRealDigestLoginsThatFail(t *testing.T) {
 			s.ZooKeeperOptions = append(s.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
 			c := realkafka.StartSecured(t, s.jars, s.Security)
 			kafkaTree(t, c)
-			if r := kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.jaas("ann.jaas", "Client", byPassword(digestModule, "ann", "päss"))); r.code != exitOK || r.err != "" {
+			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.jaas("ann.jaas", "Client", byPassword(digestModule, "ann", "päss"))); r.Code != exitOK || r.Err != "" {
 				t.Errorf("a password that is not ASCII: %+v", r)
 			}
 			s.refused(c, byPassword(digestModule, "kafka", loginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
@@ -208,7 +209,7 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 	kafkaTree(t, c)
 	works := func(what, address, login string) {
 		t.Helper()
-		if r := kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.jaas("works.jaas", "Client", login)); r.code != exitOK || r.err != "" {
+		if r := Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.jaas("works.jaas", "Client", login)); r.Code != exitOK || r.Err != "" {
 			t.Errorf("%s: %+v", what, r)
 		}
 	}
@@ -225,16 +226,16 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 
 	s.kdc.Run("kinit", "-c", cache, "-l", "1s", "-k", "-t", keytab, "ann")
 	time.Sleep(2 * time.Second)
-	advice := regexp.MustCompile(`Run: (kinit .*)`).FindStringSubmatch(s.refused(c, cached, "as ann@KSTATE.TEST with the ticket cache", "the ticket expired").err)
+	advice := regexp.MustCompile(`Run: (kinit .*)`).FindStringSubmatch(s.refused(c, cached, "as ann@KSTATE.TEST with the ticket cache", "the ticket expired").Err)
 	s.kdc.Run("sh", "-c", "echo "+loginSecret+" | "+advice[1])
 	works("after the advised kinit", c.Connect, cached)
 
-	kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
-		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").check(t, exitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
+	Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
+		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").Check(t, exitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
 	for property, says := range map[string]string{"zookeeper.sasl.client.username=other": "does not know the service other/localhost@KSTATE.TEST",
 		"zookeeper.server.principal=kafka/localhost": "the ticket is for kafka/localhost@KSTATE.TEST"} {
 		t.Setenv("KAFKA_OPTS", "-D"+property)
-		kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS).check(t, exitUnknown, "", says)
+		Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS).Check(t, exitUnknown, "", says)
 	}
 }
 
@@ -260,11 +261,11 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 		z.Stop()
 		z.Start()
 		topic := fmt.Sprintf("after-restart-%d", i+1)
-		kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.brokerJAAS).check(t, exitOK, "written", "")
+		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.brokerJAAS).Check(t, exitOK, "written", "")
 		for _, p := range screens {
 			p.await(2*time.Minute, topic, holding(topic))
 		}
 	}
-	kstate(t, "topics", "list", "--properties", c.Properties).check(t, exitUnknown, "", "requires authentication") // the cache itself has expired
-	kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").check(t, exitUnknown, "", "requires SASL authentication")
+	Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, exitUnknown, "", "requires authentication") // the cache itself has expired
+	Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").Check(t, exitUnknown, "", "requires SASL authentication")
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/logoracle"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -158,7 +159,7 @@ func (x *randomHistory) check(action string) {
 			}
 		}
 	}
-	m.Clean = len(s.Brokers) == 3 && kstate(x.t, "audit", "--zookeeper", x.c.Connect()).code == exitOK
+	m.Clean = len(s.Brokers) == 3 && Kstate(x.t, "audit", "--zookeeper", x.c.Connect()).Code == exitOK
 	x.deletions += len(m.Deletions)
 	x.moves += len(m.Moves)
 	x.offline += len(m.Offline)

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/ops/migrate"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -53,7 +54,7 @@ func (m *migration) flags(as realkafka.User) []string {
 }
 
 // run runs a command line of kstate on the cluster.
-func (m *migration) run(as realkafka.User, line string) output {
+func (m *migration) run(as realkafka.User, line string) Output {
 	m.t.Helper()
 	ctx, cancel := context.WithTimeout(m.t.Context(), migrationTimeout)
 	defer cancel()
@@ -62,9 +63,9 @@ func (m *migration) run(as realkafka.User, line string) output {
 	if strings.HasPrefix(line, "topics describe") { // it reads only ZooKeeper
 		flags = flags[:2]
 	}
-	code := execute(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), strings.NewReader(""), &out, &errs)
+	code := Execute(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), strings.NewReader(""), &out, &errs)
 	m.t.Logf("kstate %s, as %s: exit code %d\n%s%s", line, as, code, out.String(), errs.String())
-	return output{code, out.String(), errs.String()}
+	return Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 // await repeats a command until it has this exit code, and its output matches. It returns the submatches.
@@ -72,10 +73,10 @@ func (m *migration) await(as realkafka.User, line string, code int, pattern stri
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(as, line)
-		if o.code == exitUsage {
+		if o.Code == exitUsage {
 			m.t.FailNow()
 		}
-		if match := regexp.MustCompile(pattern).FindStringSubmatch(o.out); o.code == code && match != nil {
+		if match := regexp.MustCompile(pattern).FindStringSubmatch(o.Out); o.Code == code && match != nil {
 			return match
 		}
 	}
@@ -85,7 +86,7 @@ func (m *migration) await(as realkafka.User, line string, code int, pattern stri
 
 func (m *migration) status(as realkafka.User) (st migrate.Status) {
 	m.t.Helper()
-	if err := json.Unmarshal([]byte(m.run(as, "migrate status --json").out), &st); err != nil {
+	if err := json.Unmarshal([]byte(m.run(as, "migrate status --json").Out), &st); err != nil {
 		m.t.Fatal(err)
 	}
 	return st
@@ -117,8 +118,8 @@ func idsIn(text string) (ids []int32) {
 var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1 --replication-factor (\d)`)
 
 // prove creates the topic that an output asks for, unless that exists. It reports whether there was such a request.
-func (m *migration) prove(o output) bool {
-	match := proofCommand.FindStringSubmatch(o.out + o.err)
+func (m *migration) prove(o Output) bool {
+	match := proofCommand.FindStringSubmatch(o.Out + o.Err)
 	if match != nil {
 		_, err := kadm.NewClient(m.c.Client()).CreateTopic(soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
 		m.t.Logf("created %s: %v", match[1], err)
@@ -131,7 +132,7 @@ func (m *migration) awaitWithProof(line, text string) {
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, line)
-		if !m.prove(o) && o.code == exitOK && strings.Contains(o.out, text) {
+		if !m.prove(o) && o.Code == exitOK && strings.Contains(o.Out, text) {
 			return
 		}
 	}
@@ -155,7 +156,7 @@ func (m *migration) toDualWrite() {
 	m.q = m.c.NewQuorum()
 	m.shows(migrate.Waiting, migrate.ZooKeeperMode)
 	m.roll(realkafka.HybridMode, m.c.IDs()...)
-	m.run(realkafka.Operator, "migrate status --until dual-write").check(m.t, exitOK, "", "")
+	m.run(realkafka.Operator, "migrate status --until dual-write").Check(m.t, exitOK, "", "")
 	m.shows(migrate.DualWrite, migrate.HybridMode)
 }
 
@@ -228,7 +229,7 @@ func (m *migration) readBack() {
 func (m *migration) checkLogs() {
 	m.t.Helper()
 	for _, id := range m.c.IDs() {
-		for _, claim := range drill.Claims(kstate(m.t, "replay", m.c.LogPath(id)).out) {
+		for _, claim := range drill.Claims(Kstate(m.t, "replay", m.c.LogPath(id)).Out) {
 			done := strings.Contains(claim, "started again and again") || m.mistakes != nil && m.mistakes.MatchString(claim)
 			if !done && !lasting.MatchString(claim) {
 				m.t.Errorf("the log of broker %d: %s", id, claim)

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/ops/migrate"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/testcert"
 	"kstate/model"
@@ -34,7 +35,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.alarm(`(?s)another cluster id.*Next: check whether.*format them`)
 	m.q.Kill(m.q.IDs()...)
 	m.q.Format()
-	m.run(operator, "migrate back --clean --yes").check(t, exitOK, "", "")
+	m.run(operator, "migrate back --clean --yes").Check(t, exitOK, "", "")
 
 	// No leader.
 	noSuperUser := map[string]string{"ssl.keystore.location": m.keyStore("stranger")}
@@ -85,7 +86,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	// A broker's file for KRaft mode loses the TLS of a listener.
 	plain := strings.Replace(string(contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
 	files := " --properties " + m.c.FileFor(1, realkafka.HybridMode) + " --properties " + realkafka.WriteFile(t, m.dir, "plain.properties", plain)
-	m.run(operator, "migrate check"+files).check(t, exitFound, "SSL is PLAINTEXT there", "")
+	m.run(operator, "migrate check"+files).Check(t, exitFound, "SSL is PLAINTEXT there", "")
 
 	// A controller without the ZooKeeper login becomes active.
 	before, followers = m.active()
@@ -172,7 +173,7 @@ func (m *securedMigration) checks(mistake map[string]string, code int, text stri
 	defer func(conf map[string]string) { m.q.Conf = conf }(m.q.Conf)
 	m.configure(mistake)
 	files := " --properties " + m.c.FileFor(1, realkafka.HybridMode) + " --properties " + m.q.File(3001)
-	m.run(realkafka.Operator, "migrate check"+files).check(m.t, code, text, "")
+	m.run(realkafka.Operator, "migrate check"+files).Check(m.t, code, text, "")
 }
 
 func (m *securedMigration) statusLine() string {
@@ -212,20 +213,20 @@ func (m *securedMigration) alarm(pattern string) {
 	m.t.Helper()
 	for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, m.statusLine())
-		if o.code == exitFound && regexp.MustCompile(pattern).MatchString(o.out) {
+		if o.Code == exitFound && regexp.MustCompile(pattern).MatchString(o.Out) {
 			return
 		}
-		if strings.Contains(o.out, "Next: restart broker") {
+		if strings.Contains(o.Out, "Next: restart broker") {
 			m.t.Error("a restart is advised")
 		}
 	}
 	m.t.Fatalf("the status did not exit with 2 and say %s", pattern)
 }
 
-func (m *securedMigration) allowsNoStop() output {
+func (m *securedMigration) allowsNoStop() Output {
 	m.t.Helper()
 	o := m.run(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1")
-	if o.code == exitOK {
+	if o.Code == exitOK {
 		m.t.Error("broker 1 may be stopped")
 	}
 	return o
@@ -284,10 +285,10 @@ func (m *securedMigration) rollBack() {
 	m.t.Helper()
 	login := m.zooKeeperLogin
 	m.zooKeeperLogin = nil
-	m.run(realkafka.Operator, "migrate status").check(m.t, exitOK, "only with the brokers' ZooKeeper login", "")
+	m.run(realkafka.Operator, "migrate status").Check(m.t, exitOK, "only with the brokers' ZooKeeper login", "")
 	m.q.Kill(m.q.IDs()...)
-	m.run(realkafka.Operator, "migrate back --dry-run").check(m.t, exitError, "", "kstate is not authenticated")
+	m.run(realkafka.Operator, "migrate back --dry-run").Check(m.t, exitError, "", "kstate is not authenticated")
 	m.zooKeeperLogin = login
-	m.run(realkafka.Operator, "migrate back --yes").check(m.t, exitOK, "every partition has a leader", "")
-	m.run(realkafka.Operator, "migrate status").check(m.t, exitOK, "Next: restart broker 1 without the migration flag", "")
+	m.run(realkafka.Operator, "migrate back --yes").Check(m.t, exitOK, "every partition has a leader", "")
+	m.run(realkafka.Operator, "migrate status").Check(m.t, exitOK, "Next: restart broker 1 without the migration flag", "")
 }

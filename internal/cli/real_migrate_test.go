@@ -16,23 +16,23 @@ import (
 func TestRealMigration(t *testing.T) {
 	m := startMigration(t)
 	const operator, broker = realkafka.Operator, realkafka.BrokerUser
-	m.run(operator, "migrate check").check(t, exitOK, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n", "")
+	m.run(operator, "migrate check").Check(t, exitOK, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n", "")
 	m.toDualWrite()
-	m.run(operator, "migrate check --properties "+m.q.File(3001)).check(t, exitOK, "0 errors, 0 warnings", "")
-	m.run(operator, "migrate back --yes").check(t, exitError, "", "a KRaft controller is running")
+	m.run(operator, "migrate check --properties "+m.q.File(3001)).Check(t, exitOK, "0 errors, 0 warnings", "")
+	m.run(operator, "migrate back --yes").Check(t, exitError, "", "a KRaft controller is running")
 
 	active, followers := m.active()
 	m.q.Kill(active, followers[0])
 	start := m.await(broker, "migrate status", exitFound, `(?s)^The KRaft controllers have lost their quorum.*Next: start controllers ([\d, ]+), which`)[1]
 	m.p.await(migrationTimeout, "the lost quorum", func(text string) bool { return strings.Contains(text, "Next: start controllers") })
-	m.run(operator, "migrate back --yes").check(t, exitError, "", "a KRaft controller is running")
-	m.run(operator, "check --if-down 1").check(t, exitUnknown, "", "")
+	m.run(operator, "migrate back --yes").Check(t, exitError, "", "a KRaft controller is running")
+	m.run(operator, "check --if-down 1").Check(t, exitUnknown, "", "")
 	m.q.Start(true, idsIn(start)...)
 	m.awaitWithProof("migrate status", "Next: restart broker 1 in KRaft mode")
 	m.await(operator, "check", exitOK, "")
 
 	m.roll(realkafka.KRaftMode, m.c.IDs()...)
-	m.run(operator, "migrate status --until finalizable").check(t, exitOK, "Finalize: yes", "")
+	m.run(operator, "migrate status --until finalizable").Check(t, exitOK, "Finalize: yes", "")
 	m.shows(migrate.DualWrite, migrate.KRaftMode)
 
 	_, followers = m.active()
@@ -43,10 +43,10 @@ func TestRealMigration(t *testing.T) {
 	m.failOverUntilFinalized()
 	for _, as := range []realkafka.User{operator, broker} {
 		m.await(as, "migrate status", exitOK, `(?s)^The migration is finalized.*Go back:  no`)
-		m.run(as, "migrate back --yes").check(t, exitError, "", "there is no way back")
+		m.run(as, "migrate back --yes").Check(t, exitError, "", "there is no way back")
 	}
 	m.shows(migrate.Finalized, migrate.KRaftMode)
-	m.run(broker, "migrate check").check(t, exitOK, "is finalized, so there is nothing to check", "")
+	m.run(broker, "migrate check").Check(t, exitOK, "is finalized, so there is nothing to check", "")
 
 	m.q.Kill(first) // now one with the flag takes over, which does not undo it
 	m.await(broker, "migrate status", exitOK, `(?s)^The migration is finalized.*active, with the migration flag`)
@@ -91,10 +91,10 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	m.q.Kill(m.q.IDs()...)
 	m.await(operator, "migrate status", exitUnknown, `(?s)^No KRaft controller answers.*Next: kstate migrate back, `)
 	back := m.run(operator, command+" --yes")
-	back.check(t, exitOK, "every partition has a leader", "")
-	back.check(t, exitOK, "restart each broker without zookeeper.metadata.migration.enable", "")
-	back.check(t, exitOK, "wait a minute before the first restart", "")
-	elected := regexp.MustCompile(`broker (\d+) is the controller, epoch (\d+)`).FindStringSubmatch(back.out)
+	back.Check(t, exitOK, "every partition has a leader", "")
+	back.Check(t, exitOK, "restart each broker without zookeeper.metadata.migration.enable", "")
+	back.Check(t, exitOK, "wait a minute before the first restart", "")
+	elected := regexp.MustCompile(`broker (\d+) is the controller, epoch (\d+)`).FindStringSubmatch(back.Out)
 	if elected == nil {
 		t.Fatal("no controller is named")
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -17,27 +18,27 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	c := realkafka.StartSecured(t, s.jars, s.Security)
 	c.StartBroker()
 	check := []string{"migrate", "check", "--properties", c.Properties}
-	o := kstate(t, check...)
-	t.Logf("%s%s", o.out, o.err)
+	o := Kstate(t, check...)
+	t.Logf("%s%s", o.Out, o.Err)
 
 	address := "127.0.0.1:" + freePort(t)
 	conf := map[string]string{"process.roles": "controller", "node.id": "3000", "listeners": "CONTROLLER://" + address, "log.dirs": t.TempDir(),
 		"zookeeper.metadata.migration.enable": "true", "controller.quorum.voters": "3000@" + address, "controller.listener.names": "CONTROLLER",
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "zookeeper.connect": c.Connect, "inter.broker.listener.name": "PLAINTEXT"}
-	for _, m := range regexp.MustCompile(`(?m)^ +([\w.]+)=(.*)$`).FindAllStringSubmatch(o.out, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^ +([\w.]+)=(.*)$`).FindAllStringSubmatch(o.Out, -1) {
 		conf[m[1]] = strings.Replace(m[2], "(that of the brokers)", s.Broker[m[1]], 1)
 	}
-	if strings.Contains(o.out, loginSecret) {
+	if strings.Contains(o.Out, loginSecret) {
 		t.Error("a password is shown")
 	}
 
 	withoutNetty := maps.Clone(conf)
 	delete(withoutNetty, "zookeeper.clientCnxnSocket")
 	file := realkafka.WriteProperties(t, s.dir, "wrong.properties", withoutNetty)
-	kstate(t, append(check, "--properties", file)...).check(t, exitFound, "missing: zookeeper.clientCnxnSocket", "")
+	Kstate(t, append(check, "--properties", file)...).Check(t, exitFound, "missing: zookeeper.clientCnxnSocket", "")
 
 	file = realkafka.WriteProperties(t, s.dir, "controller.properties", conf)
-	kstate(t, append(check, "--properties", file)...).check(t, exitOK, "kafka-storage.sh info --config FILE", "")
+	Kstate(t, append(check, "--properties", file)...).Check(t, exitOK, "kafka-storage.sh info --config FILE", "")
 	refused := realkafka.WriteProperties(t, s.dir, "refused.properties", merged(conf, map[string]string{"zookeeper.session.timeout.ms": "18s"}))
 	if out, errs, _ := s.jars.Run(t, "", "kafka.tools.StorageTool", "info", "--config", refused); !strings.Contains(out+errs, "zookeeper.session.timeout.ms") {
 		t.Errorf("Kafka's own check does not name the setting:\n%s%s", out, errs)
@@ -45,6 +46,6 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 
 	c.StartController(conf)
 	await(t, "the controller creates /migration", func() bool {
-		return strings.Contains(kstate(t, "migrate", "status", "--properties", c.Properties).out, "The new controllers wait")
+		return strings.Contains(Kstate(t, "migrate", "status", "--properties", c.Properties).Out, "The new controllers wait")
 	})
 }

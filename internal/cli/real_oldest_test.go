@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -15,8 +16,8 @@ func TestRealOldestOfTheReleases(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Oldest), realkafka.Options{
 		Brokers: 2, ZooKeeper: zooKeeper.Addr, BrokerConf: map[string]string{"delete.topic.enable": "true"}})
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
-	ask := func(args ...string) output { return kstate(t, append(args, "--zookeeper", c.Connect())...) }
-	change := func(args ...string) output { return ask(append(args, "--yes", "--audit-log", auditLog)...) }
+	ask := func(args ...string) Output { return Kstate(t, append(args, "--zookeeper", c.Connect())...) }
+	change := func(args ...string) Output { return ask(append(args, "--yes", "--audit-log", auditLog)...) }
 	observer := watch(t, c.Connect(), 30*time.Second)
 	awaitOrders := func(what string, leader int32, underReplicated bool) {
 		t.Helper()
@@ -33,20 +34,20 @@ func TestRealOldestOfTheReleases(t *testing.T) {
 	c.CreateTopic("orders", [][]int32{{2, 1}}, nil)
 	awaitOrders("the new topic", 2, false)
 	openPane(t, 120, 40, "observe", "--zookeeper", c.Connect()).await(testTimeout, "the dashboard", holding("OBSERVE", "epoch"))
-	ask("audit").check(t, exitOK, "", "")
+	ask("audit").Check(t, exitOK, "", "")
 
-	change("topics", "delete", "clicks").check(t, exitOK, "", "")
+	change("topics", "delete", "clicks").Check(t, exitOK, "", "")
 	if exists, _, err := c.Conn.Exists(c.Chroot + "/brokers/topics/clicks"); exists || err != nil {
 		t.Errorf("clicks is not deleted: %v", err)
 	}
 
 	c.KillBroker(2)
 	awaitOrders("the failover", 1, true)
-	ask("audit").check(t, exitFound, "broker 2 is down", "")
+	ask("audit").Check(t, exitFound, "broker 2 is down", "")
 
 	c.StartBroker(2)
 	c.WaitBrokers(1, 2)
 	awaitOrders("broker 2 is in sync", 1, false)
-	change("elect", "run", "--all").check(t, exitOK, "", "")
+	change("elect", "run", "--all").Check(t, exitOK, "", "")
 	awaitOrders("the preferred leader", 2, false)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/diagnose/rules"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -38,8 +39,8 @@ type explained struct {
 	Causes   []struct{ Fix []model.Remedy }
 }
 
-func (p *prover) why(subject string, more ...string) output {
-	return kstate(p.t, slices.Concat([]string{"why"}, strings.Fields(subject), more, p.flags, []string{"--zookeeper", p.c.Connect()})...)
+func (p *prover) why(subject string, more ...string) Output {
+	return Kstate(p.t, slices.Concat([]string{"why"}, strings.Fields(subject), more, p.flags, []string{"--zookeeper", p.c.Connect()})...)
 }
 
 // until asks kstate why again and again, until the answer is the one that is wanted.
@@ -48,13 +49,13 @@ func (p *prover) until(what, subject string, wanted func(*explained) bool) {
 	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
 		var e explained
 		o := p.why(subject, "--json")
-		gone := strings.Contains(o.err, "there is no ")
-		if (gone || json.Unmarshal([]byte(o.out), &e) == nil) && wanted(&e) {
+		gone := strings.Contains(o.Err, "there is no ")
+		if (gone || json.Unmarshal([]byte(o.Out), &e) == nil) && wanted(&e) {
 			return
 		}
 		if time.Now().After(end) {
 			o = p.why(subject)
-			p.t.Fatalf("%s: not within %v\n%s%s", what, testTimeout, o.out, o.err)
+			p.t.Fatalf("%s: not within %v\n%s%s", what, testTimeout, o.Out, o.Err)
 		}
 	}
 }
@@ -76,7 +77,7 @@ func (p *prover) follow(kind model.RemedyKind, finding rules.Kind, subject strin
 		}
 		return false
 	})
-	printed := p.why(subject).out
+	printed := p.why(subject).Out
 	p.t.Log(r.Text(""))
 	for _, a := range r.Actions() {
 		p.carryOut(a, printed)
@@ -96,10 +97,10 @@ func (p *prover) followAdvice(words string, flags ...string) {
 	p.t.Helper()
 	audit := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.c.Connect()}, flags)
 	var report struct{ Advice []model.Remedy }
-	if err := json.Unmarshal([]byte(kstate(p.t, append(audit, "--json")...).out), &report); err != nil {
+	if err := json.Unmarshal([]byte(Kstate(p.t, append(audit, "--json")...).Out), &report); err != nil {
 		p.t.Fatal(err)
 	}
-	printed := kstate(p.t, audit...).out
+	printed := Kstate(p.t, audit...).Out
 	p.t.Log(printed)
 	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool { return strings.HasPrefix(r.Do, words) })
 	if i < 0 {
@@ -123,9 +124,9 @@ func (p *prover) carryOut(a model.Action, printed string) {
 	}
 	switch a.Argv[0] {
 	case "kstate":
-		o := kstate(p.t, append(a.Argv[1:], "--yes", "--audit-log", filepath.Join(p.t.TempDir(), "audit.log"))...)
-		if o.code != exitOK && o.code != exitFound { // some wait for a broker that is down
-			p.t.Fatalf("%s: exit code %d\n%s%s", line, o.code, o.out, o.err)
+		o := Kstate(p.t, append(a.Argv[1:], "--yes", "--audit-log", filepath.Join(p.t.TempDir(), "audit.log"))...)
+		if o.Code != exitOK && o.Code != exitFound { // some wait for a broker that is down
+			p.t.Fatalf("%s: exit code %d\n%s%s", line, o.Code, o.Out, o.Err)
 		}
 	case "kafka-configs.sh":
 		p.configs(strings.Join(a.Argv[1:], " "))

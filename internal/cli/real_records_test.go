@@ -57,7 +57,7 @@ func (x *realIncident) hangingTransaction() {
 		return err
 	}))
 	x.expect("alarms hanging-transaction", "hanging-transaction partition=hung-0")
-	for line := range strings.Lines(x.run("audit").out) {
+	for line := range strings.Lines(x.run("audit").Out) {
 		if _, args, found := strings.Cut(line, "kafka-transactions.sh --"); found {
 			_, err := realkafka.Require(x.t, "3.9.2").Tool(x.t, "", "org.apache.kafka.tools.TransactionsCommand", strings.Fields("--"+args)...)
 			x.must(err)
@@ -74,7 +74,7 @@ func (x *realIncident) hiddenTransaction() {
 	defer producer.Close()
 	x.must(producer.BeginTransaction())
 	x.must(producer.ProduceSync(soon(x.t), &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}).FirstErr())
-	hidden := func() bool { return strings.Contains(x.run("audit").out, "lacks Describe on some transactional ids") }
+	hidden := func() bool { return strings.Contains(x.run("audit").Out, "lacks Describe on some transactional ids") }
 
 	admin := kadm.NewClient(x.c.Client())
 	acl := kadm.NewACLs().TransactionalIDs("*").Allow("User:other").AllowHosts("*").Operations(kadm.OpAll).ResourcePatternType(kadm.ACLPatternLiteral)

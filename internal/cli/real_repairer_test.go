@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -42,7 +43,7 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 	audit := func(more ...string) string {
 		var out strings.Builder
 		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.c.Connect()}, more...)
-		execute(state.WithPatience(soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
+		Execute(state.WithPatience(soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
 	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
@@ -129,9 +130,9 @@ func (r *repairer) runLine(line string) {
 	switch args := argv[1:]; {
 	case argv[0] == "kstate" && args[0] == "replay": // it only tells the cause, which the row has staged
 	case argv[0] == "kstate":
-		o := kstate(r.t, append(args, "--yes", "--audit-log", filepath.Join(r.t.TempDir(), "audit.log"))...)
-		if o.code != exitOK {
-			err = fmt.Errorf("%s: exit code %d\n%s%s", line, o.code, o.out, o.err)
+		o := Kstate(r.t, append(args, "--yes", "--audit-log", filepath.Join(r.t.TempDir(), "audit.log"))...)
+		if o.Code != exitOK {
+			err = fmt.Errorf("%s: exit code %d\n%s%s", line, o.Code, o.Out, o.Err)
 		}
 	case argv[0] == "kafka-configs.sh":
 		_, err = r.jars.Tool(r.t, "", "kafka.admin.ConfigCommand", args...)

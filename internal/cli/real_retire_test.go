@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -82,7 +83,7 @@ func (p *prover) wideTopic(broker int32, partitions int32) (check func()) {
 }
 
 func (p *prover) awaitDown(id int32) {
-	await(p.t, "that the broker is down", func() bool { return strings.Contains(p.why(fmt.Sprint("broker ", id)).out, "gone for good") })
+	await(p.t, "that the broker is down", func() bool { return strings.Contains(p.why(fmt.Sprint("broker ", id)).Out, "gone for good") })
 	p.awaitController()
 }
 
@@ -92,11 +93,11 @@ func (p *prover) retire(condition string) {
 }
 
 func (p *prover) awaitHealthy() {
-	var o output
-	defer func() { p.t.Log(o.out, o.err) }()
+	var o Output
+	defer func() { p.t.Log(o.Out, o.Err) }()
 	await(p.t, "a healthy cluster", func() bool {
-		o = kstate(p.t, "check", "--ask-brokers", "--zookeeper", p.c.Connect())
-		return o.code == exitOK
+		o = Kstate(p.t, "check", "--ask-brokers", "--zookeeper", p.c.Connect())
+		return o.Code == exitOK
 	})
 }
 
@@ -157,9 +158,9 @@ func (p *prover) throttles() (paths []string) {
 
 // startWithKafkasTool runs the commands of a saved plan. verify repeats the last one until it removes the throttle.
 func (p *prover) startWithKafkasTool(id int32, topic string) (verify func()) {
-	o := kstate(p.t, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
+	o := Kstate(p.t, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
 		"--out", filepath.Join(p.t.TempDir(), "plan.json"), "--zookeeper", p.c.Connect())
-	p.t.Log(o.out, o.err)
+	p.t.Log(o.Out, o.Err)
 	classes := map[string]string{
 		"kafka-reassign-partitions.sh": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
 		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
@@ -171,7 +172,7 @@ func (p *prover) startWithKafkasTool(id int32, topic string) (verify func()) {
 		}
 		return out
 	}
-	for line := range strings.Lines(strings.ReplaceAll(o.out, "'", "")) {
+	for line := range strings.Lines(strings.ReplaceAll(o.Out, "'", "")) {
 		switch argv := strings.Fields(line); {
 		case len(argv) == 0 || classes[argv[0]] == "":
 		case slices.Contains(argv, "--verify"):

@@ -139,8 +139,8 @@ func (x *realIncident) useAndDelete(ctx context.Context, round int) error {
 
 func (x *realIncident) rotateLeader(_ context.Context, round int) error {
 	time.Sleep(15 * time.Second)
-	if o := x.run(fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)); o.code != exitOK {
-		return errors.New(o.err)
+	if o := x.run(fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)); o.Code != exitOK {
+		return errors.New(o.Err)
 	}
 	return nil
 }

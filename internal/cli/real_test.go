@@ -14,6 +14,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -34,9 +35,9 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
 		follower.catchUp()
-		o := kstate(t, "state", "--json", "--zookeeper", c.Connect())
-		o.check(t, exitOK, `"mode": "observe"`, "")
-		step := stateAsStep(t, o.out)
+		o := Kstate(t, "state", "--json", "--zookeeper", c.Connect())
+		o.Check(t, exitOK, `"mode": "observe"`, "")
+		step := stateAsStep(t, o.Out)
 		step.Name = s.Name
 		if i < len(golden) { // kstate state doesn't show these
 			step.Transitions, step.Reassign, step.Preferred = golden[i].Transitions, golden[i].Reassign, golden[i].Preferred

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -32,7 +33,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	if err := r.ends(); err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "history", "partition", "orders-2", journal).check(t, exitOK, "the controller  leader 3 -> 1", "")
+	Kstate(t, "history", "partition", "orders-2", journal).Check(t, exitOK, "the controller  leader 3 -> 1", "")
 
 	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
 	p.await(testTimeout, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))

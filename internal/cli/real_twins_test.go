@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -112,7 +113,7 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 	done := make(chan int)
 	var said sharedText
 	go func() {
-		done <- execute(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, strings.NewReader(""), io.Discard, &said)
+		done <- Execute(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, strings.NewReader(""), io.Discard, &said)
 	}()
 	t.Cleanup(func() {
 		cancel()

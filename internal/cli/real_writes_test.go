@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -348,8 +349,8 @@ func (w *twins) withBrokerDown() {
 
 func (w *twins) exits(code int, line string) {
 	w.t.Helper()
-	if o, r := w.kstate(line, ""); o.code != code || !r.Written {
-		w.t.Fatalf("%s: exit code %d, want %d\n%s%s", line, o.code, code, o.out, o.err)
+	if o, r := w.kstate(line, ""); o.Code != code || !r.Written {
+		w.t.Fatalf("%s: exit code %d, want %d\n%s%s", line, o.Code, code, o.Out, o.Err)
 	}
 }
 
@@ -395,7 +396,7 @@ func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 
 // commandsWith returns the names of the commands that have a flag.
 func commandsWith(t *testing.T, flag string) (names []string) {
-	for line := range strings.Lines(string(contents(t, commandList))) {
+	for line := range strings.Lines(string(contents(t, CommandList))) {
 		if name, ok := strings.CutSuffix(line, " "+flag+"\n"); ok {
 			names = append(names, strings.TrimPrefix(name, "kstate "))
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -83,12 +84,12 @@ func (w *twins) kafka(line, topic string) (ok bool, printed string) {
 }
 
 // kstate runs a command that writes. The report is empty if the command line was refused.
-func (w *twins) kstate(line, topic string) (o output, r changeOutput) {
+func (w *twins) kstate(line, topic string) (o Output, r changeOutput) {
 	w.t.Helper()
 	w.ran = append(w.ran, line)
-	o = kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.addr, "--audit-log", w.changer.log, "--json", "--yes")...)
-	if err := json.Unmarshal([]byte(o.out), &r); err != nil && o.out != "" {
-		w.t.Fatalf("%s: %v in\n%s", line, err, o.out)
+	o = Kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.addr, "--audit-log", w.changer.log, "--json", "--yes")...)
+	if err := json.Unmarshal([]byte(o.Out), &r); err != nil && o.Out != "" {
+		w.t.Fatalf("%s: %v in\n%s", line, err, o.Out)
 	}
 	return o, r
 }
@@ -134,8 +135,8 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 	w.t.Helper()
 	before := w.znodes(topic, false)
 	o, r := w.kstate(x.kstate, topic)
-	if !r.Written || o.code != exitOK && (!x.partly || o.code != exitFound) {
-		w.t.Errorf("%s: exit code %d\n%s%s", x.kstate, o.code, o.out, o.err)
+	if !r.Written || o.Code != exitOK && (!x.partly || o.Code != exitFound) {
+		w.t.Errorf("%s: exit code %d\n%s%s", x.kstate, o.Code, o.Out, o.Err)
 		return
 	}
 	for _, warning := range r.Plan.Warnings {
@@ -234,10 +235,10 @@ func (w *twins) neither(x refused) {
 	if x.warns {
 		o, r := w.kstate(x.kstate+" --dry-run", x.topic)
 		if r.Plan == nil || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), x.says) {
-			w.t.Errorf("%s on %s does not warn of %q:\n%s%s", x.kstate, x.topic, x.says, o.out, o.err)
+			w.t.Errorf("%s on %s does not warn of %q:\n%s%s", x.kstate, x.topic, x.says, o.Out, o.Err)
 		}
-	} else if o, r := w.kstate(x.kstate, x.topic); r.Written || o.code != exitError && o.code != exitUsage || !strings.Contains(o.err, x.says) {
-		w.t.Errorf("%s on %s is not refused with %q: exit code %d, written %t\n%s", x.kstate, x.topic, x.says, o.code, r.Written, o.err)
+	} else if o, r := w.kstate(x.kstate, x.topic); r.Written || o.Code != exitError && o.Code != exitUsage || !strings.Contains(o.Err, x.says) {
+		w.t.Errorf("%s on %s is not refused with %q: exit code %d, written %t\n%s", x.kstate, x.topic, x.says, o.Code, r.Written, o.Err)
 	}
 	if x.kafka != "" {
 		if ok, printed := w.kafka(x.kafka, x.topic); ok {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -152,10 +153,10 @@ func followsChanges(t *testing.T, r *realTree, w *watcher) {
 // sameAsState checks that kstate state and the dashboard show the same counts.
 func sameAsState(t *testing.T, r *realTree, w *watcher) {
 	t.Helper()
-	o := kstate(t, "state", "--json", "--zookeeper", r.addr)
+	o := Kstate(t, "state", "--json", "--zookeeper", r.addr)
 	f := w.frame()
 	p := pictureOf(&f)
-	o.check(t, exitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
+	o.Check(t, exitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
 }
 
 // namesWhatCannotBeRead checks that the observer and the commands report invalid and
@@ -170,21 +171,21 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	r.create("/brokers/topics/broken", "{oops")
 	notice("/brokers/topics/broken", "{oops")
 	for _, args := range []string{"state --json", "state", "topics list", "topics list --json", "topics describe", "topics describe --json"} {
-		o := kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		o.check(t, exitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
+		o := Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
+		o.Check(t, exitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
 		if !strings.HasPrefix(args, "topics list") { // that reads no states
-			o.check(t, exitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
+			o.Check(t, exitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
 		}
 	}
-	kstate(t, "state", "--json", "--zookeeper", r.addr).check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
+	Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
 	w.await(testTimeout, "the partition is unreadable", func(f *model.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
 
 	r.close("/brokers/topics/clicks/partitions/0/state")
-	kstate(t, "state", "--zookeeper", r.addr).check(t, exitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
-	kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").check(t, exitOK,
+	Kstate(t, "state", "--zookeeper", r.addr).Check(t, exitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
+	Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
 	closed := watch(t, r.addr, 4*time.Second)
 	closed.await(testTimeout, "the whole tree was read", synced)
@@ -193,15 +194,15 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 		r.close(path)
 	}
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless"} {
-		o := kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		o.check(t, exitUnknown, "", "NOAUTH")
+		o := Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
+		o.Check(t, exitUnknown, "", "NOAUTH")
 		if strings.HasSuffix(args, "--json") {
-			o.check(t, exitUnknown, `"code":"permission-denied"`, "NOAUTH")
-		} else if o.out != "" {
-			t.Errorf("%s answers although it may read nothing:\n%s", args, o.out)
+			o.Check(t, exitUnknown, `"code":"permission-denied"`, "NOAUTH")
+		} else if o.Out != "" {
+			t.Errorf("%s answers although it may read nothing:\n%s", args, o.Out)
 		}
 	}
-	kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").check(t, exitOK, "clicks-0", "")
+	Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK, "clicks-0", "")
 }
 
 // survivesAbsence makes ZooKeeper hang, stop, and come back.
@@ -237,8 +238,8 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 
 	r.zk.Stop()
 	digest.await(testTimeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
-	o := kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
-	o.check(t, exitUnknown, "", r.zk.Addr)
+	o := Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
+	o.Check(t, exitUnknown, "", r.zk.Addr)
 	r.zk.Start()
 	if _, err := realkafka.Dial(t, r.zk.Addr).Create(realChroot+"/admin/delete_topics/unclean", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
@@ -263,18 +264,18 @@ func TestRealWrongPlaces(t *testing.T) {
 	}
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless", "export --out -"} {
 		for _, chroot := range []string{"", "/empty", "/kafka/brokers", "/nowhere"} {
-			o := kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
-			o.check(t, exitError, "", "/kafka")
+			o := Kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
+			o.Check(t, exitError, "", "/kafka")
 			if strings.HasSuffix(args, "--json") {
-				o.check(t, exitError, `"code":"wrong-chroot"`, "")
-			} else if o.out != "" {
-				t.Errorf("%s of %q answers:\n%s", args, chroot, o.out)
+				o.Check(t, exitError, `"code":"wrong-chroot"`, "")
+			} else if o.Out != "" {
+				t.Errorf("%s of %q answers:\n%s", args, chroot, o.Out)
 			}
 		}
 		if !strings.HasPrefix(args, "export") {
-			kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).check(t, exitError, "", "there are Kafka trees under /kafka")
+			Kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).Check(t, exitError, "", "there are Kafka trees under /kafka")
 		}
-		kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).check(t, exitUnknown, "", "127.0.0.1:1")
+		Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, exitUnknown, "", "127.0.0.1:1")
 	}
 	p := openPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
 	p.await(testTimeout, "why it ended", holding("/empty/brokers/ids does not exist", "/kafka"))
@@ -309,12 +310,12 @@ func TestRealReadOnly(t *testing.T) {
 	p.keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
 	p.await(testTimeout, "that it lives", holding("OBSERVE", "connected"))
 	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
-		kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).check(t, exitOK, "", "")
+		Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, exitOK, "", "")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	var out, errs bytes.Buffer
-	if code := execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != exitOK {
+	if code := Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != exitOK {
 		t.Errorf("observe --headless: exit code %d: %s", code, errs.String())
 	}
 	p.leaveDialogs()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -38,17 +39,17 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	if r.Written || !strings.Contains(notes, file+"' --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]'") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "copies") {
 		t.Errorf("%+v", r.Plan)
 	}
-	if o := c.with("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.out, " --verify\n") {
-		t.Errorf("the commands are not last: %s", o.out)
-	} else if strings.Contains(o.out, "kstate follows") {
-		t.Errorf("kstate starts nothing that it could follow: %s", o.out)
+	if o := c.with("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.Out, " --verify\n") {
+		t.Errorf("the commands are not last: %s", o.Out)
+	} else if strings.Contains(o.Out, "kstate follows") {
+		t.Errorf("kstate starts nothing that it could follow: %s", o.Out)
 	}
 	c.json(exitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
 	hasReplicas("new", "1")
 	c.json(exitOK, "reassign --reassignment-json-file "+file)
 	hasReplicas("new", "2,1")
 
-	if o := c.with("", "reassign --replace-broker 3 --topic wide --yes"); o.code != exitError || !strings.Contains(o.err, "too few brokers") {
+	if o := c.with("", "reassign --replace-broker 3 --topic wide --yes"); o.Code != exitError || !strings.Contains(o.Err, "too few brokers") {
 		t.Errorf("%+v", o)
 	}
 	r = c.json(exitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
@@ -64,7 +65,7 @@ func TestTheFlagsOfARepairAreChecked(t *testing.T) {
 		"--replication-factor 2", "--topic t --replication-factor 2000000000", "--list --allow-fewer-replicas",
 		"--list --out plan.json", "--replace-broker 3 --out -", "--replace-broker 3 --out plan.json --execute",
 	} {
-		if o := kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.code != exitUsage {
+		if o := Kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.Code != exitUsage {
 			t.Errorf("%s: %+v", flags, o)
 		}
 	}
@@ -83,8 +84,8 @@ func TestTheCommandsForKafkasToolsSayWhatASecuredClusterNeeds(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		o := kstate(t, "reassign", "--replace-broker", "3", "--tree", file, "--out", filepath.Join(dir, "plan.json"))
-		if strings.Contains(o.out, "--command-config ...") != want || !strings.Contains(o.out, "dynamic passwords") {
+		o := Kstate(t, "reassign", "--replace-broker", "3", "--tree", file, "--out", filepath.Join(dir, "plan.json"))
+		if strings.Contains(o.Out, "--command-config ...") != want || !strings.Contains(o.Out, "dynamic passwords") {
 			t.Errorf("secured %t: %+v", want, o)
 		}
 	}

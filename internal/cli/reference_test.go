@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated pages, and add to the promised lists")
@@ -18,11 +20,11 @@ const generated = "<!-- Made by go test ./internal/cli -run TestTheReferenceIsUp
 func TestTheReferenceIsUpToDate(t *testing.T) {
 	for page, have := range map[string]string{"docs/cli.md": commandReference(commands()), "docs/json.md": outputReference(t)} {
 		if *update {
-			if err := os.WriteFile(projectRoot+page, []byte(have), 0o644); err != nil {
+			if err := os.WriteFile(ProjectRoot+page, []byte(have), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if have != string(contents(t, projectRoot+page)) {
+		if have != string(contents(t, ProjectRoot+page)) {
 			t.Errorf("%s is out of date: go test ./internal/cli -run %s -update", page, t.Name())
 		}
 	}

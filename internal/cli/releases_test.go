@@ -18,6 +18,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/replay"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -56,11 +57,11 @@ func hasAll(got, want map[string]any) bool {
 
 func TestStoredTreeFiles(t *testing.T) {
 	eachStored(t, "tree.json", 8, func(t *testing.T, path string) {
-		want, got := readStoredTree(t, string(contents(t, path))), readStoredTree(t, kstate(t, "export", "--tree", path, "--out", "-").out)
+		want, got := readStoredTree(t, string(contents(t, path))), readStoredTree(t, Kstate(t, "export", "--tree", path, "--out", "-").Out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
 		}
-		kstate(t, "topics", "list", "--tree", path).check(t, exitOK, "kept", "")
+		Kstate(t, "topics", "list", "--tree", path).Check(t, exitOK, "kept", "")
 	})
 }
 
@@ -103,7 +104,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 
 func TestStoredJournals(t *testing.T) {
 	eachStored(t, "*.journal", 24, func(t *testing.T, path string) {
-		kstate(t, "replay", path).check(t, exitOK, "move replica", "")
+		Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
 		l := loadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
 		if h.N != len(want)+1 || l.Frame.Doubts > 0 { // one more says that it ends
@@ -125,7 +126,7 @@ func TestStoredJournals(t *testing.T) {
 		if v := m.View; v.TopicCount != 3 || v.PartitionCounts[model.OnlinePartition] != v.PartitionCount() || len(v.Live()) != 3 || m.Controller.Epoch != 2 {
 			t.Errorf("at the end: %d topics, %v partitions, brokers %v, controller %+v", v.TopicCount, v.PartitionCounts, v.Live(), m.Controller)
 		}
-		kstate(t, "history", "partition", "kept-0", path).check(t, exitOK, "leader 1 -> 3", "")
+		Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
 	})
 	eachStored(t, "scenario.journal", 8, func(t *testing.T, path string) {
 		l := loadPast(t, path)
@@ -152,7 +153,7 @@ func TestAJournalOfFormat4(t *testing.T) {
 
 // checkReplaysWhole checks that the engine takes every step of a journal again.
 func checkReplaysWhole(t *testing.T, path, text string) {
-	kstate(t, "replay", path).check(t, exitOK, text, "")
+	Kstate(t, "replay", path).Check(t, exitOK, text, "")
 	l := loadPast(t, path)
 	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 || l.Frame.Mode != model.ReplayMode {
 		t.Errorf("%d records with %d doubts in the mode %s, want %d", got, l.Frame.Doubts, l.Frame.Mode, want)
@@ -196,7 +197,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 			return f.View.TopicCount == 3 && f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount() && labtest.Idle(f)
 		})
 		addr := d.Cluster().Addr()
-		now := readStoredTree(t, kstate(t, "export", "--zookeeper", addr, "--out", "-").out)
+		now := readStoredTree(t, Kstate(t, "export", "--zookeeper", addr, "--out", "-").Out)
 		for _, z := range readStoredTree(t, string(contents(t, dir+"/tree.json"))).Znodes {
 			kind := model.ParsePath(z["path"].(string)).Kind
 			same := func(x map[string]any) bool { return x["path"] == z["path"] && x["data"] == z["data"] }
@@ -207,7 +208,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 		log := dir + "/audit.jsonl"
 		before := string(contents(t, log))
-		kstate(t, "topics", "delete", "--topic", "kept", "--zookeeper", addr, "--yes", "--audit-log", log).check(t, exitOK, "", "")
+		Kstate(t, "topics", "delete", "--topic", "kept", "--zookeeper", addr, "--yes", "--audit-log", log).Check(t, exitOK, "", "")
 		if added, kept := strings.CutPrefix(string(contents(t, log)), before); !kept || len(jsonValues[map[string]any](t, added)) == 0 {
 			t.Errorf("the audit log was not continued: %s", added)
 		}
@@ -216,7 +217,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 8, func(t *testing.T, path string) { kstate(t, "run", "--quiet", path).check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 8, func(t *testing.T, path string) { Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
@@ -234,9 +235,9 @@ func TestStoredBundles(t *testing.T) {
 			At   int64
 			What string
 		}
-		listed := kstate(t, "replay", "--json", path)
-		listed.check(t, exitOK, "", "")
-		got := jsonValues[line](t, listed.out)
+		listed := Kstate(t, "replay", "--json", path)
+		listed.Check(t, exitOK, "", "")
+		got := jsonValues[line](t, listed.Out)
 		for _, want := range jsonValues[line](t, string(past)) {
 			i := slices.IndexFunc(got, func(l line) bool {
 				return l.At == want.At && strings.Contains(l.What, strings.Split(want.What, " with assigned")[0])
@@ -275,10 +276,10 @@ func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
 	for id := 1; id <= 3; id++ {
 		want := fmt.Sprintf("broker %d does not hear from the controller: it names broker 1000 as the controller", id)
-		kstate(t, "audit", "--tree", path).check(t, exitFound, want, "")
+		Kstate(t, "audit", "--tree", path).Check(t, exitFound, want, "")
 	}
 	want := jsonValues[map[string]any](t, string(contents(t, path)))[0]
-	if got := jsonValues[map[string]any](t, kstate(t, "export", "--tree", path, "--out", "-").out)[0]; !hasAll(got, want) {
+	if got := jsonValues[map[string]any](t, Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 }

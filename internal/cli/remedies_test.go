@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -17,7 +18,7 @@ func TestNoFixBeginsWithACommandThatIsRefused(t *testing.T) {
 	tried := 0
 	for _, file := range slices.Concat(reports, incidents) {
 		var answer struct{ Problems []model.Finding }
-		if err := json.Unmarshal([]byte(kstate(t, "audit", "--json", "--tree", file).out), &answer); err != nil {
+		if err := json.Unmarshal([]byte(Kstate(t, "audit", "--json", "--tree", file).Out), &answer); err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}
 		commands := map[string]bool{}
@@ -31,8 +32,8 @@ func TestNoFixBeginsWithACommandThatIsRefused(t *testing.T) {
 		delete(commands, "")
 		for command := range commands {
 			tried++
-			if o := kstate(t, append(strings.Fields(command)[1:], "--dry-run", "--tree", file)...); o.code != exitOK {
-				t.Errorf("%s: %s: exit code %d\n%s%s", filepath.Base(file), command, o.code, o.err, o.out)
+			if o := Kstate(t, append(strings.Fields(command)[1:], "--dry-run", "--tree", file)...); o.Code != exitOK {
+				t.Errorf("%s: %s: exit code %d\n%s%s", filepath.Base(file), command, o.Code, o.Err, o.Out)
 			}
 		}
 	}

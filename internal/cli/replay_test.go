@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 // past is what a real cluster left behind: broker 1 died at 0x4e.
@@ -34,30 +36,30 @@ func TestCommandsReadThePast(t *testing.T) {
 		{"reassign --list", exitOK, "no partition is being reassigned"},
 		{"export --out -", exitOK, `"path":"/kafka/brokers/topics/orders"`},
 	} {
-		o := kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
-		if o.code != c.code || !strings.Contains(o.out, c.want) {
-			t.Errorf("%s: exit code %d, want %d and %q in\n%s%s", c.args, o.code, c.code, c.want, o.out, o.err)
+		o := Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
+		if o.Code != c.code || !strings.Contains(o.Out, c.want) {
+			t.Errorf("%s: exit code %d, want %d and %q in\n%s%s", c.args, o.Code, c.code, c.want, o.Out, o.Err)
 		}
 	}
-	kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").check(t, exitUnknown, "", "ends at 0x88")
-	kstate(t, "state", "--zookeeper-data", past, "--at", "noon").check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
-	kstate(t, "state", "--zookeeper-data", t.TempDir()).check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
-	kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).check(t, exitUsage, "", "kstate only changes live clusters: give --dry-run")
+	Kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
+	Kstate(t, "state", "--zookeeper-data", past, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
+	Kstate(t, "state", "--zookeeper-data", t.TempDir()).Check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
+	Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "kstate only changes live clusters: give --dry-run")
 }
 
 func TestReplay(t *testing.T) {
-	o := kstate(t, "replay", "--zookeeper-data", past, "--from", "0x4e", "--to", "0x5d")
-	o.check(t, exitOK, "  0x57  broker 2  orders-0: leader none -> 2, ISR 2\n", "1 refused request not listed")
-	if lines := strings.Count(o.out, "\n"); lines != 15 {
-		t.Errorf("%d lines\n%s", lines, o.out)
+	o := Kstate(t, "replay", "--zookeeper-data", past, "--from", "0x4e", "--to", "0x5d")
+	o.Check(t, exitOK, "  0x57  broker 2  orders-0: leader none -> 2, ISR 2\n", "1 refused request not listed")
+	if lines := strings.Count(o.Out, "\n"); lines != 15 {
+		t.Errorf("%d lines\n%s", lines, o.Out)
 	}
-	o = kstate(t, "replay", "--zookeeper-data", past, "--json")
+	o = Kstate(t, "replay", "--zookeeper-data", past, "--json")
 	var first, multi struct {
 		Zxid, Session, Type string
 		At                  int64
 		Ops                 []struct{ Type, Path string }
 	}
-	lines := strings.Split(strings.TrimSpace(o.out), "\n")
+	lines := strings.Split(strings.TrimSpace(o.Out), "\n")
 	if err := json.Unmarshal([]byte(lines[0]), &first); err != nil || len(lines) != 136 {
 		t.Fatalf("%v, %d lines", err, len(lines))
 	}
@@ -84,12 +86,12 @@ func TestReplayOfDamagedFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	o := kstate(t, "replay", "--zookeeper-data", dir)
-	o.check(t, exitUnknown, "! log.1.gz, byte ", "")
-	o.check(t, exitUnknown, "to 0x54 are missing\n", "")
-	o.check(t, exitUnknown, "payments-0: leader none -> 2, ISR 2\n", "")
-	o = kstate(t, "replay", "--zookeeper-data", dir, "--json")
-	o.check(t, exitUnknown, `{"doubt":"missing",`, "")
+	o := Kstate(t, "replay", "--zookeeper-data", dir)
+	o.Check(t, exitUnknown, "! log.1.gz, byte ", "")
+	o.Check(t, exitUnknown, "to 0x54 are missing\n", "")
+	o.Check(t, exitUnknown, "payments-0: leader none -> 2, ISR 2\n", "")
+	o = Kstate(t, "replay", "--zookeeper-data", dir, "--json")
+	o.Check(t, exitUnknown, `{"doubt":"missing",`, "")
 }
 
 // halfOfThePast has the first 0x4c transactions. What follows in their log is cut off.
@@ -125,23 +127,23 @@ func TestADoubtfulPast(t *testing.T) {
 		{"migrate check --json", `"not_checked": [
   "` + why},
 	} {
-		kstate(t, append(strings.Fields(c.args), "--zookeeper-data", dir)...).check(t, exitUnknown, c.want, why)
+		Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", dir)...).Check(t, exitUnknown, c.want, why)
 	}
 	for _, from := range []string{"0x40", "0x4d", "0x60"} { // the damage may hide what was asked for
-		kstate(t, "replay", "--from", from, "--zookeeper-data", dir).check(t, exitUnknown, "! log.1.gz, byte 10231: damaged", "")
+		Kstate(t, "replay", "--from", from, "--zookeeper-data", dir).Check(t, exitUnknown, "! log.1.gz, byte 10231: damaged", "")
 	}
-	kstate(t, "replay", "--to", "0x40", "--zookeeper-data", dir).check(t, exitOK, "  0x40  ", "")
-	kstate(t, "check", "--at", "0x4b", "--zookeeper-data", dir).check(t, exitOK, "healthy", "")
-	kstate(t, "why", "partition", "nowhere-0", "--zookeeper-data", dir).check(t, exitError, "", why)
+	Kstate(t, "replay", "--to", "0x40", "--zookeeper-data", dir).Check(t, exitOK, "  0x40  ", "")
+	Kstate(t, "check", "--at", "0x4b", "--zookeeper-data", dir).Check(t, exitOK, "healthy", "")
+	Kstate(t, "why", "partition", "nowhere-0", "--zookeeper-data", dir).Check(t, exitError, "", why)
 }
 
 func TestTimesWithoutADay(t *testing.T) {
 	end := time.UnixMilli(1797524736630)
 	clock := func(after time.Duration) string { return end.Add(after).Format("15:04:05") }
-	kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).check(t, exitFound, "broker 1 is down",
+	Kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).Check(t, exitFound, "broker 1 is down",
 		"this is the cluster on "+end.Add(time.Minute).Format("2006-01-02 at 15:04:05")+", after transaction 0x88 ")
-	kstate(t, "replay", "--zookeeper-data", past, "--from", clock(-time.Second), "--to", clock(time.Minute)).check(t, exitOK, "  0x88  ", "")
-	kstate(t, "replay", "--zookeeper-data", past, "--from", clock(time.Minute)).check(t, exitOK, "",
+	Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(-time.Second), "--to", clock(time.Minute)).Check(t, exitOK, "  0x88  ", "")
+	Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(time.Minute)).Check(t, exitOK, "",
 		"no transactions from "+end.Add(time.Minute).Format("2006-01-02 15:04:05")+"; the data ends at 0x88 ")
 }
 
@@ -152,7 +154,7 @@ func TestRangesThatMeanNothing(t *testing.T) {
 		"--from 0x88 --to 0x87":            "--to 0x87 is before --from 0x88",
 		"--from 2030-01-01T00:00 --to 0x7": "--to 0x7 is before --from 2030-01-01 00:00:00",
 	} {
-		kstate(t, append([]string{"replay", "--zookeeper-data", past}, strings.Fields(args)...)...).check(t, exitUsage, "", want)
+		Kstate(t, append([]string{"replay", "--zookeeper-data", past}, strings.Fields(args)...)...).Check(t, exitUsage, "", want)
 	}
 }
 
@@ -166,30 +168,30 @@ func TestReplayFromBeforeTheLogs(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "log.55.gz"), data, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x50").check(t, exitUnknown, "! the logs begin only at 0x55 (", "")
-	kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x55").check(t, exitOK, "  0x55  ", "")
+	Kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x50").Check(t, exitUnknown, "! the logs begin only at 0x55 (", "")
+	Kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x55").Check(t, exitOK, "  0x55  ", "")
 }
 
 func TestHistoryAndBundle(t *testing.T) {
 	t.Parallel()
 	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/debug/replay/testdata/kafka-3.9.2/broker-1/"
 	file := filepath.Join(t.TempDir(), "bundle.zip")
-	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).check(t, exitOK, change, "")
-	kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").check(t, exitOK, "at the beginning: leader none", "")
-	kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).check(t, exitError, "", "nothing about the leader of orders-9")
-	kstate(t, "bundle", "--zookeeper-data", past, "--out", file).check(t, exitOK, "", "kstate replay "+file)
-	kstate(t, "bundle", "--journal", file, "--out", file).check(t, exitUsage, "", "would replace")
-	kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").check(t, exitOK, "at the beginning: leader 2", "")
-	kstate(t, "history", "partition", "orders-0", file).check(t, exitOK, change, "")
-	kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
-	kstate(t, "replay", logs+"controller.log.gz").check(t, exitOK, "\nSummary of ", "")
+	Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).Check(t, exitOK, change, "")
+	Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").Check(t, exitOK, "at the beginning: leader none", "")
+	Kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).Check(t, exitError, "", "nothing about the leader of orders-9")
+	Kstate(t, "bundle", "--zookeeper-data", past, "--out", file).Check(t, exitOK, "", "kstate replay "+file)
+	Kstate(t, "bundle", "--journal", file, "--out", file).Check(t, exitUsage, "", "would replace")
+	Kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").Check(t, exitOK, "at the beginning: leader 2", "")
+	Kstate(t, "history", "partition", "orders-0", file).Check(t, exitOK, change, "")
+	Kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").Check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
+	Kstate(t, "replay", logs+"controller.log.gz").Check(t, exitOK, "\nSummary of ", "")
 }
 
 // With 2>&1, a note must not land inside a line of the list.
 func TestANoteComesAfterTheList(t *testing.T) {
 	var both strings.Builder
 	args := []string{"replay", "../../internal/logs/triage/testdata/outage.log.gz"}
-	code := execute(t.Context(), args, strings.NewReader(""), &both, &both)
+	code := Execute(t.Context(), args, strings.NewReader(""), &both, &both)
 	if text := both.String(); code != exitOK || !strings.HasSuffix(text, "\nkstate: skipped (duplicate): 3 lines\n") {
 		t.Errorf("exit code %d, and the output ends with:\n%s", code, text[max(0, len(text)-300):])
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -121,7 +122,7 @@ const requestsChroot = "/kafka"
 // asksAsKafka runs the script with kstate as the controller, and compares its requests with
 // those of Kafka's own controller.
 func asksAsKafka(t *testing.T, zookeeper, release string, protocol model.InterBrokerProtocol) {
-	data, err := os.ReadFile(testdata + "kafka-" + release + "-requests.json")
+	data, err := os.ReadFile(Testdata + "kafka-" + release + "-requests.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -24,7 +25,7 @@ type rollingRestart struct {
 }
 
 // run returns the script's result, and the brokers that it has asked to restart.
-func (r rollingRestart) run(t *testing.T, brokers ...string) (result output, restarted []int32) {
+func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, restarted []int32) {
 	t.Helper()
 	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
 		t.Skip(err)
@@ -40,7 +41,7 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result output, res
 		sleep() { if [[ $condition == "${HOPELESS-}" ]]; then ((SECONDS += WAIT_SECONDS)); else command sleep 0.05; fi; }
 		export -f kstate restart_broker sleep
 		exec bash "$0" restart_broker "$@"`
-	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, absolutePath(t, projectRoot+"docs/rolling-restart.sh")}, brokers...)...)
+	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, absolutePath(t, ProjectRoot+"docs/rolling-restart.sh")}, brokers...)...)
 	cmd.Dir = t.TempDir()
 	cmd.Env = slices.Concat(os.Environ(), []string{"IGNORE=", "XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state")}, r.env)
 	var out, errs strings.Builder
@@ -65,7 +66,7 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result output, res
 		}
 	}
 	_ = cmd.Wait() // the caller checks the exit code
-	return output{cmd.ProcessState.ExitCode(), out.String(), errs.String()}, restarted
+	return Output{Code: cmd.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}, restarted
 }
 
 // rollingRestartOfLab starts three brokers. Brokers 1 and 2 each lead a partition of the topic t,
@@ -94,7 +95,7 @@ func rollingRestartOfLab(t *testing.T, env ...string) (*labtest.Lab, rollingRest
 		l.Settled()
 		return 0
 	}
-	env = append(env, "TEST_BINARY="+self, asCommand+"=1", "KSTATE_ZOOKEEPER="+l.Cluster().Addr())
+	env = append(env, "TEST_BINARY="+self, AsCommand+"=1", "KSTATE_ZOOKEEPER="+l.Cluster().Addr())
 	return l, rollingRestart{kstate: `exec "$TEST_BINARY" "$@"`, env: env, restart: restart}
 }
 
@@ -102,7 +103,7 @@ func TestRollingRestartRestartsEachBrokerAndRestoresItsLeaders(t *testing.T) {
 	t.Parallel()
 	l, script := rollingRestartOfLab(t, "WAIT_SECONDS=60", "IGNORE=offline-partition:scratch")
 	result, restarted := script.run(t, "3", "1")
-	result.check(t, 0, "broker 1 is done", "")
+	result.Check(t, 0, "broker 1 is done", "")
 	if !slices.Equal(restarted, []int32{3, 1}) {
 		t.Fatalf("restarted %v, want 3 and 1", restarted)
 	}
@@ -113,9 +114,9 @@ func TestRollingRestartRefusesToTakeAPartitionOffline(t *testing.T) {
 	t.Parallel()
 	_, script := rollingRestartOfLab(t, "WAIT_SECONDS=60", "HOPELESS=the cluster can do without broker 3")
 	result, restarted := script.run(t, "1", "3")
-	result.check(t, 1, "no other broker has a replica of scratch-0", "STOPPED")
-	if len(restarted) > 0 || strings.Contains(result.out, "draining") {
-		t.Errorf("the script has changed the cluster:\n%s", result.out)
+	result.Check(t, 1, "no other broker has a replica of scratch-0", "STOPPED")
+	if len(restarted) > 0 || strings.Contains(result.Out, "draining") {
+		t.Errorf("the script has changed the cluster:\n%s", result.Out)
 	}
 }
 
@@ -155,8 +156,8 @@ func TestRollingRestartStopsHalfway(t *testing.T) {
 				env:     []string{"WAIT_SECONDS=0", "AFTER=" + c.after, "COMMAND=" + c.command, "FAULT=" + c.fault},
 				restart: func(int32) int { return c.restartCode },
 			}.run(t, "1", "2")
-			result.check(t, 1, "", c.want)
-			result.check(t, 1, "", "kstate elect restore ")
+			result.Check(t, 1, "", c.want)
+			result.Check(t, 1, "", "kstate elect restore ")
 			if len(restarted) != c.wantRestarts {
 				t.Errorf("restarted %v, want %d restarts", restarted, c.wantRestarts)
 			}
@@ -172,6 +173,6 @@ func TestRollingRestartAsksAgain(t *testing.T) {
 			env:     []string{"WAIT_SECONDS=60", "AFTER=drained", "COMMAND=*--if-down 1", "FAULT=rm drained; echo not yet >&2; exit " + code},
 			restart: func(int32) int { return 0 },
 		}.run(t, "1")
-		result.check(t, 0, "broker 1 is done", "not yet")
+		result.Check(t, 0, "broker 1 is done", "not yet")
 	}
 }

@@ -27,6 +27,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/server"
@@ -425,7 +426,7 @@ func treeWithADeadBroker(t testing.TB, topics int32) string {
 
 func readTreeWith(t testing.TB, command, file string) {
 	t.Helper()
-	if o := kstate(t, command, "--tree", file); !strings.Contains(o.out, "artition") {
+	if o := Kstate(t, command, "--tree", file); !strings.Contains(o.Out, "artition") {
 		t.Fatalf("%+v", o)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 )
 
 func writeScript(t *testing.T, text string) string {
@@ -128,12 +129,12 @@ func TestTheListOfScenarios(t *testing.T) {
 // runIn runs a command line in this process.
 func runIn(t *testing.T, line string) (stdout, stderr string, code int) {
 	t.Helper()
-	o := kstate(t, strings.Fields(line)...)
-	return o.out, o.err, o.code
+	o := Kstate(t, strings.Fields(line)...)
+	return o.Out, o.Err, o.Code
 }
 
 func TestAHeadlessLabEndsIfItsSetupFails(t *testing.T) {
 	t.Parallel()
 	file := writeScript(t, "title t\nbrokers 1\nstart:\n  delete topic nosuch\n")
-	kstate(t, "lab", file, "--headless").check(t, exitError, "", "the setup of scenario mine has failed at line 4")
+	Kstate(t, "lab", file, "--headless").Check(t, exitError, "", "the setup of scenario mine has failed at line 4")
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
+	. "kstate/internal/testkit/clitest"
 )
 
 const password = "hunter2"
@@ -54,9 +55,9 @@ func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
 
 func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
 	for _, args := range [][]string{{"ssl.key.password", password}, {"ssl.key.password=a", password}, {"ssl.key.password:" + password}, {"=" + password}} {
-		r := kstate(t, append([]string{"check", "--tree", treeFile(t, "52"), "--override"}, args...)...)
-		r.check(t, exitUsage, "", "KEY=VALUE")
-		keepsTheSecret(t, "--override", r.out+r.err)
+		r := Kstate(t, append([]string{"check", "--tree", treeFile(t, "52"), "--override"}, args...)...)
+		r.Check(t, exitUsage, "", "KEY=VALUE")
+		keepsTheSecret(t, "--override", r.Out+r.Err)
 	}
 }
 
@@ -67,8 +68,8 @@ func TestACommandConfigWithCRLineEnds(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r := kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"),
+	r := Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"),
 		"--bootstrap-server", "127.0.0.1:1", "--command-config", file)
-	r.check(t, exitOK, "SASL_PLAINTEXT, PLAIN as ann", "")
-	keepsTheSecret(t, "--command-config", r.out+r.err)
+	r.Check(t, exitOK, "SASL_PLAINTEXT, PLAIN as ann", "")
+	keepsTheSecret(t, "--command-config", r.Out+r.Err)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/observe"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
@@ -28,7 +29,7 @@ func eachWayToGive(t *testing.T, setting string, test func(t *testing.T, flags .
 func TestWatchJudgesByTheGivenSettings(t *testing.T) {
 	t.Parallel()
 	eachWayToGive(t, "delete.topic.enable=false", func(t *testing.T, flags ...string) {
-		address := serve(t, labtest.LoadTree(t, testdata+"promised/stuck.json"))
+		address := serve(t, labtest.LoadTree(t, Testdata+"promised/stuck.json"))
 		events := runBeside(t, append([]string{"watch", "--zookeeper", address}, flags...)...)
 		events.await(testTimeout, "that the setting blocks the deletion", func(e observe.Event) bool {
 			return e.Type == observe.DeletionEvent && slices.Equal(e.BlockedBy, []string{"config:delete.topic.enable"})

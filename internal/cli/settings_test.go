@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -49,12 +50,12 @@ func TestOnlyControlHasLimits(t *testing.T) {
 	properties := brokersProperties(t)
 	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
 		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
-		o := kstate(t, append(strings.Fields(line), "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
-		if o.code != exitOK && o.code != exitFound {
-			t.Errorf("%s: exit code %d: %s", line, o.code, o.err)
+		o := Kstate(t, append(strings.Fields(line), "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
+		if o.Code != exitOK && o.Code != exitFound {
+			t.Errorf("%s: exit code %d: %s", line, o.Code, o.Err)
 		}
 	}
-	kstate(t, "control", "--headless", "--properties", properties).check(t, exitUsage, "", "authorizer.class.name")
+	Kstate(t, "control", "--headless", "--properties", properties).Check(t, exitUsage, "", "authorizer.class.name")
 }
 
 // Each answer changes with the setting, from a file and from a live cluster alike.
@@ -73,9 +74,9 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 		file := treeFile(t, c.tree)
 		for _, from := range [][]string{{"--tree", file}, {"--zookeeper", serve(t, labtest.LoadTree(t, file))}} {
 			args := append(strings.Fields(c.line), from...)
-			without, with := kstate(t, args...), kstate(t, append(args, "--override", c.setting)...)
-			if strings.Contains(without.out, c.want) || !strings.Contains(with.out, c.want) {
-				t.Errorf("%s %s: want %q only with %s\nwithout: %.1500s\nwith: %.1500s%s", c.line, from[0], c.want, c.setting, without.out, with.out, with.err)
+			without, with := Kstate(t, args...), Kstate(t, append(args, "--override", c.setting)...)
+			if strings.Contains(without.Out, c.want) || !strings.Contains(with.Out, c.want) {
+				t.Errorf("%s %s: want %q only with %s\nwithout: %.1500s\nwith: %.1500s%s", c.line, from[0], c.want, c.setting, without.Out, with.Out, with.Err)
 			}
 		}
 	}
@@ -83,19 +84,19 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 
 func TestAnExportGivesTheSameAnswers(t *testing.T) {
 	tree, properties := treeFile(t, "two-of-three-in-sync"), brokersProperties(t)
-	saved := kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").out
+	saved := Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
 	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
 		t.Errorf("the export is:\n%s", saved)
 	}
-	kstateWith(t, saved, "audit", "--json", "--tree", "-").check(t, exitFound, kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).out, "")
-	kstateWith(t, saved, "export", "--tree", "-", "--out", "-").check(t, exitOK, saved, "")
+	KstateWith(t, saved, "audit", "--json", "--tree", "-").Check(t, exitFound, Kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).Out, "")
+	KstateWith(t, saved, "export", "--tree", "-", "--out", "-").Check(t, exitOK, saved, "")
 	for _, flags := range [][]string{{"--override", "min.insync.replicas=2"}, {"--properties", "testdata/format2/defaults.properties"}} {
-		if o := kstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.code != exitFound || strings.Contains(o.out, refusesProducers) {
-			t.Errorf("%v does not win over the file: %s%s", flags, o.out, o.err)
+		if o := KstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.Code != exitFound || strings.Contains(o.Out, refusesProducers) {
+			t.Errorf("%v does not win over the file: %s%s", flags, o.Out, o.Err)
 		}
 	}
 	broken := strings.Replace(saved, `"min.insync.replicas":"3"`, `"min.insync.replicas":"many"`, 1)
-	kstateWith(t, broken, "audit", "--tree", "-").check(t, exitError, "", "field broker_settings")
+	KstateWith(t, broken, "audit", "--tree", "-").Check(t, exitError, "", "field broker_settings")
 }
 
 func inBundle(t *testing.T, bundle, name string) string {
@@ -114,8 +115,8 @@ func inBundle(t *testing.T, bundle, name string) string {
 func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
 		flags = append(flags, "--tree", treeFile(t, "20"), "--out", "-")
-		kstate(t, append([]string{"export"}, flags...)...).check(t, exitOK, `{"format": 1,`, "")
-		if versions := inBundle(t, kstate(t, append([]string{"bundle"}, flags...)...).out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
+		Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
+		if versions := inBundle(t, Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
 			t.Error(versions)
 		}
 	}
@@ -123,7 +124,7 @@ func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
 
 func TestABundleHasTheGivenSettings(t *testing.T) {
 	args := []string{"bundle", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
-	plain, masked := kstate(t, args...).out, kstate(t, append(args, "--mask", "hosts")...).out
+	plain, masked := Kstate(t, args...).Out, Kstate(t, append(args, "--mask", "hosts")...).Out
 	for _, name := range []string{"versions.json", "tree.json"} {
 		if text := inBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
 			t.Errorf("%s: %s", name, text)
@@ -139,7 +140,7 @@ func TestABundleHasTheGivenSettings(t *testing.T) {
 
 // The files in testdata/format2 never change.
 func TestStoredSettings(t *testing.T) {
-	kstate(t, "audit", "--tree", "testdata/format2/tree.json").check(t, exitFound, refusesProducers, "")
+	Kstate(t, "audit", "--tree", "testdata/format2/tree.json").Check(t, exitFound, refusesProducers, "")
 	past := loadPast(t, "testdata/format2/bundle.zip")
 	end := timeline.FrameAt(&past.Frame, past.Frame.History, past.Last)
 	snap := past.Snapshot(end, timeline.Znodes(end), nil)
@@ -149,23 +150,23 @@ func TestStoredSettings(t *testing.T) {
 }
 
 func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
-	o := kstate(t, "audit", "--tree", treeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
-	if !strings.Contains(o.out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.out, "hunter2") {
-		t.Error(o.out)
+	o := Kstate(t, "audit", "--tree", treeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
+	if !strings.Contains(o.Out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.Out, "hunter2") {
+		t.Error(o.Out)
 	}
 }
 
 func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
 	tree := treeFile(t, "20")
-	o := kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
-	o.check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
+	o := Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
+	o.Check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
 
 	tree = treeFile(t, "67")
-	kstate(t, "audit", "--tree", tree).check(t, exitFound, " --tree '"+tree+"'\n", "")
+	Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree '"+tree+"'\n", "")
 }
 
 func TestStoredAnswers(t *testing.T) {
-	kstate(t, "audit", "--tree", "testdata/format3/tree.json").check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
+	Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
 	if b := loadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
 		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
 	}
@@ -173,9 +174,9 @@ func TestStoredAnswers(t *testing.T) {
 
 func TestABundleTakesTheAddressOnlyIfTheJournalHasNoTree(t *testing.T) {
 	t.Parallel()
-	bundle := func(journal, address string) output {
-		return kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", pemFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
+	bundle := func(journal, address string) Output {
+		return Kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", pemFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
 	}
-	bundle("observe.journal", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).check(t, exitOK, "", "written")
-	bundle("lab.journal", "not an address").check(t, exitOK, "", "written")
+	bundle("observe.journal", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).Check(t, exitOK, "", "written")
+	bundle("lab.journal", "not an address").Check(t, exitOK, "", "written")
 }

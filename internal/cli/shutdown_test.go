@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -32,10 +33,10 @@ func TestARefusedShutdownIsSeenAndSaved(t *testing.T) {
 		awaitInSync(int32(partition), 1)
 	}
 	file := filepath.Join(t.TempDir(), "tree.json")
-	kstate(t, "export", "--zookeeper", l.Cluster().Addr(), "--ask-brokers", "--out", file)
-	kstate(t, "audit", "--tree", file).check(t, exitFound, "broker 2 is shutting down, which the controller refuses", "")
+	Kstate(t, "export", "--zookeeper", l.Cluster().Addr(), "--ask-brokers", "--out", file)
+	Kstate(t, "audit", "--tree", file).Check(t, exitFound, "broker 2 is shutting down, which the controller refuses", "")
 }
 
 func TestStoredShutdown(t *testing.T) {
-	kstate(t, "audit", "--tree", testdata+"format6/shutdown.json").check(t, exitFound, "broker 2 is shutting down", "")
+	Kstate(t, "audit", "--tree", Testdata+"format6/shutdown.json").Check(t, exitFound, "broker 2 is shutting down", "")
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
@@ -24,10 +25,10 @@ func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
 	const file = `{"format":1,"znodes":[{"path":"/brokers/ids"},{"path":"/controller_epoch","data":"1"},{"path":"/brokers/topics/a","error":"CODE(-127)"}]}`
 	// That there is no controller is certain, whatever the znode holds.
 	for command, code := range map[string]int{"check": exitFound, "audit": exitFound, "topics list": exitUnknown, "state": exitUnknown} {
-		r := kstateWith(t, file, strings.Fields(command+" --tree -")...)
-		r.check(t, code, "", "")
-		if said := r.out + r.err; strings.Contains(said, "permission") || !strings.Contains(said, "/brokers/topics/a cannot be read: CODE(-127)") {
-			t.Errorf("%s does not name the true cause:\n%s%s", command, r.out, r.err)
+		r := KstateWith(t, file, strings.Fields(command+" --tree -")...)
+		r.Check(t, code, "", "")
+		if said := r.Out + r.Err; strings.Contains(said, "permission") || !strings.Contains(said, "/brokers/topics/a cannot be read: CODE(-127)") {
+			t.Errorf("%s does not name the true cause:\n%s%s", command, r.Out, r.Err)
 		}
 	}
 }
@@ -77,15 +78,15 @@ func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
 		return client
 	})
 	const stale = "has no quorum and is in read-only mode, so its data may be stale"
-	kstate(t, "topics", "list", "--zookeeper", address).check(t, exitUnknown, "\n", stale)
+	Kstate(t, "topics", "list", "--zookeeper", address).Check(t, exitUnknown, "\n", stale)
 	for _, command := range []string{"check", "audit"} {
-		r := kstate(t, command, "--zookeeper", address)
-		if r.check(t, exitUnknown, "", "that is not certain, for the reason above"); strings.Count(r.err, stale) != 1 || strings.Contains(r.out, "healthy") || strings.Contains(r.out, "Nothing is wrong") {
-			t.Errorf("%s says %q", command, r.out)
+		r := Kstate(t, command, "--zookeeper", address)
+		if r.Check(t, exitUnknown, "", "that is not certain, for the reason above"); strings.Count(r.Err, stale) != 1 || strings.Contains(r.Out, "healthy") || strings.Contains(r.Out, "Nothing is wrong") {
+			t.Errorf("%s says %q", command, r.Out)
 		}
 	}
-	kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).check(t, exitUnknown, "KSTATE UNKNOWN", stale)
-	kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
+	Kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).Check(t, exitUnknown, "KSTATE UNKNOWN", stale)
+	Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
 }
 
 // selfSigned makes a certificate with the common name zk1, and a file that has it.
@@ -108,8 +109,8 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 	address := proxyTo(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
 	})
-	kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
-		"--zookeeper-tls-server-name", "zk0", "--zookeeper-tls-server-name", "zk1").check(t, exitOK, "healthy", "")
+	Kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
+		"--zookeeper-tls-server-name", "zk0", "--zookeeper-tls-server-name", "zk1").Check(t, exitOK, "healthy", "")
 
 	named, namedCA := selfSigned(t, "zk2")
 	for _, c := range []struct {

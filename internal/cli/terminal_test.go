@@ -12,6 +12,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/term"
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -54,10 +55,10 @@ func troubledTree() string {
 }
 
 // onTerminal is the output of a command line on a terminal with colours, 80 columns wide.
-func onTerminal(in string, args ...string) output {
+func onTerminal(in string, args ...string) Output {
 	var out, errs strings.Builder
-	code := execute(context.Background(), args, strings.NewReader(in), &term.Terminal{Writer: &out, Width: 80, Colors: colorprofile.ANSI256}, &errs)
-	return output{code, out.String(), errs.String()}
+	code := Execute(context.Background(), args, strings.NewReader(in), &term.Terminal{Writer: &out, Width: 80, Colors: colorprofile.ANSI256}, &errs)
+	return Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 var styleSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
@@ -96,12 +97,12 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 		{"topics delete --topic events --dry-run", []string{"✗ This loses data.", "! WARNING: ", "nothing was written"}, []string{"\nThis loses data.\n", "\nWARNING: "}, "%!"},
 	} {
 		args := strings.Fields(c.args + " --tree -")
-		terminal, pipe := onTerminal(tree, args...), kstateWith(t, tree, args...)
-		shown := styleSequence.ReplaceAllString(terminal.out, "")
-		if shown == terminal.out || terminal.code != pipe.code {
-			t.Errorf("%s: no colours, or exit codes %d and %d: %s", c.args, terminal.code, pipe.code, terminal.err)
+		terminal, pipe := onTerminal(tree, args...), KstateWith(t, tree, args...)
+		shown := styleSequence.ReplaceAllString(terminal.Out, "")
+		if shown == terminal.Out || terminal.Code != pipe.Code {
+			t.Errorf("%s: no colours, or exit codes %d and %d: %s", c.args, terminal.Code, pipe.Code, terminal.Err)
 		}
-		for text, want := range map[string][]string{shown: c.terminal, pipe.out: c.pipe} {
+		for text, want := range map[string][]string{shown: c.terminal, pipe.Out: c.pipe} {
 			if strings.ContainsAny(text, "\x1b\u202e") || strings.Contains(text, c.never) {
 				t.Errorf("%s: an escape sequence or %q in\n%s", c.args, c.never, text)
 			}
@@ -127,11 +128,11 @@ func TestPromisedFormsAreTheSameOnATerminal(t *testing.T) {
 	tree := troubledTree()
 	for _, line := range []string{"state --json", "check --format nagios", "check --format prometheus", "topics list", "topics describe"} {
 		args := strings.Fields(line + " --tree -")
-		terminal, pipe := onTerminal(tree, args...), kstateWith(t, tree, args...)
+		terminal, pipe := onTerminal(tree, args...), KstateWith(t, tree, args...)
 		if line == "topics describe" { // which alone gets colours
-			terminal.out = styleSequence.ReplaceAllString(terminal.out, "")
+			terminal.Out = styleSequence.ReplaceAllString(terminal.Out, "")
 		}
-		if terminal != pipe || pipe.out == "" {
+		if terminal != pipe || pipe.Out == "" {
 			t.Errorf("%s: on a terminal\n%v\nin a pipe\n%v", line, terminal, pipe)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -65,9 +66,9 @@ func TestSettingsOfANewTopic(t *testing.T) {
 		{true, "compression.type=zstd --override inter.broker.protocol.version=1.1", exitError, "2.1 or newer, not 1.1"},
 	} {
 		args := strings.Fields("topics create --topic x --partitions 1 --replication-factor 1 --dry-run --config " + x.flags)
-		o := kstate(t, append(args, "--tree", treeWithSettings(t, x.old, false, "orders", nil))...)
-		if o.code != x.code || !strings.Contains(o.out+o.err, x.says) {
-			t.Errorf("%s: exit code %d, want %d and %q\n%s%s", x.flags, o.code, x.code, x.says, o.out, o.err)
+		o := Kstate(t, append(args, "--tree", treeWithSettings(t, x.old, false, "orders", nil))...)
+		if o.Code != x.code || !strings.Contains(o.Out+o.Err, x.says) {
+			t.Errorf("%s: exit code %d, want %d and %q\n%s%s", x.flags, o.Code, x.code, x.says, o.Out, o.Err)
 		}
 	}
 }
@@ -96,14 +97,14 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 		key, value, _ := strings.Cut(x.setting, "=")
 		args := append(strings.Fields("audit "+x.flags), "--tree", treeWithSettings(t, x.old, x.down, x.topic, map[string]string{key: value}))
 		var report struct{ Problems []model.Finding }
-		if o := kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.out), &report) != nil {
+		if o := Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &report) != nil {
 			t.Fatalf("%+v: %+v", x, o)
 		}
 		var found model.Finding
 		if i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == stops || f.Kind == may }); i >= 0 {
 			found = report.Problems[i]
 		}
-		if text := kstate(t, args...).out; found.Kind != x.kind || found.Severity != x.severity || !strings.Contains(text, x.remedy) {
+		if text := Kstate(t, args...).Out; found.Kind != x.kind || found.Severity != x.severity || !strings.Contains(text, x.remedy) {
 			t.Errorf("%+v: found %+v\n%s", x, found, text)
 		}
 	}

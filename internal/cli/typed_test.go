@@ -3,6 +3,8 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestValuesThatAreRefusedInFewWords(t *testing.T) {
@@ -12,9 +14,9 @@ func TestValuesThatAreRefusedInFewWords(t *testing.T) {
 		"reassign --dry-run --topic a --partition 0 --replicas 1" + strings.Repeat(",2", 1000):  "--replicas: too large",
 		"topics create --dry-run --topic a --replica-assignment 1" + strings.Repeat(":2", 1000): "--replica-assignment: too large",
 	} {
-		o := kstateWith(t, "", append(strings.Fields(args), "--tree", "-")...)
-		if o.code != exitUsage || !strings.Contains(o.err, want) || len(o.err) > 300 {
-			t.Errorf("%.60s: exit code %d, %.400s", args, o.code, o.err)
+		o := KstateWith(t, "", append(strings.Fields(args), "--tree", "-")...)
+		if o.Code != exitUsage || !strings.Contains(o.Err, want) || len(o.Err) > 300 {
+			t.Errorf("%.60s: exit code %d, %.400s", args, o.Code, o.Err)
 		}
 	}
 }

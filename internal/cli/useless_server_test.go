@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -57,7 +58,7 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 				go func() {
 					var errs bytes.Buffer
 					e := end{line: line}
-					code := execute(context.Background(), args, strings.NewReader(""), io.Discard, &errs)
+					code := Execute(context.Background(), args, strings.NewReader(""), io.Discard, &errs)
 					if code != exitUnknown || !strings.Contains(errs.String(), address) {
 						e.wrong = fmt.Sprintf("exit code %d: %s", code, errs.String())
 					}

@@ -14,6 +14,7 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -123,11 +124,11 @@ func TestWatchEndsWhenNobodyReads(t *testing.T) {
 	}{{syscall.EPIPE, exitOK, ""}, {errors.New("the disk is full"), exitError, "the disk is full"}} {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		out, errs := &refusing{with: c.with}, &strings.Builder{}
-		code := execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), out, errs)
+		code := Execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), out, errs)
 		if code != c.code || !strings.Contains(errs.String(), c.said) || ctx.Err() != nil {
 			t.Errorf("%v: exit code %d, said %q, %v", c.with, code, errs.String(), ctx.Err())
 		}
 		cancel()
 	}
-	kstate(t, "watch").check(t, exitUsage, "", "which cluster?")
+	Kstate(t, "watch").Check(t, exitUsage, "", "which cluster?")
 }

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 func TestWhy(t *testing.T) {
@@ -38,28 +40,28 @@ func TestWhy(t *testing.T) {
 		{"leadership x", "01-delete-dead-replica-after-failover", exitUsage, "", "takes no arguments"},
 	} {
 		args := append([]string{"why"}, strings.Fields(x.args)...)
-		kstate(t, append(args, "--tree", reports+x.report+".json")...).check(t, x.code, x.out, x.err)
+		Kstate(t, append(args, "--tree", reports+x.report+".json")...).Check(t, x.code, x.out, x.err)
 	}
 }
 
 func TestWhyWithoutPermission(t *testing.T) {
 	blind := `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"}]}`
-	kstateWith(t, blind, "why", "partition", "t-0", "--tree", "-").check(t, exitUnknown, "", "no permission to read /brokers/ids")
+	KstateWith(t, blind, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "", "no permission to read /brokers/ids")
 	state := `{"format": 1, "znodes": [{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1}", "ephemeral": true},
 		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"}, {"path": "/brokers/topics/t/partitions/0/state", "error": "NoAuth"}]}`
-	kstateWith(t, state, "why", "partition", "t-0", "--tree", "-").check(t, exitUnknown, "It is not known whether t-0 is online", "NoAuth")
-	kstateWith(t, state, "why", "topic", "nothing", "--tree", "-").check(t, exitError, "", "there is no topic nothing")
+	KstateWith(t, state, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "It is not known whether t-0 is online", "NoAuth")
+	KstateWith(t, state, "why", "topic", "nothing", "--tree", "-").Check(t, exitError, "", "there is no topic nothing")
 }
 
 // A broker that is the controller is registered, too. kstate is not, and says so in
 // /controller.
 func TestWhyOfKstateAsTheController(t *testing.T) {
-	for data, want := range map[string]output{
-		`{\"version\":1,\"brokerid\":1000}`:                   {code: exitFound, out: "The controller, broker 1000, is not registered"},
-		`{\"version\":2,\"brokerid\":1000,\"by\":\"kstate\"}`: {code: exitOK, out: "Broker 1000 is the controller"},
+	for data, want := range map[string]Output{
+		`{\"version\":1,\"brokerid\":1000}`:                   {Code: exitFound, Out: "The controller, broker 1000, is not registered"},
+		`{\"version\":2,\"brokerid\":1000,\"by\":\"kstate\"}`: {Code: exitOK, Out: "Broker 1000 is the controller"},
 	} {
 		tree := `{"format": 1, "znodes": [{"path": "/controller", "data": "` + data + `", "ephemeral": true}, {"path": "/brokers/ids"}, {"path": "/brokers/topics"}]}`
-		kstateWith(t, tree, "why", "controller", "--tree", "-").check(t, want.code, want.out, "")
+		KstateWith(t, tree, "why", "controller", "--tree", "-").Check(t, want.Code, want.Out, "")
 	}
 }
 
@@ -73,11 +75,11 @@ func TestWhyOfEveryReport(t *testing.T) {
 	for _, file := range files {
 		for _, args := range [][]string{{"leadership"}, {"controller"}} {
 			args = append([]string{"why"}, args...)
-			text := kstate(t, append(args, "--tree", file)...)
-			o := kstate(t, append(args, "--json", "--tree", file)...)
+			text := Kstate(t, append(args, "--tree", file)...)
+			o := Kstate(t, append(args, "--json", "--tree", file)...)
 			var e struct{ Found, Undecided *bool }
-			if err := json.Unmarshal([]byte(o.out), &e); err != nil || e.Found == nil || o.code != text.code || (o.code == exitFound) != (*e.Found && !*e.Undecided) || text.out == "" {
-				t.Errorf("%v --tree %s: exit codes %d and %d, %v", args, file, text.code, o.code, err)
+			if err := json.Unmarshal([]byte(o.Out), &e); err != nil || e.Found == nil || o.Code != text.Code || (o.Code == exitFound) != (*e.Found && !*e.Undecided) || text.Out == "" {
+				t.Errorf("%v --tree %s: exit codes %d and %d, %v", args, file, text.Code, o.Code, err)
 			}
 		}
 	}
@@ -87,8 +89,8 @@ func TestWhyOfEveryReport(t *testing.T) {
 func TestWhyOfALiveCluster(t *testing.T) {
 	t.Parallel()
 	addr := serve(t, loadReport(t, "20-isr-only-member-dead.json"))
-	o := kstate(t, "why", "partition", "payments-0", "--json", "--zookeeper", addr)
-	o.check(t, exitFound, `"why": [
+	o := Kstate(t, "why", "partition", "payments-0", "--json", "--zookeeper", addr)
+	o.Check(t, exitFound, `"why": [
   "leader-not-live",
   "no-live-isr-member",
   "unclean-election-disabled"

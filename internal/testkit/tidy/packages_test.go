@@ -90,6 +90,7 @@ var packages = map[string]rule{
 	"internal/testkit/compat":    {},
 	"internal/testkit/labtest":   {own: []string{"model", "internal/app", "internal/cluster/source", "internal/cluster/state", "internal/lab", "internal/lab/broker", "internal/zk/server"}, modules: []string{kmsg, zookeeper}},
 	"internal/testkit/tidy":      {},
+	"internal/testkit/clitest":   {anything: true},
 }
 
 // engineBans are the standard packages that would give the engine a clock, random

@@ -1,4 +1,4 @@
-package cli
+package clitest
 
 import (
 	"context"
@@ -18,28 +18,28 @@ import (
 	"kstate/internal/testkit/testmain"
 )
 
-// runFunc is the type of cli.Run.
-type runFunc func(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int
+// RunFunc is the type of cli.Run.
+type RunFunc func(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int
 
-// execute is cli.Run, once TestMain has begun.
-var execute runFunc
+// Execute is cli.Run, once TestMain has begun.
+var Execute RunFunc
 
-// asCommand is an environment variable that makes this test binary run as kstate.
-const asCommand = "KSTATE_TEST_AS_COMMAND"
+// AsCommand is an environment variable that makes this test binary run as kstate.
+const AsCommand = "KSTATE_TEST_AS_COMMAND"
 
-// peakTo names the file to which such a kstate writes how many MB it has used, when it ends.
-const peakTo = "KSTATE_TEST_PEAK_TO"
+// PeakTo names the file to which such a kstate writes how many MB it has used, when it ends.
+const PeakTo = "KSTATE_TEST_PEAK_TO"
 
-// runTests is the body of a TestMain. It is given cli.Main and cli.Run, because the tests of package cli
+// RunTests is the body of a TestMain. It is given cli.Main and cli.Run, because the tests of package cli
 // could not use a package that imports them.
-func runTests(m *testing.M, main func(commit string) int, run runFunc) {
-	if os.Getenv(asCommand) == "1" {
+func RunTests(m *testing.M, main func(commit string) int, run RunFunc) {
+	if os.Getenv(AsCommand) == "1" {
 		go crashOnDemand()
 		code := main("")
 		reportPeak()
 		os.Exit(code)
 	}
-	execute = run
+	Execute = run
 	dir, err := os.MkdirTemp("", "kstate")
 	if err == nil {
 		err = isolate(dir)
@@ -54,7 +54,7 @@ func runTests(m *testing.M, main func(commit string) int, run runFunc) {
 }
 
 func reportPeak() {
-	file := os.Getenv(peakTo)
+	file := os.Getenv(PeakTo)
 	if file == "" {
 		return
 	}
@@ -79,7 +79,7 @@ func crashOnDemand() {
 
 // isolate keeps the developer's own contexts, variables and logins from the tests, and the tests' files in dir.
 func isolate(dir string) error {
-	commands, err := os.ReadFile(commandList)
+	commands, err := os.ReadFile(CommandList)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,41 @@
+package clitest
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"testing"
+	"time"
+)
+
+// commandTimeout interrupts a command that hangs. On a busy machine, one for 30,000 partitions takes over a minute.
+const commandTimeout = 5 * time.Minute
+
+// Output is the result of a command line.
+type Output struct {
+	Code     int
+	Out, Err string
+}
+
+func Kstate(t testing.TB, args ...string) Output {
+	t.Helper()
+	return KstateWith(t, "", args...)
+}
+
+func KstateWith(t testing.TB, in string, args ...string) Output {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
+	defer cancel()
+	var out, errs bytes.Buffer
+	code := Execute(ctx, args, strings.NewReader(in), &out, &errs)
+	return Output{code, out.String(), errs.String()}
+}
+
+// Check compares the exit code, and checks that standard output and standard error contain
+// the given texts.
+func (o Output) Check(t *testing.T, code int, inOut, inErr string) {
+	t.Helper()
+	if o.Code != code || !strings.Contains(o.Out, inOut) || !strings.Contains(o.Err, inErr) {
+		t.Errorf("exit code %d, want %d; want %q in\n%s\nand %q in\n%s", o.Code, code, inOut, o.Out, inErr, o.Err)
+	}
+}
