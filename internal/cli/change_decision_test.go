@@ -170,8 +170,8 @@ func TestTheQuestionInATerminal(t *testing.T) {
 	t.Parallel()
 	_, c := plainCluster(t)
 	topic, _ := topicOf(t)
-	p := openPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.addr, "--audit-log", c.log)
-	p.await(testTimeout, "the decision", holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
+	p := OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.addr, "--audit-log", c.log)
+	p.Await(Timeout, "the decision", Holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
 }
 
 func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {

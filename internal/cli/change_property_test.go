@@ -165,7 +165,7 @@ func (p *planProperty) replicas(n int, separator string) string {
 
 func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool) {
 	p.t.Helper()
-	for deadline := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
 		_, f := p.export()
 		if holds(f) {
 			return

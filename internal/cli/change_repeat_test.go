@@ -26,7 +26,7 @@ func (c *changer) interrupts(line string) {
 	code := make(chan int, 1)
 	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.addr, "--audit-log", c.log)
 	go func() { code <- Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
-	await(c.t, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
+	Await(c.t, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
 	interrupt()
 	if code := <-code; code != exitUnknown && code != exitFound {
 		c.t.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
@@ -115,7 +115,7 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			follower.SetBehavior(broker.Behavior{})
 			d.Continue()
 			if x.repeated == exitError {
-				await(t, "the end of the request", func() bool { return c.with("", line+" --dry-run").Code == exitOK })
+				Await(t, "the end of the request", func() bool { return c.with("", line+" --dry-run").Code == exitOK })
 			}
 			c.json(exitOK, line)
 			_, now := (&planProperty{changer: c}).export()

@@ -263,9 +263,9 @@ func TestChangesOverTheWire(t *testing.T) {
 		t.Errorf("an unclean election that nobody needs: %+v", r.Plan)
 	}
 	brokers.Broker(2).Kill()
-	await(t, "broker 2 is gone", func() bool { _, code := l.Store().Exists("/kafka/brokers/ids/2"); return code == server.NoNode })
+	Await(t, "broker 2 is gone", func() bool { _, code := l.Store().Exists("/kafka/brokers/ids/2"); return code == server.NoNode })
 	var led model.LeaderIsrAndControllerEpoch
-	await(t, "t-1 is led by broker 3", func() bool {
+	Await(t, "t-1 is led by broker 3", func() bool {
 		path := "/kafka" + model.TopicPartitionStatePath(model.TP("t", 1))
 		data, _, _ := l.Store().Get(path)
 		var err error
@@ -333,7 +333,7 @@ func TestConsentIsInterrupted(t *testing.T) {
 	go func() {
 		done <- Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.addr, "--audit-log", c.log}, in, &out, &errs)
 	}()
-	await(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
+	Await(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
 	cancel()
 	if code := <-done; code != exitError || !strings.Contains(errs.String(), "interrupted: nothing was written") {
 		t.Errorf("exit code %d: %s", code, errs.String())
@@ -360,7 +360,7 @@ func TestFollowingIsInterrupted(t *testing.T) {
 	go func() {
 		done <- Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.addr, "--audit-log", c.log}, strings.NewReader(""), &out, &errs)
 	}()
-	await(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
+	Await(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
 	cancel()
 	if code := <-done; code != exitUnknown || !strings.Contains(errs.String(), "kstate was stopped before it finished") {
 		t.Errorf("exit code %d: %s", code, errs.String())

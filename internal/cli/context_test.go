@@ -259,9 +259,9 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line("context list").Check(t, exitOK, "*  prod", "")
 	line("topics describe gone").Check(t, exitError, "", "(with --zookeeper from context prod)")
 	line(create+"--zookeeper "+other.Cluster().Addr()).Check(t, exitError, "", "add --context none")
-	p := openPane(t, 80, 24, "observe")
-	p.await(testTimeout, "the context's name", holding("OBSERVE  prod "))
-	openPane(t, 120, 24, "lab", "--context", "rw").await(testTimeout, "the context's name", holding("COPY of rw ("))
+	p := OpenPane(t, 80, 24, "observe")
+	p.Await(Timeout, "the context's name", Holding("OBSERVE  prod "))
+	OpenPane(t, 120, 24, "lab", "--context", "rw").Await(Timeout, "the context's name", Holding("COPY of rw ("))
 
 	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
 	line("context test prod").Check(t, exitError, "", "(context prod is for another cluster")
@@ -285,7 +285,7 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer brokers.Close()
-	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, testTimeout)
+	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, Timeout)
 	if _, stopped := errors.AsType[*client.NotReadingError](err); !stopped {
 		t.Errorf("the election was not stopped: %v", err)
 	}

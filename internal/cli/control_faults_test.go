@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -13,9 +14,9 @@ import (
 func TestFaultsInControlMode(t *testing.T) {
 	t.Parallel()
 	l := keeper(t)
-	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--allow-faults",
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--allow-faults",
 		"--inter-broker-protocol", "3.9", "--override", "auto.leader.rebalance.enable=false")
-	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate epoch 1"))
+	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate epoch 1"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
@@ -34,29 +35,29 @@ func TestFaultsInControlMode(t *testing.T) {
 	// Events take their turns, so with this topic online, no write of the takeover is left to meet the fault.
 	create("first")
 	awaitState(t, l.Addr()+"/kafka", "that the first topic is online", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
-	p.asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
-	p.await(testTimeout, "the fault armed", holding("faults: 1"))
+	p.Asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
+	p.Await(Timeout, "the fault armed", Holding("faults: 1"))
 	create("a")
-	p.await(testTimeout, "the next term", holding("controller kstate epoch 2"))
+	p.Await(Timeout, "the next term", Holding("controller kstate epoch 2"))
 	awaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clusterState) bool { return onlineIn(st, 2, 2) })
-	p.asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
-	p.await(testTimeout, "the fault armed, or met by a late answer", func(text string) bool {
-		return holding("faults: 1")(text) || holding("held responses: 1")(text)
+	p.Asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
+	p.Await(Timeout, "the fault armed, or met by a late answer", func(text string) bool {
+		return Holding("faults: 1")(text) || Holding("held responses: 1")(text)
 	})
 	create("b")
-	p.await(testTimeout, "the answer held", holding("held responses: 1"))
-	p.asked("F", "release those of broker 1", "End", "Up", "Up", "y") // the last two entries clear the faults
-	p.await(testTimeout, "it released", holding("released 1 answer"))
-	p.keys("q")
+	p.Await(Timeout, "the answer held", Holding("held responses: 1"))
+	p.Asked("F", "release those of broker 1", "End", "Up", "Up", "y") // the last two entries clear the faults
+	p.Await(Timeout, "it released", Holding("released 1 answer"))
+	p.Keys("q")
 }
 
 // Without the flag, the key must say why it does nothing.
 func TestNoFaultsWithoutTheFlag(t *testing.T) {
 	t.Parallel()
 	l := keeper(t)
-	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t))
-	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate"))
-	p.keys("F")
-	p.await(testTimeout, "why not", holding("--allow-faults"))
-	p.keys("q")
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t))
+	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate"))
+	p.Keys("F")
+	p.Await(Timeout, "why not", Holding("--allow-faults"))
+	p.Keys("q")
 }

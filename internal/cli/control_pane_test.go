@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -23,9 +24,9 @@ var countdown = regexp.MustCompile(`continues in [1-3] s`)
 func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	t.Parallel()
 	l := keeper(t)
-	p := openPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "3",
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "3",
 		"--override", "auto.leader.rebalance.enable=false")
-	p.await(testTimeout, "that it is the controller", holding("CONTROL", "controller kstate"))
+	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	for id := int32(1); id <= 3; id++ {
@@ -48,30 +49,30 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	}
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
 	awaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clusterState) bool { return onlineIn(st, 3, 9) })
-	p.await(testTimeout, "the findings", holding("0 offline", "ZooKeeper shows nothing wrong"))
-	p.quiet("RUNNING", "idle") // otherwise it might pause at a late answer
-	p.keys("Space")
-	p.await(testTimeout, "that it is paused", holding("PAUSED"))
+	p.Await(Timeout, "the findings", Holding("0 offline", "ZooKeeper shows nothing wrong"))
+	p.Quiet("RUNNING", "idle") // otherwise it might pause at a late answer
+	p.Keys("Space")
+	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)
-	p.await(testTimeout, "the event, held", holding("next: Handle the event: the list of deletions changed"))
-	p.keys("Right")
-	p.await(testTimeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
+	p.Await(Timeout, "the event, held", Holding("next: Handle the event: the list of deletions changed"))
+	p.Keys("Right")
+	p.Await(Timeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("it did not hold: %v", code)
 	}
-	await(t, "the topic is gone", func() bool {
+	Await(t, "the topic is gone", func() bool {
 		_, code := l.Store().Exists("/kafka" + model.TopicPath("orders"))
 		return code == server.NoNode
 	})
-	p.await(testTimeout, "that it went on by itself", holding("RUNNING", "without a command"))
-	pid, err := strconv.Atoi(strings.TrimSpace(p.tmux("display-message", "-p", "#{pane_pid}")))
+	p.Await(Timeout, "that it went on by itself", Holding("RUNNING", "without a command"))
+	pid, err := strconv.Atoi(strings.TrimSpace(p.Tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := syscall.Kill(pid, syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "the role is given up", func() bool {
+	Await(t, "the role is given up", func() bool {
 		_, code := l.Store().Exists("/kafka" + model.ControllerPath)
 		return code == server.NoNode
 	})
@@ -83,12 +84,12 @@ func TestThePauseEndsWhenALeaderDies(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.Up()
 	l.Do(model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
-	p := openPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--paused")
-	p.await(testTimeout, "that it is paused", holding("PAUSED"))
+	p := OpenPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--paused")
+	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
 	l.Do(model.KillBroker{Broker: 2})
-	p.await(testTimeout, "why it continues", holding("RUNNING", "broker 2 died while it led"))
-	p.keys("2")
-	p.await(testTimeout, "the reason after a key", holding("the pause ended at", "broker 2 died"))
+	p.Await(Timeout, "why it continues", Holding("RUNNING", "broker 2 died while it led"))
+	p.Keys("2")
+	p.Await(Timeout, "the reason after a key", Holding("the pause ended at", "broker 2 died"))
 }
 
 // freePort returns a local port that was free a moment ago.

@@ -30,14 +30,14 @@ type controlDesk struct {
 func (d controlDesk) await(what string, holds func(*model.Frame) bool) *model.Frame {
 	d.t.Helper()
 	var f model.Frame
-	for timeout := time.After(testTimeout); ; {
+	for timeout := time.After(Timeout); ; {
 		select {
 		case f = <-d.Frames:
 			if holds(&f) {
 				return &f
 			}
 		case <-timeout:
-			d.t.Fatalf("%s: not within %v; %+v", what, testTimeout, f.Notices)
+			d.t.Fatalf("%s: not within %v; %+v", what, Timeout, f.Notices)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/testcert"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -86,7 +87,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	}
 	awaitState(t, l.Addr(), "the broker", func(st *clusterState) bool { return len(st.Brokers) == 1 })
 	ann := dial("hush")
-	await(t, "a topic", func() bool {
+	Await(t, "a topic", func() bool {
 		made, err := ann.CreateTopic(soon(t), 2, 1, nil, "over-tls")
 		return err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 	})
@@ -156,7 +157,7 @@ func TestControlAuthorizes(t *testing.T) {
 			}
 			t.Cleanup(cl.Close)
 			adm := kadm.NewClient(cl)
-			await(t, "a topic", func() bool {
+			Await(t, "a topic", func() bool {
 				made, err := adm.CreateTopic(soon(t), 1, 1, nil, "kept")
 				return err == nil && made.Err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 			})
@@ -175,7 +176,7 @@ func TestControlAuthorizes(t *testing.T) {
 			if name == "ZooKeeper" {
 				put("/kafka-acl/Topic/kept", `{"version":1,"acls":[{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Delete","host":"*"}]}`)
 				put("/kafka-acl-changes/acl_changes_0000000001", "Topic:kept")
-				await(t, "the deletion, which is allowed now", func() bool {
+				Await(t, "the deletion, which is allowed now", func() bool {
 					a, err := adm.DeleteTopic(soon(t), "kept")
 					return err == nil && a.Err == nil
 				})

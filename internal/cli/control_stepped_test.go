@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -22,7 +23,7 @@ func afterSteppedDeletion(t *testing.T, l *labtest.Lab, end func(controlDesk)) (
 	opt.TakeOver = true
 	opt.Paused = true
 	opt.AllowFaults = true
-	opt.MinTimeout = testTimeout
+	opt.MinTimeout = Timeout
 	opt.Say = func(text string) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -79,7 +80,7 @@ func TestSteppedDeletionIsNotCalledAbandonedIfThatFails(t *testing.T) {
 		d.await("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
 	})
 	claimsSuccess := strings.Contains(audited, "is abandoned") || strings.Contains(audited, `"abandoned`)
-	if claimsSuccess || !holding("so orders may be deleted", "done: the topic is gone")(audited) {
+	if claimsSuccess || !Holding("so orders may be deleted", "done: the topic is gone")(audited) {
 		t.Errorf("the audit log has\n%s", audited)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/term"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
@@ -76,7 +77,7 @@ func (b *borrowedLab) leftovers(topics int32) (names []string) {
 
 func (b *borrowedLab) namesLeftovers(text string) bool {
 	left := b.leftovers(b.created.Load())
-	return len(left) == 0 || holding(append(left, "kstate reassign --replace-broker 1001")...)(text)
+	return len(left) == 0 || Holding(append(left, "kstate reassign --replace-broker 1001")...)(text)
 }
 
 func (b *borrowedLab) unregistered() bool {
@@ -146,7 +147,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 	var said sharedText
 	opt := controlOptions(t, l)
 	opt.TakeOver = true
-	opt.MinTimeout = testTimeout
+	opt.MinTimeout = Timeout
 	opt.Settings.Engine.IBP = protocol
 	opt.Say = func(line string) { fmt.Fprintln(&said, line) }
 	c, err := app.NewControl(t.Context(), opt)
@@ -166,7 +167,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 		var answers atomic.Int32
 		clients.Go(func() { pollMetadata(polling, t, strings.Fields(listener)[0], &answers) })
 		d.await("the term", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
-		await(t, "an answer to the client", func() bool { return answers.Load() > 0 })
+		Await(t, "an answer to the client", func() bool { return answers.Load() > 0 })
 		epoch, _ := b.store.Exists(model.ControllerEpochPath)
 		b.term = epoch.Version
 		if paused {
@@ -185,7 +186,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 		case bySignal:
 			mustRepair = b.created.Load()
 			signal()
-			await(t, "a successor while the screen hangs", func() bool { return controllerIn(b.store) == labController })
+			Await(t, "a successor while the screen hangs", func() bool { return controllerIn(b.store) == labController })
 		case byExpiredSession:
 			role, _ := b.store.Exists(model.ControllerPath)
 			b.store.Expire(role.EphemeralOwner)

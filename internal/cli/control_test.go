@@ -76,7 +76,7 @@ func startCommand(t testing.TB, args ...string) *controlled {
 func (c *controlled) says(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		ended := len(c.done) > 0
 		if m := re.FindStringSubmatch(c.errs.String()); m != nil {
 			return m
@@ -85,7 +85,7 @@ func (c *controlled) says(pattern string) []string {
 			break
 		}
 	}
-	c.t.Fatalf("within %v it did not say %q:\n%s", testTimeout, pattern, c.errs.String())
+	c.t.Fatalf("within %v it did not say %q:\n%s", Timeout, pattern, c.errs.String())
 	return nil
 }
 
@@ -96,7 +96,7 @@ func (c *controlled) end() int {
 	case code := <-c.done:
 		c.done <- code
 		return code
-	case <-time.After(testTimeout):
+	case <-time.After(Timeout):
 		c.t.Fatalf("it does not end:\n%s", c.errs.String())
 		return -1
 	}
@@ -114,18 +114,9 @@ func keeper(t testing.TB) *lab.Lab {
 }
 
 func soon(t testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
 	t.Cleanup(cancel)
 	return ctx
-}
-
-func await(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(testTimeout); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not within %v", what, testTimeout)
-		}
-	}
 }
 
 // Begins with an empty ZooKeeper and simulated brokers. It covers the newest version, and
@@ -195,7 +186,7 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 	defer client.Close()
 	admin := kadm.NewClient(client)
 	ctx := soon(t)
-	await(t, "the brokers are known", func() bool {
+	Await(t, "the brokers are known", func() bool {
 		m := askMetadata(t, client)
 		var ids []int32
 		for _, b := range m.Brokers {
@@ -215,7 +206,7 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 		t.Fatalf("grown %+v, %v", grown, err)
 	}
 	var m *kmsg.MetadataResponse
-	await(t, "the new partitions are known", func() bool { // the answer may come before the metadata is updated
+	Await(t, "the new partitions are known", func() bool { // the answer may come before the metadata is updated
 		m = askMetadata(t, client)
 		return len(m.Topics) == 1 && len(m.Topics[0].Partitions) == 8
 	})
@@ -234,14 +225,14 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 	if err != nil || deleted.Error() != nil {
 		t.Fatalf("deleted %+v, %v", deleted, err)
 	}
-	await(t, "the topic is gone", func() bool { return len(askMetadata(t, client).Topics) == 0 })
+	Await(t, "the topic is gone", func() bool { return len(askMetadata(t, client).Topics) == 0 })
 }
 
 // askMetadata asks the controller directly, because the client would use its cache.
 func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 	t.Helper()
 	var m *kmsg.MetadataResponse
-	await(t, "metadata, which the controller withholds until it knows a broker", func() bool {
+	Await(t, "metadata, which the controller withholds until it knows a broker", func() bool {
 		var err error
 		m, err = kmsg.NewPtrMetadataRequest().RequestWith(soon(t), client.SeedBrokers()[0])
 		return err == nil
@@ -331,7 +322,7 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 	second.says(`waiting: the controller is 1002`)
 	third.cancel()
 	third.end()
-	await(t, "one of the others has it", func() bool {
+	Await(t, "one of the others has it", func() bool {
 		return strings.Contains(first.errs.String()+second.errs.String(), "is the controller, epoch 3")
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/internal/lab"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -19,7 +20,7 @@ import (
 // An unclean election needs a request to the controller. The brokers that are being asked take it.
 func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
 	t.Parallel()
-	needTmux(t)
+	NeedTmux(t)
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	tp := model.TP("clicks", 0)
@@ -27,15 +28,15 @@ func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
 	d.Cut(1)
 	d.Back(2)
 	log := filepath.Join(t.TempDir(), "audit.log")
-	p := openPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
-	p.home()
-	p.follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a, to ask them"}, {"y", "Nothing was done: an unclean election needs"}})
-	p.leaveDialogs()
-	p.follow([][]string{{"a", "asking the brokers"}, {"V", "Elect leaders"}, {"3", "clicks-0 loses records", "p plan"}, {"p", "the brokers that kstate is asking", "To confirm, type clicks-0"}})
+	p := OpenPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
+	p.Home()
+	p.Follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a, to ask them"}, {"y", "Nothing was done: an unclean election needs"}})
+	p.LeaveDialogs()
+	p.Follow([][]string{{"a", "asking the brokers"}, {"V", "Elect leaders"}, {"3", "clicks-0 loses records", "p plan"}, {"p", "the brokers that kstate is asking", "To confirm, type clicks-0"}})
 	if leader := d.State(tp).Leader; leader != model.NoLeader {
 		t.Fatalf("broker %d leads before the confirmation", leader)
 	}
-	p.keys("clicks-0", "Enter")
+	p.Keys("clicks-0", "Enter")
 	d.Await("broker 2 leads", func(f *model.Frame) bool { return f.View.Partition(tp).Leader() == 2 })
 	if recorded, _ := os.ReadFile(log); !strings.Contains(string(recorded), "ElectLeaders UNCLEAN") {
 		t.Errorf("the audit log has: %s", recorded)
@@ -45,11 +46,11 @@ func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
 var lastAndNext = regexp.MustCompile(`Last ━ .*\n Next ═ .*`)
 
 // stepTo presses → until the next step begins with a text. It calls unchanged at each pause.
-func (p *pane) stepTo(next string, unchanged func()) {
-	p.t.Helper()
-	for seen := ""; ; p.keys("Right") {
+func stepTo(p *Pane, next string, unchanged func()) {
+	p.T.Helper()
+	for seen := ""; ; p.Keys("Right") {
 		before := seen
-		p.await(2*time.Minute, "another step, on the way to "+next, func(text string) bool {
+		p.Await(2*time.Minute, "another step, on the way to "+next, func(text string) bool {
 			seen = lastAndNext.FindString(text)
 			return seen != "" && seen != before && !strings.Contains(seen, "the controller is idle") && strings.Contains(text, "PAUSED")
 		})
@@ -67,41 +68,41 @@ func (p *pane) stepTo(next string, unchanged func()) {
 // until the step that announces the new one.
 func TestRealControlStepsThroughElections(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "18000"}})
-	p := openPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120",
+	p := OpenPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120",
 		"--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--override", "auto.leader.rebalance.enable=false")
-	p.await(time.Minute, "that it is the controller", holding("kstate epoch"))
+	p.Await(time.Minute, "that it is the controller", Holding("kstate epoch"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}}, nil)
 	stop := produceUntilStopped(t, c, "orders")
 	tp := model.TP("orders", 0)
 	elected := func(strategy string, was, is int32, why string) {
 		t.Helper()
-		p.stepTo(fmt.Sprintf("Elect broker %d for orders-0 (strategy: %s)", is, strategy), func() {
+		stepTo(p, fmt.Sprintf("Elect broker %d for orders-0 (strategy: %s)", is, strategy), func() {
 			if leader := stateInZooKeeper(t, c, tp).Leader; leader != was {
 				t.Fatalf("%s: broker %d leads before the announced step", strategy, leader)
 			}
 		})
-		p.await(testTimeout, "the reasons", holding("Election of orders-0", why))
-		screen, _ := p.capture()
+		p.Await(Timeout, "the reasons", Holding("Election of orders-0", why))
+		screen, _ := p.Capture()
 		t.Logf("%s:\n%s", strategy, screen)
-		p.follow([][]string{{"Right", "Last ━  Elected"}})
+		p.Follow([][]string{{"Right", "Last ━  Elected"}})
 		if leader := stateInZooKeeper(t, c, tp).Leader; leader != is {
 			t.Fatalf("%s: broker %d leads after the step", strategy, leader)
 		}
-		p.follow([][]string{{"Space", "RUNNING"}})
+		p.Follow([][]string{{"Space", "RUNNING"}})
 	}
 
-	p.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
+	p.Follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	c.KillBroker(1)
 	elected("offline", 1, 2, "broker 1  down")
 
 	c.StartBroker(1)
 	c.WaitBrokers(1, 2, 3)
-	await(t, "broker 1 in sync", func() bool { return len(stateInZooKeeper(t, c, tp).ISR) == 3 })
-	p.follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Next ═  Elect"}})
+	Await(t, "broker 1 in sync", func() bool { return len(stateInZooKeeper(t, c, tp).ISR) == 3 })
+	p.Follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Next ═  Elect"}})
 	elected("preferred", 2, 1, "broker 2  the leader so far")
 
-	p.follow([][]string{{"Space", "PAUSED"}})
+	p.Follow([][]string{{"Space", "PAUSED"}})
 	broker, err := os.FindProcess(c.PID(1))
 	if err == nil {
 		err = broker.Signal(syscall.SIGTERM) // TermBroker would wait for the paused controller
@@ -112,7 +113,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 	elected("controlled shutdown", 1, 2, "broker 1  shutting down")
 	c.WaitBrokerExit(1)
 
-	p.follow([][]string{{"Space", "PAUSED"}})
+	p.Follow([][]string{{"Space", "PAUSED"}})
 	c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[3]}]}`)
 	elected("reassignment", 2, 3, "not a target of the reassignment")
 	stop()

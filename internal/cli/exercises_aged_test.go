@@ -90,7 +90,7 @@ func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 			var asking sync.WaitGroup
 			for _, brokers := range []string{"", " --ask-brokers"} {
 				for _, question := range []string{"why controller", "why topic orders", "check", "check --if-down 2"} {
-					asking.Go(func() { x.ask(testTimeout, question+brokers) })
+					asking.Go(func() { x.ask(Timeout, question+brokers) })
 				}
 				asking.Go(func() { x.audit(brokers) })
 			}
@@ -130,8 +130,8 @@ func (x agedExercise) ask(limit time.Duration, line string) Output {
 
 // awaitWords asks until the answer has the words, and holds that it fails.
 func (x agedExercise) awaitWords(line, words string) {
-	for deadline := time.Now().Add(testTimeout); ; {
-		o := x.ask(testTimeout, line)
+	for deadline := time.Now().Add(Timeout); ; {
+		o := x.ask(Timeout, line)
 		if o.Code != exitOK && strings.Contains(o.Out, words) {
 			return
 		}
@@ -144,9 +144,9 @@ func (x agedExercise) awaitWords(line, words string) {
 
 // audit asks until the answer is right: on a slow machine, a broker may seem silent for a moment.
 func (x agedExercise) audit(brokers string) {
-	for deadline := time.Now().Add(testTimeout); ; {
+	for deadline := time.Now().Add(Timeout); ; {
 		var report auditReport
-		o := x.ask(testTimeout, "audit --json"+brokers)
+		o := x.ask(Timeout, "audit --json"+brokers)
 		err := json.Unmarshal([]byte(o.Out), &report)
 		wrong := slices.DeleteFunc(report.alarms(), func(kind string) bool { return slices.Contains(x.cause.alarms, rules.Kind(kind)) })
 		missed := brokers != "" && x.cause.named != "" && !slices.Contains(report.alarms(), string(x.cause.named))

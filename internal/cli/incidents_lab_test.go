@@ -77,7 +77,7 @@ func (x *labIncident) ask(into any, args ...string) Output {
 // expect audits until all facts hold: with so short a pause, a broker that is only slow may be reported.
 func (x *labIncident) expect(code int, facts ...string) *auditReport {
 	x.t.Helper()
-	for limit := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
+	for limit := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
 		a := &auditReport{}
 		a.output = x.ask(a, "audit")
 		wrong := slices.DeleteFunc(slices.Clone(facts), a.has)

@@ -99,7 +99,7 @@ func TestObserveRecords(t *testing.T) {
 	// An early change would only be part of the first copy, so repeat it until it is
 	// recorded.
 	marker := "/kafka" + model.DeleteTopicPath("nothing")
-	await(t, "a change is in the journal", func() bool {
+	Await(t, "a change is in the journal", func() bool {
 		l.Store().Apply(0, server.Create(marker, nil, 0))
 		l.Store().Apply(0, server.Delete(marker, -1))
 		in, err := journal.Open(path, false)
@@ -165,7 +165,7 @@ func TestAKilledControllersJournalIsRead(t *testing.T) {
 		}
 		return was, err
 	}
-	await(t, "the election is in the journal", func() bool { was, _ := elected(); return was })
+	Await(t, "the election is in the journal", func() bool { was, _ := elected(); return was })
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -120,8 +120,8 @@ func TestHostedLabIsNoClusterToASearch(t *testing.T) {
 func TestHostedLabIsNamedByControl(t *testing.T) {
 	t.Parallel()
 	at := keeper(t).Addr()
-	p := openPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:"+freePort(t))
-	p.await(testTimeout, "the way out", holding("[1 Home]", "kstate lab --zookeeper "+at))
+	p := OpenPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:"+freePort(t))
+	p.Await(Timeout, "the way out", Holding("[1 Home]", "kstate lab --zookeeper "+at))
 	if said := Kstate(t, "audit", "--zookeeper", at).Err; !strings.Contains(said, "kstate lab --zookeeper "+at) {
 		t.Errorf("audit says %q", said)
 	}
@@ -145,7 +145,7 @@ func playScenariosAt(t *testing.T, servers string, names []string) {
 				}
 				return
 			}
-			chroot, err := hosted.Connect(t.Context(), strings.Split(servers, ","), testTimeout, nil)
+			chroot, err := hosted.Connect(t.Context(), strings.Split(servers, ","), Timeout, nil)
 			if err == nil {
 				defer chroot.Close()
 				err = chroot.Create()
@@ -172,13 +172,13 @@ func TestHostedLabPlaysScenarios(t *testing.T) {
 var labChroot = regexp.MustCompile(`/kstate-lab-\w+`)
 
 // openHostedLab answers the question, and returns the chroot in the header.
-func openHostedLab(t *testing.T, servers string) (p *pane, chroot string) {
-	p = openPane(t, 200, 50, "lab", "--zookeeper", servers)
-	p.await(testTimeout, "the question", holding("Type yes to write"))
-	p.keys("yes", "Enter")
-	p.await(testTimeout, "the first screen", func(text string) bool {
+func openHostedLab(t *testing.T, servers string) (p *Pane, chroot string) {
+	p = OpenPane(t, 200, 50, "lab", "--zookeeper", servers)
+	p.Await(Timeout, "the question", Holding("Type yes to write"))
+	p.Keys("yes", "Enter")
+	p.Await(Timeout, "the first screen", func(text string) bool {
 		chroot = labChroot.FindString(text)
-		return holding("enter start", "Nothing is wrong", "LAB  "+servers+chroot)(text)
+		return Holding("enter start", "Nothing is wrong", "LAB  "+servers+chroot)(text)
 	})
 	return p, chroot
 }
@@ -196,16 +196,16 @@ func playDemosAt(t *testing.T, servers string) {
 		}
 		return string(data)
 	}
-	p.follow([][]string{{"Enter", "press s"}, {"s"}})
+	p.Follow([][]string{{"Enter", "press s"}, {"s"}})
 	for _, next := range []string{"Take 3 partitions", "Remove 3 partitions", "Take 9 replicas", "Ask", "Record", "Record", "Record", "Remove 9 replicas", "Remove the znodes"} {
-		p.stepAsAnnounced(next, read)
+		p.StepAsAnnounced(next, read)
 	}
-	p.await(testTimeout, "the end", holding("orders is deleted", "enter next demo"))
-	p.follow([][]string{{"Enter", "3 leaders will change", "s step"}, {"s"}})
-	p.stepAsAnnounced("Elect leaders for 3", read)
-	p.await(testTimeout, "the end", holding("enter next demo"))
-	p.follow([][]string{{"Enter", "press w", "f start broker 5  tested"}, {"f", "y apply"}, {"y", "That was the last demo"}, {"q"}})
-	p.ended()
+	p.Await(Timeout, "the end", Holding("orders is deleted", "enter next demo"))
+	p.Follow([][]string{{"Enter", "3 leaders will change", "s step"}, {"s"}})
+	p.StepAsAnnounced("Elect leaders for 3", read)
+	p.Await(Timeout, "the end", Holding("enter next demo"))
+	p.Follow([][]string{{"Enter", "press w", "f start broker 5  tested"}, {"f", "y apply"}, {"y", "That was the last demo"}, {"q"}})
+	p.Ended()
 	if left := labsAt(t, servers); len(left) > 0 {
 		t.Errorf("%v is left", left)
 	}
@@ -220,6 +220,6 @@ func TestHostedLabEndsWithItsTerminal(t *testing.T) {
 	t.Parallel()
 	outside := keeper(t)
 	p, chroot := openHostedLab(t, outside.Addr())
-	p.tmux("kill-server")
-	await(t, "the removal", func() bool { return outside.Read(chroot).Missing })
+	p.Tmux("kill-server")
+	Await(t, "the removal", func() bool { return outside.Read(chroot).Missing })
 }

@@ -33,15 +33,15 @@ func stateCounts(st *clusterState) map[string]int {
 }
 
 // openLab starts the lab in a terminal and waits until all partitions are online.
-func openLab(t *testing.T, width, height int, args ...string) (*pane, string) {
+func openLab(t *testing.T, width, height int, args ...string) (*Pane, string) {
 	t.Helper()
-	p := openPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
-	p.home()
-	p.await(testTimeout, "the cluster", func(text string) bool {
-		n := graphCounts(text)
+	p := OpenPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
+	p.Home()
+	p.Await(Timeout, "the cluster", func(text string) bool {
+		n := GraphCounts(text)
 		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
 	})
-	text, _ := p.capture()
+	text, _ := p.Capture()
 	addr := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(text)
 	if addr == "" {
 		t.Fatalf("no address on the screen:\n%s", text)
@@ -52,35 +52,27 @@ func openLab(t *testing.T, width, height int, args ...string) (*pane, string) {
 // clear is the key that empties a field.
 const clear = "C-u"
 
-// asked opens a dialog with key, waits for it, and presses the other keys.
-func (p *pane) asked(key, title string, keys ...string) {
-	p.t.Helper()
-	p.keys(key)
-	p.await(testTimeout, "the dialog "+title, holding(title))
-	p.keys(keys...)
-}
-
 // sound waits until the screen doesn't change any more, and checks it: it must have as many
 // lines as the terminal, no line may be too wide, and the first and last must be complete.
-func (p *pane) sound(width, height int) {
-	p.t.Helper()
+func sound(p *Pane, width, height int) {
+	p.T.Helper()
 	last := ""
-	p.await(testTimeout, "a picture that stands still", func(text string) bool {
+	p.Await(Timeout, "a picture that stands still", func(text string) bool {
 		same := text == last
 		last = text
 		return same
 	})
 	lines := strings.Split(strings.TrimSuffix(last, "\n"), "\n")
 	if len(lines) != height {
-		p.t.Errorf("%d lines in a terminal of %d:\n%s", len(lines), height, last)
+		p.T.Errorf("%d lines in a terminal of %d:\n%s", len(lines), height, last)
 	}
 	for i, l := range lines {
 		if w := ansi.StringWidth(l); w > width {
-			p.t.Errorf("line %d is %d wide: %s", i+1, w, l)
+			p.T.Errorf("line %d is %d wide: %s", i+1, w, l)
 		}
 	}
-	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || graphCounts(last) == nil {
-		p.t.Errorf("the picture is torn:\n%s", last)
+	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || GraphCounts(last) == nil {
+		p.T.Errorf("the picture is torn:\n%s", last)
 	}
 }
 
@@ -94,30 +86,30 @@ func sizes() [][2]int {
 
 // agrees waits until ZooKeeper shows that an action is done, and then until the graphs show
 // the same.
-func (p *pane) agrees(addr, action string, done func(*clusterState) bool) {
-	p.t.Helper()
-	awaitState(p.t, addr, "the end of: "+action, done)
+func agrees(p *Pane, addr, action string, done func(*clusterState) bool) {
+	p.T.Helper()
+	awaitState(p.T, addr, "the end of: "+action, done)
 	began := time.Now()
 	var want, have map[string]int
 	for {
-		text, err := p.capture()
+		text, err := p.Capture()
 		if err != nil {
-			p.t.Fatal(err)
+			p.T.Fatal(err)
 		}
-		have = graphCounts(text)
-		st, err := liveState(p.t, addr)
+		have = GraphCounts(text)
+		st, err := liveState(p.T, addr)
 		if err != nil {
-			p.t.Fatal(err)
+			p.T.Fatal(err)
 		}
 		if want = stateCounts(&st); maps.Equal(want, have) {
 			break
 		}
-		if time.Since(began) > testTimeout {
-			p.t.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
+		if time.Since(began) > Timeout {
+			p.T.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
 			return
 		}
 	}
-	p.t.Logf("%s: the screen agreed after %v", action, time.Since(began).Round(time.Millisecond))
+	p.T.Logf("%s: the screen agreed after %v", action, time.Since(began).Round(time.Millisecond))
 }
 
 func TestTheScreenAgreesWithTheTree(t *testing.T) {
@@ -127,34 +119,34 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
 			check := func(action string, done func(*clusterState) bool) {
 				t.Helper()
-				p.agrees(addr, action, done)
-				p.sound(size[0], size[1])
+				agrees(p, addr, action, done)
+				sound(p, size[0], size[1])
 			}
 			online := func(partitions, replicas int) func(*clusterState) bool {
 				return func(st *clusterState) bool { return onlineIn(st, partitions, replicas) }
 			}
 			check("start", online(6, 15))
-			p.asked("K", "Kill a broker", clear, "3", "y")
+			p.Asked("K", "Kill a broker", clear, "3", "y")
 			check("kill broker 3", online(6, 11))
-			p.asked("S", "Start a broker", clear, "3", "y")
+			p.Asked("S", "Start a broker", clear, "3", "y")
 			check("start broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
-			p.asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter", "y")
+			p.Asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter", "y")
 			check("create a topic", online(10, 23))
-			p.asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter", "y")
+			p.Asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter", "y")
 			check("add partitions", online(12, 27))
-			p.asked("V", "Elect leaders")
-			p.await(testTimeout, "the preview", holding("preferred]", "will change"))
-			p.keys("y")
-			p.await(testTimeout, "the election", holding("1 leader changed: broker 3 now leads orders-2"))
-			p.leaveDialogs()
+			p.Asked("V", "Elect leaders")
+			p.Await(Timeout, "the preview", Holding("preferred]", "will change"))
+			p.Keys("y")
+			p.Await(Timeout, "the election", Holding("1 leader changed: broker 3 now leads orders-2"))
+			p.LeaveDialogs()
 			check("elect", online(12, 27))
-			p.asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter", "y")
+			p.Asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter", "y")
 			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
-			p.asked("d", "Shut a broker down", clear, "2", "y")
+			p.Asked("d", "Shut a broker down", clear, "2", "y")
 			check("shut broker 2 down", func(st *clusterState) bool {
 				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
-			p.asked("X", "Reset the lab", "y")
+			p.Asked("X", "Reset the lab", "y")
 			check("reset the lab", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
 		})
 	}
@@ -176,9 +168,9 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
-			p.asked("K", "Kill a broker", clear, "3", "y")
-			p.agrees(addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
-			p.asked("D", "Delete a topic", "orders", "Enter", "y", "1")
+			p.Asked("K", "Kill a broker", clear, "3", "y")
+			agrees(p, addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
+			p.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
 			awaitState(t, addr, "orders is queued", func(st *clusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
 			st, err := liveState(t, addr)
 			if err != nil {
@@ -203,21 +195,21 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			want["NonExistentPartition"] += 3
 			want["ReplicaDeletionSuccessful"] += 6
 			want["OfflineReplica"] += 3
-			p.await(testTimeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(graphCounts(text), want) })
-			p.sound(size[0], size[1])
-			p.keys("4", "4")
-			p.await(testTimeout, "the reason", holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
-			p.keys("2")
-			p.await(testTimeout, "the topics", holding("TOPIC"))
-			p.keys("Home", "Down", "Right") // the partitions of orders
-			p.await(testTimeout, "the partitions", holding("orders-0"))
-			p.keys("Enter")
-			p.await(testTimeout, "the difference", func(text string) bool {
+			p.Await(Timeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(GraphCounts(text), want) })
+			sound(p, size[0], size[1])
+			p.Keys("4", "4")
+			p.Await(Timeout, "the reason", Holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
+			p.Keys("2")
+			p.Await(Timeout, "the topics", Holding("TOPIC"))
+			p.Keys("Home", "Down", "Right") // the partitions of orders
+			p.Await(Timeout, "the partitions", Holding("orders-0"))
+			p.Keys("Enter")
+			p.Await(Timeout, "the difference", func(text string) bool {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
-			p.keys("1")
-			p.asked("S", "Start a broker", clear, "3", "y")
-			p.agrees(addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+			p.Keys("1")
+			p.Asked("S", "Start a broker", clear, "3", "y")
+			agrees(p, addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
 	}
 }
@@ -226,17 +218,17 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
-	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
-	p.follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
+	p.Await(Timeout, "the first screen", Holding("► Step through a deletion"))
+	p.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
 	most, last := map[string]int{}, ""
-	p.await(testTimeout, "its end", func(text string) bool {
+	p.Await(Timeout, "its end", func(text string) bool {
 		_, told, _ := strings.Cut(text, "Last ━")
 		if told, _, _ = strings.Cut(told, "Then"); told != last && (last == "" || strings.Contains(text, "PAUSED") && !strings.Contains(told, "idle")) {
-			for state, n := range graphCounts(text) {
+			for state, n := range GraphCounts(text) {
 				most[state] = max(most[state], n)
 			}
 			last = told
-			p.keys("Right")
+			p.Keys("Right")
 		}
 		return strings.Contains(text, "orders is deleted")
 	})
@@ -245,17 +237,17 @@ func TestADeletionByKeys(t *testing.T) {
 			t.Errorf("at most %d in %s, want %d", most[state], state, n)
 		}
 	}
-	p.keys("1")
-	p.agrees(addr, "the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+	p.Keys("1")
+	agrees(p, addr, "the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 }
 
 // The election of the first screen is left to the operator.
 func TestThePlainLabHasNoBalancer(t *testing.T) {
 	t.Parallel()
 	p, _ := openLab(t, 120, 36)
-	p.await(testTimeout, "the first screen", holding("► Step through a deletion"))
-	p.keys("8")
-	p.await(testTimeout, "the controller's settings", holding("auto.leader.rebalance.enable=false"))
+	p.Await(Timeout, "the first screen", Holding("► Step through a deletion"))
+	p.Keys("8")
+	p.Await(Timeout, "the controller's settings", Holding("auto.leader.rebalance.enable=false"))
 }
 
 // Runs an unclean election by key. The preview must say what it costs, and the result must
@@ -264,23 +256,23 @@ func TestAnElectionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
 	kill := func(id string, replicas int) {
-		p.asked("K", "Kill a broker", clear, id, "y")
+		p.Asked("K", "Kill a broker", clear, id, "y")
 		awaitState(t, addr, "broker "+id+" is gone", func(st *clusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
-		p.await(testTimeout, "the same on the screen", func(text string) bool { return graphCounts(text)["OnlineReplica"] == replicas })
+		p.Await(Timeout, "the same on the screen", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == replicas })
 	}
 	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
 	kill("1", 4) // now none of the ISR is alive
-	p.asked("S", "Start a broker", clear, "2", "y")
-	p.await(testTimeout, "the offline partitions", func(text string) bool {
-		n := graphCounts(text)
+	p.Asked("S", "Start a broker", clear, "2", "y")
+	p.Await(Timeout, "the offline partitions", func(text string) bool {
+		n := GraphCounts(text)
 		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
 	})
-	p.keys("2", "2")
-	p.await(testTimeout, "the partitions", holding("clicks-0"))
-	p.keys("Home")
-	p.asked("V", "Elect leaders", "3")
-	p.await(testTimeout, "the preview", holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
-	p.keys("y")
+	p.Keys("2", "2")
+	p.Await(Timeout, "the partitions", Holding("clicks-0"))
+	p.Keys("Home")
+	p.Asked("V", "Elect leaders", "3")
+	p.Await(Timeout, "the preview", Holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
+	p.Keys("y")
 	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
 		for i := range st.Partitions {
 			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {
@@ -289,8 +281,8 @@ func TestAnElectionByKeys(t *testing.T) {
 		}
 		return false
 	})
-	p.keys("1")
-	p.await(testTimeout, "the graphs", func(text string) bool { return graphCounts(text)["OfflinePartition"] == 1 })
+	p.Keys("1")
+	p.Await(Timeout, "the graphs", func(text string) bool { return GraphCounts(text)["OfflinePartition"] == 1 })
 }
 
 func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
@@ -298,69 +290,69 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 	p, addr := openLab(t, 160, 50)
 	c := labtest.Client(t, addr)
 	labtest.CreateMarker(t, c, "orders")
-	p.await(testTimeout, "the deletion", func(text string) bool {
-		n := graphCounts(text)
+	p.Await(Timeout, "the deletion", func(text string) bool {
+		n := GraphCounts(text)
 		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "9 of 9  deleted")
 	})
 	if err := c.Delete(model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
-	p.await(testTimeout, "the failover", func(text string) bool {
-		n := graphCounts(text)
+	p.Await(Timeout, "the failover", func(text string) bool {
+		n := GraphCounts(text)
 		return strings.Contains(text, "epoch 2") && n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6
 	})
-	p.keys("v") // the log with its steps
-	p.await(testTimeout, "the steps of the failover", func(text string) bool {
+	p.Keys("v") // the log with its steps
+	p.Await(Timeout, "the steps of the failover", func(text string) bool {
 		if strings.Contains(text, "begin Reelect") {
 			return true
 		}
-		p.keys("Up", "Up", "Up") // scroll in small steps, so that no row is missed
+		p.Keys("Up", "Up", "Up") // scroll in small steps, so that no row is missed
 		return false
 	})
 }
 
 // openShell starts a shell in a terminal. $KSTATE is the program.
-func openShell(t *testing.T, width, height int, env ...string) *pane {
+func openShell(t *testing.T, width, height int, env ...string) *Pane {
 	t.Helper()
-	needTmux(t)
+	NeedTmux(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &pane{t: t, socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
+	p := &Pane{T: t, Socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
 	command := []string{"-f", os.DevNull, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
 		"env", AsCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
-	p.tmux(append(append(command, env...), "sh")...)
+	p.Tmux(append(append(command, env...), "sh")...)
 	t.Cleanup(func() {
 		if t.Failed() {
-			text, _ := p.capture()
+			text, _ := p.Capture()
 			t.Logf("the pane at the end:\n%s", text)
 		}
-		_ = exec.Command("tmux", "-L", p.socket, "kill-server").Run()
+		_ = exec.Command("tmux", "-L", p.Socket, "kill-server").Run()
 	})
-	p.await(testTimeout, "a prompt", holding("$"))
+	p.Await(Timeout, "a prompt", Holding("$"))
 	return p
 }
 
 // labUp waits for the dashboard of a lab.
-func (p *pane) labUp() {
-	p.t.Helper()
-	p.home()
-	p.await(testTimeout, "the dashboard", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
+func labUp(p *Pane) {
+	p.T.Helper()
+	p.Home()
+	p.Await(Timeout, "the dashboard", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == 15 })
 }
 
 // The terminal must work normally afterwards, whether the operator or a signal ends kstate, or
 // a crash.
 func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 	t.Parallel()
-	key := func(names ...string) func(*pane, int) error {
-		return func(p *pane, _ int) error { p.keys(names...); return nil }
+	key := func(names ...string) func(*Pane, int) error {
+		return func(p *Pane, _ int) error { p.Keys(names...); return nil }
 	}
-	toParent := func(s syscall.Signal) func(*pane, int) error {
-		return func(_ *pane, pid int) error { return syscall.Kill(pid, s) }
+	toParent := func(s syscall.Signal) func(*Pane, int) error {
+		return func(_ *Pane, pid int) error { return syscall.Kill(pid, s) }
 	}
-	toChild := func(s syscall.Signal) func(*pane, int) error {
-		return func(_ *pane, pid int) error {
+	toChild := func(s syscall.Signal) func(*Pane, int) error {
+		return func(_ *Pane, pid int) error {
 			out, err := exec.Command("pgrep", "-P", strconv.Itoa(pid)).Output()
 			if err != nil {
 				return fmt.Errorf("look for the child of %d: %w", pid, err)
@@ -373,7 +365,7 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		end  func(p *pane, pid int) error
+		end  func(p *Pane, pid int) error
 		says []string
 	}{
 		"q":                       {key("q"), []string{"\nended 0"}},
@@ -390,8 +382,8 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 			dir := t.TempDir()
 			pidFile := filepath.Join(dir, "pid")
 			p := openShell(t, 80, 24, "PIDFILE="+pidFile, "TMPDIR="+dir)
-			p.keys("before=$(stty -g); sh -c 'echo $$ >$PIDFILE; exec $KSTATE lab'; echo ended $?", "Enter")
-			p.labUp()
+			p.Keys("before=$(stty -g); sh -c 'echo $$ >$PIDFILE; exec $KSTATE lab'; echo ended $?", "Enter")
+			labUp(p)
 			text, err := os.ReadFile(pidFile)
 			if err != nil {
 				t.Fatal(err)
@@ -403,10 +395,10 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 			if err := c.end(p, pid); err != nil {
 				t.Fatal(err)
 			}
-			p.await(testTimeout, "how it has ended", holding(c.says...))
-			p.keys("test \"$before\" = \"$(stty -g)\" && echo sane", "Enter")
-			p.await(testTimeout, "the terminal as it was", holding("\nsane"))
-			if got := strings.TrimSpace(p.tmux("display-message", "-p", "#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{keypad_cursor_flag}")); got != "0 1 0 0" {
+			p.Await(Timeout, "how it has ended", Holding(c.says...))
+			p.Keys("test \"$before\" = \"$(stty -g)\" && echo sane", "Enter")
+			p.Await(Timeout, "the terminal as it was", Holding("\nsane"))
+			if got := strings.TrimSpace(p.Tmux("display-message", "-p", "#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{keypad_cursor_flag}")); got != "0 1 0 0" {
 				t.Errorf("alternate screen, cursor, mouse, keypad: %s, want 0 1 0 0", got)
 			}
 		})
@@ -417,12 +409,12 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 func TestAHangupEndsTheLab(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
-	pid, err := strconv.Atoi(strings.TrimSpace(p.tmux("display-message", "-p", "#{pane_pid}")))
+	pid, err := strconv.Atoi(strings.TrimSpace(p.Tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.tmux("kill-server")
-	for end := time.Now().Add(testTimeout); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
+	p.Tmux("kill-server")
+	for end := time.Now().Add(Timeout); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the process lives on")
 		}
@@ -437,20 +429,20 @@ func TestTheTerminalIsResized(t *testing.T) {
 	t.Parallel()
 	p, _ := openLab(t, 80, 24)
 	for _, size := range [][2]int{{160, 50}, {100, 30}, {80, 24}, {200, 60}, {80, 24}} {
-		p.tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
-		p.await(testTimeout, "the graphs at that size", func(text string) bool {
+		p.Tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
+		p.Await(Timeout, "the graphs at that size", func(text string) bool {
 			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-			return len(lines) == size[1] && graphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
+			return len(lines) == size[1] && GraphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
 		})
-		p.sound(size[0], size[1])
+		sound(p, size[0], size[1])
 	}
-	p.tmux("resize-window", "-x", "70", "-y", "20")
-	p.await(testTimeout, "the counts without graphs", holding("Replicas   15 Online", "q quit"))
-	p.tmux("resize-window", "-x", "40", "-y", "10")
-	p.await(testTimeout, "that it is too small", holding("Terminal too small.", "this is 40x10"))
-	p.tmux("resize-window", "-x", "80", "-y", "24")
-	p.await(testTimeout, "the graphs again", func(text string) bool { return graphCounts(text)["OnlineReplica"] == 15 })
-	p.sound(80, 24)
+	p.Tmux("resize-window", "-x", "70", "-y", "20")
+	p.Await(Timeout, "the counts without graphs", Holding("Replicas   15 Online", "q quit"))
+	p.Tmux("resize-window", "-x", "40", "-y", "10")
+	p.Await(Timeout, "that it is too small", Holding("Terminal too small.", "this is 40x10"))
+	p.Tmux("resize-window", "-x", "80", "-y", "24")
+	p.Await(Timeout, "the graphs again", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == 15 })
+	sound(p, 80, 24)
 }
 
 func TestATerminalWithoutColour(t *testing.T) {
@@ -462,13 +454,13 @@ func TestATerminalWithoutColour(t *testing.T) {
 		want bool
 	}{{nil, "", true}, {[]string{"NO_COLOR=1"}, "", false}, {nil, " --no-color", false}} {
 		p := openShell(t, 80, 24, c.env...)
-		p.keys("$KSTATE lab"+c.args, "Enter")
-		p.labUp()
-		if got := colour.MatchString(p.tmux("capture-pane", "-e", "-p")); got != c.want {
+		p.Keys("$KSTATE lab"+c.args, "Enter")
+		labUp(p)
+		if got := colour.MatchString(p.Tmux("capture-pane", "-e", "-p")); got != c.want {
 			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
 		}
-		p.keys("q")
-		p.await(testTimeout, "the shell", func(text string) bool { return graphCounts(text) == nil })
+		p.Keys("q")
+		p.Await(Timeout, "the shell", func(text string) bool { return GraphCounts(text) == nil })
 	}
 }
 
@@ -479,5 +471,5 @@ func TestADashboardSaysThatItIsConnecting(t *testing.T) {
 	}
 	defer silent.Close()
 	addr := silent.Addr().String()
-	openPane(t, 120, 24, "observe", "--zookeeper", addr).await(time.Minute, "that it connects", holding("connecting to ZooKeeper at "+addr))
+	OpenPane(t, 120, 24, "observe", "--zookeeper", addr).Await(time.Minute, "that it connects", Holding("connecting to ZooKeeper at "+addr))
 }

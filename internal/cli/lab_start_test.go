@@ -97,7 +97,7 @@ func launch(t testing.TB, args ...string) *process {
 		case p.addr = <-address:
 		default:
 		}
-	case <-time.After(testTimeout):
+	case <-time.After(Timeout):
 		t.Fatalf("kstate %q prints no address: %s", args, p.said())
 	}
 	return p
@@ -124,7 +124,7 @@ func (p *process) wait() error {
 	select {
 	case err := <-p.done:
 		return err
-	case <-time.After(testTimeout):
+	case <-time.After(Timeout):
 		p.t.Fatalf("it does not end: %s", p.said())
 		return nil
 	}
@@ -161,7 +161,7 @@ type clusterState struct {
 // liveState reads a cluster with kstate state --json.
 func liveState(t testing.TB, addr string) (st clusterState, err error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
 	defer cancel()
 	var out, errs bytes.Buffer
 	if code := Execute(ctx, []string{"state", "--json", "--zookeeper", addr}, strings.NewReader(""), &out, &errs); code != exitOK {
@@ -174,14 +174,14 @@ func liveState(t testing.TB, addr string) (st clusterState, err error) {
 func awaitState(t testing.TB, addr, what string, holds func(*clusterState) bool) {
 	t.Helper()
 	var last string
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		st, err := liveState(t, addr)
 		if err == nil && holds(&st) {
 			return
 		}
 		last = fmt.Sprintf("%+v, %v", st.Counts, err)
 	}
-	t.Fatalf("within %v the state did not say %s: %s", testTimeout, what, last)
+	t.Fatalf("within %v the state did not say %s: %s", Timeout, what, last)
 }
 
 func onlineIn(st *clusterState, partitions, replicas int) bool {

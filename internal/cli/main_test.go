@@ -23,9 +23,6 @@ var reports = ProjectRoot + "internal/cluster/state/testdata/reports/"
 
 func TestMain(m *testing.M) { RunTests(m, Main, Run) }
 
-// testTimeout is how long a test waits for something that must happen.
-const testTimeout = labtest.Timeout
-
 func TestCommandLinesThatMeanNothing(t *testing.T) {
 	for _, c := range []struct {
 		args, want string

@@ -109,7 +109,7 @@ func sampleOutput(t *testing.T, args []string, lines int) string {
 	}
 	control := runBeside(t, append(args, "--headless")...)
 	defer control.end()
-	for deadline := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
 		said := string(contents(t, control.err))
 		if strings.Count(said, "\n") >= lines {
 			return said

@@ -139,12 +139,12 @@ func runAsReader(t *testing.T, args []string) {
 		if strings.HasSuffix(strings.Join(args, " "), ".log*") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
-		p := openPane(t, 100, 30, args...)
+		p := OpenPane(t, 100, 30, args...)
 		if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
-			p.await(testTimeout, "the question", holding("Type yes"))
-			p.keys("yes", "Enter")
+			p.Await(Timeout, "the question", Holding("Type yes"))
+			p.Keys("yes", "Enter")
 		}
-		p.await(testTimeout, "the first screen", holding("1 Home", mark))
+		p.Await(Timeout, "the first screen", Holding("1 Home", mark))
 		return
 	}
 	if o := KstateWith(t, "y\n", args...); o.Code != exitOK && o.Code != exitFound || o.Out+o.Err == "" {

@@ -30,7 +30,7 @@ func observeBriefly(t *testing.T, zookeeper string) Output {
 	t.Helper()
 	for span := 2 * time.Second; ; span *= 2 {
 		o := observeHeadless(t, span, "--zookeeper", zookeeper)
-		if !strings.Contains(o.Err, "interrupted") || span > testTimeout {
+		if !strings.Contains(o.Err, "interrupted") || span > Timeout {
 			return o
 		}
 	}
@@ -45,15 +45,15 @@ func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 	}
 	addr := serve(t, f)
 	observeBriefly(t, addr+"/a/b").Check(t, exitOK, "", "")
-	observeHeadless(t, testTimeout, "--zookeeper", addr).Check(t, exitError, "", "there is one under /a/b")
-	observeHeadless(t, testTimeout, "--zookeeper", addr+"/nowhere").Check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, testTimeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).Check(t, exitError, "", "there are Kafka trees under /")
-	observeHeadless(t, testTimeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, exitUnknown, "", "127.0.0.1:1")
-	observeHeadless(t, testTimeout).Check(t, exitUsage, "", "which cluster?")
+	observeHeadless(t, Timeout, "--zookeeper", addr).Check(t, exitError, "", "there is one under /a/b")
+	observeHeadless(t, Timeout, "--zookeeper", addr+"/nowhere").Check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
+	observeHeadless(t, Timeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).Check(t, exitError, "", "there are Kafka trees under /")
+	observeHeadless(t, Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, exitUnknown, "", "127.0.0.1:1")
+	observeHeadless(t, Timeout).Check(t, exitUsage, "", "which cluster?")
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	observeHeadless(t, testTimeout, "--zookeeper", serve(t, f)+"/a/b").Check(t, exitUnknown, "", "NOAUTH")
+	observeHeadless(t, Timeout, "--zookeeper", serve(t, f)+"/a/b").Check(t, exitUnknown, "", "NOAUTH")
 }
 
 // A new cluster without brokers and topics is also valid.

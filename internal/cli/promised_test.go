@@ -164,9 +164,9 @@ func fieldsOfAChange(t *testing.T) []string {
 	addr, log := d.Cluster().Addr(), filepath.Join(t.TempDir(), "audit")
 	watching := runBeside(t, "watch", "--zookeeper", addr)
 	watched := func() string { return string(contents(t, watching.out)) }
-	await(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
+	Await(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
 	change := Kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
-	await(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
+	Await(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
 	watching.end()
 	var ofTheTopic string // what else it reports depends on timing
 	for line := range strings.Lines(watched()) {

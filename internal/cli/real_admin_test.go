@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -71,7 +72,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *changer, elect func(l
 	state := func(what string, leader int32, isr ...int32) {
 		t.Helper()
 		path := c.Chroot + model.TopicPartitionStatePath(model.TP("torn", 0))
-		await(t, what, func() bool {
+		Await(t, what, func() bool {
 			data, _, err := c.Conn.Get(path)
 			if err != nil {
 				t.Fatalf("get %s: %v", path, err)
@@ -134,29 +135,29 @@ func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *changer) {
 func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *changer) {
 	t.Helper()
 	ch.json(exitOK, "reassign --topic changed --partition 2 --replicas 2,1") // only the order changes, and the leader stays
-	p := openPane(t, 80, 24, "admin", "--zookeeper", c.Connect(), "--audit-log", ch.log)
-	p.await(testTimeout, "the dashboard", holding("ADMIN", "connected"))
-	p.keys("2", "/")
-	p.await(testTimeout, "the filter", holding("enter keeps"))
-	p.keys("changed", "Enter")
-	p.await(testTimeout, "one topic", func(text string) bool { return strings.Contains(text, "changed") && !strings.Contains(text, "clicks") })
-	p.keys("V")
-	p.await(testTimeout, "the plan", holding("1 leader will change.", "Tested on a copy: no data loss.", "y elect"))
-	p.keys("y")
-	p.await(testTimeout, "its end", holding("done: 1 of 1 partition elected"))
-	p.leaveDialogs()
-	p.asked("D", "Delete a topic", "Enter")
-	p.await(testTimeout, "the plan", holding("Confirm", "all records of the topic are lost", "type changed"))
-	p.keys("changed", "Enter")
-	p.await(testTimeout, "its end", holding("[4 Step]", "changed is deleted"))
-	p.leaveDialogs()
-	p.keys("D")
-	p.await(testTimeout, "the dialog", holding("Delete a topic"))
-	p.keys("unclean", "Enter")
-	p.await(testTimeout, "that it is under way", holding("Not possible:", "is being deleted"))
-	p.leaveDialogs()
-	p.keys("q")
-	p.await(testTimeout, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
+	p := OpenPane(t, 80, 24, "admin", "--zookeeper", c.Connect(), "--audit-log", ch.log)
+	p.Await(Timeout, "the dashboard", Holding("ADMIN", "connected"))
+	p.Keys("2", "/")
+	p.Await(Timeout, "the filter", Holding("enter keeps"))
+	p.Keys("changed", "Enter")
+	p.Await(Timeout, "one topic", func(text string) bool { return strings.Contains(text, "changed") && !strings.Contains(text, "clicks") })
+	p.Keys("V")
+	p.Await(Timeout, "the plan", Holding("1 leader will change.", "Tested on a copy: no data loss.", "y elect"))
+	p.Keys("y")
+	p.Await(Timeout, "its end", Holding("done: 1 of 1 partition elected"))
+	p.LeaveDialogs()
+	p.Asked("D", "Delete a topic", "Enter")
+	p.Await(Timeout, "the plan", Holding("Confirm", "all records of the topic are lost", "type changed"))
+	p.Keys("changed", "Enter")
+	p.Await(Timeout, "its end", Holding("[4 Step]", "changed is deleted"))
+	p.LeaveDialogs()
+	p.Keys("D")
+	p.Await(Timeout, "the dialog", Holding("Delete a topic"))
+	p.Keys("unclean", "Enter")
+	p.Await(Timeout, "that it is under way", Holding("Not possible:", "is being deleted"))
+	p.LeaveDialogs()
+	p.Keys("q")
+	p.Await(Timeout, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
 	for _, path := range []string{model.TopicPath("changed"), model.TopicConfigPath("changed"), model.DeleteTopicPath("changed")} {
 		if there, _, err := c.Conn.Exists(c.Chroot + path); err != nil || there {
 			t.Errorf("%s: %v %v", path, there, err)

@@ -20,7 +20,7 @@ import (
 func audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f model.Finding) {
 	t.Helper()
 	took := time.Duration(0)
-	await(t, kind, func() bool {
+	Await(t, kind, func() bool {
 		began := time.Now()
 		o := Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
 		took = time.Since(began)
@@ -51,19 +51,19 @@ func TestRealRemediesHelp(t *testing.T) {
 	for _, topic := range []string{"orders", "clicks"} {
 		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	}
-	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	p.await(testTimeout, "a healthy cluster", holding("ZooKeeper shows nothing wrong"))
+	p := OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
+	p.Await(Timeout, "a healthy cluster", Holding("ZooKeeper shows nothing wrong"))
 	follow := func(f model.Finding, want string, do func()) {
 		t.Helper()
 		if !strings.HasPrefix(f.Fix[0].Do, want) {
 			t.Fatalf("the first remedy for %s is %q, want %q", f.Kind, f.Fix[0].Do, want)
 		}
-		p.keys("/", clear, "kind="+f.Kind, "Enter")
+		p.Keys("/", clear, "kind="+f.Kind, "Enter")
 		title := fmt.Sprintf("filter kind=%.8s", f.Kind) // the pane is too narrow for the rest
-		p.await(testTimeout, "the same on the screen", holding(title, "f "+want))
+		p.Await(Timeout, "the same on the screen", Holding(title, "f "+want))
 		do()
 		audits(t, c, f.Kind, false)
-		p.await(testTimeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
+		p.Await(Timeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
 	}
 
 	c.KillBroker(3)

@@ -81,7 +81,7 @@ func (b *beside) awaitSaid(limit time.Duration, words string) {
 func (b *beside) transitions(want []realkafka.Transition) []realkafka.Transition {
 	b.t.Helper()
 	var got []realkafka.Transition
-	for deadline := time.Now().Add(testTimeout); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(Timeout); ; time.Sleep(50 * time.Millisecond) {
 		more, err := b.log.Next()
 		if err != nil {
 			b.t.Fatal(err)
@@ -148,31 +148,31 @@ func (b *beside) await(limit time.Duration, what string, holds func(observe.Even
 
 // silentController holds the controller during a deletion. kstate must report
 // that, and the end of it.
-func silentController(t *testing.T, c *realkafka.Cluster, p *pane, headless *beside) {
+func silentController(t *testing.T, c *realkafka.Cluster, p *Pane, headless *beside) {
 	t.Helper()
 	events := runBeside(t, "watch", "--zookeeper", c.Connect())
-	events.await(testTimeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent })
+	events.await(Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent })
 	c.CreateTopic("still", [][]int32{{1, 2}, {2, 1}}, nil)
 	release := c.HoldController(func() {})
 	stopped := time.Now()
 	c.Put("/admin/delete_topics/still", "")
 	const words = "NOT ANSWERING"
-	p.await(state.DefaultPatience.StuckAfter+testTimeout, "the alarm", holding(words))
-	events.await(testTimeout, "alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "on" })
+	p.Await(state.DefaultPatience.StuckAfter+Timeout, "the alarm", Holding(words))
+	events.await(Timeout, "alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "on" })
 	t.Logf("not answering was shown after %v", time.Since(stopped).Round(100*time.Millisecond))
-	headless.awaitSaid(testTimeout, "is not answering")
+	headless.awaitSaid(Timeout, "is not answering")
 	release()
 	resumed := time.Now()
-	p.await(testTimeout, "the end of the alarm", func(text string) bool { return !strings.Contains(text, words) })
-	events.await(testTimeout, "end of the alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "off" })
+	p.Await(Timeout, "the end of the alarm", func(text string) bool { return !strings.Contains(text, words) })
+	events.await(Timeout, "end of the alarm", func(e observe.Event) bool { return e.Type == observe.NotAnsweringEvent && e.What == "off" })
 	t.Logf("it was over %v after the controller went on", time.Since(resumed).Round(100*time.Millisecond))
-	events.await(testTimeout, "end of the deletion", func(e observe.Event) bool {
+	events.await(Timeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "still" && e.State == string(observe.DeletionDone)
 	})
-	events.await(testTimeout, "transition after it", func(e observe.Event) bool {
+	events.await(Timeout, "transition after it", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "still" && e.To == model.NonExistentReplica.String()
 	})
-	headless.awaitSaid(testTimeout, "answers again")
+	headless.awaitSaid(Timeout, "answers again")
 	events.end()
 }
 
@@ -193,7 +193,7 @@ func newTerm(t *testing.T, c *realkafka.Cluster, headless *beside) {
 	c.TermBroker(old)
 	headless.awaitSaid(60*time.Second, "kstate follows the controller of epoch 2")
 	var want, got []realkafka.Transition
-	for deadline := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
+	for deadline := time.Now().Add(Timeout); ; time.Sleep(200 * time.Millisecond) {
 		more, err := log.Next()
 		if err != nil {
 			t.Fatal(err)

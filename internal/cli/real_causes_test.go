@@ -121,7 +121,7 @@ func (x *realIncident) leaveBehind(topic string) {
 	if err := x.produce(soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
 		x.t.Fatal(err)
 	}
-	await(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
+	Await(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
 }
 
 // truncation elects a replica that lacks committed records, and brings back the one that has them.
@@ -194,7 +194,7 @@ func (x *realIncident) fullDisk() {
 	m := x.mark(2)
 	x.start(2)
 	for _, disk := range x.disks {
-		await(x.t, "no checkpoint is being written", func() bool {
+		Await(x.t, "no checkpoint is being written", func() bool {
 			return os.Symlink("/dev/full", filepath.Join(disk, "replication-offset-checkpoint.tmp")) == nil
 		})
 	}
@@ -212,7 +212,7 @@ func TestRealIncidentsOfASlowFollower(t *testing.T) {
 		x.create(topic, []int32{1, 2, 3})
 		x.c.Link(1).SlowFollower(3, written*percent/100)
 		stop := x.keepWriting(topic, written)
-		await(t, "broker 3 leaves the ISR", func() bool { l, _ := x.state(topic); return len(l.ISR) == 2 })
+		Await(t, "broker 3 leaves the ISR", func() bool { l, _ := x.state(topic); return len(l.ISR) == 2 })
 		x.expect("follower-not-fetching broker=3") // once it has had replica.lag.time.max.ms
 		for range 4 {
 			o := x.run("audit")

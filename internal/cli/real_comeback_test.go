@@ -31,7 +31,7 @@ func TestRealATopicComesBack(t *testing.T) {
 				}
 				return id
 			}
-			w.await(testTimeout, "the whole tree was read", synced)
+			w.await(Timeout, "the whole tree was read", synced)
 			old := idOf(new(w.frame()))
 
 			changer := newChanger(t, c.Connect())
@@ -41,10 +41,10 @@ func TestRealATopicComesBack(t *testing.T) {
 				plan.Check(t, exitOK, words, "")
 			}
 
-			w.await(testTimeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
+			w.await(Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
 			ids := "its id was " + old.String() + ", and is now " + idOf(new(w.frame())).String()
-			w.await(testTimeout, "a notice has both ids", func(*model.Frame) bool { return holding(ids)(w.said()) })
-			if why := Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !holding(ids)(why.Out) {
+			w.await(Timeout, "a notice has both ids", func(*model.Frame) bool { return Holding(ids)(w.said()) })
+			if why := Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !Holding(ids)(why.Out) {
 				t.Errorf("why lacks %q:\n%s%s", ids, why.Out, why.Err)
 			}
 		})

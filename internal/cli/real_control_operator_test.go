@@ -83,22 +83,16 @@ func auditedStages(t *testing.T, path string) (all []string) {
 }
 
 // nameForDeletion opens the plan of a deletion, and types the topic's name.
-func (p *pane) nameForDeletion(topic string) {
-	p.follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic}})
+func nameForDeletion(p *Pane, topic string) {
+	p.Follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic}})
 }
 
 // stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
-func (p *pane) stepUntilTheDataGoes() {
+func stepUntilTheDataGoes(p *Pane) {
 	for _, next := range []string{"can no longer read or write", "Take 3 replicas", "NO WAY BACK"} {
-		p.stepDeliberately()
-		p.await(testTimeout, next, holding(next))
+		p.StepDeliberately()
+		p.Await(Timeout, next, Holding(next))
 	}
-}
-
-// stepDeliberately leaves the gap after the last key that control mode requires before it erases something.
-func (p *pane) stepDeliberately() {
-	time.Sleep(time.Second)
-	p.keys("Right")
 }
 
 // The recipe in the help, on a cluster that is in use.
@@ -112,34 +106,34 @@ func TestRealControlByItsHelp(t *testing.T) {
 	before, holder := stateInZooKeeper(t, c, untouched), c.ControllerID()
 
 	audit := filepath.Join(t.TempDir(), "audit.log")
-	p := openPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--audit-log", audit)
-	p.await(time.Minute, "the standby", holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
-	p.follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
+	p := OpenPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--audit-log", audit)
+	p.Await(time.Minute, "the standby", Holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
+	p.Follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
 		{"y", "done: kstate is the controller"}, {"Escape", fmt.Sprintf("kstate took over from broker %d", holder)}})
-	await(t, "a topic with the brokers' default replication factor", func() bool {
+	Await(t, "a topic with the brokers' default replication factor", func() bool {
 		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(soon(t), -1, -1, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
-	p.quiet("RUNNING")
-	p.nameForDeletion("doomed")
-	p.follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a key"}, {"s", "[4 Step]", "clients notice nothing yet", "abandons your deletion in"}})
-	p.stepUntilTheDataGoes()
+	p.Quiet("RUNNING")
+	nameForDeletion(p, "doomed")
+	p.Follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a key"}, {"s", "[4 Step]", "clients notice nothing yet", "abandons your deletion in"}})
+	stepUntilTheDataGoes(p)
 	if n := logsOnDisk(c, "doomed-0"); n != 3 {
 		t.Errorf("%d logs are left before the marked step", n)
 	}
-	p.stepDeliberately()
-	await(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
-	p.await(testTimeout, "the end of the deletion", func(text string) bool {
-		p.keys("Right")
+	p.StepDeliberately()
+	Await(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
+	p.Await(Timeout, "the end of the deletion", func(text string) bool {
+		p.Keys("Right")
 		return strings.Contains(text, "doomed is deleted")
 	})
-	p.quiet("PAUSED")
-	p.follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "no data loss", "y elect"}})
+	p.Quiet("PAUSED")
+	p.Follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "no data loss", "y elect"}})
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}
-	p.follow([][]string{{"y", "RUNNING", "1 of 1 partition elected"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
-	p.await(testTimeout, "the successor", holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
+	p.Follow([][]string{{"y", "RUNNING", "1 of 1 partition elected"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
+	p.Await(Timeout, "the successor", Holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
 	stop()
 
 	if elected, other := stateInZooKeeper(t, c, skewed), stateInZooKeeper(t, c, untouched); elected.Leader != 3 || !reflect.DeepEqual(other, before) {
@@ -164,29 +158,29 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	c.CreateTopic("orders", [][]int32{{3, 1, 2}, {2, 3, 1}}, nil)
 	c.CreateTopic("doomed", [][]int32{{1, 2, 3}}, nil)
 	stop := produceUntilStopped(t, c, "orders")
-	p := openPane(t, 140, 40, "control", "--take-over", "--paused", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t))
+	p := OpenPane(t, 140, 40, "control", "--take-over", "--paused", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t))
 	readUntil := func(words ...string) {
-		p.await(testTimeout, words[0], func(text string) bool {
-			p.keys("C-l")
+		p.Await(Timeout, words[0], func(text string) bool {
+			p.Keys("C-l")
 			time.Sleep(300 * time.Millisecond)
-			return holding(words...)(text)
+			return Holding(words...)(text)
 		})
 	}
-	p.await(time.Minute, "the pause after the takeover", holding("kstate epoch", "PAUSED"))
-	p.keys("4")
-	p.nameForDeletion("doomed")
-	p.follow([][]string{{"Enter", "s step"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
-	p.stepUntilTheDataGoes()
+	p.Await(time.Minute, "the pause after the takeover", Holding("kstate epoch", "PAUSED"))
+	p.Keys("4")
+	nameForDeletion(p, "doomed")
+	p.Follow([][]string{{"Enter", "s step"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
+	stepUntilTheDataGoes(p)
 	c.KillBroker(3)
 	readUntil("broker 3 died", "RUNNING")
-	await(t, "the failover", func() bool { return stateInZooKeeper(t, c, model.TP("orders", 0)).Leader == 1 })
+	Await(t, "the failover", func() bool { return stateInZooKeeper(t, c, model.TP("orders", 0)).Leader == 1 })
 
-	p.follow([][]string{{"Space", "PAUSED"}})
+	p.Follow([][]string{{"Space", "PAUSED"}})
 	c.ZooKeeper.Stop()
 	readUntil("URGENT: ZooKeeper is unreachable")
 	c.ZooKeeper.Start()
 	c.StartBroker(3)
-	await(t, "the return of broker 3 to the rescued topic, without a key", func() bool {
+	Await(t, "the return of broker 3 to the rescued topic, without a key", func() bool {
 		return len(stateInZooKeeper(t, c, model.TP("doomed", 0)).ISR) == 3
 	})
 	stop()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -26,7 +27,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 	for _, id := range x.c.IDs() {
 		seen[id] = len(contents(x.t, x.c.LogPath(id)))
 	}
-	screen = x.stepAsAnnounced(next, func(path string) string {
+	screen = x.StepAsAnnounced(next, func(path string) string {
 		data, _, err := x.c.Conn.Get(x.c.Chroot + path)
 		if err == nil && len(data) == 0 {
 			return "empty"
@@ -34,7 +35,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 		return string(data)
 	})
 	announced := map[string]string{}
-	for _, m := range announcedSend.FindAllStringSubmatch(screen, -1) {
+	for _, m := range AnnouncedSend.FindAllStringSubmatch(screen, -1) {
 		announced[m[1]] = m[2]
 	}
 	for request, receipt := range receipts {
@@ -42,7 +43,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 			continue
 		}
 		pattern := regexp.MustCompile(fmt.Sprintf(receipt, topic))
-		await(x.t, request+" at the brokers "+announced[request], func() bool {
+		Await(x.t, request+" at the brokers "+announced[request], func() bool {
 			var ids []int32
 			for _, id := range x.c.IDs() {
 				if pattern.Match(contents(x.t, x.c.LogPath(id))[seen[id]:]) {
@@ -64,32 +65,32 @@ func TestRealControlPanesAreRight(t *testing.T) {
 	first := c.ControllerID()
 	kept := x.writeTo("kept", first, first%3+1, (first+1)%3+1)
 
-	observer := openPane(t, 200, 50, "observe", "--zookeeper", c.Connect())
-	observer.await(testTimeout, "Home", holding("ZooKeeper shows nothing wrong"))
+	observer := OpenPane(t, 200, 50, "observe", "--zookeeper", c.Connect())
+	observer.Await(Timeout, "Home", Holding("ZooKeeper shows nothing wrong"))
 	c.KillBroker(first)
-	observer.await(2*time.Minute, "the death", holding(fmt.Sprintf("broker %d went down; ", first), "controller elected"))
+	observer.Await(2*time.Minute, "the death", Holding(fmt.Sprintf("broker %d went down; ", first), "controller elected"))
 	c.StartBroker(first)
 	x.awaitISR("kept", 1, 2, 3)
 
 	x.writeTo("doomed", 1, 2, 3)
 	x.takeOver()
-	x.tmux("resize-window", "-x", "200", "-y", "50")
-	x.follow([][]string{{"V", "1 leader will change", "p plan"}, {"s"}})
+	x.Tmux("resize-window", "-x", "200", "-y", "50")
+	x.Follow([][]string{{"V", "1 leader will change", "p plan"}, {"s"}})
 	screen := x.stepOnBrokers("kept", "Elect broker")
-	if !holding("PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")(screen) {
+	if !Holding("PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")(screen) {
 		t.Errorf("the election:\n%s", screen)
 	}
-	x.follow([][]string{{"Space", "RUNNING"}})
+	x.Follow([][]string{{"Space", "RUNNING"}})
 
-	x.nameForDeletion("doomed")
-	x.follow([][]string{{"Enter", "s step  y delete"}, {"s"}})
+	nameForDeletion(x.Pane, "doomed")
+	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s"}})
 	var all string
 	for _, next := range []string{"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask", "Record", "Record", "Record", "Remove 3 replicas", "Remove the znodes"} {
 		all += x.stepOnBrokers("doomed", next)
 	}
-	if !holding("delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")(all) || logsOnDisk(c, "doomed-0") > 0 {
+	if !Holding("delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")(all) || logsOnDisk(c, "doomed-0") > 0 {
 		t.Errorf("the deletion:\n%s", all)
 	}
-	x.await(testTimeout, "the end", holding("doomed is deleted"))
+	x.Await(Timeout, "the end", Holding("doomed is deleted"))
 	kept.checkLosses(&model.Remedy{})
 }

@@ -20,7 +20,7 @@ import (
 
 // pausing is a real cluster whose controller kstate becomes, in a terminal of the usual size.
 type pausing struct {
-	*pane
+	*Pane
 	t     *testing.T
 	c     *realkafka.Cluster
 	admin *kadm.Client
@@ -35,20 +35,20 @@ func (x *pausing) takeOver(args ...string) {
 	if strings.Contains(string(contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
 		protocol = "SASL_PLAINTEXT"
 	}
-	x.pane = openPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
+	x.Pane = OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
 		"--listener", protocol + "://127.0.0.1:" + freePort(x.t), "--audit-log", filepath.Join(x.t.TempDir(), "audit.log")}, args...)...)
-	x.await(time.Minute, "the takeover", holding("kstate epoch", "RUNNING"))
+	x.Await(time.Minute, "the takeover", Holding("kstate epoch", "RUNNING"))
 }
 
 func (x *pausing) quit() {
-	x.follow([][]string{{"q", "y quit"}})
-	x.keys("y")
-	x.ended()
+	x.Follow([][]string{{"q", "y quit"}})
+	x.Keys("y")
+	x.Ended()
 }
 
 // terminate sends kstate SIGTERM.
 func (x *pausing) terminate() {
-	pid, err := strconv.Atoi(strings.TrimSpace(x.tmux("display-message", "-p", "#{pane_pid}")))
+	pid, err := strconv.Atoi(strings.TrimSpace(x.Tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		x.t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func (x *pausing) terminate() {
 	if err != nil {
 		x.t.Fatal(err)
 	}
-	x.ended()
+	x.Ended()
 }
 
 func (x *pausing) state(topic string) partitionZnode {
@@ -68,16 +68,16 @@ func (x *pausing) state(topic string) partitionZnode {
 
 func (x *pausing) awaitISR(topic string, ids ...int32) {
 	x.t.Helper()
-	await(x.t, fmt.Sprint("the ISR ", ids, " of ", topic), func() bool { return slices.Equal(slices.Sorted(slices.Values(x.state(topic).ISR)), ids) })
+	Await(x.t, fmt.Sprint("the ISR ", ids, " of ", topic), func() bool { return slices.Equal(slices.Sorted(slices.Values(x.state(topic).ISR)), ids) })
 }
 
 // hold keeps a pause from timing out until the screen shows some words.
 func (x *pausing) hold(words ...string) {
 	x.t.Helper()
-	x.await(2*time.Minute, words[0], func(text string) bool {
-		x.keys("C-l")
+	x.Await(2*time.Minute, words[0], func(text string) bool {
+		x.Keys("C-l")
 		time.Sleep(300 * time.Millisecond)
-		return holding(words...)(text)
+		return Holding(words...)(text)
 	})
 }
 
@@ -87,21 +87,21 @@ var pauseEndings = []struct {
 	end  func(*pausing)
 }{
 	{"key", func(x *pausing) {
-		x.await(testTimeout, "the trial of the new term", func(text string) bool {
-			return holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
+		x.Await(Timeout, "the trial of the new term", func(text string) bool {
+			return Holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
 		})
-		x.follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
+		x.Follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
 		x.quit()
 	}},
 	{"timer", func(x *pausing) {
-		x.await(testTimeout, "the end of the pause", holding("The step was dropped", "RUNNING"))
+		x.Await(Timeout, "the end of the pause", Holding("The step was dropped", "RUNNING"))
 		x.quit()
 	}},
 	{"quit", (*pausing).quit},
 	{"signal", (*pausing).terminate},
 	{"move", func(x *pausing) {
 		Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
-		x.await(testTimeout, "the loss of the role", holding("The step was dropped: kstate has lost the role")) // it may win it again
+		x.Await(Timeout, "the loss of the role", Holding("The step was dropped: kstate has lost the role")) // it may win it again
 		x.quit()
 	}},
 }
@@ -129,10 +129,10 @@ func (x *pausing) beforeUncleanElection(topic string) *writer {
 	x.c.KillBroker(2)
 	x.c.StartBroker(1)
 	x.c.WaitBrokers(1, 3)
-	await(x.t, "an offline partition", func() bool { return x.state(topic).Leader == model.NoLeader })
+	Await(x.t, "an offline partition", func() bool { return x.state(topic).Leader == model.NoLeader })
 
 	x.takeOver("--dead-man", "8s")
-	x.follow([][]string{{"V", "Elect leaders"}, {"3", "loses records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
+	x.Follow([][]string{{"V", "Elect leaders"}, {"3", "loses records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
 		{"Enter", "Elect broker 1 for " + topic, "NO WAY BACK", "Q abandon", "drops the step in"}})
 	return w
 }
@@ -143,7 +143,7 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 	x.hold("OUTDATED", "broker 2 is back")
 	end(x)
 
-	await(x.t, "a leader", func() bool { return x.state(topic).Leader != model.NoLeader })
+	Await(x.t, "a leader", func() bool { return x.state(topic).Leader != model.NoLeader })
 	w.succeeds()
 	w.checkLosses(&model.Remedy{})
 	x.awaitISR(topic, 1, 2)
@@ -157,7 +157,7 @@ func (x *pausing) chosenBrokerDies(topic string, end func(*pausing)) {
 	before := x.state(topic)
 
 	x.takeOver("--dead-man", "8s")
-	x.follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Elect broker 3 for " + topic}})
+	x.Follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Elect broker 3 for " + topic}})
 	x.c.KillBroker(3)
 	x.hold("OUTDATED", "broker 3 is down")
 	end(x)
@@ -177,7 +177,7 @@ func (x *pausing) removeTopic(topic string) {
 	if err := x.c.DeleteTopic(topic); err != nil {
 		x.t.Fatal(err)
 	}
-	await(x.t, "the deletion of "+topic, func() bool {
+	Await(x.t, "the deletion of "+topic, func() bool {
 		there, _, err := x.c.Conn.Exists(x.c.Chroot + model.TopicPath(topic))
 		return err == nil && !there
 	})
@@ -188,7 +188,7 @@ func TestRealControlAbandons(t *testing.T) {
 	x := &pausing{t: t, c: c, admin: kadm.NewClient(c.Client())}
 	x.abandonElection("ledger")
 	x.takeOver("--dead-man", "2m")
-	x.follow([][]string{{"4", "[4 Step]"}})
+	x.Follow([][]string{{"4", "[4 Step]"}})
 	for steps := 0; !x.abandonDeletion(fmt.Sprint("doomed", steps), steps); steps++ {
 	}
 	x.abandonReassignment("moved")
@@ -197,7 +197,7 @@ func TestRealControlAbandons(t *testing.T) {
 // abandonElection follows the remedy that is offered during that pause.
 func (x *pausing) abandonElection(topic string) {
 	w := x.beforeUncleanElection(topic)
-	x.follow([][]string{{"1", "abandon the unclean election of " + topic, "start broker 2"}, {"Q", "no data loss", "y abandon"},
+	x.Follow([][]string{{"1", "abandon the unclean election of " + topic, "start broker 2"}, {"Q", "no data loss", "y abandon"},
 		{"y", "is abandoned", "PAUSED"}, {"Space", "RUNNING"}})
 	x.c.StartBroker(2)
 	x.awaitISR(topic, 1, 2)
@@ -211,28 +211,28 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	w := x.writeTo(topic, 1, 2, 3)
 	var offsets kadm.Offsets
 	offsets.AddOffset(topic, 0, 3, -1)
-	await(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(soon(x.t), "readers", offsets) == nil })
+	Await(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(soon(x.t), "readers", offsets) == nil })
 
-	x.quiet("RUNNING")
-	x.follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
+	x.Quiet("RUNNING")
+	x.Follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
 		{"Enter", "stays paused"}, {"y", "Handle the event", "Q abandon"}})
 	announced, screen := false, ""
 	for step := 0; ; step++ {
-		x.quiet("PAUSED")
-		if screen, _ = x.capture(); step == steps {
+		x.Quiet("PAUSED")
+		if screen, _ = x.Capture(); step == steps {
 			break
 		}
 		announced = announced || strings.Contains(screen, "erases the consumers' committed offsets")
-		x.stepDeliberately()
+		x.StepDeliberately()
 	}
-	x.follow([][]string{{"Q", "abandon the deletion of " + topic, "every record stays"}})
-	question, _ := x.capture()
+	x.Follow([][]string{{"Q", "abandon the deletion of " + topic, "every record stays"}})
+	question, _ := x.Capture()
 	if strings.Contains(question, "WARNING: The consumers' committed offsets") != announced {
 		x.t.Errorf("the loss of the offsets was announced: %v; the question is\n%s", announced, question)
 	}
 	x.confirm(question)
-	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
-	x.follow([][]string{{"Space", "RUNNING"}})
+	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
+	x.Follow([][]string{{"Space", "RUNNING"}})
 
 	w.succeeds()
 	w.checkLosses(&model.Remedy{})
@@ -246,30 +246,30 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 
 func (x *pausing) confirm(question string) {
 	if strings.Contains(question, "To confirm, type") {
-		x.keys("abandon", "Enter")
+		x.Keys("abandon", "Enter")
 	} else {
-		x.keys("y")
+		x.Keys("y")
 	}
 }
 
 // abandonReassignment waits until the new replica is in sync and has been chosen, and the old one is about to go.
 func (x *pausing) abandonReassignment(topic string) {
 	w := x.writeTo(topic, 1, 2)
-	x.quiet("RUNNING")
-	x.follow([][]string{{"Space", "PAUSED"}})
+	x.Quiet("RUNNING")
+	x.Follow([][]string{{"Space", "PAUSED"}})
 	x.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[3,2]}]}`)
-	x.stepTo("Elect broker 3 for "+topic, func() {})
+	stepTo(x.Pane, "Elect broker 3 for "+topic, func() {})
 	if isr := x.state(topic).ISR; !slices.Contains(isr, 3) {
 		x.t.Fatalf("the ISR is %v", isr)
 	}
-	x.follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 1,2"}})
-	question, _ := x.capture()
+	x.Follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 1,2"}})
+	question, _ := x.Capture()
 	x.confirm(question)
-	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
-	x.follow([][]string{{"Space", "RUNNING"}})
+	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
+	x.Follow([][]string{{"Space", "RUNNING"}})
 
 	x.awaitISR(topic, 1, 2)
-	await(x.t, "the removal of the added replica", func() bool { return logsOnDisk(x.c, topic+"-0") == 2 })
+	Await(x.t, "the removal of the added replica", func() bool { return logsOnDisk(x.c, topic+"-0") == 2 })
 	data, _, err := x.c.Conn.Get(x.c.Chroot + model.TopicPath(topic))
 	if text := string(data); err != nil || !strings.Contains(text, `"partitions":{"0":[1,2]}`) || !strings.Contains(text, `"removing_replicas":{}`) {
 		x.t.Errorf("the assignment is %s, %v", data, err)

@@ -38,7 +38,7 @@ func TestRealControlForgetsNoRestart(t *testing.T) {
 		x := &pausing{t: t, c: c}
 		topic := fmt.Sprint("ledger", i)
 		w := x.writeTo(topic, 1, 2, 3)
-		await(t, "some records", func() bool { return w.count() >= 50 })
+		Await(t, "some records", func() bool { return w.count() >= 50 })
 		round.pause(x, topic, round.flags)
 		round.end(x)
 
@@ -63,17 +63,17 @@ func (x *pausing) isRegistered(id int32) bool {
 }
 
 func (x *pausing) startAgain(id int32) {
-	await(x.t, "the end of the broker's session", func() bool { return !x.isRegistered(id) })
+	Await(x.t, "the end of the broker's session", func() bool { return !x.isRegistered(id) })
 	x.c.StartBroker(id)
-	await(x.t, "the broker's registration", func() bool { return x.isRegistered(id) })
+	Await(x.t, "the broker's registration", func() bool { return x.isRegistered(id) })
 }
 
 func (x *pausing) restartDuringFailover(topic string, flags []string) {
 	x.takeOver(append(flags, "--break", "event=BrokerChange")...)
 	x.cutPower(topic)
-	x.await(testTimeout, "the breakpoint", holding("PAUSED"))
-	x.keys("4")
-	x.stepTo("Elect ", func() {})
+	x.Await(Timeout, "the breakpoint", Holding("PAUSED"))
+	x.Keys("4")
+	stepTo(x.Pane, "Elect ", func() {})
 	x.startAgain(1)
 }
 
@@ -82,19 +82,19 @@ func (x *pausing) restartDuringElection(topic string, flags []string) {
 	x.c.CreateTopic(other, [][]int32{{2, 3}}, nil)
 	Kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
 	x.takeOver(flags...)
-	x.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
+	x.Follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	x.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})))
-	x.stepTo("Elect broker 3 for "+other, func() {})
+	stepTo(x.Pane, "Elect broker 3 for "+other, func() {})
 	x.cutPower(topic)
 	x.startAgain(1)
-	x.await(testTimeout, "the news", holding("broker 1 has restarted"))
+	x.Await(Timeout, "the news", Holding("broker 1 has restarted"))
 }
 
 // continueAndQuit passes the breakpoint, which the broker's return hits again.
 func (x *pausing) continueAndQuit() {
-	x.await(testTimeout, "a running controller", func(text string) bool {
+	x.Await(Timeout, "a running controller", func(text string) bool {
 		if strings.Contains(text, "PAUSED") {
-			x.keys("Space")
+			x.Keys("Space")
 		}
 		time.Sleep(time.Second)
 		return strings.Contains(text, "RUNNING")
@@ -103,32 +103,32 @@ func (x *pausing) continueAndQuit() {
 }
 
 func (x *pausing) awaitTimerAndQuit() {
-	x.await(testTimeout, "the end of the pause", holding("RUNNING"))
+	x.Await(Timeout, "the end of the pause", Holding("RUNNING"))
 	x.quit()
 }
 
 func (x *pausing) abandonAndQuit() {
-	x.follow([][]string{{"Q", "First kstate takes broker 1 out of the ISRs"}})
+	x.Follow([][]string{{"Q", "First kstate takes broker 1 out of the ISRs"}})
 	x.confirmAbandonment()
 	x.quit()
 }
 
 // confirmAbandonment answers the question of Q, and waits until the controller is paused again.
 func (x *pausing) confirmAbandonment() {
-	x.await(testTimeout, "the question", holding("─ Confirm ─", "esc cancel"))
-	question, _ := x.capture()
+	x.Await(Timeout, "the question", Holding("─ Confirm ─", "esc cancel"))
+	question, _ := x.Capture()
 	x.confirm(question)
-	x.await(testTimeout, "the end", holding("is abandoned", "PAUSED"))
+	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
 }
 
 // awaitRequest steps through a tool's questions, up to the request that can be abandoned.
 func (x *pausing) awaitRequest() {
-	x.await(testTimeout, "the request", func(text string) bool {
+	x.Await(Timeout, "the request", func(text string) bool {
 		if strings.Contains(text, "Q abandon") {
 			return true
 		}
 		if strings.Contains(text, "continues in") {
-			x.keys("Right")
+			x.Keys("Right")
 			time.Sleep(500 * time.Millisecond)
 		}
 		return false
@@ -142,11 +142,11 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	x := &pausing{t: t, c: c}
 	w := x.writeTo("tooled", 1, 2)
 	x.takeOver("--dead-man", "2m")
-	x.follow([][]string{{"4", "[4 Step]"}})
+	x.Follow([][]string{{"4", "[4 Step]"}})
 
 	abandon := func(what string, step func(), tool string, args ...string) {
-		x.quiet("RUNNING")
-		x.follow([][]string{{"Space", "PAUSED"}})
+		x.Quiet("RUNNING")
+		x.Follow([][]string{{"Space", "PAUSED"}})
 		printed := make(chan string, 1)
 		go func() {
 			out, errs, err := jars.Run(t, "", "org.apache.kafka.tools."+tool, append(args, "--bootstrap-server", c.Bootstrap())...)
@@ -154,30 +154,30 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 		}()
 		x.awaitRequest()
 		step()
-		x.follow([][]string{{"Q", "abandon " + what}})
+		x.Follow([][]string{{"Q", "abandon " + what}})
 		x.confirmAbandonment()
 		if text := <-printed; !strings.HasPrefix(text, "failed: true") || !strings.Contains(text, "has abandoned "+what) {
 			t.Errorf("%s has %s", tool, text)
 		}
-		x.follow([][]string{{"Space", "RUNNING"}})
+		x.Follow([][]string{{"Space", "RUNNING"}})
 		w.succeeds()
 	}
 	const reassignTool = "reassign.ReassignPartitionsCommand"
 	move := []string{"--execute", "--reassignment-json-file", reassignment(t, map[string][]int32{"0": {3}})}
-	toFirstWrite := func() { x.stepTo("Add broker 3", func() {}) }
+	toFirstWrite := func() { stepTo(x.Pane, "Add broker 3", func() {}) }
 	abandon("the reassignment of tooled-0", toFirstWrite, reassignTool, move...)
 	abandon("the reassignment of tooled-0", func() {
 		toFirstWrite()
-		x.keys("Right")
+		x.Keys("Right")
 		time.Sleep(35 * time.Second) // request.timeout.ms of the tool, which then sends its request again
 	}, reassignTool, move...)
-	abandon("the deletion of tooled", func() { x.stepTo("Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
+	abandon("the deletion of tooled", func() { stepTo(x.Pane, "Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
 
 	Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, exitOK, "", "")
 	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
 
 	x.awaitISR("tooled", 1, 2)
-	await(t, "the removal of the added replica", func() bool { return logsOnDisk(c, "tooled-0") == 2 })
+	Await(t, "the removal of the added replica", func() bool { return logsOnDisk(c, "tooled-0") == 2 })
 	if leader := x.state("tooled").Leader; leader != 1 {
 		t.Errorf("broker %d leads", leader)
 	}
@@ -191,22 +191,22 @@ func TestRealControlRestoresNoOldISR(t *testing.T) {
 	x := &pausing{t: t, c: c}
 	w := x.writeTo("ledger", 1, 2, 3)
 	x.takeOver("--dead-man", "2m")
-	x.follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
+	x.Follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	c.Put(model.DeleteTopicPath("ledger"), "")
 	c.PauseBroker(2)
 	x.awaitISR("ledger", 1, 3)
 	w.succeeds()
 
-	x.stepTo("Ask brokers", func() {})
-	x.follow([][]string{{"Q", "This is a rescue"}})
+	stepTo(x.Pane, "Ask brokers", func() {})
+	x.Follow([][]string{{"Q", "This is a rescue"}})
 	x.confirmAbandonment()
 	if state := x.state("ledger"); state.Leader != 1 || !slices.Equal(state.ISR, []int32{1, 3}) || !x.isRegistered(2) {
 		t.Fatalf("the state is %+v; broker 2 is registered: %v", state, x.isRegistered(2))
 	}
-	x.follow([][]string{{"Space", "RUNNING"}})
+	x.Follow([][]string{{"Space", "RUNNING"}})
 	c.KillBroker(1)
 	c.ResumeBroker(2)
-	await(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
+	Await(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
 	w.succeeds()
 	w.checkLosses(&model.Remedy{})
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -15,14 +16,14 @@ const timeToRead = 2 * time.Minute
 // stepToNoWayBack takes over with the default flags, and steps a deletion up to the step that deletes its logs.
 func (x *pausing) stepToNoWayBack(topic string) {
 	x.beginSteppedDeletion(topic)
-	x.stepUntilTheDataGoes()
+	stepUntilTheDataGoes(x.Pane)
 }
 
 func (x *pausing) beginSteppedDeletion(topic string) {
 	x.takeOver()
-	x.quiet("RUNNING")
-	x.nameForDeletion(topic)
-	x.follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
+	x.Quiet("RUNNING")
+	nameForDeletion(x.Pane, topic)
+	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
 }
 
 func (x *pausing) isMarked(topic string) bool {
@@ -43,24 +44,24 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		end   func()
 	}{
 		{"reads-help", func() {
-			x.follow([][]string{{"?", "─ Help ─", "abandons your deletion in"}})
-			x.await(timeToRead+testTimeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
-			x.follow([][]string{{"Escape", "is abandoned", "RUNNING"}})
+			x.Follow([][]string{{"?", "─ Help ─", "abandons your deletion in"}})
+			x.Await(timeToRead+Timeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
+			x.Follow([][]string{{"Escape", "is abandoned", "RUNNING"}})
 			x.quit()
 		}},
 		{"reads-dialog", func() {
-			x.follow([][]string{{"Q", "every record stays", "abandons your deletion in"}})
-			x.await(timeToRead+testTimeout, "the timer", holding("is abandoned", "RUNNING"))
+			x.Follow([][]string{{"Q", "every record stays", "abandons your deletion in"}})
+			x.Await(timeToRead+Timeout, "the timer", Holding("is abandoned", "RUNNING"))
 			x.quit()
 		}},
-		{"loses-terminal", func() { x.tmux("kill-server") }},
+		{"loses-terminal", func() { x.Tmux("kill-server") }},
 		{"presses-p", func() {
-			x.follow([][]string{{"p"}, {"N", "p does nothing here"}, {"Escape", "NO WAY BACK", "Q abandon"}})
+			x.Follow([][]string{{"p"}, {"N", "p does nothing here"}, {"Escape", "NO WAY BACK", "Q abandon"}})
 			x.quit()
 		}},
 		{"gets-sigterm", func() {
 			x.terminate()
-			x.await(testTimeout, "the result on standard error", holding("gets-sigterm is abandoned"))
+			x.Await(Timeout, "the result on standard error", Holding("gets-sigterm is abandoned"))
 		}},
 		{"leader-dies", func() {
 			c.KillBroker(4)
@@ -74,7 +75,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		x.stepToNoWayBack(round.topic)
 		round.end()
 
-		await(t, "the withdrawal", func() bool { return !x.isMarked(round.topic) })
+		Await(t, "the withdrawal", func() bool { return !x.isMarked(round.topic) })
 		w.succeeds()
 		x.awaitISR(round.topic, 1, 2, 3)
 		w.checkLosses(&model.Remedy{})
@@ -89,13 +90,13 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 	x.beginSteppedDeletion("doomed")
 	for keys := 0; x.isMarked("doomed"); keys++ {
 		time.Sleep(time.Minute)
-		if text, _ := x.capture(); !strings.Contains(text, "PAUSED") || keys > 12 {
+		if text, _ := x.Capture(); !strings.Contains(text, "PAUSED") || keys > 12 {
 			t.Fatalf("after %d keys:\n%s", keys, text)
 		}
-		x.keys("s")
-		x.quiet("PAUSED")
+		x.Keys("s")
+		x.Quiet("PAUSED")
 	}
-	x.await(testTimeout, "the end", holding("doomed is deleted", "PAUSED"))
+	x.Await(Timeout, "the end", Holding("doomed is deleted", "PAUSED"))
 	if n := logsOnDisk(c, "doomed-0"); n != 0 {
 		t.Errorf("%d logs are left", n)
 	}

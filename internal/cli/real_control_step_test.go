@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -18,7 +19,7 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 	x := &pausing{t: t, c: c}
 	orders, payments := x.writeTo("orders", 1, 2, 3), x.writeTo("payments", 1, 3, 2)
 	c.CreateTopic("doomed", [][]int32{{2, 1, 3}}, nil)
-	await(t, "the logs", func() bool { return logsOnDisk(c, "doomed-0") == 3 })
+	Await(t, "the logs", func() bool { return logsOnDisk(c, "doomed-0") == 3 })
 	x.takeOver()
 
 	x.stepDrain()
@@ -33,36 +34,36 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 
 // stepDrain takes broker 1's two leaders away in two steps.
 func (x *pausing) stepDrain() {
-	x.quiet("RUNNING")
-	x.follow([][]string{{"V", "7 drain"}, {"7", "Name the brokers"}, {"1"}, {"Enter", "s step", "p plan"},
+	x.Quiet("RUNNING")
+	x.Follow([][]string{{"V", "7 drain"}, {"7", "Name the brokers"}, {"1"}, {"Enter", "s step", "p plan"},
 		{"s", "Next ═  Reorder the replicas of 2 partitions", "PAUSED"}, {"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
 	if leader := x.state("orders").Leader; leader != 1 {
 		x.t.Errorf("broker %d leads before the election was stepped", leader)
 	}
-	x.keys("Right")
-	await(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
-	x.follow([][]string{{"c", "RUNNING"}})
+	x.Keys("Right")
+	Await(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
+	x.Follow([][]string{{"c", "RUNNING"}})
 }
 
 // stepDeletion mistypes the name, and loses a broker right before the logs are deleted.
 func (x *pausing) stepDeletion() {
-	x.quiet("RUNNING")
-	x.nameForDeletion("doomed")
-	x.follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After at most 120 s without a key"},
+	x.Quiet("RUNNING")
+	nameForDeletion(x.Pane, "doomed")
+	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After at most 120 s without a key"},
 		{"s", "[4 Step]", "clients notice nothing yet", "PAUSED"}})
 	if state := x.state("doomed"); state.Leader != 2 || len(state.ISR) != 3 {
 		x.t.Errorf("before the first step, doomed-0 is %+v", state)
 	}
-	x.stepUntilTheDataGoes()
+	stepUntilTheDataGoes(x.Pane)
 	if n := logsOnDisk(x.c, "doomed-0"); n != 3 {
 		x.t.Errorf("%d logs are left before the marked step", n)
 	}
 
 	time.Sleep(time.Second)
 	x.c.KillBroker(3)
-	x.keys("Right") // before its session has ended
-	x.await(2*time.Minute, "the failover", holding("RUNNING", "waits for broker 3", "without a key"))
+	x.Keys("Right") // before its session has ended
+	x.Await(2*time.Minute, "the failover", Holding("RUNNING", "waits for broker 3", "without a key"))
 	x.c.StartBroker(3)
-	x.await(2*time.Minute, "the end of the deletion", holding("doomed is deleted"))
+	x.Await(2*time.Minute, "the end of the deletion", Holding("doomed is deleted"))
 	x.awaitISR("orders", 1, 2, 3)
 }

@@ -45,7 +45,7 @@ func (d *day) eventually(line string) {
 	d.t.Helper()
 	var o Output
 	defer func() { d.t.Logf("%s\n%s%s", line, o.Out, o.Err) }()
-	await(d.t, line, func() bool {
+	Await(d.t, line, func() bool {
 		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.addr)...); o.Code != exitOK {
 			time.Sleep(time.Second)
 		}
@@ -91,7 +91,7 @@ func (d *day) deletesWhileABrokerIsDown() {
 		d.t.Fatalf("%+v", o)
 	}
 	d.start(3)
-	await(d.t, "the deletion", func() bool { _, _, replicas := d.partition0("clicks"); return replicas == nil })
+	Await(d.t, "the deletion", func() bool { _, _, replicas := d.partition0("clicks"); return replicas == nil })
 	d.awaitISR("spare", 2, 3)
 	d.eventually("audit --ask-brokers")
 }

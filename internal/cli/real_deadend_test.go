@@ -64,5 +64,5 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 	if err := f.conn.Delete(f.chroot+model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "the deletion of the topic, after kstate's advice", func() bool { return !there() })
+	Await(t, "the deletion of the topic, after kstate's advice", func() bool { return !there() })
 }

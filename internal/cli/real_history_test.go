@@ -86,12 +86,12 @@ func (x *loggedCluster) recovered() {
 	x.awaitISR("orders", 1, 2, 3)
 	x.orders.succeeds()
 	before := x.consumed.Load()
-	await(x.t, "the group reads", func() bool { return x.consumed.Load() > before })
+	Await(x.t, "the group reads", func() bool { return x.consumed.Load() > before })
 }
 
 func (x *loggedCluster) awaitGone(id int32) {
 	x.t.Helper()
-	await(x.t, "the session ends", func() bool {
+	Await(x.t, "the session ends", func() bool {
 		exists, _, err := x.c.Conn.Exists(fmt.Sprint(x.c.Chroot, "/brokers/ids/", id))
 		return err == nil && !exists
 	})
@@ -140,7 +140,7 @@ func (x *loggedCluster) rollingRestart() {
 // fillDisk sends the next checkpoint to a device that is always full.
 func (x *loggedCluster) fillDisk(id int32) {
 	checkpoint := filepath.Join(x.c.DataDir(id), "replication-offset-checkpoint.tmp")
-	await(x.t, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
+	Await(x.t, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
 	x.c.WaitBrokerExit(id)
 	x.firstProblemIs(id, "broker 2 ran out of disk space")
 	x.awaitGone(id)
@@ -170,5 +170,5 @@ func (x *loggedCluster) kill(id int32) {
 		x.t.Error("the broker's own summary does not begin with the kill")
 	}
 	lost := regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown; the controller lost it .*\n.* it was killed`)
-	await(x.t, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
+	Await(x.t, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
 }

@@ -56,7 +56,7 @@ func (x *realIncident) audit() *auditReport {
 // expect audits until all facts hold. See auditReport.has.
 func (x *realIncident) expect(facts ...string) *auditReport {
 	x.t.Helper()
-	for limit := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
+	for limit := time.Now().Add(Timeout); ; time.Sleep(200 * time.Millisecond) {
 		a := x.audit()
 		wrong := slices.DeleteFunc(slices.Clone(facts), a.has)
 		if len(wrong) == 0 {
@@ -95,7 +95,7 @@ func (x *realIncident) heal(topic string) {
 func (x *realIncident) produce(ctx context.Context, topic string, count, size int, acks kgo.Acks) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(x.c.Bootstrap(), ",")[0]), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerBatchMaxBytes(50_000), kgo.RequiredAcks(acks), kgo.DisableIdempotentWrite(),
-		kgo.ProduceRequestTimeout(testTimeout), kgo.MetadataMinAge(100*time.Millisecond))
+		kgo.ProduceRequestTimeout(Timeout), kgo.MetadataMinAge(100*time.Millisecond))
 	if err != nil {
 		return err
 	}
@@ -271,7 +271,7 @@ func (x *realIncident) slowMove() {
 	x.ch.json(exitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
 	var move auditFinding
 	number := func(field string) float64 { n, _ := move[field].(float64); return n }
-	await(x.t, "2 MB are copied", func() bool {
+	Await(x.t, "2 MB are copied", func() bool {
 		move = x.expect("alarms", "reassignment-in-progress partition=big-0").only("reassignment-in-progress")
 		return number("bytes_copied") > 2e6
 	})
@@ -281,7 +281,7 @@ func (x *realIncident) slowMove() {
 	}
 	x.says(exitOK, "reassign --list", " left\n")
 	throttle(kadm.DeleteConfig)
-	await(x.t, "the move ends", func() bool { return x.audit().only("reassignment-in-progress") == nil })
+	Await(x.t, "the move ends", func() bool { return x.audit().only("reassignment-in-progress") == nil })
 	x.heal("big")
 }
 
@@ -398,7 +398,7 @@ func (x *realIncident) strayReplica() {
 	}
 	x.ch.json(exitOK, "controller move")
 	x.start(3)
-	await(x.t, "the stray log", func() bool {
+	Await(x.t, "the stray log", func() bool {
 		return slices.ContainsFunc(x.audit().Problems, func(f auditFinding) bool {
 			return f["kind"] == "stray-replica" && f["partition"] == "old-0" && f["broker"] == 3.0 && f["bytes"].(float64) > 100
 		})
@@ -439,7 +439,7 @@ func (x *realIncident) withoutRights() {
 			x.t.Fatal(err)
 		}
 	}
-	await(x.t, "that the ACLs hold", func() bool {
+	Await(x.t, "that the ACLs hold", func() bool {
 		return strings.Contains(x.run("audit").Out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
 	x.says(exitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")

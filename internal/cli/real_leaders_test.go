@@ -137,7 +137,7 @@ func (m *maintenance) logs() map[string]fs.FileInfo {
 
 // awaitWhole waits until each replica has its log, and is in sync.
 func (m *maintenance) awaitWhole() {
-	for deadline := time.Now().Add(5 * testTimeout); ; time.Sleep(time.Second) {
+	for deadline := time.Now().Add(5 * Timeout); ; time.Sleep(time.Second) {
 		inSync := 0
 		for _, p := range m.snapshot().Partitions {
 			inSync += len(p.ISR)

@@ -91,7 +91,7 @@ func (s *securedSetup) createTopic(c *realkafka.SecuredCluster, name string) {
 
 func (s *securedSetup) awaitReplica(c *realkafka.SecuredCluster, topic string) {
 	s.t.Helper()
-	await(s.t, "the broker has "+topic, func() bool { _, err := os.Stat(filepath.Join(c.DataDir, topic+"-0")); return err == nil })
+	Await(s.t, "the broker has "+topic, func() bool { _, err := os.Stat(filepath.Join(c.DataDir, topic+"-0")); return err == nil })
 }
 
 // sameACLs holds a topic's lists against those of the topic that Kafka has made, unless ZooKeeper
@@ -248,13 +248,13 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 	s.Servers, s.ZooKeeper["sessionRequireClientSASLAuth"] = 3, "true"
 	c := s.start()
 	keytab := s.kdc.AddPrincipal("ann", "-maxlife", lifetime.String())
-	withKeytab := openPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", s.jaas("ann.jaas", "Client", byKeytab("ann", keytab)))
+	withKeytab := OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", s.jaas("ann.jaas", "Client", byKeytab("ann", keytab)))
 	s.kdc.Run("kinit", "-c", s.useCache(), "-r", "1h", "-k", "-t", keytab, "ann")
 	expired := time.Now().Add(lifetime + time.Second)
-	withCache := openPane(t, 120, 40, "observe", "--properties", c.Properties)
-	screens := []*pane{withKeytab, withCache}
+	withCache := OpenPane(t, 120, 40, "observe", "--properties", c.Properties)
+	screens := []*Pane{withKeytab, withCache}
 	for _, p := range screens {
-		p.await(time.Minute, "the cluster", holding("OBSERVE", "1 broker"))
+		p.Await(time.Minute, "the cluster", Holding("OBSERVE", "1 broker"))
 	}
 	time.Sleep(time.Until(expired))
 	for i, z := range c.ZooKeepers {
@@ -263,7 +263,7 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 		topic := fmt.Sprintf("after-restart-%d", i+1)
 		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.brokerJAAS).Check(t, exitOK, "written", "")
 		for _, p := range screens {
-			p.await(2*time.Minute, topic, holding(topic))
+			p.Await(2*time.Minute, topic, Holding(topic))
 		}
 	}
 	Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, exitUnknown, "", "requires authentication") // the cache itself has expired

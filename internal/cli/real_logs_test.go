@@ -130,7 +130,7 @@ func (x *randomHistory) changeController() string {
 // settled returns a state, and a time long before and shortly after which ZooKeeper had that state.
 func (x *randomHistory) settled() (s realkafka.Step, at time.Time) {
 	const quiet = 4 * time.Second
-	await(x.t, "the cluster settles", func() bool {
+	Await(x.t, "the cluster settles", func() bool {
 		time.Sleep(300 * time.Millisecond)
 		readAt := time.Now()
 		next, err := realkafka.Snapshot(x.c.Conn, x.c.Chroot)

@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	. "kstate/internal/testkit/clitest"
 )
 
 // TestRealPlansKeepAcknowledgedRecords has two changes that lose records if a plan rests on old or partial knowledge.
@@ -42,7 +44,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 	x.c.Link(3).CutFollower(1)
 	x.c.Link(2).CutFollower(1)
 	x.ch.json(exitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
-	await(x.t, "broker 2 has caught up", func() bool {
+	Await(x.t, "broker 2 has caught up", func() bool {
 		l, _ := x.state("moving")
 		return len(l.ISR) == 2
 	})
@@ -60,7 +62,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 func (x *realIncident) hasRecords(topic string, count int64) {
 	x.t.Helper()
 	admin := kadm.NewClient(x.c.Client())
-	await(x.t, topic+" has all acknowledged records", func() bool {
+	Await(x.t, topic+" has all acknowledged records", func() bool {
 		ends, err := admin.ListEndOffsets(soon(x.t), topic)
 		return err == nil && ends[topic][0].Offset == count
 	})

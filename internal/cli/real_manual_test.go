@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -21,10 +22,10 @@ func TestRealReadmeOnKerberos(t *testing.T) {
 			continue
 		}
 		ran = true
-		p := openPane(t, 120, 30, command.arguments(t, examples)...)
-		p.await(testTimeout, "a healthy cluster", holding("OBSERVE", "1 broker", "nothing wrong"))
-		p.keys("a")
-		p.await(testTimeout, "the broker's answer", holding("Nothing is wrong"))
+		p := OpenPane(t, 120, 30, command.arguments(t, examples)...)
+		p.Await(Timeout, "a healthy cluster", Holding("OBSERVE", "1 broker", "nothing wrong"))
+		p.Keys("a")
+		p.Await(Timeout, "the broker's answer", Holding("Nothing is wrong"))
 	}
 	if !ran {
 		t.Error("README.md has no block for this test")

@@ -30,7 +30,7 @@ type migration struct {
 	t *testing.T
 	c *realkafka.Cluster
 	q *realkafka.Quorum
-	p *pane // of kstate observe
+	p *Pane // of kstate observe
 
 	logins         map[realkafka.User]string // the files for --command-config
 	mistakes       *regexp.Regexp            // matches what the brokers log of them; nil if the test makes none
@@ -43,7 +43,7 @@ func startMigration(t *testing.T) *migration {
 		"min.insync.replicas": "2", "replica.lag.time.max.ms": "15000", "zookeeper.session.timeout.ms": "18000"}})
 	m := &migration{t: t, c: c, logins: map[realkafka.User]string{
 		realkafka.Operator: c.CommandConfig(realkafka.Operator), realkafka.BrokerUser: c.CommandConfig(realkafka.BrokerUser)}}
-	m.p = openPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.BrokerUser)...)...)
+	m.p = OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.BrokerUser)...)...)
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	m.produce()
 	return m
@@ -96,7 +96,7 @@ func (m *migration) status(as realkafka.User) (st migrate.Status) {
 func (m *migration) shows(phase migrate.Phase, mode migrate.Mode) {
 	m.t.Helper()
 	boxes := map[migrate.Mode]string{migrate.ZooKeeperMode: `3  brokers.* 0 .* 0 `, migrate.HybridMode: ` 0 .*3  brokers.* 0 `, migrate.KRaftMode: ` 0 .* 0 .*3  brokers`}
-	m.p.await(migrationTimeout, "phase "+string(phase), regexp.MustCompile(`Migration to KRaft ─ `+string(phase)+` (for|─)(?s:.*)`+boxes[mode]).MatchString)
+	m.p.Await(migrationTimeout, "phase "+string(phase), regexp.MustCompile(`Migration to KRaft ─ `+string(phase)+` (for|─)(?s:.*)`+boxes[mode]).MatchString)
 }
 
 // active waits for dual-write, and returns the active controller and the others.

@@ -59,7 +59,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.restartControllers(stranger)
 	m.alarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
 	m.allowsNoStop()
-	m.p.await(migrationTimeout, "the danger", holding("Next: stop no broker"))
+	m.p.Await(migrationTimeout, "the danger", Holding("Next: stop no broker"))
 
 	// The controllers can't connect to the brokers.
 	oneKeyStore := map[string]string{"ssl.keystore.location": "", "listener.name.controller.ssl.keystore.location": m.keyStore("controller")}
@@ -144,7 +144,7 @@ func startSecuredMigration(t *testing.T) *securedMigration {
 	m.logins = map[realkafka.User]string{realkafka.Operator: login, realkafka.BrokerUser: login}
 	m.q = m.c.PlanQuorum()
 	m.configure(nil)
-	m.p = openPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.Operator)...)...)
+	m.p = OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.Operator)...)...)
 	m.c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	m.produce()
 	return m
@@ -254,7 +254,7 @@ func (m *securedMigration) createSecrets() {
 	}
 	m.c.CreateTopic("fresh", [][]int32{{1, 2, 3}}, nil)
 	for _, path := range []string{"/kafka-acl/Topic/fresh", "/config/users/app", "/brokers/topics/fresh/partitions/0/state"} {
-		await(m.t, path+" is there", func() bool { return !errors.Is(m.tryToWrite(path), zk.ErrNoNode) })
+		Await(m.t, path+" is there", func() bool { return !errors.Is(m.tryToWrite(path), zk.ErrNoNode) })
 		m.isProtected(path)
 	}
 	for _, root := range model.SecureRootPaths() {

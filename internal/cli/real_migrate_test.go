@@ -24,7 +24,7 @@ func TestRealMigration(t *testing.T) {
 	active, followers := m.active()
 	m.q.Kill(active, followers[0])
 	start := m.await(broker, "migrate status", exitFound, `(?s)^The KRaft controllers have lost their quorum.*Next: start controllers ([\d, ]+), which`)[1]
-	m.p.await(migrationTimeout, "the lost quorum", func(text string) bool { return strings.Contains(text, "Next: start controllers") })
+	m.p.Await(migrationTimeout, "the lost quorum", func(text string) bool { return strings.Contains(text, "Next: start controllers") })
 	m.run(operator, "migrate back --yes").Check(t, exitError, "", "a KRaft controller is running")
 	m.run(operator, "check --if-down 1").Check(t, exitUnknown, "", "")
 	m.q.Start(true, idsIn(start)...)
@@ -104,7 +104,7 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	m.await(operator, "migrate status", exitOK, `Next: restart broker 1 without the migration flag`)
 	m.roll(realkafka.ZooKeeperMode, m.c.IDs()...)
 	m.await(operator, "migrate status", exitOK, `delete the log directories of the KRaft controllers`)
-	m.p.await(migrationTimeout, "no migration", func(text string) bool { return !strings.Contains(text, "Migration") })
+	m.p.Await(migrationTimeout, "no migration", func(text string) bool { return !strings.Contains(text, "Migration") })
 	m.await(operator, "migrate check", exitOK, "The migration goes through")
 
 	m.c.KillBroker(m.c.ControllerID())

@@ -45,7 +45,7 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	}
 
 	c.StartController(conf)
-	await(t, "the controller creates /migration", func() bool {
+	Await(t, "the controller creates /migration", func() bool {
 		return strings.Contains(Kstate(t, "migrate", "status", "--properties", c.Properties).Out, "The new controllers wait")
 	})
 }

@@ -21,7 +21,7 @@ func TestRealOldestOfTheReleases(t *testing.T) {
 	observer := watch(t, c.Connect(), 30*time.Second)
 	awaitOrders := func(what string, leader int32, underReplicated bool) {
 		t.Helper()
-		observer.await(testTimeout, what, func(f *model.Frame) bool {
+		observer.await(Timeout, what, func(f *model.Frame) bool {
 			if !synced(f) {
 				return false
 			}
@@ -33,7 +33,7 @@ func TestRealOldestOfTheReleases(t *testing.T) {
 	c.CreateTopic("clicks", [][]int32{{1, 2}}, nil)
 	c.CreateTopic("orders", [][]int32{{2, 1}}, nil)
 	awaitOrders("the new topic", 2, false)
-	openPane(t, 120, 40, "observe", "--zookeeper", c.Connect()).await(testTimeout, "the dashboard", holding("OBSERVE", "epoch"))
+	OpenPane(t, 120, 40, "observe", "--zookeeper", c.Connect()).Await(Timeout, "the dashboard", Holding("OBSERVE", "epoch"))
 	ask("audit").Check(t, exitOK, "", "")
 
 	change("topics", "delete", "clicks").Check(t, exitOK, "", "")

@@ -46,7 +46,7 @@ func (p *prover) why(subject string, more ...string) Output {
 // until asks kstate why again and again, until the answer is the one that is wanted.
 func (p *prover) until(what, subject string, wanted func(*explained) bool) {
 	p.t.Helper()
-	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(Timeout); ; time.Sleep(200 * time.Millisecond) {
 		var e explained
 		o := p.why(subject, "--json")
 		gone := strings.Contains(o.Err, "there is no ")
@@ -55,7 +55,7 @@ func (p *prover) until(what, subject string, wanted func(*explained) bool) {
 		}
 		if time.Now().After(end) {
 			o = p.why(subject)
-			p.t.Fatalf("%s: not within %v\n%s%s", what, testTimeout, o.Out, o.Err)
+			p.t.Fatalf("%s: not within %v\n%s%s", what, Timeout, o.Out, o.Err)
 		}
 	}
 }
@@ -175,7 +175,7 @@ func (p *prover) byHand(a model.Action, printed string) {
 		p.start(id)
 	}
 	if strings.Contains(a.Do, "wait until it is in sync") {
-		await(p.t, "that it is in sync", func() bool { return p.inSyncEverywhere(a.Brokers[0]) })
+		Await(p.t, "that it is in sync", func() bool { return p.inSyncEverywhere(a.Brokers[0]) })
 	}
 }
 
@@ -227,7 +227,7 @@ func (p *prover) removeTree(path string) {
 
 // awaitForgotten waits until the controller has seen that a topic's znode is gone.
 func (p *prover) awaitForgotten(topic string) {
-	await(p.t, "that the controller misses "+topic, func() bool {
+	Await(p.t, "that the controller misses "+topic, func() bool {
 		log, _ := os.ReadFile(p.c.LogPath(p.c.ControllerID()))
 		return regexp.MustCompile(`deleted topics: \[\w*Set\(` + topic + `\)`).Match(log)
 	})
@@ -242,19 +242,19 @@ func (p *prover) partition0(topic string) (leader int32, isr, replicas []int32) 
 
 func (p *prover) awaitISR(topic string, want ...int32) {
 	p.t.Helper()
-	await(p.t, fmt.Sprint("the ISR ", want, " of ", topic), func() bool { _, isr, _ := p.partition0(topic); return slices.Equal(isr, want) })
+	Await(p.t, fmt.Sprint("the ISR ", want, " of ", topic), func() bool { _, isr, _ := p.partition0(topic); return slices.Equal(isr, want) })
 }
 
 func (p *prover) awaitReplicas(topic string, want ...int32) {
 	p.t.Helper()
-	await(p.t, fmt.Sprint("the replicas ", want, " of ", topic), func() bool { _, _, have := p.partition0(topic); return slices.Equal(have, want) })
+	Await(p.t, fmt.Sprint("the replicas ", want, " of ", topic), func() bool { _, _, have := p.partition0(topic); return slices.Equal(have, want) })
 }
 
 func (p *prover) reassign(topic string, target ...int32) {
 	p.t.Helper()
 	var move kadm.AlterPartitionAssignmentsReq
 	move.Assign(topic, 0, target)
-	await(p.t, "a move of "+topic, func() bool {
+	Await(p.t, "a move of "+topic, func() bool {
 		a, err := p.admin.AlterPartitionAssignments(soon(p.t), move)
 		return err == nil && a.Error() == nil
 	})
@@ -273,7 +273,7 @@ func (p *prover) changeLeader(topic string) {
 	target = append(target, leader)
 	p.reassign(topic, target...)
 	p.awaitReplicas(topic, target...)
-	await(p.t, "another leader of "+topic, func() bool {
+	Await(p.t, "another leader of "+topic, func() bool {
 		_, _ = p.admin.ElectLeaders(soon(p.t), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}}) // the leader shows whether it worked
 		now, _, _ := p.partition0(topic)
 		return now == target[0]
@@ -288,7 +288,7 @@ func (p *prover) holds(w *writer, r model.Remedy) {
 	w.succeeds()
 	w.checkLosses(&r)
 	p.c.Put(model.DeleteTopicPath(w.topic), "")
-	await(p.t, "the deletion of "+w.topic, func() bool {
+	Await(p.t, "the deletion of "+w.topic, func() bool {
 		there, _, err := p.c.Conn.Exists(p.c.Chroot + model.DeleteTopicPath(w.topic))
 		return err == nil && !there
 	})
@@ -298,7 +298,7 @@ func (p *prover) holds(w *writer, r model.Remedy) {
 // remove a request for no elections.
 func (p *prover) awaitController() {
 	p.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection(nil)))
-	await(p.t, "that the controller has caught up", func() bool {
+	Await(p.t, "that the controller has caught up", func() bool {
 		there, _, err := p.c.Conn.Exists(p.c.Chroot + model.PreferredReplicaElectionPath)
 		return err == nil && !there
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -80,12 +81,12 @@ func (x *realIncident) hiddenTransaction() {
 	acl := kadm.NewACLs().TransactionalIDs("*").Allow("User:other").AllowHosts("*").Operations(kadm.OpAll).ResourcePatternType(kadm.ACLPatternLiteral)
 	_, err = admin.CreateACLs(soon(x.t), acl)
 	x.must(err)
-	await(x.t, "that the transaction is not known", hidden)
+	Await(x.t, "that the transaction is not known", hidden)
 	x.expect("alarms")
 
 	_, err = admin.DeleteACLs(soon(x.t), acl)
 	x.must(err)
-	await(x.t, "that the transaction is known", func() bool { return !hidden() })
+	Await(x.t, "that the transaction is known", func() bool { return !hidden() })
 	x.must(producer.EndTransaction(soon(x.t), kgo.TryCommit))
 }
 
@@ -95,7 +96,7 @@ func (x *realIncident) offsetFromElsewhere() {
 	admin := kadm.NewClient(x.c.Client())
 	var commit kadm.Offsets
 	commit.AddOffset("mirrored", 0, 5000, -1)
-	await(x.t, "a commit", func() bool { return admin.CommitAllOffsets(soon(x.t), "idle", commit) == nil })
+	Await(x.t, "a commit", func() bool { return admin.CommitAllOffsets(soon(x.t), "idle", commit) == nil })
 	x.expect("committed-offset-beyond-log-end partition=mirrored-0 severity=warning")
 	_, err := admin.DeleteGroup(soon(x.t), "idle")
 	x.must(err)

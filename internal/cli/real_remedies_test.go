@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/diagnose/rules"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -112,7 +113,7 @@ func proveSlowMove(p *prover) {
 	limit("1001")
 	// The broker also logs the limit when it is asked to write it, which is before it has read the znode.
 	applied := regexp.MustCompile(`Processing override for entityPath: brokers/3 .*throttled.rate -> 1001`)
-	await(p.t, "that broker 3 has the limit", func() bool {
+	Await(p.t, "that broker 3 has the limit", func() bool {
 		log, _ := os.ReadFile(p.c.LogPath(3))
 		return applied.Match(log)
 	})
@@ -145,7 +146,7 @@ func proveNoSafeOrder(p *prover) {
 	p.awaitController()
 	for _, w := range []*writer{first, second} { // without a notification, so that the controller does not act on it yet
 		allowed := model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})
-		await(p.t, "that "+w.topic+" is offline", func() bool {
+		Await(p.t, "that "+w.topic+" is offline", func() bool {
 			leader, _, _ := p.partition0(w.topic)
 			return leader == model.NoLeader
 		})
@@ -274,7 +275,7 @@ func proveOffsetsMarked(p *prover) {
 	w := p.topic("read", nil, 1, 2, 3)
 	var commit kadm.Offsets
 	commit.AddOffset(w.topic, 0, 3, -1)
-	await(p.t, "a commit", func() bool { return p.admin.CommitAllOffsets(soon(p.t), group, commit) == nil })
+	Await(p.t, "a commit", func() bool { return p.admin.CommitAllOffsets(soon(p.t), group, commit) == nil })
 	p.stop(3)
 	var r model.Remedy
 	for _, kind := range []model.RemedyKind{rules.CancelDeletion, cancelThenStart} {
@@ -287,7 +288,7 @@ func proveOffsetsMarked(p *prover) {
 		w.succeeds()
 	}
 	p.changeLeader(offsets)
-	await(p.t, "the committed offset", func() bool {
+	Await(p.t, "the committed offset", func() bool {
 		fetched, err := p.admin.FetchOffsets(soon(p.t), group)
 		at, _ := fetched.Lookup(w.topic, 0)
 		return err == nil && at.At == 3

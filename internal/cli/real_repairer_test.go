@@ -46,13 +46,13 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 		Execute(state.WithPatience(soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
+	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
 		var report adviceReport
 		if json.Unmarshal([]byte(audit("--json")), &report) == nil && report.Problems != nil && wanted(&report) {
 			return
 		}
 	}
-	r.t.Fatalf("%s: not within %v\n%s", what, testTimeout, audit())
+	r.t.Fatalf("%s: not within %v\n%s", what, Timeout, audit())
 }
 
 func (r *repairer) awaitHealth() {
@@ -180,7 +180,7 @@ func (r *repairer) write() {
 	for i := range perPartition * int(r.partitions) {
 		values = append(values, fmt.Sprint(len(r.acked)+i))
 	}
-	await(r.t, "writes to "+r.topic, func() bool {
+	Await(r.t, "writes to "+r.topic, func() bool {
 		client := r.newClient(kgo.DisableIdempotentWrite(), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		defer client.Close()
 		var records []*kgo.Record
@@ -247,6 +247,6 @@ func (r *repairer) state(leaderEpoch int32, isr ...int32) string {
 func (r *repairer) moveController() {
 	before := r.get(model.ControllerEpochPath)
 	r.removeTree(model.ControllerPath)
-	await(r.t, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
+	Await(r.t, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
 	r.awaitController()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -77,7 +78,7 @@ func restartEverything(p *prover) {
 		p.start(id)
 		r.awaitHealth()
 	}
-	await(p.t, "that the brokers delete old records", func() bool {
+	Await(p.t, "that the brokers delete old records", func() bool {
 		starts, err := p.admin.ListStartOffsets(soon(p.t), r.topic)
 		own := starts[r.topic]
 		return err == nil && min(own[0].Offset, own[1].Offset, own[2].Offset) > 0
@@ -329,7 +330,7 @@ var stateRepairs = []repair{
 		r.removeTree(model.ParentPath(r.statePath(0)))
 		r.repair("to clear the old leader epoch")
 		// The state of an earlier row was created again, too. Until that partition is in sync, the advice includes it.
-		await(r.t, "that the other topics are in sync", func() bool {
+		Await(r.t, "that the other topics are in sync", func() bool {
 			return r.inSyncEverywhere(2, r.topic) && r.inSyncEverywhere(3, r.topic)
 		})
 		r.repair("raise the leader epoch")

@@ -83,7 +83,7 @@ func (p *prover) wideTopic(broker int32, partitions int32) (check func()) {
 }
 
 func (p *prover) awaitDown(id int32) {
-	await(p.t, "that the broker is down", func() bool { return strings.Contains(p.why(fmt.Sprint("broker ", id)).Out, "gone for good") })
+	Await(p.t, "that the broker is down", func() bool { return strings.Contains(p.why(fmt.Sprint("broker ", id)).Out, "gone for good") })
 	p.awaitController()
 }
 
@@ -95,7 +95,7 @@ func (p *prover) retire(condition string) {
 func (p *prover) awaitHealthy() {
 	var o Output
 	defer func() { p.t.Log(o.Out, o.Err) }()
-	await(p.t, "a healthy cluster", func() bool {
+	Await(p.t, "a healthy cluster", func() bool {
 		o = Kstate(p.t, "check", "--ask-brokers", "--zookeeper", p.c.Connect())
 		return o.Code == exitOK
 	})
@@ -176,7 +176,7 @@ func (p *prover) startWithKafkasTool(id int32, topic string) (verify func()) {
 		switch argv := strings.Fields(line); {
 		case len(argv) == 0 || classes[argv[0]] == "":
 		case slices.Contains(argv, "--verify"):
-			return func() { await(p.t, line, func() bool { return strings.Contains(call(argv), "Clearing") }) }
+			return func() { Await(p.t, line, func() bool { return strings.Contains(call(argv), "Clearing") }) }
 		default:
 			call(argv)
 		}

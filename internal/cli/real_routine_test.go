@@ -19,6 +19,7 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -70,7 +71,7 @@ func TestRealRoutineRaisesNoAlarm(t *testing.T) {
 func (x *realIncident) repeat(ctx context.Context, name string, work func(context.Context, int) error) {
 	rounds, succeeded := 0, 0
 	for ; ctx.Err() == nil; rounds++ {
-		limited, cancel := context.WithTimeout(ctx, testTimeout)
+		limited, cancel := context.WithTimeout(ctx, Timeout)
 		if err := work(limited, rounds); err != nil {
 			x.t.Logf("%s: %v", name, err)
 		} else {

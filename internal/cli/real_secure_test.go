@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"kstate/internal/kafka/security"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/testcert"
 	"kstate/model"
@@ -119,7 +120,7 @@ ssl.truststore.location=%s
 	}
 	q.Resources[0].ResourceName = "secure"
 	q.Resources[0].Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "retention.ms", Value: &value}}
-	await(t, "her rule holds", func() bool {
+	Await(t, "her rule holds", func() bool {
 		a, err := q.RequestWith(soon(t), kstate)
 		if err != nil || len(a.Resources) != 2 {
 			t.Fatalf("settings: %+v, %v", a, err)
@@ -137,25 +138,25 @@ ssl.truststore.location=%s
 // must show the time that is left, and the deletion must then finish.
 func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.CreateTopic("held", [][]int32{{1, 2}, {2, 3}}, nil)
-	p := openPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
-	p.await(time.Minute, "that it is the controller", holding("CONTROL", "kstate epoch", "RUNNING", "idle"))
-	p.keys("Space")
-	p.await(testTimeout, "that it is paused", holding("PAUSED"))
+	p.Await(time.Minute, "that it is the controller", Holding("CONTROL", "kstate epoch", "RUNNING", "idle"))
+	p.Keys("Space")
+	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
 	c.Put(model.DeleteTopicPath("held"), "")
 	seen := "" // the takeover may not be finished yet, so step through it first
-	p.await(time.Minute, "the event, held", func(text string) bool {
+	p.Await(time.Minute, "the event, held", func(text string) bool {
 		if strings.Contains(text, "next: Handle the event: the list of deletions changed") {
 			return true
 		}
 		if strings.Contains(text, "next: ") && text != seen {
 			seen = text
-			p.keys("Right")
+			p.Keys("Right")
 		}
 		return false
 	})
-	p.keys("Right")
-	p.await(testTimeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
+	p.Keys("Right")
+	p.Await(Timeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
 	stopped := time.Now()
 	if there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("held")); err != nil || !there {
 		t.Errorf("it did not hold: %v, %v", there, err)
@@ -164,5 +165,5 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	if waited := time.Since(stopped); waited < 15*time.Second { // the timer has 20 s
 		t.Errorf("it went on after %v", waited)
 	}
-	p.await(testTimeout, "that it went on by itself", holding("RUNNING", "without a command"))
+	p.Await(Timeout, "that it went on by itself", Holding("RUNNING", "without a command"))
 }

@@ -24,13 +24,13 @@ import (
 func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Debuggable: true})
 	w := watch(t, c.Connect(), 6*time.Second)
-	p := openPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	w.await(testTimeout, "the whole tree was read", synced)
-	p.home()
-	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
+	p := OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
+	w.await(Timeout, "the whole tree was read", synced)
+	p.Home()
+	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
 	headless := runBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	headless.awaitSaid(testTimeout, "kstate follows the controller")
+	headless.awaitSaid(Timeout, "kstate follows the controller")
 	follower := follow(t, c, w, p)
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
@@ -151,14 +151,14 @@ type follower struct {
 	late     []string
 }
 
-func follow(t *testing.T, c *realkafka.Cluster, w *watcher, p *pane) *follower {
+func follow(t *testing.T, c *realkafka.Cluster, w *watcher, p *Pane) *follower {
 	f := &follower{t: t, conn: realkafka.Dial(t, c.ZKAddr), end: make(chan struct{}), done: make(chan struct{})}
 	f.wg.Add(1)
 	go func() { defer f.wg.Done(); f.run(c.Chroot, w, p) }()
 	return f
 }
 
-func (f *follower) run(chroot string, w *watcher, p *pane) {
+func (f *follower) run(chroot string, w *watcher, p *Pane) {
 	var want picture
 	var since time.Time // when want appeared in ZooKeeper
 	var inFrame, inPane bool
@@ -181,7 +181,7 @@ func (f *follower) run(chroot string, w *watcher, p *pane) {
 			inFrame = f.compare("the frame", pictureOf(&frame).String(), want.String(), since)
 		}
 		if !inPane {
-			text, err := p.capture()
+			text, err := p.Capture()
 			if err != nil {
 				text = err.Error()
 			}
@@ -202,7 +202,7 @@ func (f *follower) catchUp() {
 	for range 2 { // the first comparison may have begun earlier
 		select {
 		case <-f.done:
-		case <-time.After(2 * testTimeout):
+		case <-time.After(2 * Timeout):
 			f.t.Fatal("the screen is no longer compared with the tree")
 		}
 	}
@@ -217,7 +217,7 @@ func (f *follower) compare(who, have, want string, since time.Time) bool {
 		f.pictures++
 		f.worst = max(f.worst, after)
 		return true
-	case after > testTimeout:
+	case after > Timeout:
 		f.late = append(f.late, fmt.Sprintf("%v after the tree became\n%s\n%s shows\n%s", after.Round(time.Millisecond), want, who, have))
 		return true
 	}
@@ -286,8 +286,8 @@ func graphsOfTree(s realkafka.Step) picture {
 // pictureOfPane reads the large graphs and the list of queued topics from the screen.
 func pictureOfPane(text string) string {
 	var p picture
-	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = graphCounts(text)["OnlinePartition"], graphCounts(text)["OfflinePartition"], graphCounts(text)["NewPartition"]
-	p.Replicas.Online, p.Replicas.Offline = graphCounts(text)["OnlineReplica"], graphCounts(text)["OfflineReplica"]
+	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = GraphCounts(text)["OnlinePartition"], GraphCounts(text)["OfflinePartition"], GraphCounts(text)["NewPartition"]
+	p.Replicas.Online, p.Replicas.Offline = GraphCounts(text)["OnlineReplica"], GraphCounts(text)["OfflineReplica"]
 	p.Queued = queuedInPane(text)
 	return p.String()
 }

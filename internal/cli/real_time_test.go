@@ -21,7 +21,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	r.says(time.Minute, "is the controller, epoch 1")
 	c.StartAll()
 	logged := func(text string, times int) {
-		await(t, text, func() bool { data, _ := os.ReadFile(r.log); return strings.Count(string(data), text) >= times })
+		Await(t, text, func() bool { data, _ := os.ReadFile(r.log); return strings.Count(string(data), text) >= times })
 	}
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	logged("to OnlineReplica", 9)
@@ -35,9 +35,9 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	}
 	Kstate(t, "history", "partition", "orders-2", journal).Check(t, exitOK, "the controller  leader 3 -> 1", "")
 
-	p := openPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
-	p.await(testTimeout, "the hang", holding("REPLAY", "the deletion of orders waits for broker 3"))
-	p.follow([][]string{
+	p := OpenPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
+	p.Await(Timeout, "the hang", Holding("REPLAY", "the deletion of orders waits for broker 3"))
+	p.Follow([][]string{
 		{"[", "next: Mark 3 replicas on broker 3 ineligible"}, {"[", "next: Link down broker 3"}, {"]", "next: Mark 3 replicas on broker 3 ineligible"},
 		{"L", "COPY", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"y", "0 topics"}, {"=", "is being deleted", "does not exist"},
 	})
@@ -46,24 +46,16 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 // A deletion on real brokers stops at a breakpoint, is stepped in both directions, and ends in slow motion.
 func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true})
-	p := openPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
-	p.await(time.Minute, "that it is the controller", holding("kstate epoch"))
+	p := OpenPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
+	p.Await(time.Minute, "that it is the controller", Holding("kstate epoch"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	p.await(time.Minute, "the topic", holding("3 partitions", "ZooKeeper shows nothing wrong"))
+	p.Await(time.Minute, "the topic", Holding("3 partitions", "ZooKeeper shows nothing wrong"))
 	c.Put("/admin/delete_topics/orders", "")
-	p.await(time.Minute, "the breakpoint", holding("PAUSED", "stopped at breakpoint 1"))
-	p.follow([][]string{
+	p.Await(time.Minute, "the breakpoint", Holding("PAUSED", "stopped at breakpoint 1"))
+	p.Follow([][]string{
 		{"4", "0 of 9", "Remove 3 partitions"}, {"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
 		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},
 		{"-", "PAUSED 20/s"}, {"Space", "RUNNING 20/s", "orders is deleted"}, {"u"}, {"Left", "PAST", "Remove the replica of orders-"},
 	})
-}
-
-// follow presses the key that each step begins with, and waits for its texts.
-func (p *pane) follow(steps [][]string) {
-	for _, step := range steps {
-		p.keys(step[0])
-		p.await(testTimeout, "after "+step[0], holding(step[1:]...))
-	}
 }

@@ -119,7 +119,7 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 		cancel()
 		<-done
 	})
-	await(t, "the observer", func() bool { return strings.Contains(said.String(), "follows the controller") })
+	Await(t, "the observer", func() bool { return strings.Contains(said.String(), "follows the controller") })
 	return &transitionTail{log: realkafka.FollowLogs(log)}
 }
 
@@ -170,7 +170,7 @@ func compareTwins(t *testing.T, kafka, ours *controllerTwin, observer *transitio
 		if slices.Equal(want, got) && slices.Equal(want, before) && slices.Equal(did, inferred) {
 			break
 		}
-		if time.Since(start) > testTimeout {
+		if time.Since(start) > Timeout {
 			t.Fatalf("Kafka, not kstate: %q\nkstate, not Kafka: %q\nKafka, not the observer: %q\nthe observer, not Kafka: %q",
 				only(want, got), only(got, want), only(did, inferred), only(inferred, did))
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -77,7 +78,7 @@ func (w *writer) count() int {
 func (w *writer) succeeds() {
 	w.t.Helper()
 	want := w.count() + 5
-	await(w.t, "writes to "+w.topic, func() bool { return w.count() >= want })
+	Await(w.t, "writes to "+w.topic, func() bool { return w.count() >= want })
 }
 
 // atRisk says that a replica is about to fall behind. It has all records so far.

@@ -149,7 +149,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 		w.t.Errorf("%s has changed nothing:\n%s", x.kstate, before)
 	}
 	var have, want string
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) { // Kafka's tools don't wait
+	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) { // Kafka's tools don't wait
 		if have, want = w.znodes(topic, x.anyBrokers), w.znodes("kafka-"+x.name, x.anyBrokers); have == want {
 			return
 		}
@@ -160,7 +160,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 // settle waits until the controller has finished the requests in /admin that allow no second one.
 func (w *twins) settle() {
 	w.t.Helper()
-	await(w.t, "the requests are done", func() bool {
+	Await(w.t, "the requests are done", func() bool {
 		s := w.snapshot()
 		return s.Reassign == nil && s.Preferred == nil
 	})

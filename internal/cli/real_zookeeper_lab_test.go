@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/script"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -30,15 +31,15 @@ func TestRealHostedLabOutlastsItsServer(t *testing.T) {
 	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
 	p, chroot := openHostedLab(t, server.Addr)
 	server.Stop()
-	p.await(testTimeout, "the loss", holding("no connection", "health not known"))
-	p.follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
+	p.Await(Timeout, "the loss", Holding("no connection", "health not known"))
+	p.Follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
 	server.Start()
 	// A broker that connects while the server starts may get no answer and lose its session, so leaders may have moved.
-	p.await(testTimeout, "the return", holding("0 offline  0 under-replicated", "controller kstate"))
-	p.follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"}})
+	p.Await(Timeout, "the return", Holding("0 offline  0 under-replicated", "controller kstate"))
+	p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"}})
 	server.Stop()
-	p.keys("q")
-	p.await(testTimeout, "the command", holding("deleteall", chroot))
+	p.Keys("q")
+	p.Await(Timeout, "the command", Holding("deleteall", chroot))
 }
 
 // writtenPath finds the paths in a line of ZooKeeper's tool. In a transaction, each follows its length in binary.
@@ -56,13 +57,13 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 
 	first, a := openHostedLab(t, server.Addr)
 	second, b := openHostedLab(t, server.Addr)
-	for _, p := range []*pane{first, second} {
-		p.follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"},
+	for _, p := range []*Pane{first, second} {
+		p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"},
 			{"K", "Kill a broker"}, {"1"}, {"y", "1 broker down"}, {"X", "y reset"}, {"y", "3 topics", "Nothing is wrong"}})
 	}
-	first.keys("q")
-	first.ended()
-	x.pane = second
+	first.Keys("q")
+	first.Ended()
+	x.Pane = second
 	x.terminate()
 
 	writes := 0

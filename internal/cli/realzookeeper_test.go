@@ -98,7 +98,7 @@ func (r *realTree) picture() string {
 func (r *realTree) shown(w *watcher) {
 	r.t.Helper()
 	want := r.picture()
-	w.await(testTimeout, want, func(f *model.Frame) bool { return pictureOf(f).String() == want })
+	w.await(Timeout, want, func(f *model.Frame) bool { return pictureOf(f).String() == want })
 }
 
 // ZooKeeper 3.8 has recursive watches and multiRead. With 3.5, one-shot watches and single
@@ -114,7 +114,7 @@ func TestRealObserveAcrossZooKeeperReleases(t *testing.T) {
 		t.Run("ZooKeeper of Kafka "+c.kafka, func(t *testing.T) {
 			r := plant(t, c.kafka, 0)
 			w := watch(t, r.addr, 4*time.Second)
-			w.await(testTimeout, "the whole tree was read", synced)
+			w.await(Timeout, "the whole tree was read", synced)
 			if w.conn.State().MultiRead != c.multiRead {
 				t.Errorf("multiRead: %v, want %v", w.conn.State().MultiRead, c.multiRead)
 			}
@@ -164,7 +164,7 @@ func sameAsState(t *testing.T, r *realTree, w *watcher) {
 func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	notice := func(words ...string) {
 		t.Helper()
-		w.await(testTimeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return holding(words...)(w.said()) })
+		w.await(Timeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return Holding(words...)(w.said()) })
 	}
 	r.set("/brokers/topics/clicks/partitions/1/state", `{"leader":1}`)
 	notice("/brokers/topics/clicks/partitions/1/state", "leader_epoch")
@@ -178,7 +178,7 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 		}
 	}
 	Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
-	w.await(testTimeout, "the partition is unreadable", func(f *model.Frame) bool {
+	w.await(Timeout, "the partition is unreadable", func(f *model.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
@@ -188,8 +188,8 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
 	closed := watch(t, r.addr, 4*time.Second)
-	closed.await(testTimeout, "the whole tree was read", synced)
-	closed.await(testTimeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.said(), "3 znodes cannot be read") })
+	closed.await(Timeout, "the whole tree was read", synced)
+	closed.await(Timeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.said(), "3 znodes cannot be read") })
 	for _, path := range []string{"/brokers/ids/1", "/brokers/ids/3", "/brokers/ids", "/brokers/topics", "/brokers"} {
 		r.close(path)
 	}
@@ -209,44 +209,44 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 	const sessionTimeout = 4 * time.Second
 	digest := watchAs(t, r.addr, sessionTimeout, "kafka:secret")
-	digest.await(testTimeout, "the whole tree was read", synced)
-	p := openPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
-	p.await(testTimeout, "the dashboard", holding("OBSERVE", "READ-ONLY", "connected"))
-	p.keys("2")
-	p.await(testTimeout, "the topics", holding("orders"))
-	p.keys("Enter", "Enter") // inspecting a partition must not hang
-	p.await(testTimeout, "its znodes", holding("/brokers/topics/", "czxid"))
+	digest.await(Timeout, "the whole tree was read", synced)
+	p := OpenPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
+	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected"))
+	p.Keys("2")
+	p.Await(Timeout, "the topics", Holding("orders"))
+	p.Keys("Enter", "Enter") // inspecting a partition must not hang
+	p.Await(Timeout, "its znodes", Holding("/brokers/topics/", "czxid"))
 
 	before := time.Now()
 	r.zk.Pause()
 	paused := time.Now()
-	digest.await(testTimeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	digest.await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	f := digest.frame()
 	// The gap begins with ZooKeeper's last answer, and not when kstate notices it.
 	since := time.UnixMilli(f.Connection.Since)
 	if since.Before(before.Add(-sessionTimeout)) || since.After(paused.Add(time.Second)) || f.Connection.Text == "" {
 		t.Errorf("stale since %v (%q), paused at %v", since, f.Connection.Text, before)
 	}
-	p.await(testTimeout, "that it is stale", holding("STALE", "connection"))
-	p.keys("3", "Enter") // nor may changing to another view
-	p.await(testTimeout, "the brokers' view", holding("Inspector", "broker"))
+	p.Await(Timeout, "that it is stale", Holding("STALE", "connection"))
+	p.Keys("3", "Enter") // nor may changing to another view
+	p.Await(Timeout, "the brokers' view", Holding("Inspector", "broker"))
 	r.zk.Resume()
-	digest.await(testTimeout, "it is up to date again", synced)
-	p.await(testTimeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
+	digest.await(Timeout, "it is up to date again", synced)
+	p.Await(Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 	r.set("/controller_epoch", "7")
-	digest.await(testTimeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
+	digest.await(Timeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
 
 	r.zk.Stop()
-	digest.await(testTimeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	digest.await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	o := Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
 	o.Check(t, exitUnknown, "", r.zk.Addr)
 	r.zk.Start()
 	if _, err := realkafka.Dial(t, r.zk.Addr).Create(realChroot+"/admin/delete_topics/unclean", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
-	digest.await(testTimeout, "it is up to date again", synced)
-	digest.await(testTimeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
-	p.await(testTimeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
+	digest.await(Timeout, "it is up to date again", synced)
+	digest.await(Timeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
+	p.Await(Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 }
 
 // If the chroot is wrong, every command must say so and name the right ones. observe must
@@ -277,10 +277,10 @@ func TestRealWrongPlaces(t *testing.T) {
 		}
 		Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, exitUnknown, "", "127.0.0.1:1")
 	}
-	p := openPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
-	p.await(testTimeout, "why it ended", holding("/empty/brokers/ids does not exist", "/kafka"))
-	small := openPane(t, 40, 10, "observe", "--zookeeper", addr+"/kafka")
-	small.await(testTimeout, "that it is too small", holding("too small", "40x10"))
+	p := OpenPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
+	p.Await(Timeout, "why it ended", Holding("/empty/brokers/ids does not exist", "/kafka"))
+	small := OpenPane(t, 40, 10, "observe", "--zookeeper", addr+"/kafka")
+	small.Await(Timeout, "that it is too small", Holding("too small", "40x10"))
 }
 
 // Presses many keys. ZooKeeper's own log must then only contain the beginning and end of
@@ -288,8 +288,8 @@ func TestRealWrongPlaces(t *testing.T) {
 func TestRealReadOnly(t *testing.T) {
 	r := plant(t, "3.9.2", 2)
 	before := r.lastZxid()
-	p := openPane(t, 160, 50, "observe", "--zookeeper", r.addr)
-	p.await(testTimeout, "the dashboard", holding("OBSERVE", "connected", "orders"))
+	p := OpenPane(t, 160, 50, "observe", "--zookeeper", r.addr)
+	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "connected", "orders"))
 	for k := '!'; k <= '~'; k++ {
 		if k == 'q' || k == 'L' || k >= '1' && k <= '8' {
 			continue
@@ -298,17 +298,17 @@ func TestRealReadOnly(t *testing.T) {
 		if k == ';' {
 			key = `\;` // tmux uses a plain ; to separate commands
 		}
-		p.keys("1", "2", "2", key, "Enter", "Escape")
-		p.leaveDialogs()
+		p.Keys("1", "2", "2", key, "Enter", "Escape")
+		p.LeaveDialogs()
 	}
-	p.keys("1", "L")
-	p.await(testTimeout, "the copy", holding(" LAB ", "COPY of"))
-	p.asked("C", "Create a topic", "rehearsed", "Enter", "y")
-	p.await(testTimeout, "the topic in the copy", holding("topic rehearsed created"))
-	p.keys("L")
-	p.await(testTimeout, "the cluster again", holding("OBSERVE"))
-	p.keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
-	p.await(testTimeout, "that it lives", holding("OBSERVE", "connected"))
+	p.Keys("1", "L")
+	p.Await(Timeout, "the copy", Holding(" LAB ", "COPY of"))
+	p.Asked("C", "Create a topic", "rehearsed", "Enter", "y")
+	p.Await(Timeout, "the topic in the copy", Holding("topic rehearsed created"))
+	p.Keys("L")
+	p.Await(Timeout, "the cluster again", Holding("OBSERVE"))
+	p.Keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
+	p.Await(Timeout, "that it lives", Holding("OBSERVE", "connected"))
 	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
 		Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, exitOK, "", "")
 	}
@@ -318,9 +318,9 @@ func TestRealReadOnly(t *testing.T) {
 	if code := Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != exitOK {
 		t.Errorf("observe --headless: exit code %d: %s", code, errs.String())
 	}
-	p.leaveDialogs()
-	p.keys("q")
-	p.await(testTimeout, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
+	p.LeaveDialogs()
+	p.Keys("q")
+	p.Await(Timeout, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
 
 	own := uint64(r.conn.SessionID())
 	opened := 0

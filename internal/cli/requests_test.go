@@ -197,7 +197,7 @@ func (s *stagehand) step(name string) {
 	want := s.golden[s.at]
 	s.at++
 	asks, states := lines(want.Entries), standing(want.Partitions)
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if missing := only(asks, s.lines()); len(missing) == 0 && slices.Equal(states, standing(s.states())) {
 			break
 		}
@@ -229,7 +229,7 @@ func (s *stagehand) barrier() {
 	s.t.Helper()
 	name := fmt.Sprintf("%s%d", barrier, s.at)
 	s.topic(name, byte(100+s.at), []int32{101})
-	await(s.t, "metadata of "+name+" at each broker", func() bool {
+	Await(s.t, "metadata of "+name+" at each broker", func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		told := map[int32]bool{}

@@ -30,7 +30,7 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, res
 	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*testTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*Timeout)
 	defer cancel()
 
 	// The programs that the script calls are exported functions. The restart program prints

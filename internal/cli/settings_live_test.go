@@ -31,7 +31,7 @@ func TestWatchJudgesByTheGivenSettings(t *testing.T) {
 	eachWayToGive(t, "delete.topic.enable=false", func(t *testing.T, flags ...string) {
 		address := serve(t, labtest.LoadTree(t, Testdata+"promised/stuck.json"))
 		events := runBeside(t, append([]string{"watch", "--zookeeper", address}, flags...)...)
-		events.await(testTimeout, "that the setting blocks the deletion", func(e observe.Event) bool {
+		events.await(Timeout, "that the setting blocks the deletion", func(e observe.Event) bool {
 			return e.Type == observe.DeletionEvent && slices.Equal(e.BlockedBy, []string{"config:delete.topic.enable"})
 		})
 	})
@@ -48,8 +48,8 @@ func TestScreensJudgeByTheGivenSettings(t *testing.T) {
 			t.Parallel()
 			eachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, flags ...string) {
 				address := serve(t, labtest.LoadTree(t, treeFile(t, "two-of-three-in-sync")))
-				p := openPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
-				p.await(testTimeout, "the finding", holding("1 refuses acks=all", refusesProducers))
+				p := OpenPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
+				p.Await(Timeout, "the finding", Holding("1 refuses acks=all", refusesProducers))
 			})
 		})
 	}

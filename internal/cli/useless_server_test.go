@@ -65,7 +65,7 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 					ended <- e
 				}()
 			}
-			limit := time.After(testTimeout)
+			limit := time.After(Timeout)
 			for len(running) > 0 {
 				select {
 				case e := <-ended:

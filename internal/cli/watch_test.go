@@ -27,9 +27,9 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d.Up()
 	addr := d.Cluster().Addr()
 	log := runBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
-	log.awaitSaid(testTimeout, "kstate follows the controller")
+	log.awaitSaid(Timeout, "kstate follows the controller")
 	events := runBeside(t, "watch", "--zookeeper", addr)
-	events.await(testTimeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
+	events.await(Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
 	// An observer cannot see a state that is over before it reads, so each action waits for it.
 	compared := labtest.Records(new(d.Frame()))
 	compare := func() {
@@ -47,7 +47,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
 		return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 2
 	})
-	events.await(testTimeout, "deletion that waits", func(e observe.Event) bool {
+	events.await(Timeout, "deletion that waits", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
 	})
 	compare()
@@ -57,10 +57,10 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	for _, line := range log.unmarked() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
-	events.await(testTimeout, "end of the deletion", func(e observe.Event) bool {
+	events.await(Timeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
 	})
-	events.await(testTimeout, "last transition", func(e observe.Event) bool {
+	events.await(Timeout, "last transition", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "clicks" && e.To == "NonExistentReplica" && e.Evidence == "inferred"
 	})
 	log.end()

@@ -1,0 +1,59 @@
+package clitest
+
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	"kstate/model"
+)
+
+var (
+	// A znode that is set has its changed fields in the next row, and then both documents.
+	announcedSet    = regexp.MustCompile(`│ set (/\S+).*\n.*\n.*│ -(\{\S+\}).*\n.*│ \+(\{\S+\})`)
+	announcedDelete = regexp.MustCompile(`│ delete (/\S+)`)
+	AnnouncedSend   = regexp.MustCompile(`│ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
+)
+
+// StepAsAnnounced takes a step on a screen of 200x50, and holds the znodes against the pane Writes. It returns the screen
+// as it was before. read returns "" for a znode that does not exist.
+func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (screen string) {
+	p.T.Helper()
+	p.Await(Timeout, next, func(text string) bool {
+		screen = text
+		return Holding("Next ═  "+next, "PAUSED", "─ Writes")(text) && !strings.Contains(text, "worked out")
+	})
+	after := map[string]string{}
+	for _, m := range announcedSet.FindAllStringSubmatch(screen, -1) {
+		after[m[1]] = m[3]
+		if read(m[1]) != m[2] {
+			p.T.Fatalf("%s has %s:\n%s", m[1], read(m[1]), screen)
+		}
+	}
+	for _, m := range announcedDelete.FindAllStringSubmatch(screen, -1) {
+		after[m[1]] = ""
+		if read(m[1]) == "" {
+			p.T.Fatalf("%s does not exist:\n%s", m[1], screen)
+		}
+	}
+	if strings.Contains(screen, "─ Writes ─ ") && !strings.Contains(screen, "─ Writes ─ "+model.Plural(len(after), "znode")) {
+		p.T.Fatalf("%d znodes were read from the pane:\n%s", len(after), screen)
+	}
+	sentence := regexp.MustCompile(`Next ═.*`).FindString(screen)
+	if strings.Contains(screen, " LAB ") {
+		p.Keys("Right")
+	} else {
+		p.StepDeliberately()
+	}
+	p.Await(Timeout, "the next stop", func(text string) bool { return !strings.Contains(text, "WAITING") && !strings.Contains(text, sentence) })
+	for path, want := range after {
+		Await(p.T, path+" as announced", func() bool { return read(path) == want })
+	}
+	return screen
+}
+
+// StepDeliberately leaves the gap after the last key that control mode requires before it erases something.
+func (p *Pane) StepDeliberately() {
+	time.Sleep(time.Second)
+	p.Keys("Right")
+}

@@ -1,0 +1,20 @@
+package clitest
+
+import (
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/labtest"
+)
+
+func Await(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(Timeout); !holds(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%s: not within %v", what, Timeout)
+		}
+	}
+}
+
+// Timeout is how long a test waits for something that must happen.
+const Timeout = labtest.Timeout
