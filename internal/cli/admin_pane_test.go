@@ -79,8 +79,8 @@ func TestChangesByKeys(t *testing.T) {
 
 func TestAdminNeedsATerminal(t *testing.T) {
 	Kstate(t, "admin").Check(t, exitUsage, "", "which cluster?")
-	_, c := plainCluster(t)
-	Kstate(t, "admin", "--zookeeper", c.addr, "--audit-log", c.log).Check(t, exitUsage, "", "standard output is not a terminal")
+	_, c := PlainCluster(t)
+	Kstate(t, "admin", "--zookeeper", c.Addr, "--audit-log", c.Log).Check(t, exitUsage, "", "standard output is not a terminal")
 	Kstate(t, "admin", "--zookeeper", "h:1", "--audit-log", "/dev/null/x").Check(t, exitError, "", "audit log /dev/null/x")
 	Kstate(t, "admin", "--zookeeper", "h:1", "--bootstrap-server", "nowhere").Check(t, exitUsage, "", "must be HOST:PORT")
 }

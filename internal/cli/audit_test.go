@@ -55,7 +55,7 @@ func holds(want, have any) bool {
 }
 
 func TestAuditOfBrokenTrees(t *testing.T) {
-	files, err := filepath.Glob(reports + "*.json")
+	files, err := filepath.Glob(Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d trees: %v", len(files), err)
 	}

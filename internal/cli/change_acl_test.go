@@ -19,12 +19,12 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	t.Parallel()
 	operator := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("ops:other")}
 	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, treeFile(t, "52")), operator, everybody)
-	c := newChanger(t, addr)
+	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, TreeFile(t, "52")), operator, everybody)
+	c := NewChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.with("", create).Check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
-	c.with("", create+" --zookeeper-digest eve:other").Check(t, exitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
-	allowed := c.with("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
+	c.With("", create).Check(t, exitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
+	c.With("", create+" --zookeeper-digest eve:other").Check(t, exitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
+	allowed := c.With("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
 	if allowed.Check(t, exitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.Out, "may create") {
 		t.Errorf("a warning for who has the right:\n%s", allowed.Out)
 	}
@@ -49,8 +49,8 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 
 func TestSetACLOnAnOpenClusterNeedsALogin(t *testing.T) {
 	t.Parallel()
-	c := newChanger(t, serve(t, labtest.LoadTree(t, treeFile(t, "52"))))
-	c.with("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
+	c := NewChanger(t, Serve(t, labtest.LoadTree(t, TreeFile(t, "52"))))
+	c.With("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
 		Check(t, exitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
 }
 
@@ -65,5 +65,5 @@ func TestControlNeedsTheBrokersIdentity(t *testing.T) {
 	}
 	refused().Check(t, exitUsage, "", "there are no credentials for ZooKeeper")
 	refused("--zookeeper-digest", "ops:other").Check(t, exitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
-	startControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).says("listening on")
+	StartControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).Says("listening on")
 }

@@ -76,27 +76,27 @@ func checkDecision(t *testing.T, text string, warnings []string, facts ...string
 }
 
 // asks runs a command on a terminal, and checks its question against the plan of a dry run.
-func (c *changer) asks(line, effect string) {
-	c.t.Helper()
+func asks(c *Changer, line, effect string) {
+	c.T.Helper()
 	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
 	var plan, out, errs strings.Builder
-	Execute(c.t.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.addr, "--audit-log", c.log),
+	Execute(c.T.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.Addr, "--audit-log", c.Log),
 		strings.NewReader(""), &plan, &errs)
-	var r changeOutput
+	var r ChangeOutput
 	if json.Unmarshal([]byte(plan.String()), &r) != nil || r.Plan == nil {
-		c.t.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
+		c.T.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
 	}
-	records := c.records()
-	Execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log),
+	records := c.Records()
+	Execute(c.T.Context(), append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log),
 		strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs)
-	if !strings.HasSuffix(out.String(), "Anything else cancels: ") || c.records() != records {
-		c.t.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)
+	if !strings.HasSuffix(out.String(), "Anything else cancels: ") || c.Records() != records {
+		c.T.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)
 	}
 	risk := model.Risk(slices.Index(riskVerdicts[:], planVerdict(r.Plan.Verdict)))
 	verdict := (&model.Plan{Risk: risk, Assumed: r.Plan.Assumed, Erases: strings.HasPrefix(r.Plan.What, "delete topic")}).RiskText()
-	checkDecision(c.t, out.String(), r.Plan.Warnings, r.Plan.What, r.Plan.ClusterID, r.Plan.Source, effect, verdict)
+	checkDecision(c.T, out.String(), r.Plan.Warnings, r.Plan.What, r.Plan.ClusterID, r.Plan.Source, effect, verdict)
 	if strings.Contains(out.String(), "which must") {
-		c.t.Errorf("%s prints its writes:\n%s", line, &out)
+		c.T.Errorf("%s prints its writes:\n%s", line, &out)
 	}
 }
 
@@ -115,9 +115,9 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	t.Parallel()
 	const topic, doomed = "prod.eu-central-1.inventory.reservation-expired.v1", "prod.eu-west-1.checkout.order-placed.v2"
 	d := productionLab(t)
-	c := newChanger(t, d.Cluster().Addr())
-	c.asks("reassign --replace-broker 5", "replicas from broker 5.")
-	c.asks("topics delete "+topic, "This deletes 6 partitions with 18 replicas")
+	c := NewChanger(t, d.Cluster().Addr())
+	asks(c, "reassign --replace-broker 5", "replicas from broker 5.")
+	asks(c, "topics delete "+topic, "This deletes 6 partitions with 18 replicas")
 	if !rounds.Thorough() {
 		return
 	}
@@ -136,41 +136,41 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 		{"elect drain --broker 1", "new leaders"},
 		{"controller move", "One of 5 brokers takes over. The failover changes no leader"},
 	} {
-		c.asks(x.line, x.effect)
+		asks(c, x.line, x.effect)
 	}
-	c.json(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
-	c.asks("elect restore "+order, "1 reordered partition")
-	d.Cluster().Cluster().Broker(1).SetBehavior(lagging)
-	c.json(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
+	c.JSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
+	asks(c, "elect restore "+order, "1 reordered partition")
+	d.Cluster().Cluster().Broker(1).SetBehavior(Lagging)
+	c.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
 	d.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
-	c.asks("reassign --cancel --topic "+topic+" --partition 0"+byRequest, "removes 1 replica from broker 1")
-	c.json(exitOK, "topics delete --timeout 0 "+doomed)
+	asks(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "removes 1 replica from broker 1")
+	c.JSON(exitOK, "topics delete --timeout 0 "+doomed)
 	d.Await("the deletion waits", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
-	c.asks("topics delete --cancel "+doomed, "This keeps 6 partitions")
+	asks(c, "topics delete --cancel "+doomed, "This keeps 6 partitions")
 
 	// An election asks only if it can elect a leader.
-	c.json(exitOK, "topics create skewed --replica-assignment 2:3")
-	c.json(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
-	c.asks("elect run --all", "cannot")
-	busy := startBusyLab(t, 0)
-	busy.changer.asks(busy.expand("elect run --strategy unclean --all VIA"), "unclean")
+	c.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
+	c.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
+	asks(c, "elect run --all", "cannot")
+	busy := StartBusyLab(t, 0)
+	asks(busy.Changer, busy.Expand("elect run --strategy unclean --all VIA"), "unclean")
 
-	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f)
-	newChanger(t, addr+f.Chroot).asks("migrate back", "epoch from 12 to 13")
+	asks(NewChanger(t, addr+f.Chroot), "migrate back", "epoch from 12 to 13")
 
 	// With --take-over, starting kstate is the answer, so its plan ends in the same way without a question.
-	control := startControl(t, "--take-over", "--zookeeper", c.addr, "--listener", "127.0.0.1:0", "--id", "2000")
-	plan := control.says(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
-	checkDecision(t, plan, nil, "as the controller", c.addr, "resumes 1 deletion and 1 reassignment")
+	control := StartControl(t, "--take-over", "--zookeeper", c.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
+	plan := control.Says(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
+	checkDecision(t, plan, nil, "as the controller", c.Addr, "resumes 1 deletion and 1 reassignment")
 }
 
 // The same in a real terminal, which also shows that it is taken for one.
 func TestTheQuestionInATerminal(t *testing.T) {
 	t.Parallel()
-	_, c := plainCluster(t)
-	topic, _ := topicOf(t)
-	p := OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.addr, "--audit-log", c.log)
+	_, c := PlainCluster(t)
+	topic, _ := TopicOf(t)
+	p := OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.Addr, "--audit-log", c.Log)
 	p.Await(Timeout, "the decision", Holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
 }
 

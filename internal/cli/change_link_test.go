@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/term"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
@@ -16,9 +17,9 @@ func TestAnUnknownOutcomeNamesTheCommandThatTells(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	d.Pause()
-	c := newChanger(t, d.Cluster().Addr())
-	o := c.with("", "topics delete orders --yes --timeout 50ms")
-	want := "\n  kstate why topic orders --zookeeper " + c.addr + "\n"
+	c := NewChanger(t, d.Cluster().Addr())
+	o := c.With("", "topics delete orders --yes --timeout 50ms")
+	want := "\n  kstate why topic orders --zookeeper " + c.Addr + "\n"
 	if o.Code != exitUnknown || !strings.HasSuffix(o.Err, want) {
 		t.Errorf("exit code %d\n%s", o.Code, o.Err)
 	}
@@ -27,7 +28,7 @@ func TestAnUnknownOutcomeNamesTheCommandThatTells(t *testing.T) {
 func TestACommandWithoutATaskIsNotSilent(t *testing.T) {
 	t.Parallel()
 	shown := make(chan struct{})
-	terminal := &term.Terminal{Writer: &trigger{text: "working", do: func() { close(shown) }}}
+	terminal := &term.Terminal{Writer: &Trigger{Text: "working", Do: func() { close(shown) }}}
 	inv := &invocation{ctx: t.Context(), command: newGroup("topics", ""), console: console{out: io.Discard, err: terminal}}
 	inv.showProgress()
 	defer inv.working.End()

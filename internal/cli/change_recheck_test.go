@@ -3,55 +3,17 @@ package cli
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 	"kstate/zkwatch"
 )
-
-// slowOperator is an input that lets something happen before it types what the question asks for.
-type slowOperator struct {
-	shown     *strings.Builder
-	meanwhile func()
-}
-
-func (o slowOperator) Read(p []byte) (int, error) {
-	o.meanwhile()
-	_, question, _ := strings.Cut(o.shown.String(), " Type ")
-	return copy(p, strings.Fields(question)[0]+"\n"), nil
-}
-
-// confirmAfter runs a command, and confirms its plan after meanwhile, which runs on the test's goroutine.
-func (c *changer) confirmAfter(line string, meanwhile func()) (code int, said string) {
-	c.t.Helper()
-	var out strings.Builder
-	asked, answer, done := make(chan struct{}), make(chan struct{}), make(chan int, 1)
-	in := slowOperator{&out, func() {
-		close(asked)
-		<-answer
-	}}
-	go func() {
-		done <- Execute(c.t.Context(), append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log), in, &out, &out)
-	}()
-	select {
-	case <-done:
-		c.t.Fatalf("%s has not asked:\n%s", line, &out)
-	case <-asked:
-	}
-	meanwhile()
-	close(answer)
-	code = <-done
-	return code, out.String()
-}
 
 // everyChange has every command that writes. VIA stands for --bootstrap-server, and FILE for a saved order.
 var everyChange = []string{
@@ -73,47 +35,9 @@ var everyChange = []string{
 	"migrate back --clean",
 }
 
-// busyLab is a cluster on which each of everyChange has something to do. Broker 5 is down, and broker 4 copies nothing.
-type busyLab struct {
-	*labtest.Lab
-	changer *changer
-	rand    *rand.Rand
-	topic   model.CreateTopic
-}
-
-func startBusyLab(t *testing.T, seed uint64) *busyLab {
-	b := &busyLab{rand: rand.New(rand.NewPCG(seed, 0)), topic: model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}}
-	for range 2 + b.rand.IntN(3) {
-		b.topic.Assignment = append(b.topic.Assignment, [][]int32{{1, 2, 3}, {1, 3, 2}, {1, 3}}[b.rand.IntN(3)])
-	}
-	on := func(topic string, replicas ...int32) model.CreateTopic {
-		return model.CreateTopic{Topic: topic, Assignment: [][]int32{replicas}}
-	}
-	b.Lab = labtest.Start(t, lab.Options{Brokers: 5, Topics: []model.CreateTopic{b.topic, on("dark", 5, 4), on("doomed", 5, 3), on("moving", 1), on("skewed", 2, 3)}})
-	b.changer = newChanger(t, b.Cluster().Addr())
-	b.Await("all is online", func(f *model.Frame) bool {
-		return f.View.PartitionCounts[model.OnlinePartition] == len(b.topic.Assignment)+4
-	})
-	b.Cut(4)
-	b.Cut(5)
-	b.Back(4)
-	b.Do(model.SetBehavior{Broker: 4, Behavior: model.Lagging})
-	b.Do(model.DeleteTopic{Topic: "doomed"})
-	b.changer.json(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2")
-	b.Do(model.Reassign{TopicPartition: model.TP("moving", 0), Target: []int32{2, 4}})
-	b.Await("broker 2 has caught up", func(f *model.Frame) bool { return len(f.View.Partition(model.TP("moving", 0)).ISR()) == 2 })
-	return b
-}
-
-func (b *busyLab) expand(line string) string {
-	e := b.Frame().View.Broker(4).Endpoints[0]
-	file := filepath.Join(filepath.Dir(b.changer.log), "order.json")
-	return strings.NewReplacer("VIA", fmt.Sprintf("--bootstrap-server %s:%d", e.Host, e.Port), "FILE", file).Replace(line)
-}
-
-func (b *busyLab) read() *state.Cluster {
+func readBusyLab(b *BusyLab) *state.Cluster {
 	b.Settled()
-	snap, err := source.Live{ZooKeeper: zkwatch.Options{Servers: b.changer.addr}}.Snapshot(b.T.Context(), source.ControllerZnodes)
+	snap, err := source.Live{ZooKeeper: zkwatch.Options{Servers: b.Changer.Addr}}.Snapshot(b.T.Context(), source.ControllerZnodes)
 	if err != nil {
 		b.T.Fatal(err)
 	}
@@ -124,49 +48,49 @@ func (b *busyLab) read() *state.Cluster {
 type disturbance struct {
 	name      string
 	unrelated bool // to every change
-	happen    func(*busyLab)
+	happen    func(*BusyLab)
 }
 
 var disturbances = []disturbance{
-	{"a broker dies", false, func(b *busyLab) { b.Cut(1 + b.rand.Int32N(3)) }},
-	{"the topic is created again", false, func(b *busyLab) {
-		b.changer.json(exitOK, "topics delete --topic t")
-		lists := strings.TrimSuffix(strings.Repeat("1:2,", len(b.topic.Assignment)), ",")
-		b.changer.json(exitOK, "topics create --topic t --replica-assignment "+lists)
+	{"a broker dies", false, func(b *BusyLab) { b.Cut(1 + b.Rand.Int32N(3)) }},
+	{"the topic is created again", false, func(b *BusyLab) {
+		b.Changer.JSON(exitOK, "topics delete --topic t")
+		lists := strings.TrimSuffix(strings.Repeat("1:2,", len(b.Topic.Assignment)), ",")
+		b.Changer.JSON(exitOK, "topics create --topic t --replica-assignment "+lists)
 	}},
-	{"other moves end", false, func(b *busyLab) {
+	{"other moves end", false, func(b *BusyLab) {
 		b.Do(model.HealBroker{Broker: 4})
-		b.changer.json(exitOK, "reassign --topic t --partition 0 --replicas 2,4")
+		b.Changer.JSON(exitOK, "reassign --topic t --partition 0 --replicas 2,4")
 		b.Await("the move ends", func(f *model.Frame) bool { return !f.View.IsBeingReassigned(model.TP("moving", 0)) })
 	}},
-	{"the controller changes", false, func(b *busyLab) { b.changer.json(exitOK, "controller move") }},
-	{"a log grows, and another topic is created", true, func(b *busyLab) {
+	{"the controller changes", false, func(b *BusyLab) { b.Changer.JSON(exitOK, "controller move") }},
+	{"a log grows, and another topic is created", true, func(b *BusyLab) {
 		b.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
-		b.changer.json(exitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
+		b.Changer.JSON(exitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
 	}},
 }
 
 // carryOut returns what a command has changed after its confirmation.
-func (b *busyLab) carryOut(line string, meanwhile func(*busyLab)) (changes map[string]string, written bool) {
+func carryOut(b *BusyLab, line string, meanwhile func(*BusyLab)) (changes map[string]string, written bool) {
 	switch {
 	case strings.HasPrefix(line, "elect restore"):
-		b.changer.json(exitOK, b.expand("elect drain --broker 1 --topic t --save FILE"))
+		b.Changer.JSON(exitOK, b.Expand("elect drain --broker 1 --topic t --save FILE"))
 	case strings.HasPrefix(line, "migrate"):
 		b.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(`{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`)})
 	}
-	planned := b.read()
+	planned := readBusyLab(b)
 	var answered *state.Cluster
 	var records int
-	code, said := b.changer.confirmAfter(b.expand(line), func() {
+	code, said := b.Changer.ConfirmAfter(b.Expand(line), func() {
 		meanwhile(b)
-		answered, records = b.read(), b.changer.records()
+		answered, records = readBusyLab(b), b.Changer.Records()
 	})
 	b.T.Log(said)
-	written = b.changer.records() > records
+	written = b.Changer.Records() > records
 	if !written && (code != exitError || !strings.Contains(said, "nothing was written, because")) {
 		b.T.Errorf("exit code %d, although nothing was written", code)
 	}
-	return changesBetween(planned, answered, b.read()), written
+	return changesBetween(planned, answered, readBusyLab(b)), written
 }
 
 // changesBetween describes what differs from before to after, and marks topics that are not those of the plan.
@@ -213,14 +137,14 @@ func TestNothingIsWrittenOrWhatWasConfirmed(t *testing.T) {
 		line := everyChange[int(seed)%len(everyChange)]
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
-			confirmed, _ := startBusyLab(t, seed).carryOut(line, func(*busyLab) {})
+			confirmed, _ := carryOut(StartBusyLab(t, seed), line, func(*BusyLab) {})
 			if len(confirmed) == 0 {
 				t.Fatalf("%s changes nothing", line)
 			}
 			for i := range rounds.Of(2, len(disturbances)) {
 				d := disturbances[(int(seed)+4*i)%len(disturbances)]
 				t.Run(d.name, func(t *testing.T) {
-					changes, written := startBusyLab(t, seed).carryOut(line, d.happen)
+					changes, written := carryOut(StartBusyLab(t, seed), line, d.happen)
 					if (written || d.unrelated || len(changes) > 0) && !maps.Equal(changes, confirmed) {
 						t.Errorf("%s has changed\n%v\nand this was confirmed:\n%v", line, changes, confirmed)
 					}
@@ -235,7 +159,7 @@ func TestARecheckKeepsTheConfirmedChoices(t *testing.T) {
 	t.Parallel()
 	d, c := skewedLab(t, 4)
 	for i, line := range []string{"elect drain --broker 1 --save " + filepath.Join(t.TempDir(), "order.json"), "topics create --topic new --partitions 3 --replication-factor 2"} {
-		code, said := c.confirmAfter(line, func() { c.json(exitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i)) })
+		code, said := c.ConfirmAfter(line, func() { c.JSON(exitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i)) })
 		if code != exitOK {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
@@ -251,17 +175,17 @@ func TestADrainIsDoneOnlyIfItsGoalHolds(t *testing.T) {
 	} {
 		_, c := skewedLab(t, 2)
 		drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + filepath.Join(t.TempDir(), "order.json")
-		code, said := c.meanwhile(drain, "1 of 2 batches", func(func()) { c.json(exitOK, other) })
+		code, said := meanwhile(c, drain, "1 of 2 batches", func(func()) { c.JSON(exitOK, other) })
 		if code != exitFound || !strings.Contains(said, want) {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
-		c.json(exitOK, drain)
+		c.JSON(exitOK, drain)
 	}
 }
 
 func TestADrainWarnsOfUndoingAnother(t *testing.T) {
 	t.Parallel()
 	_, c := skewedLab(t, 12)
-	c.json(exitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
-	c.with("", "elect drain --broker 2 --dry-run").Check(t, exitOK, "drain them together: --broker 1,2", "")
+	c.JSON(exitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
+	c.With("", "elect drain --broker 2 --dry-run").Check(t, exitOK, "drain them together: --broker 1,2", "")
 }

@@ -15,31 +15,29 @@ import (
 	"kstate/model"
 )
 
-var lagging = broker.Behavior{Mode: model.Lagging}
-
 // interrupts runs a command, and presses Ctrl-C as soon as it has written its change.
-func (c *changer) interrupts(line string) {
-	c.t.Helper()
-	ctx, interrupt := context.WithCancel(c.t.Context())
+func interrupts(c *Changer, line string) {
+	c.T.Helper()
+	ctx, interrupt := context.WithCancel(c.T.Context())
 	defer interrupt()
-	var out, errs sharedText
+	var out, errs SharedText
 	code := make(chan int, 1)
-	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.addr, "--audit-log", c.log)
+	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.Addr, "--audit-log", c.Log)
 	go func() { code <- Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
-	Await(c.t, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
+	Await(c.T, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
 	interrupt()
 	if code := <-code; code != exitUnknown && code != exitFound {
-		c.t.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
+		c.T.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
 	}
 }
 
 // repeats runs a command whose work is held up. It must not call that done, and must write nothing more.
-func (c *changer) repeats(line string, want int) {
-	c.t.Helper()
-	records := c.records()
+func repeats(c *Changer, line string, want int) {
+	c.T.Helper()
+	records := c.Records()
 	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
-		if o := c.with("", line+flags); o.Code != want || strings.Contains(o.Out, "nothing to do") || c.records() != records {
-			c.t.Fatalf("%s%s, repeated: exit code %d, want %d\n%s%s", line, flags, o.Code, want, o.Out, o.Err)
+		if o := c.With("", line+flags); o.Code != want || strings.Contains(o.Out, "nothing to do") || c.Records() != records {
+			c.T.Fatalf("%s%s, repeated: exit code %d, want %d\n%s%s", line, flags, o.Code, want, o.Out, o.Err)
 		}
 	}
 }
@@ -82,30 +80,30 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			t.Parallel()
 			d := labtest.Start(t, lab.Options{Brokers: 3})
 			d.Up()
-			c, follower := newChanger(t, d.Cluster().Addr()), d.Cluster().Cluster().Broker(3)
+			c, follower := NewChanger(t, d.Cluster().Addr()), d.Cluster().Cluster().Broker(3)
 			order := strings.NewReplacer("ORDER", filepath.Join(t.TempDir(), "order.json"))
 			line := order.Replace(x.line)
-			c.json(exitOK, "topics create t --replica-assignment 1:2,1:2")
+			c.JSON(exitOK, "topics create t --replica-assignment 1:2,1:2")
 			d.Settled()
 			if strings.Contains(line, "--cancel") {
 				d.Cut(2)
 			}
 			if x.before != "" {
-				c.json(exitOK, order.Replace(x.before))
+				c.JSON(exitOK, order.Replace(x.before))
 				d.Settled()
 			}
 			if x.copies {
-				follower.SetBehavior(lagging)
+				follower.SetBehavior(Lagging)
 			} else {
 				d.Pause()
 			}
-			c.interrupts(line)
+			interrupts(c, line)
 			if x.copies {
 				d.Await("the copying", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP("t", 0)) && labtest.Idle(f) })
 			}
-			c.repeats(line, x.repeated)
+			repeats(c, line, x.repeated)
 			if x.repeated == exitUnknown {
-				if r := c.json(exitOK, line+" --timeout 0"); r.Plan.Verdict != "in-progress" || r.Written {
+				if r := c.JSON(exitOK, line+" --timeout 0"); r.Plan.Verdict != "in-progress" || r.Written {
 					t.Errorf("told not to wait: %+v", r.Plan)
 				}
 			}
@@ -115,10 +113,10 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			follower.SetBehavior(broker.Behavior{})
 			d.Continue()
 			if x.repeated == exitError {
-				Await(t, "the end of the request", func() bool { return c.with("", line+" --dry-run").Code == exitOK })
+				Await(t, "the end of the request", func() bool { return c.With("", line+" --dry-run").Code == exitOK })
 			}
-			c.json(exitOK, line)
-			_, now := (&planProperty{changer: c}).export()
+			c.JSON(exitOK, line)
+			_, now := (&planProperty{Changer: c}).export()
 			p := state.ClusterOf(now).View().Partition(model.TP("t", 0))
 			if have := model.JoinIDs(p.Assignment.Replicas) + " led by " + model.LeaderName(p.Leader()); have != x.goal {
 				t.Errorf("exit code 0, but t-0 is on %s, want %s", have, x.goal)
@@ -129,9 +127,9 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 
 func TestARepeatedWayBackIsNotCalledDone(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f) // which has no broker that could become the controller
-	c := newChanger(t, addr+f.Chroot)
-	c.interrupts("migrate back")
-	c.repeats("migrate back", exitUnknown)
+	c := NewChanger(t, addr+f.Chroot)
+	interrupts(c, "migrate back")
+	repeats(c, "migrate back", exitUnknown)
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -12,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
@@ -21,53 +19,15 @@ import (
 	"kstate/model"
 )
 
-// changer runs commands that write, with an audit log for this test.
-type changer struct {
-	t    *testing.T
-	addr string
-	log  string
-}
-
-func newChanger(t *testing.T, addr string) *changer {
-	return &changer{t, addr, filepath.Join(t.TempDir(), "audit.log")}
-}
-
-// with runs a command line on the cluster. typed is the operator's input.
-func (c *changer) with(typed, line string) Output {
-	c.t.Helper()
-	return KstateWith(c.t, typed, append(strings.Fields(line), "--zookeeper", c.addr, "--audit-log", c.log)...)
-}
-
-// json runs a command with --json --yes and decodes the output.
-func (c *changer) json(code int, line string) (r changeOutput) {
-	c.t.Helper()
-	o := c.with("", line+" --json --yes")
-	if o.Code != code {
-		c.t.Fatalf("%s: exit code %d, want %d\n%s%s", line, o.Code, code, o.Out, o.Err)
-	}
-	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
-		c.t.Fatalf("%s: %v in\n%s", line, err, o.Out)
-	}
-	return r
-}
-
-func (c *changer) records() int {
-	data, err := os.ReadFile(c.log)
-	if err != nil {
-		return 0
-	}
-	return strings.Count(string(data), "\n")
-}
-
 // Makes each kind of change on a cluster with a controller, and waits until it is done.
 func TestChangesOfALab(t *testing.T) {
 	t.Parallel()
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
-	c := newChanger(t, d.Cluster().Addr())
-	done := func(line string) changeOutput {
+	c := NewChanger(t, d.Cluster().Addr())
+	done := func(line string) ChangeOutput {
 		t.Helper()
-		r := c.json(exitOK, line)
+		r := c.JSON(exitOK, line)
 		if !r.Written || r.Outcome == nil || r.Outcome.State != "done" {
 			t.Fatalf("%s: %+v %+v", line, r, r.Outcome)
 		}
@@ -91,7 +51,7 @@ func TestChangesOfALab(t *testing.T) {
 	if e := r.Elections["new-0"]; e == nil || e.Leader == nil || *e.Leader != 5-leader || e.Error != nil || len(e.ISR) != 2 {
 		t.Errorf("elections %+v", r.Elections)
 	}
-	if r := c.json(exitOK, "elect run --strategy preferred --all"); r.Written || !strings.Contains(r.Plan.Nothing, "every partition is led by its preferred replica") {
+	if r := c.JSON(exitOK, "elect run --strategy preferred --all"); r.Written || !strings.Contains(r.Plan.Nothing, "every partition is led by its preferred replica") {
 		t.Errorf("an election that nobody needs: %+v", r.Plan)
 	}
 	epoch := d.Frame().Controller.Epoch
@@ -106,11 +66,11 @@ func TestChangesOfALab(t *testing.T) {
 		{"reassign --topic orders --partition 0 --replicas 1,9", "broker 9 is down or does not exist; choose from 1,2,3"},
 		{"elect run --strategy preferred --topic nosuch", "there is no topic nosuch"},
 	} {
-		if r := c.json(exitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
+		if r := c.JSON(exitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
 			t.Errorf("%s: %+v", refused.line, r)
 		}
 	}
-	if n := c.records(); n%3 != 0 || n < 15 {
+	if n := c.Records(); n%3 != 0 || n < 15 {
 		t.Errorf("%d records: want intent, outcome and end of each", n)
 	}
 }
@@ -122,79 +82,60 @@ func TestADeletionThatWaitsByCommand(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	d.Cut(3)
-	c := newChanger(t, d.Cluster().Addr())
-	r := c.json(exitFound, "topics delete --topic orders --timeout 4000")
+	c := NewChanger(t, d.Cluster().Addr())
+	r := c.JSON(exitFound, "topics delete --topic orders --timeout 4000")
 	if !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), "the deletion of orders waits for broker 3") {
 		t.Errorf("%+v %+v", r, r.Outcome)
 	}
-	if r := c.json(exitError, "topics delete --topic orders"); r.Written || !strings.Contains(r.Error, "topic orders is being deleted") {
+	if r := c.JSON(exitError, "topics delete --topic orders"); r.Written || !strings.Contains(r.Error, "topic orders is being deleted") {
 		t.Errorf("deleted twice: %+v", r)
 	}
 }
 
-// plainCluster is a ZooKeeper with the tree of a report, but without controller or brokers.
-func plainCluster(t *testing.T, open ...server.ACL) (*server.Store, *changer) {
-	t.Helper()
-	f := loadReport(t, "35-auto-rebalance-imbalance.json")
-	store, addr := labtest.ServeTree(t, f, open...)
-	return store, newChanger(t, addr+f.Chroot)
-}
-
-// topicOf returns any topic of a tree.
-func topicOf(t *testing.T) (name, path string) {
-	t.Helper()
-	f := loadReport(t, "35-auto-rebalance-imbalance.json")
-	for st := range state.ClusterOf(f.Snapshot()).Topics() {
-		return st.Name, model.JoinChroot(f.Chroot, model.DeleteTopicPath(st.Name))
-	}
-	t.Fatal("no topic")
-	return "", ""
-}
-
 func TestConsent(t *testing.T) {
-	store, c := plainCluster(t)
-	topic, marker := topicOf(t)
+	store, c := PlainCluster(t)
+	topic, marker := TopicOf(t)
 	there := func() bool { _, code := store.Exists(marker); return code == server.OK }
 	before := store.Zxid()
-	c.with("", "topics delete --topic "+topic+" --dry-run").Check(t, exitOK, "--dry-run: nothing was written", "")
-	if n := store.Zxid() - before; n != 2 || c.records() != 0 {
-		t.Errorf("%d transactions, want a session's begin and end; %d records", n, c.records())
+	c.With("", "topics delete --topic "+topic+" --dry-run").Check(t, exitOK, "--dry-run: nothing was written", "")
+	if n := store.Zxid() - before; n != 2 || c.Records() != 0 {
+		t.Errorf("%d transactions, want a session's begin and end; %d records", n, c.Records())
 	}
 	for _, typed := range []string{"", "\n", topic + "x\n", "y\n", strings.ToUpper(topic) + "\n"} {
-		c.with(typed, "topics delete --topic "+topic).Check(t, exitError, "Type "+topic, "nothing was written")
+		c.With(typed, "topics delete --topic "+topic).Check(t, exitError, "Type "+topic, "nothing was written")
 	}
-	if there() || c.records() != 0 {
+	if there() || c.Records() != 0 {
 		t.Fatal("it was written without consent")
 	}
-	Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.addr, "--audit-log", "/dev/null/x").Check(t, exitError, "", "audit log /dev/null/x")
+	Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.Addr, "--audit-log", "/dev/null/x").Check(t, exitError, "", "audit log /dev/null/x")
 	if there() {
 		t.Fatal("it was written without a record")
 	}
-	c.with(topic+"\n", "topics delete --topic "+topic+" --timeout 0").Check(t, exitOK, "written", "")
-	if !there() || c.records() != 2 {
-		t.Errorf("the marker is there: %v; %d records", there(), c.records())
+	c.With(topic+"\n", "topics delete --topic "+topic+" --timeout 0").Check(t, exitOK, "written", "")
+	if !there() || c.Records() != 2 {
+		t.Errorf("the marker is there: %v; %d records", there(), c.Records())
 	}
-	c.with("", "controller move --yes --timeout 300").Check(t, exitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
+	c.With("", "controller move --yes --timeout 300").Check(t, exitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
 }
 
 func TestWithoutPermission(t *testing.T) {
-	store, c := plainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	topic, marker := topicOf(t)
-	c.with("", "topics delete --topic "+topic+" --yes").Check(t, exitUnknown, "", "NOAUTH: permission denied; nothing was written")
-	if _, code := store.Exists(marker); code != server.NoNode || c.records() != 2 {
-		t.Errorf("the marker: %v; %d records", code, c.records())
+	store, c := PlainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
+	topic, marker := TopicOf(t)
+	c.With("", "topics delete --topic "+topic+" --yes").Check(t, exitUnknown, "", "NOAUTH: permission denied; nothing was written")
+	if _, code := store.Exists(marker); code != server.NoNode || c.Records() != 2 {
+		t.Errorf("the marker: %v; %d records", code, c.Records())
 	}
-	c.with("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").Check(t, exitOK, "written", "")
+	c.With("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").Check(t, exitOK, "written", "")
 }
 
 func TestPlansOnATreeFile(t *testing.T) {
-	topic, _ := topicOf(t)
-	file := reports + "35-auto-rebalance-imbalance.json"
+	topic, _ := TopicOf(t)
+	file := Reports + "35-auto-rebalance-imbalance.json"
 	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").Check(t, exitOK, "create /admin/delete_topics/"+topic, "")
 	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").Check(t, exitError, "NO ", "false in --override")
 	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, exitUsage, "", "kstate only changes live clusters")
 	Kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").Check(t, exitOK, `"path": "/admin/preferred_replica_election"`, "")
-	Kstate(t, "topics", "delete", "--topic", topic, "--tree", reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, exitError, "", "KRaft controller")
+	Kstate(t, "topics", "delete", "--topic", topic, "--tree", Reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, exitError, "", "KRaft controller")
 	list := filepath.Join(t.TempDir(), "moves.json")
 	if err := os.WriteFile(list, []byte(`{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[1],"log_dirs":["any"]}]}`), 0o600); err != nil {
 		t.Fatal(err)
@@ -202,7 +143,7 @@ func TestPlansOnATreeFile(t *testing.T) {
 	Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--dry-run").Check(t, exitOK, "create /admin/reassign_partitions", "")
 	Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--verify").Check(t, exitFound, "not as asked for", "")
 	Kstate(t, "reassign", "--list", "--tree", file).Check(t, exitOK, "no partition is being reassigned", "")
-	Kstate(t, "reassign", "--list", "--json", "--tree", reports+"69-reassignment-target-dead.json").Check(t, exitOK, `"adding": [`, "")
+	Kstate(t, "reassign", "--list", "--json", "--tree", Reports+"69-reassignment-target-dead.json").Check(t, exitOK, `"adding": [`, "")
 }
 
 func TestChangesThatMeanNothing(t *testing.T) {
@@ -236,10 +177,10 @@ func TestChangesThatMeanNothing(t *testing.T) {
 // Changes that can't be made with znodes are sent to the controller. Here that is kstate.
 func TestChangesOverTheWire(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
-	control := startControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
-	address := control.says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
-	control.says(`is the controller, epoch 1`)
+	l := Keeper(t)
+	control := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	address := control.Says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
+	control.Says(`is the controller, epoch 1`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	for id := int32(1); id <= 3; id++ {
@@ -247,19 +188,19 @@ func TestChangesOverTheWire(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(soon(t)); err != nil {
+	if err := brokers.Start(Soon(t)); err != nil {
 		t.Fatal(err)
 	}
-	c := newChanger(t, l.Addr()+"/kafka")
-	c.json(exitOK, "topics create --topic t --replica-assignment 1:2,2:3")
+	c := NewChanger(t, l.Addr()+"/kafka")
+	c.JSON(exitOK, "topics create --topic t --replica-assignment 1:2,2:3")
 	wire := " --bootstrap-server " + address
-	if r := c.json(exitOK, "reassign --topic t --partition 0 --replicas 3,2"+wire); r.Outcome == nil || r.Outcome.State != "done" || len(r.Plan.Writes) > 0 || len(r.Plan.Request) == 0 {
+	if r := c.JSON(exitOK, "reassign --topic t --partition 0 --replicas 3,2"+wire); r.Outcome == nil || r.Outcome.State != "done" || len(r.Plan.Writes) > 0 || len(r.Plan.Request) == 0 {
 		t.Errorf("reassigned: %+v %+v", r, r.Outcome)
 	}
-	if r := c.json(exitError, "reassign --topic t --partition 0 --cancel"+wire); r.Written || !strings.Contains(r.Error, "t-0 is not being reassigned: it stays on 3,2") {
+	if r := c.JSON(exitError, "reassign --topic t --partition 0 --cancel"+wire); r.Written || !strings.Contains(r.Error, "t-0 is not being reassigned: it stays on 3,2") {
 		t.Errorf("cancelled what does not run: %+v", r)
 	}
-	if r := c.json(exitOK, "elect run --strategy unclean --all"+wire); !strings.Contains(r.Plan.Nothing, "not needed") {
+	if r := c.JSON(exitOK, "elect run --strategy unclean --all"+wire); !strings.Contains(r.Plan.Nothing, "not needed") {
 		t.Errorf("an unclean election that nobody needs: %+v", r.Plan)
 	}
 	brokers.Broker(2).Kill()
@@ -272,7 +213,7 @@ func TestChangesOverTheWire(t *testing.T) {
 		led, _, err = model.DecodePartitionState(path, data)
 		return err == nil && led.Leader == 3
 	})
-	r := c.json(exitFound, "elect run --strategy preferred --topic t --partition 1"+wire)
+	r := c.JSON(exitFound, "elect run --strategy preferred --topic t --partition 1"+wire)
 	if e := r.Elections["t-1"]; e == nil || e.Error == nil || *e.Error != "PREFERRED_LEADER_NOT_AVAILABLE" || e.Leader == nil || *e.Leader != 3 {
 		t.Errorf("elections %+v", r.Elections)
 	}
@@ -280,33 +221,33 @@ func TestChangesOverTheWire(t *testing.T) {
 	if _, err := brokers.Add(4, broker.Settings{CatchUp: time.Hour}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(soon(t), 4); err != nil {
+	if err := brokers.Start(Soon(t), 4); err != nil {
 		t.Fatal(err)
 	}
-	c.json(exitUnknown, "reassign --topic t --partition 0 --replicas 4,3 --timeout 3000"+wire)
-	if r := c.json(exitOK, "reassign --topic t --partition 0 --cancel"+wire); r.Outcome == nil || r.Outcome.State != "done" {
+	c.JSON(exitUnknown, "reassign --topic t --partition 0 --replicas 4,3 --timeout 3000"+wire)
+	if r := c.JSON(exitOK, "reassign --topic t --partition 0 --cancel"+wire); r.Outcome == nil || r.Outcome.State != "done" {
 		t.Errorf("cancelled: %+v %+v", r, r.Outcome)
 	}
-	Kstate(t, "reassign", "--topic", "t", "--partition", "0", "--replicas", "3,2", "--verify", "--zookeeper", c.addr).Check(t, exitOK, "done", "")
-	store, other := plainCluster(t)
-	topic, _ := topicOf(t)
+	Kstate(t, "reassign", "--topic", "t", "--partition", "0", "--replicas", "3,2", "--verify", "--zookeeper", c.Addr).Check(t, exitOK, "done", "")
+	store, other := PlainCluster(t)
+	topic, _ := TopicOf(t)
 	before := store.Zxid()
-	other.with("", "elect run --strategy preferred --topic "+topic+" --yes --bootstrap-server "+address).Check(t, exitError, "", "belongs to cluster")
+	other.With("", "elect run --strategy preferred --topic "+topic+" --yes --bootstrap-server "+address).Check(t, exitError, "", "belongs to cluster")
 	if n := store.Zxid() - before; n != 2 {
 		t.Errorf("%d transactions in the other cluster", n)
 	}
-	c.with("", "elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server 127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
+	c.With("", "elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server 127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
 }
 
 // changedOverSaslSsl makes a change as user ann, with the client settings in a file, and
 // returns all output.
 func changedOverSaslSsl(t *testing.T, zookeeper, address, authority string) string {
 	t.Helper()
-	c := newChanger(t, zookeeper)
+	c := NewChanger(t, zookeeper)
 	said := ""
 	ask := func(code int, inOut, inErr string, settings ...string) {
 		t.Helper()
-		o := c.with("", "reassign --topic over-tls --partition 0 --replicas 1 --yes --timeout 20000 --bootstrap-server "+address+" --command-config "+pemFile(t, strings.Join(settings, "\n")))
+		o := c.With("", "reassign --topic over-tls --partition 0 --replicas 1 --yes --timeout 20000 --bootstrap-server "+address+" --command-config "+PEMFile(t, strings.Join(settings, "\n")))
 		o.Check(t, code, inOut, inErr)
 		said += o.Out + o.Err
 	}
@@ -323,15 +264,15 @@ func changedOverSaslSsl(t *testing.T, zookeeper, address, authority string) stri
 
 // Ctrl-C at the question must end the command. What is typed after it doesn't count.
 func TestConsentIsInterrupted(t *testing.T) {
-	store, c := plainCluster(t)
-	topic, marker := topicOf(t)
+	store, c := PlainCluster(t)
+	topic, marker := TopicOf(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	in, typing := io.Pipe()
-	var out, errs sharedText
+	var out, errs SharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.addr, "--audit-log", c.log}, in, &out, &errs)
+		done <- Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.Addr, "--audit-log", c.Log}, in, &out, &errs)
 	}()
 	Await(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
 	cancel()
@@ -339,26 +280,26 @@ func TestConsentIsInterrupted(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 	fmt.Fprintln(typing, topic)
-	if _, code := store.Exists(marker); code != server.NoNode || c.records() != 0 {
-		t.Errorf("the marker: %v; %d records", code, c.records())
+	if _, code := store.Exists(marker); code != server.NoNode || c.Records() != 0 {
+		t.Errorf("the marker: %v; %d records", code, c.Records())
 	}
 }
 
 func TestMovesFromStandardInput(t *testing.T) {
-	file := reports + "35-auto-rebalance-imbalance.json"
+	file := Reports + "35-auto-rebalance-imbalance.json"
 	KstateWith(t, "", "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, exitError, "", "--reassignment-json-file -: it is empty")
 	KstateWith(t, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`, "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, exitOK, "topic t exists", "")
 }
 
 // If Ctrl-C stops a command that follows a change, it must say how far the change is.
 func TestFollowingIsInterrupted(t *testing.T) {
-	_, c := plainCluster(t)
+	_, c := PlainCluster(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	var out, errs sharedText
+	var out, errs SharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.addr, "--audit-log", c.log}, strings.NewReader(""), &out, &errs)
+		done <- Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log}, strings.NewReader(""), &out, &errs)
 	}()
 	Await(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
 	cancel()

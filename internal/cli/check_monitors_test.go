@@ -27,7 +27,7 @@ func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
 		{"52", []string{"--nonsense"}, 3, "KSTATE UNKNOWN - check has no flag --nonsense"},
 		{"52", []string{"extra"}, 3, "KSTATE UNKNOWN - check takes no arguments"},
 	} {
-		rest := append([]string{"--tree", treeFile(t, c.tree)}, c.args...)
+		rest := append([]string{"--tree", TreeFile(t, c.tree)}, c.args...)
 		for _, args := range [][]string{slices.Concat([]string{"check", "--format", "nagios"}, rest), slices.Concat([]string{"check"}, rest, []string{"--format=nagios"})} {
 			r := Kstate(t, args...)
 			if r.Code != int(c.code) || !strings.HasPrefix(r.Out, c.line) || strings.Count(r.Out, "\n") != 1 {
@@ -48,13 +48,13 @@ func TestPrometheusAlwaysGetsSamples(t *testing.T) {
 		{"kraft", []string{"--if-down", "2"}, exitUnknown, []string{"kstate_up 0", `kstate_may_stop_broker{broker="2"} 0`}},
 		{"52", []string{"--if-down", "1\"} 1\nx"}, exitUsage, []string{"kstate_up 0"}},
 	} {
-		r := Kstate(t, slices.Concat([]string{"check", "--tree", treeFile(t, c.tree)}, c.args, []string{"--format", "prometheus"})...)
+		r := Kstate(t, slices.Concat([]string{"check", "--tree", TreeFile(t, c.tree)}, c.args, []string{"--format", "prometheus"})...)
 		samples := slices.DeleteFunc(strings.Split(strings.TrimSpace(r.Out), "\n"), func(line string) bool { return strings.HasPrefix(line, "# ") })
 		if r.Code != c.code || !slices.Equal(samples, c.samples) || r.Err == "" {
 			t.Errorf("%s %q: exit code %d, samples %q, error %q; want %d, %q and an error", c.tree, c.args, r.Code, samples, r.Err, c.code, c.samples)
 		}
 	}
-	Kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, "35")).Check(t, exitFound, "\nkstate_up 1\n", "")
+	Kstate(t, "check", "--format", "prometheus", "--tree", TreeFile(t, "35")).Check(t, exitFound, "\nkstate_up 1\n", "")
 }
 
 func TestCheckIgnores(t *testing.T) {
@@ -76,7 +76,7 @@ func TestCheckIgnores(t *testing.T) {
 		{"41", "--if-down 1 --ignore no-controller", exitFound, "nobody would elect"},
 		{"no-permission", "--ignore no-permission", exitUnknown, ""},
 	} {
-		Kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, strings.Fields(c.args)...)...).Check(t, c.code, c.out, "")
+		Kstate(t, append([]string{"check", "--tree", TreeFile(t, c.tree)}, strings.Fields(c.args)...)...).Check(t, c.code, c.out, "")
 	}
 }
 
@@ -88,7 +88,7 @@ func TestMetricsTellProblemsApart(t *testing.T) {
 		"41":                     {"controller_active 0"},
 		"moved-to-the-only-copy": {"reassignments 1"},
 	} {
-		o := Kstate(t, "check", "--format", "prometheus", "--tree", treeFile(t, tree))
+		o := Kstate(t, "check", "--format", "prometheus", "--tree", TreeFile(t, tree))
 		for _, sample := range samples {
 			o.Check(t, exitFound, "\nkstate_"+sample+"\n", "")
 		}
@@ -101,7 +101,7 @@ func TestMetricsTellProblemsApart(t *testing.T) {
 }
 
 func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
-	alerts := string(contents(t, ProjectRoot+"packaging/monitoring/kstate-alerts.yml"))
+	alerts := string(Contents(t, ProjectRoot+"packaging/monitoring/kstate-alerts.yml"))
 	known := rules.Kinds()
 	for _, g := range gauges {
 		known = append(known, g.name)
@@ -116,7 +116,7 @@ func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
 }
 
 func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
-	guide := string(contents(t, ProjectRoot+"docs/monitoring.md"))
+	guide := string(Contents(t, ProjectRoot+"docs/monitoring.md"))
 	for _, format := range []string{formatText, formatNagios} {
 		if out := Kstate(t, "check", "--format", format, "--tree", promised+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
 			t.Errorf("docs/monitoring.md lacks %q", out)

@@ -17,7 +17,7 @@ import (
 func TestSeveralBrokersStopTogether(t *testing.T) {
 	f := &state.File{Config: state.DefaultConfig()}
 	lists := [][]int32{{1, 2, 3}, {2, 4, 3}, {4}}
-	for _, z := range append(clusterWith(4, 1, 3, func(_, n int) ([]int32, int32) { return lists[n], lists[n][0] }), server.Znode{Path: model.ControllerPath, Data: roleHolder()}) {
+	for _, z := range append(ClusterWith(4, 1, 3, func(_, n int) ([]int32, int32) { return lists[n], lists[n][0] }), server.Znode{Path: model.ControllerPath, Data: RoleHolder()}) {
 		ref := model.ParsePath(z.Path)
 		if ref.Kind == model.BrokerZnode {
 			z.Data = fmt.Appendf(nil, `{"rack":"%c",%s`, "aabc"[ref.Broker-1], z.Data[1:])

@@ -13,19 +13,6 @@ import (
 	"kstate/model"
 )
 
-// treeFile finds a report's tree by its number, or one of testdata/trees by its name.
-func treeFile(t *testing.T, name string) string {
-	t.Helper()
-	files, err := filepath.Glob(reports + name + "-*.json")
-	if len(files) == 0 {
-		files, err = filepath.Glob(Testdata + "trees/" + name + ".json")
-	}
-	if err != nil || len(files) != 1 {
-		t.Fatalf("tree %s: %v %v", name, files, err)
-	}
-	return files[0]
-}
-
 func TestCheck(t *testing.T) {
 	for _, c := range []struct {
 		tree    string
@@ -68,7 +55,7 @@ func TestCheck(t *testing.T) {
    "payments-1"
   ]`, ""},
 	} {
-		Kstate(t, append([]string{"check", "--tree", treeFile(t, c.tree)}, c.args...)...).Check(t, c.code, c.out, c.in)
+		Kstate(t, append([]string{"check", "--tree", TreeFile(t, c.tree)}, c.args...)...).Check(t, c.code, c.out, c.in)
 	}
 }
 
@@ -79,10 +66,10 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would refuse producers", "")
-	KstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", "-").Check(t, exitUnknown, "", "is not a broker's server.properties")
+	Kstate(t, "check", "--if-down", "2", "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would refuse producers", "")
+	KstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", "-").Check(t, exitUnknown, "", "is not a broker's server.properties")
 
-	f := labtest.LoadTree(t, treeFile(t, "52"))
+	f := labtest.LoadTree(t, TreeFile(t, "52"))
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
 	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + model.ConfigBrokersPath, Error: "NoAuth"})
 	var secured strings.Builder
@@ -128,14 +115,14 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"deletion-has-begun", keep + "t", exitOK, "these partitions come back empty, because all brokers that had their records may have been told to delete them: t-1"},
 		{"20", keep + "payments", exitError, "NO  nobody asked to delete payments"},
 	} {
-		Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", treeFile(t, c.tree))...).Check(t, c.code, c.out, "")
+		Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", TreeFile(t, c.tree))...).Check(t, c.code, c.out, "")
 	}
 }
 
 // With --severity error, the warning about a znode that can't be read does not count. An outage may lie behind it.
 func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 	for _, failure := range []string{"NoAuth", "ConnectionLoss"} {
-		f := labtest.LoadTree(t, treeFile(t, "52"))
+		f := labtest.LoadTree(t, TreeFile(t, "52"))
 		i := slices.IndexFunc(f.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/state") })
 		f.Znodes[i] = state.Znode{Path: f.Znodes[i].Path, Error: failure}
 		var tree strings.Builder

@@ -16,15 +16,8 @@ import (
 	"kstate/model"
 )
 
-// ownContexts gives a test a file of contexts of its own. Such a test can't be parallel.
-func ownContexts(t *testing.T) (path string) {
-	dir := t.TempDir()
-	t.Setenv("XDG_CONFIG_HOME", dir)
-	return filepath.Join(dir, "kstate", "contexts.json")
-}
-
 func writeContexts(t *testing.T, contexts string) (path string) {
-	path = ownContexts(t)
+	path = OwnContexts(t)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +147,7 @@ func TestWhichClusterIsMeant(t *testing.T) {
 }
 
 func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
-	path, dir := ownContexts(t), t.TempDir()
+	path, dir := OwnContexts(t), t.TempDir()
 	login := filepath.Join(dir, "login")
 	here, _ := os.Getwd()
 	relative, err := filepath.Rel(here, login)
@@ -182,13 +175,13 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 	Kstate(t, "context", "show", "a").Check(t, exitOK, "@"+login, "")
 	t.Run("what the environment has", func(t *testing.T) {
 		t.Setenv("KSTATE_READ_RATE", "5")
-		t.Setenv("KAFKA_OPTS", jaasOption+pemFile(t, "KafkaClient { a.B required; };"))
+		t.Setenv("KAFKA_OPTS", JaasOption+PEMFile(t, "KafkaClient { a.B required; };"))
 		o := Kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
 		for _, want := range []string{"KSTATE_READ_RATE is not saved", "the JAAS file in KAFKA_OPTS is not saved", "stays read-only", "does not know its cluster's id"} {
 			o.Check(t, exitOK, "Saved", want)
 		}
 	})
-	if saved := string(contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
+	if saved := string(Contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
 		t.Error(saved)
 	}
 	Kstate(t, "__complete", "state", "--context", "").Check(t, exitOK, "a\n", "")
@@ -197,8 +190,8 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 }
 
 func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
-	ownContexts(t)
-	properties := pemFile(t, "zookeeper.connect=e\n")
+	OwnContexts(t)
+	properties := PEMFile(t, "zookeeper.connect=e\n")
 	Kstate(t, "context", "save", "file", "--offline", "--properties", properties).Check(t, exitOK, "Saved", "")
 	Kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").Check(t, exitOK, "Saved", "")
 	if got, said := flagsAfterDefaults(t, "kstate state --context tunnel --properties "+properties); got == "refused" {
@@ -217,7 +210,7 @@ func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
 }
 
 func TestAContextGuardsItsCluster(t *testing.T) {
-	ownContexts(t)
+	OwnContexts(t)
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	addr, id := d.Cluster().Addr(), d.Cluster().ClusterID()
@@ -227,7 +220,7 @@ func TestAContextGuardsItsCluster(t *testing.T) {
 	line("topics delete --topic orders --dry-run --context rw").Check(t, exitOK, "", "would not notice another cluster")
 	line("context test rw").Check(t, exitOK, "remembers this cluster's id", "")
 	line("context test prod").Check(t, exitOK, "has not authenticated", "")
-	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+pemFile(t, "ann:hush")).Check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
+	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+PEMFile(t, "ann:hush")).Check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
 	line("context save rw --replace --read-write --offline --zookeeper "+addr).Check(t, exitOK, "Saved", "")
 	line("context show rw").Check(t, exitOK, id, "")
 
@@ -292,8 +285,8 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 }
 
 func TestAContextTellsTwoLabsApart(t *testing.T) {
-	ownContexts(t)
-	a, b := launch(t, "lab", "--headless", "--brokers", "1"), launch(t, "lab", "--headless", "--brokers", "1")
-	Kstate(t, "context", "save", "a", "--zookeeper", a.addr).Check(t, exitOK, "Saved", "")
-	Kstate(t, "state", "--context", "a", "--zookeeper", b.addr).Check(t, exitError, "", "context a is for another cluster")
+	OwnContexts(t)
+	a, b := Launch(t, "lab", "--headless", "--brokers", "1"), Launch(t, "lab", "--headless", "--brokers", "1")
+	Kstate(t, "context", "save", "a", "--zookeeper", a.Addr).Check(t, exitOK, "Saved", "")
+	Kstate(t, "state", "--context", "a", "--zookeeper", b.Addr).Check(t, exitError, "", "context a is for another cluster")
 }

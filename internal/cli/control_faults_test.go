@@ -13,8 +13,8 @@ import (
 // write, and a broker's answer is held back and released.
 func TestFaultsInControlMode(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--allow-faults",
+	l := Keeper(t)
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+FreePort(t), "--allow-faults",
 		"--inter-broker-protocol", "3.9", "--override", "auto.leader.rebalance.enable=false")
 	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate epoch 1"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
@@ -22,7 +22,7 @@ func TestFaultsInControlMode(t *testing.T) {
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(soon(t)); err != nil {
+	if err := brokers.Start(Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	create := func(topic string) {
@@ -34,12 +34,12 @@ func TestFaultsInControlMode(t *testing.T) {
 	}
 	// Events take their turns, so with this topic online, no write of the takeover is left to meet the fault.
 	create("first")
-	awaitState(t, l.Addr()+"/kafka", "that the first topic is online", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
+	AwaitState(t, l.Addr()+"/kafka", "that the first topic is online", func(st *ClusterState) bool { return OnlineIn(st, 1, 1) })
 	p.Asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
 	p.Await(Timeout, "the fault armed", Holding("faults: 1"))
 	create("a")
 	p.Await(Timeout, "the next term", Holding("controller kstate epoch 2"))
-	awaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clusterState) bool { return onlineIn(st, 2, 2) })
+	AwaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *ClusterState) bool { return OnlineIn(st, 2, 2) })
 	p.Asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
 	p.Await(Timeout, "the fault armed, or met by a late answer", func(text string) bool {
 		return Holding("faults: 1")(text) || Holding("held responses: 1")(text)
@@ -54,8 +54,8 @@ func TestFaultsInControlMode(t *testing.T) {
 // Without the flag, the key must say why it does nothing.
 func TestNoFaultsWithoutTheFlag(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t))
+	l := Keeper(t)
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+FreePort(t))
 	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate"))
 	p.Keys("F")
 	p.Await(Timeout, "why not", Holding("--allow-faults"))

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"net"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,8 +22,8 @@ var countdown = regexp.MustCompile(`continues in [1-3] s`)
 // controller must resign.
 func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "3",
+	l := Keeper(t)
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+FreePort(t), "--dead-man", "3",
 		"--override", "auto.leader.rebalance.enable=false")
 	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
@@ -34,7 +33,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(soon(t)); err != nil {
+	if err := brokers.Start(Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1}}
@@ -48,7 +47,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 		}
 	}
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
-	awaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clusterState) bool { return onlineIn(st, 3, 9) })
+	AwaitState(t, l.Addr()+"/kafka", "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 3, 9) })
 	p.Await(Timeout, "the findings", Holding("0 offline", "ZooKeeper shows nothing wrong"))
 	p.Quiet("RUNNING", "idle") // otherwise it might pause at a late answer
 	p.Keys("Space")
@@ -84,25 +83,10 @@ func TestThePauseEndsWhenALeaderDies(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.Up()
 	l.Do(model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
-	p := OpenPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--paused")
+	p := OpenPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+FreePort(t), "--take-over", "--paused")
 	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
 	l.Do(model.KillBroker{Broker: 2})
 	p.Await(Timeout, "why it continues", Holding("RUNNING", "broker 2 died while it led"))
 	p.Keys("2")
 	p.Await(Timeout, "the reason after a key", Holding("the pause ended at", "broker 2 died"))
-}
-
-// freePort returns a local port that was free a moment ago.
-func freePort(t *testing.T) string {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ln.Close()
-	_, port, err := net.SplitHostPort(ln.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return port
 }

@@ -127,7 +127,7 @@ func TestEveryChangeInControlModeHasAPlanAndARecord(t *testing.T) {
 			t.Errorf("%s: %s", p.What, end)
 		}
 	})
-	got := auditedStages(t, log)
+	got := AuditedStages(t, log)
 	for _, what := range done {
 		if !slices.Contains(got, "end "+what) {
 			t.Errorf("the audit log lacks %q: %q", what, got)
@@ -138,7 +138,7 @@ func TestEveryChangeInControlModeHasAPlanAndARecord(t *testing.T) {
 // The brokers forbid a deletion that kstate had queued before any of them was up.
 func TestControlTakesTheSettingsOfTheFirstBroker(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
+	l := Keeper(t)
 	for _, z := range [][2]string{{"/brokers"}, {"/brokers/topics"}, {"/brokers/topics/t", `{"version":1,"partitions":{"0":[1]}}`},
 		{"/brokers/topics/t/partitions"}, {"/brokers/topics/t/partitions/0"},
 		{"/brokers/topics/t/partitions/0/state", `{"controller_epoch":0,"leader":-1,"version":1,"leader_epoch":1,"isr":[1]}`},
@@ -147,22 +147,22 @@ func TestControlTakesTheSettingsOfTheFirstBroker(t *testing.T) {
 			t.Fatal(z[0], r.Code)
 		}
 	}
-	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	c.says(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
-	c.says(`resumes 1 deletion`)
-	c.says(`is the controller, epoch 1`)
+	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	c.Says(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
+	c.Says(`resumes 1 deletion`)
+	c.Says(`is the controller, epoch 1`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
 	t.Cleanup(brokers.Close)
 	brokers.SetProperties(map[string]string{"delete.topic.enable": "false", "authorizer.class.name": "kafka.security.authorizer.AclAuthorizer"})
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(soon(t)); err != nil {
+	if err := brokers.Start(Soon(t)); err != nil {
 		t.Fatal(err)
 	}
-	c.says(`settings from broker 1: .*delete.topic.enable=false`)
-	c.says(`WARNING: the brokers have an authorizer`)
-	awaitState(t, l.Addr(), "that the topic is online", func(st *clusterState) bool { return onlineIn(st, 1, 1) })
+	c.Says(`settings from broker 1: .*delete.topic.enable=false`)
+	c.Says(`WARNING: the brokers have an authorizer`)
+	AwaitState(t, l.Addr(), "that the topic is online", func(st *ClusterState) bool { return OnlineIn(st, 1, 1) })
 	if _, code := l.Store().Exists(model.DeleteTopicPath("t")); code != server.NoNode {
 		t.Errorf("the request to delete: %v", code)
 	}

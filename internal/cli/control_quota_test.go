@@ -18,23 +18,23 @@ import (
 // affected.
 func TestControlHeedsQuotas(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
-	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	address := c.says(`listening on PLAINTEXT://(\S+)`)[1]
-	c.says(`is the controller`)
+	l := Keeper(t)
+	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	address := c.Says(`listening on PLAINTEXT://(\S+)`)[1]
+	c.Says(`is the controller`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
 	t.Cleanup(brokers.Close)
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(soon(t)); err != nil {
+	if err := brokers.Start(Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	data := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
 	if r, _ := l.Store().Apply(0, server.Create(model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), data, 0)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
-	awaitState(t, l.Addr(), "the broker", func(st *clusterState) bool { return len(st.Brokers) == 1 })
+	AwaitState(t, l.Addr(), "the broker", func(st *ClusterState) bool { return len(st.Brokers) == 1 })
 	n := 0
 	create := func(client *kgo.Client, partitions int32) (model.KafkaError, int32) {
 		t.Helper()
@@ -44,7 +44,7 @@ func TestControlHeedsQuotas(t *testing.T) {
 		topic := kmsg.NewCreateTopicsRequestTopic()
 		topic.Topic, topic.NumPartitions, topic.ReplicationFactor = fmt.Sprintf("t%d", n), partitions, 1
 		q.Topics = append(q.Topics, topic)
-		a, err := q.RequestWith(soon(t), client.SeedBrokers()[0])
+		a, err := q.RequestWith(Soon(t), client.SeedBrokers()[0])
 		if err != nil || len(a.Topics) != 1 {
 			t.Fatalf("%+v, %v", a, err)
 		}

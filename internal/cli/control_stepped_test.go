@@ -45,12 +45,12 @@ func afterSteppedDeletion(t *testing.T, l *labtest.Lab, end func(controlDesk)) (
 	if err != nil {
 		t.Fatal(err)
 	}
-	if replayed := loadPast(t, opt.Journal.Path).Frame; replayed.Doubts > 0 || replayed.Mode != model.ReplayMode {
+	if replayed := LoadPast(t, opt.Journal.Path).Frame; replayed.Doubts > 0 || replayed.Mode != model.ReplayMode {
 		t.Errorf("the journal is replayed with %d doubts, in the mode %s", replayed.Doubts, replayed.Mode)
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	return string(contents(t, opt.AuditLog)), said.String()
+	return string(Contents(t, opt.AuditLog)), said.String()
 }
 
 func TestSteppedDeletionIsAbandonedOnExit(t *testing.T) {

@@ -144,7 +144,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.Up()
 	b := &borrowedLab{store: l.Cluster().Store()}
-	var said sharedText
+	var said SharedText
 	opt := controlOptions(t, l)
 	opt.TakeOver = true
 	opt.MinTimeout = Timeout

@@ -1,14 +1,10 @@
 package cli
 
 import (
-	"bytes"
-	"context"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -17,107 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
-
-// sharedText is a writer that can be read at the same time.
-type sharedText struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (t *sharedText) Write(p []byte) (int, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.b.Write(p)
-}
-
-func (t *sharedText) String() string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.b.String()
-}
-
-// controlled is kstate control in this process, without a terminal.
-type controlled struct {
-	t         testing.TB
-	cancel    context.CancelFunc
-	done      chan int
-	out, errs sharedText
-}
-
-func startControl(t testing.TB, args ...string) *controlled {
-	t.Helper()
-	return startCommand(t, append([]string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}, args...)...)
-}
-
-// startCommand runs a command line in the background, until the test ends.
-func startCommand(t testing.TB, args ...string) *controlled {
-	ctx, cancel := context.WithCancel(context.Background())
-	c := &controlled{t: t, cancel: cancel, done: make(chan int, 1)}
-	go func() {
-		c.done <- Execute(ctx, args, strings.NewReader(""), &c.out, &c.errs)
-	}()
-	t.Cleanup(func() {
-		cancel()
-		<-c.done
-		if t.Failed() {
-			t.Logf("control said:\n%s", c.errs.String())
-		}
-	})
-	return c
-}
-
-// says waits for a line that matches, and returns the groups of the pattern.
-func (c *controlled) says(pattern string) []string {
-	c.t.Helper()
-	re := regexp.MustCompile(pattern)
-	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		ended := len(c.done) > 0
-		if m := re.FindStringSubmatch(c.errs.String()); m != nil {
-			return m
-		}
-		if ended {
-			break
-		}
-	}
-	c.t.Fatalf("within %v it did not say %q:\n%s", Timeout, pattern, c.errs.String())
-	return nil
-}
-
-// end waits for the exit code.
-func (c *controlled) end() int {
-	c.t.Helper()
-	select {
-	case code := <-c.done:
-		c.done <- code
-		return code
-	case <-time.After(Timeout):
-		c.t.Fatalf("it does not end:\n%s", c.errs.String())
-		return -1
-	}
-}
-
-// keeper is an embedded, empty ZooKeeper.
-func keeper(t testing.TB) *lab.Lab {
-	t.Helper()
-	l, err := lab.Start(context.Background(), lab.Options{TickTime: time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	return l
-}
-
-func soon(t testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
-	t.Cleanup(cancel)
-	return ctx
-}
 
 // Begins with an empty ZooKeeper and simulated brokers. It covers the newest version, and
 // an old one whose brokers look up the controller in ZooKeeper. A client that knows only
@@ -126,11 +26,11 @@ func TestControl(t *testing.T) {
 	t.Parallel()
 	for _, release := range []model.InterBrokerProtocol{model.IBP_2_4_IV1, model.IBP_3_9_IV0} {
 		t.Run(release.Release(), func(t *testing.T) {
-			l := keeper(t)
+			l := Keeper(t)
 			log := filepath.Join(t.TempDir(), "state-change.log")
-			c := startControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--state-change-log", log)
-			address := c.says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
-			c.says(`is the controller, epoch 1`)
+			c := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--state-change-log", log)
+			address := c.Says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
+			c.Says(`is the controller, epoch 1`)
 			for _, path := range model.PersistentPaths() {
 				if _, code := l.Store().Exists("/kafka" + path); code != server.OK {
 					t.Errorf("%s: %v", path, code)
@@ -146,22 +46,22 @@ func TestControl(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if err := brokers.Start(soon(t)); err != nil {
+			if err := brokers.Start(Soon(t)); err != nil {
 				t.Fatal(err)
 			}
 			useAsClient(t, address, release)
-			if how, err := brokers.Broker(3).Stop(soon(t)); err != nil || !how.Controlled {
+			if how, err := brokers.Broker(3).Stop(Soon(t)); err != nil || !how.Controlled {
 				t.Errorf("broker 3 stopped %+v, %v", how, err)
 			}
 			_, code := l.Store().Exists("/kafka" + model.BrokerIDPath(1000))
 			if registered := code == server.OK; registered != (release < model.IBP_3_0_IV0) {
 				t.Errorf("the controller is registered: %v", registered)
 			}
-			c.cancel()
-			if code := c.end(); code != exitOK {
+			c.Cancel()
+			if code := c.End(); code != exitOK {
 				t.Errorf("exit code %d", code)
 			}
-			c.says("kstate is not the controller")
+			c.Says("kstate is not the controller")
 			if _, code := l.Store().Exists("/kafka" + model.ControllerPath); code != server.NoNode {
 				t.Errorf("/controller after the end: %v", code)
 			}
@@ -185,7 +85,7 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 	}
 	defer client.Close()
 	admin := kadm.NewClient(client)
-	ctx := soon(t)
+	ctx := Soon(t)
 	Await(t, "the brokers are known", func() bool {
 		m := askMetadata(t, client)
 		var ids []int32
@@ -234,7 +134,7 @@ func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 	var m *kmsg.MetadataResponse
 	Await(t, "metadata, which the controller withholds until it knows a broker", func() bool {
 		var err error
-		m, err = kmsg.NewPtrMetadataRequest().RequestWith(soon(t), client.SeedBrokers()[0])
+		m, err = kmsg.NewPtrMetadataRequest().RequestWith(Soon(t), client.SeedBrokers()[0])
 		return err == nil
 	})
 	return m
@@ -244,9 +144,9 @@ func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 // notice, and elect leaders for partitions that had none.
 func TestControlFollowsSettings(t *testing.T) {
 	t.Parallel()
-	l := keeper(t)
-	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	c.says(`is the controller`)
+	l := Keeper(t)
+	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	c.Says(`is the controller`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
 	t.Cleanup(brokers.Close)
 	for id := int32(1); id <= 2; id++ {
@@ -254,7 +154,7 @@ func TestControlFollowsSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(soon(t)); err != nil {
+	if err := brokers.Start(Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	put := func(path string, data []byte) {
@@ -267,8 +167,8 @@ func TestControlFollowsSettings(t *testing.T) {
 		put(model.TopicPath(topic), model.EncodeTopic(model.TopicAssignment{Version: 3, ID: model.Uuid{byte(i + 1)},
 			Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2}}}}}))
 	}
-	leads := func(topic string, want int32) func(*clusterState) bool {
-		return func(st *clusterState) bool {
+	leads := func(topic string, want int32) func(*ClusterState) bool {
+		return func(st *ClusterState) bool {
 			return slices.ContainsFunc(st.Partitions, func(p struct {
 				Topic     string
 				Partition int32
@@ -281,7 +181,7 @@ func TestControlFollowsSettings(t *testing.T) {
 			})
 		}
 	}
-	awaitState(t, l.Addr(), "that all is online", func(st *clusterState) bool { return onlineIn(st, 2, 4) })
+	AwaitState(t, l.Addr(), "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 2, 4) })
 	gone := func(id int32) {
 		t.Helper()
 		session := brokers.Broker(id).SessionID()
@@ -289,80 +189,80 @@ func TestControlFollowsSettings(t *testing.T) {
 		l.Store().Expire(session)
 	}
 	gone(2)
-	awaitState(t, l.Addr(), "that broker 1 is alone", func(st *clusterState) bool {
+	AwaitState(t, l.Addr(), "that broker 1 is alone", func(st *ClusterState) bool {
 		return leads("one", 1)(st) && leads("two", 1)(st) && len(st.Partitions[0].ISR)+len(st.Partitions[1].ISR) == 2
 	})
 	gone(1)
-	awaitState(t, l.Addr(), "that nobody leads", func(st *clusterState) bool { return leads("one", -1)(st) && leads("two", -1)(st) })
-	if err := brokers.Start(soon(t), 2); err != nil {
+	AwaitState(t, l.Addr(), "that nobody leads", func(st *ClusterState) bool { return leads("one", -1)(st) && leads("two", -1)(st) })
+	if err := brokers.Start(Soon(t), 2); err != nil {
 		t.Fatal(err)
 	}
 	put(model.TopicConfigPath("one"), model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"}))
 	put(model.ConfigChangePath("0000000000"), model.EncodeConfigChange("topics/one"))
-	awaitState(t, l.Addr(), "an unclean election for the topic", leads("one", 2))
-	if st, err := liveState(t, l.Addr()); err != nil || !leads("two", -1)(&st) {
+	AwaitState(t, l.Addr(), "an unclean election for the topic", leads("one", 2))
+	if st, err := LiveState(t, l.Addr()); err != nil || !leads("two", -1)(&st) {
 		t.Errorf("the other topic: %+v, %v", st.Partitions, err)
 	}
 	put(model.BrokerDefaultConfigPath(), model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"}))
 	put(model.ConfigChangePath("0000000001"), model.EncodeConfigChange("brokers/<default>"))
-	awaitState(t, l.Addr(), "an unclean election by default", leads("two", 2))
+	AwaitState(t, l.Addr(), "an unclean election by default", leads("two", 2))
 }
 
 // If there is another controller, kstate must wait and say which. With --take-over it takes
 // the role. If it loses the role, it must wait again.
 func TestControlWaitsAndTakesOver(t *testing.T) {
-	l := keeper(t)
-	first := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	first.says(`is the controller, epoch 1`)
-	second := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1001")
-	second.says(`waiting: the controller is 1000`)
-	third := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1002", "--take-over")
-	third.says(`is the controller, epoch 2`)
-	first.says(`no longer the controller: the controller is 1002`)
-	second.says(`waiting: the controller is 1002`)
-	third.cancel()
-	third.end()
+	l := Keeper(t)
+	first := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	first.Says(`is the controller, epoch 1`)
+	second := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1001")
+	second.Says(`waiting: the controller is 1000`)
+	third := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1002", "--take-over")
+	third.Says(`is the controller, epoch 2`)
+	first.Says(`no longer the controller: the controller is 1002`)
+	second.Says(`waiting: the controller is 1002`)
+	third.Cancel()
+	third.End()
 	Await(t, "one of the others has it", func() bool {
-		return strings.Contains(first.errs.String()+second.errs.String(), "is the controller, epoch 3")
+		return strings.Contains(first.Errs.String()+second.Errs.String(), "is the controller, epoch 3")
 	})
 }
 
 // Two kstates that are started in the same way must get different ids, and so different
 // journals. If one is given the other's id, it must say so.
 func TestControlBesideItsLike(t *testing.T) {
-	l := keeper(t)
+	l := Keeper(t)
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	first := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	first.says(`recording to \S+-1000\.journal`)
-	first.says(`is the controller, epoch 1`)
-	second := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	second.says(`recording to \S+-1001\.journal`)
-	second.says(`waiting: the controller is 1000\n`)
-	third := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1000", "--journal", filepath.Join(t.TempDir(), "third.journal"))
-	third.says(`waiting: the controller is 1000: another kstate with this id`)
+	first := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	first.Says(`recording to \S+-1000\.journal`)
+	first.Says(`is the controller, epoch 1`)
+	second := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	second.Says(`recording to \S+-1001\.journal`)
+	second.Says(`waiting: the controller is 1000\n`)
+	third := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1000", "--journal", filepath.Join(t.TempDir(), "third.journal"))
+	third.Says(`waiting: the controller is 1000: another kstate with this id`)
 }
 
 // If a broker registers with kstate's id, kstate must resign and say why.
 func TestControlMakesWayForABroker(t *testing.T) {
-	l := keeper(t)
-	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "7")
-	c.says(`is the controller`)
+	l := Keeper(t)
+	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "7")
+	c.Says(`is the controller`)
 	session, _ := l.Store().CreateSession(time.Minute)
 	data := model.EncodeBroker(&model.Broker{ID: 7, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}}}, 5, -1, 1)
 	if r, _ := l.Store().Apply(session, server.Create(model.BrokerIDPath(7), data, server.Ephemeral)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
-	if code := c.end(); code != exitError {
+	if code := c.End(); code != exitError {
 		t.Errorf("exit code %d", code)
 	}
-	c.says(`a broker with id 7 has registered`)
+	c.Says(`a broker with id 7 has registered`)
 	if _, code := l.Store().Exists(model.ControllerPath); code != server.NoNode {
 		t.Errorf("/controller: %v", code)
 	}
 }
 
 func TestControlRefuses(t *testing.T) {
-	l := keeper(t)
+	l := Keeper(t)
 	put := func(path string, data []byte) {
 		t.Helper()
 		for i := 1; i <= len(path); i++ {
@@ -449,7 +349,7 @@ func TestControlRefuses(t *testing.T) {
 
 // The id must be the first one from 1000 that no broker has and no replica is assigned to.
 func TestControlChoosesAnID(t *testing.T) {
-	l := keeper(t)
+	l := Keeper(t)
 	a := model.TopicAssignment{Version: 3}
 	for i, r := range [][]int32{{1000, 1}, {1001}} {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
@@ -458,8 +358,8 @@ func TestControlChoosesAnID(t *testing.T) {
 		l.Store().Apply(0, server.Create(p, nil, 0))
 	}
 	l.Store().Apply(0, server.Create(model.TopicPath("t"), model.EncodeTopic(a), 0))
-	c := startControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	c.says(`id 1002, listening`)
+	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	c.Says(`id 1002, listening`)
 }
 
 // --override must win over --properties.
@@ -491,12 +391,12 @@ func TestControlEndsWithoutZooKeeper(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { server.Close() })
-	c := startControl(t, "--zookeeper", addr.String()+"/kafka", "--listener", "127.0.0.1:0")
-	c.says("is the controller, epoch 1")
+	c := StartControl(t, "--zookeeper", addr.String()+"/kafka", "--listener", "127.0.0.1:0")
+	c.Says("is the controller, epoch 1")
 	silent.Store(true)
-	c.cancel()
-	if code := c.end(); code != exitOK {
+	c.Cancel()
+	if code := c.End(); code != exitOK {
 		t.Errorf("exit code %d", code)
 	}
-	c.says("was not deleted: ZooKeeper did not answer")
+	c.Says("was not deleted: ZooKeeper did not answer")
 }

@@ -21,11 +21,11 @@ import (
 func settledTree(t testing.TB, topics, partitions int) string {
 	const brokers, dead = 30, 2
 	f := &state.File{Config: state.DefaultConfig()}
-	znodes := clusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	znodes := ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		at := int32(topic + partition)
 		return []int32{at%brokers + 1, (at+1)%brokers + 1, (at+2)%brokers + 1}, 0
 	})
-	for i, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: roleHolder()}) {
+	for i, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: RoleHolder()}) {
 		switch model.ParsePath(z.Path).Kind {
 		case model.TopicZnode:
 			a, _, _ := model.DecodeTopic(z.Path, z.Data)

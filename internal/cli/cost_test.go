@@ -21,6 +21,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/whatif/world"
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui"
@@ -281,7 +282,7 @@ func newBusyWorld() *busyWorld {
 	b.owner, _ = store.CreateSession(time.Hour)
 	znodes := []server.Znode{{Path: model.DeleteTopicsPath}, {Path: model.IsrChangeNotificationPath}, {Path: model.LogDirEventNotificationPath}}
 	for id := int32(1); id <= 3; id++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: b.owner, Data: registration(id)})
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: b.owner, Data: Registration(id)})
 	}
 	for i := range 4 {
 		topic := fmt.Sprintf("orders-%d", i)
@@ -297,10 +298,6 @@ func newBusyWorld() *busyWorld {
 		os.Exit(1)
 	}
 	return b
-}
-
-func registration(id int32) []byte {
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}}, 5, -1, 0)
 }
 
 // Perform implements debugger.Environment.
@@ -344,7 +341,7 @@ func (b *busyWorld) toggle() []model.Input {
 	defer b.mu.Unlock()
 	op := server.Delete(model.BrokerIDPath(3), -1)
 	if !b.here {
-		op = server.Create(model.BrokerIDPath(3), registration(3), server.Ephemeral)
+		op = server.Create(model.BrokerIDPath(3), Registration(3), server.Ephemeral)
 	}
 	b.here = !b.here
 	b.world.Store.Apply(b.owner, op)

@@ -13,7 +13,7 @@ import (
 // The takeover of the copy elects uncleanly. The preview must not hide that.
 func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 	t.Parallel()
-	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", reports + "21-unclean-enabled-on-topic.json"}
+	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", Reports + "21-unclean-enabled-on-topic.json"}
 	o := Kstate(t, args...)
 	o.Check(t, exitFound, "which is not in sync: records that it lacks are LOST", "")
 	if first, _, _ := strings.Cut(o.Out, "\n"); !strings.HasSuffix(first, "lose records.") {
@@ -24,7 +24,7 @@ func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 
 func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
 	t.Parallel()
-	snap := labtest.LoadSnapshot(t, reports+"21-unclean-enabled-on-topic.json").Fork()
+	snap := labtest.LoadSnapshot(t, Reports+"21-unclean-enabled-on-topic.json").Fork()
 	snap.Apply(model.Znode{Path: model.TopicConfigPath("events"), Err: "NoAuth"})
 	var tree strings.Builder
 	if err := state.Write(&tree, snap.File()); err != nil {

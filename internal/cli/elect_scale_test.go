@@ -33,11 +33,11 @@ func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 2, Znodes: ledBySecondReplicas(topics, perTopic), SessionTimeout: 20 * time.Minute, TickTime: time.Minute,
 		Setup: func(_ int32, s *broker.Settings) { s.ReplicaLagTime = time.Hour }})
 	d.Online(total, 2*total)
-	c := newChanger(t, d.Cluster().Addr())
+	c := NewChanger(t, d.Cluster().Addr())
 	line := fmt.Sprintf("elect run --strategy preferred --all --batch-size %d", rounds.Of(2, 1000))
 
 	self, _ := os.Executable()
-	first := exec.Command(self, append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", c.addr, "--audit-log", c.log)...)
+	first := exec.Command(self, append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log)...)
 	first.Env = append(os.Environ(), AsCommand+"=1")
 	out, _ := first.StdoutPipe()
 	if err := first.Start(); err != nil {
@@ -50,7 +50,7 @@ func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
 	_ = first.Wait()
 
 	began := time.Now()
-	r := c.json(exitOK, line+" --pause 0")
+	r := c.JSON(exitOK, line+" --pause 0")
 	t.Logf("after the kill: %s in %v", r.Outcome.Text, time.Since(began).Round(100*time.Millisecond))
 	if n := len(r.Elections); n == 0 || n == total {
 		t.Errorf("the second run has elected %d of %d", n, total)
@@ -60,7 +60,7 @@ func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
 
 // ledBySecondReplicas has partitions on the brokers 1 and 2, and broker 2 leads all.
 func ledBySecondReplicas(topics, perTopic int) []server.Znode {
-	return clusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) { return []int32{1, 2}, 2 })
+	return ClusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) { return []int32{1, 2}, 2 })
 }
 
 // Planning a balance should take at most twice as long as an audit. The lowest id of each partition leads it, so
@@ -68,21 +68,21 @@ func ledBySecondReplicas(topics, perTopic int) []server.Znode {
 func BenchmarkBalance(b *testing.B) {
 	type spent struct{ wall, cpu time.Duration }
 	r, f := rand.New(rand.NewPCG(1, 1)), &state.File{Config: state.DefaultConfig()}
-	znodes := clusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
+	znodes := ClusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
 		for _, i := range r.Perm(askBrokers)[:3] {
 			replicas = append(replicas, int32(i+1))
 		}
 		slices.Sort(replicas)
 		return replicas, replicas[0]
 	})
-	for _, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: roleHolder()}) {
+	for _, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: RoleHolder()}) {
 		f.Znodes = append(f.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: z.Path == model.ControllerPath || strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
 	}
 	file := filepath.Join(b.TempDir(), "tree.json")
 	if err := writeFile(file, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 		b.Fatal(err)
 	}
-	for source, name := range map[string]string{"--tree": file, "--zookeeper": serve(b, f)} {
+	for source, name := range map[string]string{"--tree": file, "--zookeeper": Serve(b, f)} {
 		measure := func(sum *spent, says string, args ...string) {
 			began, cpu := time.Now(), cpuTime()
 			if o := Kstate(b, append(args, source, name)...); o.Code != exitOK || !strings.Contains(o.Out, says) {

@@ -68,7 +68,7 @@ func stepTo(p *Pane, next string, unchanged func()) {
 // until the step that announces the new one.
 func TestRealControlStepsThroughElections(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "18000"}})
-	p := OpenPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120",
+	p := OpenPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--dead-man", "120",
 		"--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--override", "auto.leader.rebalance.enable=false")
 	p.Await(time.Minute, "that it is the controller", Holding("kstate epoch"))
 	c.StartAll()

@@ -9,13 +9,13 @@ import (
 )
 
 func TestAZooKeeperServerThatIsOutIsOnlyAWarning(t *testing.T) {
-	lonely := listenWith(t, func(client net.Conn) {
+	lonely := ListenWith(t, func(client net.Conn) {
 		word := make([]byte, 4)
 		if io.ReadFull(client, word); string(word) == "srvr" {
 			io.WriteString(client, "This ZooKeeper instance is not currently serving requests\n")
 		}
 	})
-	whole := proxyTo(t, func(client, _ net.Conn) net.Conn { return client })
+	whole := ProxyTo(t, func(client, _ net.Conn) net.Conn { return client })
 	both := lonely + "," + whole
 	Kstate(t, "check", "--zookeeper", both).Check(t, exitFound, lonely+" is not serving requests", "")
 	ifDown := func(address string) string {

@@ -145,16 +145,16 @@ func (x agedExercise) awaitWords(line, words string) {
 // audit asks until the answer is right: on a slow machine, a broker may seem silent for a moment.
 func (x agedExercise) audit(brokers string) {
 	for deadline := time.Now().Add(Timeout); ; {
-		var report auditReport
+		var report AuditReport
 		o := x.ask(Timeout, "audit --json"+brokers)
 		err := json.Unmarshal([]byte(o.Out), &report)
-		wrong := slices.DeleteFunc(report.alarms(), func(kind string) bool { return slices.Contains(x.cause.alarms, rules.Kind(kind)) })
-		missed := brokers != "" && x.cause.named != "" && !slices.Contains(report.alarms(), string(x.cause.named))
+		wrong := slices.DeleteFunc(report.Alarms(), func(kind string) bool { return slices.Contains(x.cause.alarms, rules.Kind(kind)) })
+		missed := brokers != "" && x.cause.named != "" && !slices.Contains(report.Alarms(), string(x.cause.named))
 		if err == nil && len(wrong) == 0 && !missed {
 			return
 		}
 		if time.Now().After(deadline) {
-			x.t.Errorf("audit%s has %v, of which %v are wrong; the cause is %q (%v)", brokers, report.alarms(), wrong, x.cause.named, err)
+			x.t.Errorf("audit%s has %v, of which %v are wrong; the cause is %q (%v)", brokers, report.Alarms(), wrong, x.cause.named, err)
 			return
 		}
 	}

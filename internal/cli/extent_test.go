@@ -21,8 +21,8 @@ var times = regexp.MustCompile(`\n *"since": \d+,|,\s*\{[^{}]*"says": "created [
 // A live cluster is read only in part, and its export is whole. The cause of one topic's trouble can be another topic.
 func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 	t.Parallel()
-	trees := map[string]*state.File{"twins": withTwin(loadReport(t, "35-auto-rebalance-imbalance.json")), "blocked": withTwoBlockers(t)}
-	files, _ := filepath.Glob(reports + "*.json")
+	trees := map[string]*state.File{"twins": withTwin(LoadReport(t, "35-auto-rebalance-imbalance.json")), "blocked": withTwoBlockers(t)}
+	files, _ := filepath.Glob(Reports + "*.json")
 	for _, file := range files {
 		name := filepath.Base(file)
 		if rounds.All() || slices.Contains([]string{"20", "40", "55", "58", "67"}, name[:2]) { // those about more than one topic
@@ -57,7 +57,7 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 
 // withTwoBlockers has two topics whose first partition is well, and whose second keeps every controller from starting.
 func withTwoBlockers(t *testing.T) *state.File {
-	f := loadReport(t, "45-wide-cluster-counts.json")
+	f := LoadReport(t, "45-wide-cluster-counts.json")
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return model.ParsePath(z.Path).Topic > "wide-01" })
 	for i := range f.Znodes {
 		if z := &f.Znodes[i]; strings.HasSuffix(z.Path, "/partitions/1/state") {
@@ -69,15 +69,15 @@ func withTwoBlockers(t *testing.T) *state.File {
 
 func TestARepairHasItsPriceWhileAnotherTopicBlocksToo(t *testing.T) {
 	t.Parallel()
-	Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", serve(t, withTwoBlockers(t))).Check(t, exitOK, "brokers refuse the controller for wide-00-1", "wide-00")
+	Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", Serve(t, withTwoBlockers(t))).Check(t, exitOK, "brokers refuse the controller for wide-00-1", "wide-00")
 }
 
 func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
 	t.Parallel()
-	f := loadReport(t, "30-broker-out-of-every-isr.json")
+	f := LoadReport(t, "30-broker-out-of-every-isr.json")
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPartitionsPath("a") })
 	f.Znodes = append(f.Znodes, state.Znode{Path: model.TopicPartitionsPath("a"), Error: "NoAuth"})
-	Kstate(t, "why", "partition", "a-0", "--zookeeper", serve(t, f)).Check(t, exitUnknown, "It is not known whether a-0 is online", "cannot be read")
+	Kstate(t, "why", "partition", "a-0", "--zookeeper", Serve(t, f)).Check(t, exitUnknown, "It is not known whether a-0 is online", "cannot be read")
 }
 
 // withTwin adds two copies of a topic, which have its id and names that collide.

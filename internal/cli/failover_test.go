@@ -14,7 +14,7 @@ import (
 // TestFailoverOfEveryReport checks that the JSON tells whether a controller starts, and
 // that the exit code agrees.
 func TestFailoverOfEveryReport(t *testing.T) {
-	files, err := filepath.Glob(reports + "*.json")
+	files, err := filepath.Glob(Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("%d reports: %v", len(files), err)
 	}
@@ -35,14 +35,14 @@ func TestFailoverOfEveryReport(t *testing.T) {
 }
 
 func TestFailoverInWords(t *testing.T) {
-	dead := reports + "02-delete-dead-replica-live-marker.json"
+	dead := Reports + "02-delete-dead-replica-live-marker.json"
 	o := Kstate(t, "failover", "--tree", dead, "--steps", dead)
 	o.Check(t, exitOK, "a new controller starts, with epoch 8\nbrokers: 1,2\n", "")
 	o.Check(t, exitOK, "after step 1:", "")
 	o.Check(t, exitOK, "deletion stuck: orders", "")
-	Kstate(t, "failover", "--tree", reports+"07-delete-interrupted-with-reassignment-fields.json").Check(t, exitFound,
+	Kstate(t, "failover", "--tree", Reports+"07-delete-interrupted-with-reassignment-fields.json").Check(t, exitFound,
 		"no controller can start on this tree: every broker that takes over fails in the same way\nIllegalStateException: ", "")
-	Kstate(t, "failover", "--tree", reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
+	Kstate(t, "failover", "--tree", Reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
 }
 
 // Without a limit, a large cluster would fill one line with megabytes.
@@ -63,7 +63,7 @@ func TestFailoverListsAreBounded(t *testing.T) {
 }
 
 func TestFailoverThatMeansNothing(t *testing.T) {
-	any := reports + "01-delete-dead-replica-after-failover.json"
+	any := Reports + "01-delete-dead-replica-after-failover.json"
 	steps := filepath.Join(t.TempDir(), "steps.json")
 	if err := os.WriteFile(steps, []byte(`{"steps":[{"do":"dance"}]}`), 0o600); err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestFailoverThatMeansNothing(t *testing.T) {
 // TestElectPreview checks that every candidate is explained, and that the exit code says
 // whether all partitions get a leader.
 func TestElectPreview(t *testing.T) {
-	tree := reports + "26-preferred-election-outcomes.json"
+	tree := Reports + "26-preferred-election-outcomes.json"
 	o := Kstate(t, "elect", "preview", "--strategy", "preferred", "--topic", "orders", "--partition", "0", "--tree", tree, "--json")
 	var got struct {
 		Elections map[string]struct {
@@ -102,7 +102,7 @@ func TestElectPreview(t *testing.T) {
 	}
 	Kstate(t, "elect", "preview", "--partition", "0", "--tree", tree).Check(t, exitUsage, "", "--partition needs --topic")
 	Kstate(t, "elect", "preview").Check(t, exitUsage, "", "kstate: which cluster? Give --zookeeper, --tree or --zookeeper-data")
-	broken := Kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", reports+"55-topic-znode-null-data.json")
+	broken := Kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", Reports+"55-topic-znode-null-data.json")
 	if broken.Code != exitError || !strings.Contains(broken.Err, "IllegalArgumentException") {
 		t.Errorf("exit code %d: %s", broken.Code, broken.Err)
 	}
@@ -111,8 +111,8 @@ func TestElectPreview(t *testing.T) {
 // TestFailoverOfALiveCluster expects the same answer as for the tree file.
 func TestFailoverOfALiveCluster(t *testing.T) {
 	name := "20-isr-only-member-dead.json"
-	address := serve(t, loadReport(t, name))
-	file := Kstate(t, "failover", "--tree", reports+name)
+	address := Serve(t, LoadReport(t, name))
+	file := Kstate(t, "failover", "--tree", Reports+name)
 	live := Kstate(t, "failover", "--zookeeper", address)
 	if file.Code != exitOK || live.Code != exitOK || file.Out != live.Out {
 		t.Errorf("exit codes %d and %d:\n%s\n%s%s", file.Code, live.Code, file.Out, live.Out, live.Err)

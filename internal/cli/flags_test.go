@@ -37,12 +37,12 @@ func TestSpellingsMeanTheSame(t *testing.T) {
 			t.Errorf("%s: %+v\n%s: %+v", a, x, b, y)
 		}
 	}
-	Kstate(t, "topics", "list", "--zookeeper", serve(t, loadReport(t, "20-isr-only-member-dead.json"))+",/").Check(t, exitOK, "payments", "")
+	Kstate(t, "topics", "list", "--zookeeper", Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))+",/").Check(t, exitOK, "payments", "")
 	Kstate(t, "topics", "delete", "--topic", "a", "b").Check(t, exitUsage, "", "not both")
 	Kstate(t, "topics", "delete", "a", "-y").Check(t, exitUsage, "", "no flag -y")
 }
 
 func TestAuditBySeverity(t *testing.T) {
-	Kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "35")).Check(t, exitOK, "No finding reaches", "leaves out")
-	Kstate(t, "audit", "--severity", "error", "--tree", treeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "leaves out")
+	Kstate(t, "audit", "--severity", "error", "--tree", TreeFile(t, "35")).Check(t, exitOK, "No finding reaches", "leaves out")
+	Kstate(t, "audit", "--severity", "error", "--tree", TreeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "leaves out")
 }

@@ -75,17 +75,17 @@ func (x *labIncident) ask(into any, args ...string) Output {
 }
 
 // expect audits until all facts hold: with so short a pause, a broker that is only slow may be reported.
-func (x *labIncident) expect(code int, facts ...string) *auditReport {
+func (x *labIncident) expect(code int, facts ...string) *AuditReport {
 	x.t.Helper()
 	for limit := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
-		a := &auditReport{}
-		a.output = x.ask(a, "audit")
-		wrong := slices.DeleteFunc(slices.Clone(facts), a.has)
-		if len(wrong) == 0 && a.output.Code == code {
+		a := &AuditReport{}
+		a.Output = x.ask(a, "audit")
+		wrong := slices.DeleteFunc(slices.Clone(facts), a.Has)
+		if len(wrong) == 0 && a.Output.Code == code {
 			return a
 		}
 		if time.Now().After(limit) {
-			x.t.Fatalf("exit code %d, want %d; not so: %q\n%s%s", a.output.Code, code, wrong, a.output.Out, a.output.Err)
+			x.t.Fatalf("exit code %d, want %d; not so: %q\n%s%s", a.Output.Code, code, wrong, a.Output.Out, a.Output.Err)
 		}
 	}
 }

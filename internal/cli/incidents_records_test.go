@@ -44,8 +44,8 @@ func TestIncidentZombie(t *testing.T) {
 cut broker 1 from zookeeper
 expire session of broker 1
 expect eventually leader orders-0 2`)
-	if a := x.expect(exitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.output.Out, "is down") {
-		t.Error(a.output.Out)
+	if a := x.expect(exitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.Output.Out, "is down") {
+		t.Error(a.Output.Out)
 	}
 	x.heal(model.HealBroker{Broker: 1})
 }
@@ -66,8 +66,8 @@ func TestIncidentLeaderComesBackEmpty(t *testing.T) {
 			x.expect(exitFound, alarms)
 			x.Settled()
 			x.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
-			if a := x.expect(exitFound, alarms); strings.Contains(a.output.Out, "save-logs") != wiped {
-				t.Error(a.output.Out)
+			if a := x.expect(exitFound, alarms); strings.Contains(a.Output.Out, "save-logs") != wiped {
+				t.Error(a.Output.Out)
 			}
 		})
 	}
@@ -105,8 +105,8 @@ start:
 	if e := x.preview("unclean"); e.Leader != 2 || e.Furthest != 2 || e.Lost != 200 {
 		t.Errorf("%+v", e)
 	}
-	if a := x.expect(exitFound); !strings.Contains(a.only("offline-partition").commands(), "--leader 1 ") || !strings.Contains(a.output.Out, "at least 300") {
-		t.Error(a.output.Out)
+	if a := x.expect(exitFound); !strings.Contains(a.Only("offline-partition").Commands(), "--leader 1 ") || !strings.Contains(a.Output.Out, "at least 300") {
+		t.Error(a.Output.Out)
 	}
 }
 
@@ -115,8 +115,8 @@ func TestIncidentZnodeGoesBack(t *testing.T) {
 expect eventually leader orders-0 2
 wait idle
 write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1,2]}"`)
-	if a := x.expect(exitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.has("offline-partition") || strings.Contains(a.output.Out, "controller move") {
-		t.Error(a.output.Out)
+	if a := x.expect(exitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.Has("offline-partition") || strings.Contains(a.Output.Out, "controller move") {
+		t.Error(a.Output.Out)
 	}
 }
 

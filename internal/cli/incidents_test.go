@@ -44,19 +44,19 @@ func TestIncidentBusy(t *testing.T) {
 	go func() {
 		var alarms []string
 		for range rounds.Of(1, 10) {
-			var a auditReport
+			var a AuditReport
 			o := Kstate(t, "audit", "--json", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
 			if err := json.Unmarshal([]byte(o.Out), &a); err != nil {
 				t.Errorf("%v: %s", err, o.Err)
 			}
-			alarms = append(alarms, a.alarms()...)
+			alarms = append(alarms, a.Alarms()...)
 		}
 		done <- alarms
 	}()
 	for i := int32(0); ; i++ {
 		select {
 		case alarms := <-done:
-			if alarms = slices.DeleteFunc(alarms, passesByItself); len(alarms) > 0 {
+			if alarms = slices.DeleteFunc(alarms, PassesByItself); len(alarms) > 0 {
 				t.Errorf("alarms on a healthy cluster: %v", alarms)
 			}
 			return
@@ -77,8 +77,8 @@ func TestIncidentDeafBroker(t *testing.T) {
 cut broker 3 from controller
 reassign orders-0 to 3,1,2
 expect eventually replicas orders-0 3,1,2`)
-	if a := x.expect(exitFound, "broker-metadata-stale broker=3 partitions=[orders-0]"); strings.Contains(a.output.Out, "elect run") {
-		t.Errorf("an election towards broker 3 is advised:\n%s", a.output.Out)
+	if a := x.expect(exitFound, "broker-metadata-stale broker=3 partitions=[orders-0]"); strings.Contains(a.Output.Out, "elect run") {
+		t.Errorf("an election towards broker 3 is advised:\n%s", a.Output.Out)
 	}
 	if c := x.preview("preferred").Candidates[0]; c.Broker != 3 || !c.Stale {
 		t.Errorf("the first candidate: %+v", c)
@@ -93,8 +93,8 @@ func TestIncidentEditedState(t *testing.T) {
 write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":2,\"version\":1,\"leader_epoch\":1,\"isr\":[1,3,2]}"
 expect writable orders-0`)
 	a := x.expect(exitFound, "alarms state-differs-from-brokers", "state-differs-from-brokers partition=orders-0 zookeeper_leader=2 brokers_leader=1")
-	if commands := a.only("state-differs-from-brokers").commands(); !strings.Contains(commands, "controller move") {
-		t.Errorf("no fix moves the controller:\n%s", a.output.Out)
+	if commands := a.Only("state-differs-from-brokers").Commands(); !strings.Contains(commands, "controller move") {
+		t.Errorf("no fix moves the controller:\n%s", a.Output.Out)
 	}
 	x.heal(model.MoveController{})
 }
@@ -113,7 +113,7 @@ func TestIncidentStuckHighWatermark(t *testing.T) {
 	})
 	x.expect(exitFound, "high-watermark-stuck partition=orders-0 broker=2 severity=error")
 	for _, line := range []string{"elect run --leader 2", "reassign --replicas 2,3"} {
-		var r changeOutput
+		var r ChangeOutput
 		x.ask(&r, strings.Fields(line+" --topic orders --partition 0 --dry-run")...)
 		if !strings.Contains(r.Error, "broker 2 counts as in sync, but does not fetch") {
 			t.Errorf("%s: %q", line, r.Error)
@@ -135,7 +135,7 @@ start:
 	lost := x.Cluster().Cluster().Broker(2).Status().Lost
 	a := x.expect(exitFound, "offline-log-dir broker=2 dir=/lab/broker-2/0 severity=error partitions="+strings.ReplaceAll(fmt.Sprint(lost), " ", ","),
 		"offline-partition partition=solo-0 because=log-dir:2")
-	if commands := a.only("offline-partition").commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
+	if commands := a.Only("offline-partition").Commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		t.Errorf("these don't help:\n%s", commands)
 	}
 	x.heal(model.RepairLogDirs{Broker: 2}, model.RestartBroker{Broker: 2})
@@ -172,11 +172,11 @@ start:
 		return float64(records * 1000)
 	}
 	before, a, after := copied(), x.expect(exitOK, "alarms", "reassignment-in-progress partition=orders-0"), copied()
-	move, left := a.only("reassignment-in-progress"), (total-after)/rate
+	move, left := a.Only("reassignment-in-progress"), (total-after)/rate
 	done, _ := move["bytes_copied"].(float64)
 	seconds, _ := move["seconds_left"].(float64)
-	if move["bytes_total"] != float64(total) || done < before || done > after || seconds < left/2 || seconds > left*2 || strings.Contains(a.output.Out, "not begun") {
-		t.Errorf("%.0f to %.0f of %d bytes are copied, and %.0f s are left:\n%s", before, after, total, left, a.output.Out)
+	if move["bytes_total"] != float64(total) || done < before || done > after || seconds < left/2 || seconds > left*2 || strings.Contains(a.Output.Out, "not begun") {
+		t.Errorf("%.0f to %.0f of %d bytes are copied, and %.0f s are left:\n%s", before, after, total, left, a.Output.Out)
 	}
 	x.Do(throttle("1000000000"))
 	x.Await("the move ends", func(f *model.Frame) bool { return slices.Equal(f.View.Assignment(orders0).Replicas, []int32{3}) })
@@ -311,7 +311,7 @@ start:
 	if e := x.preview("unclean"); e.Leader != 3 || !e.Unclean {
 		t.Errorf("the preview: %+v", e)
 	}
-	var plan changeOutput
+	var plan ChangeOutput
 	x.ask(&plan, "elect", "run", "--strategy", "unclean", "--topic", "orders", "--dry-run", "--bootstrap-server", x.prober.Bootstrap[0])
 	if !strings.HasPrefix(plan.Plan.Expect[0], "orders-0: leader none -> 3, UNCLEAN") {
 		t.Errorf("the plan: %q", plan.Plan.Expect)

@@ -36,7 +36,7 @@ func expectInterrupted(t *testing.T, task, line string) {
 	defer stop()
 	ctx, cancel := context.WithCancelCause(limited)
 	defer cancel(nil)
-	var out, errs sharedText
+	var out, errs SharedText
 	interrupt := func() {
 		if s, _ := board.Current(); strings.HasPrefix(s.What, task) {
 			cancel(errors.New("interrupt signal received"))
@@ -49,17 +49,17 @@ func expectInterrupted(t *testing.T, task, line string) {
 }
 
 func TestInterruptedCommandsSaySo(t *testing.T) {
-	_, c := plainCluster(t)
-	live := " --zookeeper " + c.addr
-	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.addr} {
+	_, c := PlainCluster(t)
+	live := " --zookeeper " + c.Addr
+	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.Addr} {
 		expectInterrupted(t, "connecting", line)
 	}
 	for _, line := range []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"} {
 		expectInterrupted(t, "planning", line+" --dry-run --tree -")
-		expectInterrupted(t, "planning", line+" --yes --audit-log "+c.log+live)
+		expectInterrupted(t, "planning", line+" --yes --audit-log "+c.Log+live)
 		expectInterrupted(t, "connecting", line+" --dry-run"+live)
 	}
-	if n := c.records(); n != 0 {
+	if n := c.Records(); n != 0 {
 		t.Errorf("%d records in the audit log", n)
 	}
 }

@@ -22,17 +22,17 @@ import (
 func TestControlRecords(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", home)
-	l := keeper(t)
-	c := startControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
-	path := c.says(`recording to (\S+)`)[1]
+	l := Keeper(t)
+	c := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	path := c.Says(`recording to (\S+)`)[1]
 	if filepath.Dir(path) != filepath.Join(home, "kstate") || !strings.HasSuffix(path, "_kafka-1000.journal") {
 		t.Error(path)
 	}
-	c.says(`is the controller, epoch 1`)
+	c.Says(`is the controller, epoch 1`)
 	o := Kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
 	o.Check(t, exitError, "", "another kstate is writing to this file")
-	c.cancel()
-	if code := c.end(); code != exitOK {
+	c.Cancel()
+	if code := c.End(); code != exitOK {
 		t.Fatal(code)
 	}
 	in, err := journal.Open(path, false)
@@ -62,7 +62,7 @@ func TestControlRecords(t *testing.T) {
 
 // If the controller can't record, it must not start, and must not change ZooKeeper.
 func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
-	l := keeper(t)
+	l := Keeper(t)
 	letter := filepath.Join(t.TempDir(), "letter")
 	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
 		t.Fatal(err)
@@ -85,13 +85,13 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 
 // An observer can record, too, but such a recording can't be replayed.
 func TestObserveRecords(t *testing.T) {
-	l := keeper(t)
-	c := startControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
-	c.says(`is the controller, epoch 1`)
+	l := Keeper(t)
+	c := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	c.Says(`is the controller, epoch 1`)
 	path := filepath.Join(t.TempDir(), "seen")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	var errs sharedText
+	var errs SharedText
 	done := make(chan int, 1)
 	go func() {
 		done <- Execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
@@ -134,7 +134,7 @@ func TestObserveRecords(t *testing.T) {
 // After kill -9, everything up to the last half second must be in the journal, and it must
 // be replayable.
 func TestAKilledControllersJournalIsRead(t *testing.T) {
-	l := keeper(t)
+	l := Keeper(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

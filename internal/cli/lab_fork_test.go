@@ -174,13 +174,13 @@ func TestADeletionIsTriedOnAFork(t *testing.T) {
 
 func TestAForkStartsHeadless(t *testing.T) {
 	src := serveSource(t)
-	p := launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
-	addr := p.addr
-	awaitState(t, addr, "its brokers are there", func(st *clusterState) bool { return onlineIn(st, 2, 3) })
-	if err := p.end(syscall.SIGTERM); err != nil {
+	p := Launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
+	addr := p.Addr
+	AwaitState(t, addr, "its brokers are there", func(st *ClusterState) bool { return OnlineIn(st, 2, 3) })
+	if err := p.End(syscall.SIGTERM); err != nil {
 		t.Error(err)
 	}
-	if said := p.said(); !strings.Contains(said, "COPY of "+src.addr) {
+	if said := p.Said(); !strings.Contains(said, "COPY of "+src.addr) {
 		t.Errorf("it said\n%s", said)
 	}
 	if src.callers.Load() != 0 {
@@ -226,9 +226,9 @@ func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
 func TestAForkDoesNotCoverAnotherCluster(t *testing.T) {
 	src := serveSource(t)
 	dir := t.TempDir()
-	first := launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
-	awaitState(t, first.addr, "the copy is there", func(st *clusterState) bool { return onlineIn(st, 2, 3) })
-	if err := first.end(syscall.SIGTERM); err != nil {
+	first := Launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
+	AwaitState(t, first.Addr, "the copy is there", func(st *ClusterState) bool { return OnlineIn(st, 2, 3) })
+	if err := first.End(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	Kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).Check(t, exitError, "", "already has a cluster")

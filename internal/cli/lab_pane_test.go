@@ -24,7 +24,7 @@ import (
 )
 
 // stateCounts puts all counts of kstate state into one map.
-func stateCounts(st *clusterState) map[string]int {
+func stateCounts(st *ClusterState) map[string]int {
 	out := map[string]int{}
 	maps.Copy(out, st.Counts.Partitions)
 	maps.Copy(out, st.Counts.Replicas)
@@ -48,9 +48,6 @@ func openLab(t *testing.T, width, height int, args ...string) (*Pane, string) {
 	}
 	return p, addr
 }
-
-// clear is the key that empties a field.
-const clear = "C-u"
 
 // sound waits until the screen doesn't change any more, and checks it: it must have as many
 // lines as the terminal, no line may be too wide, and the first and last must be complete.
@@ -86,9 +83,9 @@ func sizes() [][2]int {
 
 // agrees waits until ZooKeeper shows that an action is done, and then until the graphs show
 // the same.
-func agrees(p *Pane, addr, action string, done func(*clusterState) bool) {
+func agrees(p *Pane, addr, action string, done func(*ClusterState) bool) {
 	p.T.Helper()
-	awaitState(p.T, addr, "the end of: "+action, done)
+	AwaitState(p.T, addr, "the end of: "+action, done)
 	began := time.Now()
 	var want, have map[string]int
 	for {
@@ -97,7 +94,7 @@ func agrees(p *Pane, addr, action string, done func(*clusterState) bool) {
 			p.T.Fatal(err)
 		}
 		have = GraphCounts(text)
-		st, err := liveState(p.T, addr)
+		st, err := LiveState(p.T, addr)
 		if err != nil {
 			p.T.Fatal(err)
 		}
@@ -117,22 +114,22 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
-			check := func(action string, done func(*clusterState) bool) {
+			check := func(action string, done func(*ClusterState) bool) {
 				t.Helper()
 				agrees(p, addr, action, done)
 				sound(p, size[0], size[1])
 			}
-			online := func(partitions, replicas int) func(*clusterState) bool {
-				return func(st *clusterState) bool { return onlineIn(st, partitions, replicas) }
+			online := func(partitions, replicas int) func(*ClusterState) bool {
+				return func(st *ClusterState) bool { return OnlineIn(st, partitions, replicas) }
 			}
 			check("start", online(6, 15))
-			p.Asked("K", "Kill a broker", clear, "3", "y")
+			p.Asked("K", "Kill a broker", ClearLine, "3", "y")
 			check("kill broker 3", online(6, 11))
-			p.Asked("S", "Start a broker", clear, "3", "y")
-			check("start broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
-			p.Asked("C", "Create a topic", "fresh", "Tab", clear, "4", "Tab", clear, "2", "Enter", "y")
+			p.Asked("S", "Start a broker", ClearLine, "3", "y")
+			check("start broker 3", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
+			p.Asked("C", "Create a topic", "fresh", "Tab", ClearLine, "4", "Tab", ClearLine, "2", "Enter", "y")
 			check("create a topic", online(10, 23))
-			p.Asked("A", "Add partitions", clear, "fresh", "Tab", clear, "6", "Enter", "y")
+			p.Asked("A", "Add partitions", ClearLine, "fresh", "Tab", ClearLine, "6", "Enter", "y")
 			check("add partitions", online(12, 27))
 			p.Asked("V", "Elect leaders")
 			p.Await(Timeout, "the preview", Holding("preferred]", "will change"))
@@ -140,19 +137,19 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 			p.Await(Timeout, "the election", Holding("1 leader changed: broker 3 now leads orders-2"))
 			p.LeaveDialogs()
 			check("elect", online(12, 27))
-			p.Asked("R", "Reassign a partition", clear, "visits-0", "Tab", clear, "1,2,3", "Enter", "y")
-			check("reassign", func(st *clusterState) bool { return onlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
-			p.Asked("d", "Shut a broker down", clear, "2", "y")
-			check("shut broker 2 down", func(st *clusterState) bool {
+			p.Asked("R", "Reassign a partition", ClearLine, "visits-0", "Tab", ClearLine, "1,2,3", "Enter", "y")
+			check("reassign", func(st *ClusterState) bool { return OnlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
+			p.Asked("d", "Shut a broker down", ClearLine, "2", "y")
+			check("shut broker 2 down", func(st *ClusterState) bool {
 				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
 			p.Asked("X", "Reset the lab", "y")
-			check("reset the lab", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+			check("reset the lab", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
 		})
 	}
 }
 
-func isrOf(st *clusterState, topic string, partition int32) []int32 {
+func isrOf(st *ClusterState, topic string, partition int32) []int32 {
 	for i := range st.Partitions {
 		if p := &st.Partitions[i]; p.Topic == topic && p.Partition == partition {
 			return p.ISR
@@ -168,11 +165,11 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
-			p.Asked("K", "Kill a broker", clear, "3", "y")
-			agrees(p, addr, "kill broker 3", func(st *clusterState) bool { return onlineIn(st, 6, 11) })
+			p.Asked("K", "Kill a broker", ClearLine, "3", "y")
+			agrees(p, addr, "kill broker 3", func(st *ClusterState) bool { return OnlineIn(st, 6, 11) })
 			p.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
-			awaitState(t, addr, "orders is queued", func(st *clusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
-			st, err := liveState(t, addr)
+			AwaitState(t, addr, "orders is queued", func(st *ClusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
+			st, err := LiveState(t, addr)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -208,8 +205,8 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
 			p.Keys("1")
-			p.Asked("S", "Start a broker", clear, "3", "y")
-			agrees(p, addr, "the end of the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+			p.Asked("S", "Start a broker", ClearLine, "3", "y")
+			agrees(p, addr, "the end of the deletion", func(st *ClusterState) bool { return OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
 	}
 }
@@ -238,7 +235,7 @@ func TestADeletionByKeys(t *testing.T) {
 		}
 	}
 	p.Keys("1")
-	agrees(p, addr, "the deletion", func(st *clusterState) bool { return onlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+	agrees(p, addr, "the deletion", func(st *ClusterState) bool { return OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 }
 
 // The election of the first screen is left to the operator.
@@ -256,13 +253,13 @@ func TestAnElectionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
 	kill := func(id string, replicas int) {
-		p.Asked("K", "Kill a broker", clear, id, "y")
-		awaitState(t, addr, "broker "+id+" is gone", func(st *clusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
+		p.Asked("K", "Kill a broker", ClearLine, id, "y")
+		AwaitState(t, addr, "broker "+id+" is gone", func(st *ClusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
 		p.Await(Timeout, "the same on the screen", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == replicas })
 	}
 	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
 	kill("1", 4) // now none of the ISR is alive
-	p.Asked("S", "Start a broker", clear, "2", "y")
+	p.Asked("S", "Start a broker", ClearLine, "2", "y")
 	p.Await(Timeout, "the offline partitions", func(text string) bool {
 		n := GraphCounts(text)
 		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
@@ -273,7 +270,7 @@ func TestAnElectionByKeys(t *testing.T) {
 	p.Asked("V", "Elect leaders", "3")
 	p.Await(Timeout, "the preview", Holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
 	p.Keys("y")
-	awaitState(t, addr, "that clicks-0 is led by 2", func(st *clusterState) bool {
+	AwaitState(t, addr, "that clicks-0 is led by 2", func(st *ClusterState) bool {
 		for i := range st.Partitions {
 			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {
 				return x.Leader != nil && *x.Leader == 2 && slices.Equal(x.ISR, []int32{2})

@@ -1,20 +1,16 @@
 package cli
 
 import (
-	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -28,174 +24,14 @@ import (
 	"kstate/model"
 )
 
-// process is kstate in its own process, without a terminal.
-type process struct {
-	t    testing.TB
-	cmd  *exec.Cmd
-	addr string // of its ZooKeeper
-	out  bytes.Buffer
-	mu   sync.Mutex // protects errs
-	errs strings.Builder
-	done chan error
-}
-
-var addressLine = regexp.MustCompile(`ZooKeeper (?:is )?at (\S+)`)
-
-// launch starts kstate and waits until it prints the address of its ZooKeeper, or ends.
-func launch(t testing.TB, args ...string) *process {
-	t.Helper()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &process{t: t, cmd: exec.Command(self, args...), done: make(chan error, 1)}
-	p.cmd.Env = append(os.Environ(), AsCommand+"=1")
-	stdout, err := p.cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	stderr, err := p.cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	address := make(chan string, 2)
-	var readers sync.WaitGroup
-	read := func(r *bufio.Scanner, to func(string)) {
-		readers.Go(func() {
-			for r.Scan() {
-				to(r.Text())
-				if m := addressLine.FindStringSubmatch(r.Text()); m != nil {
-					address <- m[1]
-				}
-			}
-		})
-	}
-	read(bufio.NewScanner(stdout), func(line string) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.out.WriteString(line + "\n")
-	})
-	read(bufio.NewScanner(stderr), func(line string) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.errs.WriteString(line + "\n")
-	})
-	ended := make(chan struct{})
-	go func() {
-		readers.Wait()
-		close(ended)
-		p.done <- p.cmd.Wait()
-	}()
-	t.Cleanup(func() { p.cmd.Process.Kill() })
-	select {
-	case p.addr = <-address:
-	case <-ended:
-		select {
-		case p.addr = <-address:
-		default:
-		}
-	case <-time.After(Timeout):
-		t.Fatalf("kstate %q prints no address: %s", args, p.said())
-	}
-	return p
-}
-
-// said returns its output so far.
-func (p *process) said() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.out.String() + p.errs.String()
-}
-
-// end sends a signal and waits until the process has ended.
-func (p *process) end(s syscall.Signal) error {
-	p.t.Helper()
-	if err := p.cmd.Process.Signal(s); err != nil {
-		p.t.Fatal(err)
-	}
-	return p.wait()
-}
-
-func (p *process) wait() error {
-	p.t.Helper()
-	select {
-	case err := <-p.done:
-		return err
-	case <-time.After(Timeout):
-		p.t.Fatalf("it does not end: %s", p.said())
-		return nil
-	}
-}
-
-// clusterState is the output of kstate state --json, with the names that scripts use.
-type clusterState struct {
-	Controller struct {
-		Status string
-		Epoch  *int32
-	}
-	Brokers []struct {
-		ID    int32
-		State string
-	}
-	Counts   struct{ Partitions, Replicas map[string]int }
-	Replicas []struct {
-		Topic     string
-		Partition int32
-		Broker    int32
-		State     string
-	}
-	Partitions []struct {
-		Topic     string
-		Partition int32
-		State     string
-		Leader    *int32
-		ISR       []int32
-		Epoch     *int32 `json:"leader_epoch"`
-	}
-	Deletion struct{ Queued []string }
-}
-
-// liveState reads a cluster with kstate state --json.
-func liveState(t testing.TB, addr string) (st clusterState, err error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
-	defer cancel()
-	var out, errs bytes.Buffer
-	if code := Execute(ctx, []string{"state", "--json", "--zookeeper", addr}, strings.NewReader(""), &out, &errs); code != exitOK {
-		return st, fmt.Errorf("exit code %d: %s", code, errs.String())
-	}
-	return st, json.Unmarshal(out.Bytes(), &st)
-}
-
-// awaitState waits until the state of a cluster meets a condition.
-func awaitState(t testing.TB, addr, what string, holds func(*clusterState) bool) {
-	t.Helper()
-	var last string
-	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		st, err := liveState(t, addr)
-		if err == nil && holds(&st) {
-			return
-		}
-		last = fmt.Sprintf("%+v, %v", st.Counts, err)
-	}
-	t.Fatalf("within %v the state did not say %s: %s", Timeout, what, last)
-}
-
-func onlineIn(st *clusterState, partitions, replicas int) bool {
-	return st.Counts.Partitions["OnlinePartition"] == partitions && st.Counts.Replicas["OnlineReplica"] == replicas
-}
-
 // Measures from the start of the process until the cluster works. The aim is a second.
 func BenchmarkStartingALab(b *testing.B) {
 	for b.Loop() {
-		p := launch(b, "lab", "--headless")
-		awaitState(b, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+		p := Launch(b, "lab", "--headless")
+		AwaitState(b, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
 		b.StopTimer()
-		if err := p.end(syscall.SIGTERM); err != nil {
-			b.Errorf("SIGTERM: %v: %s", err, p.said())
+		if err := p.End(syscall.SIGTERM); err != nil {
+			b.Errorf("SIGTERM: %v: %s", err, p.Said())
 		}
 		b.StartTimer()
 	}
@@ -210,15 +46,15 @@ func TestSignalsEndTheLab(t *testing.T) {
 		if s == syscall.SIGHUP && hangupIgnored {
 			continue
 		}
-		p := launch(t, "lab", "--headless")
-		err := p.end(s)
+		p := Launch(t, "lab", "--headless")
+		err := p.End(s)
 		if s == syscall.SIGHUP { // kstate doesn't handle this one
 			err = nil
 		}
 		if err != nil {
-			t.Errorf("%s: %v: %s", s, err, p.said())
+			t.Errorf("%s: %v: %s", s, err, p.Said())
 		}
-		if c, err := net.DialTimeout("tcp", p.addr, time.Second); err == nil {
+		if c, err := net.DialTimeout("tcp", p.Addr, time.Second); err == nil {
 			c.Close()
 			t.Errorf("after %s its ZooKeeper still listens", s)
 		}
@@ -226,23 +62,23 @@ func TestSignalsEndTheLab(t *testing.T) {
 }
 
 func TestTheZooKeeperServerAlone(t *testing.T) {
-	p := launch(t, "lab", "--brokers", "0")
-	c := labtest.Client(t, p.addr)
+	p := Launch(t, "lab", "--brokers", "0")
+	c := labtest.Client(t, p.Addr)
 	names, _, err := c.Children("/")
 	if err != nil || !slices.Equal(names, []string{"zookeeper"}) {
 		t.Errorf("children of /: %q, %v", names, err)
 	}
 	c.Close()
-	if err := p.end(syscall.SIGTERM); err != nil {
-		t.Errorf("%v: %s", err, p.said())
+	if err := p.End(syscall.SIGTERM); err != nil {
+		t.Errorf("%v: %s", err, p.Said())
 	}
-	p = launch(t, "lab", "--brokers", "0", "--tree", reports+"20-isr-only-member-dead.json")
-	st, err := liveState(t, p.addr)
+	p = Launch(t, "lab", "--brokers", "0", "--tree", Reports+"20-isr-only-member-dead.json")
+	st, err := LiveState(t, p.Addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var want clusterState
-	if err := json.Unmarshal([]byte(Kstate(t, "state", "--json", "--tree", reports+"20-isr-only-member-dead.json").Out), &want); err != nil {
+	var want ClusterState
+	if err := json.Unmarshal([]byte(Kstate(t, "state", "--json", "--tree", Reports+"20-isr-only-member-dead.json").Out), &want); err != nil {
 		t.Fatal(err)
 	}
 	if fmt.Sprint(st.Counts) != fmt.Sprint(want.Counts) || len(st.Brokers) != len(want.Brokers) {
@@ -258,8 +94,8 @@ func TestTwentyBrokers(t *testing.T) {
 	if n := len(f.View.Live()); n != 20 || len(f.Channels) != 20 {
 		t.Errorf("%d brokers, %d channels", n, len(f.Channels))
 	}
-	st, err := liveState(t, d.Cluster().Addr())
-	if err != nil || !onlineIn(&st, 46, 215) || len(st.Brokers) != 20 {
+	st, err := LiveState(t, d.Cluster().Addr())
+	if err != nil || !OnlineIn(&st, 46, 215) || len(st.Brokers) != 20 {
 		t.Errorf("state: %v %v, %d brokers", err, st.Counts, len(st.Brokers))
 	}
 }
@@ -289,15 +125,15 @@ func TestTheDataDirectoryIsReadBack(t *testing.T) {
 		}
 	})
 	t.Run("killed", func(t *testing.T) {
-		p := launch(t, "lab", "--headless", "--zookeeper-data", dir)
-		awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 9, 25) })
-		q := launch(t, "lab", "--headless", "--zookeeper-data", dir)
-		if err := q.wait(); err == nil || q.cmd.ProcessState.ExitCode() != exitError || !strings.Contains(q.said(), dir) {
-			t.Errorf("two labs on one directory: %v: %s", err, q.said())
+		p := Launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 9, 25) })
+		q := Launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		if err := q.Wait(); err == nil || q.Cmd.ProcessState.ExitCode() != exitError || !strings.Contains(q.Said(), dir) {
+			t.Errorf("two labs on one directory: %v: %s", err, q.Said())
 		}
-		p.end(syscall.SIGKILL)
-		p = launch(t, "lab", "--headless", "--zookeeper-data", dir)
-		awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 9, 25) && len(st.Brokers) == 3 })
+		p.End(syscall.SIGKILL)
+		p = Launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 9, 25) && len(st.Brokers) == 3 })
 	})
 }
 
@@ -309,8 +145,8 @@ func TestKillingLosesNoAcknowledgedWrite(t *testing.T) {
 	acknowledged := []string{}
 	kills := rounds.Of(3, 50)
 	for round := range kills + 1 {
-		p := launch(t, "lab", "--headless", "--brokers", "0", "--zookeeper-data", dir)
-		c := labtest.Client(t, p.addr)
+		p := Launch(t, "lab", "--headless", "--brokers", "0", "--zookeeper-data", dir)
+		c := labtest.Client(t, p.Addr)
 		for _, path := range acknowledged {
 			if there, _, err := c.Exists(path); !there || err != nil {
 				t.Fatalf("after %d kills %s is lost (%v)", round, path, err)
@@ -333,7 +169,7 @@ func TestKillingLosesNoAcknowledgedWrite(t *testing.T) {
 			}
 		}()
 		<-enough
-		p.end(syscall.SIGKILL)
+		p.End(syscall.SIGKILL)
 		c.Close()
 		<-ended
 	}
@@ -379,15 +215,15 @@ var stateChangeLine = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3
 func TestTheStateChangeLog(t *testing.T) {
 	t.Parallel()
 	name := filepath.Join(t.TempDir(), "state-change.log")
-	p := launch(t, "lab", "--headless", "--state-change-log", name)
-	awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) })
-	c := labtest.Client(t, p.addr)
+	p := Launch(t, "lab", "--headless", "--state-change-log", name)
+	AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) })
+	c := labtest.Client(t, p.Addr)
 	if _, err := c.Create(model.DeleteTopicPath("unclean"), nil, 0, nil); err == nil {
 		t.Error("an empty ACL was taken")
 	}
 	labtest.CreateMarker(t, c, "unclean")
-	awaitState(t, p.addr, "that the topic is gone", func(st *clusterState) bool { return onlineIn(st, 5, 13) && len(st.Deletion.Queued) == 0 })
-	if err := p.end(syscall.SIGTERM); err != nil {
+	AwaitState(t, p.Addr, "that the topic is gone", func(st *ClusterState) bool { return OnlineIn(st, 5, 13) && len(st.Deletion.Queued) == 0 })
+	if err := p.End(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(name)
@@ -414,11 +250,11 @@ func TestTheStateChangeLog(t *testing.T) {
 			}
 		}
 	}
-	p = launch(t, "lab", "--headless", "--state-change-log", "-")
-	awaitState(t, p.addr, "that all is online", func(st *clusterState) bool { return onlineIn(st, 6, 15) })
-	p.end(syscall.SIGTERM)
-	if !strings.Contains(p.out.String(), "Changed partition orders-0 from NewPartition to OnlinePartition with state LeaderAndIsr(") {
-		t.Errorf("standard output: %s", p.out.String())
+	p = Launch(t, "lab", "--headless", "--state-change-log", "-")
+	AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) })
+	p.End(syscall.SIGTERM)
+	if !strings.Contains(p.Out.String(), "Changed partition orders-0 from NewPartition to OnlinePartition with state LeaderAndIsr(") {
+		t.Errorf("standard output: %s", p.Out.String())
 	}
 }
 
@@ -439,9 +275,9 @@ func TestALabFromAFileSaysWhatTheFileLacks(t *testing.T) {
 	if err := os.WriteFile(file, []byte(tree), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := launch(t, "lab", "--brokers", "0", "--tree", file)
-	err := p.end(syscall.SIGTERM)
-	if err != nil || !strings.Contains(p.said(), "/brokers/topics/a is not in the copy: NoAuth") {
-		t.Errorf("%v: %s", err, p.said())
+	p := Launch(t, "lab", "--brokers", "0", "--tree", file)
+	err := p.End(syscall.SIGTERM)
+	if err != nil || !strings.Contains(p.Said(), "/brokers/topics/a is not in the copy: NoAuth") {
+		t.Errorf("%v: %s", err, p.Said())
 	}
 }

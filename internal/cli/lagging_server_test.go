@@ -21,12 +21,12 @@ func serveLagging(t *testing.T) string {
 		return server.Verdict{}
 	}})
 	session, _ = store.CreateSession(time.Hour)
-	znodes := clusterWith(3, 1, 1, func(_, _ int) ([]int32, int32) { return []int32{1, 2}, 0 })
+	znodes := ClusterWith(3, 1, 1, func(_, _ int) ([]int32, int32) { return []int32{1, 2}, 0 })
 	controller := server.Znode{Path: model.ControllerPath, Data: model.EncodeController(2, 3, 1, -1), Owner: session}
 	if err := store.Load(append(znodes, controller)); err != nil {
 		t.Fatal(err)
 	}
-	return serveStore(t, store)
+	return ServeStore(t, store)
 }
 
 func TestDecisionsDoNotTrustALaggingServer(t *testing.T) {

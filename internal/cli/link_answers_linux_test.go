@@ -76,7 +76,7 @@ func askByCommand(args ...string) func(*testing.T, string) claims {
 		if o.Code == exitError || o.Code == exitUsage {
 			t.Errorf("the way is taken for an error: %s", c.text)
 		}
-		for _, answer := range jsonValues[struct {
+		for _, answer := range JSONValues[struct {
 			Problems, Causes []model.Finding
 			NotKnown         []any `json:"not_known"`
 			Complete         *bool

@@ -16,9 +16,9 @@ import (
 
 func TestTheAddressInABrokersProperties(t *testing.T) {
 	t.Parallel()
-	tree := treeFile(t, "52")
-	address := serve(t, labtest.LoadTree(t, tree))
-	here, nowhere := "\ufeffzookeeper.connect = "+address+" \r\n", pemFile(t, "zookeeper.connect=127.0.0.1:1\n")
+	tree := TreeFile(t, "52")
+	address := Serve(t, labtest.LoadTree(t, tree))
+	here, nowhere := "\ufeffzookeeper.connect = "+address+" \r\n", PEMFile(t, "zookeeper.connect=127.0.0.1:1\n")
 	KstateWith(t, here, "state", "--json", "--properties", "-").Check(t, exitOK, address, "")
 	KstateWith(t, here, "topics", "create", "--topic", "x", "--replica-assignment", "1", "--dry-run", "--properties", "-").Check(t, exitOK, address, "")
 	Kstate(t, "state", "--json", "--properties", nowhere, "--zookeeper", address).Check(t, exitOK, address, "")
@@ -38,12 +38,12 @@ func TestWhereZooKeepersTLSComesFrom(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := strings.Replace(proxyTo(t, func(client, _ net.Conn) net.Conn {
+	address := strings.Replace(ProxyTo(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{own}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: ca.Trust().RootCAs})
 	}), "127.0.0.1", "localhost", 1)
-	keys, trust := pemFile(t, key+cert), pemFile(t, ca.PEM)
+	keys, trust := PEMFile(t, key+cert), PEMFile(t, ca.PEM)
 	settings := func(keys, trust string) string {
-		return pemFile(t, fmt.Sprintf("zookeeper.connect=%s\nzookeeper.ssl.client.enable=true\nzookeeper.ssl.keystore.location=%s\nzookeeper.ssl.truststore.location=%s\n", address, keys, trust))
+		return PEMFile(t, fmt.Sprintf("zookeeper.connect=%s\nzookeeper.ssl.client.enable=true\nzookeeper.ssl.keystore.location=%s\nzookeeper.ssl.truststore.location=%s\n", address, keys, trust))
 	}
 	check := func(flags ...string) Output { return Kstate(t, append([]string{"check"}, flags...)...) }
 	good, stale := settings(keys, trust), settings(keys+"-gone", trust+"-gone")
@@ -51,45 +51,45 @@ func TestWhereZooKeepersTLSComesFrom(t *testing.T) {
 	check("--properties", stale).Check(t, exitError, "", "zookeeper.ssl.truststore.location in "+stale+": cannot read")
 	check("--properties", stale, "--zk-tls-config-file", good).Check(t, exitOK, "healthy", "")
 	check("--properties", stale, "--zk-tls-config-file", settings(keys, trust+"-gone"), "--zookeeper-tls-ca", trust).Check(t, exitOK, "healthy", "")
-	check("--properties", stale, "--zookeeper", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).Check(t, exitOK, "healthy", "connecting without TLS")
-	check("--zookeeper", address, "--zk-tls-config-file", pemFile(t, "ssl.truststore.location="+trust)).Check(t, exitError, "", "does not turn TLS on")
+	check("--properties", stale, "--zookeeper", Serve(t, labtest.LoadTree(t, TreeFile(t, "52")))).Check(t, exitOK, "healthy", "connecting without TLS")
+	check("--zookeeper", address, "--zk-tls-config-file", PEMFile(t, "ssl.truststore.location="+trust)).Check(t, exitError, "", "does not turn TLS on")
 	check("--properties", settings("", trust)).Check(t, exitUnknown, "", "refuses TLS without a client certificate")
 	cert, key = testcert.NewAuthority(t).Issue(t, pkix.Name{CommonName: "eve"}, "")
-	keys = pemFile(t, key+cert)
+	keys = PEMFile(t, key+cert)
 	check("--properties", settings(keys, trust)).Check(t, exitUnknown, "", "refuses TLS with the certificate CN=eve in "+keys)
 }
 
 // The lab's ZooKeeper has no SASL.
 func TestAJAASFileThatNobodyAskedFor(t *testing.T) {
-	address := serve(t, labtest.LoadTree(t, treeFile(t, "52")))
+	address := Serve(t, labtest.LoadTree(t, TreeFile(t, "52")))
 	check := func(flags ...string) Output {
 		return Kstate(t, append([]string{"check", "--zookeeper", address}, flags...)...)
 	}
-	broken := pemFile(t, "Client {\n a.DigestLoginModule required password="+password+"\n};")
-	t.Setenv("KAFKA_OPTS", jaasOption+broken)
+	broken := PEMFile(t, "Client {\n a.DigestLoginModule required password="+Password+"\n};")
+	t.Setenv("KAFKA_OPTS", JaasOption+broken)
 	for _, r := range []Output{check(), check("--jaas", broken)} {
-		keepsTheSecret(t, "--jaas", r.Err)
+		KeepsTheSecret(t, "--jaas", r.Err)
 	}
 	check().Check(t, exitOK, "healthy", broken+": line 2: the semicolon")
 	check("--jaas", broken).Check(t, exitError, "", broken+": line 2: the semicolon")
-	check("--jaas", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };")).Check(t, exitOK, "healthy", "it has no SASL")
-	check("--jaas", pemFile(t, "KafkaClient { a.B required; };")).Check(t, exitOK, "healthy", "has no section Client")
+	check("--jaas", PEMFile(t, "Client { "+ByPassword(DigestModule, "ann", Password)+"; };")).Check(t, exitOK, "healthy", "it has no SASL")
+	check("--jaas", PEMFile(t, "KafkaClient { a.B required; };")).Check(t, exitOK, "healthy", "has no section Client")
 	if r := check("--jaas", "none"); r.Code != exitOK || r.Err != "" {
 		t.Errorf("--jaas none: %+v", r)
 	}
 }
 
 func TestClientSettingsWithoutAProtocolAreNotTakenInSilence(t *testing.T) {
-	plan := []string{"elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"), "--bootstrap-server", "127.0.0.1:1", "--command-config", "-"}
+	plan := []string{"elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", TreeFile(t, "20"), "--bootstrap-server", "127.0.0.1:1", "--command-config", "-"}
 	KstateWith(t, "\ufeffsecurity.protocol=SSL\r\n", plan...).Check(t, exitOK, "127.0.0.1:1, SSL", "")
 	KstateWith(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", plan...).Check(t, exitOK, "PLAINTEXT", "has no line security.protocol")
 }
 
 func TestAFailedConnectionSaysWhatToDo(t *testing.T) {
 	t.Parallel()
-	address := serve(t, labtest.LoadTree(t, treeFile(t, "20")))
-	kerberos := pemFile(t, `Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
-	o := Kstate(t, "check", "--properties", pemFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
+	address := Serve(t, labtest.LoadTree(t, TreeFile(t, "20")))
+	kerberos := PEMFile(t, `Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
+	o := Kstate(t, "check", "--properties", PEMFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
 	o.Check(t, exitUnknown, "", "\n(most clusters can be read without authentication: --jaas none)")
 
 	listener, err := net.Listen("tcp", "127.0.0.1:0")

@@ -12,14 +12,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/lab/script"
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
-
-var reports = ProjectRoot + "internal/cluster/state/testdata/reports/"
 
 func TestMain(m *testing.M) { RunTests(m, Main, Run) }
 
@@ -153,7 +149,7 @@ func TestHelpAndVersion(t *testing.T) {
 	} {
 		Kstate(t, strings.Fields(c.args)...).Check(t, exitOK, c.want, "")
 	}
-	Kstate(t, "topics", "describe", "--tree", reports+"14-delete-zero-partition-topic.json", "--", "--help").
+	Kstate(t, "topics", "describe", "--tree", Reports+"14-delete-zero-partition-topic.json", "--", "--help").
 		Check(t, exitError, "", "no such topic: --help")
 }
 
@@ -204,7 +200,7 @@ func TestTheTableOfCommands(t *testing.T) {
 
 func TestStateOfEveryReport(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(reports + "*.json")
+	files, err := filepath.Glob(Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees: %v", len(files), err)
 	}
@@ -226,7 +222,7 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 		"62-state-znode-unparsable.json":     `kstate: znode /brokers/topics/stuck/partitions/0/state: payload is "\x00\x00lost"`,
 		"77-no-auth-on-some-paths.json":      "kstate: znode /config/users cannot be read: NoAuth",
 	} {
-		Kstate(t, "state", "--json", "--tree", reports+file).Check(t, exitOK, `{"mode": "tree"`, want)
+		Kstate(t, "state", "--json", "--tree", Reports+file).Check(t, exitOK, `{"mode": "tree"`, want)
 	}
 	broken := `{"format": 1, "chroot": "", "znodes": [
 		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"},
@@ -246,7 +242,7 @@ func TestATreeWithoutKafka(t *testing.T) {
 	o := KstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
 	o.Check(t, exitOK, `"brokers": []`, "tree file -: ignored outside the chroot /x: 1 znode\n")
 	o.Check(t, exitOK, `"controller": {"status":"absent","id":null,"epoch":null}`, "")
-	Kstate(t, "state", "--json", "--tree", reports+"74-wrong-chroot.json").Check(t, exitOK, `"partitions": []`, "")
+	Kstate(t, "state", "--json", "--tree", Reports+"74-wrong-chroot.json").Check(t, exitOK, `"partitions": []`, "")
 }
 
 func TestNoPermissionForAnything(t *testing.T) {
@@ -257,7 +253,7 @@ func TestNoPermissionForAnything(t *testing.T) {
 }
 
 func TestTopicsByName(t *testing.T) {
-	file := reports + "67-odd-topic-names.json"
+	file := Reports + "67-odd-topic-names.json"
 	Kstate(t, "topics", "list", "--tree", file, "--topic", "orders.*,a%2Fb").Check(t, exitOK, "a%2Fb\norders.eu\norders_eu\n", "")
 	if o := Kstate(t, "topics", "list", "--tree", file, "--exclude-internal"); strings.Contains(o.Out, "__transaction_state") {
 		t.Errorf("an internal topic is listed:\n%s", o.Out)
@@ -267,94 +263,56 @@ func TestTopicsByName(t *testing.T) {
 	if o.Check(t, exitError, "", "no such topic: gone"); o.Out != "" {
 		t.Errorf("an answer beside the error:\n%s", o.Out)
 	}
-	Kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", reports+"20-isr-only-member-dead.json").
+	Kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", Reports+"20-isr-only-member-dead.json").
 		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
 }
 
 func TestExportIsReadBack(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "tree.json")
-	file := reports + "62-state-znode-unparsable.json"
+	file := Reports + "62-state-znode-unparsable.json"
 	Kstate(t, "export", "--tree", file, "--out", out).Check(t, exitOK, "", "znodes written to "+out)
-	sameState(t, Kstate(t, "state", "--json", "--tree", file), Kstate(t, "state", "--json", "--tree", out))
+	SameState(t, Kstate(t, "state", "--json", "--tree", file), Kstate(t, "state", "--json", "--tree", out))
 	Kstate(t, "export", "--tree", out, "--out", "-").Check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
 	Kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).Check(t, exitError, "", "--out")
-}
-
-// sameState compares the state of a live cluster with that of its tree file. It ignores the
-// mode, the source, and what the file doesn't contain.
-func sameState(t *testing.T, a, b Output) {
-	t.Helper()
-	var states [2]map[string]any
-	for i, o := range []Output{a, b} {
-		if o.Code != exitOK {
-			t.Fatalf("exit code %d: %s", o.Code, o.Err)
-		}
-		if err := json.Unmarshal([]byte(o.Out), &states[i]); err != nil {
-			t.Fatal(err)
-		}
-		delete(states[i], "mode")
-		delete(states[i], "source")
-		for _, broker := range states[i]["brokers"].([]any) {
-			delete(broker.(map[string]any), "epoch")
-		}
-	}
-	first, _ := json.Marshal(states[0])
-	second, _ := json.Marshal(states[1])
-	if string(first) != string(second) {
-		t.Errorf("one says\n%s\nthe other\n%s", first, second)
-	}
-}
-
-// serve loads a tree file into an embedded ZooKeeper and returns its address. The ephemeral
-// znodes belong to a session of the server.
-func serve(t testing.TB, f *state.File) string {
-	t.Helper()
-	_, addr := labtest.ServeTree(t, f)
-	return addr
-}
-
-func loadReport(t *testing.T, name string) *state.File {
-	t.Helper()
-	return labtest.LoadTree(t, reports+name)
 }
 
 func TestALiveClusterIsSeenAsItsFile(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"} {
-		addr := serve(t, loadReport(t, name))
+		addr := Serve(t, LoadReport(t, name))
 		live := Kstate(t, "state", "--json", "--zookeeper", addr)
 		live.Check(t, exitOK, `{"mode": "observe", "source": "`+addr+`"`, "")
-		sameState(t, Kstate(t, "state", "--json", "--tree", reports+name), live)
+		SameState(t, Kstate(t, "state", "--json", "--tree", Reports+name), live)
 		out := filepath.Join(t.TempDir(), "tree.json")
 		Kstate(t, "export", "--zookeeper", addr, "--out", out).Check(t, exitOK, "", "znodes written")
-		sameState(t, live, Kstate(t, "state", "--json", "--tree", out))
+		SameState(t, live, Kstate(t, "state", "--json", "--tree", out))
 	}
 }
 
 func TestAChrootIsFollowed(t *testing.T) {
-	f := loadReport(t, "20-isr-only-member-dead.json")
+	f := LoadReport(t, "20-isr-only-member-dead.json")
 	for i := range f.Znodes {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
-	addr := serve(t, f)
+	addr := Serve(t, f)
 	Kstate(t, "topics", "list", "--zookeeper", addr+"/a/b").Check(t, exitOK, "payments\n", "")
 	Kstate(t, "state", "--zookeeper", addr+"/a").Check(t, exitError, "", "there is one under /a/b")
 	Kstate(t, "export", "--zookeeper", addr+"/a/b", "--out", "-").Check(t, exitOK, `"path":"/a/b/brokers/topics/payments"`, "")
 }
 
 func TestAnEmptyTreeBesideARealOne(t *testing.T) {
-	addr := serve(t, loadReport(t, "74-wrong-chroot.json"))
+	addr := Serve(t, LoadReport(t, "74-wrong-chroot.json"))
 	Kstate(t, "state", "--zookeeper", addr).Check(t, exitError, "", "there are Kafka trees under /")
 }
 
 func TestLivePermissions(t *testing.T) {
-	f := loadReport(t, "04-delete-decommissioned-broker.json")
+	f := LoadReport(t, "04-delete-decommissioned-broker.json")
 	for i := range f.Znodes {
 		if strings.HasPrefix(f.Znodes[i].Path, "/brokers/topics/old-events/partitions/0") {
 			f.Znodes[i].Error = "NoAuth"
 		}
 	}
-	addr := serve(t, f)
+	addr := Serve(t, f)
 	Kstate(t, "state", "--json", "--zookeeper", addr).Check(t, exitOK, `"topic": "old-events", "partition": 0, "state": "`,
 		"kstate: znode /brokers/topics/old-events/partitions/0")
 	Kstate(t, "state", "--json", "--zookeeper", addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
@@ -368,7 +326,7 @@ func TestLivePermissions(t *testing.T) {
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	Kstate(t, "state", "--zookeeper", serve(t, f)).Check(t, exitUnknown, "", "NOAUTH")
+	Kstate(t, "state", "--zookeeper", Serve(t, f)).Check(t, exitUnknown, "", "NOAUTH")
 }
 
 func TestNoZooKeeper(t *testing.T) {
@@ -382,8 +340,8 @@ func TestNoZooKeeper(t *testing.T) {
 
 // TestCompletion asks for completions in the same way as the shells' scripts.
 func TestCompletion(t *testing.T) {
-	file := reports + "04-delete-decommissioned-broker.json"
-	addr := serve(t, loadReport(t, filepath.Base(file)))
+	file := Reports + "04-delete-decommissioned-broker.json"
+	addr := Serve(t, LoadReport(t, filepath.Base(file)))
 	for _, c := range []struct {
 		line string // the last word is incomplete
 		want string

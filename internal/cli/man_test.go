@@ -18,7 +18,7 @@ func TestEveryCommandHasAManPage(t *testing.T) {
 		if c.Hidden {
 			continue
 		}
-		page := string(contents(t, filepath.Join(dir, manName(c)+".1")))
+		page := string(Contents(t, filepath.Join(dir, manName(c)+".1")))
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if !strings.Contains(page, `\fB\-\-`+strings.ReplaceAll(f.Name, "-", `\-`)+`\fR`) {
 				t.Errorf("%s lacks --%s", manName(c), f.Name)

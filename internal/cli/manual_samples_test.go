@@ -33,7 +33,7 @@ func TestTheSamplesOfTheManual(t *testing.T) {
 	pages, _ := filepath.Glob(ProjectRoot + "docs/*.md") // the pattern is valid
 	samples := 0
 	for _, page := range append(pages, ProjectRoot+"README.md") {
-		text := string(contents(t, page))
+		text := string(Contents(t, page))
 		for _, m := range sampleBlock.FindAllStringSubmatch(text, -1) {
 			samples++
 			block, scenario, shown := m[0], m[1], m[2]
@@ -42,7 +42,7 @@ func TestTheSamplesOfTheManual(t *testing.T) {
 				if varying.ReplaceAllString(printed, "*") == varying.ReplaceAllString(shown, "*") {
 					return
 				}
-				if !*update {
+				if !*Update {
 					t.Fatalf("the page shows\n%s\nbut kstate prints (use -update)\n%s", shown, printed)
 				}
 				text = strings.Replace(text, block, strings.Replace(block, shown, printed, 1), 1)
@@ -61,7 +61,7 @@ func TestTheSamplesOfTheManual(t *testing.T) {
 func sampleLab(t *testing.T, name string) string {
 	text := shippedScenario(name)
 	if text == "" {
-		text = string(contents(t, ProjectRoot+name))
+		text = string(Contents(t, ProjectRoot+name))
 	}
 	scenario, err := script.Parse(name, text)
 	if err != nil {
@@ -77,11 +77,11 @@ func sampleLab(t *testing.T, name string) string {
 
 // playSample runs the commands of a sample, and returns them with their output.
 func playSample(t *testing.T, scenario, shown string) string {
-	ownContexts(t)
+	OwnContexts(t)
 	addr, stateHome := sampleLab(t, scenario), t.TempDir()
 	t.Setenv("XDG_STATE_HOME", stateHome)
 	toLab := strings.NewReplacer("zk1:2181/kafka", addr, "host1:9092", "127.0.0.1:0",
-		"/var/lib/zookeeper", absolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+		"/var/lib/zookeeper", AbsolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 	toPage := strings.NewReplacer(addr, "zk1:2181/kafka",
 		stateHome, "~/.local/state", os.Getenv("XDG_CONFIG_HOME"), "~/.config", strings.ReplaceAll(addr, ":", "_"), "zk1_2181_kafka")
 	var printed strings.Builder
@@ -89,7 +89,7 @@ func playSample(t *testing.T, scenario, shown string) string {
 		command, excerpt, _ := strings.Cut(part, "\n")
 		excerpt, shortened := strings.CutSuffix(excerpt, ellipsis)
 		length := strings.Count(excerpt, "\n")
-		out := sampleOutput(t, manualCommand{line: command}.arguments(t, toLab), length)
+		out := sampleOutput(t, ManualCommand{Line: command}.Arguments(t, toLab), length)
 		if lines := strings.SplitAfter(out, "\n"); shortened && len(lines) > length {
 			out = strings.Join(lines[:length], "") + ellipsis
 		}
@@ -107,10 +107,10 @@ func sampleOutput(t *testing.T, args []string, lines int) string {
 		}
 		return o.Out + o.Err
 	}
-	control := runBeside(t, append(args, "--headless")...)
-	defer control.end()
+	control := RunBeside(t, append(args, "--headless")...)
+	defer control.End()
 	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
-		said := string(contents(t, control.err))
+		said := string(Contents(t, control.Err))
 		if strings.Count(said, "\n") >= lines {
 			return said
 		}

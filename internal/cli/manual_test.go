@@ -3,7 +3,6 @@ package cli
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,67 +14,10 @@ import (
 
 // These tests run the commands of the manual as they are written there.
 
-var (
-	// runner is the line above a block that needs more than a lab. It names the script or the test that runs it.
-	runner     = regexp.MustCompile(`^<!-- (\S+) runs the next block`)
-	codeSpan   = regexp.MustCompile("`((?:kstate|go|make|bash|sudo)(?: [^`]*)?)`")
-	shellBlock = regexp.MustCompile("^```(bash|sh|console)?$")
-)
-
-// manualCommand is a command line of a page.
-type manualCommand struct {
-	line   string
-	runner string // empty for TestTheCommandsOfTheManual
-}
-
-// commandsOf finds the commands in the blocks and in the sentences of a page.
-func commandsOf(t *testing.T, page string) (found []manualCommand) {
-	t.Helper()
-	var fence, by string
-	for line := range strings.Lines(string(contents(t, ProjectRoot+page))) {
-		switch line = strings.TrimSpace(line); {
-		case fence != "" && line == "```":
-			fence, by = "", ""
-		case fence != "":
-			command, prompted := strings.CutPrefix(line, "$ ")
-			if command, _, _ = strings.Cut(command, " # "); command != "" && shellBlock.MatchString(fence) && (prompted || fence != "```console") {
-				found = append(found, manualCommand{strings.TrimSpace(command), by})
-			}
-		case strings.HasPrefix(line, "```"):
-			fence = line
-		case runner.MatchString(line):
-			by = runner.FindStringSubmatch(line)[1]
-		default:
-			for _, m := range codeSpan.FindAllStringSubmatch(line, -1) {
-				found = append(found, manualCommand{line: m[1]})
-			}
-		}
-	}
-	return found
-}
-
-// arguments are those of a command line of the manual, with what stands for the reader's cluster and files replaced.
-func (c manualCommand) arguments(t *testing.T, examples *strings.Replacer) []string {
-	t.Helper()
-	words := strings.Fields(strings.Replace(c.line, "go run ./cmd/kstate", "kstate", 1))
-	if words[0] != "kstate" {
-		t.Fatalf("nothing runs %q: put it into a block below a line that names its runner", c.line)
-	}
-	for i, word := range words {
-		if _, err := os.Stat(ProjectRoot + word); err == nil && strings.Contains(word, "/") {
-			word = absolutePath(t, ProjectRoot+word)
-		}
-		if words[i] = examples.Replace(word); strings.Contains(word, ":") && words[i] == word {
-			t.Fatalf("%q: %s may be an address, and only those of the test's own cluster are used", c.line, word)
-		}
-	}
-	return words[1:]
-}
-
 func TestTheCommandsOfTheManual(t *testing.T) {
 	for _, page := range []string{"README.md", "docs/tour.md"} {
 		t.Run(page, func(t *testing.T) {
-			ownContexts(t)
+			OwnContexts(t)
 			d := labtest.Start(t, lab.Options{Brokers: 3})
 			d.Up()
 			addr, properties := d.Cluster().Addr(), filepath.Join(t.TempDir(), "server.properties")
@@ -83,18 +25,18 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
-			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", keeper(t).Addr(),
+			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", Keeper(t).Addr(),
 				"/etc/kafka/server.properties", properties,
-				"/etc/kafka/kafka_server_jaas.conf", pemFile(t, "Client { "+byPassword(digestModule, "ann", password)+"; };"),
-				"server.log", absolutePath(t, Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
-				"/var/lib/zookeeper", absolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+				"/etc/kafka/kafka_server_jaas.conf", PEMFile(t, "Client { "+ByPassword(DigestModule, "ann", Password)+"; };"),
+				"server.log", AbsolutePath(t, Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
+				"/var/lib/zookeeper", AbsolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 			ran := map[string]bool{}
-			for _, c := range commandsOf(t, page) {
-				if c.runner != "" {
-					checkRunner(t, c.runner)
-				} else if !ran[c.line] {
-					ran[c.line] = true
-					t.Run(c.line, func(t *testing.T) { runAsReader(t, c.arguments(t, examples)) })
+			for _, c := range CommandsOf(t, page) {
+				if c.Runner != "" {
+					checkRunner(t, c.Runner)
+				} else if !ran[c.Line] {
+					ran[c.Line] = true
+					t.Run(c.Line, func(t *testing.T) { runAsReader(t, c.Arguments(t, examples)) })
 				}
 			}
 			if len(ran) == 0 {
@@ -105,7 +47,7 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 }
 
 func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
-	readme, help := string(contents(t, ProjectRoot+"README.md")), Kstate(t, "--help").Out
+	readme, help := string(Contents(t, ProjectRoot+"README.md")), Kstate(t, "--help").Out
 	sentence, _, _ := strings.Cut(help, "\n")
 	if !strings.HasPrefix(readme, "# kstate\n\n"+sentence+"\n") {
 		t.Errorf("README.md does not begin with %q", sentence)
@@ -124,7 +66,7 @@ func checkRunner(t *testing.T, name string) {
 		want = "func " + name + "("
 	}
 	for _, file := range files {
-		if strings.Contains(string(contents(t, file)), want) {
+		if strings.Contains(string(Contents(t, file)), want) {
 			return
 		}
 	}

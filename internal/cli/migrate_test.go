@@ -14,8 +14,6 @@ import (
 	"kstate/internal/zk/server"
 )
 
-var migrationTrees = ProjectRoot + "internal/ops/migrate/testdata/trees/"
-
 func TestMigrateCheck(t *testing.T) {
 	for _, c := range []struct {
 		tree string
@@ -47,14 +45,14 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
 		{"report-77-no-auth-on-some-paths", nil, exitUnknown, "Permission denied on /config/users\n"},
 		{"secured-hidden-and-broker-gone", nil, exitFound, "Broker 4 is down"},
 	} {
-		args := append([]string{"migrate", "check", "--tree", migrationTrees + c.tree + ".json"}, c.args...)
+		args := append([]string{"migrate", "check", "--tree", MigrationTrees + c.tree + ".json"}, c.args...)
 		Kstate(t, args...).Check(t, c.code, c.out, "")
 	}
 }
 
 // A live cluster also shows to whom its znodes belong.
 func TestMigrateCheckOfASecuredCluster(t *testing.T) {
-	f := labtest.LoadTree(t, migrationTrees+"healthy-one-broker.json")
+	f := labtest.LoadTree(t, MigrationTrees+"healthy-one-broker.json")
 	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
 	Kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).Check(t, exitOK, "note     Znodes belong to digest:kafka\n", "")
 }
@@ -62,7 +60,7 @@ func TestMigrateCheckOfASecuredCluster(t *testing.T) {
 // A live cluster gives the same answers as its saved tree.
 func TestMigrateCheckOfALiveCluster(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(migrationTrees + "*.json")
+	files, err := filepath.Glob(MigrationTrees + "*.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +116,7 @@ Next: see whether a migration would go through: kstate migrate check
 		{"fine-migration-begun-never-copied", nil, exitOK, "The new controllers wait until all brokers are ready, if they are still running\n"},
 		{"healthy-one-broker", []string{"--until", "dual-write"}, exitUsage, ""},
 	} {
-		args := append([]string{"migrate", "status", "--tree", migrationTrees + c.tree + ".json"}, c.args...)
+		args := append([]string{"migrate", "status", "--tree", MigrationTrees + c.tree + ".json"}, c.args...)
 		Kstate(t, args...).Check(t, c.code, c.out, "")
 	}
 }
@@ -160,7 +158,7 @@ func TestMigrateStatusUntil(t *testing.T) {
 // The way back is one transaction, and only what was confirmed is written.
 func TestMigrateBack(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
 	store, addr := labtest.ServeTree(t, f)
 	back := func(args ...string) Output {
 		args = append([]string{"migrate", "back", "--zookeeper", addr + f.Chroot, "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--timeout", "0"}, args...)
@@ -187,7 +185,7 @@ func TestMigrateBack(t *testing.T) {
 // Without this, the operator learns of it when the controllers are stopped already.
 func TestADryRunOfTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, migrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
 	Kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).Check(t, exitError, "", "kstate is not authenticated")
 }

@@ -39,21 +39,21 @@ func observeBriefly(t *testing.T, zookeeper string) Output {
 // If the chroot is wrong, kstate must not show a healthy, empty cluster.
 func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 	t.Parallel()
-	f := loadReport(t, "20-isr-only-member-dead.json")
+	f := LoadReport(t, "20-isr-only-member-dead.json")
 	for i := range f.Znodes {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
-	addr := serve(t, f)
+	addr := Serve(t, f)
 	observeBriefly(t, addr+"/a/b").Check(t, exitOK, "", "")
 	observeHeadless(t, Timeout, "--zookeeper", addr).Check(t, exitError, "", "there is one under /a/b")
 	observeHeadless(t, Timeout, "--zookeeper", addr+"/nowhere").Check(t, exitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, Timeout, "--zookeeper", serve(t, loadReport(t, "74-wrong-chroot.json"))).Check(t, exitError, "", "there are Kafka trees under /")
+	observeHeadless(t, Timeout, "--zookeeper", Serve(t, LoadReport(t, "74-wrong-chroot.json"))).Check(t, exitError, "", "there are Kafka trees under /")
 	observeHeadless(t, Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, exitUnknown, "", "127.0.0.1:1")
 	observeHeadless(t, Timeout).Check(t, exitUsage, "", "which cluster?")
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	observeHeadless(t, Timeout, "--zookeeper", serve(t, f)+"/a/b").Check(t, exitUnknown, "", "NOAUTH")
+	observeHeadless(t, Timeout, "--zookeeper", Serve(t, f)+"/a/b").Check(t, exitUnknown, "", "NOAUTH")
 }
 
 // A new cluster without brokers and topics is also valid.
@@ -63,13 +63,13 @@ func TestObserveOfAFreshCluster(t *testing.T) {
 	if err := store.Load([]server.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
 		t.Fatal(err)
 	}
-	addr := serveStore(t, store)
+	addr := ServeStore(t, store)
 	observeBriefly(t, addr+"/kafka").Check(t, exitOK, "", "")
 	Kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").Check(t, exitOK, `"partitions": []`, "")
 }
 
 func TestADashboardNeedsATerminal(t *testing.T) {
-	addr := serve(t, loadReport(t, "20-isr-only-member-dead.json"))
+	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
 	for _, args := range [][]string{
 		{"lab"},
 		{"observe", "--zookeeper", addr},
@@ -95,16 +95,4 @@ func TestNullIsNoTerminal(t *testing.T) {
 	if term.IsTerminal(null) {
 		t.Error("a screen would be drawn into it, and a confirmation read from it")
 	}
-}
-
-// serveStore returns the address of a ZooKeeper server that ends with the test.
-func serveStore(t testing.TB, store *server.Store) string {
-	t.Helper()
-	zooKeeper := server.NewServer(store, server.ServerOptions{})
-	t.Cleanup(func() { zooKeeper.Close() })
-	address, err := zooKeeper.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return address.String()
 }

@@ -17,15 +17,8 @@ import (
 	"kstate/model"
 )
 
-const (
-	pastedHead    = "Topic: jobs\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=2\n"
-	pastedWell    = "\tTopic: jobs\tPartition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2\n"
-	pastedOffline = "\tTopic: jobs\tPartition: 1\tLeader: none\tReplicas: 3,1\tIsr: 3\n"
-	pasted        = pastedHead + pastedWell + pastedOffline
-)
-
 func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
-	exported := KstateWith(t, pasted, "export", "--tree", "-", "--out", "-").Out
+	exported := KstateWith(t, Pasted, "export", "--tree", "-", "--out", "-").Out
 	stored, err := os.ReadFile("testdata/format4/tree.json")
 	if err != nil {
 		t.Fatal(err)
@@ -53,7 +46,7 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 		{"bundle --out -", exitUnknown, "bundle needs the cluster's znodes"},
 		{"topics delete --topic jobs --dry-run", exitUnknown, "topics delete needs the cluster's znodes"},
 	} {
-		for _, in := range []string{pasted, exported, string(stored)} {
+		for _, in := range []string{Pasted, exported, string(stored)} {
 			o := KstateWith(t, in, append(strings.Fields(c.args), "--tree", "-")...)
 			said := o.Out + o.Err
 			if o.Code != c.code || !strings.Contains(said, c.want) {
@@ -69,20 +62,20 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 }
 
 func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
-	KstateWith(t, pastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
-	KstateWith(t, pastedWell, "audit", "--tree", "-").Check(t, exitOK, "Not known: the other partitions of these topics.", "")
-	KstateWith(t, pastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
+	KstateWith(t, PastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
+	KstateWith(t, PastedWell, "audit", "--tree", "-").Check(t, exitOK, "Not known: the other partitions of these topics.", "")
+	KstateWith(t, PastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
 }
 
 func TestADeletionInAPasteIsAFinding(t *testing.T) {
-	marked := strings.Replace(pasted, "\n", "\tMarkedForDeletion: true\n", 1)
+	marked := strings.Replace(Pasted, "\n", "\tMarkedForDeletion: true\n", 1)
 	KstateWith(t, marked, "audit", "--tree", "-").Check(t, exitFound, "jobs is marked for deletion", "")
 }
 
 func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
-	want := KstateWith(t, pasted, "state", "--json", "--tree", "-").Out
+	want := KstateWith(t, Pasted, "state", "--json", "--tree", "-").Out
 	for _, flags := range [][]string{nil, {"--json"}} {
-		own := KstateWith(t, pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).Out
+		own := KstateWith(t, Pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).Out
 		got := KstateWith(t, own, "state", "--json", "--tree", "-").Out
 		if strings.Replace(got, "kstate topics describe", "kafka-topics --describe", 1) != want {
 			t.Errorf("%s\nis read as\n%s", own, got)
@@ -91,7 +84,7 @@ func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
 }
 
 func TestALabStartsWithAPaste(t *testing.T) {
-	read, err := paste.Read(strings.NewReader(pasted))
+	read, err := paste.Read(strings.NewReader(Pasted))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +100,7 @@ func TestALabStartsWithAPaste(t *testing.T) {
 // threeTopics writes a tree in which partition 0 of each topic lacks its preferred leader.
 func threeTopics(t *testing.T) string {
 	t.Helper()
-	read, err := paste.Read(strings.NewReader(pastedHead + pastedWell + strings.ReplaceAll(pastedWell, "jobs", "-x") + strings.ReplaceAll(pastedWell, "jobs", "rest") +
+	read, err := paste.Read(strings.NewReader(PastedHead + PastedWell + strings.ReplaceAll(PastedWell, "jobs", "-x") + strings.ReplaceAll(PastedWell, "jobs", "rest") +
 		"Topic: jobs Partition: 1 Leader: 1 Replicas: 1,2 Isr: 1"))
 	if err != nil {
 		t.Fatal(err)
@@ -175,6 +168,6 @@ func TestErrorsHaveNoWordsOfGo(t *testing.T) {
 
 func TestABundleServesAsATree(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "bundle.zip")
-	Kstate(t, "bundle", "--tree", treeFile(t, "52"), "--out", name).Check(t, exitOK, "", "written")
-	Kstate(t, "topics", "list", "--tree", name).Check(t, exitOK, Kstate(t, "topics", "list", "--tree", treeFile(t, "52")).Out, "")
+	Kstate(t, "bundle", "--tree", TreeFile(t, "52"), "--out", name).Check(t, exitOK, "", "written")
+	Kstate(t, "topics", "list", "--tree", name).Check(t, exitOK, Kstate(t, "topics", "list", "--tree", TreeFile(t, "52")).Out, "")
 }

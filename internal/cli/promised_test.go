@@ -1,12 +1,9 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -29,7 +26,7 @@ const promised = "testdata/promised/"
 
 func checkPromises(t *testing.T, list string, facts []string) {
 	t.Helper()
-	if err := (compat.List{Path: promised + list, Update: *update}).Check(facts); err != nil {
+	if err := (compat.List{Path: promised + list, Update: *Update}).Check(facts); err != nil {
 		t.Error(err)
 	}
 }
@@ -162,19 +159,19 @@ func fieldsOfAChange(t *testing.T) []string {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	addr, log := d.Cluster().Addr(), filepath.Join(t.TempDir(), "audit")
-	watching := runBeside(t, "watch", "--zookeeper", addr)
-	watched := func() string { return string(contents(t, watching.out)) }
+	watching := RunBeside(t, "watch", "--zookeeper", addr)
+	watched := func() string { return string(Contents(t, watching.Out)) }
 	Await(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
 	change := Kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
 	Await(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
-	watching.end()
+	watching.End()
 	var ofTheTopic string // what else it reports depends on timing
 	for line := range strings.Lines(watched()) {
 		if strings.Contains(line, `"type":"znode"`) && strings.Contains(line, "/brokers/topics/new") || strings.Contains(line, `"type":"transition"`) {
 			ofTheTopic += line
 		}
 	}
-	return slices.Concat(fields(t, "topics create --json", change.Out), fields(t, "the audit log", string(contents(t, log))), fields(t, "watch", ofTheTopic))
+	return slices.Concat(fields(t, "topics create --json", change.Out), fields(t, "the audit log", string(Contents(t, log))), fields(t, "watch", ofTheTopic))
 }
 
 // keyedByData matches objects whose keys are data, not fields.
@@ -205,32 +202,10 @@ func fields(t *testing.T, name, text string) (facts []string) {
 			facts = append(facts, fmt.Sprintf("%s: %s %T", name, path, v))
 		}
 	}
-	for _, v := range jsonValues[any](t, text) {
+	for _, v := range JSONValues[any](t, text) {
 		walk("", v)
 	}
 	return facts
-}
-
-func jsonValues[T any](t *testing.T, text string) (all []T) {
-	t.Helper()
-	for in := json.NewDecoder(strings.NewReader(text)); ; {
-		var v T
-		if err := in.Decode(&v); err == io.EOF {
-			return all
-		} else if err != nil {
-			t.Fatalf("%v in %.300s", err, text)
-		}
-		all = append(all, v)
-	}
-}
-
-func contents(t *testing.T, path string) []byte {
-	t.Helper()
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
 }
 
 func TestFormerWordsWorkAndAreHidden(t *testing.T) {

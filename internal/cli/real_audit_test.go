@@ -47,7 +47,7 @@ func audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f mode
 // is carried out as it is printed.
 func TestRealRemediesHelp(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Brokers: 3})
-	ch := newChanger(t, c.Connect())
+	ch := NewChanger(t, c.Connect())
 	for _, topic := range []string{"orders", "clicks"} {
 		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	}
@@ -58,7 +58,7 @@ func TestRealRemediesHelp(t *testing.T) {
 		if !strings.HasPrefix(f.Fix[0].Do, want) {
 			t.Fatalf("the first remedy for %s is %q, want %q", f.Kind, f.Fix[0].Do, want)
 		}
-		p.Keys("/", clear, "kind="+f.Kind, "Enter")
+		p.Keys("/", ClearLine, "kind="+f.Kind, "Enter")
 		title := fmt.Sprintf("filter kind=%.8s", f.Kind) // the pane is too narrow for the rest
 		p.Await(Timeout, "the same on the screen", Holding(title, "f "+want))
 		do()
@@ -70,11 +70,11 @@ func TestRealRemediesHelp(t *testing.T) {
 	follow(audits(t, c, "broker-down", true), "start broker 3", func() { c.StartBroker(3) })
 	audits(t, c, "under-replicated", false) // until then, it can't lead
 	moved := audits(t, c, "leader-not-preferred", true)
-	follow(moved, "elect the preferred leaders", func() { ch.json(exitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
+	follow(moved, "elect the preferred leaders", func() { ch.JSON(exitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
 
 	c.KillBroker(3)
 	audits(t, c, "broker-down", true)
-	ch.json(exitFound, "topics delete --topic clicks --timeout 2000")
+	ch.JSON(exitFound, "topics delete --topic clicks --timeout 2000")
 	follow(audits(t, c, "deletion-blocked", true), "start broker 3", func() { c.StartBroker(3) })
 	c.WaitBrokers(1, 2, 3)
 
@@ -90,7 +90,7 @@ func TestRealRemediesHelp(t *testing.T) {
 		r.ResourceType, r.ResourceName, r.Configs = kind, name, []kmsg.IncrementalAlterConfigsRequestResourceConfig{entry}
 		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 		req.Resources = append(req.Resources, r)
-		if _, err := req.RequestWith(soon(t), c.Client()); err != nil {
+		if _, err := req.RequestWith(Soon(t), c.Client()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -101,13 +101,13 @@ func TestRealRemediesHelp(t *testing.T) {
 	}
 	defer producer.Close()
 	for range 8 {
-		if err := producer.ProduceSync(soon(t), &kgo.Record{Topic: "metrics", Value: make([]byte, 900_000)}).FirstErr(); err != nil {
+		if err := producer.ProduceSync(Soon(t), &kgo.Record{Topic: "metrics", Value: make([]byte, 900_000)}).FirstErr(); err != nil {
 			t.Fatal(err)
 		}
 	}
 	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
-	ch.json(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
+	ch.JSON(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
 	fixes := audits(t, c, "reassignment-throttled", true).Fix
 	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower limit of broker 3") {
 		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)

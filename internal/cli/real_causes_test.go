@@ -118,7 +118,7 @@ func (x *realIncident) failedStart(id int32) logMark {
 // leaveBehind writes until the leader is alone in sync. With acks=all, Kafka 2.8 would not answer even then.
 func (x *realIncident) leaveBehind(topic string) {
 	x.t.Helper()
-	if err := x.produce(soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
+	if err := x.produce(Soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
 		x.t.Fatal(err)
 	}
 	Await(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
@@ -132,7 +132,7 @@ func (x *realIncident) truncation() {
 	x.leaveBehind("lossy")
 	x.c.TermBroker(3)
 	x.c.Link(3).Repair()
-	x.ch.json(exitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
+	x.ch.JSON(exitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
 	x.write("lossy", 1, 100)
 	m := x.mark(3)
 	x.start(3)

@@ -343,7 +343,7 @@ func produceMegabytes(t *testing.T, c *realkafka.Cluster, topic string, partitio
 	for i := range n {
 		records = append(records, &kgo.Record{Topic: topic, Partition: partition, Key: fmt.Append(nil, i), Value: make([]byte, 900_000)})
 	}
-	if err := client.ProduceSync(soon(t), records...).FirstErr(); err != nil {
+	if err := client.ProduceSync(Soon(t), records...).FirstErr(); err != nil {
 		t.Fatalf("produce to %s-%d: %v", topic, partition, err)
 	}
 }

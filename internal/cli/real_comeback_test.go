@@ -34,9 +34,9 @@ func TestRealATopicComesBack(t *testing.T) {
 			w.await(Timeout, "the whole tree was read", synced)
 			old := idOf(new(w.frame()))
 
-			changer := newChanger(t, c.Connect())
-			changer.with("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, exitOK, "no consumer group reads the topic", "")
-			plan := changer.with("", "topics delete --topic orders --ask-brokers --yes")
+			changer := NewChanger(t, c.Connect())
+			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, exitOK, "no consumer group reads the topic", "")
+			plan := changer.With("", "topics delete --topic orders --ask-brokers --yes")
 			for _, words := range []string{"auto.create.topics.enable is true (from the brokers)", "still read the topic: billing\n", "subscribes to it: archive."} {
 				plan.Check(t, exitOK, words, "")
 			}

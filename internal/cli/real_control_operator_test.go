@@ -56,7 +56,7 @@ func stateInZooKeeper(t *testing.T, c *realkafka.Cluster, tp model.TopicPartitio
 	if err != nil {
 		return partitionZnode{Leader: model.NoLeader}
 	}
-	return jsonValues[partitionZnode](t, string(data))[0]
+	return JSONValues[partitionZnode](t, string(data))[0]
 }
 
 type partitionZnode struct {
@@ -72,14 +72,6 @@ func logsOnDisk(c *realkafka.Cluster, partition string) (n int) {
 		}
 	}
 	return n
-}
-
-// auditedStages has the stage and the subject of each record.
-func auditedStages(t *testing.T, path string) (all []string) {
-	for _, r := range jsonValues[struct{ Stage, What string }](t, string(contents(t, path))) {
-		all = append(all, r.Stage+" "+r.What)
-	}
-	return all
 }
 
 // nameForDeletion opens the plan of a deletion, and types the topic's name.
@@ -106,12 +98,12 @@ func TestRealControlByItsHelp(t *testing.T) {
 	before, holder := stateInZooKeeper(t, c, untouched), c.ControllerID()
 
 	audit := filepath.Join(t.TempDir(), "audit.log")
-	p := OpenPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--audit-log", audit)
+	p := OpenPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--audit-log", audit)
 	p.Await(time.Minute, "the standby", Holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
 	p.Follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
 		{"y", "done: kstate is the controller"}, {"Escape", fmt.Sprintf("kstate took over from broker %d", holder)}})
 	Await(t, "a topic with the brokers' default replication factor", func() bool {
-		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(soon(t), -1, -1, nil, "plain")
+		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(Soon(t), -1, -1, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
 	p.Quiet("RUNNING")
@@ -139,7 +131,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	if elected, other := stateInZooKeeper(t, c, skewed), stateInZooKeeper(t, c, untouched); elected.Leader != 3 || !reflect.DeepEqual(other, before) {
 		t.Errorf("%s is %+v; %s is %+v, and was %+v", skewed, elected, untouched, other, before)
 	}
-	got := auditedStages(t, audit)
+	got := AuditedStages(t, audit)
 	for _, what := range []string{fmt.Sprintf("take over from broker %d as the controller", holder), "delete topic doomed", "elect preferred leaders of all partitions"} {
 		for _, stage := range []string{"intent ", "outcome ", "end "} {
 			if !slices.ContainsFunc(got, func(s string) bool { return strings.HasPrefix(s, stage+what) }) {
@@ -158,7 +150,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	c.CreateTopic("orders", [][]int32{{3, 1, 2}, {2, 3, 1}}, nil)
 	c.CreateTopic("doomed", [][]int32{{1, 2, 3}}, nil)
 	stop := produceUntilStopped(t, c, "orders")
-	p := OpenPane(t, 140, 40, "control", "--take-over", "--paused", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t))
+	p := OpenPane(t, 140, 40, "control", "--take-over", "--paused", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t))
 	readUntil := func(words ...string) {
 		p.Await(Timeout, words[0], func(text string) bool {
 			p.Keys("C-l")

@@ -25,7 +25,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 	x.t.Helper()
 	seen := map[int32]int{}
 	for _, id := range x.c.IDs() {
-		seen[id] = len(contents(x.t, x.c.LogPath(id)))
+		seen[id] = len(Contents(x.t, x.c.LogPath(id)))
 	}
 	screen = x.StepAsAnnounced(next, func(path string) string {
 		data, _, err := x.c.Conn.Get(x.c.Chroot + path)
@@ -46,7 +46,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 		Await(x.t, request+" at the brokers "+announced[request], func() bool {
 			var ids []int32
 			for _, id := range x.c.IDs() {
-				if pattern.Match(contents(x.t, x.c.LogPath(id))[seen[id]:]) {
+				if pattern.Match(Contents(x.t, x.c.LogPath(id))[seen[id]:]) {
 					ids = append(ids, id)
 				}
 			}

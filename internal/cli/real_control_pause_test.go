@@ -32,11 +32,11 @@ func (x *pausing) writeTo(topic string, replicas ...int32) *writer {
 
 func (x *pausing) takeOver(args ...string) {
 	protocol := "PLAINTEXT"
-	if strings.Contains(string(contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
+	if strings.Contains(string(Contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
 		protocol = "SASL_PLAINTEXT"
 	}
 	x.Pane = OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
-		"--listener", protocol + "://127.0.0.1:" + freePort(x.t), "--audit-log", filepath.Join(x.t.TempDir(), "audit.log")}, args...)...)
+		"--listener", protocol + "://127.0.0.1:" + FreePort(x.t), "--audit-log", filepath.Join(x.t.TempDir(), "audit.log")}, args...)...)
 	x.Await(time.Minute, "the takeover", Holding("kstate epoch", "RUNNING"))
 }
 
@@ -211,7 +211,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	w := x.writeTo(topic, 1, 2, 3)
 	var offsets kadm.Offsets
 	offsets.AddOffset(topic, 0, 3, -1)
-	Await(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(soon(x.t), "readers", offsets) == nil })
+	Await(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(Soon(x.t), "readers", offsets) == nil })
 
 	x.Quiet("RUNNING")
 	x.Follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
@@ -237,7 +237,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	w.succeeds()
 	w.checkLosses(&model.Remedy{})
 	x.awaitISR(topic, 1, 2, 3)
-	committed, err := x.admin.FetchOffsets(soon(x.t), "readers")
+	committed, err := x.admin.FetchOffsets(Soon(x.t), "readers")
 	if offset, has := committed.Lookup(topic, 0); err != nil || (has && offset.At == 3) == announced {
 		x.t.Errorf("after %d steps the group has %+v, %v; the loss of its offsets was announced: %v", steps, committed, err, announced)
 	}

@@ -52,7 +52,7 @@ func TestRealControlForgetsNoRestart(t *testing.T) {
 func (x *pausing) cutPower(topic string) {
 	x.c.KillBroker(1)
 	segment := filepath.Join(x.c.DataDir(1), topic+"-0", "00000000000000000000.log")
-	if err := os.Truncate(segment, int64(len(contents(x.t, segment))/3)); err != nil {
+	if err := os.Truncate(segment, int64(len(Contents(x.t, segment))/3)); err != nil {
 		x.t.Fatal(err)
 	}
 }

@@ -23,7 +23,7 @@ type realControl struct {
 	t    testing.TB
 	cmd  *exec.Cmd
 	log  string // file with its transitions
-	errs sharedText
+	errs SharedText
 	done chan error
 }
 

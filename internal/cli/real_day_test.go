@@ -16,7 +16,7 @@ import (
 // day is an operator who changes a real cluster while producers write to it. ZooKeeper and the producers judge.
 type day struct {
 	*prover
-	*changer
+	*Changer
 	t          *testing.T
 	hasRequest bool // the release has the requests of Kafka 2.4
 }
@@ -27,7 +27,7 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,
 				BrokerConf: map[string]string{"delete.topic.enable": "true", "zookeeper.session.timeout.ms": "12000", "replica.lag.time.max.ms": "10000"}})
-			d := &day{prover: &prover{t: t, c: c, down: map[int32]bool{}}, changer: newChanger(t, c.Connect()), t: t, hasRequest: version >= "2.4"}
+			d := &day{prover: &prover{t: t, c: c, down: map[int32]bool{}}, Changer: NewChanger(t, c.Connect()), t: t, hasRequest: version >= "2.4"}
 			orders := d.topic("orders", nil, 1, 2)
 			d.drainsAndRestores()
 			d.deletesWhileABrokerIsDown()
@@ -46,7 +46,7 @@ func (d *day) eventually(line string) {
 	var o Output
 	defer func() { d.t.Logf("%s\n%s%s", line, o.Out, o.Err) }()
 	Await(d.t, line, func() bool {
-		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.addr)...); o.Code != exitOK {
+		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.Addr)...); o.Code != exitOK {
 			time.Sleep(time.Second)
 		}
 		return o.Code == exitOK
@@ -65,28 +65,28 @@ func (d *day) byRequest(line, otherWay string) {
 	d.t.Helper()
 	line += " --bootstrap-server " + d.c.Bootstrap()
 	if d.hasRequest {
-		d.json(exitOK, line)
-	} else if r := d.json(exitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
+		d.JSON(exitOK, line)
+	} else if r := d.JSON(exitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
 		d.t.Fatalf("%s: %s", line, r.Error)
 	}
 }
 
 func (d *day) drainsAndRestores() {
-	d.json(exitOK, "topics create clicks --partitions 3 --replication-factor 3")
+	d.JSON(exitOK, "topics create clicks --partitions 3 --replication-factor 3")
 	d.eventually("audit --ask-brokers")
 	d.eventually("check --if-down 1 --ask-brokers")
 	order := filepath.Join(d.t.TempDir(), "order.json")
-	d.json(exitOK, "elect drain --broker 1 --save "+order)
+	d.JSON(exitOK, "elect drain --broker 1 --save "+order)
 	d.isLedBy("orders", 2)
-	d.json(exitOK, "elect restore "+order)
+	d.JSON(exitOK, "elect restore "+order)
 	d.isLedBy("orders", 1)
 }
 
 func (d *day) deletesWhileABrokerIsDown() {
-	d.json(exitOK, "topics create spare --replica-assignment 3:2")
+	d.JSON(exitOK, "topics create spare --replica-assignment 3:2")
 	d.stop(3)
 	d.awaitISR("spare", 2)
-	d.json(exitFound, "topics delete clicks --timeout 10s")
+	d.JSON(exitFound, "topics delete clicks --timeout 10s")
 	if o := d.why("topic clicks", "--ask-brokers"); !strings.Contains(o.Out, "start broker 3") {
 		d.t.Fatalf("%+v", o)
 	}
@@ -100,25 +100,25 @@ func (d *day) electsPreferred() {
 	const byZnode = "--ask-brokers instead of --bootstrap-server"
 	d.isLedBy("spare", 2)
 	d.byRequest("elect run --all", byZnode)
-	d.eventually("elect run --all --ask-brokers --yes --audit-log " + d.log)
+	d.eventually("elect run --all --ask-brokers --yes --audit-log " + d.Log)
 	d.isLedBy("spare", 3)
 	d.byRequest("reassign --topic spare --partition 0 --replicas 3,2,1", byZnode)
-	d.json(exitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
+	d.JSON(exitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
 	d.awaitISR("spare", 1, 2, 3)
-	d.json(exitOK, "topics delete spare")
+	d.JSON(exitOK, "topics delete spare")
 }
 
 func (d *day) controls(orders *writer) {
 	control := takeControl(d.t, d.c, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
 	control.says(time.Minute, "is the controller, epoch")
-	d.json(exitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
-	d.json(exitOK, "topics delete visits")
+	d.JSON(exitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
+	d.JSON(exitOK, "topics delete visits")
 	d.stop(1)
 	d.awaitISR("orders", 2)
 	orders.succeeds()
 	d.start(1)
 	d.awaitISR("orders", 1, 2)
-	d.eventually("elect run --all --yes --audit-log " + d.log)
+	d.eventually("elect run --all --yes --audit-log " + d.Log)
 	d.isLedBy("orders", 1)
 	control.signal(syscall.SIGTERM)
 	if err := control.ends(); err != nil {
@@ -130,7 +130,7 @@ func (d *day) controls(orders *writer) {
 
 // recoversAndRetires loses broker 3 while it has the only replica of ledger that is in sync.
 func (d *day) recoversAndRetires() {
-	d.json(exitOK, "topics create ledger --replica-assignment 3:2")
+	d.JSON(exitOK, "topics create ledger --replica-assignment 3:2")
 	d.stop(2)
 	d.awaitISR("ledger", 3)
 	d.stop(3)
@@ -144,7 +144,7 @@ func (d *day) recoversAndRetires() {
 		d.awaitISR("ledger", 2)
 	}
 	d.isLedBy("ledger", 2)
-	d.json(exitOK, "reassign --replace-broker 3")
+	d.JSON(exitOK, "reassign --replace-broker 3")
 	d.awaitReplicas("ledger", 1, 2)
 	d.eventually("audit --ask-brokers")
 }

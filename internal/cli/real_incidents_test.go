@@ -25,7 +25,7 @@ import (
 type realIncident struct {
 	t     *testing.T
 	c     *realkafka.Cluster
-	ch    *changer
+	ch    *Changer
 	disks [2]string // of broker 2
 }
 
@@ -34,7 +34,7 @@ func startRealIncidents(t *testing.T, version string, conf map[string]string) *r
 	conf["zookeeper.session.timeout.ms"] = "30000" // a frozen broker must stay registered while it is asked
 	x.c = realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Links: true, BrokerConf: conf,
 		OfBroker: map[int32]map[string]string{2: {"log.dirs": strings.Join(x.disks[:], ",")}}})
-	x.ch = newChanger(t, x.c.Connect())
+	x.ch = NewChanger(t, x.c.Connect())
 	x.create("steady", []int32{1, 2, 3})
 	x.keepAsking()
 	return x
@@ -44,21 +44,21 @@ func (x *realIncident) run(args string) Output {
 	return Kstate(x.t, append(strings.Fields(args), "--zookeeper", x.c.Connect(), "--bootstrap-server", x.c.Bootstrap())...)
 }
 
-func (x *realIncident) audit() *auditReport {
+func (x *realIncident) audit() *AuditReport {
 	x.t.Helper()
-	a := &auditReport{output: x.run("audit --json")}
-	if err := json.Unmarshal([]byte(a.output.Out), a); err != nil {
-		x.t.Fatalf("%v: %s", err, a.output.Err)
+	a := &AuditReport{Output: x.run("audit --json")}
+	if err := json.Unmarshal([]byte(a.Output.Out), a); err != nil {
+		x.t.Fatalf("%v: %s", err, a.Output.Err)
 	}
 	return a
 }
 
 // expect audits until all facts hold. See auditReport.has.
-func (x *realIncident) expect(facts ...string) *auditReport {
+func (x *realIncident) expect(facts ...string) *AuditReport {
 	x.t.Helper()
 	for limit := time.Now().Add(Timeout); ; time.Sleep(200 * time.Millisecond) {
 		a := x.audit()
-		wrong := slices.DeleteFunc(slices.Clone(facts), a.has)
+		wrong := slices.DeleteFunc(slices.Clone(facts), a.Has)
 		if len(wrong) == 0 {
 			return a
 		}
@@ -87,7 +87,7 @@ func (x *realIncident) create(topic string, partitions ...[]int32) {
 // heal deletes a topic, after which there must be no alarm.
 func (x *realIncident) heal(topic string) {
 	x.t.Helper()
-	x.ch.json(exitOK, "topics delete --topic "+topic)
+	x.ch.JSON(exitOK, "topics delete --topic "+topic)
 	x.expect("alarms")
 }
 
@@ -109,7 +109,7 @@ func (x *realIncident) produce(ctx context.Context, topic string, count, size in
 
 func (x *realIncident) write(topic string, count, size int) {
 	x.t.Helper()
-	if err := x.produce(soon(x.t), topic, count, size, kgo.AllISRAcks()); err != nil {
+	if err := x.produce(Soon(x.t), topic, count, size, kgo.AllISRAcks()); err != nil {
 		x.t.Fatalf("write to %s: %v", topic, err)
 	}
 }
@@ -184,24 +184,24 @@ func (x *realIncident) calm() {
 	go func() {
 		var all []string
 		for ctx.Err() == nil {
-			var a auditReport
+			var a AuditReport
 			if o := x.run("audit --json"); json.Unmarshal([]byte(o.Out), &a) != nil {
 				all = append(all, o.Err)
 			}
-			all = append(all, a.alarms()...)
+			all = append(all, a.Alarms()...)
 		}
 		alarms <- all
 	}()
 	defer func() {
 		stop()
-		if left := slices.DeleteFunc(<-alarms, passesByItself); len(left) > 0 {
+		if left := slices.DeleteFunc(<-alarms, PassesByItself); len(left) > 0 {
 			x.t.Errorf("alarms while leaders move: %q", left)
 		}
 		x.heal("busy")
 	}()
 	for _, order := range []string{"2,3,1", "3,1,2", "1,2,3", "2,3,1"} {
-		x.ch.json(exitOK, "reassign --topic busy --partition 0 --replicas "+order)
-		if e := x.ch.json(exitOK, "elect run --strategy preferred --topic busy --ask-brokers").Elections["busy-0"]; !e.Verified {
+		x.ch.JSON(exitOK, "reassign --topic busy --partition 0 --replicas "+order)
+		if e := x.ch.JSON(exitOK, "elect run --strategy preferred --topic busy --ask-brokers").Elections["busy-0"]; !e.Verified {
 			x.t.Errorf("the election of %s is not verified: %+v", order, e)
 		}
 	}
@@ -210,18 +210,18 @@ func (x *realIncident) calm() {
 func (x *realIncident) deafBroker() {
 	x.create("deaf", []int32{1, 3, 2}, []int32{1, 2, 3})
 	x.c.Link(3).CutController(1)
-	x.ch.json(exitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
+	x.ch.JSON(exitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
 	x.expect("alarms broker-metadata-stale", "broker-metadata-stale broker=3 partitions=[deaf-0]")
 	x.says(exitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 does not hear from the controller")
-	x.ch.json(exitError, "elect run --strategy preferred --all --ask-brokers")
+	x.ch.JSON(exitError, "elect run --strategy preferred --all --ask-brokers")
 
-	x.ch.json(exitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
-	r := x.ch.json(exitFound, "elect run --strategy preferred --all --ask-brokers")
+	x.ch.JSON(exitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
+	r := x.ch.JSON(exitFound, "elect run --strategy preferred --all --ask-brokers")
 	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "does not hear from the controller): deaf-0") {
 		x.t.Errorf("only deaf-1 must be elected: %+v, %+v", r.Elections, r.Plan)
 	}
 
-	x.ch.json(exitOK, "elect run --strategy preferred --topic deaf") // without asking
+	x.ch.JSON(exitOK, "elect run --strategy preferred --topic deaf") // without asking
 	x.expect("leader-not-serving partition=deaf-0 broker=3 severity=error")
 	x.says(exitFound, "why partition deaf-0", "it has not heard of its election")
 	x.c.Link(3).Repair()
@@ -242,7 +242,7 @@ func (x *realIncident) stuckHighWatermark() {
 	x.create("stuck", []int32{3, 1, 2})
 	x.editState("stuck", func(*model.LeaderIsrAndControllerEpoch) {})
 	x.c.Link(3).CutFollower(2)
-	if err := x.produce(soon(x.t), "stuck", 5, 100, kgo.LeaderAck()); err != nil {
+	if err := x.produce(Soon(x.t), "stuck", 5, 100, kgo.LeaderAck()); err != nil {
 		x.t.Fatal(err)
 	}
 	x.expect("high-watermark-stuck partition=stuck-0 broker=2 severity=error")
@@ -257,22 +257,22 @@ func (x *realIncident) slowMove() {
 	admin := kadm.NewClient(x.c.Client())
 	throttle := func(op kadm.IncrementalOp) {
 		change := kadm.AlterConfig{Op: op, Name: "follower.replication.throttled.rate", Value: new(fmt.Sprint(rate))}
-		if _, err := admin.AlterBrokerConfigs(soon(x.t), []kadm.AlterConfig{change}, 3); err != nil {
+		if _, err := admin.AlterBrokerConfigs(Soon(x.t), []kadm.AlterConfig{change}, 3); err != nil {
 			x.t.Fatal(err)
 		}
 	}
 	throttle(kadm.SetConfig)
 	x.c.CreateTopic("big", [][]int32{{1}}, nil)
 	// Brokers take the list only from a change, not from the creation.
-	if _, err := admin.AlterTopicConfigs(soon(x.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.replicas", Value: new("*")}}, "big"); err != nil {
+	if _, err := admin.AlterTopicConfigs(Soon(x.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.replicas", Value: new("*")}}, "big"); err != nil {
 		x.t.Fatal(err)
 	}
 	x.write("big", 30_000, 1000)
-	x.ch.json(exitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
-	var move auditFinding
+	x.ch.JSON(exitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
+	var move AuditFinding
 	number := func(field string) float64 { n, _ := move[field].(float64); return n }
 	Await(x.t, "2 MB are copied", func() bool {
-		move = x.expect("alarms", "reassignment-in-progress partition=big-0").only("reassignment-in-progress")
+		move = x.expect("alarms", "reassignment-in-progress partition=big-0").Only("reassignment-in-progress")
 		return number("bytes_copied") > 2e6
 	})
 	left := (number("bytes_total") - number("bytes_copied")) / rate
@@ -281,7 +281,7 @@ func (x *realIncident) slowMove() {
 	}
 	x.says(exitOK, "reassign --list", " left\n")
 	throttle(kadm.DeleteConfig)
-	Await(x.t, "the move ends", func() bool { return x.audit().only("reassignment-in-progress") == nil })
+	Await(x.t, "the move ends", func() bool { return x.audit().Only("reassignment-in-progress") == nil })
 	x.heal("big")
 }
 
@@ -317,7 +317,7 @@ func (x *realIncident) failedLogDir() {
 	m := x.mark(2)
 	x.fail(disk)
 	a := x.expect("offline-log-dir broker=2 severity=error dir="+disk+" partitions=["+strings.Join(lost, ",")+"]", "offline-partition partition=solo-0 because=log-dir:2")
-	if commands := a.only("offline-partition").commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
+	if commands := a.Only("offline-partition").Commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		x.t.Errorf("these don't help:\n%s", commands)
 	}
 	x.says(exitFound, "audit", "log directory "+disk+" of broker 2 has failed")
@@ -349,7 +349,7 @@ func (x *realIncident) lostLogDir() {
 	if x.t.Log(o.Out); command == nil {
 		x.t.Fatal("no election comes first")
 	}
-	Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.log)...).Check(x.t, exitOK, "leader 3", "")
+	Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.Log)...).Check(x.t, exitOK, "leader 3", "")
 	x.c.TermBroker(2)
 	if err := os.Remove(disk); err != nil { // the broker makes it anew, empty
 		x.t.Fatal(err)
@@ -388,7 +388,7 @@ func (x *realIncident) wrongListener() {
 func (x *realIncident) strayReplica() {
 	x.create("old", []int32{3, 1})
 	x.c.TermBroker(3)
-	x.ch.json(exitFound, "topics delete --topic old --timeout 2000")
+	x.ch.JSON(exitFound, "topics delete --topic old --timeout 2000")
 	x.says(exitFound, "why topic old", "asked broker 2: it lists no log of old")
 	for _, path := range []string{"/brokers/topics/old/partitions/0/state", "/brokers/topics/old/partitions/0", "/brokers/topics/old/partitions",
 		"/brokers/topics/old", "/config/topics/old", "/admin/delete_topics/old"} {
@@ -396,10 +396,10 @@ func (x *realIncident) strayReplica() {
 			x.t.Fatal(err)
 		}
 	}
-	x.ch.json(exitOK, "controller move")
+	x.ch.JSON(exitOK, "controller move")
 	x.start(3)
 	Await(x.t, "the stray log", func() bool {
-		return slices.ContainsFunc(x.audit().Problems, func(f auditFinding) bool {
+		return slices.ContainsFunc(x.audit().Problems, func(f AuditFinding) bool {
 			return f["kind"] == "stray-replica" && f["partition"] == "old-0" && f["broker"] == 3.0 && f["bytes"].(float64) > 100
 		})
 	})
@@ -418,11 +418,11 @@ func (x *realIncident) editedState() {
 	a := x.expect("alarms state-differs-from-brokers", "state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1")
 	x.write("edited", 1, 100)
 	x.says(exitFound, "audit", "ZooKeeper has leader 2, and they have 1")
-	command, _, _ := strings.Cut(a.only("state-differs-from-brokers").commands(), "\n")
+	command, _, _ := strings.Cut(a.Only("state-differs-from-brokers").Commands(), "\n")
 	if command != "kstate controller move" {
 		x.t.Fatalf("the fix is %q", command)
 	}
-	x.ch.json(exitOK, strings.TrimPrefix(command, "kstate "))
+	x.ch.JSON(exitOK, strings.TrimPrefix(command, "kstate "))
 	x.expect("alarms")
 	x.write("edited", 1, 100)
 }
@@ -435,7 +435,7 @@ func (x *realIncident) withoutRights() {
 		kadm.NewACLs().Topics("steady").Allow("User:other").Operations(kadm.OpRead),
 		kadm.NewACLs().Clusters().Allow("User:ANONYMOUS").Operations(kadm.OpClusterAction),
 	} {
-		if _, err := admin.CreateACLs(soon(x.t), acls.ResourcePatternType(kadm.ACLPatternLiteral)); err != nil {
+		if _, err := admin.CreateACLs(Soon(x.t), acls.ResourcePatternType(kadm.ACLPatternLiteral)); err != nil {
 			x.t.Fatal(err)
 		}
 	}

@@ -32,7 +32,7 @@ func TestRealLeadersOfAMaintenance(t *testing.T) {
 			c := realkafka.StartCluster(t, realkafka.Require(t, x.version), realkafka.Options{Heap: "600m", BrokerConf: map[string]string{
 				"zookeeper.session.timeout.ms": "40000", "replica.lag.time.max.ms": "120000", // no broker drops out on a busy machine
 				"auto.leader.rebalance.enable": "false", "log.index.size.max.bytes": "4096"}})
-			m := &maintenance{t: t, c: c, changer: newChanger(t, c.Connect())}
+			m := &maintenance{t: t, c: c, changer: NewChanger(t, c.Connect())}
 			way := " --ask-brokers"
 			if x.requests {
 				way = " --bootstrap-server " + c.Bootstrap()
@@ -45,7 +45,7 @@ func TestRealLeadersOfAMaintenance(t *testing.T) {
 type maintenance struct {
 	t       *testing.T
 	c       *realkafka.Cluster
-	changer *changer
+	changer *Changer
 }
 
 const maintained = 1000 // partitions
@@ -94,8 +94,8 @@ func (m *maintenance) change(line, leaders string) {
 	m.t.Helper()
 	before, began := m.snapshot(), time.Now()
 	var out, errs bytes.Buffer
-	var r changeOutput
-	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.addr, "--audit-log", m.changer.log)
+	var r ChangeOutput
+	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.Addr, "--audit-log", m.changer.Log)
 	code := Execute(minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
 	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != exitOK {
 		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)

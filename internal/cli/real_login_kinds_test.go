@@ -9,19 +9,13 @@ import (
 	"strings"
 	"testing"
 
+	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/testcert"
 )
 
 // loginSecret is every password of a secured cluster. kstate must never show it.
 const loginSecret = "s3cret-of-the-test"
-
-const (
-	digestModule   = "org.apache.zookeeper.server.auth.DigestLoginModule required"
-	kerberosModule = "com.sun.security.auth.module.Krb5LoginModule required"
-	saslProvider   = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
-	jaasOption     = "-Djava.security.auth.login.config="
-)
 
 // securedSetup is a kind of secured cluster, and the files that its operator has.
 type securedSetup struct {
@@ -54,27 +48,23 @@ func (s *securedSetup) jaas(name string, sections ...string) string {
 	return realkafka.WriteFile(s.t, s.dir, name, text.String())
 }
 
-func byPassword(module, user, password string) string {
-	return fmt.Sprintf(`%s username="%s" password="%s"`, module, user, password)
-}
-
 func byKeytab(principal, keytab string) string {
-	return fmt.Sprintf(`%s useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s"`, kerberosModule, keytab, principal, realkafka.Realm)
+	return fmt.Sprintf(`%s useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s"`, KerberosModule, keytab, principal, realkafka.Realm)
 }
 
 // digest has DIGEST-MD5 for ZooKeeper, with the JAAS file in KAFKA_OPTS.
 func (s *securedSetup) digest(forBroker ...string) {
-	s.ZooKeeper["authProvider.sasl"], s.Broker["zookeeper.set.acl"] = saslProvider, "true"
-	s.ZooKeeperOptions = []string{jaasOption + s.jaas("zk.jaas", "Server", fmt.Sprintf(`%s user_kafka="%s" user_ann="päss"`, digestModule, loginSecret))}
-	s.brokerJAAS = s.jaas("kafka.jaas", append(forBroker, "Client", byPassword(digestModule, "kafka", loginSecret))...)
-	s.BrokerOptions = []string{jaasOption + s.brokerJAAS}
+	s.ZooKeeper["authProvider.sasl"], s.Broker["zookeeper.set.acl"] = SaslProvider, "true"
+	s.ZooKeeperOptions = []string{JaasOption + s.jaas("zk.jaas", "Server", fmt.Sprintf(`%s user_kafka="%s" user_ann="päss"`, DigestModule, loginSecret))}
+	s.brokerJAAS = s.jaas("kafka.jaas", append(forBroker, "Client", ByPassword(DigestModule, "kafka", loginSecret))...)
+	s.BrokerOptions = []string{JaasOption + s.brokerJAAS}
 	s.toolOptions = s.BrokerOptions
 	s.t.Setenv("KAFKA_OPTS", "-Xss1m "+s.BrokerOptions[0])
 }
 
 // required has a ZooKeeper that serves nobody else, PLAIN for the broker, and all logins in --jaas.
 func (s *securedSetup) required() {
-	login := byPassword("org.apache.kafka.common.security.plain.PlainLoginModule required", "kafka", loginSecret)
+	login := ByPassword("org.apache.kafka.common.security.plain.PlainLoginModule required", "kafka", loginSecret)
 	s.digest("KafkaServer", fmt.Sprintf(`%s user_kafka="%s"`, login, loginSecret), "KafkaClient", login)
 	s.ZooKeeper["sessionRequireClientSASLAuth"] = "true"
 	s.Protocol, s.client["sasl.mechanism"] = "SASL_PLAINTEXT", "PLAIN"
@@ -88,13 +78,13 @@ func (s *securedSetup) kerberos() {
 	s.kdc = realkafka.StartKDC(s.t)
 	s.keytab = s.kdc.AddPrincipal("kafka/localhost")
 	login, krb5 := byKeytab("kafka/localhost", s.keytab), "-Djava.security.krb5.conf="+s.kdc.Config
-	maps.Copy(s.ZooKeeper, map[string]string{"authProvider.sasl": saslProvider, "kerberos.removeHostFromPrincipal": "true", "kerberos.removeRealmFromPrincipal": "true"})
-	s.ZooKeeperOptions = []string{krb5, jaasOption + s.jaas("zk.jaas", "Server", byKeytab("zookeeper/localhost", s.kdc.AddPrincipal("zookeeper/localhost")))}
+	maps.Copy(s.ZooKeeper, map[string]string{"authProvider.sasl": SaslProvider, "kerberos.removeHostFromPrincipal": "true", "kerberos.removeRealmFromPrincipal": "true"})
+	s.ZooKeeperOptions = []string{krb5, JaasOption + s.jaas("zk.jaas", "Server", byKeytab("zookeeper/localhost", s.kdc.AddPrincipal("zookeeper/localhost")))}
 	s.Protocol, s.brokerJAAS = "SASL_PLAINTEXT", s.jaas("kafka.jaas", "KafkaServer", login, "Client", login)
 	maps.Copy(s.Broker, map[string]string{"sasl.kerberos.service.name": "kafka", "zookeeper.set.acl": "true",
 		"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer", "super.users": "User:kafka"}) // that needs the short name
 	s.client = map[string]string{"sasl.kerberos.service.name": "kafka", "sasl.jaas.config": login + ";"}
-	s.BrokerOptions = []string{krb5, jaasOption + s.brokerJAAS}
+	s.BrokerOptions = []string{krb5, JaasOption + s.brokerJAAS}
 	s.toolOptions = s.BrokerOptions
 	s.t.Setenv("KAFKA_OPTS", strings.Join(s.BrokerOptions, " "))
 }
@@ -102,8 +92,8 @@ func (s *securedSetup) kerberos() {
 // useCache gives the operator a ticket cache, which is still empty, instead of the broker's files.
 func (s *securedSetup) useCache() (cache string) {
 	cache = "FILE:" + filepath.Join(s.dir, "tickets")
-	login := kerberosModule + " useTicketCache=true"
-	s.toolOptions = []string{s.BrokerOptions[0], jaasOption + s.jaas("operator.jaas", "KafkaClient", login, "Client", login)}
+	login := KerberosModule + " useTicketCache=true"
+	s.toolOptions = []string{s.BrokerOptions[0], JaasOption + s.jaas("operator.jaas", "KafkaClient", login, "Client", login)}
 	delete(s.client, "sasl.jaas.config")
 	s.t.Setenv("KAFKA_OPTS", s.toolOptions[1])
 	s.t.Setenv("KRB5_CONFIG", s.kdc.Config)
@@ -154,7 +144,7 @@ func (s *securedSetup) providers() {
 // scram has SASL_SSL for the broker, and an open ZooKeeper.
 func (s *securedSetup) scram() {
 	s.Protocol, s.Broker = "SASL_SSL", s.stores("PKCS12", false)
-	login := byPassword("org.apache.kafka.common.security.scram.ScramLoginModule required", "kafka", loginSecret) + ";"
+	login := ByPassword("org.apache.kafka.common.security.scram.ScramLoginModule required", "kafka", loginSecret) + ";"
 	s.client = map[string]string{"sasl.mechanism": "SCRAM-SHA-512", "sasl.jaas.config": login,
 		"ssl.truststore.location": s.Broker["ssl.truststore.location"], "ssl.truststore.password": loginSecret}
 	maps.Copy(s.Broker, map[string]string{"sasl.enabled.mechanisms": "SCRAM-SHA-512", "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
@@ -165,13 +155,13 @@ func (s *securedSetup) scram() {
 func (s *securedSetup) encryptedPEM() {
 	ca := testcert.NewAuthority(s.t)
 	cert, key := ca.Issue(s.t, pkix.Name{CommonName: "kafka"}, "localhost")
-	encrypted, err := exec.Command("openssl", "pkcs8", "-topk8", "-in", pemFile(s.t, key), "-v1", "PBE-SHA1-3DES", "-passout", "pass:"+loginSecret).Output()
+	encrypted, err := exec.Command("openssl", "pkcs8", "-topk8", "-in", PEMFile(s.t, key), "-v1", "PBE-SHA1-3DES", "-passout", "pass:"+loginSecret).Output()
 	if err != nil {
 		s.t.Fatal("openssl: ", err)
 	}
 	s.Protocol = "SSL"
-	s.client = map[string]string{"ssl.keystore.type": "PEM", "ssl.keystore.location": pemFile(s.t, string(encrypted)+cert), "ssl.key.password": loginSecret,
-		"ssl.truststore.type": "PEM", "ssl.truststore.location": pemFile(s.t, ca.PEM)}
+	s.client = map[string]string{"ssl.keystore.type": "PEM", "ssl.keystore.location": PEMFile(s.t, string(encrypted)+cert), "ssl.key.password": loginSecret,
+		"ssl.truststore.type": "PEM", "ssl.truststore.location": PEMFile(s.t, ca.PEM)}
 	maps.Copy(s.Broker, s.client)
 	s.Broker["ssl.client.auth"] = "required"
 }

@@ -138,18 +138,18 @@ func (s *securedSetup) control(c *realkafka.SecuredCluster) {
 	if s.brokerJAAS != "" {
 		args = append(args, "--jaas", s.brokerJAAS)
 	}
-	controller := startControl(s.t, args...)
-	controller.says("is the controller")
+	controller := StartControl(s.t, args...)
+	controller.Says("is the controller")
 	c.AwaitBrokerLog("from controller 1000")
 	s.createTopic(c, "served")
 	s.sameACLs(c, "served")
 	c.TermBroker()
 	c.AwaitBrokerLog("Controlled shutdown request returned successfully")
-	controller.cancel()
-	if code := controller.end(); code != exitOK {
-		s.t.Errorf("exit code %d: %s", code, controller.errs.String())
+	controller.Cancel()
+	if code := controller.End(); code != exitOK {
+		s.t.Errorf("exit code %d: %s", code, controller.Errs.String())
 	}
-	s.keptSecret("what control says", controller.errs.String())
+	s.keptSecret("what control says", controller.Errs.String())
 	replayed := Kstate(s.t, "replay", journal, "--json")
 	replayed.Check(s.t, exitOK, "served", "")
 	s.keptSecret("the journal", replayed.Out)
@@ -170,7 +170,7 @@ func (s *securedSetup) refused(c *realkafka.SecuredCluster, login string, says .
 	s.t.Helper()
 	file := s.jaas("tried.jaas", "Client", login)
 	asked := Kstate(s.t, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
-	s.t.Setenv("KAFKA_OPTS", jaasOption+file)
+	s.t.Setenv("KAFKA_OPTS", JaasOption+file)
 	unasked := Kstate(s.t, "topics", "list", "--zookeeper", c.Connect)
 	for _, text := range append(says, "section Client of "+file) {
 		asked.Check(s.t, exitUnknown, "", text)
@@ -189,10 +189,10 @@ func TestRealDigestLoginsThatFail(t *testing.T) {
 			s.ZooKeeperOptions = append(s.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
 			c := realkafka.StartSecured(t, s.jars, s.Security)
 			kafkaTree(t, c)
-			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.jaas("ann.jaas", "Client", byPassword(digestModule, "ann", "päss"))); r.Code != exitOK || r.Err != "" {
+			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.jaas("ann.jaas", "Client", ByPassword(DigestModule, "ann", "päss"))); r.Code != exitOK || r.Err != "" {
 				t.Errorf("a password that is not ASCII: %+v", r)
 			}
-			s.refused(c, byPassword(digestModule, "kafka", loginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
+			s.refused(c, ByPassword(DigestModule, "kafka", loginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
 			kdc := realkafka.StartKDC(t)
 			kdc.AddPrincipal("zookeeper/localhost")
 			t.Setenv("KRB5_CONFIG", kdc.Config)
@@ -213,10 +213,10 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 			t.Errorf("%s: %+v", what, r)
 		}
 	}
-	broker, cached := byKeytab("kafka/localhost", s.keytab), kerberosModule+" useTicketCache=true"
+	broker, cached := byKeytab("kafka/localhost", s.keytab), KerberosModule+" useTicketCache=true"
 	works("by IP address", c.ZooKeepers[0].Addr+"/kafka", broker)
 	works("an empty cache and a keytab", c.Connect, broker+" useTicketCache=true")
-	s.refused(c, byPassword(digestModule, "kafka", loginSecret), "probably wants Kerberos")
+	s.refused(c, ByPassword(DigestModule, "kafka", loginSecret), "probably wants Kerberos")
 
 	keytab := s.kdc.AddPrincipal("ann")
 	s.kdc.Run("kadmin.local", "change_password", "-pw", loginSecret, "ann")

@@ -100,7 +100,7 @@ func (x *randomHistory) move() string {
 	}
 	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	request.Topics = append(request.Topics, topic)
-	_, _ = request.RequestWith(soon(x.t), x.c.Client())
+	_, _ = request.RequestWith(Soon(x.t), x.c.Client())
 	return fmt.Sprint("move ", topic.Topic, " to ", targets)
 }
 
@@ -116,7 +116,7 @@ func (x *randomHistory) elect() string {
 	request := kmsg.NewPtrElectLeadersRequest()
 	request.ElectionType = int8(x.random.IntN(2))
 	request.TimeoutMillis = 2000
-	_, _ = request.RequestWith(soon(x.t), x.c.Client())
+	_, _ = request.RequestWith(Soon(x.t), x.c.Client())
 	return []string{"preferred", "unclean"}[request.ElectionType] + " election"
 }
 

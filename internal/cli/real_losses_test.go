@@ -22,9 +22,9 @@ func (x *realIncident) drainPastAStalledFollower() {
 	x.c.CreateTopic("stalled", [][]int32{{1, 2, 3}}, nil)
 	x.write("stalled", 10, 100)
 	drain := "elect drain --broker 1 --topic stalled --listener-name CLIENT --save " + filepath.Join(x.t.TempDir(), "order.json")
-	code, said := x.ch.confirmAfter(drain, func() {
+	code, said := x.ch.ConfirmAfter(drain, func() {
 		x.c.Link(1).CutFollower(2)
-		if err := x.produce(soon(x.t), "stalled", 100, 100, kgo.LeaderAck()); err != nil {
+		if err := x.produce(Soon(x.t), "stalled", 100, 100, kgo.LeaderAck()); err != nil {
 			x.t.Fatal(err)
 		}
 		x.expect("high-watermark-stuck partition=stalled-0 broker=2")
@@ -33,7 +33,7 @@ func (x *realIncident) drainPastAStalledFollower() {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
 	x.says(exitError, "elect run --leader 2 --topic stalled --dry-run", "does not fetch")
-	x.ch.json(exitOK, drain)
+	x.ch.JSON(exitOK, drain)
 	x.c.Link(1).Repair()
 	x.hasRecords("stalled", 110)
 }
@@ -43,12 +43,12 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 	x.write("moving", 50, 100)
 	x.c.Link(3).CutFollower(1)
 	x.c.Link(2).CutFollower(1)
-	x.ch.json(exitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
+	x.ch.JSON(exitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
 	Await(x.t, "broker 2 has caught up", func() bool {
 		l, _ := x.state("moving")
 		return len(l.ISR) == 2
 	})
-	code, said := x.ch.confirmAfter("reassign --cancel --topic moving --partition 0 --bootstrap-server "+x.c.Bootstrap(), func() {
+	code, said := x.ch.ConfirmAfter("reassign --cancel --topic moving --partition 0 --bootstrap-server "+x.c.Bootstrap(), func() {
 		x.c.TermBroker(3)
 		x.write("moving", 100, 100)
 	})
@@ -63,7 +63,7 @@ func (x *realIncident) hasRecords(topic string, count int64) {
 	x.t.Helper()
 	admin := kadm.NewClient(x.c.Client())
 	Await(x.t, topic+" has all acknowledged records", func() bool {
-		ends, err := admin.ListEndOffsets(soon(x.t), topic)
+		ends, err := admin.ListEndOffsets(Soon(x.t), topic)
 		return err == nil && ends[topic][0].Offset == count
 	})
 }

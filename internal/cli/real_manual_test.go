@@ -17,12 +17,12 @@ func TestRealReadmeOnKerberos(t *testing.T) {
 	t.Setenv("KRB5_CONFIG", s.kdc.Config) // stands in for /etc/krb5.conf
 	examples := strings.NewReplacer("/etc/kafka/server.properties", c.Properties, "/etc/kafka/kafka_server_jaas.conf", s.brokerJAAS)
 	ran := false
-	for _, command := range commandsOf(t, "README.md") {
-		if command.runner != t.Name() {
+	for _, command := range CommandsOf(t, "README.md") {
+		if command.Runner != t.Name() {
 			continue
 		}
 		ran = true
-		p := OpenPane(t, 120, 30, command.arguments(t, examples)...)
+		p := OpenPane(t, 120, 30, command.Arguments(t, examples)...)
 		p.Await(Timeout, "a healthy cluster", Holding("OBSERVE", "1 broker", "nothing wrong"))
 		p.Keys("a")
 		p.Await(Timeout, "the broker's answer", Holding("Nothing is wrong"))

@@ -121,7 +121,7 @@ var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1 --r
 func (m *migration) prove(o Output) bool {
 	match := proofCommand.FindStringSubmatch(o.Out + o.Err)
 	if match != nil {
-		_, err := kadm.NewClient(m.c.Client()).CreateTopic(soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
+		_, err := kadm.NewClient(m.c.Client()).CreateTopic(Soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
 		m.t.Logf("created %s: %v", match[1], err)
 	}
 	return match != nil

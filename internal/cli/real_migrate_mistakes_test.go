@@ -84,7 +84,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.mend()
 
 	// A broker's file for KRaft mode loses the TLS of a listener.
-	plain := strings.Replace(string(contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
+	plain := strings.Replace(string(Contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
 	files := " --properties " + m.c.FileFor(1, realkafka.HybridMode) + " --properties " + realkafka.WriteFile(t, m.dir, "plain.properties", plain)
 	m.run(operator, "migrate check"+files).Check(t, exitFound, "SSL is PLAINTEXT there", "")
 
@@ -119,10 +119,10 @@ type securedMigration struct {
 func startSecuredMigration(t *testing.T) *securedMigration {
 	s := newSecuredSetup(t, "3.9.2")
 	m := &securedMigration{migration: &migration{t: t}, jars: s.jars, authority: testcert.NewAuthority(t), dir: s.dir}
-	serverJAAS := s.jaas("zookeeper.jaas", "Server", digestModule+` user_kafka="`+loginSecret+`"`)
-	clientJAAS := s.jaas("kafka.jaas", "Client", byPassword(digestModule, "kafka", loginSecret))
-	m.withLogin, m.zooKeeperLogin = s.jars.With(jaasOption+clientJAAS), []string{"--jaas", clientJAAS}
-	server := realkafka.StartZooKeeper(t, s.jars.With(jaasOption+serverJAAS), map[string]string{"authProvider.1": saslProvider})
+	serverJAAS := s.jaas("zookeeper.jaas", "Server", DigestModule+` user_kafka="`+loginSecret+`"`)
+	clientJAAS := s.jaas("kafka.jaas", "Client", ByPassword(DigestModule, "kafka", loginSecret))
+	m.withLogin, m.zooKeeperLogin = s.jars.With(JaasOption+clientJAAS), []string{"--jaas", clientJAAS}
+	server := realkafka.StartZooKeeper(t, s.jars.With(JaasOption+serverJAAS), map[string]string{"authProvider.1": SaslProvider})
 
 	stores := map[string]string{"ssl.keystore.type": "PEM", "ssl.truststore.type": "PEM",
 		"ssl.truststore.location": realkafka.WriteFile(t, s.dir, "ca.pem", m.authority.PEM)}
@@ -246,9 +246,9 @@ func (m *securedMigration) mend() {
 func (m *securedMigration) createSecrets() {
 	m.t.Helper()
 	admin := kadm.NewClient(m.c.Client())
-	_, aclErr := admin.CreateACLs(soon(m.t), kadm.NewACLs().Allow("User:CN=app").AllowHosts().Topics("fresh").
+	_, aclErr := admin.CreateACLs(Soon(m.t), kadm.NewACLs().Allow("User:CN=app").AllowHosts().Topics("fresh").
 		Operations(kadm.OpRead).ResourcePatternType(kadm.ACLPatternLiteral))
-	_, userErr := admin.AlterUserSCRAMs(soon(m.t), nil, []kadm.UpsertSCRAM{{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: loginSecret}})
+	_, userErr := admin.AlterUserSCRAMs(Soon(m.t), nil, []kadm.UpsertSCRAM{{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: loginSecret}})
 	if err := errors.Join(aclErr, userErr); err != nil {
 		m.t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	o := Kstate(t, check...)
 	t.Logf("%s%s", o.Out, o.Err)
 
-	address := "127.0.0.1:" + freePort(t)
+	address := "127.0.0.1:" + FreePort(t)
 	conf := map[string]string{"process.roles": "controller", "node.id": "3000", "listeners": "CONTROLLER://" + address, "log.dirs": t.TempDir(),
 		"zookeeper.metadata.migration.enable": "true", "controller.quorum.voters": "3000@" + address, "controller.listener.names": "CONTROLLER",
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "zookeeper.connect": c.Connect, "inter.broker.listener.name": "PLAINTEXT"}

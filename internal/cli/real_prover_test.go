@@ -255,7 +255,7 @@ func (p *prover) reassign(topic string, target ...int32) {
 	var move kadm.AlterPartitionAssignmentsReq
 	move.Assign(topic, 0, target)
 	Await(p.t, "a move of "+topic, func() bool {
-		a, err := p.admin.AlterPartitionAssignments(soon(p.t), move)
+		a, err := p.admin.AlterPartitionAssignments(Soon(p.t), move)
 		return err == nil && a.Error() == nil
 	})
 }
@@ -274,7 +274,7 @@ func (p *prover) changeLeader(topic string) {
 	p.reassign(topic, target...)
 	p.awaitReplicas(topic, target...)
 	Await(p.t, "another leader of "+topic, func() bool {
-		_, _ = p.admin.ElectLeaders(soon(p.t), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}}) // the leader shows whether it worked
+		_, _ = p.admin.ElectLeaders(Soon(p.t), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}}) // the leader shows whether it worked
 		now, _, _ := p.partition0(topic)
 		return now == target[0]
 	})

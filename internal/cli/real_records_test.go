@@ -54,7 +54,7 @@ func (x *realIncident) hangingTransaction() {
 		q := kmsg.NewPtrProduceRequest()
 		q.TransactionID = new("late")
 		q.Topics = []kmsg.ProduceRequestTopic{{Topic: "hung", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: lateBatch()}}}}
-		_, err := q.RequestWith(soon(x.t), client.Broker(2))
+		_, err := q.RequestWith(Soon(x.t), client.Broker(2))
 		return err
 	}))
 	x.expect("alarms hanging-transaction", "hanging-transaction partition=hung-0")
@@ -74,20 +74,20 @@ func (x *realIncident) hiddenTransaction() {
 	x.must(err)
 	defer producer.Close()
 	x.must(producer.BeginTransaction())
-	x.must(producer.ProduceSync(soon(x.t), &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}).FirstErr())
+	x.must(producer.ProduceSync(Soon(x.t), &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}).FirstErr())
 	hidden := func() bool { return strings.Contains(x.run("audit").Out, "lacks Describe on some transactional ids") }
 
 	admin := kadm.NewClient(x.c.Client())
 	acl := kadm.NewACLs().TransactionalIDs("*").Allow("User:other").AllowHosts("*").Operations(kadm.OpAll).ResourcePatternType(kadm.ACLPatternLiteral)
-	_, err = admin.CreateACLs(soon(x.t), acl)
+	_, err = admin.CreateACLs(Soon(x.t), acl)
 	x.must(err)
 	Await(x.t, "that the transaction is not known", hidden)
 	x.expect("alarms")
 
-	_, err = admin.DeleteACLs(soon(x.t), acl)
+	_, err = admin.DeleteACLs(Soon(x.t), acl)
 	x.must(err)
 	Await(x.t, "that the transaction is known", func() bool { return !hidden() })
-	x.must(producer.EndTransaction(soon(x.t), kgo.TryCommit))
+	x.must(producer.EndTransaction(Soon(x.t), kgo.TryCommit))
 }
 
 // offsetFromElsewhere is what MirrorMaker may leave on its target.
@@ -96,9 +96,9 @@ func (x *realIncident) offsetFromElsewhere() {
 	admin := kadm.NewClient(x.c.Client())
 	var commit kadm.Offsets
 	commit.AddOffset("mirrored", 0, 5000, -1)
-	Await(x.t, "a commit", func() bool { return admin.CommitAllOffsets(soon(x.t), "idle", commit) == nil })
+	Await(x.t, "a commit", func() bool { return admin.CommitAllOffsets(Soon(x.t), "idle", commit) == nil })
 	x.expect("committed-offset-beyond-log-end partition=mirrored-0 severity=warning")
-	_, err := admin.DeleteGroup(soon(x.t), "idle")
+	_, err := admin.DeleteGroup(Soon(x.t), "idle")
 	x.must(err)
 	x.expect("alarms")
 }
@@ -129,7 +129,7 @@ func (x *realIncident) damagedLog() {
 func (x *realIncident) emptyLeader() {
 	x.create("ledger", []int32{3, 2})
 	x.write("ledger", 99, 100)
-	x.must(x.consume(soon(x.t), "billing", "ledger"))
+	x.must(x.consume(Soon(x.t), "billing", "ledger"))
 	x.c.TermBroker(2)
 	x.c.TermBroker(3)
 	x.must(os.RemoveAll(x.c.DataDir(3)))

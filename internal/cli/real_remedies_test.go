@@ -275,7 +275,7 @@ func proveOffsetsMarked(p *prover) {
 	w := p.topic("read", nil, 1, 2, 3)
 	var commit kadm.Offsets
 	commit.AddOffset(w.topic, 0, 3, -1)
-	Await(p.t, "a commit", func() bool { return p.admin.CommitAllOffsets(soon(p.t), group, commit) == nil })
+	Await(p.t, "a commit", func() bool { return p.admin.CommitAllOffsets(Soon(p.t), group, commit) == nil })
 	p.stop(3)
 	var r model.Remedy
 	for _, kind := range []model.RemedyKind{rules.CancelDeletion, cancelThenStart} {
@@ -289,7 +289,7 @@ func proveOffsetsMarked(p *prover) {
 	}
 	p.changeLeader(offsets)
 	Await(p.t, "the committed offset", func() bool {
-		fetched, err := p.admin.FetchOffsets(soon(p.t), group)
+		fetched, err := p.admin.FetchOffsets(Soon(p.t), group)
 		at, _ := fetched.Lookup(w.topic, 0)
 		return err == nil && at.At == 3
 	})

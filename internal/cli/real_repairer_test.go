@@ -43,7 +43,7 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 	audit := func(more ...string) string {
 		var out strings.Builder
 		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.c.Connect()}, more...)
-		Execute(state.WithPatience(soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
+		Execute(state.WithPatience(Soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
 	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
@@ -199,7 +199,7 @@ func (r *repairer) write() {
 func (r *repairer) readBack() {
 	consumer := r.newClient(kgo.ConsumeTopics(r.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	defer consumer.Close()
-	consume(soon(r.t), r.t, consumer, func(seen map[string]int) bool {
+	consume(Soon(r.t), r.t, consumer, func(seen map[string]int) bool {
 		return !slices.ContainsFunc(r.acked, func(value string) bool { return seen[value] == 0 })
 	})
 }

@@ -79,7 +79,7 @@ func restartEverything(p *prover) {
 		r.awaitHealth()
 	}
 	Await(p.t, "that the brokers delete old records", func() bool {
-		starts, err := p.admin.ListStartOffsets(soon(p.t), r.topic)
+		starts, err := p.admin.ListStartOffsets(Soon(p.t), r.topic)
 		own := starts[r.topic]
 		return err == nil && min(own[0].Offset, own[1].Offset, own[2].Offset) > 0
 	})
@@ -113,7 +113,7 @@ var settingRepairs = []repair{
 	}},
 	{name: "throttle", covers: "removeLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
 		produceMegabytes(r.t, r.c, r.topic, 0, 8)
-		_, err := r.admin.AlterBrokerConfigs(soon(r.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
+		_, err := r.admin.AlterBrokerConfigs(Soon(r.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
 		r.must(err)
 		r.write()
 		r.reassign(r.topic, 3, 1)
@@ -121,7 +121,7 @@ var settingRepairs = []repair{
 		r.repair("remove follower.replication.throttled.replicas")
 	}},
 	{name: "minimum-too-high", covers: "lowerMinISR", run: func(r *repairer) {
-		_, err := r.admin.AlterTopicConfigs(soon(r.t), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
+		_, err := r.admin.AlterTopicConfigs(Soon(r.t), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
 		r.must(err)
 		r.repair("set min.insync.replicas=3")
 	}},

@@ -72,10 +72,10 @@ func (p *prover) wideTopic(broker int32, partitions int32) (check func()) {
 			records = append(records, &kgo.Record{Topic: "wide", Partition: n, Value: fmt.Append(nil, written)})
 			written++
 		}
-		if err := client.ProduceSync(soon(p.t), records...).FirstErr(); err != nil {
+		if err := client.ProduceSync(Soon(p.t), records...).FirstErr(); err != nil {
 			p.t.Fatal(err)
 		}
-		consume(soon(p.t), p.t, client, func(seen map[string]int) bool { return len(seen) == written })
+		consume(Soon(p.t), p.t, client, func(seen map[string]int) bool { return len(seen) == written })
 		p.awaitHealthy()
 	}
 	check()
@@ -116,7 +116,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 		c.Link(2).CutFollower(3)
 		p.awaitISR("lagging", model.Without(p.liveReplicas("lagging"), []int32{3})...)
 		if x.beside != "" {
-			newChanger(t, c.Connect()).json(exitOK, x.beside)
+			NewChanger(t, c.Connect()).JSON(exitOK, x.beside)
 			p.awaitReplicas("moving", 2, 3, 4)
 		}
 		verify := p.startWithKafkasTool(4, x.topic)

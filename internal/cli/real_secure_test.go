@@ -41,9 +41,9 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 		"authorizer.class.name":                               "kafka.security.authorizer.AclAuthorizer",
 		"super.users":                                         "User:admin",
 		"ssl.keystore.type":                                   "PEM",
-		"ssl.keystore.location":                               pemFile(t, key+cert),
+		"ssl.keystore.location":                               PEMFile(t, key+cert),
 		"ssl.truststore.type":                                 "PEM",
-		"ssl.truststore.location":                             pemFile(t, ca.PEM),
+		"ssl.truststore.location":                             PEMFile(t, ca.PEM),
 	}
 	var properties strings.Builder
 	for k, v := range conf {
@@ -53,7 +53,7 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 	if err := os.WriteFile(file, []byte(properties.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Hold: true, Brokers: 1, BrokerConf: conf, Listener: "SECURE://localhost:" + freePort(t)})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Hold: true, Brokers: 1, BrokerConf: conf, Listener: "SECURE://localhost:" + FreePort(t)})
 	r := takeControl(t, c, "--listener", "SECURE://localhost:0", "--properties", file)
 	r.says(time.Minute, "is the controller")
 	credential, err := security.DeriveScram(security.ScramSHA512, "hush", []byte("salt"), security.MinScramIterations)
@@ -121,7 +121,7 @@ ssl.truststore.location=%s
 	q.Resources[0].ResourceName = "secure"
 	q.Resources[0].Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "retention.ms", Value: &value}}
 	Await(t, "her rule holds", func() bool {
-		a, err := q.RequestWith(soon(t), kstate)
+		a, err := q.RequestWith(Soon(t), kstate)
 		if err != nil || len(a.Resources) != 2 {
 			t.Fatalf("settings: %+v, %v", a, err)
 		}
@@ -129,7 +129,7 @@ ssl.truststore.location=%s
 	})
 	quotas := kmsg.NewPtrAlterClientQuotasRequest()
 	quotas.Entries = []kmsg.AlterClientQuotasRequestEntry{{Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "user"}}}}
-	if a, err := quotas.RequestWith(soon(t), kstate); err != nil || a.Entries[0].ErrorCode != kerr.ClusterAuthorizationFailed.Code {
+	if a, err := quotas.RequestWith(Soon(t), kstate); err != nil || a.Entries[0].ErrorCode != kerr.ClusterAuthorizationFailed.Code {
 		t.Errorf("quotas: %+v, %v", a, err)
 	}
 }
@@ -138,7 +138,7 @@ ssl.truststore.location=%s
 // must show the time that is left, and the deletion must then finish.
 func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.CreateTopic("held", [][]int32{{1, 2}, {2, 3}}, nil)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
+	p := OpenPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
 	p.Await(time.Minute, "that it is the controller", Holding("CONTROL", "kstate epoch", "RUNNING", "idle"))
 	p.Keys("Space")

@@ -165,7 +165,7 @@ func (f *field) kstate(t testing.TB, times int) takeover {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "takeover.journal")
-	var said sharedText
+	var said SharedText
 	cmd := exec.Command(self, "control", "--headless", "--zookeeper", f.zk.Addr+f.chroot, "--listener", "127.0.0.1:0", "--inter-broker-protocol", "3.9",
 		"--override", "auto.leader.rebalance.enable=false", "--journal", file)
 	cmd.Env = append(os.Environ(), AsCommand+"=1")

@@ -29,8 +29,8 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	p.Home()
 	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
-	headless := runBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	headless.awaitSaid(Timeout, "kstate follows the controller")
+	headless := RunBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
+	headless.AwaitSaid(Timeout, "kstate follows the controller")
 	follower := follow(t, c, w, p)
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
@@ -43,7 +43,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 			step.Transitions, step.Reassign, step.Preferred = golden[i].Transitions, golden[i].Reassign, golden[i].Preferred
 		}
 		states = append(states, step)
-		s.Transitions = headless.transitions(s.Transitions)
+		s.Transitions = headless.Transitions(s.Transitions)
 		told = append(told, s)
 	}})
 	follower.stop()
@@ -54,7 +54,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	if len(differing) > 1 { // docs/fidelity.md says what may be missed
 		t.Errorf("the transitions that observe told differ in %d of %d steps", len(differing), len(golden))
 	}
-	for _, line := range headless.unmarked() {
+	for _, line := range headless.Unmarked() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
 	t.Logf("the transitions that observe told: %d of %d steps as recorded", len(golden)-len(differing), len(golden))
@@ -65,7 +65,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	t.Logf("kstate state: %d of %d steps as recorded; %s", len(golden)-len(diffs), len(golden), follower)
 	silentController(t, c, p, headless)
 	newTerm(t, c, headless)
-	headless.end()
+	headless.End()
 	administered(t, c)
 }
 

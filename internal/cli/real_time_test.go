@@ -46,7 +46,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 // A deletion on real brokers stops at a breakpoint, is stepped in both directions, and ends in slow motion.
 func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true})
-	p := OpenPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+freePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
+	p := OpenPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
 	p.Await(time.Minute, "that it is the controller", Holding("kstate epoch"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)

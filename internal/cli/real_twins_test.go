@@ -111,7 +111,7 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 	log := filepath.Join(t.TempDir(), "observed.log")
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan int)
-	var said sharedText
+	var said SharedText
 	go func() {
 		done <- Execute(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, strings.NewReader(""), io.Discard, &said)
 	}()
@@ -133,8 +133,8 @@ func TestRealControlInLockstepWithKafka(t *testing.T) {
 			c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 1, Hold: true,
 				BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "30000"}})
 			log := filepath.Join(t.TempDir(), "state-change.log")
-			startControl(t, "--zookeeper", c.ZKAddr+"/twin", "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", "3.9",
-				"--state-change-log", log).says(`is the controller, epoch 1`)
+			StartControl(t, "--zookeeper", c.ZKAddr+"/twin", "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", "3.9",
+				"--state-change-log", log).Says(`is the controller, epoch 1`)
 			c.StartAll()
 			kafka := newControllerTwin(t, c, c.Chroot, c.LogPath(1))
 			ours := newControllerTwin(t, c, "/twin", log)

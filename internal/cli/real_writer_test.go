@@ -93,7 +93,7 @@ func (w *writer) checkLosses(r *model.Remedy) {
 		w.t.Fatal(err)
 	}
 	defer consumer.Close()
-	seen := consume(soon(w.t), w.t, consumer, func(seen map[string]int) bool { return seen[w.acked[len(w.acked)-1]] > 0 })
+	seen := consume(Soon(w.t), w.t, consumer, func(seen map[string]int) bool { return seen[w.acked[len(w.acked)-1]] > 0 })
 	named, lost := slices.Contains(r.Loses, w.topic+"-0"), 0
 	for i, value := range w.acked {
 		if seen[value] > 0 {

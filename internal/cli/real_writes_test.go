@@ -28,7 +28,7 @@ func TestRealWritesBesideKafkasTools(t *testing.T) {
 				"zookeeper.session.timeout.ms": "30000", "replica.lag.time.max.ms": "60000", // no broker drops out on a busy machine
 				"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1",
 			}})
-			w := &twins{t: t, c: c, version: version, tools: tools, changer: newChanger(t, c.Connect())}
+			w := &twins{t: t, c: c, version: version, tools: tools, changer: NewChanger(t, c.Connect())}
 			nothingLost := w.produce()
 
 			w.createsTopics()
@@ -396,7 +396,7 @@ func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 
 // commandsWith returns the names of the commands that have a flag.
 func commandsWith(t *testing.T, flag string) (names []string) {
-	for line := range strings.Lines(string(contents(t, CommandList))) {
+	for line := range strings.Lines(string(Contents(t, CommandList))) {
 		if name, ok := strings.CutSuffix(line, " "+flag+"\n"); ok {
 			names = append(names, strings.TrimPrefix(name, "kstate "))
 		}

@@ -27,7 +27,7 @@ type twins struct {
 	c       *realkafka.Cluster
 	version string
 	tools   *realkafka.Toolbox
-	changer *changer
+	changer *Changer
 	ran     []string // kstate's command lines
 }
 
@@ -84,10 +84,10 @@ func (w *twins) kafka(line, topic string) (ok bool, printed string) {
 }
 
 // kstate runs a command that writes. The report is empty if the command line was refused.
-func (w *twins) kstate(line, topic string) (o Output, r changeOutput) {
+func (w *twins) kstate(line, topic string) (o Output, r ChangeOutput) {
 	w.t.Helper()
 	w.ran = append(w.ran, line)
-	o = Kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.addr, "--audit-log", w.changer.log, "--json", "--yes")...)
+	o = Kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.Addr, "--audit-log", w.changer.Log, "--json", "--yes")...)
 	if err := json.Unmarshal([]byte(o.Out), &r); err != nil && o.Out != "" {
 		w.t.Fatalf("%s: %v in\n%s", line, err, o.Out)
 	}

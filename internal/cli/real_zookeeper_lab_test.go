@@ -21,15 +21,15 @@ func TestRealHostedLab(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			servers := start(t)
-			t.Run("demos", func(t *testing.T) { playDemosAt(t, servers) })
-			playScenariosAt(t, servers, script.Names())
+			t.Run("demos", func(t *testing.T) { PlayDemosAt(t, servers) })
+			PlayScenariosAt(t, servers, script.Names())
 		})
 	}
 }
 
 func TestRealHostedLabOutlastsItsServer(t *testing.T) {
 	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
-	p, chroot := openHostedLab(t, server.Addr)
+	p, chroot := OpenHostedLab(t, server.Addr)
 	server.Stop()
 	p.Await(Timeout, "the loss", Holding("no connection", "health not known"))
 	p.Follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
@@ -55,8 +55,8 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 		ofKafka[txn.Session] = true
 	}
 
-	first, a := openHostedLab(t, server.Addr)
-	second, b := openHostedLab(t, server.Addr)
+	first, a := OpenHostedLab(t, server.Addr)
+	second, b := OpenHostedLab(t, server.Addr)
 	for _, p := range []*Pane{first, second} {
 		p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"},
 			{"K", "Kill a broker"}, {"1"}, {"y", "1 broker down"}, {"X", "y reset"}, {"y", "3 topics", "Nothing is wrong"}})
@@ -86,7 +86,7 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 		}
 	}
 	t.Logf("%d writes in %d sessions", writes, len(chrootOf))
-	if left := labsAt(t, server.Addr); len(left) > 0 || writes == 0 {
+	if left := LabsAt(t, server.Addr); len(left) > 0 || writes == 0 {
 		t.Errorf("%v are left, after %d writes", left, writes)
 	}
 	producer.succeeds()

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -13,18 +12,16 @@ import (
 	. "kstate/internal/testkit/clitest"
 )
 
-var update = flag.Bool("update", false, "rewrite the generated pages, and add to the promised lists")
-
 const generated = "<!-- Made by go test ./internal/cli -run TestTheReferenceIsUpToDate -update -->\n"
 
 func TestTheReferenceIsUpToDate(t *testing.T) {
 	for page, have := range map[string]string{"docs/cli.md": commandReference(commands()), "docs/json.md": outputReference(t)} {
-		if *update {
+		if *Update {
 			if err := os.WriteFile(ProjectRoot+page, []byte(have), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if have != string(contents(t, ProjectRoot+page)) {
+		if have != string(Contents(t, ProjectRoot+page)) {
 			t.Errorf("%s is out of date: go test ./internal/cli -run %s -update", page, t.Name())
 		}
 	}

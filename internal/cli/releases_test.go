@@ -16,7 +16,6 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	"kstate/internal/debug/replay"
 	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
@@ -43,7 +42,7 @@ type storedTree struct {
 	Config map[string]any
 }
 
-func readStoredTree(t *testing.T, text string) storedTree { return jsonValues[storedTree](t, text)[0] }
+func readStoredTree(t *testing.T, text string) storedTree { return JSONValues[storedTree](t, text)[0] }
 
 // hasAll tells whether an object has all fields of another.
 func hasAll(got, want map[string]any) bool {
@@ -57,7 +56,7 @@ func hasAll(got, want map[string]any) bool {
 
 func TestStoredTreeFiles(t *testing.T) {
 	eachStored(t, "tree.json", 8, func(t *testing.T, path string) {
-		want, got := readStoredTree(t, string(contents(t, path))), readStoredTree(t, Kstate(t, "export", "--tree", path, "--out", "-").Out)
+		want, got := readStoredTree(t, string(Contents(t, path))), readStoredTree(t, Kstate(t, "export", "--tree", path, "--out", "-").Out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
 		}
@@ -66,7 +65,7 @@ func TestStoredTreeFiles(t *testing.T) {
 }
 
 func unzipped(t *testing.T, path string) string {
-	z, err := gzip.NewReader(bytes.NewReader(contents(t, path)))
+	z, err := gzip.NewReader(bytes.NewReader(Contents(t, path)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +84,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 		Moves                   int
 		Ops                     []struct{ Op, Path string }
 	}
-	for _, l := range jsonValues[line](t, unzipped(t, path)) {
+	for _, l := range JSONValues[line](t, unzipped(t, path)) {
 		switch {
 		case l.Moves > 0:
 			texts = append(texts, slices.Repeat([]string{fmt.Sprint(l.From, " -> ", l.Into)}, l.Moves)...)
@@ -105,7 +104,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 func TestStoredJournals(t *testing.T) {
 	eachStored(t, "*.journal", 24, func(t *testing.T, path string) {
 		Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
-		l := loadPast(t, path)
+		l := LoadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
 		if h.N != len(want)+1 || l.Frame.Doubts > 0 { // one more says that it ends
 			t.Fatalf("%d records with %d doubts, want %d", h.N-1, l.Frame.Doubts, len(want))
@@ -120,7 +119,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 	})
 	eachStored(t, "lab.journal", 8, func(t *testing.T, path string) {
-		l := loadPast(t, path)
+		l := LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
 		if v := m.View; v.TopicCount != 3 || v.PartitionCounts[model.OnlinePartition] != v.PartitionCount() || len(v.Live()) != 3 || m.Controller.Epoch != 2 {
@@ -129,7 +128,7 @@ func TestStoredJournals(t *testing.T) {
 		Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
 	})
 	eachStored(t, "scenario.journal", 8, func(t *testing.T, path string) {
-		l := loadPast(t, path)
+		l := LoadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
 		}
@@ -154,31 +153,19 @@ func TestAJournalOfFormat4(t *testing.T) {
 // checkReplaysWhole checks that the engine takes every step of a journal again.
 func checkReplaysWhole(t *testing.T, path, text string) {
 	Kstate(t, "replay", path).Check(t, exitOK, text, "")
-	l := loadPast(t, path)
+	l := LoadPast(t, path)
 	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 || l.Frame.Mode != model.ReplayMode {
 		t.Errorf("%d records with %d doubts in the mode %s, want %d", got, l.Frame.Doubts, l.Frame.Mode, want)
 	}
 }
 
-func loadPast(t *testing.T, path string) *replay.Loaded {
-	s, err := replay.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := s.Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false })
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l
-}
-
 // checkPartitionZnodes compares assignments and states with the tree file of a release.
 func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 	t.Helper()
-	for _, z := range readStoredTree(t, string(contents(t, release+"/tree.json"))).Znodes {
+	for _, z := range readStoredTree(t, string(Contents(t, release+"/tree.json"))).Znodes {
 		path := z["path"].(string)
 		if kind := model.ParsePath(path).Kind; kind == model.TopicZnode || kind == model.PartitionStateZnode {
-			have, want := jsonValues[any](t, string(got.Znode(path).Data)), jsonValues[any](t, z["data"].(string))
+			have, want := JSONValues[any](t, string(got.Znode(path).Data)), JSONValues[any](t, z["data"].(string))
 			if !reflect.DeepEqual(have, want) {
 				t.Errorf("%s is %v, want %v", path, have, want)
 			}
@@ -198,7 +185,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		})
 		addr := d.Cluster().Addr()
 		now := readStoredTree(t, Kstate(t, "export", "--zookeeper", addr, "--out", "-").Out)
-		for _, z := range readStoredTree(t, string(contents(t, dir+"/tree.json"))).Znodes {
+		for _, z := range readStoredTree(t, string(Contents(t, dir+"/tree.json"))).Znodes {
 			kind := model.ParsePath(z["path"].(string)).Kind
 			same := func(x map[string]any) bool { return x["path"] == z["path"] && x["data"] == z["data"] }
 			if (kind == model.TopicZnode || kind == model.ConfigEntityZnode || kind == model.ClusterIDZnode) && !slices.ContainsFunc(now.Znodes, same) {
@@ -207,9 +194,9 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		}
 
 		log := dir + "/audit.jsonl"
-		before := string(contents(t, log))
+		before := string(Contents(t, log))
 		Kstate(t, "topics", "delete", "--topic", "kept", "--zookeeper", addr, "--yes", "--audit-log", log).Check(t, exitOK, "", "")
-		if added, kept := strings.CutPrefix(string(contents(t, log)), before); !kept || len(jsonValues[map[string]any](t, added)) == 0 {
+		if added, kept := strings.CutPrefix(string(Contents(t, log)), before); !kept || len(JSONValues[map[string]any](t, added)) == 0 {
 			t.Errorf("the audit log was not continued: %s", added)
 		}
 	})
@@ -237,8 +224,8 @@ func TestStoredBundles(t *testing.T) {
 		}
 		listed := Kstate(t, "replay", "--json", path)
 		listed.Check(t, exitOK, "", "")
-		got := jsonValues[line](t, listed.Out)
-		for _, want := range jsonValues[line](t, string(past)) {
+		got := JSONValues[line](t, listed.Out)
+		for _, want := range JSONValues[line](t, string(past)) {
 			i := slices.IndexFunc(got, func(l line) bool {
 				return l.At == want.At && strings.Contains(l.What, strings.Split(want.What, " with assigned")[0])
 			})
@@ -247,7 +234,7 @@ func TestStoredBundles(t *testing.T) {
 			}
 			got = got[max(i, 0):]
 		}
-		l := loadPast(t, path)
+		l := LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
 	})
@@ -255,7 +242,7 @@ func TestStoredBundles(t *testing.T) {
 
 func TestStoredBreakpoints(t *testing.T) {
 	eachStored(t, "breakpoints.json", 7, func(t *testing.T, path string) {
-		saved, copied := contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
+		saved, copied := Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -278,8 +265,8 @@ func TestStoredOtherController(t *testing.T) {
 		want := fmt.Sprintf("broker %d does not hear from the controller: it names broker 1000 as the controller", id)
 		Kstate(t, "audit", "--tree", path).Check(t, exitFound, want, "")
 	}
-	want := jsonValues[map[string]any](t, string(contents(t, path)))[0]
-	if got := jsonValues[map[string]any](t, Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
+	want := JSONValues[map[string]any](t, string(Contents(t, path)))[0]
+	if got := JSONValues[map[string]any](t, Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 func TestNoFixBeginsWithACommandThatIsRefused(t *testing.T) {
 	t.Parallel()
-	reports, _ := filepath.Glob(filepath.Join(filepath.Dir(treeFile(t, "01")), "*.json"))
+	reports, _ := filepath.Glob(filepath.Join(filepath.Dir(TreeFile(t, "01")), "*.json"))
 	incidents, _ := filepath.Glob("../../internal/diagnose/audit/testdata/*/*.json")
 	tried := 0
 	for _, file := range slices.Concat(reports, incidents) {

@@ -131,14 +131,14 @@ func asksAsKafka(t *testing.T, zookeeper, release string, protocol model.InterBr
 		t.Fatal(err)
 	}
 	s.brokers = startAnswerers(t, s.heard, 101, 102, 103)
-	c := startControl(t, "--zookeeper", zookeeper+requestsChroot, "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", protocol.Release())
-	c.says(`is the controller, epoch 1`)
+	c := StartControl(t, "--zookeeper", zookeeper+requestsChroot, "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", protocol.Release())
+	c.Says(`is the controller, epoch 1`)
 	s.play()
 	if s.at != len(s.golden) {
 		t.Errorf("%d of %d steps were played", s.at, len(s.golden))
 	}
-	c.cancel()
-	if code := c.end(); code != exitOK {
+	c.Cancel()
+	if code := c.End(); code != exitOK {
 		t.Errorf("exit code %d", code)
 	}
 }
@@ -357,7 +357,7 @@ var recordedRequests = []struct {
 func TestControlAsksWhatKafkaAsks(t *testing.T) {
 	t.Parallel()
 	for _, r := range recordedRequests {
-		t.Run(r.release, func(t *testing.T) { asksAsKafka(t, keeper(t).Addr(), r.release, r.protocol) })
+		t.Run(r.release, func(t *testing.T) { asksAsKafka(t, Keeper(t).Addr(), r.release, r.protocol) })
 	}
 }
 

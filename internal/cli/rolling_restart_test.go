@@ -41,7 +41,7 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, res
 		sleep() { if [[ $condition == "${HOPELESS-}" ]]; then ((SECONDS += WAIT_SECONDS)); else command sleep 0.05; fi; }
 		export -f kstate restart_broker sleep
 		exec bash "$0" restart_broker "$@"`
-	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, absolutePath(t, ProjectRoot+"docs/rolling-restart.sh")}, brokers...)...)
+	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, AbsolutePath(t, ProjectRoot+"docs/rolling-restart.sh")}, brokers...)...)
 	cmd.Dir = t.TempDir()
 	cmd.Env = slices.Concat(os.Environ(), []string{"IGNORE=", "XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state")}, r.env)
 	var out, errs strings.Builder

@@ -49,36 +49,11 @@ func largeCluster() []server.Znode { return clusterOfTopics(scaleTopics) }
 func clusterOfTopics(topics int32) []server.Znode { return clusterOfSize(int(topics), scalePartitions) }
 
 func clusterOfSize(topics, partitions int) []server.Znode {
-	return clusterWith(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	return ClusterWith(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		at := int32(topic + partition)
 		return []int32{at%scaleBrokers + 1, (at+1)%scaleBrokers + 1, (at+2)%scaleBrokers + 1}, at%scaleBrokers + 1
 	})
 }
-
-// clusterWith returns the znodes of a cluster without /controller, parents first. All replicas are in sync.
-func clusterWith(brokers int32, topics, partitions int, place func(topic, partition int) (replicas []int32, leader int32)) []server.Znode {
-	out := []server.Znode{{Path: "/brokers"}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: "/admin"}, {Path: model.DeleteTopicsPath}, {Path: model.ControllerEpochPath, Data: []byte("1")}}
-	for id := int32(1); id <= brokers; id++ {
-		out = append(out, server.Znode{Path: model.BrokerIDPath(id), Data: registration(id)})
-	}
-	for i := range topics {
-		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
-		a := model.TopicAssignment{Version: 2}
-		states := []server.Znode{{Path: model.TopicPath(topic) + "/partitions"}}
-		for n := range int32(partitions) {
-			replicas, leader := place(i, int(n))
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-			tp := model.TP(topic, n)
-			states = append(states, server.Znode{Path: model.TopicPartitionPath(tp)}, server.Znode{Path: model.TopicPartitionStatePath(tp),
-				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: replicas}, ControllerEpoch: 1})})
-		}
-		out = append(append(out, server.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)}), states...)
-	}
-	return out
-}
-
-// roleHolder is the data of /controller.
-func roleHolder() []byte { return model.EncodeController(2, 1, 1, -1) }
 
 // observed is the result of a process that observes.
 type observed struct {
@@ -121,7 +96,7 @@ func BenchmarkObservingALargeCluster(b *testing.B) {
 
 // The same with a real ZooKeeper.
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
-	addr := serveReal(b, largeCluster(), roleHolder())
+	addr := serveReal(b, largeCluster(), RoleHolder())
 	for b.Loop() {
 		observeLarge(b, addr)
 	}
@@ -212,7 +187,7 @@ func serveRole(topics, partitions int) error {
 		return err
 	}
 	session, _ := store.CreateSession(time.Hour)
-	if r, _ := store.Apply(session, server.Create(model.ControllerPath, roleHolder(), server.Ephemeral)); r.Code != server.OK {
+	if r, _ := store.Apply(session, server.Create(model.ControllerPath, RoleHolder(), server.Ephemeral)); r.Code != server.OK {
 		return fmt.Errorf("create %s: %s", model.ControllerPath, r.Code)
 	}
 	server := server.NewServer(store, server.ServerOptions{})

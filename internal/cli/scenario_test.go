@@ -41,7 +41,7 @@ func TestRun(t *testing.T) {
 		"set delete.topic.enable maybe": {exitUsage, []string{"delete.topic.enable=maybe: must be true or false"}, ""},
 		"brokers 1\nsay x":              {exitUsage, []string{"say belongs after start:"}, ""},
 	} {
-		out, stderr, code := runIn(t, "run"+want.flags+" "+writeScript(t, text))
+		out, stderr, code := RunIn(t, "run"+want.flags+" "+writeScript(t, text))
 		if code != want.code {
 			t.Errorf("%q: exit code %d, want %d: %s", text, code, want.code, stderr)
 		}
@@ -60,7 +60,7 @@ func TestRunInJSON(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}
-	out, stderr, code := runIn(t, "run --json --solution delete-topic")
+	out, stderr, code := RunIn(t, "run --json --solution delete-topic")
 	if code != exitOK {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}
@@ -89,12 +89,12 @@ func TestWrongRuns(t *testing.T) {
 		"lab delete-topic --brokers 2":     "--brokers: the scenario already describes its cluster",
 		"run delete-topic --seed x":        "--seed x",
 	} {
-		_, stderr, code := runIn(t, line)
+		_, stderr, code := RunIn(t, line)
 		if code != exitUsage || !strings.Contains(stderr, want) {
 			t.Errorf("%s: exit code %d, %s", line, code, stderr)
 		}
 	}
-	if _, stderr, code := runIn(t, "run ./no-such-file.kstate"); code != exitError || !strings.Contains(stderr, "no-such-file") {
+	if _, stderr, code := RunIn(t, "run ./no-such-file.kstate"); code != exitError || !strings.Contains(stderr, "no-such-file") {
 		t.Errorf("a file that is not there: exit code %d, %s", code, stderr)
 	}
 	for text, want := range map[string]string{
@@ -103,14 +103,14 @@ func TestWrongRuns(t *testing.T) {
 		"topic a 1x3\nbrokers 2\nstart:\n wait idle\n": `mine:1:9: "1x3" is not understood`,
 		"": "the text is empty",
 	} {
-		if _, stderr, code := runIn(t, "run "+writeScript(t, text)); code != exitUsage || !strings.Contains(stderr, want) {
+		if _, stderr, code := RunIn(t, "run "+writeScript(t, text)); code != exitUsage || !strings.Contains(stderr, want) {
 			t.Errorf("%q: exit code %d, %s, want %s", text, code, stderr, want)
 		}
 	}
 }
 
 func TestTheListOfScenarios(t *testing.T) {
-	out, _, code := runIn(t, "lab --list")
+	out, _, code := RunIn(t, "lab --list")
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	if code != exitOK || len(lines) != len(script.Names()) {
 		t.Fatalf("exit code %d:\n%s", code, out)
@@ -124,13 +124,6 @@ func TestTheListOfScenarios(t *testing.T) {
 			t.Errorf("%s", lines[i])
 		}
 	}
-}
-
-// runIn runs a command line in this process.
-func runIn(t *testing.T, line string) (stdout, stderr string, code int) {
-	t.Helper()
-	o := Kstate(t, strings.Fields(line)...)
-	return o.Out, o.Err, o.Code
 }
 
 func TestAHeadlessLabEndsIfItsSetupFails(t *testing.T) {

@@ -12,24 +12,15 @@ import (
 	. "kstate/internal/testkit/clitest"
 )
 
-const password = "hunter2"
-
 // swallowed are ways in which a password ends up in the value of another setting.
-var swallowed = []string{"x ssl.key.password=" + password, "xssl.key.password:" + password, "x\rsasl.jaas.config=M required user_a=\"" + password + "\";",
-	"x vendor.key " + password, "-----BEGIN PRIVATE KEY----- " + password}
-
-func keepsTheSecret(t *testing.T, what, text string) {
-	t.Helper()
-	if strings.Contains(strings.ToLower(text), password) {
-		t.Errorf("%s: the password is in %q", what, text)
-	}
-}
+var swallowed = []string{"x ssl.key.password=" + Password, "xssl.key.password:" + Password, "x\rsasl.jaas.config=M required user_a=\"" + Password + "\";",
+	"x vendor.key " + Password, "-----BEGIN PRIVATE KEY----- " + Password}
 
 func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 	good := map[string]string{"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "ssl.truststore.type": "PEM", "ssl.keystore.type": "PEM"}
 	for _, name := range []string{"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.enabled.protocols", "ssl.cipher.suites",
 		"ssl.endpoint.identification.algorithm", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.location", "ssl.truststore.certificates"} {
-		for _, value := range append(swallowed, "password:"+password+" required;") {
+		for _, value := range append(swallowed, "password:"+Password+" required;") {
 			values := maps.Clone(good)
 			if values[name] = value; name == "ssl.truststore.type" {
 				values["ssl.truststore.location"] = "store"
@@ -38,7 +29,7 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 			if err == nil || !strings.HasPrefix(err.Error(), name) {
 				t.Fatalf("%s=%q: %v", name, value, err)
 			}
-			keepsTheSecret(t, name, err.Error())
+			KeepsTheSecret(t, name, err.Error())
 		}
 	}
 }
@@ -47,29 +38,29 @@ func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
 	for _, name := range config.Names() {
 		for _, value := range swallowed {
 			if _, err := config.Read(map[string]string{name: value}); err != nil {
-				keepsTheSecret(t, name, err.Error())
+				KeepsTheSecret(t, name, err.Error())
 			}
 		}
 	}
 }
 
 func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
-	for _, args := range [][]string{{"ssl.key.password", password}, {"ssl.key.password=a", password}, {"ssl.key.password:" + password}, {"=" + password}} {
-		r := Kstate(t, append([]string{"check", "--tree", treeFile(t, "52"), "--override"}, args...)...)
+	for _, args := range [][]string{{"ssl.key.password", Password}, {"ssl.key.password=a", Password}, {"ssl.key.password:" + Password}, {"=" + Password}} {
+		r := Kstate(t, append([]string{"check", "--tree", TreeFile(t, "52"), "--override"}, args...)...)
 		r.Check(t, exitUsage, "", "KEY=VALUE")
-		keepsTheSecret(t, "--override", r.Out+r.Err)
+		KeepsTheSecret(t, "--override", r.Out+r.Err)
 	}
 }
 
 func TestACommandConfigWithCRLineEnds(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "client.properties")
 	text := "security.protocol=SASL_PLAINTEXT\rsasl.mechanism=PLAIN\r" +
-		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + password + "\";\r"
+		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + Password + "\";\r"
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r := Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", treeFile(t, "20"),
+	r := Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", TreeFile(t, "20"),
 		"--bootstrap-server", "127.0.0.1:1", "--command-config", file)
 	r.Check(t, exitOK, "SASL_PLAINTEXT, PLAIN as ann", "")
-	keepsTheSecret(t, "--command-config", r.Out+r.Err)
+	KeepsTheSecret(t, "--command-config", r.Out+r.Err)
 }

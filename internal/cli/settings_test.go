@@ -26,8 +26,6 @@ authorizer.class.name=com.example.Authorizer
 zookeeper.metadata.migration.enable=true
 `
 
-const refusesProducers = "t-0 refuses producers"
-
 func brokersProperties(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(path, []byte(ofABroker), 0o600); err != nil {
@@ -50,7 +48,7 @@ func TestOnlyControlHasLimits(t *testing.T) {
 	properties := brokersProperties(t)
 	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
 		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
-		o := Kstate(t, append(strings.Fields(line), "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
+		o := Kstate(t, append(strings.Fields(line), "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
 		if o.Code != exitOK && o.Code != exitFound {
 			t.Errorf("%s: exit code %d: %s", line, o.Code, o.Err)
 		}
@@ -63,7 +61,7 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 	t.Parallel()
 	const minISR, unclean = "min.insync.replicas=3", model.UncleanSetting + "=true"
 	for _, c := range []struct{ tree, line, setting, want string }{
-		{"two-of-three-in-sync", "audit", minISR, refusesProducers},
+		{"two-of-three-in-sync", "audit", minISR, RefusesProducers},
 		{"20", "audit --json", unclean, "unclean-election-imminent"},
 		{"20", "why partition payments-0", unclean, "the next election loses records"},
 		{"20", "failover --json", unclean, `"leader_recovery_state": 1`},
@@ -71,8 +69,8 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 		{"two-of-three-in-sync", "why partition t-0", minISR, "acks=all"},
 		{"two-of-three-in-sync", "topics describe", minISR, "UnderMinIsr: 1"},
 	} {
-		file := treeFile(t, c.tree)
-		for _, from := range [][]string{{"--tree", file}, {"--zookeeper", serve(t, labtest.LoadTree(t, file))}} {
+		file := TreeFile(t, c.tree)
+		for _, from := range [][]string{{"--tree", file}, {"--zookeeper", Serve(t, labtest.LoadTree(t, file))}} {
 			args := append(strings.Fields(c.line), from...)
 			without, with := Kstate(t, args...), Kstate(t, append(args, "--override", c.setting)...)
 			if strings.Contains(without.Out, c.want) || !strings.Contains(with.Out, c.want) {
@@ -83,7 +81,7 @@ func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
 }
 
 func TestAnExportGivesTheSameAnswers(t *testing.T) {
-	tree, properties := treeFile(t, "two-of-three-in-sync"), brokersProperties(t)
+	tree, properties := TreeFile(t, "two-of-three-in-sync"), brokersProperties(t)
 	saved := Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
 	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
 		t.Errorf("the export is:\n%s", saved)
@@ -91,7 +89,7 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 	KstateWith(t, saved, "audit", "--json", "--tree", "-").Check(t, exitFound, Kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).Out, "")
 	KstateWith(t, saved, "export", "--tree", "-", "--out", "-").Check(t, exitOK, saved, "")
 	for _, flags := range [][]string{{"--override", "min.insync.replicas=2"}, {"--properties", "testdata/format2/defaults.properties"}} {
-		if o := KstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.Code != exitFound || strings.Contains(o.Out, refusesProducers) {
+		if o := KstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.Code != exitFound || strings.Contains(o.Out, RefusesProducers) {
 			t.Errorf("%v does not win over the file: %s%s", flags, o.Out, o.Err)
 		}
 	}
@@ -114,7 +112,7 @@ func inBundle(t *testing.T, bundle, name string) string {
 
 func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
-		flags = append(flags, "--tree", treeFile(t, "20"), "--out", "-")
+		flags = append(flags, "--tree", TreeFile(t, "20"), "--out", "-")
 		Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
 		if versions := inBundle(t, Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
 			t.Error(versions)
@@ -123,7 +121,7 @@ func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
 }
 
 func TestABundleHasTheGivenSettings(t *testing.T) {
-	args := []string{"bundle", "--tree", treeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
+	args := []string{"bundle", "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
 	plain, masked := Kstate(t, args...).Out, Kstate(t, append(args, "--mask", "hosts")...).Out
 	for _, name := range []string{"versions.json", "tree.json"} {
 		if text := inBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
@@ -133,15 +131,15 @@ func TestABundleHasTheGivenSettings(t *testing.T) {
 			t.Errorf("%s, masked: %s", name, text)
 		}
 	}
-	if findings := inBundle(t, plain, "findings.json"); !strings.Contains(findings, refusesProducers) {
+	if findings := inBundle(t, plain, "findings.json"); !strings.Contains(findings, RefusesProducers) {
 		t.Error(findings)
 	}
 }
 
 // The files in testdata/format2 never change.
 func TestStoredSettings(t *testing.T) {
-	Kstate(t, "audit", "--tree", "testdata/format2/tree.json").Check(t, exitFound, refusesProducers, "")
-	past := loadPast(t, "testdata/format2/bundle.zip")
+	Kstate(t, "audit", "--tree", "testdata/format2/tree.json").Check(t, exitFound, RefusesProducers, "")
+	past := LoadPast(t, "testdata/format2/bundle.zip")
 	end := timeline.FrameAt(&past.Frame, past.Frame.History, past.Last)
 	snap := past.Snapshot(end, timeline.Znodes(end), nil)
 	if h := state.ClusterOf(snap).Health(); h.UnderMinISR != 1 || !snap.Config.UncleanElection() {
@@ -150,24 +148,24 @@ func TestStoredSettings(t *testing.T) {
 }
 
 func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
-	o := Kstate(t, "audit", "--tree", treeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
+	o := Kstate(t, "audit", "--tree", TreeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
 	if !strings.Contains(o.Out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.Out, "hunter2") {
 		t.Error(o.Out)
 	}
 }
 
 func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
-	tree := treeFile(t, "20")
+	tree := TreeFile(t, "20")
 	o := Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
 	o.Check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
 
-	tree = treeFile(t, "67")
+	tree = TreeFile(t, "67")
 	Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree '"+tree+"'\n", "")
 }
 
 func TestStoredAnswers(t *testing.T) {
 	Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
-	if b := loadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
+	if b := LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
 		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
 	}
 }
@@ -175,8 +173,8 @@ func TestStoredAnswers(t *testing.T) {
 func TestABundleTakesTheAddressOnlyIfTheJournalHasNoTree(t *testing.T) {
 	t.Parallel()
 	bundle := func(journal, address string) Output {
-		return Kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", pemFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
+		return Kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", PEMFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
 	}
-	bundle("observe.journal", serve(t, labtest.LoadTree(t, treeFile(t, "52")))).Check(t, exitOK, "", "written")
+	bundle("observe.journal", Serve(t, labtest.LoadTree(t, TreeFile(t, "52")))).Check(t, exitOK, "", "written")
 	bundle("lab.journal", "not an address").Check(t, exitOK, "", "written")
 }

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 )
 
 // An export may hold a znode whose read had failed.
@@ -31,25 +30,6 @@ func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
 			t.Errorf("%s does not name the true cause:\n%s%s", command, r.Out, r.Err)
 		}
 	}
-}
-
-// proxyTo serves a healthy cluster behind a proxy. greet gets both connections first, and returns
-// that to the client, or nil to close them.
-func proxyTo(t *testing.T, greet func(client, server net.Conn) net.Conn) string {
-	f := labtest.LoadTree(t, treeFile(t, "52"))
-	_, address := labtest.ServeTree(t, f)
-	address, _, _ = strings.Cut(address, "/")
-	return listenWith(t, func(client net.Conn) {
-		server, err := net.Dial("tcp", address)
-		if err != nil {
-			return
-		}
-		defer server.Close()
-		if client = greet(client, server); client != nil {
-			go func() { io.Copy(client, server); client.Close() }()
-			io.Copy(server, client)
-		}
-	}) + f.Chroot
 }
 
 // frameFrom reads a frame with its length. It is nil if that fails.
@@ -66,7 +46,7 @@ func frameFrom(c net.Conn) []byte {
 }
 
 func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
-	address := proxyTo(t, func(client, server net.Conn) net.Conn {
+	address := ProxyTo(t, func(client, server net.Conn) net.Conn {
 		hello := frameFrom(client)
 		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
 			return nil
@@ -106,7 +86,7 @@ func selfSigned(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
 
 func TestTheNameInZooKeepersCertificate(t *testing.T) {
 	cert, ca := selfSigned(t)
-	address := proxyTo(t, func(client, _ net.Conn) net.Conn {
+	address := ProxyTo(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
 	})
 	Kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
@@ -126,7 +106,7 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		conn, err := tls.Dial("tcp", listenWith(t, func(client net.Conn) {
+		conn, err := tls.Dial("tcp", ListenWith(t, func(client net.Conn) {
 			tls.Server(client, &tls.Config{Certificates: []tls.Certificate{c.cert}}).Handshake()
 		}), opt.TLS)
 		if err == nil {

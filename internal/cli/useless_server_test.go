@@ -36,8 +36,8 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 	cut, mute := server.Verdict{Cut: server.CutBefore}, server.Verdict{DropReply: true}
 	busy := server.Verdict{Code: model.CodeThrottledOp}
 	for name, listen := range map[string]func(*testing.T) string{
-		"it says nothing":                  func(t *testing.T) string { return listenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
-		"it talks nonsense":                func(t *testing.T) string { return listenWith(t, talkNonsense) },
+		"it says nothing":                  func(t *testing.T) string { return ListenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
+		"it talks nonsense":                func(t *testing.T) string { return ListenWith(t, talkNonsense) },
 		"it closes at every request":       func(t *testing.T) string { return failingServer(t, 0, cut) },
 		"it closes after some requests":    func(t *testing.T) string { return failingServer(t, 2, cut) },
 		"it throttles every request":       func(t *testing.T) string { return failingServer(t, 0, busy) },
@@ -101,27 +101,6 @@ func failingServer(t *testing.T, after int32, v server.Verdict) string {
 	}
 	t.Cleanup(func() { server.Close() })
 	return address.String()
-}
-
-func listenWith(t *testing.T, serve func(net.Conn)) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	go func() {
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			go func() {
-				defer c.Close()
-				serve(c)
-			}()
-		}
-	}()
-	return l.Addr().String()
 }
 
 // talkNonsense opens a session, and then answers each request with success and rubbish.

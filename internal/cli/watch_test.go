@@ -26,17 +26,17 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	addr := d.Cluster().Addr()
-	log := runBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
-	log.awaitSaid(Timeout, "kstate follows the controller")
-	events := runBeside(t, "watch", "--zookeeper", addr)
-	events.await(Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
+	log := RunBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
+	log.AwaitSaid(Timeout, "kstate follows the controller")
+	events := RunBeside(t, "watch", "--zookeeper", addr)
+	events.Await(Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
 	// An observer cannot see a state that is over before it reads, so each action waits for it.
 	compared := labtest.Records(new(d.Frame()))
 	compare := func() {
 		t.Helper()
 		f := d.Settled()
 		want := transitionsAfter(&f, compared)
-		if got := log.transitions(want); len(want) == 0 || !sameSet(got, want) {
+		if got := log.Transitions(want); len(want) == 0 || !SameSet(got, want) {
 			t.Fatalf("observe printed\n%v\nand the controller did\n%v", got, want)
 		}
 		compared = labtest.Records(&f)
@@ -47,25 +47,25 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
 		return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 2
 	})
-	events.await(Timeout, "deletion that waits", func(e observe.Event) bool {
+	events.Await(Timeout, "deletion that waits", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
 	})
 	compare()
 	d.Back(2)
 	d.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
 	compare()
-	for _, line := range log.unmarked() {
+	for _, line := range log.Unmarked() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
-	events.await(Timeout, "end of the deletion", func(e observe.Event) bool {
+	events.Await(Timeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
 	})
-	events.await(Timeout, "last transition", func(e observe.Event) bool {
+	events.Await(Timeout, "last transition", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "clicks" && e.To == "NonExistentReplica" && e.Evidence == "inferred"
 	})
-	log.end()
-	events.end()
-	text, err := os.ReadFile(events.out)
+	log.End()
+	events.End()
+	text, err := os.ReadFile(events.Out)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func (w *refusing) Write(b []byte) (int, error) {
 }
 
 func TestWatchEndsWhenNobodyReads(t *testing.T) {
-	addr := serve(t, loadReport(t, "20-isr-only-member-dead.json"))
+	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
 	for _, c := range []struct {
 		with error
 		code int

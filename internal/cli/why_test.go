@@ -40,7 +40,7 @@ func TestWhy(t *testing.T) {
 		{"leadership x", "01-delete-dead-replica-after-failover", exitUsage, "", "takes no arguments"},
 	} {
 		args := append([]string{"why"}, strings.Fields(x.args)...)
-		Kstate(t, append(args, "--tree", reports+x.report+".json")...).Check(t, x.code, x.out, x.err)
+		Kstate(t, append(args, "--tree", Reports+x.report+".json")...).Check(t, x.code, x.out, x.err)
 	}
 }
 
@@ -68,7 +68,7 @@ func TestWhyOfKstateAsTheController(t *testing.T) {
 // Explains every subject of each report's tree. Text and JSON must agree.
 func TestWhyOfEveryReport(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(reports + "*.json")
+	files, err := filepath.Glob(Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees: %v", len(files), err)
 	}
@@ -88,7 +88,7 @@ func TestWhyOfEveryReport(t *testing.T) {
 // The explanation of a live cluster must be the same as that of its tree file.
 func TestWhyOfALiveCluster(t *testing.T) {
 	t.Parallel()
-	addr := serve(t, loadReport(t, "20-isr-only-member-dead.json"))
+	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
 	o := Kstate(t, "why", "partition", "payments-0", "--json", "--zookeeper", addr)
 	o.Check(t, exitFound, `"why": [
   "leader-not-live",

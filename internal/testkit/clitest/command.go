@@ -3,6 +3,8 @@ package clitest
 import (
 	"bytes"
 	"context"
+	"encoding/json"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -38,4 +40,24 @@ func (o Output) Check(t *testing.T, code int, inOut, inErr string) {
 	if o.Code != code || !strings.Contains(o.Out, inOut) || !strings.Contains(o.Err, inErr) {
 		t.Errorf("exit code %d, want %d; want %q in\n%s\nand %q in\n%s", o.Code, code, inOut, o.Out, inErr, o.Err)
 	}
+}
+
+func JSONValues[T any](t *testing.T, text string) (all []T) {
+	t.Helper()
+	for in := json.NewDecoder(strings.NewReader(text)); ; {
+		var v T
+		if err := in.Decode(&v); err == io.EOF {
+			return all
+		} else if err != nil {
+			t.Fatalf("%v in %.300s", err, text)
+		}
+		all = append(all, v)
+	}
+}
+
+// RunIn runs a command line in this process.
+func RunIn(t *testing.T, line string) (stdout, stderr string, code int) {
+	t.Helper()
+	o := Kstate(t, strings.Fields(line)...)
+	return o.Out, o.Err, o.Code
 }

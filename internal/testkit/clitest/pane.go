@@ -166,6 +166,9 @@ func Holding(words ...string) func(string) bool {
 	}
 }
 
+// ClearLine is the key that empties a field.
+const ClearLine = "C-u"
+
 // Asked opens a dialog with key, waits for it, and presses the other keys.
 func (p *Pane) Asked(key, title string, keys ...string) {
 	p.T.Helper()

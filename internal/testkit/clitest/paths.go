@@ -1,8 +1,11 @@
 package clitest
 
 import (
+	"flag"
 	"os"
+	"path/filepath"
 	"strings"
+	"testing"
 )
 
 // ProjectRoot is the relative path of the folder with go.mod, with a slash at its end.
@@ -24,3 +27,30 @@ func findProjectRoot() string {
 	}
 	return "" // a test binary that runs as kstate may be started anywhere, and needs none of these files
 }
+
+func AbsolutePath(t testing.TB, path string) string {
+	t.Helper()
+	path, err := filepath.Abs(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func Contents(t *testing.T, path string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+// OwnContexts gives a test a file of contexts of its own. Such a test can't be parallel.
+func OwnContexts(t *testing.T) (path string) {
+	dir := t.TempDir()
+	t.Setenv("XDG_CONFIG_HOME", dir)
+	return filepath.Join(dir, "kstate", "contexts.json")
+}
+
+var Update = flag.Bool("update", false, "rewrite the generated pages, and add to the promised lists")

@@ -1,11 +1,18 @@
 package clitest
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/labtest"
 )
+
+func Soon(t testing.TB) context.Context {
+	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
+	t.Cleanup(cancel)
+	return ctx
+}
 
 func Await(t testing.TB, what string, holds func() bool) {
 	t.Helper()

@@ -1,10 +1,10 @@
-package cli
+package clitest
 
 import "kstate/internal/ops/admin"
 
-// changeOutput is what a command that changes a cluster prints with --json, as a script reads it.
-type changeOutput struct {
-	Plan      *planOutput
+// ChangeOutput is what a command that changes a cluster prints with --json, as a script reads it.
+type ChangeOutput struct {
+	Plan      *PlanOutput
 	Written   bool
 	Outcome   *struct{ State, Text string }
 	Elections map[string]*struct {
@@ -22,8 +22,8 @@ type changeOutput struct {
 	Error     string
 }
 
-// planOutput is the plan of such a command.
-type planOutput struct {
+// PlanOutput is the plan of such a command.
+type PlanOutput struct {
 	What      string
 	Source    string
 	Context   string
@@ -32,15 +32,15 @@ type planOutput struct {
 	Assumed   []string
 	Writes    []admin.WriteRecord
 	Request   []string
-	Checks    []checkOutput
+	Checks    []CheckOutput
 	Nothing   string
 	Expect    []string
 	Notes     []string
 	Warnings  []string
 }
 
-// checkOutput is one of a plan's checks.
-type checkOutput struct {
+// CheckOutput is one of a plan's checks.
+type CheckOutput struct {
 	What string
 	OK   bool
 	Saw  string
