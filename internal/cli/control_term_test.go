@@ -19,6 +19,7 @@ import (
 	"kstate/internal/term"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/requesttest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -59,7 +60,7 @@ func (b *borrowedLab) createTopic() {
 	n := b.created.Load()
 	path := model.TopicPath(autoTopic(n))
 	b.store.Multi(0, []server.Op{server.Check(model.ControllerEpochPath, b.term),
-		server.Create(path, topicZnode(byte(n+10), []int32{1 + n%3, borrower}), 0)})
+		server.Create(path, requesttest.TopicZnode(byte(n+10), []int32{1 + n%3, borrower}), 0)})
 	b.created.Add(1)
 }
 

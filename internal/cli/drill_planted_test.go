@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/drill"
+	"kstate/internal/testkit/drilltest"
 )
 
 // lying gives a fixed answer to the command lines that begin with these words.
 func lying(words string, code int, answer string) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if !strings.HasPrefix(strings.Join(args, " "), words) {
-			return drilledKstate(ctx, args, stdout, stderr)
+			return drilltest.DrilledKstate(ctx, args, stdout, stderr)
 		}
 		fmt.Fprintln(stdout, answer)
 		return code
@@ -26,10 +27,10 @@ func lying(words string, code int, answer string) drill.Kstate {
 func garbling(right, wrong string) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if args[0] != "audit" {
-			return drilledKstate(ctx, args, stdout, stderr)
+			return drilltest.DrilledKstate(ctx, args, stdout, stderr)
 		}
 		var out strings.Builder
-		code := drilledKstate(ctx, args, &out, stderr)
+		code := drilltest.DrilledKstate(ctx, args, &out, stderr)
 		fmt.Fprint(stdout, strings.ReplaceAll(out.String(), right, wrong))
 		return code
 	}
@@ -47,7 +48,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	play := func(name, line string, kstate drill.Kstate, holds func(drill.Result) bool) {
 		playing.Go(func() {
 			t.Run(name, func(t *testing.T) {
-				if r := drill.Play(t, drill.OnLab(), kstate, drillPlan(t, line)); !holds(r) {
+				if r := drill.Play(t, drill.OnLab(), kstate, drilltest.DrillPlan(t, line)); !holds(r) {
 					t.Errorf("%s violates %v\n%s", line, r.Wrong, r.Diary)
 				}
 			})
@@ -78,16 +79,16 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 		play(string(c.oracle), c.line, c.kstate, func(r drill.Result) bool { return r.Wrong[c.oracle] != "" })
 	}
 	for line := range lines {
-		play("nothing planted", line, drilledKstate, func(r drill.Result) bool { return len(r.Wrong) == 0 })
+		play("nothing planted", line, drilltest.DrilledKstate, func(r drill.Result) bool { return len(r.Wrong) == 0 })
 	}
 	playing.Wait()
 }
 
 func TestTheDrillShrinksAWrongRound(t *testing.T) {
 	parallelIfFew(t)
-	d := driller{lying("check", exitOK, ""), drill.OnLab(), labsAtOnce, ""}
+	d := drilltest.Driller{Kstate: lying("check", exitOK, ""), Site: drill.OnLab(), AtOnce: labsAtOnce, Environment: ""}
 	failed := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
-	if small := d.shrink(t, drillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {
+	if small := d.Shrink(t, drilltest.DrillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {
 		t.Errorf("it is shrunk to %v", small)
 	}
 }

@@ -1,26 +1,12 @@
 package cli
 
 import (
-	"context"
-	"flag"
-	"fmt"
-	"io"
-	"maps"
-	"slices"
-	"strings"
-	"sync"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
+	"kstate/internal/testkit/drilltest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/rounds"
-)
-
-var (
-	drillLines  = flag.String("drill", "", "play these rounds of the drill, separated by semicolons, and show their diaries")
-	drillSeeds  = flag.String("drill.seeds", "", "play the rounds of the seeds FIRST-LAST")
-	drillShrink = flag.Bool("drill.shrink", true, "shrink the first round that is wrong")
 )
 
 // labsAtOnce is far more than there are processors: a round mostly waits for kstate's second look at the brokers.
@@ -29,19 +15,15 @@ const labsAtOnce = 30
 func TestDrill(t *testing.T) {
 	parallelIfFew(t)
 	seeds := rounds.Tiered(6, 15, 500)
-	driller{drilledKstate, drill.OnLab(), labsAtOnce, ""}.hold(t, 1, seeds)
+	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnLab(), AtOnce: labsAtOnce, Environment: ""}.Hold(t, 1, seeds)
 }
 
 func TestRealDrill(t *testing.T) {
-	driller{drilledKstate, drill.OnKafka(realkafka.Require(t, "3.9.2")), 1, "KSTATE_REAL=1 "}.hold(t, 1, 3)
+	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "3.9.2")), AtOnce: 1, Environment: "KSTATE_REAL=1 "}.Hold(t, 1, 3)
 }
 
 func TestRealDrillOnOlderReleases(t *testing.T) {
-	driller{drilledKstate, drill.OnKafka(realkafka.Require(t, "2.4.1")), 1, "KSTATE_REAL=1 "}.hold(t, 4, 6)
-}
-
-func drilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	return Execute(ctx, args, strings.NewReader(""), stdout, stderr)
+	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "2.4.1")), AtOnce: 1, Environment: "KSTATE_REAL=1 "}.Hold(t, 4, 6)
 }
 
 // parallelIfFew lets a drill wait beside other tests. The labs of a thorough run, and those of the race stage
@@ -50,107 +32,4 @@ func parallelIfFew(t *testing.T) {
 	if !rounds.Thorough() && !testing.Short() {
 		t.Parallel()
 	}
-}
-
-type driller struct {
-	kstate      drill.Kstate
-	site        drill.Site
-	atOnce      int
-	environment string // of the command that plays a round again
-}
-
-// hold fails unless the rounds of these seeds, or those that the flags name, are all right.
-func (d driller) hold(t *testing.T, first, last int) {
-	plans := chosenPlans(t, first, last)
-	results := d.play(t, plans)
-	var wrong []int
-	atRisk := 0
-	for i, r := range results {
-		if r.AtRisk {
-			atRisk++
-		}
-		if *drillLines != "" || len(r.Wrong) > 0 && (wrong == nil || testing.Verbose()) {
-			t.Logf("the diary of %v\n%s", plans[i], r.Diary)
-		}
-		for _, oracle := range slices.Sorted(maps.Keys(r.Wrong)) {
-			t.Errorf("'%v' violates %s: %s", plans[i], oracle, r.Wrong[oracle])
-		}
-		if len(r.Wrong) > 0 {
-			wrong = append(wrong, i)
-		}
-	}
-	t.Logf("%d rounds, %d wrong, %d with records at risk", len(plans), len(wrong), atRisk)
-	if *drillLines+*drillSeeds == "" && atRisk*5 < len(plans) {
-		t.Error("less than a fifth of the rounds have put records at risk")
-	}
-	if wrong != nil {
-		small := plans[wrong[0]]
-		if *drillShrink {
-			small = d.shrink(t, small, results[wrong[0]])
-		}
-		t.Logf("to play it again:\n%sgo test ./internal/cli -v -run '^%s$' -drill '%v'", d.environment, t.Name(), small)
-	}
-}
-
-func chosenPlans(t *testing.T, first, last int) (plans []drill.Plan) {
-	if *drillLines != "" {
-		for line := range strings.SplitSeq(*drillLines, ";") {
-			plans = append(plans, drillPlan(t, line))
-		}
-		return plans
-	}
-	first, last = chosenSeeds(t, first, last)
-	for seed := first; seed <= last; seed++ {
-		plans = append(plans, drill.Draw(uint64(seed)))
-	}
-	return plans
-}
-
-// chosenSeeds are those of the flag, if it is given.
-func chosenSeeds(t *testing.T, first, last int) (int, int) {
-	if *drillSeeds != "" {
-		if _, err := fmt.Sscanf(*drillSeeds, "%d-%d", &first, &last); err != nil || last < first {
-			t.Fatalf("-drill.seeds %s is not FIRST-LAST", *drillSeeds)
-		}
-	}
-	return first, last
-}
-
-func drillPlan(t *testing.T, line string) drill.Plan {
-	t.Helper()
-	plan, err := drill.Parse(line)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return plan
-}
-
-// play does not use t.Parallel, which has the limit of the other tests.
-func (d driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
-	results := make([]drill.Result, len(plans))
-	places := make(chan struct{}, d.atOnce)
-	var playing sync.WaitGroup
-	for i, plan := range plans {
-		places <- struct{}{}
-		playing.Go(func() {
-			t.Run("round", func(t *testing.T) { results[i] = drill.Play(t, d.site, d.kstate, plan) })
-			<-places
-		})
-	}
-	playing.Wait()
-	return results
-}
-
-// shrink keeps to one oracle, so that it does not end at another fault.
-func (d driller) shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill.Plan {
-	oracle := slices.Min(slices.Collect(maps.Keys(failed.Wrong)))
-	return drill.Shrink(plan, func(plans []drill.Plan) int {
-		for from := 0; from < len(plans); from += d.atOnce {
-			results := d.play(t, plans[from:min(from+d.atOnce, len(plans))])
-			if i := slices.IndexFunc(results, func(r drill.Result) bool { return r.Wrong[oracle] != "" }); i >= 0 {
-				return from + i
-			}
-		}
-		return -1
-	})
 }

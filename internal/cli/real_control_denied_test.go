@@ -8,6 +8,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/requesttest"
 )
 
 // An ACL takes ClusterAction away during a term.
@@ -22,7 +23,7 @@ func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
 	if err != nil || created[0].Err != nil {
 		t.Fatalf("%+v, %v", created, err)
 	}
-	c.Put("/brokers/topics/t", string(topicZnode(9, []int32{1})))
+	c.Put("/brokers/topics/t", string(requesttest.TopicZnode(9, []int32{1})))
 	r.says(time.Minute, "resigned as the controller: no broker accepts kstate")
 	if r.ends() == nil {
 		t.Error("it has ended without an error")

@@ -18,6 +18,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/requesttest"
 	"kstate/model"
 )
 
@@ -90,14 +91,14 @@ type field struct {
 	zk      *realkafka.ZooKeeper
 	conn    *zk.Conn
 	chroot  string
-	brokers *answerers
+	brokers *requesttest.Answerers
 	epoch   int32 // of the last controller that was measured
 }
 
 // plantField writes the znodes of a healthy cluster: topics with 3 replicas on 3 brokers.
 func plantField(t testing.TB, server *realkafka.ZooKeeper, topics, partitions int) *field {
 	t.Helper()
-	f := &field{zk: server, conn: realkafka.Dial(t, server.Addr), chroot: fmt.Sprintf("/of-%d", topics*partitions), brokers: startAnswerers(t, nil, 101, 102, 103)}
+	f := &field{zk: server, conn: realkafka.Dial(t, server.Addr), chroot: fmt.Sprintf("/of-%d", topics*partitions), brokers: requesttest.StartAnswerers(t, nil, 101, 102, 103)}
 	create := func(path string, data []byte) *zk.CreateRequest {
 		return &zk.CreateRequest{Path: f.chroot + path, Data: data, Acl: zk.WorldACL(zk.PermAll)}
 	}
@@ -131,9 +132,9 @@ func plantField(t testing.TB, server *realkafka.ZooKeeper, topics, partitions in
 	}
 	close(next)
 	group.Wait()
-	for _, id := range f.brokers.ids {
+	for _, id := range f.brokers.Ids {
 		r := create(model.BrokerIDPath(id), model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{
-			{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: f.brokers.ports[id]}}}, 5, -1, 1))
+			{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: f.brokers.Ports[id]}}}, 5, -1, 1))
 		r.Flags = zk.FlagEphemeral
 		multi(r)
 	}
@@ -239,7 +240,7 @@ func (f *field) takeOvers(t testing.TB, pid, times int) takeover {
 			}
 		}
 		began := f.elected(t)
-		took := f.brokers.last(f.epoch, takeoverTimeout).Sub(began)
+		took := f.brokers.Last(f.epoch, takeoverTimeout).Sub(began)
 		x.all = append(x.all, took)
 		x.mean += took / time.Duration(times)
 		f.rest(t, pid)

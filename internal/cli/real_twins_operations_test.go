@@ -10,13 +10,14 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/requesttest"
 	"kstate/model"
 )
 
 // twinOperation is something that an operator or a broker does in ZooKeeper.
 type twinOperation struct {
 	name string
-	do   func(*stagehand)
+	do   func(*requesttest.Stagehand)
 }
 
 // twinDraw has random arguments for any operation. Its methods return nil if theirs is not possible with them.
@@ -69,10 +70,10 @@ func (d twinDraw) create() *twinOperation {
 	if d.topicExists() {
 		return nil
 	}
-	return &twinOperation{fmt.Sprint("create ", d.tp.Topic, d.assignment, " unclean ", d.unclean), func(s *stagehand) {
+	return &twinOperation{fmt.Sprint("create ", d.tp.Topic, d.assignment, " unclean ", d.unclean), func(s *requesttest.Stagehand) {
 		config := model.EncodeConfig(map[string]string{model.UncleanSetting: strconv.FormatBool(d.unclean)})
-		s.create(model.TopicConfigPath(d.tp.Topic), string(config), 0)
-		s.create(model.TopicPath(d.tp.Topic), string(topicZnode(d.topicID, d.assignment...)), 0)
+		s.Create(model.TopicConfigPath(d.tp.Topic), string(config), 0)
+		s.Create(model.TopicPath(d.tp.Topic), string(requesttest.TopicZnode(d.topicID, d.assignment...)), 0)
 	}}
 }
 
@@ -80,16 +81,16 @@ func (d twinDraw) grow() *twinOperation {
 	if !d.topicIsKept() || d.now.Reassign != nil {
 		return nil
 	}
-	return &twinOperation{fmt.Sprint("grow ", d.tp.Topic, d.assignment[0]), func(s *stagehand) {
+	return &twinOperation{fmt.Sprint("grow ", d.tp.Topic, d.assignment[0]), func(s *requesttest.Stagehand) {
 		path := model.TopicPath(d.tp.Topic)
-		a, _, err := model.DecodeTopic(path, s.get(path))
+		a, _, err := model.DecodeTopic(path, s.Get(path))
 		if err != nil {
-			s.t.Fatal(err)
+			s.T.Fatal(err)
 		}
 		added := model.PartitionAssignment{Partition: int32(len(a.Partitions))}
 		added.Replicas = d.assignment[0]
 		a.Partitions = append(a.Partitions, added)
-		s.set(path, model.EncodeTopic(a))
+		s.Set(path, model.EncodeTopic(a))
 	}}
 }
 
@@ -97,21 +98,21 @@ func (d twinDraw) delete() *twinOperation {
 	if !d.topicIsKept() {
 		return nil
 	}
-	return &twinOperation{"delete " + d.tp.Topic, func(s *stagehand) { s.create(model.DeleteTopicPath(d.tp.Topic), "", 0) }}
+	return &twinOperation{"delete " + d.tp.Topic, func(s *requesttest.Stagehand) { s.Create(model.DeleteTopicPath(d.tp.Topic), "", 0) }}
 }
 
 func (d twinDraw) stop() *twinOperation {
 	if !d.isUp(d.broker) {
 		return nil
 	}
-	return &twinOperation{fmt.Sprint("stop ", d.broker), func(s *stagehand) { s.down(d.broker) }}
+	return &twinOperation{fmt.Sprint("stop ", d.broker), func(s *requesttest.Stagehand) { s.Down(d.broker) }}
 }
 
 func (d twinDraw) start() *twinOperation {
 	if d.isUp(d.broker) {
 		return nil
 	}
-	return &twinOperation{fmt.Sprint("start ", d.broker), func(s *stagehand) { s.up(d.broker) }}
+	return &twinOperation{fmt.Sprint("start ", d.broker), func(s *requesttest.Stagehand) { s.Up(d.broker) }}
 }
 
 func (d twinDraw) elect() *twinOperation {
@@ -127,8 +128,8 @@ func (d twinDraw) elect() *twinOperation {
 		return nil
 	}
 	slices.Sort(entries)
-	return &twinOperation{"preferred election", func(s *stagehand) {
-		s.create(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[`+strings.Join(entries, ",")+`]}`, 0)
+	return &twinOperation{"preferred election", func(s *requesttest.Stagehand) {
+		s.Create(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[`+strings.Join(entries, ",")+`]}`, 0)
 	}}
 }
 
@@ -138,7 +139,7 @@ func (d twinDraw) reassign() *twinOperation {
 	}
 	request := fmt.Sprintf(`{"version":1,"partitions":[{"topic":%q,"partition":%d,"replicas":[%s]}]}`,
 		d.tp.Topic, d.tp.Partition, model.JoinIDs(d.assignment[0]))
-	return &twinOperation{"reassign " + request, func(s *stagehand) { s.create(model.ReassignPartitionsPath, request, 0) }}
+	return &twinOperation{"reassign " + request, func(s *requesttest.Stagehand) { s.Create(model.ReassignPartitionsPath, request, 0) }}
 }
 
 // expandISR does what a leader before Kafka 2.7 does when its followers have caught up.
@@ -153,22 +154,22 @@ func (d twinDraw) expandISR() *twinOperation {
 	if !d.hasState(d.tp) || !d.isUp(state.Leader) || len(joining) == 0 {
 		return nil
 	}
-	return &twinOperation{fmt.Sprint(joining, " join the ISR of ", d.tp), func(s *stagehand) {
+	return &twinOperation{fmt.Sprint(joining, " join the ISR of ", d.tp), func(s *requesttest.Stagehand) {
 		path := model.TopicPartitionStatePath(d.tp)
-		l, _, err := model.DecodePartitionState(path, s.get(path))
+		l, _, err := model.DecodePartitionState(path, s.Get(path))
 		if err != nil {
-			s.t.Fatal(err)
+			s.T.Fatal(err)
 		}
 		l.ISR = slices.Concat(l.ISR, joining)
-		s.set(path, model.EncodePartitionState(l))
-		s.create(model.IsrChangeNotificationPath+"/isr_change_", string(model.EncodeIsrChange([]model.TopicPartition{d.tp})), zk.FlagSequence)
+		s.Set(path, model.EncodePartitionState(l))
+		s.Create(model.IsrChangeNotificationPath+"/isr_change_", string(model.EncodeIsrChange([]model.TopicPartition{d.tp})), zk.FlagSequence)
 	}}
 }
 
 func (d twinDraw) failover() *twinOperation {
-	return &twinOperation{"failover", func(s *stagehand) {
-		if err := s.conn.Delete(s.chroot+model.ControllerPath, -1); err != nil {
-			s.t.Fatal(err)
+	return &twinOperation{"failover", func(s *requesttest.Stagehand) {
+		if err := s.Conn.Delete(s.Chroot+model.ControllerPath, -1); err != nil {
+			s.T.Fatal(err)
 		}
 	}}
 }

@@ -15,6 +15,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/requesttest"
 	"kstate/model"
 )
 
@@ -55,23 +56,23 @@ func endsReplica(t realkafka.Transition) bool  { return t.To == model.NonExisten
 
 // controllerTwin is one of two clusters that get the same operations.
 type controllerTwin struct {
-	*stagehand
+	*requesttest.Stagehand
 	transitions transitionTail
 }
 
 func newControllerTwin(t *testing.T, c *realkafka.Cluster, chroot, log string) *controllerTwin {
-	s := &stagehand{t: t, zk: c.ZKAddr, chroot: chroot, conn: c.Conn, sessions: map[int32]*zk.Conn{}}
-	s.brokers = startAnswerers(t, s.heard, twinBrokers...)
+	s := &requesttest.Stagehand{T: t, Zk: c.ZKAddr, Chroot: chroot, Conn: c.Conn, Sessions: map[int32]*zk.Conn{}}
+	s.Brokers = requesttest.StartAnswerers(t, s.Heard, twinBrokers...)
 	for _, id := range twinBrokers {
-		s.up(id)
+		s.Up(id)
 	}
 	return &controllerTwin{s, transitionTail{log: realkafka.FollowLogs(log)}}
 }
 
 func (w *controllerTwin) snapshot() realkafka.Step {
-	now, err := realkafka.Snapshot(w.conn, w.chroot)
+	now, err := realkafka.Snapshot(w.Conn, w.Chroot)
 	if err != nil {
-		w.t.Fatal(err)
+		w.T.Fatal(err)
 	}
 	return now
 }
@@ -81,7 +82,7 @@ func (w *controllerTwin) facts() []string {
 	now := w.snapshot()
 	znodes := []string{fmt.Sprint("topics ", now.Topics), fmt.Sprint("deleting ", now.DeleteTopics), fmt.Sprint("configs ", now.ConfigTopics),
 		fmt.Sprint("election ", now.Preferred), fmt.Sprint("reassignment ", now.Reassign), fmt.Sprint("epoch ", now.ControllerEpoch)}
-	facts := slices.Concat(znodes, standing(now.Partitions), w.lines(), w.transitions.read(w.t, anyTransition))
+	facts := slices.Concat(znodes, requesttest.Standing(now.Partitions), w.Lines(), w.transitions.read(w.T, anyTransition))
 	slices.Sort(facts)
 	return facts
 }
@@ -100,9 +101,9 @@ func (w *controllerTwin) onlineWhileDown() map[string]bool {
 }
 
 func (w *controllerTwin) beginStep() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.seen = nil
+	w.Mu.Lock()
+	defer w.Mu.Unlock()
+	w.Seen = nil
 	w.transitions.seen = nil
 }
 
@@ -148,7 +149,7 @@ func TestRealControlInLockstepWithKafka(t *testing.T) {
 				unknowable := kafka.onlineWhileDown()
 				for _, twin := range []*controllerTwin{kafka, ours} {
 					twin.beginStep()
-					op.do(twin.stagehand)
+					op.do(twin.Stagehand)
 				}
 				compareTwins(t, kafka, ours, observer, unknowable)
 			}
@@ -172,10 +173,10 @@ func compareTwins(t *testing.T, kafka, ours *controllerTwin, observer *transitio
 		}
 		if time.Since(start) > Timeout {
 			t.Fatalf("Kafka, not kstate: %q\nkstate, not Kafka: %q\nKafka, not the observer: %q\nthe observer, not Kafka: %q",
-				only(want, got), only(got, want), only(did, inferred), only(inferred, did))
+				requesttest.Only(want, got), requesttest.Only(got, want), requesttest.Only(did, inferred), requesttest.Only(inferred, did))
 		}
 	}
-	if invented := only(observer.read(t, endsReplica), kafka.transitions.read(t, changesState)); len(invented) > 0 {
+	if invented := requesttest.Only(observer.read(t, endsReplica), kafka.transitions.read(t, changesState)); len(invented) > 0 {
 		t.Errorf("the observer cuts a deletion short: %q", invented)
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package requesttest
 
 import (
 	"bufio"
@@ -14,12 +14,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// answerers are brokers that answer every request of a controller with success, and do
+// Answerers are brokers that answer every request of a controller with success, and do
 // nothing else. So measurements beside them show only the controller.
-type answerers struct {
+type Answerers struct {
 	t     testing.TB
-	ids   []int32
-	ports map[int32]int32
+	Ids   []int32
+	Ports map[int32]int32
 	heard func(id int32, r kmsg.Request) // gets each request before the answer; if nil, see received
 
 	mu    sync.Mutex
@@ -33,16 +33,16 @@ type roleTerm struct {
 	all  chan struct{}       // closed when every broker has one
 }
 
-func startAnswerers(t testing.TB, heard func(int32, kmsg.Request), ids ...int32) *answerers {
+func StartAnswerers(t testing.TB, heard func(int32, kmsg.Request), ids ...int32) *Answerers {
 	t.Helper()
-	a := &answerers{t: t, ids: ids, heard: heard, ports: map[int32]int32{}, terms: map[int32]*roleTerm{}}
+	a := &Answerers{t: t, Ids: ids, heard: heard, Ports: map[int32]int32{}, terms: map[int32]*roleTerm{}}
 	for _, id := range ids {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { l.Close() })
-		a.ports[id] = int32(l.Addr().(*net.TCPAddr).Port)
+		a.Ports[id] = int32(l.Addr().(*net.TCPAddr).Port)
 		go func() {
 			for {
 				c, err := l.Accept()
@@ -61,7 +61,7 @@ func startAnswerers(t testing.TB, heard func(int32, kmsg.Request), ids ...int32)
 	return a
 }
 
-func (a *answerers) serve(id int32, c net.Conn) error {
+func (a *Answerers) serve(id int32, c net.Conn) error {
 	in := bufio.NewReaderSize(c, 64<<10)
 	var size [4]byte
 	for {
@@ -85,7 +85,7 @@ func (a *answerers) serve(id int32, c net.Conn) error {
 // answer answers one request. If heard is nil, it answers a LeaderAndIsr only when every
 // broker has got one. Real brokers also take their time over 100,000 partitions, and our
 // decoding must not take CPU time from the controller before that.
-func (a *answerers) answer(id int32, frame []byte, at time.Time) ([]byte, error) {
+func (a *Answerers) answer(id int32, frame []byte, at time.Time) ([]byte, error) {
 	b := kbin.Reader{Src: frame}
 	key, version, correlation := b.Int16(), b.Int16(), b.Int32()
 	b.NullableString()
@@ -129,12 +129,12 @@ func leadersHead(body []byte, version int16) (epoch, id int32) {
 }
 
 // received notes a LeaderAndIsr, and waits until every broker has got one.
-func (a *answerers) received(id, epoch, from int32, at time.Time) {
+func (a *Answerers) received(id, epoch, from int32, at time.Time) {
 	a.mu.Lock()
 	t := a.term(epoch)
 	t.from = from
 	t.got[id] = at
-	if len(t.got) == len(a.ids) {
+	if len(t.got) == len(a.Ids) {
 		select {
 		case <-t.all:
 		default:
@@ -145,7 +145,7 @@ func (a *answerers) received(id, epoch, from int32, at time.Time) {
 	<-t.all
 }
 
-func (a *answerers) term(epoch int32) *roleTerm {
+func (a *Answerers) term(epoch int32) *roleTerm {
 	t := a.terms[epoch]
 	if t == nil {
 		t = &roleTerm{got: map[int32]time.Time{}, all: make(chan struct{})}
@@ -154,9 +154,9 @@ func (a *answerers) term(epoch int32) *roleTerm {
 	return t
 }
 
-// last waits until every broker has got its LeaderAndIsr of an epoch, and returns when the
+// Last waits until every broker has got its LeaderAndIsr of an epoch, and returns when the
 // last one arrived.
-func (a *answerers) last(epoch int32, limit time.Duration) time.Time {
+func (a *Answerers) Last(epoch int32, limit time.Duration) time.Time {
 	a.t.Helper()
 	a.mu.Lock()
 	t := a.term(epoch)
