@@ -1,47 +1,18 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
-
-// audits runs kstate audit until a finding of this kind is there, or is gone, and returns it.
-func audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f model.Finding) {
-	t.Helper()
-	took := time.Duration(0)
-	Await(t, kind, func() bool {
-		began := time.Now()
-		o := Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
-		took = time.Since(began)
-		var report struct{ Problems []model.Finding }
-		if err := json.Unmarshal([]byte(o.Out), &report); err != nil {
-			t.Fatalf("%v in %s%s", err, o.Out, o.Err)
-		}
-		i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == kind })
-		if i >= 0 {
-			f = report.Problems[i]
-		}
-		return (i >= 0) == there
-	})
-	if there {
-		t.Logf("%s, in %v: %s; %+v", kind, took.Round(time.Millisecond), f.Text, f.Fix)
-		if len(f.Fix) == 0 {
-			t.Fatalf("no remedy for %+v", f)
-		}
-	}
-	return f
-}
 
 // kstate audit must name what is wrong with a real cluster, and its first remedy must help when it
 // is carried out as it is printed.
@@ -62,20 +33,20 @@ func TestRealRemediesHelp(t *testing.T) {
 		title := fmt.Sprintf("filter kind=%.8s", f.Kind) // the pane is too narrow for the rest
 		p.Await(Timeout, "the same on the screen", Holding(title, "f "+want))
 		do()
-		audits(t, c, f.Kind, false)
+		realtest.Audits(t, c, f.Kind, false)
 		p.Await(Timeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
 	}
 
 	c.KillBroker(3)
-	follow(audits(t, c, "broker-down", true), "start broker 3", func() { c.StartBroker(3) })
-	audits(t, c, "under-replicated", false) // until then, it can't lead
-	moved := audits(t, c, "leader-not-preferred", true)
+	follow(realtest.Audits(t, c, "broker-down", true), "start broker 3", func() { c.StartBroker(3) })
+	realtest.Audits(t, c, "under-replicated", false) // until then, it can't lead
+	moved := realtest.Audits(t, c, "leader-not-preferred", true)
 	follow(moved, "elect the preferred leaders", func() { ch.JSON(exitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
 
 	c.KillBroker(3)
-	audits(t, c, "broker-down", true)
+	realtest.Audits(t, c, "broker-down", true)
 	ch.JSON(exitFound, "topics delete --topic clicks --timeout 2000")
-	follow(audits(t, c, "deletion-blocked", true), "start broker 3", func() { c.StartBroker(3) })
+	follow(realtest.Audits(t, c, "deletion-blocked", true), "start broker 3", func() { c.StartBroker(3) })
 	c.WaitBrokers(1, 2, 3)
 
 	const rate = "follower.replication.throttled.rate"
@@ -108,10 +79,10 @@ func TestRealRemediesHelp(t *testing.T) {
 	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
 	ch.JSON(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
-	fixes := audits(t, c, "reassignment-throttled", true).Fix
+	fixes := realtest.Audits(t, c, "reassignment-throttled", true).Fix
 	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower limit of broker 3") {
 		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)
 	}
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil)
-	audits(t, c, "reassignment-in-progress", false)
+	realtest.Audits(t, c, "reassignment-in-progress", false)
 }

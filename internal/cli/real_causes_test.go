@@ -16,6 +16,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
+	"kstate/internal/testkit/realtest"
 )
 
 // Each incident is followed from audit to the broker's own log, whose summary must begin with what the test did.
@@ -67,9 +68,6 @@ func (x *realIncident) replaySince(m logMark) Output {
 	return Kstate(x.t, "replay", file)
 }
 
-// lasting matches the problems that end by themselves, and that a slow machine can make last too long.
-var lasting = regexp.MustCompile(`could not (?:reach|fetch from|connect to) |after an unclean shutdown`)
-
 // logs plays an incident, and holds the summaries of all that the brokers log meanwhile against its causes: each is
 // among the problems to act on, and nothing else is.
 func (x *realIncident) logs(incident func(), causes ...string) {
@@ -90,7 +88,7 @@ func (x *realIncident) logs(incident func(), causes ...string) {
 		}
 		claims = others
 	}
-	if claims = slices.DeleteFunc(claims, lasting.MatchString); len(claims) > 0 {
+	if claims = slices.DeleteFunc(claims, realtest.Lasting.MatchString); len(claims) > 0 {
 		x.t.Errorf("other causes are claimed: %q", claims)
 	}
 }

@@ -1,36 +1,33 @@
 package cli
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
 var listening = regexp.MustCompile(`listening on PLAINTEXT://(\S+)`)
 
 // address is where clients connect to it.
-func (r *realControl) address() string {
-	r.t.Helper()
-	r.says(time.Minute, "is the controller")
-	return listening.FindStringSubmatch(r.errs.String())[1]
+func address(r *realtest.Control) string {
+	r.T.Helper()
+	r.Says(time.Minute, "is the controller")
+	return listening.FindStringSubmatch(r.Errs.String())[1]
 }
 
 // Clients use a cluster whose controller is kstate, and at first know only kstate's
@@ -40,8 +37,8 @@ func TestRealControlClients(t *testing.T) {
 	jars := realkafka.Require(t, realkafka.Versions[0])
 	c := realkafka.StartCluster(t, jars, realkafka.Options{Hold: true, BrokerConf: map[string]string{
 		"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "8", "group.initial.rebalance.delay.ms": "0"}})
-	r := takeControl(t, c)
-	address := r.address()
+	r := realtest.TakeControl(t, c)
+	address := address(r)
 	c.StartAll()
 	t.Run("groups", func(t *testing.T) { consumerGroups(t, c, jars, address) })
 	t.Run("producer", func(t *testing.T) { producesThroughChange(t, c, address) })
@@ -69,26 +66,10 @@ func noneOnController(t *testing.T, c *realkafka.Cluster) {
 	}
 }
 
-func dialKafka(t *testing.T, address string, opts ...kgo.Opt) *kgo.Client {
-	t.Helper()
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(address)}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
-	return cl
-}
-
-func minutes(t *testing.T, n time.Duration) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), n*time.Minute)
-	t.Cleanup(cancel)
-	return ctx
-}
-
 func consumerGroups(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, address string) {
 	const records = 300
-	ctx := minutes(t, 2)
-	producer := dialKafka(t, address)
+	ctx := realtest.Minutes(t, 2)
+	producer := realtest.DialKafka(t, address)
 	if made, err := kadm.NewClient(producer).CreateTopic(ctx, 3, 3, nil, "data"); err != nil || made.Err != nil {
 		t.Fatalf("created %+v, %v", made, err)
 	}
@@ -102,8 +83,8 @@ func consumerGroups(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, ad
 	if err := producer.Flush(ctx); err != nil {
 		t.Fatal(err)
 	}
-	consumer := dialKafka(t, address, kgo.ConsumerGroup("go"), kgo.ConsumeTopics("data"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	if seen := consume(ctx, t, consumer, func(seen map[string]int) bool { return len(seen) == records }); len(seen) != records {
+	consumer := realtest.DialKafka(t, address, kgo.ConsumerGroup("go"), kgo.ConsumeTopics("data"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	if seen := realtest.Consume(ctx, t, consumer, func(seen map[string]int) bool { return len(seen) == records }); len(seen) != records {
 		t.Errorf("the group in Go read %d different records of %d", len(seen), records)
 	}
 	if err := consumer.CommitUncommittedOffsets(ctx); err != nil {
@@ -123,40 +104,24 @@ func consumerGroups(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, ad
 	noneOnController(t, c)
 }
 
-// consume counts the records that it reads by their value, until enough returns true.
-func consume(ctx context.Context, t *testing.T, consumer *kgo.Client, enough func(map[string]int) bool) map[string]int {
-	t.Helper()
-	seen := map[string]int{}
-	for !enough(seen) {
-		fetches := consumer.PollFetches(ctx)
-		// A slow broker may not have heard of a new topic yet. The client asks again until ctx ends.
-		if err := fetches.Err(); err != nil && !errors.Is(err, kerr.UnknownTopicID) {
-			t.Errorf("after %d records: %v", len(seen), err)
-			return seen
-		}
-		fetches.EachRecord(func(r *kgo.Record) { seen[string(r.Value)]++ })
-	}
-	return seen
-}
-
 // producesThroughChange checks that every acknowledged record can be read exactly once,
 // although brokers and partitions change in the meantime.
 func producesThroughChange(t *testing.T, c *realkafka.Cluster, address string) {
-	ctx := minutes(t, 5)
-	admin := dialKafka(t, address)
+	ctx := realtest.Minutes(t, 5)
+	admin := realtest.DialKafka(t, address)
 	adm := kadm.NewClient(admin)
 	for _, topic := range []string{"kept", "doomed"} {
 		if made, err := adm.CreateTopic(ctx, 3, 3, map[string]*string{"min.insync.replicas": kadm.StringPtr("2")}, topic); err != nil || made.Err != nil {
 			t.Fatalf("created %+v, %v", made, err)
 		}
 	}
-	producer := dialKafka(t, address, kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordDeliveryTimeout(2*time.Minute))
-	stop, acknowledged := keepProducing(ctx, t, producer)
+	producer := realtest.DialKafka(t, address, kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordDeliveryTimeout(2*time.Minute))
+	stop, acknowledged := realtest.KeepProducing(ctx, t, producer)
 	for _, id := range c.IDs() {
 		c.TermBroker(id)
 		c.StartBroker(id)
 		c.WaitBrokers(c.IDs()...)
-		wholeISRs(t, c, "kept")
+		realtest.WholeISRs(t, c, "kept")
 	}
 	q := kmsg.NewPtrElectLeadersRequest()
 	q.TimeoutMillis = 30_000
@@ -182,8 +147,8 @@ func producesThroughChange(t *testing.T, c *realkafka.Cluster, address string) {
 		return err == nil && !there
 	})
 	stop()
-	consumer := dialKafka(t, address, kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	seen := consume(ctx, t, consumer, func(seen map[string]int) bool {
+	consumer := realtest.DialKafka(t, address, kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	seen := realtest.Consume(ctx, t, consumer, func(seen map[string]int) bool {
 		for value := range *acknowledged {
 			if seen[value] == 0 {
 				return false
@@ -205,56 +170,6 @@ func producesThroughChange(t *testing.T, c *realkafka.Cluster, address string) {
 		t.Errorf("only %d records were acknowledged", len(*acknowledged))
 	}
 	t.Logf("%d records acknowledged", len(*acknowledged))
-}
-
-// wholeISRs waits until all replicas of a topic are in sync.
-func wholeISRs(t *testing.T, c *realkafka.Cluster, topic string) {
-	t.Helper()
-	Await(t, "whole ISRs", func() bool {
-		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
-		if err != nil || len(s.Topics[topic].Partitions) == 0 {
-			return false
-		}
-		for p, replicas := range s.Topics[topic].Partitions {
-			if len(s.Partitions[topic+"-"+p].ISR) != len(replicas) {
-				return false
-			}
-		}
-		return true
-	})
-}
-
-// keepProducing writes to the topic kept. stop ends that and waits for the last records.
-func keepProducing(ctx context.Context, t *testing.T, producer *kgo.Client) (stop func(), acknowledged *map[string]bool) {
-	var mu sync.Mutex
-	done := map[string]bool{}
-	running, cancel := context.WithCancel(ctx)
-	var loop sync.WaitGroup
-	loop.Go(func() {
-		tick := time.NewTicker(5 * time.Millisecond)
-		defer tick.Stop()
-		for i := 0; ; i++ {
-			select {
-			case <-running.Done():
-				return
-			case <-tick.C:
-			}
-			producer.Produce(ctx, &kgo.Record{Topic: "kept", Value: fmt.Appendf(nil, "record-%d", i)}, func(r *kgo.Record, err error) {
-				mu.Lock()
-				defer mu.Unlock()
-				if err == nil { // the client may give up if a broker closes a new connection while it shuts down
-					done[string(r.Value)] = true
-				}
-			})
-		}
-	})
-	return func() {
-		cancel()
-		loop.Wait()
-		if err := producer.Flush(ctx); err != nil {
-			t.Errorf("flush: %v", err)
-		}
-	}, &done
 }
 
 // tools uses Kafka's own tools with the controller.
@@ -312,7 +227,7 @@ func tools(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, address str
 	has(run("reassign.ReassignPartitionsCommand", "--verify", "--reassignment-json-file", plan), "Reassignment of partition tooled-0 is completed")
 	// Cancel a move that a throttle makes slow.
 	old := before.Topics["tooled"].Partitions["1"]
-	produceMegabytes(t, c, "tooled", 1, 10)
+	realtest.ProduceMegabytes(t, c, "tooled", 1, 10)
 	move := reassignment(t, map[string][]int32{"1": {old[0], 6 - old[0] - old[1]}})
 	has(run("reassign.ReassignPartitionsCommand", "--execute", "--throttle", "1", "--reassignment-json-file", move), "Successfully started partition reassignment for tooled-1")
 	has(run("reassign.ReassignPartitionsCommand", "--list"), "Current partition reassignments", "tooled-1")
@@ -328,23 +243,6 @@ func tools(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, address str
 	})
 	if out := run("TopicCommand", "--list"); strings.Contains(out, "tooled") {
 		t.Errorf("it is still listed:\n%s", out)
-	}
-}
-
-// produceMegabytes fills a partition with records of about 1 MB.
-func produceMegabytes(t *testing.T, c *realkafka.Cluster, topic string, partition int32, n int) {
-	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(c.Bootstrap(), ",")...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	var records []*kgo.Record
-	for i := range n {
-		records = append(records, &kgo.Record{Topic: topic, Partition: partition, Key: fmt.Append(nil, i), Value: make([]byte, 900_000)})
-	}
-	if err := client.ProduceSync(Soon(t), records...).FirstErr(); err != nil {
-		t.Fatalf("produce to %s-%d: %v", topic, partition, err)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -24,15 +25,15 @@ func TestRealATopicComesBack(t *testing.T) {
 			c.CreateTopic("orders", [][]int32{{1}}, nil)
 			c.CreateTopic("unread", [][]int32{{1}}, nil)
 			keepReading(t, c, "orders")
-			w := watch(t, c.Connect(), 30*time.Second)
+			w := realtest.Watch(t, c.Connect(), 30*time.Second)
 			idOf := func(f *model.Frame) (id model.Uuid) {
 				if f.View != nil && f.View.KnowsTopic("orders") {
 					id = f.View.Topic("orders").ID
 				}
 				return id
 			}
-			w.await(Timeout, "the whole tree was read", synced)
-			old := idOf(new(w.frame()))
+			w.Await(Timeout, "the whole tree was read", realtest.Synced)
+			old := idOf(new(w.Frame()))
 
 			changer := NewChanger(t, c.Connect())
 			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, exitOK, "no consumer group reads the topic", "")
@@ -41,9 +42,9 @@ func TestRealATopicComesBack(t *testing.T) {
 				plan.Check(t, exitOK, words, "")
 			}
 
-			w.await(Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
-			ids := "its id was " + old.String() + ", and is now " + idOf(new(w.frame())).String()
-			w.await(Timeout, "a notice has both ids", func(*model.Frame) bool { return Holding(ids)(w.said()) })
+			w.Await(Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
+			ids := "its id was " + old.String() + ", and is now " + idOf(new(w.Frame())).String()
+			w.Await(Timeout, "a notice has both ids", func(*model.Frame) bool { return Holding(ids)(w.Said()) })
 			if why := Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !Holding(ids)(why.Out) {
 				t.Errorf("why lacks %q:\n%s%s", ids, why.Out, why.Err)
 			}
@@ -54,13 +55,13 @@ func TestRealATopicComesBack(t *testing.T) {
 // keepReading runs a consumer of the group billing, which may create topics as Java's does. The group
 // archive only has an offset.
 func keepReading(t *testing.T, c *realkafka.Cluster, topic string) {
-	ctx, cancel := context.WithCancel(minutes(t, 5))
-	consumer := dialKafka(t, c.Bootstrap(), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics(topic), kgo.AllowAutoTopicCreation(),
+	ctx, cancel := context.WithCancel(realtest.Minutes(t, 5))
+	consumer := realtest.DialKafka(t, c.Bootstrap(), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics(topic), kgo.AllowAutoTopicCreation(),
 		kgo.MetadataMinAge(100*time.Millisecond), kgo.MetadataMaxAge(time.Second))
 	if err := consumer.ProduceSync(ctx, &kgo.Record{Topic: topic, Value: []byte("one")}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	consume(ctx, t, consumer, func(seen map[string]int) bool { return len(seen) > 0 })
+	realtest.Consume(ctx, t, consumer, func(seen map[string]int) bool { return len(seen) > 0 })
 	var offsets kadm.Offsets
 	offsets.AddOffset(topic, 0, 1, -1)
 	if err := kadm.NewClient(consumer).CommitAllOffsets(ctx, "archive", offsets); err != nil {

@@ -92,5 +92,5 @@ func TestRealControlPanesAreRight(t *testing.T) {
 		t.Errorf("the deletion:\n%s", all)
 	}
 	x.Await(Timeout, "the end", Holding("doomed is deleted"))
-	kept.checkLosses(&model.Remedy{})
+	kept.CheckLosses(&model.Remedy{})
 }

@@ -15,6 +15,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -26,8 +27,8 @@ type pausing struct {
 	admin *kadm.Client
 }
 
-func (x *pausing) writeTo(topic string, replicas ...int32) *writer {
-	return (&prover{t: x.t, c: x.c}).topic(topic, nil, replicas...)
+func (x *pausing) writeTo(topic string, replicas ...int32) *realtest.Writer {
+	return (&realtest.Prover{T: x.t, Cluster: x.c}).Topic(topic, nil, replicas...)
 }
 
 func (x *pausing) takeOver(args ...string) {
@@ -121,11 +122,11 @@ func TestRealControlDropsOutdatedElections(t *testing.T) {
 }
 
 // beforeUncleanElection takes over, and pauses before it elects broker 1. Broker 2 has more records, and is down.
-func (x *pausing) beforeUncleanElection(topic string) *writer {
+func (x *pausing) beforeUncleanElection(topic string) *realtest.Writer {
 	w := x.writeTo(topic, 2, 1)
 	x.c.TermBroker(1)
 	x.awaitISR(topic, 2)
-	w.succeeds()
+	w.Succeeds()
 	x.c.KillBroker(2)
 	x.c.StartBroker(1)
 	x.c.WaitBrokers(1, 3)
@@ -144,8 +145,8 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 	end(x)
 
 	Await(x.t, "a leader", func() bool { return x.state(topic).Leader != model.NoLeader })
-	w.succeeds()
-	w.checkLosses(&model.Remedy{})
+	w.Succeeds()
+	w.CheckLosses(&model.Remedy{})
 	x.awaitISR(topic, 1, 2)
 	x.removeTopic(topic)
 }
@@ -166,8 +167,8 @@ func (x *pausing) chosenBrokerDies(topic string, end func(*pausing)) {
 	if now := x.state(topic); now.Leader != 1 || now.Epoch != before.Epoch+1 { // only the ISR has shrunk
 		x.t.Errorf("%s is %+v, and was %+v", topic, now, before)
 	}
-	w.succeeds()
-	w.checkLosses(&model.Remedy{})
+	w.Succeeds()
+	w.CheckLosses(&model.Remedy{})
 	x.c.StartBroker(3)
 	x.c.WaitBrokers(1, 2, 3)
 	x.removeTopic(topic)
@@ -201,8 +202,8 @@ func (x *pausing) abandonElection(topic string) {
 		{"y", "is abandoned", "PAUSED"}, {"Space", "RUNNING"}})
 	x.c.StartBroker(2)
 	x.awaitISR(topic, 1, 2)
-	w.succeeds()
-	w.checkLosses(&model.Remedy{})
+	w.Succeeds()
+	w.CheckLosses(&model.Remedy{})
 	x.quit()
 }
 
@@ -234,8 +235,8 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
 	x.Follow([][]string{{"Space", "RUNNING"}})
 
-	w.succeeds()
-	w.checkLosses(&model.Remedy{})
+	w.Succeeds()
+	w.CheckLosses(&model.Remedy{})
 	x.awaitISR(topic, 1, 2, 3)
 	committed, err := x.admin.FetchOffsets(Soon(x.t), "readers")
 	if offset, has := committed.Lookup(topic, 0); err != nil || (has && offset.At == 3) == announced {
@@ -274,6 +275,6 @@ func (x *pausing) abandonReassignment(topic string) {
 	if text := string(data); err != nil || !strings.Contains(text, `"partitions":{"0":[1,2]}`) || !strings.Contains(text, `"removing_replicas":{}`) {
 		x.t.Errorf("the assignment is %s, %v", data, err)
 	}
-	w.succeeds()
-	w.checkLosses(&model.Remedy{})
+	w.Succeeds()
+	w.CheckLosses(&model.Remedy{})
 }

@@ -38,13 +38,13 @@ func TestRealControlForgetsNoRestart(t *testing.T) {
 		x := &pausing{t: t, c: c}
 		topic := fmt.Sprint("ledger", i)
 		w := x.writeTo(topic, 1, 2, 3)
-		Await(t, "some records", func() bool { return w.count() >= 50 })
+		Await(t, "some records", func() bool { return w.Count() >= 50 })
 		round.pause(x, topic, round.flags)
 		round.end(x)
 
-		w.succeeds()
+		w.Succeeds()
 		x.awaitISR(topic, 1, 2, 3)
-		w.checkLosses(&model.Remedy{})
+		w.CheckLosses(&model.Remedy{})
 	}
 }
 
@@ -160,7 +160,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 			t.Errorf("%s has %s", tool, text)
 		}
 		x.Follow([][]string{{"Space", "RUNNING"}})
-		w.succeeds()
+		w.Succeeds()
 	}
 	const reassignTool = "reassign.ReassignPartitionsCommand"
 	move := []string{"--execute", "--reassignment-json-file", reassignment(t, map[string][]int32{"0": {3}})}
@@ -181,7 +181,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	if leader := x.state("tooled").Leader; leader != 1 {
 		t.Errorf("broker %d leads", leader)
 	}
-	w.checkLosses(&model.Remedy{})
+	w.CheckLosses(&model.Remedy{})
 }
 
 // Before inter-broker protocol 2.7, a leader shrinks its ISR without the controller.
@@ -195,7 +195,7 @@ func TestRealControlRestoresNoOldISR(t *testing.T) {
 	c.Put(model.DeleteTopicPath("ledger"), "")
 	c.PauseBroker(2)
 	x.awaitISR("ledger", 1, 3)
-	w.succeeds()
+	w.Succeeds()
 
 	stepTo(x.Pane, "Ask brokers", func() {})
 	x.Follow([][]string{{"Q", "This is a rescue"}})
@@ -207,6 +207,6 @@ func TestRealControlRestoresNoOldISR(t *testing.T) {
 	c.KillBroker(1)
 	c.ResumeBroker(2)
 	Await(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
-	w.succeeds()
-	w.checkLosses(&model.Remedy{})
+	w.Succeeds()
+	w.CheckLosses(&model.Remedy{})
 }

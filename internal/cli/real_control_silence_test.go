@@ -66,7 +66,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		{"leader-dies", func() {
 			c.KillBroker(4)
 			x.hold("is abandoned", "RUNNING", "broker 4 died") // and not the timer
-			unrelated.succeeds()
+			unrelated.Succeeds()
 			x.quit()
 		}},
 	} {
@@ -76,11 +76,11 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		round.end()
 
 		Await(t, "the withdrawal", func() bool { return !x.isMarked(round.topic) })
-		w.succeeds()
+		w.Succeeds()
 		x.awaitISR(round.topic, 1, 2, 3)
-		w.checkLosses(&model.Remedy{})
+		w.CheckLosses(&model.Remedy{})
 	}
-	unrelated.checkLosses(&model.Remedy{})
+	unrelated.CheckLosses(&model.Remedy{})
 }
 
 func TestRealControlStepsAtAReadersPace(t *testing.T) {

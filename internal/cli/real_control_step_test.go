@@ -7,6 +7,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -25,9 +26,9 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 	x.stepDrain()
 	x.stepDeletion()
 
-	for _, w := range []*writer{orders, payments} {
-		w.succeeds()
-		w.checkLosses(&model.Remedy{})
+	for _, w := range []*realtest.Writer{orders, payments} {
+		w.Succeeds()
+		w.CheckLosses(&model.Remedy{})
 	}
 	x.quit()
 }

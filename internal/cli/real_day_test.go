@@ -10,12 +10,13 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
 // day is an operator who changes a real cluster while producers write to it. ZooKeeper and the producers judge.
 type day struct {
-	*prover
+	*realtest.Prover
 	*Changer
 	t          *testing.T
 	hasRequest bool // the release has the requests of Kafka 2.4
@@ -27,15 +28,15 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,
 				BrokerConf: map[string]string{"delete.topic.enable": "true", "zookeeper.session.timeout.ms": "12000", "replica.lag.time.max.ms": "10000"}})
-			d := &day{prover: &prover{t: t, c: c, down: map[int32]bool{}}, Changer: NewChanger(t, c.Connect()), t: t, hasRequest: version >= "2.4"}
-			orders := d.topic("orders", nil, 1, 2)
+			d := &day{Prover: &realtest.Prover{T: t, Cluster: c, Down: map[int32]bool{}}, Changer: NewChanger(t, c.Connect()), t: t, hasRequest: version >= "2.4"}
+			orders := d.Topic("orders", nil, 1, 2)
 			d.drainsAndRestores()
 			d.deletesWhileABrokerIsDown()
 			d.electsPreferred()
 			d.controls(orders)
 			d.recoversAndRetires()
-			orders.succeeds()
-			orders.checkLosses(&model.Remedy{})
+			orders.Succeeds()
+			orders.CheckLosses(&model.Remedy{})
 		})
 	}
 }
@@ -55,7 +56,7 @@ func (d *day) eventually(line string) {
 
 func (d *day) isLedBy(topic string, want int32) {
 	d.t.Helper()
-	if leader, _, _ := d.partition0(topic); leader != want {
+	if leader, _, _ := d.Partition0(topic); leader != want {
 		d.t.Fatalf("%s-0 is led by %d, want %d", topic, leader, want)
 	}
 }
@@ -63,7 +64,7 @@ func (d *day) isLedBy(topic string, want int32) {
 // byRequest makes a change through a broker. A release without that request must refuse the plan, and name the other way.
 func (d *day) byRequest(line, otherWay string) {
 	d.t.Helper()
-	line += " --bootstrap-server " + d.c.Bootstrap()
+	line += " --bootstrap-server " + d.Cluster.Bootstrap()
 	if d.hasRequest {
 		d.JSON(exitOK, line)
 	} else if r := d.JSON(exitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
@@ -84,15 +85,15 @@ func (d *day) drainsAndRestores() {
 
 func (d *day) deletesWhileABrokerIsDown() {
 	d.JSON(exitOK, "topics create spare --replica-assignment 3:2")
-	d.stop(3)
-	d.awaitISR("spare", 2)
+	d.Stop(3)
+	d.AwaitISR("spare", 2)
 	d.JSON(exitFound, "topics delete clicks --timeout 10s")
-	if o := d.why("topic clicks", "--ask-brokers"); !strings.Contains(o.Out, "start broker 3") {
+	if o := d.Why("topic clicks", "--ask-brokers"); !strings.Contains(o.Out, "start broker 3") {
 		d.t.Fatalf("%+v", o)
 	}
-	d.start(3)
-	Await(d.t, "the deletion", func() bool { _, _, replicas := d.partition0("clicks"); return replicas == nil })
-	d.awaitISR("spare", 2, 3)
+	d.Start(3)
+	Await(d.t, "the deletion", func() bool { _, _, replicas := d.Partition0("clicks"); return replicas == nil })
+	d.AwaitISR("spare", 2, 3)
 	d.eventually("audit --ask-brokers")
 }
 
@@ -104,47 +105,47 @@ func (d *day) electsPreferred() {
 	d.isLedBy("spare", 3)
 	d.byRequest("reassign --topic spare --partition 0 --replicas 3,2,1", byZnode)
 	d.JSON(exitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
-	d.awaitISR("spare", 1, 2, 3)
+	d.AwaitISR("spare", 1, 2, 3)
 	d.JSON(exitOK, "topics delete spare")
 }
 
-func (d *day) controls(orders *writer) {
-	control := takeControl(d.t, d.c, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
-	control.says(time.Minute, "is the controller, epoch")
+func (d *day) controls(orders *realtest.Writer) {
+	control := realtest.TakeControl(d.t, d.Cluster, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
+	control.Says(time.Minute, "is the controller, epoch")
 	d.JSON(exitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
 	d.JSON(exitOK, "topics delete visits")
-	d.stop(1)
-	d.awaitISR("orders", 2)
-	orders.succeeds()
-	d.start(1)
-	d.awaitISR("orders", 1, 2)
+	d.Stop(1)
+	d.AwaitISR("orders", 2)
+	orders.Succeeds()
+	d.Start(1)
+	d.AwaitISR("orders", 1, 2)
 	d.eventually("elect run --all --yes --audit-log " + d.Log)
 	d.isLedBy("orders", 1)
-	control.signal(syscall.SIGTERM)
-	if err := control.ends(); err != nil {
+	control.Signal(syscall.SIGTERM)
+	if err := control.Ends(); err != nil {
 		d.t.Fatal(err)
 	}
-	awaitController(d.t, d.c, func(id int32) bool { return slices.Contains(d.c.IDs(), id) })
+	realtest.AwaitController(d.t, d.Cluster, func(id int32) bool { return slices.Contains(d.Cluster.IDs(), id) })
 	d.eventually("audit --ask-brokers")
 }
 
 // recoversAndRetires loses broker 3 while it has the only replica of ledger that is in sync.
 func (d *day) recoversAndRetires() {
 	d.JSON(exitOK, "topics create ledger --replica-assignment 3:2")
-	d.stop(2)
-	d.awaitISR("ledger", 3)
-	d.stop(3)
-	d.start(2)
-	d.awaitISR("orders", 1, 2)
+	d.Stop(2)
+	d.AwaitISR("ledger", 3)
+	d.Stop(3)
+	d.Start(2)
+	d.AwaitISR("orders", 1, 2)
 	d.byRequest("elect run --strategy unclean --all", model.UncleanSetting)
 	if !d.hasRequest {
-		d.start(3)
-		d.awaitISR("ledger", 2, 3)
-		d.stop(3)
-		d.awaitISR("ledger", 2)
+		d.Start(3)
+		d.AwaitISR("ledger", 2, 3)
+		d.Stop(3)
+		d.AwaitISR("ledger", 2)
 	}
 	d.isLedBy("ledger", 2)
 	d.JSON(exitOK, "reassign --replace-broker 3")
-	d.awaitReplicas("ledger", 1, 2)
+	d.AwaitReplicas("ledger", 1, 2)
 	d.eventually("audit --ask-brokers")
 }

@@ -16,6 +16,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 )
 
 // One cluster in the shape of production goes through one thing after the other. Each time, its whole logs are read.
@@ -36,8 +37,8 @@ func TestRealIncidentsLeaveThePastBehind(t *testing.T) {
 
 // loggedCluster has a producer and a consumer group.
 type loggedCluster struct {
-	*prover
-	orders   *writer
+	*realtest.Prover
+	orders   *realtest.Writer
 	consumed atomic.Int64
 }
 
@@ -45,8 +46,8 @@ func startLoggedCluster(t *testing.T, version string) *loggedCluster {
 	ensemble := realkafka.StartSecured(t, realkafka.Require(t, "3.9.2"), realkafka.Security{Servers: 3})
 	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka"),
 		BrokerConf: map[string]string{"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "3", "group.initial.rebalance.delay.ms": "0"}})
-	x := &loggedCluster{prover: &prover{t: t, c: c}}
-	x.orders = x.topic("orders", nil, 3, 2, 1)
+	x := &loggedCluster{Prover: &realtest.Prover{T: t, Cluster: c}}
+	x.orders = x.Topic("orders", nil, 3, 2, 1)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	t.Cleanup(func() {
@@ -68,10 +69,10 @@ func startLoggedCluster(t *testing.T, version string) *loggedCluster {
 func (x *loggedCluster) consumeOnce(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	client, err := kgo.NewClient(append(x.c.ClientOptions(), kgo.WithContext(ctx), kgo.ConsumerGroup("report"), kgo.ConsumeTopics("orders"),
+	client, err := kgo.NewClient(append(x.Cluster.ClientOptions(), kgo.WithContext(ctx), kgo.ConsumerGroup("report"), kgo.ConsumeTopics("orders"),
 		kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.MetadataMinAge(200*time.Millisecond))...)
 	if err != nil {
-		x.t.Error(err)
+		x.T.Error(err)
 		return
 	}
 	defer client.Close()
@@ -81,18 +82,18 @@ func (x *loggedCluster) consumeOnce(ctx context.Context) {
 
 // recovered waits until all replicas are in sync, and both clients get on.
 func (x *loggedCluster) recovered() {
-	x.t.Helper()
-	x.c.WaitBrokers(1, 2, 3)
-	x.awaitISR("orders", 1, 2, 3)
-	x.orders.succeeds()
+	x.T.Helper()
+	x.Cluster.WaitBrokers(1, 2, 3)
+	x.AwaitISR("orders", 1, 2, 3)
+	x.orders.Succeeds()
 	before := x.consumed.Load()
-	Await(x.t, "the group reads", func() bool { return x.consumed.Load() > before })
+	Await(x.T, "the group reads", func() bool { return x.consumed.Load() > before })
 }
 
 func (x *loggedCluster) awaitGone(id int32) {
-	x.t.Helper()
-	Await(x.t, "the session ends", func() bool {
-		exists, _, err := x.c.Conn.Exists(fmt.Sprint(x.c.Chroot, "/brokers/ids/", id))
+	x.T.Helper()
+	Await(x.T, "the session ends", func() bool {
+		exists, _, err := x.Cluster.Conn.Exists(fmt.Sprint(x.Cluster.Chroot, "/brokers/ids/", id))
 		return err == nil && !exists
 	})
 }
@@ -101,74 +102,74 @@ func (x *loggedCluster) awaitGone(id int32) {
 func (x *loggedCluster) summary(ids ...int32) string {
 	args := []string{"replay"}
 	for _, id := range ids {
-		args = append(args, x.c.LogPath(id))
+		args = append(args, x.Cluster.LogPath(id))
 	}
-	_, summary, _ := strings.Cut(Kstate(x.t, args...).Out, "\nSummary")
-	x.t.Logf("brokers %v:%s", ids, summary)
+	_, summary, _ := strings.Cut(Kstate(x.T, args...).Out, "\nSummary")
+	x.T.Logf("brokers %v:%s", ids, summary)
 	return summary
 }
 
 // firstProblemIs holds the summary of one broker, and that of all, against the headline of a problem.
 func (x *loggedCluster) firstProblemIs(id int32, want string) {
-	x.t.Helper()
+	x.T.Helper()
 	for _, ids := range [][]int32{{id}, {1, 2, 3}} {
 		if claims := drill.Claims(x.summary(ids...)); len(claims) == 0 || !strings.HasPrefix(claims[0], want) {
-			x.t.Errorf("brokers %v: %q, want %q first", ids, claims, want)
+			x.T.Errorf("brokers %v: %q, want %q first", ids, claims, want)
 		}
 	}
 }
 
 func (x *loggedCluster) hasNoProblem(ids ...int32) {
-	x.t.Helper()
+	x.T.Helper()
 	if summary := x.summary(ids...); drill.Claims(summary) != nil || strings.Contains(summary, "cannot explain") {
-		x.t.Errorf("brokers %v have something to act on, or lines that are not explained", ids)
+		x.T.Errorf("brokers %v have something to act on, or lines that are not explained", ids)
 	}
 }
 
 func (x *loggedCluster) rollingRestart() {
-	for _, id := range x.c.IDs() {
-		x.c.TermBroker(id)
-		x.c.StartBroker(id)
+	for _, id := range x.Cluster.IDs() {
+		x.Cluster.TermBroker(id)
+		x.Cluster.StartBroker(id)
 		x.recovered()
 	}
 	x.hasNoProblem(1, 2, 3)
 	if strings.Contains(strings.ToLower(x.summary(1, 2, 3)), "not explained") {
-		x.t.Error("a rolling restart has left lines that are not explained")
+		x.T.Error("a rolling restart has left lines that are not explained")
 	}
 }
 
 // fillDisk sends the next checkpoint to a device that is always full.
 func (x *loggedCluster) fillDisk(id int32) {
-	checkpoint := filepath.Join(x.c.DataDir(id), "replication-offset-checkpoint.tmp")
-	Await(x.t, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
-	x.c.WaitBrokerExit(id)
+	checkpoint := filepath.Join(x.Cluster.DataDir(id), "replication-offset-checkpoint.tmp")
+	Await(x.T, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
+	x.Cluster.WaitBrokerExit(id)
 	x.firstProblemIs(id, "broker 2 ran out of disk space")
 	x.awaitGone(id)
 	if err := os.Remove(checkpoint); err != nil {
-		x.t.Fatal(err)
+		x.T.Fatal(err)
 	}
-	x.c.StartBroker(id)
+	x.Cluster.StartBroker(id)
 	x.recovered()
 	x.hasNoProblem(id)
 }
 
 func (x *loggedCluster) pause(id int32) {
-	x.c.PauseBroker(id)
-	x.awaitISR("orders", 1, 2)
+	x.Cluster.PauseBroker(id)
+	x.AwaitISR("orders", 1, 2)
 	x.awaitGone(id)
-	x.c.ResumeBroker(id)
+	x.Cluster.ResumeBroker(id)
 	x.recovered()
 	x.firstProblemIs(id, "the ZooKeeper session of broker 3 expired")
 }
 
 func (x *loggedCluster) kill(id int32) {
-	x.c.KillBroker(id)
+	x.Cluster.KillBroker(id)
 	x.awaitGone(id)
-	x.awaitISR("orders", 2, 3)
+	x.AwaitISR("orders", 2, 3)
 	x.hasNoProblem(id)
 	if !regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown\n.* it was killed`).MatchString(x.summary(id)) {
-		x.t.Error("the broker's own summary does not begin with the kill")
+		x.T.Error("the broker's own summary does not begin with the kill")
 	}
 	lost := regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown; the controller lost it .*\n.* it was killed`)
-	Await(x.t, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
+	Await(x.T, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
 }

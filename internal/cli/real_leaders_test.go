@@ -18,6 +18,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -96,7 +97,7 @@ func (m *maintenance) change(line, leaders string) {
 	var out, errs bytes.Buffer
 	var r ChangeOutput
 	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.Addr, "--audit-log", m.changer.Log)
-	code := Execute(minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
+	code := Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
 	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != exitOK {
 		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
 	}
@@ -154,7 +155,7 @@ func (m *maintenance) awaitWhole() {
 // produce writes to all partitions in turn until the result is called, which then reads all that was acknowledged.
 func (m *maintenance) produce() (nothingLost func()) {
 	t, servers := m.t, strings.Split(m.c.Bootstrap(), ",")
-	stop, acknowledged := keepProducing(minutes(t, 20), t, dialKafka(t, servers[0], kgo.SeedBrokers(servers...),
+	stop, acknowledged := realtest.KeepProducing(realtest.Minutes(t, 20), t, realtest.DialKafka(t, servers[0], kgo.SeedBrokers(servers...),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerLinger(time.Second)))
 	return func() {
 		stop()

@@ -16,6 +16,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -23,49 +24,49 @@ import (
 func TestRealLogins(t *testing.T) {
 	for _, kind := range []struct {
 		name  string
-		setUp func(*securedSetup)
+		setUp func(*realtest.SecuredSetup)
 	}{
-		{"digest", func(s *securedSetup) { s.digest() }},
-		{"required", (*securedSetup).required},
-		{"keytab", (*securedSetup).kerberos},
-		{"ticket", (*securedSetup).ticket},
-		{"jks", func(s *securedSetup) { s.certificates("JKS", false) }},
-		{"old-pkcs12", func(s *securedSetup) { s.certificates("PKCS12", true) }},
-		{"providers", (*securedSetup).providers},
-		{"scram", (*securedSetup).scram},
-		{"pem", (*securedSetup).encryptedPEM},
+		{"digest", func(s *realtest.SecuredSetup) { s.Digest() }},
+		{"required", (*realtest.SecuredSetup).Required},
+		{"keytab", (*realtest.SecuredSetup).Kerberos},
+		{"ticket", (*realtest.SecuredSetup).Ticket},
+		{"jks", func(s *realtest.SecuredSetup) { s.Certificates("JKS", false) }},
+		{"old-pkcs12", func(s *realtest.SecuredSetup) { s.Certificates("PKCS12", true) }},
+		{"providers", (*realtest.SecuredSetup).Providers},
+		{"scram", (*realtest.SecuredSetup).Scram},
+		{"pem", (*realtest.SecuredSetup).EncryptedPEM},
 	} {
 		t.Run(kind.name, func(t *testing.T) {
-			s := newSecuredSetup(t, realkafka.Versions[0])
+			s := realtest.NewSecuredSetup(t, realkafka.Versions[0])
 			kind.setUp(s)
-			c := s.start()
-			s.operate(c)
-			s.control(c)
+			c := s.Start()
+			operate(s, c)
+			controlSecured(s, c)
 		})
 	}
 }
 
-// run runs a command with the operator's flags. It must succeed without a word on standard error.
-func (s *securedSetup) run(c *realkafka.SecuredCluster, inOut string, args ...string) {
-	s.t.Helper()
-	r := Kstate(s.t, slices.Concat(args, []string{"--properties", c.Properties}, s.flags)...)
-	r.Check(s.t, exitOK, inOut, "")
+// runSecured runs a command with the operator's flags. It must succeed without a word on standard error.
+func runSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, inOut string, args ...string) {
+	s.T.Helper()
+	r := Kstate(s.T, slices.Concat(args, []string{"--properties", c.Properties}, s.Flags)...)
+	r.Check(s.T, exitOK, inOut, "")
 	if strings.Contains(r.Err, "log in") || strings.Contains(r.Err, "cannot authenticate") {
-		s.t.Errorf("%s: %s", args, r.Err)
+		s.T.Errorf("%s: %s", args, r.Err)
 	}
-	s.keptSecret(args[0], r.Out+r.Err)
+	keptSecret(s, args[0], r.Out+r.Err)
 }
 
-func (s *securedSetup) keptSecret(where, text string) {
-	s.t.Helper()
-	if strings.Contains(text, loginSecret) {
-		s.t.Errorf("the password is in %s", where)
+func keptSecret(s *realtest.SecuredSetup, where, text string) {
+	s.T.Helper()
+	if strings.Contains(text, realtest.LoginSecret) {
+		s.T.Errorf("the password is in %s", where)
 	}
 }
 
 // keptSecretIn looks into a file, or into each file of an archive.
-func (s *securedSetup) keptSecretIn(name string) {
-	s.t.Helper()
+func keptSecretIn(s *realtest.SecuredSetup, name string) {
+	s.T.Helper()
 	data, err := os.ReadFile(name)
 	if archive, notZip := zip.OpenReader(name); notZip == nil {
 		defer archive.Close()
@@ -78,81 +79,81 @@ func (s *securedSetup) keptSecretIn(name string) {
 		}
 	}
 	if err != nil {
-		s.t.Fatal(err)
+		s.T.Fatal(err)
 	}
-	s.keptSecret(name, string(data))
+	keptSecret(s, name, string(data))
 }
 
-func (s *securedSetup) createTopic(c *realkafka.SecuredCluster, name string) {
-	s.t.Helper()
-	s.tool("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", c.Bootstrap, "--command-config", s.clientFile(), "--create", "--topic", name, "--replica-assignment", "1")
-	s.awaitReplica(c, name)
+func createTopic(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, name string) {
+	s.T.Helper()
+	s.Tool("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", c.Bootstrap, "--command-config", s.ClientFile(), "--create", "--topic", name, "--replica-assignment", "1")
+	awaitReplica(s, c, name)
 }
 
-func (s *securedSetup) awaitReplica(c *realkafka.SecuredCluster, topic string) {
-	s.t.Helper()
-	Await(s.t, "the broker has "+topic, func() bool { _, err := os.Stat(filepath.Join(c.DataDir, topic+"-0")); return err == nil })
+func awaitReplica(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, topic string) {
+	s.T.Helper()
+	Await(s.T, "the broker has "+topic, func() bool { _, err := os.Stat(filepath.Join(c.DataDir, topic+"-0")); return err == nil })
 }
 
 // sameACLs holds a topic's lists against those of the topic that Kafka has made, unless ZooKeeper
 // doesn't serve the test.
-func (s *securedSetup) sameACLs(c *realkafka.SecuredCluster, topic string) {
-	s.t.Helper()
+func sameACLs(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, topic string) {
+	s.T.Helper()
 	if s.ZooKeeper["sessionRequireClientSASLAuth"] != "" {
 		return
 	}
-	conn := realkafka.Dial(s.t, c.ZooKeepers[0].Addr)
+	conn := realkafka.Dial(s.T, c.ZooKeepers[0].Addr)
 	for _, path := range []string{"/kafka/config/topics/%", "/kafka/brokers/topics/%", "/kafka/brokers/topics/%/partitions/0/state"} {
 		ours, _, err := conn.GetACL(strings.Replace(path, "%", topic, 1))
 		theirs, _, _ := conn.GetACL(strings.Replace(path, "%", "proof", 1))
 		if err != nil || len(ours) != len(theirs) || slices.ContainsFunc(ours, func(a zk.ACL) bool { return !slices.Contains(theirs, a) }) {
-			s.t.Errorf("%s of %s: %v, %v; Kafka makes %v", path, topic, ours, err, theirs)
+			s.T.Errorf("%s of %s: %v, %v; Kafka makes %v", path, topic, ours, err, theirs)
 		}
 	}
 }
 
-func (s *securedSetup) operate(c *realkafka.SecuredCluster) {
-	s.createTopic(c, "proof")
-	s.run(c, "healthy", "check")
-	s.run(c, "healthy", "check", "--command-config", s.clientFile())
-	if s.client["sasl.jaas.config"] != "" || s.kdc == nil { // or else the operator lacks the broker's login
-		s.run(c, "healthy", "check", "--ask-brokers")
+func operate(s *realtest.SecuredSetup, c *realkafka.SecuredCluster) {
+	createTopic(s, c, "proof")
+	runSecured(s, c, "healthy", "check")
+	runSecured(s, c, "healthy", "check", "--command-config", s.ClientFile())
+	if s.Client["sasl.jaas.config"] != "" || s.KDC == nil { // or else the operator lacks the broker's login
+		runSecured(s, c, "healthy", "check", "--ask-brokers")
 	}
-	s.run(c, `"1": "zookeeper"`, "migrate", "status", "--json", "--bootstrap-server", c.Bootstrap, "--command-config", s.clientFile())
-	log, tree, bundle := filepath.Join(s.dir, "audit.log"), filepath.Join(s.dir, "tree.json"), filepath.Join(s.dir, "bundle.zip")
-	s.run(c, "written", "topics", "create", "--topic", "made", "--replica-assignment", "1", "--yes", "--audit-log", log)
-	s.awaitReplica(c, "made")
-	s.sameACLs(c, "made")
-	s.run(c, "written", "topics", "delete", "--topic", "made", "--yes", "--audit-log", log)
-	s.run(c, "", "export", "--out", tree)
-	s.run(c, "", "bundle", "--out", bundle)
+	runSecured(s, c, `"1": "zookeeper"`, "migrate", "status", "--json", "--bootstrap-server", c.Bootstrap, "--command-config", s.ClientFile())
+	log, tree, bundle := filepath.Join(s.Dir, "audit.log"), filepath.Join(s.Dir, "tree.json"), filepath.Join(s.Dir, "bundle.zip")
+	runSecured(s, c, "written", "topics", "create", "--topic", "made", "--replica-assignment", "1", "--yes", "--audit-log", log)
+	awaitReplica(s, c, "made")
+	sameACLs(s, c, "made")
+	runSecured(s, c, "written", "topics", "delete", "--topic", "made", "--yes", "--audit-log", log)
+	runSecured(s, c, "", "export", "--out", tree)
+	runSecured(s, c, "", "bundle", "--out", bundle)
 	for _, name := range []string{log, tree, bundle} {
-		s.keptSecretIn(name)
+		keptSecretIn(s, name)
 	}
 }
 
-// control has logins in all directions: Kafka's tool and the broker to kstate, and kstate to the broker.
-func (s *securedSetup) control(c *realkafka.SecuredCluster) {
-	journal := filepath.Join(s.dir, "control.journal")
+// controlSecured has logins in all directions: Kafka's tool and the broker to kstate, and kstate to the broker.
+func controlSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster) {
+	journal := filepath.Join(s.Dir, "control.journal")
 	args := []string{"--take-over", "--id", "1000", "--properties", c.Properties, "--listener", s.Protocol + "://localhost:0", "--journal", journal}
-	if s.brokerJAAS != "" {
-		args = append(args, "--jaas", s.brokerJAAS)
+	if s.BrokerJAAS != "" {
+		args = append(args, "--jaas", s.BrokerJAAS)
 	}
-	controller := StartControl(s.t, args...)
+	controller := StartControl(s.T, args...)
 	controller.Says("is the controller")
 	c.AwaitBrokerLog("from controller 1000")
-	s.createTopic(c, "served")
-	s.sameACLs(c, "served")
+	createTopic(s, c, "served")
+	sameACLs(s, c, "served")
 	c.TermBroker()
 	c.AwaitBrokerLog("Controlled shutdown request returned successfully")
 	controller.Cancel()
 	if code := controller.End(); code != exitOK {
-		s.t.Errorf("exit code %d: %s", code, controller.Errs.String())
+		s.T.Errorf("exit code %d: %s", code, controller.Errs.String())
 	}
-	s.keptSecret("what control says", controller.Errs.String())
-	replayed := Kstate(s.t, "replay", journal, "--json")
-	replayed.Check(s.t, exitOK, "served", "")
-	s.keptSecret("the journal", replayed.Out)
+	keptSecret(s, "what control says", controller.Errs.String())
+	replayed := Kstate(s.T, "replay", journal, "--json")
+	replayed.Check(s.T, exitOK, "served", "")
+	keptSecret(s, "the journal", replayed.Out)
 }
 
 // kafkaTree gives a ZooKeeper without brokers what kstate takes for a cluster.
@@ -165,18 +166,18 @@ func kafkaTree(t *testing.T, c *realkafka.SecuredCluster) {
 	}
 }
 
-// refused tries a login that can't work. Asked for, it is an error; from KAFKA_OPTS, a warning.
-func (s *securedSetup) refused(c *realkafka.SecuredCluster, login string, says ...string) Output {
-	s.t.Helper()
-	file := s.jaas("tried.jaas", "Client", login)
-	asked := Kstate(s.t, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
-	s.t.Setenv("KAFKA_OPTS", JaasOption+file)
-	unasked := Kstate(s.t, "topics", "list", "--zookeeper", c.Connect)
+// refusedLogin tries a login that can't work. Asked for, it is an error; from KAFKA_OPTS, a warning.
+func refusedLogin(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, login string, says ...string) Output {
+	s.T.Helper()
+	file := s.JAAS("tried.jaas", "Client", login)
+	asked := Kstate(s.T, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
+	s.T.Setenv("KAFKA_OPTS", JaasOption+file)
+	unasked := Kstate(s.T, "topics", "list", "--zookeeper", c.Connect)
 	for _, text := range append(says, "section Client of "+file) {
-		asked.Check(s.t, exitUnknown, "", text)
-		unasked.Check(s.t, exitOK, "there", text)
+		asked.Check(s.T, exitUnknown, "", text)
+		unasked.Check(s.T, exitOK, "there", text)
 	}
-	s.keptSecret("an error", asked.Err+unasked.Err)
+	keptSecret(s, "an error", asked.Err+unasked.Err)
 	return asked
 }
 
@@ -184,58 +185,58 @@ func (s *securedSetup) refused(c *realkafka.SecuredCluster, login string, says .
 func TestRealDigestLoginsThatFail(t *testing.T) {
 	for _, version := range []string{realkafka.Versions[0], realkafka.Versions[len(realkafka.Versions)-1]} {
 		t.Run(version, func(t *testing.T) {
-			s := newSecuredSetup(t, version)
-			s.digest()
+			s := realtest.NewSecuredSetup(t, version)
+			s.Digest()
 			s.ZooKeeperOptions = append(s.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
-			c := realkafka.StartSecured(t, s.jars, s.Security)
+			c := realkafka.StartSecured(t, s.Jars, s.Security)
 			kafkaTree(t, c)
-			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.jaas("ann.jaas", "Client", ByPassword(DigestModule, "ann", "päss"))); r.Code != exitOK || r.Err != "" {
+			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.JAAS("ann.jaas", "Client", ByPassword(DigestModule, "ann", "päss"))); r.Code != exitOK || r.Err != "" {
 				t.Errorf("a password that is not ASCII: %+v", r)
 			}
-			s.refused(c, ByPassword(DigestModule, "kafka", loginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
+			refusedLogin(s, c, ByPassword(DigestModule, "kafka", realtest.LoginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
 			kdc := realkafka.StartKDC(t)
 			kdc.AddPrincipal("zookeeper/localhost")
 			t.Setenv("KRB5_CONFIG", kdc.Config)
-			s.refused(c, byKeytab("ann", kdc.AddPrincipal("ann")), "the server wants DIGEST-MD5")
+			refusedLogin(s, c, realtest.ByKeytab("ann", kdc.AddPrincipal("ann")), "the server wants DIGEST-MD5")
 		})
 	}
 }
 
 func TestRealKerberosLoginsThatFail(t *testing.T) {
-	s := newSecuredSetup(t, realkafka.Versions[0])
-	s.kerberos()
-	cache := s.useCache()
-	c := realkafka.StartSecured(t, s.jars, s.Security)
+	s := realtest.NewSecuredSetup(t, realkafka.Versions[0])
+	s.Kerberos()
+	cache := s.UseCache()
+	c := realkafka.StartSecured(t, s.Jars, s.Security)
 	kafkaTree(t, c)
 	works := func(what, address, login string) {
 		t.Helper()
-		if r := Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.jaas("works.jaas", "Client", login)); r.Code != exitOK || r.Err != "" {
+		if r := Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.JAAS("works.jaas", "Client", login)); r.Code != exitOK || r.Err != "" {
 			t.Errorf("%s: %+v", what, r)
 		}
 	}
-	broker, cached := byKeytab("kafka/localhost", s.keytab), KerberosModule+" useTicketCache=true"
+	broker, cached := realtest.ByKeytab("kafka/localhost", s.Keytab), KerberosModule+" useTicketCache=true"
 	works("by IP address", c.ZooKeepers[0].Addr+"/kafka", broker)
 	works("an empty cache and a keytab", c.Connect, broker+" useTicketCache=true")
-	s.refused(c, ByPassword(DigestModule, "kafka", loginSecret), "probably wants Kerberos")
+	refusedLogin(s, c, ByPassword(DigestModule, "kafka", realtest.LoginSecret), "probably wants Kerberos")
 
-	keytab := s.kdc.AddPrincipal("ann")
-	s.kdc.Run("kadmin.local", "change_password", "-pw", loginSecret, "ann")
-	s.refused(c, byKeytab("ann", keytab), "as ann@KSTATE.TEST with the keytab "+keytab, "the keytab is out of date")
-	s.kdc.Run("kadmin.local", "ktadd", "-norandkey", "-k", keytab, "ann")
-	works("a keytab with an old key and a new one", c.Connect, byKeytab("ann", keytab))
+	keytab := s.KDC.AddPrincipal("ann")
+	s.KDC.Run("kadmin.local", "change_password", "-pw", realtest.LoginSecret, "ann")
+	refusedLogin(s, c, realtest.ByKeytab("ann", keytab), "as ann@KSTATE.TEST with the keytab "+keytab, "the keytab is out of date")
+	s.KDC.Run("kadmin.local", "ktadd", "-norandkey", "-k", keytab, "ann")
+	works("a keytab with an old key and a new one", c.Connect, realtest.ByKeytab("ann", keytab))
 
-	s.kdc.Run("kinit", "-c", cache, "-l", "1s", "-k", "-t", keytab, "ann")
+	s.KDC.Run("kinit", "-c", cache, "-l", "1s", "-k", "-t", keytab, "ann")
 	time.Sleep(2 * time.Second)
-	advice := regexp.MustCompile(`Run: (kinit .*)`).FindStringSubmatch(s.refused(c, cached, "as ann@KSTATE.TEST with the ticket cache", "the ticket expired").Err)
-	s.kdc.Run("sh", "-c", "echo "+loginSecret+" | "+advice[1])
+	advice := regexp.MustCompile(`Run: (kinit .*)`).FindStringSubmatch(refusedLogin(s, c, cached, "as ann@KSTATE.TEST with the ticket cache", "the ticket expired").Err)
+	s.KDC.Run("sh", "-c", "echo "+realtest.LoginSecret+" | "+advice[1])
 	works("after the advised kinit", c.Connect, cached)
 
-	Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
+	Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
 		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").Check(t, exitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
 	for property, says := range map[string]string{"zookeeper.sasl.client.username=other": "does not know the service other/localhost@KSTATE.TEST",
 		"zookeeper.server.principal=kafka/localhost": "the ticket is for kafka/localhost@KSTATE.TEST"} {
 		t.Setenv("KAFKA_OPTS", "-D"+property)
-		Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.brokerJAAS).Check(t, exitUnknown, "", says)
+		Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS).Check(t, exitUnknown, "", says)
 	}
 }
 
@@ -243,13 +244,13 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 // server of the ensemble restarts under them, and requires authentication.
 func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 	const lifetime = 20 * time.Second
-	s := newSecuredSetup(t, realkafka.Versions[0])
-	s.kerberos()
+	s := realtest.NewSecuredSetup(t, realkafka.Versions[0])
+	s.Kerberos()
 	s.Servers, s.ZooKeeper["sessionRequireClientSASLAuth"] = 3, "true"
-	c := s.start()
-	keytab := s.kdc.AddPrincipal("ann", "-maxlife", lifetime.String())
-	withKeytab := OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", s.jaas("ann.jaas", "Client", byKeytab("ann", keytab)))
-	s.kdc.Run("kinit", "-c", s.useCache(), "-r", "1h", "-k", "-t", keytab, "ann")
+	c := s.Start()
+	keytab := s.KDC.AddPrincipal("ann", "-maxlife", lifetime.String())
+	withKeytab := OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", s.JAAS("ann.jaas", "Client", realtest.ByKeytab("ann", keytab)))
+	s.KDC.Run("kinit", "-c", s.UseCache(), "-r", "1h", "-k", "-t", keytab, "ann")
 	expired := time.Now().Add(lifetime + time.Second)
 	withCache := OpenPane(t, 120, 40, "observe", "--properties", c.Properties)
 	screens := []*Pane{withKeytab, withCache}
@@ -261,7 +262,7 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 		z.Stop()
 		z.Start()
 		topic := fmt.Sprintf("after-restart-%d", i+1)
-		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.brokerJAAS).Check(t, exitOK, "written", "")
+		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.BrokerJAAS).Check(t, exitOK, "written", "")
 		for _, p := range screens {
 			p.Await(2*time.Minute, topic, Holding(topic))
 		}

@@ -53,15 +53,15 @@ func (x *randomHistory) outage(id int32) {
 	for len(x.topics) < 3 {
 		x.created++
 		topic := fmt.Sprint("t", x.created)
-		x.c.CreateTopic(topic, x.assignment(), nil)
+		x.Cluster.CreateTopic(topic, x.assignment(), nil)
 		x.topics = append(x.topics, topic)
 	}
 	how := "stop"
 	if x.random.IntN(3) == 0 {
-		x.c.TermBroker(id)
+		x.Cluster.TermBroker(id)
 	} else {
 		how = "kill"
-		x.c.KillBroker(id)
+		x.Cluster.KillBroker(id)
 	}
 	moved := x.move() // Kafka accepts a killed broker as a target until its session expires
 	x.awaitGone(id)
@@ -72,8 +72,8 @@ func (x *randomHistory) outage(id int32) {
 	for _, i := range order[1:] {
 		x.check(requests[i]())
 	}
-	x.c.StartBroker(id)
-	x.c.WaitBrokers(1, 2, 3)
+	x.Cluster.StartBroker(id)
+	x.Cluster.WaitBrokers(1, 2, 3)
 	last := requests[order[0]]()
 	x.recovered()
 	x.check(fmt.Sprintf("start broker %d, %s", id, last))
@@ -100,7 +100,7 @@ func (x *randomHistory) move() string {
 	}
 	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	request.Topics = append(request.Topics, topic)
-	_, _ = request.RequestWith(Soon(x.t), x.c.Client())
+	_, _ = request.RequestWith(Soon(x.T), x.Cluster.Client())
 	return fmt.Sprint("move ", topic.Topic, " to ", targets)
 }
 
@@ -108,7 +108,7 @@ func (x *randomHistory) delete() string {
 	i := x.random.IntN(len(x.topics))
 	topic := x.topics[i]
 	x.topics = slices.Delete(x.topics, i, i+1)
-	x.c.Put("/admin/delete_topics/"+topic, "")
+	x.Cluster.Put("/admin/delete_topics/"+topic, "")
 	return "delete " + topic
 }
 
@@ -116,13 +116,13 @@ func (x *randomHistory) elect() string {
 	request := kmsg.NewPtrElectLeadersRequest()
 	request.ElectionType = int8(x.random.IntN(2))
 	request.TimeoutMillis = 2000
-	_, _ = request.RequestWith(Soon(x.t), x.c.Client())
+	_, _ = request.RequestWith(Soon(x.T), x.Cluster.Client())
 	return []string{"preferred", "unclean"}[request.ElectionType] + " election"
 }
 
 func (x *randomHistory) changeController() string {
-	if err := x.c.Conn.Delete(x.c.Chroot+"/controller", -1); err != nil {
-		x.t.Fatal(err)
+	if err := x.Cluster.Conn.Delete(x.Cluster.Chroot+"/controller", -1); err != nil {
+		x.T.Fatal(err)
 	}
 	return "new controller"
 }
@@ -130,10 +130,10 @@ func (x *randomHistory) changeController() string {
 // settled returns a state, and a time long before and shortly after which ZooKeeper had that state.
 func (x *randomHistory) settled() (s realkafka.Step, at time.Time) {
 	const quiet = 4 * time.Second
-	Await(x.t, "the cluster settles", func() bool {
+	Await(x.T, "the cluster settles", func() bool {
 		time.Sleep(300 * time.Millisecond)
 		readAt := time.Now()
-		next, err := realkafka.Snapshot(x.c.Conn, x.c.Chroot)
+		next, err := realkafka.Snapshot(x.Cluster.Conn, x.Cluster.Chroot)
 		next.Tree = nil
 		if err != nil || next.Controller == nil || !reflect.DeepEqual(s, next) {
 			s = next
@@ -159,7 +159,7 @@ func (x *randomHistory) check(action string) {
 			}
 		}
 	}
-	m.Clean = len(s.Brokers) == 3 && Kstate(x.t, "audit", "--zookeeper", x.c.Connect()).Code == exitOK
+	m.Clean = len(s.Brokers) == 3 && Kstate(x.T, "audit", "--zookeeper", x.Cluster.Connect()).Code == exitOK
 	x.deletions += len(m.Deletions)
 	x.moves += len(m.Moves)
 	x.offline += len(m.Offline)
@@ -167,15 +167,15 @@ func (x *randomHistory) check(action string) {
 		x.clean++
 	}
 	line, _ := json.Marshal(m)
-	x.t.Logf("moment %s", line)
+	x.T.Logf("moment %s", line)
 
 	outputs := map[int32]string{}
-	for _, id := range x.c.IDs() {
-		output, err := os.ReadFile(x.c.LogPath(id))
+	for _, id := range x.Cluster.IDs() {
+		output, err := os.ReadFile(x.Cluster.LogPath(id))
 		if err != nil {
-			x.t.Fatal(err)
+			x.T.Fatal(err)
 		}
 		outputs[id] = string(output)
 	}
-	m.Check(x.t, rand.New(rand.NewPCG(x.random.Uint64(), 0)), outputs)
+	m.Check(x.T, rand.New(rand.NewPCG(x.random.Uint64(), 0)), outputs)
 }

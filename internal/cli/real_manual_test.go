@@ -6,16 +6,17 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 )
 
 // The README's one command must open the screen, logged in, for an operator who has no KAFKA_OPTS.
 func TestRealReadmeOnKerberos(t *testing.T) {
-	s := newSecuredSetup(t, realkafka.Versions[0])
-	s.kerberos()
-	c := s.start()
+	s := realtest.NewSecuredSetup(t, realkafka.Versions[0])
+	s.Kerberos()
+	c := s.Start()
 	t.Setenv("KAFKA_OPTS", "")
-	t.Setenv("KRB5_CONFIG", s.kdc.Config) // stands in for /etc/krb5.conf
-	examples := strings.NewReplacer("/etc/kafka/server.properties", c.Properties, "/etc/kafka/kafka_server_jaas.conf", s.brokerJAAS)
+	t.Setenv("KRB5_CONFIG", s.KDC.Config) // stands in for /etc/krb5.conf
+	examples := strings.NewReplacer("/etc/kafka/server.properties", c.Properties, "/etc/kafka/kafka_server_jaas.conf", s.BrokerJAAS)
 	ran := false
 	for _, command := range CommandsOf(t, "README.md") {
 		if command.Runner != t.Name() {

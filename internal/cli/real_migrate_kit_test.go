@@ -19,6 +19,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -231,7 +232,7 @@ func (m *migration) checkLogs() {
 	for _, id := range m.c.IDs() {
 		for _, claim := range drill.Claims(Kstate(m.t, "replay", m.c.LogPath(id)).Out) {
 			done := strings.Contains(claim, "started again and again") || m.mistakes != nil && m.mistakes.MatchString(claim)
-			if !done && !lasting.MatchString(claim) {
+			if !done && !realtest.Lasting.MatchString(claim) {
 				m.t.Errorf("the log of broker %d: %s", id, claim)
 			}
 		}

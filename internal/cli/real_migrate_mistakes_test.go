@@ -16,6 +16,7 @@ import (
 	"kstate/internal/ops/migrate"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
 	"kstate/model"
 )
@@ -117,15 +118,15 @@ type securedMigration struct {
 }
 
 func startSecuredMigration(t *testing.T) *securedMigration {
-	s := newSecuredSetup(t, "3.9.2")
-	m := &securedMigration{migration: &migration{t: t}, jars: s.jars, authority: testcert.NewAuthority(t), dir: s.dir}
-	serverJAAS := s.jaas("zookeeper.jaas", "Server", DigestModule+` user_kafka="`+loginSecret+`"`)
-	clientJAAS := s.jaas("kafka.jaas", "Client", ByPassword(DigestModule, "kafka", loginSecret))
-	m.withLogin, m.zooKeeperLogin = s.jars.With(JaasOption+clientJAAS), []string{"--jaas", clientJAAS}
-	server := realkafka.StartZooKeeper(t, s.jars.With(JaasOption+serverJAAS), map[string]string{"authProvider.1": SaslProvider})
+	s := realtest.NewSecuredSetup(t, "3.9.2")
+	m := &securedMigration{migration: &migration{t: t}, jars: s.Jars, authority: testcert.NewAuthority(t), dir: s.Dir}
+	serverJAAS := s.JAAS("zookeeper.jaas", "Server", DigestModule+` user_kafka="`+realtest.LoginSecret+`"`)
+	clientJAAS := s.JAAS("kafka.jaas", "Client", ByPassword(DigestModule, "kafka", realtest.LoginSecret))
+	m.withLogin, m.zooKeeperLogin = s.Jars.With(JaasOption+clientJAAS), []string{"--jaas", clientJAAS}
+	server := realkafka.StartZooKeeper(t, s.Jars.With(JaasOption+serverJAAS), map[string]string{"authProvider.1": SaslProvider})
 
 	stores := map[string]string{"ssl.keystore.type": "PEM", "ssl.truststore.type": "PEM",
-		"ssl.truststore.location": realkafka.WriteFile(t, s.dir, "ca.pem", m.authority.PEM)}
+		"ssl.truststore.location": realkafka.WriteFile(t, s.Dir, "ca.pem", m.authority.PEM)}
 	common := merged(stores, map[string]string{"ssl.client.auth": "required", "super.users": superUsers, "zookeeper.set.acl": "true", "inter.broker.listener.name": "SSL"})
 	m.controllerConf = merged(common, map[string]string{"ssl.keystore.location": m.keyStore("controller"),
 		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer"})
@@ -140,7 +141,7 @@ func startSecuredMigration(t *testing.T) *securedMigration {
 		"ssl.keystore.location": m.keyStore("broker"), "authorizer.class.name": "kafka.security.authorizer.AclAuthorizer",
 		"min.insync.replicas": "2", "replica.lag.time.max.ms": "15000", "zookeeper.session.timeout.ms": "18000"})})
 
-	login := realkafka.WriteProperties(t, s.dir, "ops.properties", merged(stores, map[string]string{"security.protocol": "SSL", "ssl.keystore.location": m.keyStore("ops")}))
+	login := realkafka.WriteProperties(t, s.Dir, "ops.properties", merged(stores, map[string]string{"security.protocol": "SSL", "ssl.keystore.location": m.keyStore("ops")}))
 	m.logins = map[realkafka.User]string{realkafka.Operator: login, realkafka.BrokerUser: login}
 	m.q = m.c.PlanQuorum()
 	m.configure(nil)
@@ -248,7 +249,7 @@ func (m *securedMigration) createSecrets() {
 	admin := kadm.NewClient(m.c.Client())
 	_, aclErr := admin.CreateACLs(Soon(m.t), kadm.NewACLs().Allow("User:CN=app").AllowHosts().Topics("fresh").
 		Operations(kadm.OpRead).ResourcePatternType(kadm.ACLPatternLiteral))
-	_, userErr := admin.AlterUserSCRAMs(Soon(m.t), nil, []kadm.UpsertSCRAM{{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: loginSecret}})
+	_, userErr := admin.AlterUserSCRAMs(Soon(m.t), nil, []kadm.UpsertSCRAM{{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: realtest.LoginSecret}})
 	if err := errors.Join(aclErr, userErr); err != nil {
 		m.t.Fatal(err)
 	}

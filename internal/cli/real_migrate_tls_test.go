@@ -8,14 +8,15 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 )
 
 // A controller's file has what step 1 of the runbook names, and the lines that kstate prints.
 func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
-	s := newSecuredSetup(t, "3.9.2")
-	s.certificates("PKCS12", false)
+	s := realtest.NewSecuredSetup(t, "3.9.2")
+	s.Certificates("PKCS12", false)
 	s.Protocol = "PLAINTEXT"
-	c := realkafka.StartSecured(t, s.jars, s.Security)
+	c := realkafka.StartSecured(t, s.Jars, s.Security)
 	c.StartBroker()
 	check := []string{"migrate", "check", "--properties", c.Properties}
 	o := Kstate(t, check...)
@@ -28,19 +29,19 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(?m)^ +([\w.]+)=(.*)$`).FindAllStringSubmatch(o.Out, -1) {
 		conf[m[1]] = strings.Replace(m[2], "(that of the brokers)", s.Broker[m[1]], 1)
 	}
-	if strings.Contains(o.Out, loginSecret) {
+	if strings.Contains(o.Out, realtest.LoginSecret) {
 		t.Error("a password is shown")
 	}
 
 	withoutNetty := maps.Clone(conf)
 	delete(withoutNetty, "zookeeper.clientCnxnSocket")
-	file := realkafka.WriteProperties(t, s.dir, "wrong.properties", withoutNetty)
+	file := realkafka.WriteProperties(t, s.Dir, "wrong.properties", withoutNetty)
 	Kstate(t, append(check, "--properties", file)...).Check(t, exitFound, "missing: zookeeper.clientCnxnSocket", "")
 
-	file = realkafka.WriteProperties(t, s.dir, "controller.properties", conf)
+	file = realkafka.WriteProperties(t, s.Dir, "controller.properties", conf)
 	Kstate(t, append(check, "--properties", file)...).Check(t, exitOK, "kafka-storage.sh info --config FILE", "")
-	refused := realkafka.WriteProperties(t, s.dir, "refused.properties", merged(conf, map[string]string{"zookeeper.session.timeout.ms": "18s"}))
-	if out, errs, _ := s.jars.Run(t, "", "kafka.tools.StorageTool", "info", "--config", refused); !strings.Contains(out+errs, "zookeeper.session.timeout.ms") {
+	refused := realkafka.WriteProperties(t, s.Dir, "refused.properties", merged(conf, map[string]string{"zookeeper.session.timeout.ms": "18s"}))
+	if out, errs, _ := s.Jars.Run(t, "", "kafka.tools.StorageTool", "info", "--config", refused); !strings.Contains(out+errs, "zookeeper.session.timeout.ms") {
 		t.Errorf("Kafka's own check does not name the setting:\n%s%s", out, errs)
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -18,11 +19,11 @@ func TestRealOldestOfTheReleases(t *testing.T) {
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
 	ask := func(args ...string) Output { return Kstate(t, append(args, "--zookeeper", c.Connect())...) }
 	change := func(args ...string) Output { return ask(append(args, "--yes", "--audit-log", auditLog)...) }
-	observer := watch(t, c.Connect(), 30*time.Second)
+	observer := realtest.Watch(t, c.Connect(), 30*time.Second)
 	awaitOrders := func(what string, leader int32, underReplicated bool) {
 		t.Helper()
-		observer.await(Timeout, what, func(f *model.Frame) bool {
-			if !synced(f) {
+		observer.Await(Timeout, what, func(f *model.Frame) bool {
+			if !realtest.Synced(f) {
 				return false
 			}
 			p := f.Cluster().Partition(model.TP("orders", 0))

@@ -16,12 +16,13 @@ import (
 
 	"kstate/internal/cluster/state"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
 // repairer stages the fault of one row of repairs, and follows the advice through a shell.
 type repairer struct {
-	*prover
+	*realtest.Prover
 	topic      string
 	partitions int32
 	acked      []string
@@ -39,11 +40,11 @@ var shortPatience = state.Patience{StuckAfter: time.Millisecond}
 
 // auditUntil asks again and again, until the report is the one that is wanted.
 func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
-	r.t.Helper()
+	r.T.Helper()
 	audit := func(more ...string) string {
 		var out strings.Builder
-		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.c.Connect()}, more...)
-		Execute(state.WithPatience(Soon(r.t), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
+		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.Cluster.Connect()}, more...)
+		Execute(state.WithPatience(Soon(r.T), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
 	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
@@ -52,15 +53,15 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 			return
 		}
 	}
-	r.t.Fatalf("%s: not within %v\n%s", what, Timeout, audit())
+	r.T.Fatalf("%s: not within %v\n%s", what, Timeout, audit())
 }
 
 func (r *repairer) awaitHealth() {
-	r.t.Helper()
-	r.awaitController()
+	r.T.Helper()
+	r.AwaitController()
 	r.auditUntil("a healthy cluster", func(report *adviceReport) bool {
 		alarm := slices.ContainsFunc(report.Problems, func(f model.Finding) bool { return f.Severity != model.SeverityInfo })
-		return !alarm && !slices.ContainsFunc(r.c.IDs(), func(id int32) bool { return !r.inSyncEverywhere(id) })
+		return !alarm && !slices.ContainsFunc(r.Cluster.IDs(), func(id int32) bool { return !r.InSyncEverywhere(id) })
 	})
 }
 
@@ -68,7 +69,7 @@ var blank = regexp.MustCompile(`<[A-Z_]+>`)
 
 // repair follows the first remedy that has these words. values are for its blanks, in their order.
 func (r *repairer) repair(words string, values ...string) {
-	r.t.Helper()
+	r.T.Helper()
 	var remedy *model.Remedy
 	r.auditUntil("the advice to "+words, func(report *adviceReport) bool {
 		all := report.Advice
@@ -84,12 +85,12 @@ func (r *repairer) repair(words string, values ...string) {
 		}
 		return false
 	})
-	r.t.Log(remedy.Text(""))
+	r.T.Log(remedy.Text(""))
 	for _, a := range remedy.Order {
-		line := a.CommandLine(" --zookeeper " + r.c.Connect())
+		line := a.CommandLine(" --zookeeper " + r.Cluster.Connect())
 		if blank.MatchString(line) {
 			if argv, err := r.throughShell(line); err == nil || len(values) == 0 {
-				r.t.Fatalf("%s runs as %q, or the row has no value for it", line, argv)
+				r.T.Fatalf("%s runs as %q, or the row has no value for it", line, argv)
 			}
 			line = blank.ReplaceAllStringFunc(line, func(string) string {
 				value := values[0]
@@ -101,11 +102,11 @@ func (r *repairer) repair(words string, values ...string) {
 		case line != "":
 			r.runLine(line)
 		case a.Kind == model.ActionOther:
-			r.t.Fatalf("nobody knows how to %s", a.Do)
+			r.T.Fatalf("nobody knows how to %s", a.Do)
 		case a.Kind != model.ActionStop:
-			r.byHand(a, a.Do)
-		case !r.down[a.Brokers[0]]:
-			r.stop(a.Brokers[0])
+			r.ByHand(a, a.Do)
+		case !r.Down[a.Brokers[0]]:
+			r.Stop(a.Brokers[0])
 		}
 	}
 }
@@ -117,38 +118,38 @@ func (r *repairer) throughShell(line string) ([]string, error) {
 		script += fmt.Sprintf("%s() { printf '%%s\\0' %[1]s \"$@\"; }\n", program)
 	}
 	shell := exec.Command("bash", "-c", script+line)
-	shell.Dir = r.t.TempDir()
+	shell.Dir = r.T.TempDir()
 	out, err := shell.Output()
 	return strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00"), err
 }
 
 func (r *repairer) runLine(line string) {
-	r.t.Helper()
+	r.T.Helper()
 	const zookeeperShell = "org.apache.zookeeper.ZooKeeperMain"
 	argv, err := r.throughShell(line)
 	r.must(err)
 	switch args := argv[1:]; {
 	case argv[0] == "kstate" && args[0] == "replay": // it only tells the cause, which the row has staged
 	case argv[0] == "kstate":
-		o := Kstate(r.t, append(args, "--yes", "--audit-log", filepath.Join(r.t.TempDir(), "audit.log"))...)
+		o := Kstate(r.T, append(args, "--yes", "--audit-log", filepath.Join(r.T.TempDir(), "audit.log"))...)
 		if o.Code != exitOK {
 			err = fmt.Errorf("%s: exit code %d\n%s%s", line, o.Code, o.Out, o.Err)
 		}
 	case argv[0] == "kafka-configs.sh":
-		_, err = r.jars.Tool(r.t, "", "kafka.admin.ConfigCommand", args...)
+		_, err = r.Jars.Tool(r.T, "", "kafka.admin.ConfigCommand", args...)
 	case args[1] == "setAcl":
 		typed := fmt.Sprintf("addauth digest %s\n%s\nquit\n", r.login, strings.Join(args[1:], " "))
-		_, err = r.jars.Tool(r.t, typed, zookeeperShell, "-server", args[0])
+		_, err = r.Jars.Tool(r.T, typed, zookeeperShell, "-server", args[0])
 	default:
-		_, err = r.jars.Tool(r.t, "", zookeeperShell, append([]string{"-server"}, args...)...)
+		_, err = r.Jars.Tool(r.T, "", zookeeperShell, append([]string{"-server"}, args...)...)
 	}
 	r.must(err)
 }
 
 func (r *repairer) must(err error) {
-	r.t.Helper()
+	r.T.Helper()
 	if err != nil {
-		r.t.Fatal(err)
+		r.T.Fatal(err)
 	}
 }
 
@@ -160,27 +161,27 @@ func (r *repairer) create(assignment [][]int32, settings map[string]string) {
 	if settings == nil {
 		settings = map[string]string{"retention.ms": "-1"}
 	}
-	r.c.CreateTopic(r.topic, assignment, settings)
+	r.Cluster.CreateTopic(r.topic, assignment, settings)
 	r.partitions = int32(len(assignment))
 	r.write()
 }
 
 // newClient has no memory of topic ids and leader epochs.
 func (r *repairer) newClient(options ...kgo.Opt) *kgo.Client {
-	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(strings.Split(r.c.Bootstrap(), ",")...))...)
+	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(strings.Split(r.Cluster.Bootstrap(), ",")...))...)
 	r.must(err)
 	return client
 }
 
 // write adds records to each partition. All are older than the default retention: a newer one would keep their segment.
 func (r *repairer) write() {
-	r.t.Helper()
+	r.T.Helper()
 	const perPartition, age = 10, 30 * 24 * time.Hour
 	var values []string
 	for i := range perPartition * int(r.partitions) {
 		values = append(values, fmt.Sprint(len(r.acked)+i))
 	}
-	Await(r.t, "writes to "+r.topic, func() bool {
+	Await(r.T, "writes to "+r.topic, func() bool {
 		client := r.newClient(kgo.DisableIdempotentWrite(), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		defer client.Close()
 		var records []*kgo.Record
@@ -188,7 +189,7 @@ func (r *repairer) write() {
 			records = append(records, &kgo.Record{Topic: r.topic, Partition: int32(i) % r.partitions,
 				Key: []byte(value), Value: []byte(value), Timestamp: time.Now().Add(-age)})
 		}
-		attempt, cancel := context.WithTimeout(r.t.Context(), 3*time.Second)
+		attempt, cancel := context.WithTimeout(r.T.Context(), 3*time.Second)
 		defer cancel()
 		return client.ProduceSync(attempt, records...).FirstErr() == nil
 	})
@@ -199,23 +200,23 @@ func (r *repairer) write() {
 func (r *repairer) readBack() {
 	consumer := r.newClient(kgo.ConsumeTopics(r.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	defer consumer.Close()
-	consume(Soon(r.t), r.t, consumer, func(seen map[string]int) bool {
+	realtest.Consume(Soon(r.T), r.T, consumer, func(seen map[string]int) bool {
 		return !slices.ContainsFunc(r.acked, func(value string) bool { return seen[value] == 0 })
 	})
 }
 
 func (r *repairer) get(path string) string {
-	r.t.Helper()
-	data, _, err := r.c.Conn.Get(r.c.Chroot + path)
+	r.T.Helper()
+	data, _, err := r.Cluster.Conn.Get(r.Cluster.Chroot + path)
 	r.must(err)
 	return string(data)
 }
 
 // overwrite tells no broker, and returns the old value.
 func (r *repairer) overwrite(path, data string) string {
-	r.t.Helper()
+	r.T.Helper()
 	old := r.get(path)
-	_, err := r.c.Conn.Set(r.c.Chroot+path, []byte(data), -1)
+	_, err := r.Cluster.Conn.Set(r.Cluster.Chroot+path, []byte(data), -1)
 	r.must(err)
 	return old
 }
@@ -246,7 +247,7 @@ func (r *repairer) state(leaderEpoch int32, isr ...int32) string {
 
 func (r *repairer) moveController() {
 	before := r.get(model.ControllerEpochPath)
-	r.removeTree(model.ControllerPath)
-	Await(r.t, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
-	r.awaitController()
+	r.RemoveTree(model.ControllerPath)
+	Await(r.T, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
+	r.AwaitController()
 }

@@ -11,6 +11,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -37,15 +38,15 @@ func TestRealRemediesSurviveRestarts(t *testing.T) {
 func runRepairs(t *testing.T, jars *realkafka.Jars) {
 	c := realkafka.StartCluster(t, jars, realkafka.Options{BrokerConf: map[string]string{
 		"log.retention.check.interval.ms": "1000", "replica.fetch.backoff.ms": "200", "controlled.shutdown.retry.backoff.ms": "500"}})
-	p := &prover{t: t, c: c, jars: jars, admin: kadm.NewClient(c.Client()), down: map[int32]bool{}}
+	p := &realtest.Prover{T: t, Cluster: c, Jars: jars, Admin: kadm.NewClient(c.Client()), Down: map[int32]bool{}}
 	var repaired []*repairer
 	for _, row := range repairs {
 		if jars.Version < row.since { // the fault does not exist there
 			continue
 		}
 		passed := t.Run(row.name, func(t *testing.T) {
-			p.t = t
-			r := &repairer{prover: p, topic: row.name}
+			p.T = t
+			r := &repairer{Prover: p, topic: row.name}
 			r.create(row.assignment, row.settings)
 			row.run(r)
 			r.write()
@@ -56,11 +57,11 @@ func runRepairs(t *testing.T, jars *realkafka.Jars) {
 			return // the cluster may be broken
 		}
 	}
-	p.t = t
+	p.T = t
 	restartEverything(p)
 	for _, r := range repaired {
 		t.Run(r.topic+"-after-restarts", func(t *testing.T) {
-			p.t = t
+			p.T = t
 			r.write()
 			r.readBack()
 		})
@@ -68,18 +69,18 @@ func runRepairs(t *testing.T, jars *realkafka.Jars) {
 }
 
 // restartEverything returns when each broker has applied the retention. A topic that has lost its setting shows that.
-func restartEverything(p *prover) {
-	r := &repairer{prover: p, topic: "unprotected"}
+func restartEverything(p *realtest.Prover) {
+	r := &repairer{Prover: p, topic: "unprotected"}
 	r.create([][]int32{{1}, {2}, {3}}, nil)
 	r.overwriteConfig("")
 	r.moveController()
-	for _, id := range p.c.IDs() {
-		p.stop(id)
-		p.start(id)
+	for _, id := range p.Cluster.IDs() {
+		p.Stop(id)
+		p.Start(id)
 		r.awaitHealth()
 	}
-	Await(p.t, "that the brokers delete old records", func() bool {
-		starts, err := p.admin.ListStartOffsets(Soon(p.t), r.topic)
+	Await(p.T, "that the brokers delete old records", func() bool {
+		starts, err := p.Admin.ListStartOffsets(Soon(p.T), r.topic)
 		own := starts[r.topic]
 		return err == nil && min(own[0].Offset, own[1].Offset, own[2].Offset) > 0
 	})
@@ -104,33 +105,33 @@ var settingRepairs = []repair{
 		r.repair("write the configuration", r.overwrite(model.TopicConfigPath(r.topic), `{"version":1,"config":{"retention.ms":-1}}`))
 	}},
 	{name: "orphan-config", covers: "OrphanTopicConfig", run: func(r *repairer) {
-		r.c.Put(model.TopicConfigPath("gone"), string(model.EncodeConfig(nil)))
+		r.Cluster.Put(model.TopicConfigPath("gone"), string(model.EncodeConfig(nil)))
 		r.repair("delete /config/topics/gone")
 	}},
 	{name: "fatal-orphan-config", covers: "removeFatalSettings", since: "3.6", run: func(r *repairer) {
-		r.c.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
+		r.Cluster.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
 		r.repair("delete /config/topics/gone")
 	}},
 	{name: "throttle", covers: "removeLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
-		produceMegabytes(r.t, r.c, r.topic, 0, 8)
-		_, err := r.admin.AlterBrokerConfigs(Soon(r.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
+		realtest.ProduceMegabytes(r.T, r.Cluster, r.topic, 0, 8)
+		_, err := r.Admin.AlterBrokerConfigs(Soon(r.T), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
 		r.must(err)
 		r.write()
-		r.reassign(r.topic, 3, 1)
+		r.Reassign(r.topic, 3, 1)
 		r.repair("remove the follower limit")
 		r.repair("remove follower.replication.throttled.replicas")
 	}},
 	{name: "minimum-too-high", covers: "lowerMinISR", run: func(r *repairer) {
-		_, err := r.admin.AlterTopicConfigs(Soon(r.t), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
+		_, err := r.Admin.AlterTopicConfigs(Soon(r.T), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
 		r.must(err)
 		r.repair("set min.insync.replicas=3")
 	}},
 	{name: "unclean-imminent", covers: "switchUncleanOff", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
-		r.stop(2)
+		r.Stop(2)
 		r.write()
-		r.stop(3)
-		r.start(2)
-		r.awaitController()
+		r.Stop(3)
+		r.Start(2)
+		r.AwaitController()
 		r.overwriteConfig(`"retention.ms":"-1","unclean.leader.election.enable":"true"`)
 		r.repair("set unclean.leader.election.enable=false")
 		r.moveController()
@@ -147,7 +148,7 @@ var topicRepairs = []repair{
 		r.repair("with the replicas of each partition", r.overwrite(model.TopicPath(r.topic), "{"))
 	}},
 	{name: "lost-id", covers: "restoreTopicID", since: "2.8", run: func(r *repairer) {
-		r.c.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil)
+		r.Cluster.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil)
 		r.repair("topic_id", r.editTopic(func(t *model.TopicAssignment) { t.ID = model.Uuid{} }))
 	}},
 	{name: "no-replicas", covers: "assignReplicas", run: func(r *repairer) {
@@ -167,8 +168,8 @@ var topicRepairs = []repair{
 		r.repair(r.topic)
 	}},
 	{name: "orphan-unused", covers: "settleOrphan", run: func(r *repairer) {
-		r.c.Put(model.ParentPath(r.statePath(1)), "")
-		r.c.Put(r.statePath(1), r.state(0, 1))
+		r.Cluster.Put(model.ParentPath(r.statePath(1)), "")
+		r.Cluster.Put(r.statePath(1), r.state(0, 1))
 		r.repair("delete " + model.ParentPath(r.statePath(1)))
 	}},
 }
@@ -176,60 +177,60 @@ var topicRepairs = []repair{
 // stray is a row for a znode that only has to go.
 func stray(name, covers, path, data string) repair {
 	return repair{name: name, covers: covers, run: func(r *repairer) {
-		r.c.Put(path, data)
+		r.Cluster.Put(path, data)
 		r.repair("delete " + path)
 	}}
 }
 
 // creation is Put as a part of a transaction.
 func (r *repairer) creation(path, data string) *zk.CreateRequest {
-	return &zk.CreateRequest{Path: r.c.Chroot + path, Data: []byte(data), Acl: zk.WorldACL(zk.PermAll)}
+	return &zk.CreateRequest{Path: r.Cluster.Chroot + path, Data: []byte(data), Acl: zk.WorldACL(zk.PermAll)}
 }
 
 // replace creates a znode anew, so that it has no owner and is at version 0.
 func (r *repairer) replace(path, data string) {
-	_, err := r.c.Conn.Multi(&zk.DeleteRequest{Path: r.c.Chroot + path, Version: -1}, r.creation(path, data))
+	_, err := r.Cluster.Conn.Multi(&zk.DeleteRequest{Path: r.Cluster.Chroot + path, Version: -1}, r.creation(path, data))
 	r.must(err)
 }
 
 // putTopic creates a second topic by its znode, which may name broker 9. That one never starts.
 func (r *repairer) putTopic(name, replicas string) {
-	r.c.Put(model.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
-	r.awaitController()
+	r.Cluster.Put(model.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
+	r.AwaitController()
 }
 
 var requestRepairs = []repair{
 	stray("broken-election", "withdrawRequest", model.PreferredReplicaElectionPath, `{"version":1}`),
 	{name: "broken-reassignment", covers: "withdrawRequest", run: func(r *repairer) {
-		r.c.Put(model.ReassignPartitionsPath, "{")
+		r.Cluster.Put(model.ReassignPartitionsPath, "{")
 		r.repair("delete " + model.ReassignPartitionsPath)
-		r.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+r.topic+`","partition":0,"replicas":[3,1,2]}]}`)
-		r.awaitReplicas(r.topic, 3, 1, 2)
+		r.Cluster.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+r.topic+`","partition":0,"replicas":[3,1,2]}]}`)
+		r.AwaitReplicas(r.topic, 3, 1, 2)
 	}},
 	stray("empty-migration", "continueMigration", model.MigrationPath, ""),
 	{name: "impossible-election", covers: "withdrawRequest", run: func(r *repairer) {
 		r.putTopic("nowhere", "9")
-		r.c.Put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"topic":"nowhere","partition":0}]}`)
+		r.Cluster.Put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"topic":"nowhere","partition":0}]}`)
 		r.repair("delete " + model.PreferredReplicaElectionPath)
-		r.removeTree(model.TopicPath("nowhere"))
+		r.RemoveTree(model.TopicPath("nowhere"))
 	}},
 	{name: "marker-with-child", covers: "DeleteMarkerNotRemovable", run: func(r *repairer) {
 		r.putTopic("marked", "1")
 		marker := model.DeleteTopicPath("marked")
-		_, err := r.c.Conn.Multi(r.creation(marker, ""), r.creation(marker+"/child", ""))
+		_, err := r.Cluster.Conn.Multi(r.creation(marker, ""), r.creation(marker+"/child", ""))
 		r.must(err)
 		r.repair("delete " + marker + "/child")
 		r.repair("move the controller")
 	}},
 	{name: "retired-broker", covers: "editOut", run: func(r *repairer) {
 		r.putTopic("blocked", "1,9")
-		r.c.Put(model.DeleteTopicPath("blocked"), "")
+		r.Cluster.Put(model.DeleteTopicPath("blocked"), "")
 		r.repair("remove broker 9 from")
 	}},
 	{name: "half-deleted", covers: "unblockTopic", run: func(r *repairer) {
 		r.putTopic("half", "9")
-		r.c.Put(model.DeleteTopicPath("half"), "")
-		r.awaitController()
+		r.Cluster.Put(model.DeleteTopicPath("half"), "")
+		r.AwaitController()
 		r.overwrite(model.TopicPath("half"), `{"version":1,"partitions":{"0":"x"}}`)
 		r.repair("delete " + model.TopicPath("half"))
 	}},
@@ -238,7 +239,7 @@ var requestRepairs = []repair{
 var controllerRepairs = []repair{
 	stray("no-broker-id", "BrokerIDNotInteger", model.BrokerIDsPath+"/one", ""),
 	{name: "broken-registration", covers: "BrokerZnodeUnparsable", run: func(r *repairer) {
-		_, err := r.c.Conn.Create(r.c.Chroot+model.BrokerIDPath(9), []byte("{"), zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
+		_, err := r.Cluster.Conn.Create(r.Cluster.Chroot+model.BrokerIDPath(9), []byte("{"), zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
 		r.must(err)
 		r.repair("delete " + model.BrokerIDPath(9))
 	}},
@@ -255,7 +256,7 @@ var controllerRepairs = []repair{
 		r.repair("delete /controller")
 	}},
 	{name: "lost-epoch", covers: "raiseEpoch", run: func(r *repairer) {
-		r.repairEpoch(func() { r.removeTree(model.ControllerEpochPath) })
+		r.repairEpoch(func() { r.RemoveTree(model.ControllerEpochPath) })
 	}},
 	{name: "earlier-epoch", covers: "raiseEpoch", run: func(r *repairer) {
 		r.repairEpoch(func() { r.overwrite(model.ControllerEpochPath, "0") })
@@ -269,7 +270,7 @@ func (r *repairer) repairEpoch(damage func()) {
 	}
 	damage()
 	r.repair("into /controller_epoch")
-	later := &repairer{prover: r.prover, topic: "after-" + r.topic}
+	later := &repairer{Prover: r.Prover, topic: "after-" + r.topic}
 	later.create(nil, nil)
 }
 
@@ -279,7 +280,7 @@ const openACL = "world:anyone:cdrwa"
 func (r *repairer) lock(path string) {
 	r.login = "tool:secret"
 	user, password, _ := strings.Cut(r.login, ":")
-	_, err := r.c.Conn.SetACL(r.c.Chroot+path, append(zk.DigestACL(zk.PermAll, user, password), zk.WorldACL(zk.PermRead)...), -1)
+	_, err := r.Cluster.Conn.SetACL(r.Cluster.Chroot+path, append(zk.DigestACL(zk.PermAll, user, password), zk.WorldACL(zk.PermRead)...), -1)
 	r.must(err)
 }
 
@@ -288,14 +289,14 @@ var aclRepairs = []repair{
 		r.putTopic("doomed", "1")
 		r.lock(model.DeleteTopicsPath)
 		r.repair("the access control list", openACL)
-		r.c.Put(model.DeleteTopicPath("doomed"), "")
+		r.Cluster.Put(model.DeleteTopicPath("doomed"), "")
 	}},
 	{name: "locked-state", covers: "openToBrokers", run: func(r *repairer) {
 		r.lock(r.statePath(0))
-		r.stop(3)
+		r.Stop(3)
 		r.repair("let all brokers write", openACL)
 		r.write()
-		r.start(3)
+		r.Start(3)
 	}},
 }
 
@@ -323,22 +324,22 @@ var stateRepairs = []repair{
 	}},
 	{name: "low-leader-epoch", covers: "raiseLeaderEpochs", since: "2.8", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
 		for range 4 { // raises the leader epoch above what the restarts reach
-			r.changeLeader(r.topic)
+			r.ChangeLeader(r.topic)
 		}
 		r.write()
 		time.Sleep(11 * time.Second) // a state that is created sooner looks like the first
-		r.removeTree(model.ParentPath(r.statePath(0)))
+		r.RemoveTree(model.ParentPath(r.statePath(0)))
 		r.repair("to clear the old leader epoch")
 		// The state of an earlier row was created again, too. Until that partition is in sync, the advice includes it.
-		Await(r.t, "that the other topics are in sync", func() bool {
-			return r.inSyncEverywhere(2, r.topic) && r.inSyncEverywhere(3, r.topic)
+		Await(r.T, "that the other topics are in sync", func() bool {
+			return r.InSyncEverywhere(2, r.topic) && r.InSyncEverywhere(3, r.topic)
 		})
 		r.repair("raise the leader epoch")
 	}},
 	{name: "missing-topic", covers: "createZnodesOf", run: func(r *repairer) {
 		config, topic := r.get(model.TopicConfigPath(r.topic)), r.get(model.TopicPath(r.topic))
-		r.removeTree(model.TopicPath(r.topic))
-		r.removeTree(model.TopicConfigPath(r.topic))
+		r.RemoveTree(model.TopicPath(r.topic))
+		r.RemoveTree(model.TopicConfigPath(r.topic))
 		r.repair("create "+model.TopicPath(r.topic), config, topic, r.state(1_000_000, 3, 2, 1))
 	}},
 	{name: "restored", covers: "fenceController writeMovedReplicas", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
@@ -347,11 +348,11 @@ var stateRepairs = []repair{
 		r.repair("so that they accept the restored znodes")
 	}},
 	{name: "restored-and-changed", covers: "writeLargestLog", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
-		for r.c.ControllerID() == 3 {
+		for r.Cluster.ControllerID() == 3 {
 			r.moveController()
 		}
 		r.restoreAfterMove()
-		r.stop(3)
+		r.Stop(3)
 		r.repair("which has the largest log")
 		r.repair("so that they accept the restored znodes")
 		r.repair("start broker 3")
@@ -361,10 +362,10 @@ var stateRepairs = []repair{
 // restoreAfterMove takes the znodes of the topic back to before its move to brokers 3 and 2.
 func (r *repairer) restoreAfterMove() {
 	topic, state := r.get(model.TopicPath(r.topic)), r.get(r.statePath(0))
-	r.reassign(r.topic, 3, 2)
-	r.awaitReplicas(r.topic, 3, 2)
+	r.Reassign(r.topic, 3, 2)
+	r.AwaitReplicas(r.topic, 3, 2)
 	r.write()
-	if r.jars.Version < "2.7" {
+	if r.Jars.Version < "2.7" {
 		// The leader announces the ISR of the move up to 7.5 s later. The controller would then read the state in the
 		// middle of the repair, and tell it to the brokers. Kafka: ReplicaManager.maybePropagateIsrChanges.
 		time.Sleep(10 * time.Second)

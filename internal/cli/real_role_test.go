@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -68,8 +69,8 @@ func goneFrom(t testing.TB, c *realkafka.Cluster, topic string) {
 // the role.
 func TestRealControlRoleMoves(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{Hold: true})
-	first := takeControl(t, c)
-	first.says(time.Minute, "is the controller, epoch 1")
+	first := realtest.TakeControl(t, c)
+	first.Says(time.Minute, "is the controller, epoch 1")
 	c.StartAll()
 	wide(c, "one")
 	wide(c, "two")
@@ -77,43 +78,43 @@ func TestRealControlRoleMoves(t *testing.T) {
 	wide(c, "kept")
 
 	// Kill kstate in the middle of a deletion. A broker must finish it.
-	from := size(first.log)
+	from := size(first.Log)
 	c.Put(model.DeleteTopicPath("one"), "")
-	logged(t, first.log, from, "to ReplicaDeletionStarted")
-	first.signal(syscall.SIGKILL)
-	first.ends()
+	logged(t, first.Log, from, "to ReplicaDeletionStarted")
+	first.Signal(syscall.SIGKILL)
+	first.Ends()
 	isBroker := func(id int32) bool { return id >= 1 && id <= 3 }
-	awaitController(t, c, isBroker)
+	realtest.AwaitController(t, c, isBroker)
 	goneFrom(t, c, "one")
 
 	// Now kill a broker. The deletion has to wait for its replicas until it is back.
-	second := takeControl(t, c)
-	second.says(time.Minute, "waiting: ")
+	second := realtest.TakeControl(t, c)
+	second.Says(time.Minute, "waiting: ")
 	holder := c.ControllerID()
 	from = size(c.LogPath(holder))
 	c.Put(model.DeleteTopicPath("two"), "")
 	logged(t, c.LogPath(holder), from, "to ReplicaDeletionStarted")
 	c.KillBroker(holder)
-	awaitController(t, c, func(id int32) bool { return id == controllerID || isBroker(id) && id != holder })
+	realtest.AwaitController(t, c, func(id int32) bool { return id == controllerID || isBroker(id) && id != holder })
 	c.StartBroker(holder)
 	c.WaitBrokers(c.IDs()...)
 	goneFrom(t, c, "two")
 	if c.ControllerID() != controllerID { // a broker was faster, so take the role from it
-		second.signal(syscall.SIGTERM)
-		second.ends()
-		second = takeControl(t, c, "--take-over")
+		second.Signal(syscall.SIGTERM)
+		second.Ends()
+		second = realtest.TakeControl(t, c, "--take-over")
 	}
-	second.says(time.Minute, "is the controller")
+	second.Says(time.Minute, "is the controller")
 
 	// Stop kstate in the middle of a deletion for longer than its session timeout.
-	from = size(second.log)
+	from = size(second.Log)
 	c.Put(model.DeleteTopicPath("three"), "")
-	logged(t, second.log, from, "to ReplicaDeletionStarted")
-	second.signal(syscall.SIGSTOP)
-	awaitController(t, c, isBroker)
+	logged(t, second.Log, from, "to ReplicaDeletionStarted")
+	second.Signal(syscall.SIGSTOP)
+	realtest.AwaitController(t, c, isBroker)
 	goneFrom(t, c, "three")
-	second.signal(syscall.SIGCONT)
-	second.says(time.Minute, "no longer the controller")
+	second.Signal(syscall.SIGCONT)
+	second.Says(time.Minute, "no longer the controller")
 	noWriteOfAnOldEpoch(t, c)
 }
 

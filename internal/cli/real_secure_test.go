@@ -21,6 +21,7 @@ import (
 	"kstate/internal/kafka/security"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
 	"kstate/model"
 )
@@ -54,8 +55,8 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := realkafka.StartCluster(t, jars, realkafka.Options{Hold: true, Brokers: 1, BrokerConf: conf, Listener: "SECURE://localhost:" + FreePort(t)})
-	r := takeControl(t, c, "--listener", "SECURE://localhost:0", "--properties", file)
-	r.says(time.Minute, "is the controller")
+	r := realtest.TakeControl(t, c, "--listener", "SECURE://localhost:0", "--properties", file)
+	r.Says(time.Minute, "is the controller")
 	credential, err := security.DeriveScram(security.ScramSHA512, "hush", []byte("salt"), security.MinScramIterations)
 	if err != nil {
 		t.Fatal(err)
@@ -66,24 +67,24 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 	}
 	c.StartAll()
 	trust := ca.Trust()
-	address := regexp.MustCompile(`SECURE://(\S+)`).FindStringSubmatch(r.errs.String())[1]
-	cl := dialKafka(t, address, kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "admin", Pass: "hush"}.AsSha512Mechanism()),
+	address := regexp.MustCompile(`SECURE://(\S+)`).FindStringSubmatch(r.Errs.String())[1]
+	cl := realtest.DialKafka(t, address, kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "admin", Pass: "hush"}.AsSha512Mechanism()),
 		kgo.ConsumeTopics("secure"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	ctx := minutes(t, 2)
+	ctx := realtest.Minutes(t, 2)
 	if made, err := kadm.NewClient(cl).CreateTopic(ctx, 2, 1, nil, "secure"); err != nil || made.Err != nil {
 		t.Fatalf("created %+v, %v", made, err)
 	}
 	if err := cl.ProduceSync(ctx, &kgo.Record{Topic: "secure", Value: []byte("one")}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	if seen := consume(ctx, t, cl, func(seen map[string]int) bool { return seen["one"] > 0 }); seen["one"] != 1 {
+	if seen := realtest.Consume(ctx, t, cl, func(seen map[string]int) bool { return seen["one"] > 0 }); seen["one"] != 1 {
 		t.Errorf("read %v", seen)
 	}
 	noneOnController(t, c)
 	configuresWithACLs(t, jars, address, conf["ssl.truststore.location"], trust)
 	c.TermBroker(1) // a controlled shutdown must also work over SASL_SSL
-	if strings.Contains(r.errs.String(), "hush") {
-		t.Errorf("a password was said:\n%s", r.errs.String())
+	if strings.Contains(r.Errs.String(), "hush") {
+		t.Errorf("a password was said:\n%s", r.Errs.String())
 	}
 }
 
@@ -112,7 +113,7 @@ ssl.truststore.location=%s
 	run(configs, "--alter", "--entity-type", "brokers", "--entity-default", "--add-config", "message.max.bytes=2000000")
 	run(configs, "--alter", "--entity-type", "clients", "--entity-name", "tool", "--add-config", "producer_byte_rate=1024")
 
-	kstate := dialKafka(t, address, kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "ann", Pass: "hush"}.AsSha512Mechanism())).SeedBrokers()[0]
+	kstate := realtest.DialKafka(t, address, kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "ann", Pass: "hush"}.AsSha512Mechanism())).SeedBrokers()[0]
 	value := "300000"
 	q := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	for _, kind := range []kmsg.ConfigResourceType{kmsg.ConfigResourceTypeTopic, kmsg.ConfigResourceTypeBroker} {

@@ -16,6 +16,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 )
 
 // Runs the recorded tour with Kafka's own controller, and kstate beside it. The screen must
@@ -23,9 +24,9 @@ import (
 // recording after each step. At the end, the controller stops answering.
 func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Debuggable: true})
-	w := watch(t, c.Connect(), 6*time.Second)
+	w := realtest.Watch(t, c.Connect(), 6*time.Second)
 	p := OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	w.await(Timeout, "the whole tree was read", synced)
+	w.Await(Timeout, "the whole tree was read", realtest.Synced)
 	p.Home()
 	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
@@ -151,15 +152,15 @@ type follower struct {
 	late     []string
 }
 
-func follow(t *testing.T, c *realkafka.Cluster, w *watcher, p *Pane) *follower {
+func follow(t *testing.T, c *realkafka.Cluster, w *realtest.Watcher, p *Pane) *follower {
 	f := &follower{t: t, conn: realkafka.Dial(t, c.ZKAddr), end: make(chan struct{}), done: make(chan struct{})}
 	f.wg.Add(1)
 	go func() { defer f.wg.Done(); f.run(c.Chroot, w, p) }()
 	return f
 }
 
-func (f *follower) run(chroot string, w *watcher, p *Pane) {
-	var want picture
+func (f *follower) run(chroot string, w *realtest.Watcher, p *Pane) {
+	var want realtest.Picture
 	var since time.Time // when want appeared in ZooKeeper
 	var inFrame, inPane bool
 	for {
@@ -173,12 +174,12 @@ func (f *follower) run(chroot string, w *watcher, p *Pane) {
 			f.late = append(f.late, err.Error())
 			return
 		}
-		if now := pictureOfTree(&s); now != want {
+		if now := realtest.PictureOfTree(&s); now != want {
 			want, since, inFrame, inPane = now, time.Now(), false, false
 		}
 		if !inFrame {
-			frame := w.frame()
-			inFrame = f.compare("the frame", pictureOf(&frame).String(), want.String(), since)
+			frame := w.Frame()
+			inFrame = f.compare("the frame", realtest.PictureOf(&frame).String(), want.String(), since)
 		}
 		if !inPane {
 			text, err := p.Capture()
@@ -239,45 +240,15 @@ func (f *follower) String() string {
 	return fmt.Sprintf("%d pictures of the tree shown, the slowest after %v", f.pictures, f.worst.Round(time.Millisecond))
 }
 
-// pictureOfTree is what must be shown for a tree.
-func pictureOfTree(s *realkafka.Step) picture {
-	var p picture
-	live := func(id int32) bool { return slices.Contains(s.Brokers, strconv.Itoa(int(id))) }
-	for name, topic := range s.Topics {
-		for n, replicas := range topic.Partitions {
-			state, there := s.Partitions[name+"-"+n]
-			switch {
-			case !there || state.Error != "":
-				p.Partitions.New++
-			case live(state.Leader):
-				p.Partitions.Online++
-			default:
-				p.Partitions.Offline++
-			}
-			for _, id := range replicas {
-				if live(id) {
-					p.Replicas.Online++
-				} else {
-					p.Replicas.Offline++
-				}
-			}
-		}
-	}
-	brokers := slices.Clone(s.Brokers)
-	slices.Sort(brokers)
-	p.Brokers, p.Queued = strings.Join(brokers, " "), strings.Join(s.DeleteTopics, " ")
-	return p
-}
-
 // graphsOfTree is pictureOfTree for the graphs, which have the controller's states. Of a topic that is
 // being deleted, only the replicas of dead brokers stay offline.
-func graphsOfTree(s realkafka.Step) picture {
-	whole := pictureOfTree(&s)
+func graphsOfTree(s realkafka.Step) realtest.Picture {
+	whole := realtest.PictureOfTree(&s)
 	s.Topics = maps.Clone(s.Topics)
 	for _, topic := range s.DeleteTopics {
 		delete(s.Topics, topic)
 	}
-	p := pictureOfTree(&s)
+	p := realtest.PictureOfTree(&s)
 	p.Replicas.Offline = whole.Replicas.Offline
 	p.Brokers = "" // another view shows them
 	return p
@@ -285,7 +256,7 @@ func graphsOfTree(s realkafka.Step) picture {
 
 // pictureOfPane reads the large graphs and the list of queued topics from the screen.
 func pictureOfPane(text string) string {
-	var p picture
+	var p realtest.Picture
 	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = GraphCounts(text)["OnlinePartition"], GraphCounts(text)["OfflinePartition"], GraphCounts(text)["NewPartition"]
 	p.Replicas.Online, p.Replicas.Offline = GraphCounts(text)["OnlineReplica"], GraphCounts(text)["OfflineReplica"]
 	p.Queued = queuedInPane(text)

@@ -10,6 +10,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 )
 
 // A deletion hangs on a dead broker. Its journal is replayed, stepped back to the cause, and forked into
@@ -17,11 +18,11 @@ import (
 func TestRealHangIsReplayedAndForked(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true})
 	journal := filepath.Join(t.TempDir(), "journal")
-	r := takeControl(t, c, "--journal", journal)
-	r.says(time.Minute, "is the controller, epoch 1")
+	r := realtest.TakeControl(t, c, "--journal", journal)
+	r.Says(time.Minute, "is the controller, epoch 1")
 	c.StartAll()
 	logged := func(text string, times int) {
-		Await(t, text, func() bool { data, _ := os.ReadFile(r.log); return strings.Count(string(data), text) >= times })
+		Await(t, text, func() bool { data, _ := os.ReadFile(r.Log); return strings.Count(string(data), text) >= times })
 	}
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	logged("to OnlineReplica", 9)
@@ -29,8 +30,8 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	logged("to OfflineReplica", 3)
 	c.Put("/admin/delete_topics/orders", "")
 	logged("from ReplicaDeletionIneligible to OfflineReplica", 3)
-	r.signal(syscall.SIGTERM)
-	if err := r.ends(); err != nil {
+	r.Signal(syscall.SIGTERM)
+	if err := r.Ends(); err != nil {
 		t.Fatal(err)
 	}
 	Kstate(t, "history", "partition", "orders-2", journal).Check(t, exitOK, "the controller  leader 3 -> 1", "")

@@ -13,6 +13,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -43,9 +44,9 @@ func TestRealWritesBesideKafkasTools(t *testing.T) {
 
 			c.StartBroker(3)
 			c.WaitBrokers(1, 2, 3)
-			wholeISRs(t, c, "kept")
-			wholeISRs(t, c, "never-led")
-			wholeISRs(t, c, "spared")
+			realtest.WholeISRs(t, c, "kept")
+			realtest.WholeISRs(t, c, "never-led")
+			realtest.WholeISRs(t, c, "spared")
 			stopped := c.ControllerID()
 			w.takesOver("after-stop", func() { c.TermBroker(stopped) })
 			nothingLost()
@@ -56,9 +57,9 @@ func TestRealWritesBesideKafkasTools(t *testing.T) {
 
 // produce writes to a topic until the result is called, which then reads all that was acknowledged.
 func (w *twins) produce() (nothingLost func()) {
-	t, ctx := w.t, minutes(w.t, 15)
+	t, ctx := w.t, realtest.Minutes(w.t, 15)
 	w.c.CreateTopic("kept", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	stop, acknowledged := keepProducing(ctx, t, dialKafka(t, w.server(), kgo.RequiredAcks(kgo.AllISRAcks())))
+	stop, acknowledged := realtest.KeepProducing(ctx, t, realtest.DialKafka(t, w.server(), kgo.RequiredAcks(kgo.AllISRAcks())))
 	return func() {
 		stop()
 		readsAll(t, w.c, *acknowledged)
@@ -76,8 +77,8 @@ func readsAll(t *testing.T, c *realkafka.Cluster, acknowledged map[string]bool) 
 		return n
 	}
 	servers := strings.Split(c.Bootstrap(), ",")
-	consumer := dialKafka(t, servers[0], kgo.SeedBrokers(servers...), kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	lost := missing(consume(minutes(t, 2), t, consumer, func(seen map[string]int) bool { return missing(seen) == 0 }))
+	consumer := realtest.DialKafka(t, servers[0], kgo.SeedBrokers(servers...), kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
+	lost := missing(realtest.Consume(realtest.Minutes(t, 2), t, consumer, func(seen map[string]int) bool { return missing(seen) == 0 }))
 	if t.Logf("%d records acknowledged, %d lost", len(acknowledged), lost); lost > 0 || len(acknowledged) == 0 {
 		t.Fail()
 	}
@@ -230,7 +231,7 @@ func (w *twins) reordersWithADeadReplica() {
 		w.exits(exitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
 		w.exits(exitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,3,%d%s", leader, 3-leader, way.flag))
 		s := w.snapshot()
-		moves, err := kadm.NewClient(w.c.Client()).ListPartitionReassignments(minutes(w.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
+		moves, err := kadm.NewClient(w.c.Client()).ListPartitionReassignments(realtest.Minutes(w.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
 		if have := s.Topics["dead-replica"].Partitions["0"]; !slices.Equal(have, []int32{leader, 3, 3 - leader}) || s.Partitions["dead-replica-0"].Leader != leader || len(moves) > 0 || err != nil {
 			w.t.Errorf("%s: the replicas are %v, the state %+v, and the moves %v, %v", way.name, have, s.Partitions["dead-replica-0"], moves, err)
 		}
@@ -242,7 +243,7 @@ func (w *twins) move(topic string, brokers ...int32) {
 	w.t.Helper()
 	var req kadm.AlterPartitionAssignmentsReq
 	req.Assign(topic, 0, brokers)
-	if a, err := kadm.NewClient(w.c.Client()).AlterPartitionAssignments(minutes(w.t, 1), req); err != nil || a.Error() != nil {
+	if a, err := kadm.NewClient(w.c.Client()).AlterPartitionAssignments(realtest.Minutes(w.t, 1), req); err != nil || a.Error() != nil {
 		w.t.Fatalf("move %s to %v: %+v, %v", topic, brokers, a, err)
 	}
 }
@@ -254,7 +255,7 @@ func (w *twins) cancelsMoves() {
 	}
 	for _, topic := range []string{"kafka-slow", "kstate-slow"} {
 		w.c.CreateTopic(topic, [][]int32{{1}}, nil)
-		produceMegabytes(w.t, w.c, topic, 0, 8)
+		realtest.ProduceMegabytes(w.t, w.c, topic, 0, 8)
 		w.throttle(topic)
 		w.move(topic, 2)
 	}
@@ -281,7 +282,7 @@ func (w *twins) cancelsMoves() {
 func (w *twins) throttle(topic string) {
 	w.t.Helper()
 	const setting = "leader.replication.throttled.replicas"
-	admin, ctx := kadm.NewClient(w.c.Client()), minutes(w.t, 1)
+	admin, ctx := kadm.NewClient(w.c.Client()), realtest.Minutes(w.t, 1)
 	if a, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: setting, Value: kadm.StringPtr("*")}}, topic); err != nil || a[0].Err != nil {
 		w.t.Fatalf("throttle %s: %+v, %v", topic, a, err)
 	}
@@ -360,7 +361,7 @@ func (w *twins) takesOver(topic string, act func()) {
 	w.t.Helper()
 	before := w.snapshot().ControllerEpoch
 	act()
-	awaitController(w.t, w.c, func(int32) bool { return w.snapshot().ControllerEpoch > before })
+	realtest.AwaitController(w.t, w.c, func(int32) bool { return w.snapshot().ControllerEpoch > before })
 	w.exits(exitOK, "topics create --partitions 1 --replication-factor 2 --topic "+topic)
 	if s := w.snapshot(); s.ControllerEpoch != before+1 || s.Controller == nil || s.Preferred != nil {
 		w.t.Errorf("%s: the epoch went from %d to %d; the election that waits is %v", topic, before, s.ControllerEpoch, s.Preferred)
@@ -380,7 +381,7 @@ func (w *twins) ranEveryCommand() {
 func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 	const name, value = "leader.replication.throttled.replicas", "0:1,,0:2"
 	w.neither(refused{topic: "new", kstate: fmt.Sprintf("topics create --topic $T --replica-assignment 1 --config %s=%s", name, value), says: "No broker would start again"})
-	audits(w.t, w.c, "topic-setting-stops-brokers", false)
+	realtest.Audits(w.t, w.c, "topic-setting-stops-brokers", false)
 	if _, err := w.c.Conn.Set(w.c.Chroot+model.TopicConfigPath("fixed"), model.EncodeConfig(map[string]string{name: value}), -1); err != nil {
 		w.t.Fatal(err)
 	}
@@ -389,7 +390,7 @@ func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 	if log, _ := os.ReadFile(w.c.LogPath(down)); !strings.Contains(string(log), "parseThrottledPartitions") {
 		w.t.Errorf("broker %d has ended for another reason", down)
 	}
-	if f := audits(w.t, w.c, "topic-setting-stops-brokers", true); !strings.Contains(f.Fix[0].Do, name) {
+	if f := realtest.Audits(w.t, w.c, "topic-setting-stops-brokers", true); !strings.Contains(f.Fix[0].Do, name) {
 		w.t.Errorf("no remedy: %+v", f)
 	}
 }

@@ -89,6 +89,6 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 	if left := LabsAt(t, server.Addr); len(left) > 0 || writes == 0 {
 		t.Errorf("%v are left, after %d writes", left, writes)
 	}
-	producer.succeeds()
-	producer.checkLosses(&model.Remedy{})
+	producer.Succeeds()
+	producer.CheckLosses(&model.Remedy{})
 }

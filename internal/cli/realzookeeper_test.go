@@ -14,6 +14,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
@@ -90,15 +91,15 @@ func (r *realTree) picture() string {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	p := pictureOfTree(&s)
+	p := realtest.PictureOfTree(&s)
 	return p.String()
 }
 
 // shown waits until the observer shows the current tree.
-func (r *realTree) shown(w *watcher) {
+func (r *realTree) shown(w *realtest.Watcher) {
 	r.t.Helper()
 	want := r.picture()
-	w.await(Timeout, want, func(f *model.Frame) bool { return pictureOf(f).String() == want })
+	w.Await(Timeout, want, func(f *model.Frame) bool { return realtest.PictureOf(f).String() == want })
 }
 
 // ZooKeeper 3.8 has recursive watches and multiRead. With 3.5, one-shot watches and single
@@ -113,10 +114,10 @@ func TestRealObserveAcrossZooKeeperReleases(t *testing.T) {
 	} {
 		t.Run("ZooKeeper of Kafka "+c.kafka, func(t *testing.T) {
 			r := plant(t, c.kafka, 0)
-			w := watch(t, r.addr, 4*time.Second)
-			w.await(Timeout, "the whole tree was read", synced)
-			if w.conn.State().MultiRead != c.multiRead {
-				t.Errorf("multiRead: %v, want %v", w.conn.State().MultiRead, c.multiRead)
+			w := realtest.Watch(t, r.addr, 4*time.Second)
+			w.Await(Timeout, "the whole tree was read", realtest.Synced)
+			if w.Conn.State().MultiRead != c.multiRead {
+				t.Errorf("multiRead: %v, want %v", w.Conn.State().MultiRead, c.multiRead)
 			}
 			r.shown(w)
 			followsChanges(t, r, w)
@@ -126,7 +127,7 @@ func TestRealObserveAcrossZooKeeperReleases(t *testing.T) {
 	}
 }
 
-func followsChanges(t *testing.T, r *realTree, w *watcher) {
+func followsChanges(t *testing.T, r *realTree, w *realtest.Watcher) {
 	r.create("/brokers/topics/late", `{"partitions":{"0":[1,2],"1":[2,9]},"topic_id":"AAAAAAAAAAAAAAAAAAAAAQ","adding_replicas":{},"removing_replicas":{},"version":3}`)
 	r.shown(w)
 	for _, p := range []string{"", "/0", "/1"} {
@@ -151,20 +152,20 @@ func followsChanges(t *testing.T, r *realTree, w *watcher) {
 }
 
 // sameAsState checks that kstate state and the dashboard show the same counts.
-func sameAsState(t *testing.T, r *realTree, w *watcher) {
+func sameAsState(t *testing.T, r *realTree, w *realtest.Watcher) {
 	t.Helper()
 	o := Kstate(t, "state", "--json", "--zookeeper", r.addr)
-	f := w.frame()
-	p := pictureOf(&f)
+	f := w.Frame()
+	p := realtest.PictureOf(&f)
 	o.Check(t, exitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
 }
 
 // namesWhatCannotBeRead checks that the observer and the commands report invalid and
 // unreadable znodes.
-func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
+func namesWhatCannotBeRead(t *testing.T, r *realTree, w *realtest.Watcher) {
 	notice := func(words ...string) {
 		t.Helper()
-		w.await(Timeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return Holding(words...)(w.said()) })
+		w.Await(Timeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return Holding(words...)(w.Said()) })
 	}
 	r.set("/brokers/topics/clicks/partitions/1/state", `{"leader":1}`)
 	notice("/brokers/topics/clicks/partitions/1/state", "leader_epoch")
@@ -178,7 +179,7 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 		}
 	}
 	Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
-	w.await(Timeout, "the partition is unreadable", func(f *model.Frame) bool {
+	w.Await(Timeout, "the partition is unreadable", func(f *model.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
@@ -187,9 +188,9 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 	Kstate(t, "state", "--zookeeper", r.addr).Check(t, exitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
 	Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
-	closed := watch(t, r.addr, 4*time.Second)
-	closed.await(Timeout, "the whole tree was read", synced)
-	closed.await(Timeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.said(), "3 znodes cannot be read") })
+	closed := realtest.Watch(t, r.addr, 4*time.Second)
+	closed.Await(Timeout, "the whole tree was read", realtest.Synced)
+	closed.Await(Timeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.Said(), "3 znodes cannot be read") })
 	for _, path := range []string{"/brokers/ids/1", "/brokers/ids/3", "/brokers/ids", "/brokers/topics", "/brokers"} {
 		r.close(path)
 	}
@@ -206,10 +207,10 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *watcher) {
 }
 
 // survivesAbsence makes ZooKeeper hang, stop, and come back.
-func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
+func survivesAbsence(t *testing.T, r *realTree, w *realtest.Watcher) {
 	const sessionTimeout = 4 * time.Second
-	digest := watchAs(t, r.addr, sessionTimeout, "kafka:secret")
-	digest.await(Timeout, "the whole tree was read", synced)
+	digest := realtest.WatchAs(t, r.addr, sessionTimeout, "kafka:secret")
+	digest.Await(Timeout, "the whole tree was read", realtest.Synced)
 	p := OpenPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
 	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected"))
 	p.Keys("2")
@@ -220,8 +221,8 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 	before := time.Now()
 	r.zk.Pause()
 	paused := time.Now()
-	digest.await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
-	f := digest.frame()
+	digest.Await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	f := digest.Frame()
 	// The gap begins with ZooKeeper's last answer, and not when kstate notices it.
 	since := time.UnixMilli(f.Connection.Since)
 	if since.Before(before.Add(-sessionTimeout)) || since.After(paused.Add(time.Second)) || f.Connection.Text == "" {
@@ -231,21 +232,21 @@ func survivesAbsence(t *testing.T, r *realTree, w *watcher) {
 	p.Keys("3", "Enter") // nor may changing to another view
 	p.Await(Timeout, "the brokers' view", Holding("Inspector", "broker"))
 	r.zk.Resume()
-	digest.await(Timeout, "it is up to date again", synced)
+	digest.Await(Timeout, "it is up to date again", realtest.Synced)
 	p.Await(Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 	r.set("/controller_epoch", "7")
-	digest.await(Timeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
+	digest.Await(Timeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
 
 	r.zk.Stop()
-	digest.await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	digest.Await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	o := Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
 	o.Check(t, exitUnknown, "", r.zk.Addr)
 	r.zk.Start()
 	if _, err := realkafka.Dial(t, r.zk.Addr).Create(realChroot+"/admin/delete_topics/unclean", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
-	digest.await(Timeout, "it is up to date again", synced)
-	digest.await(Timeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
+	digest.Await(Timeout, "it is up to date again", realtest.Synced)
+	digest.Await(Timeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
 	p.Await(Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 }
 

@@ -1,8 +1,10 @@
-package cli
+package realtest
 
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -10,14 +12,15 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// watcher is an observer whose frames a test can check.
-type watcher struct {
+// Watcher is an observer whose frames a test can check.
+type Watcher struct {
 	t    testing.TB
-	conn *zkwatch.Conn
+	Conn *zkwatch.Conn
 	o    *observe.Observer
 
 	mu      sync.Mutex
@@ -27,20 +30,20 @@ type watcher struct {
 	next    chan struct{} // closed when the next frame comes
 }
 
-// watch observes a cluster until the test ends.
-func watch(t testing.TB, servers string, sessionTimeout time.Duration) *watcher {
+// Watch observes a cluster until the test ends.
+func Watch(t testing.TB, servers string, sessionTimeout time.Duration) *Watcher {
 	t.Helper()
-	return watchAs(t, servers, sessionTimeout, "")
+	return WatchAs(t, servers, sessionTimeout, "")
 }
 
-// watchAs does the same with a digest user and password.
-func watchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest string) *watcher {
+// WatchAs does the same with a digest user and password.
+func WatchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest string) *Watcher {
 	t.Helper()
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: servers, SessionTimeout: sessionTimeout, Digest: digest, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &watcher{t: t, conn: conn, next: make(chan struct{}),
+	w := &Watcher{t: t, Conn: conn, next: make(chan struct{}),
 		o: observe.New(observe.Options{Conn: conn, Source: servers, Config: state.DefaultConfig()})}
 	ctx, cancel := context.WithCancel(context.Background())
 	failed := make(chan error, 1)
@@ -63,7 +66,7 @@ func watchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest 
 	return w
 }
 
-func (w *watcher) take(f model.Frame) {
+func (w *Watcher) take(f model.Frame) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.latest = f
@@ -77,20 +80,20 @@ func (w *watcher) take(f model.Frame) {
 	w.next = make(chan struct{})
 }
 
-func (w *watcher) frame() model.Frame {
+func (w *Watcher) Frame() model.Frame {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.latest
 }
 
-func (w *watcher) said() string {
+func (w *Watcher) Said() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return strings.Join(w.notices, "\n")
 }
 
-// await waits for a frame that meets a condition.
-func (w *watcher) await(limit time.Duration, what string, holds func(f *model.Frame) bool) {
+// Await waits for a frame that meets a condition.
+func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Frame) bool) {
 	w.t.Helper()
 	deadline := time.After(limit)
 	for {
@@ -103,27 +106,27 @@ func (w *watcher) await(limit time.Duration, what string, holds func(f *model.Fr
 		select {
 		case <-next:
 		case <-deadline:
-			w.t.Fatalf("no frame within %v in which %s; the last: %s, %+v, notices:\n%s", limit, what, pictureOf(&f), f.Connection, w.said())
+			w.t.Fatalf("no frame within %v in which %s; the last: %s, %+v, notices:\n%s", limit, what, PictureOf(&f), f.Connection, w.Said())
 		}
 	}
 }
 
-// synced reports that everything has been read and the connection works.
-func synced(f *model.Frame) bool { return f.Connection.Connected && f.Progress == nil }
+// Synced reports that everything has been read and the connection works.
+func Synced(f *model.Frame) bool { return f.Connection.Connected && f.Progress == nil }
 
-// picture is what a dashboard shows of a cluster, in a form that can be compared.
-type picture struct {
+// Picture is what a dashboard shows of a cluster, in a form that can be compared.
+type Picture struct {
 	Partitions struct{ Online, Offline, New int }
 	Replicas   struct{ Online, Offline int }
 	Brokers    string // ids of the live brokers
 	Queued     string // topics
 }
 
-func (p *picture) String() string { return fmt.Sprintf("%+v", *p) }
+func (p *Picture) String() string { return fmt.Sprintf("%+v", *p) }
 
-// pictureOf returns what a frame shows.
-func pictureOf(f *model.Frame) *picture {
-	p := &picture{}
+// PictureOf returns what a frame shows.
+func PictureOf(f *model.Frame) *Picture {
+	p := &Picture{}
 	v := f.View
 	if v == nil {
 		return p
@@ -137,5 +140,35 @@ func pictureOf(f *model.Frame) *picture {
 		}
 	}
 	p.Brokers, p.Queued = strings.Join(ids, " "), strings.Join(v.TopicsToBeDeleted.Slice(), " ")
+	return p
+}
+
+// PictureOfTree is what must be shown for a tree.
+func PictureOfTree(s *realkafka.Step) Picture {
+	var p Picture
+	live := func(id int32) bool { return slices.Contains(s.Brokers, strconv.Itoa(int(id))) }
+	for name, topic := range s.Topics {
+		for n, replicas := range topic.Partitions {
+			state, there := s.Partitions[name+"-"+n]
+			switch {
+			case !there || state.Error != "":
+				p.Partitions.New++
+			case live(state.Leader):
+				p.Partitions.Online++
+			default:
+				p.Partitions.Offline++
+			}
+			for _, id := range replicas {
+				if live(id) {
+					p.Replicas.Online++
+				} else {
+					p.Replicas.Offline++
+				}
+			}
+		}
+	}
+	brokers := slices.Clone(s.Brokers)
+	slices.Sort(brokers)
+	p.Brokers, p.Queued = strings.Join(brokers, " "), strings.Join(s.DeleteTopics, " ")
 	return p
 }
