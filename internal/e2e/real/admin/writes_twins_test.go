@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"encoding/json"
@@ -135,7 +135,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 	w.t.Helper()
 	before := w.znodes(topic, false)
 	o, r := w.kstate(x.kstate, topic)
-	if !r.Written || o.Code != exitOK && (!x.partly || o.Code != exitFound) {
+	if !r.Written || o.Code != ExitOK && (!x.partly || o.Code != ExitFound) {
 		w.t.Errorf("%s: exit code %d\n%s%s", x.kstate, o.Code, o.Out, o.Err)
 		return
 	}
@@ -237,7 +237,7 @@ func (w *twins) neither(x refused) {
 		if r.Plan == nil || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), x.says) {
 			w.t.Errorf("%s on %s does not warn of %q:\n%s%s", x.kstate, x.topic, x.says, o.Out, o.Err)
 		}
-	} else if o, r := w.kstate(x.kstate, x.topic); r.Written || o.Code != exitError && o.Code != exitUsage || !strings.Contains(o.Err, x.says) {
+	} else if o, r := w.kstate(x.kstate, x.topic); r.Written || o.Code != ExitError && o.Code != ExitUsage || !strings.Contains(o.Err, x.says) {
 		w.t.Errorf("%s on %s is not refused with %q: exit code %d, written %t\n%s", x.kstate, x.topic, x.says, o.Code, r.Written, o.Err)
 	}
 	if x.kafka != "" {

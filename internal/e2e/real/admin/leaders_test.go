@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"bytes"
@@ -98,7 +98,7 @@ func (m *maintenance) change(line, leaders string) {
 	var r ChangeOutput
 	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.Addr, "--audit-log", m.changer.Log)
 	code := Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
-	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != exitOK {
+	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != ExitOK {
 		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
 	}
 	m.t.Logf("%s: %s in %v", r.Plan.What, r.Outcome.Text, time.Since(began).Round(100*time.Millisecond))

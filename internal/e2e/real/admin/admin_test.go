@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"os"
@@ -25,7 +25,7 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 	began := time.Now()
 	done := func(line string) ChangeOutput {
 		t.Helper()
-		r := ch.JSON(exitOK, line)
+		r := ch.JSON(ExitOK, line)
 		if !r.Written || r.Outcome == nil || r.Outcome.State != "done" {
 			t.Errorf("%s: %+v %+v", line, r, r.Outcome)
 		}
@@ -49,10 +49,10 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 	done("reassign --topic changed --partition 1 --replicas 1,2" + wire)
 	// Kafka can elect at once, and still answer only when the request times out.
 	elected(done("elect run --timeout 20s --strategy preferred --topic changed --partition 1"+wire), "changed-1", 1)
-	if r := ch.JSON(exitError, "reassign --topic changed --partition 1 --cancel"+wire); r.Written || !strings.Contains(r.Error, "is not being reassigned") {
+	if r := ch.JSON(ExitError, "reassign --topic changed --partition 1 --cancel"+wire); r.Written || !strings.Contains(r.Error, "is not being reassigned") {
 		t.Errorf("taken back what does not run: %+v", r)
 	}
-	if r := ch.JSON(exitOK, "elect run --strategy unclean --topic changed"+wire); r.Written || !strings.Contains(r.Plan.Nothing, "not needed") {
+	if r := ch.JSON(ExitOK, "elect run --strategy unclean --topic changed"+wire); r.Written || !strings.Contains(r.Plan.Nothing, "not needed") {
 		t.Errorf("an unclean election that nobody needs: %+v", r)
 	}
 	refusedOnReal(t, c, ch)
@@ -81,7 +81,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(l
 			return err == nil && s.LeaderAndIsr.Leader == leader && slices.Equal(s.LeaderAndIsr.ISR, isr)
 		})
 	}
-	ch.JSON(exitOK, "topics create --topic torn --replica-assignment 1:2")
+	ch.JSON(ExitOK, "topics create --topic torn --replica-assignment 1:2")
 	c.TermBroker(2)
 	state("broker 2 out of the ISR", 1, 1)
 	c.KillBroker(1)
@@ -93,7 +93,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(l
 	c.StartBroker(2)
 	c.WaitBrokers(2)
 	state("no leader", model.NoLeader, 1)
-	if o := ch.With("", "elect run --strategy unclean --topic torn --yes"); o.Code == exitOK || !strings.Contains(o.Err, "--bootstrap-server") {
+	if o := ch.With("", "elect run --strategy unclean --topic torn --yes"); o.Code == ExitOK || !strings.Contains(o.Err, "--bootstrap-server") {
 		t.Errorf("unclean without the wire: %+v", o)
 	}
 	elect("elect run --strategy unclean --topic torn")
@@ -109,7 +109,7 @@ func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
 		{"reassign --topic changed --partition 0 --replicas 1,3", "broker 3 is down or does not exist; choose from 1,2"},
 		{"elect run --strategy preferred --topic nosuch", "there is no topic nosuch"},
 	} {
-		if r := ch.JSON(exitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
+		if r := ch.JSON(ExitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
 			t.Errorf("%s: %+v", refused.line, r)
 		}
 	}
@@ -117,16 +117,16 @@ func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
 	if _, err := c.Conn.SetACL(parent, zk.WorldACL(zk.PermAll&^zk.PermCreate), -1); err != nil {
 		t.Fatal(err)
 	}
-	if r := ch.JSON(exitUnknown, "topics delete --topic changed"); r.Written || !strings.Contains(r.Error, "NOAUTH") {
+	if r := ch.JSON(ExitUnknown, "topics delete --topic changed"); r.Written || !strings.Contains(r.Error, "NOAUTH") {
 		t.Errorf("without permission: %+v", r)
 	}
 	if _, err := c.Conn.SetACL(parent, zk.WorldACL(zk.PermAll), -1); err != nil {
 		t.Fatal(err)
 	}
-	if r := ch.JSON(exitFound, "topics delete --topic unclean --timeout 4000"); !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") {
+	if r := ch.JSON(ExitFound, "topics delete --topic unclean --timeout 4000"); !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") {
 		t.Errorf("a deletion with a dead broker: %+v %+v", r, r.Outcome)
 	}
-	if r := ch.JSON(exitError, "topics delete --topic unclean"); r.Written || !strings.Contains(r.Error, "is being deleted") {
+	if r := ch.JSON(ExitError, "topics delete --topic unclean"); r.Written || !strings.Contains(r.Error, "is being deleted") {
 		t.Errorf("deleted twice: %+v", r)
 	}
 }
@@ -134,7 +134,7 @@ func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
 // byKeysOnReal elects and deletes with the keys of kstate admin.
 func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
 	t.Helper()
-	ch.JSON(exitOK, "reassign --topic changed --partition 2 --replicas 2,1") // only the order changes, and the leader stays
+	ch.JSON(ExitOK, "reassign --topic changed --partition 2 --replicas 2,1") // only the order changes, and the leader stays
 	p := OpenPane(t, 80, 24, "admin", "--zookeeper", c.Connect(), "--audit-log", ch.Log)
 	p.Await(Timeout, "the dashboard", Holding("ADMIN", "connected"))
 	p.Keys("2", "/")

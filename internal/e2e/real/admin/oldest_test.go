@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"path/filepath"
@@ -35,20 +35,20 @@ func TestRealOldestOfTheReleases(t *testing.T) {
 	c.CreateTopic("orders", [][]int32{{2, 1}}, nil)
 	awaitOrders("the new topic", 2, false)
 	OpenPane(t, 120, 40, "observe", "--zookeeper", c.Connect()).Await(Timeout, "the dashboard", Holding("OBSERVE", "epoch"))
-	ask("audit").Check(t, exitOK, "", "")
+	ask("audit").Check(t, ExitOK, "", "")
 
-	change("topics", "delete", "clicks").Check(t, exitOK, "", "")
+	change("topics", "delete", "clicks").Check(t, ExitOK, "", "")
 	if exists, _, err := c.Conn.Exists(c.Chroot + "/brokers/topics/clicks"); exists || err != nil {
 		t.Errorf("clicks is not deleted: %v", err)
 	}
 
 	c.KillBroker(2)
 	awaitOrders("the failover", 1, true)
-	ask("audit").Check(t, exitFound, "broker 2 is down", "")
+	ask("audit").Check(t, ExitFound, "broker 2 is down", "")
 
 	c.StartBroker(2)
 	c.WaitBrokers(1, 2)
 	awaitOrders("broker 2 is in sync", 1, false)
-	change("elect", "run", "--all").Check(t, exitOK, "", "")
+	change("elect", "run", "--all").Check(t, ExitOK, "", "")
 	awaitOrders("the preferred leader", 2, false)
 }

@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"context"
@@ -36,10 +36,10 @@ func TestRealATopicComesBack(t *testing.T) {
 			old := idOf(new(w.Frame()))
 
 			changer := NewChanger(t, c.Connect())
-			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, exitOK, "no consumer group reads the topic", "")
+			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, ExitOK, "no consumer group reads the topic", "")
 			plan := changer.With("", "topics delete --topic orders --ask-brokers --yes")
 			for _, words := range []string{"auto.create.topics.enable is true (from the brokers)", "still read the topic: billing\n", "subscribes to it: archive."} {
-				plan.Check(t, exitOK, words, "")
+				plan.Check(t, ExitOK, words, "")
 			}
 
 			w.Await(Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })

@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"encoding/json"
@@ -37,7 +37,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
 		follower.catchUp()
 		o := Kstate(t, "state", "--json", "--zookeeper", c.Connect())
-		o.Check(t, exitOK, `"mode": "observe"`, "")
+		o.Check(t, ExitOK, `"mode": "observe"`, "")
 		step := stateAsStep(t, o.Out)
 		step.Name = s.Name
 		if i < len(golden) { // kstate state doesn't show these

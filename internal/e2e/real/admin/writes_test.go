@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"fmt"
@@ -228,8 +228,8 @@ func (w *twins) movesLeaders() {
 func (w *twins) reordersWithADeadReplica() {
 	for i, way := range ways {
 		leader := int32(2 - i)
-		w.exits(exitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
-		w.exits(exitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,3,%d%s", leader, 3-leader, way.flag))
+		w.exits(ExitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
+		w.exits(ExitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,3,%d%s", leader, 3-leader, way.flag))
 		s := w.snapshot()
 		moves, err := kadm.NewClient(w.c.Client()).ListPartitionReassignments(realtest.Minutes(w.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
 		if have := s.Topics["dead-replica"].Partitions["0"]; !slices.Equal(have, []int32{leader, 3, 3 - leader}) || s.Partitions["dead-replica-0"].Leader != leader || len(moves) > 0 || err != nil {
@@ -340,9 +340,9 @@ func (w *twins) withBrokerDown() {
 
 	// Kafka has no tool for the rest.
 	w.reordersWithADeadReplica()
-	w.exits(exitFound, "topics delete --topic spared --timeout 3000")
-	w.takesOver("after-cancel", func() { w.exits(exitOK, "topics delete --cancel --topic spared") })
-	w.takesOver("after-move", func() { w.exits(exitOK, "controller move") })
+	w.exits(ExitFound, "topics delete --topic spared --timeout 3000")
+	w.takesOver("after-cancel", func() { w.exits(ExitOK, "topics delete --cancel --topic spared") })
+	w.takesOver("after-move", func() { w.exits(ExitOK, "controller move") })
 	if o, r := w.kstate("migrate back", ""); r.Written || r.Plan == nil { // TestRealMigration has a migration to take back
 		w.t.Errorf("migrate back without a migration: %+v", o)
 	}
@@ -362,7 +362,7 @@ func (w *twins) takesOver(topic string, act func()) {
 	before := w.snapshot().ControllerEpoch
 	act()
 	realtest.AwaitController(w.t, w.c, func(int32) bool { return w.snapshot().ControllerEpoch > before })
-	w.exits(exitOK, "topics create --partitions 1 --replication-factor 2 --topic "+topic)
+	w.exits(ExitOK, "topics create --partitions 1 --replication-factor 2 --topic "+topic)
 	if s := w.snapshot(); s.ControllerEpoch != before+1 || s.Controller == nil || s.Preferred != nil {
 		w.t.Errorf("%s: the epoch went from %d to %d; the election that waits is %v", topic, before, s.ControllerEpoch, s.Preferred)
 	}

@@ -1,4 +1,4 @@
-package cli
+package admin_test
 
 import (
 	"path/filepath"
@@ -47,10 +47,10 @@ func (d *day) eventually(line string) {
 	var o Output
 	defer func() { d.t.Logf("%s\n%s%s", line, o.Out, o.Err) }()
 	Await(d.t, line, func() bool {
-		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.Addr)...); o.Code != exitOK {
+		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.Addr)...); o.Code != ExitOK {
 			time.Sleep(time.Second)
 		}
-		return o.Code == exitOK
+		return o.Code == ExitOK
 	})
 }
 
@@ -66,28 +66,28 @@ func (d *day) byRequest(line, otherWay string) {
 	d.t.Helper()
 	line += " --bootstrap-server " + d.Cluster.Bootstrap()
 	if d.hasRequest {
-		d.JSON(exitOK, line)
-	} else if r := d.JSON(exitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
+		d.JSON(ExitOK, line)
+	} else if r := d.JSON(ExitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
 		d.t.Fatalf("%s: %s", line, r.Error)
 	}
 }
 
 func (d *day) drainsAndRestores() {
-	d.JSON(exitOK, "topics create clicks --partitions 3 --replication-factor 3")
+	d.JSON(ExitOK, "topics create clicks --partitions 3 --replication-factor 3")
 	d.eventually("audit --ask-brokers")
 	d.eventually("check --if-down 1 --ask-brokers")
 	order := filepath.Join(d.t.TempDir(), "order.json")
-	d.JSON(exitOK, "elect drain --broker 1 --save "+order)
+	d.JSON(ExitOK, "elect drain --broker 1 --save "+order)
 	d.isLedBy("orders", 2)
-	d.JSON(exitOK, "elect restore "+order)
+	d.JSON(ExitOK, "elect restore "+order)
 	d.isLedBy("orders", 1)
 }
 
 func (d *day) deletesWhileABrokerIsDown() {
-	d.JSON(exitOK, "topics create spare --replica-assignment 3:2")
+	d.JSON(ExitOK, "topics create spare --replica-assignment 3:2")
 	d.Stop(3)
 	d.AwaitISR("spare", 2)
-	d.JSON(exitFound, "topics delete clicks --timeout 10s")
+	d.JSON(ExitFound, "topics delete clicks --timeout 10s")
 	if o := d.Why("topic clicks", "--ask-brokers"); !strings.Contains(o.Out, "start broker 3") {
 		d.t.Fatalf("%+v", o)
 	}
@@ -104,16 +104,16 @@ func (d *day) electsPreferred() {
 	d.eventually("elect run --all --ask-brokers --yes --audit-log " + d.Log)
 	d.isLedBy("spare", 3)
 	d.byRequest("reassign --topic spare --partition 0 --replicas 3,2,1", byZnode)
-	d.JSON(exitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
+	d.JSON(ExitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
 	d.AwaitISR("spare", 1, 2, 3)
-	d.JSON(exitOK, "topics delete spare")
+	d.JSON(ExitOK, "topics delete spare")
 }
 
 func (d *day) controls(orders *realtest.Writer) {
 	control := realtest.TakeControl(d.t, d.Cluster, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
 	control.Says(time.Minute, "is the controller, epoch")
-	d.JSON(exitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
-	d.JSON(exitOK, "topics delete visits")
+	d.JSON(ExitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
+	d.JSON(ExitOK, "topics delete visits")
 	d.Stop(1)
 	d.AwaitISR("orders", 2)
 	orders.Succeeds()
@@ -131,7 +131,7 @@ func (d *day) controls(orders *realtest.Writer) {
 
 // recoversAndRetires loses broker 3 while it has the only replica of ledger that is in sync.
 func (d *day) recoversAndRetires() {
-	d.JSON(exitOK, "topics create ledger --replica-assignment 3:2")
+	d.JSON(ExitOK, "topics create ledger --replica-assignment 3:2")
 	d.Stop(2)
 	d.AwaitISR("ledger", 3)
 	d.Stop(3)
@@ -145,7 +145,7 @@ func (d *day) recoversAndRetires() {
 		d.AwaitISR("ledger", 2)
 	}
 	d.isLedBy("ledger", 2)
-	d.JSON(exitOK, "reassign --replace-broker 3")
+	d.JSON(ExitOK, "reassign --replace-broker 3")
 	d.AwaitReplicas("ledger", 1, 2)
 	d.eventually("audit --ask-brokers")
 }

@@ -1,0 +1,2 @@
+// Package admin tests on real Kafka how kstate observes and changes a cluster beside Kafka's own controller.
+package admin
