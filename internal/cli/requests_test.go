@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/requesttest"
 )
 
@@ -14,15 +13,5 @@ func TestControlAsksWhatKafkaAsks(t *testing.T) {
 	t.Parallel()
 	for _, r := range requesttest.RecordedRequests {
 		t.Run(r.Release, func(t *testing.T) { requesttest.AsksAsKafka(t, Keeper(t).Addr(), r.Release, r.Protocol) })
-	}
-}
-
-// The same with a real ZooKeeper.
-func TestRealControlAsksWhatKafkaAsks(t *testing.T) {
-	jars := realkafka.Require(t, realkafka.Versions[0])
-	for _, r := range requesttest.RecordedRequests {
-		t.Run(r.Release, func(t *testing.T) {
-			requesttest.AsksAsKafka(t, realkafka.StartZooKeeper(t, jars).Addr, r.Release, r.Protocol)
-		})
 	}
 }

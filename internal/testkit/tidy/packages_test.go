@@ -93,6 +93,7 @@ var packages = map[string]rule{
 	"internal/testkit/clitest":     {anything: true},
 	"internal/testkit/drilltest":   {anything: true},
 	"internal/e2e/real/admin":      {},
+	"internal/e2e/real/control":    {},
 	"internal/testkit/realtest":    {anything: true},
 	"internal/testkit/requesttest": {anything: true},
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package cli
+package control_test
 
 import (
 	"fmt"
@@ -202,7 +202,7 @@ func (f *field) looks(t testing.TB, self string) {
 		file := filepath.Join(t.TempDir(), "peak")
 		cmd.Env = append(os.Environ(), AsCommand+"=1", PeakTo+"="+file)
 		began := time.Now()
-		if out, err := cmd.Output(); cmd.ProcessState.ExitCode() > exitFound || len(out) == 0 {
+		if out, err := cmd.Output(); cmd.ProcessState.ExitCode() > ExitFound || len(out) == 0 {
 			t.Fatalf("%s: %v", name, err)
 		}
 		took := time.Since(began)

@@ -1,4 +1,4 @@
-package cli
+package control_test
 
 import (
 	"path/filepath"
@@ -21,7 +21,7 @@ func tryOnAFork(t *testing.T, c *realkafka.Cluster) {
 	fork := Launch(t, "lab", "--headless", "--fork", c.Connect())
 	// A headless lab cannot start a broker, so the test continues in a lab of its own with the same znodes.
 	tree := filepath.Join(t.TempDir(), "fork.json")
-	Kstate(t, "export", "--zookeeper", fork.Addr, "--out", tree).Check(t, exitOK, "", "znodes written")
+	Kstate(t, "export", "--zookeeper", fork.Addr, "--out", tree).Check(t, ExitOK, "", "znodes written")
 	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: app.LabZnodes(labtest.LoadSnapshot(t, tree))})
 	d.Await("every partition is online, broker 3 is down", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)

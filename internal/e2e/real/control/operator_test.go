@@ -1,4 +1,4 @@
-package cli
+package control_test
 
 import (
 	"context"
@@ -94,7 +94,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	c.CreateTopic("doomed", [][]int32{{1, 2, 3}}, nil)
 	skewed, untouched := model.TP("orders", 0), model.TP("orders", 1)
 	stop := produceUntilStopped(t, c, "orders")
-	Kstate(t, "reassign", "--topic", "orders", "--partition", "0", "--replicas", "3,2,1", "--zookeeper", c.Connect(), "--yes").Check(t, exitOK, "", "")
+	Kstate(t, "reassign", "--topic", "orders", "--partition", "0", "--replicas", "3,2,1", "--zookeeper", c.Connect(), "--yes").Check(t, ExitOK, "", "")
 	before, holder := stateInZooKeeper(t, c, untouched), c.ControllerID()
 
 	audit := filepath.Join(t.TempDir(), "audit.log")

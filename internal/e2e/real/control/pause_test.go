@@ -1,4 +1,4 @@
-package cli
+package control_test
 
 import (
 	"fmt"
@@ -101,7 +101,7 @@ var pauseEndings = []struct {
 	{"quit", (*pausing).quit},
 	{"signal", (*pausing).terminate},
 	{"move", func(x *pausing) {
-		Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
+		Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, ExitOK, "", "")
 		x.Await(Timeout, "the loss of the role", Holding("The step was dropped: kstate has lost the role")) // it may win it again
 		x.quit()
 	}},
@@ -154,7 +154,7 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 // chosenBrokerDies pauses before the preferred election of broker 3, and kills that.
 func (x *pausing) chosenBrokerDies(topic string, end func(*pausing)) {
 	w := x.writeTo(topic, 1, 2, 3)
-	Kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
+	Kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, ExitOK, "", "")
 	before := x.state(topic)
 
 	x.takeOver("--dead-man", "8s")

@@ -1,4 +1,4 @@
-package cli
+package control_test
 
 import (
 	"os"
@@ -34,7 +34,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	if err := r.Ends(); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "history", "partition", "orders-2", journal).Check(t, exitOK, "the controller  leader 3 -> 1", "")
+	Kstate(t, "history", "partition", "orders-2", journal).Check(t, ExitOK, "the controller  leader 3 -> 1", "")
 
 	p := OpenPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
 	p.Await(Timeout, "the hang", Holding("REPLAY", "the deletion of orders waits for broker 3"))

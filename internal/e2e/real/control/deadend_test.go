@@ -1,6 +1,6 @@
 //go:build linux
 
-package cli
+package control_test
 
 import (
 	"regexp"
@@ -54,7 +54,7 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 		t.Fatal("Kafka's controller has deleted the topic: this is no dead end")
 	}
 	o := Kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot)
-	o.Check(t, exitFound, "kstate controller move", "")
+	o.Check(t, ExitFound, "kstate controller move", "")
 	for _, command := range regexp.MustCompile(`zookeeper-shell\.sh (.*)`).FindAllStringSubmatch(o.Out, -1) {
 		args := strings.Fields("-server " + strings.ReplaceAll(command[1], "'", "")) // the quoted JSON has no spaces
 		if out, err := jars.Tool(t, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil {

@@ -1,4 +1,4 @@
-package cli
+package control_test
 
 import (
 	"fmt"
@@ -80,7 +80,7 @@ func (x *pausing) restartDuringFailover(topic string, flags []string) {
 func (x *pausing) restartDuringElection(topic string, flags []string) {
 	other := topic + "-other"
 	x.c.CreateTopic(other, [][]int32{{2, 3}}, nil)
-	Kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, exitOK, "", "")
+	Kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, ExitOK, "", "")
 	x.takeOver(flags...)
 	x.Follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	x.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})))
@@ -173,7 +173,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	}, reassignTool, move...)
 	abandon("the deletion of tooled", func() { stepTo(x.Pane, "Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
 
-	Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, exitOK, "", "")
+	Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, ExitOK, "", "")
 	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
 
 	x.awaitISR("tooled", 1, 2)

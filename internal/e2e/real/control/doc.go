@@ -1,0 +1,2 @@
+// Package control tests kstate as the controller of real brokers.
+package control
