@@ -5,7 +5,6 @@ import (
 
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/drilltest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/rounds"
 )
 
@@ -16,14 +15,6 @@ func TestDrill(t *testing.T) {
 	parallelIfFew(t)
 	seeds := rounds.Tiered(6, 15, 500)
 	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnLab(), AtOnce: labsAtOnce, Environment: ""}.Hold(t, 1, seeds)
-}
-
-func TestRealDrill(t *testing.T) {
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "3.9.2")), AtOnce: 1, Environment: "KSTATE_REAL=1 "}.Hold(t, 1, 3)
-}
-
-func TestRealDrillOnOlderReleases(t *testing.T) {
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "2.4.1")), AtOnce: 1, Environment: "KSTATE_REAL=1 "}.Hold(t, 4, 6)
 }
 
 // parallelIfFew lets a drill wait beside other tests. The labs of a thorough run, and those of the race stage

@@ -10,7 +10,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/drilltest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/rounds"
 )
 
@@ -20,12 +19,6 @@ func TestDrillDuringWork(t *testing.T) {
 	drilltest.HoldWork(t, drill.OnLab(), labsAtOnce/2, seeds, func(seed int) drill.Work {
 		jobs := []drill.Job{drilltest.AllJobs[seed%len(drilltest.AllJobs)], drilltest.AllJobs[(seed+3)%len(drilltest.AllJobs)]}
 		return drill.Work{Jobs: jobs, Held: []drill.Job{drill.Requests[seed%len(drill.Requests)]}, LeaderDies: seed%2 == 1}
-	})
-}
-
-func TestRealDrillDuringWork(t *testing.T) {
-	drilltest.HoldWork(t, drill.OnKafka(realkafka.Require(t, "3.9.2")), 1, 2, func(int) drill.Work {
-		return drill.Work{Jobs: drilltest.AllJobs, Held: drill.Requests, LeaderDies: true}
 	})
 }
 

@@ -94,6 +94,7 @@ var packages = map[string]rule{
 	"internal/testkit/drilltest":   {anything: true},
 	"internal/e2e/real/admin":      {},
 	"internal/e2e/real/control":    {},
+	"internal/e2e/real/incidents":  {},
 	"internal/testkit/realtest":    {anything: true},
 	"internal/testkit/requesttest": {anything: true},
 }

@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"context"

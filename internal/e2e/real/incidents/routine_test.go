@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"context"
@@ -140,7 +140,7 @@ func (x *realIncident) useAndDelete(ctx context.Context, round int) error {
 
 func (x *realIncident) rotateLeader(_ context.Context, round int) error {
 	time.Sleep(15 * time.Second)
-	if o := x.run(fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)); o.Code != exitOK {
+	if o := x.run(fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)); o.Code != ExitOK {
 		return errors.New(o.Err)
 	}
 	return nil

@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"context"
@@ -130,7 +130,7 @@ func (x *realIncident) truncation() {
 	x.leaveBehind("lossy")
 	x.c.TermBroker(3)
 	x.c.Link(3).Repair()
-	x.ch.JSON(exitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
+	x.ch.JSON(ExitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
 	x.write("lossy", 1, 100)
 	m := x.mark(3)
 	x.start(3)
@@ -145,7 +145,7 @@ func (x *realIncident) cutLink() {
 	x.c.Link(2).CutFollower(3)
 	x.leaveBehind("cut")
 	x.expect("follower-not-fetching broker=3")
-	x.says(exitFound, "audit", "find the cause in the server.log of broker 3")
+	x.says(ExitFound, "audit", "find the cause in the server.log of broker 3")
 	x.summarySince(m, firstProblem+`could not fetch from broker 2`)
 	x.c.Link(2).Repair()
 	x.heal("cut")
@@ -157,10 +157,10 @@ func (x *realIncident) killedBroker() {
 	x.start(3)
 	x.expect("alarms")
 	x.c.KillBroker(3)
-	x.says(exitFound, "audit", "kstate replay server.log")
+	x.says(ExitFound, "audit", "kstate replay server.log")
 	x.summarySince(m, `killed`)
 	x.expect("broker-down broker=3")
-	x.says(exitFound, "audit", "why it stopped")
+	x.says(ExitFound, "audit", "why it stopped")
 }
 
 func (x *realIncident) damagedCheckpoint() {

@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"path/filepath"
@@ -29,11 +29,11 @@ func (x *realIncident) drainPastAStalledFollower() {
 		}
 		x.expect("high-watermark-stuck partition=stalled-0 broker=2")
 	})
-	if code != exitError || !strings.Contains(said, "with leader 2, and now it would be") {
+	if code != ExitError || !strings.Contains(said, "with leader 2, and now it would be") {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
-	x.says(exitError, "elect run --leader 2 --topic stalled --dry-run", "does not fetch")
-	x.ch.JSON(exitOK, drain)
+	x.says(ExitError, "elect run --leader 2 --topic stalled --dry-run", "does not fetch")
+	x.ch.JSON(ExitOK, drain)
 	x.c.Link(1).Repair()
 	x.hasRecords("stalled", 110)
 }
@@ -43,7 +43,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 	x.write("moving", 50, 100)
 	x.c.Link(3).CutFollower(1)
 	x.c.Link(2).CutFollower(1)
-	x.ch.JSON(exitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
+	x.ch.JSON(ExitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
 	Await(x.t, "broker 2 has caught up", func() bool {
 		l, _ := x.state("moving")
 		return len(l.ISR) == 2
@@ -52,7 +52,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 		x.c.TermBroker(3)
 		x.write("moving", 100, 100)
 	})
-	if code != exitError || !strings.Contains(said, "no data loss") || !strings.Contains(said, "nothing was written, because the cluster has changed") {
+	if code != ExitError || !strings.Contains(said, "no data loss") || !strings.Contains(said, "nothing was written, because the cluster has changed") {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
 	x.hasRecords("moving", 150)

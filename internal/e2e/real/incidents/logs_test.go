@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"encoding/json"
@@ -159,7 +159,7 @@ func (x *randomHistory) check(action string) {
 			}
 		}
 	}
-	m.Clean = len(s.Brokers) == 3 && Kstate(x.T, "audit", "--zookeeper", x.Cluster.Connect()).Code == exitOK
+	m.Clean = len(s.Brokers) == 3 && Kstate(x.T, "audit", "--zookeeper", x.Cluster.Connect()).Code == ExitOK
 	x.deletions += len(m.Deletions)
 	x.moves += len(m.Moves)
 	x.offline += len(m.Offline)

@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"encoding/binary"
@@ -121,8 +121,8 @@ func (x *realIncident) damagedLog() {
 	x.write("intact", 1, 100)
 	x.expect("log-not-replicating brokers=[2,3] partitions=[damaged-0]")
 	const cure = "elect run --leader 1 --topic damaged --partition 0"
-	x.says(exitFound, "audit", cure)
-	x.says(exitOK, cure+" --yes", "")
+	x.says(ExitFound, "audit", cure)
+	x.says(ExitOK, cure+" --yes", "")
 	x.expect("alarms")
 }
 
@@ -137,8 +137,8 @@ func (x *realIncident) emptyLeader() {
 	x.c.WaitBrokers(1, 3)
 	x.write("ledger", 1, 100)
 	x.expect("committed-offset-beyond-log-end partition=ledger-0 past=true", "leader-started-empty partition=ledger-0")
-	x.says(exitFound, "audit", "a copy of the logs of ledger-0 on broker 2")
+	x.says(ExitFound, "audit", "a copy of the logs of ledger-0 on broker 2")
 	x.start(2)
 	x.expect("alarms committed-offset-beyond-log-end")
-	x.says(exitFound, "check", "lost records")
+	x.says(ExitFound, "check", "lost records")
 }

@@ -1,4 +1,4 @@
-package cli
+package incidents_test
 
 import (
 	"context"
@@ -87,7 +87,7 @@ func (x *realIncident) create(topic string, partitions ...[]int32) {
 // heal deletes a topic, after which there must be no alarm.
 func (x *realIncident) heal(topic string) {
 	x.t.Helper()
-	x.ch.JSON(exitOK, "topics delete --topic "+topic)
+	x.ch.JSON(ExitOK, "topics delete --topic "+topic)
 	x.expect("alarms")
 }
 
@@ -161,10 +161,10 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			x := startRealIncidents(t, version, map[string]string{"min.insync.replicas": "2",
 				"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer", "allow.everyone.if.no.acl.found": "true"})
-			x.says(exitOK, "why broker 2", "runs Kafka "+version[:3]+"\n")
+			x.says(ExitOK, "why broker 2", "runs Kafka "+version[:3]+"\n")
 			x.deafBroker()
 			x.c.TermBroker(3)
-			x.says(exitFound, "check --if-down 2", "would refuse producers with acks=all") // only the brokers know min.insync.replicas
+			x.says(ExitFound, "check --if-down 2", "would refuse producers with acks=all") // only the brokers know min.insync.replicas
 			x.start(3)
 			x.withoutRights()
 		})
@@ -172,7 +172,7 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 }
 
 func (x *realIncident) calm() {
-	x.says(exitOK, "audit", "Nothing is wrong")
+	x.says(ExitOK, "audit", "Nothing is wrong")
 	x.create("busy", []int32{1, 2, 3})
 	ctx, stop := context.WithCancel(x.t.Context())
 	alarms := make(chan []string)
@@ -200,8 +200,8 @@ func (x *realIncident) calm() {
 		x.heal("busy")
 	}()
 	for _, order := range []string{"2,3,1", "3,1,2", "1,2,3", "2,3,1"} {
-		x.ch.JSON(exitOK, "reassign --topic busy --partition 0 --replicas "+order)
-		if e := x.ch.JSON(exitOK, "elect run --strategy preferred --topic busy --ask-brokers").Elections["busy-0"]; !e.Verified {
+		x.ch.JSON(ExitOK, "reassign --topic busy --partition 0 --replicas "+order)
+		if e := x.ch.JSON(ExitOK, "elect run --strategy preferred --topic busy --ask-brokers").Elections["busy-0"]; !e.Verified {
 			x.t.Errorf("the election of %s is not verified: %+v", order, e)
 		}
 	}
@@ -210,20 +210,20 @@ func (x *realIncident) calm() {
 func (x *realIncident) deafBroker() {
 	x.create("deaf", []int32{1, 3, 2}, []int32{1, 2, 3})
 	x.c.Link(3).CutController(1)
-	x.ch.JSON(exitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
+	x.ch.JSON(ExitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
 	x.expect("alarms broker-metadata-stale", "broker-metadata-stale broker=3 partitions=[deaf-0]")
-	x.says(exitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 does not hear from the controller")
-	x.ch.JSON(exitError, "elect run --strategy preferred --all --ask-brokers")
+	x.says(ExitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 does not hear from the controller")
+	x.ch.JSON(ExitError, "elect run --strategy preferred --all --ask-brokers")
 
-	x.ch.JSON(exitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
-	r := x.ch.JSON(exitFound, "elect run --strategy preferred --all --ask-brokers")
+	x.ch.JSON(ExitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
+	r := x.ch.JSON(ExitFound, "elect run --strategy preferred --all --ask-brokers")
 	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "does not hear from the controller): deaf-0") {
 		x.t.Errorf("only deaf-1 must be elected: %+v, %+v", r.Elections, r.Plan)
 	}
 
-	x.ch.JSON(exitOK, "elect run --strategy preferred --topic deaf") // without asking
+	x.ch.JSON(ExitOK, "elect run --strategy preferred --topic deaf") // without asking
 	x.expect("leader-not-serving partition=deaf-0 broker=3 severity=error")
-	x.says(exitFound, "why partition deaf-0", "it has not heard of its election")
+	x.says(ExitFound, "why partition deaf-0", "it has not heard of its election")
 	x.c.Link(3).Repair()
 	x.write("deaf", 1, 100)
 	x.heal("deaf")
@@ -232,7 +232,7 @@ func (x *realIncident) deafBroker() {
 func (x *realIncident) frozenBroker() {
 	x.c.PauseBroker(3)
 	x.expect("alarms broker-not-answering", "broker-not-answering broker=3")
-	x.says(exitFound, "check --if-down 2", "broker 3 accepts connections, but does not answer")
+	x.says(ExitFound, "check --if-down 2", "broker 3 accepts connections, but does not answer")
 	x.c.ResumeBroker(3)
 	x.expect("alarms")
 }
@@ -246,7 +246,7 @@ func (x *realIncident) stuckHighWatermark() {
 		x.t.Fatal(err)
 	}
 	x.expect("high-watermark-stuck partition=stuck-0 broker=2 severity=error")
-	x.says(exitFound, "why partition stuck-0", "does not fetch the last 5 records")
+	x.says(ExitFound, "why partition stuck-0", "does not fetch the last 5 records")
 	x.c.Link(3).Repair()
 	x.write("stuck", 1, 100)
 	x.heal("stuck")
@@ -268,7 +268,7 @@ func (x *realIncident) slowMove() {
 		x.t.Fatal(err)
 	}
 	x.write("big", 30_000, 1000)
-	x.ch.JSON(exitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
+	x.ch.JSON(ExitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
 	var move AuditFinding
 	number := func(field string) float64 { n, _ := move[field].(float64); return n }
 	Await(x.t, "2 MB are copied", func() bool {
@@ -279,7 +279,7 @@ func (x *realIncident) slowMove() {
 	if total := number("bytes_total"); total < 30e6 || total > 31e6 || number("seconds_left") < left/2 || number("seconds_left") > left*2 {
 		x.t.Errorf("%v", move)
 	}
-	x.says(exitOK, "reassign --list", " left\n")
+	x.says(ExitOK, "reassign --list", " left\n")
 	throttle(kadm.DeleteConfig)
 	Await(x.t, "the move ends", func() bool { return x.audit().Only("reassignment-in-progress") == nil })
 	x.heal("big")
@@ -296,9 +296,9 @@ func (x *realIncident) uncleanChoice() {
 	x.c.Link(3).Repair()
 	x.expect("offline-partition partition=far-0")
 	const loss = "at least 300 offsets lost: broker 2 is furthest, at offset 400"
-	x.says(exitOK, "elect preview --strategy unclean --topic far", "unclean: records that it lacks are lost; "+loss)
-	x.says(exitOK, "elect run --strategy unclean --topic far --dry-run", loss)
-	x.says(exitFound, "why partition far-0", "ending at offset 400")
+	x.says(ExitOK, "elect preview --strategy unclean --topic far", "unclean: records that it lacks are lost; "+loss)
+	x.says(ExitOK, "elect run --strategy unclean --topic far --dry-run", loss)
+	x.says(ExitFound, "why partition far-0", "ending at offset 400")
 	x.start(3)
 	x.heal("far")
 }
@@ -320,7 +320,7 @@ func (x *realIncident) failedLogDir() {
 	if commands := a.Only("offline-partition").Commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		x.t.Errorf("these don't help:\n%s", commands)
 	}
-	x.says(exitFound, "audit", "log directory "+disk+" of broker 2 has failed")
+	x.says(ExitFound, "audit", "log directory "+disk+" of broker 2 has failed")
 	x.summarySince(m, failedDirComesFirst)
 	x.c.TermBroker(2)
 	if err := errors.Join(os.Remove(disk), os.Rename(disk+".away", disk)); err != nil {
@@ -349,7 +349,7 @@ func (x *realIncident) lostLogDir() {
 	if x.t.Log(o.Out); command == nil {
 		x.t.Fatal("no election comes first")
 	}
-	Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.Log)...).Check(x.t, exitOK, "leader 3", "")
+	Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.Log)...).Check(x.t, ExitOK, "leader 3", "")
 	x.c.TermBroker(2)
 	if err := os.Remove(disk); err != nil { // the broker makes it anew, empty
 		x.t.Fatal(err)
@@ -357,7 +357,7 @@ func (x *realIncident) lostLogDir() {
 	x.start(2)
 	x.expect("alarms")
 	x.write("pair", 1, 100)
-	x.says(exitOK, "why partition pair-0", "ending at offset 101")
+	x.says(ExitOK, "why partition pair-0", "ending at offset 101")
 	x.heal("pair")
 }
 
@@ -378,7 +378,7 @@ func (x *realIncident) wrongListener() {
 	x.c.TermBroker(3)
 	x.start(3)
 	x.expect("alarms listener-unreachable", "listener-unreachable broker=3 listener=CLIENT address="+address)
-	x.says(exitOK, "audit --listener-name internal", "3 brokers")
+	x.says(ExitOK, "audit --listener-name internal", "3 brokers")
 	undo()
 	x.c.TermBroker(3)
 	x.start(3)
@@ -388,26 +388,26 @@ func (x *realIncident) wrongListener() {
 func (x *realIncident) strayReplica() {
 	x.create("old", []int32{3, 1})
 	x.c.TermBroker(3)
-	x.ch.JSON(exitFound, "topics delete --topic old --timeout 2000")
-	x.says(exitFound, "why topic old", "asked broker 2: it lists no log of old")
+	x.ch.JSON(ExitFound, "topics delete --topic old --timeout 2000")
+	x.says(ExitFound, "why topic old", "asked broker 2: it lists no log of old")
 	for _, path := range []string{"/brokers/topics/old/partitions/0/state", "/brokers/topics/old/partitions/0", "/brokers/topics/old/partitions",
 		"/brokers/topics/old", "/config/topics/old", "/admin/delete_topics/old"} {
 		if err := x.c.Conn.Delete(x.c.Chroot+path, -1); err != nil {
 			x.t.Fatal(err)
 		}
 	}
-	x.ch.JSON(exitOK, "controller move")
+	x.ch.JSON(ExitOK, "controller move")
 	x.start(3)
 	Await(x.t, "the stray log", func() bool {
 		return slices.ContainsFunc(x.audit().Problems, func(f AuditFinding) bool {
 			return f["kind"] == "stray-replica" && f["partition"] == "old-0" && f["broker"] == 3.0 && f["bytes"].(float64) > 100
 		})
 	})
-	x.says(exitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
+	x.says(ExitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
 	created := x.mark(3)
 	x.c.CreateTopic("old", [][]int32{{3, 2}}, nil)
 	x.expect("leader-not-serving partition=old-0 broker=3 severity=error")
-	x.says(exitFound, "why partition old-0", "its log is of an earlier topic with this name")
+	x.says(ExitFound, "why partition old-0", "its log is of an earlier topic with this name")
 	x.summarySince(created, `To act on:\n  - broker 3 refused old-0`)
 	x.heal("old")
 }
@@ -417,12 +417,12 @@ func (x *realIncident) editedState() {
 	x.editState("edited", func(l *model.LeaderIsrAndControllerEpoch) { l.Leader, l.LeaderEpoch = 2, l.LeaderEpoch+1 })
 	a := x.expect("alarms state-differs-from-brokers", "state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1")
 	x.write("edited", 1, 100)
-	x.says(exitFound, "audit", "ZooKeeper has leader 2, and they have 1")
+	x.says(ExitFound, "audit", "ZooKeeper has leader 2, and they have 1")
 	command, _, _ := strings.Cut(a.Only("state-differs-from-brokers").Commands(), "\n")
 	if command != "kstate controller move" {
 		x.t.Fatalf("the fix is %q", command)
 	}
-	x.ch.JSON(exitOK, strings.TrimPrefix(command, "kstate "))
+	x.ch.JSON(ExitOK, strings.TrimPrefix(command, "kstate "))
 	x.expect("alarms")
 	x.write("edited", 1, 100)
 }
@@ -442,6 +442,6 @@ func (x *realIncident) withoutRights() {
 	Await(x.t, "that the ACLs hold", func() bool {
 		return strings.Contains(x.run("audit").Out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
-	x.says(exitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
-	x.says(exitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")
+	x.says(ExitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
+	x.says(ExitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")
 }

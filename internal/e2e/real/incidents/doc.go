@@ -1,0 +1,2 @@
+// Package incidents tests what kstate says of incidents on real Kafka, live and from the logs.
+package incidents
