@@ -95,6 +95,7 @@ var packages = map[string]rule{
 	"internal/e2e/real/admin":      {},
 	"internal/e2e/real/control":    {},
 	"internal/e2e/real/incidents":  {},
+	"internal/e2e/real/migration":  {},
 	"internal/testkit/realtest":    {anything: true},
 	"internal/testkit/requesttest": {anything: true},
 }

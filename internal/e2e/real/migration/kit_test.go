@@ -1,4 +1,4 @@
-package cli
+package migration_test
 
 import (
 	"bytes"
@@ -74,7 +74,7 @@ func (m *migration) await(as realkafka.User, line string, code int, pattern stri
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(as, line)
-		if o.Code == exitUsage {
+		if o.Code == ExitUsage {
 			m.t.FailNow()
 		}
 		if match := regexp.MustCompile(pattern).FindStringSubmatch(o.Out); o.Code == code && match != nil {
@@ -103,7 +103,7 @@ func (m *migration) shows(phase migrate.Phase, mode migrate.Mode) {
 // active waits for dual-write, and returns the active controller and the others.
 func (m *migration) active() (id int32, followers []int32) {
 	m.t.Helper()
-	name := m.await(realkafka.BrokerUser, "migrate status", exitOK, `(?s)keep ZooKeeper up to date.*Controller (\d+): active`)[1]
+	name := m.await(realkafka.BrokerUser, "migrate status", ExitOK, `(?s)keep ZooKeeper up to date.*Controller (\d+): active`)[1]
 	return idsIn(name)[0], model.Without(m.q.IDs(), idsIn(name))
 }
 
@@ -133,7 +133,7 @@ func (m *migration) awaitWithProof(line, text string) {
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, line)
-		if !m.prove(o) && o.Code == exitOK && strings.Contains(o.Out, text) {
+		if !m.prove(o) && o.Code == ExitOK && strings.Contains(o.Out, text) {
 			return
 		}
 	}
@@ -147,7 +147,7 @@ func (m *migration) roll(mode realkafka.Mode, ids ...int32) {
 		m.awaitWithProof("check --override min.insync.replicas=2 --if-down "+strconv.Itoa(int(id)), "")
 		m.c.Restart(id, mode)
 		m.c.AwaitListening(id)
-		m.await(realkafka.Operator, "topics describe orders", exitOK, `(?s)(Isr: \d,\d,\d.*){3}`)
+		m.await(realkafka.Operator, "topics describe orders", ExitOK, `(?s)(Isr: \d,\d,\d.*){3}`)
 	}
 }
 
@@ -157,7 +157,7 @@ func (m *migration) toDualWrite() {
 	m.q = m.c.NewQuorum()
 	m.shows(migrate.Waiting, migrate.ZooKeeperMode)
 	m.roll(realkafka.HybridMode, m.c.IDs()...)
-	m.run(realkafka.Operator, "migrate status --until dual-write").Check(m.t, exitOK, "", "")
+	m.run(realkafka.Operator, "migrate status --until dual-write").Check(m.t, ExitOK, "", "")
 	m.shows(migrate.DualWrite, migrate.HybridMode)
 }
 

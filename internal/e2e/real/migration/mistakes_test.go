@@ -1,4 +1,4 @@
-package cli
+package migration_test
 
 import (
 	"crypto/tls"
@@ -27,8 +27,8 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m := startSecuredMigration(t)
 	const operator = realkafka.Operator
 	m.mistakes = regexp.MustCompile(`lacks the ClusterAction ACL`)
-	m.checks(nil, exitOK, "The migration goes through")
-	m.checks(map[string]string{"zookeeper.set.acl": "false"}, exitFound, "lacks zookeeper.set.acl")
+	m.checks(nil, ExitOK, "The migration goes through")
+	m.checks(map[string]string{"zookeeper.set.acl": "false"}, ExitFound, "lacks zookeeper.set.acl")
 
 	// A new cluster id.
 	m.q.FormatAs("MkU3OEVBNTcwNTJENDM2Qk")
@@ -36,27 +36,27 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.alarm(`(?s)another cluster id.*Next: check whether.*format them`)
 	m.q.Kill(m.q.IDs()...)
 	m.q.Format()
-	m.run(operator, "migrate back --clean --yes").Check(t, exitOK, "", "")
+	m.run(operator, "migrate back --clean --yes").Check(t, ExitOK, "", "")
 
 	// No leader.
 	noSuperUser := map[string]string{"ssl.keystore.location": m.keyStore("stranger")}
-	m.checks(noSuperUser, exitFound, "would never begin")
+	m.checks(noSuperUser, ExitFound, "would never begin")
 	m.restartControllers(noSuperUser)
 	m.alarm(`(?s)none is active.*super\.users`)
 	anonymous := map[string]string{"ssl.client.auth": "none"}
-	m.checks(anonymous, exitFound, "Set ssl.client.auth=required")
+	m.checks(anonymous, ExitFound, "Set ssl.client.auth=required")
 	m.restartControllers(anonymous)
 	m.alarm(`(?s)none is active.*ssl\.client\.auth`)
 
 	// No ZooKeeper login from the start.
 	m.withoutZooKeeperLogin(m.q.IDs()...)
-	m.await(operator, m.statusLine(), exitOK, `Controller \d+: active`)
+	m.await(operator, m.statusLine(), ExitOK, `Controller \d+: active`)
 	m.roll(realkafka.HybridMode, m.c.IDs()...)
 	m.alarm(`ZooKeeper login \(NoAuth\)`)
 
 	// The brokers refuse the controllers' user.
 	stranger := map[string]string{"ssl.keystore.location": m.keyStore("stranger"), "super.users": superUsers + ";User:CN=stranger"}
-	m.checks(stranger, exitFound, "super.users lack User:CN=stranger")
+	m.checks(stranger, ExitFound, "super.users lack User:CN=stranger")
 	m.restartControllers(stranger)
 	m.alarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
 	m.allowsNoStop()
@@ -64,9 +64,9 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 
 	// The controllers can't connect to the brokers.
 	oneKeyStore := map[string]string{"ssl.keystore.location": "", "listener.name.controller.ssl.keystore.location": m.keyStore("controller")}
-	m.checks(oneKeyStore, exitFound, "no key store for SSL")
+	m.checks(oneKeyStore, ExitFound, "no key store for SSL")
 	m.restartControllers(oneKeyStore)
-	m.await(operator, m.statusLine(), exitOK, `Next: wait, and stop no broker`)
+	m.await(operator, m.statusLine(), ExitOK, `Next: wait, and stop no broker`)
 	m.allowsNoStop()
 	m.alarm(`(?s)do not hear.*key store`)
 	m.mend()
@@ -87,7 +87,7 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	// A broker's file for KRaft mode loses the TLS of a listener.
 	plain := strings.Replace(string(Contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
 	files := " --properties " + m.c.FileFor(1, realkafka.HybridMode) + " --properties " + realkafka.WriteFile(t, m.dir, "plain.properties", plain)
-	m.run(operator, "migrate check"+files).Check(t, exitFound, "SSL is PLAINTEXT there", "")
+	m.run(operator, "migrate check"+files).Check(t, ExitFound, "SSL is PLAINTEXT there", "")
 
 	// A controller without the ZooKeeper login becomes active.
 	before, followers = m.active()
@@ -214,7 +214,7 @@ func (m *securedMigration) alarm(pattern string) {
 	m.t.Helper()
 	for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, m.statusLine())
-		if o.Code == exitFound && regexp.MustCompile(pattern).MatchString(o.Out) {
+		if o.Code == ExitFound && regexp.MustCompile(pattern).MatchString(o.Out) {
 			return
 		}
 		if strings.Contains(o.Out, "Next: restart broker") {
@@ -227,7 +227,7 @@ func (m *securedMigration) alarm(pattern string) {
 func (m *securedMigration) allowsNoStop() Output {
 	m.t.Helper()
 	o := m.run(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1")
-	if o.Code == exitOK {
+	if o.Code == ExitOK {
 		m.t.Error("broker 1 may be stopped")
 	}
 	return o
@@ -286,10 +286,10 @@ func (m *securedMigration) rollBack() {
 	m.t.Helper()
 	login := m.zooKeeperLogin
 	m.zooKeeperLogin = nil
-	m.run(realkafka.Operator, "migrate status").Check(m.t, exitOK, "only with the brokers' ZooKeeper login", "")
+	m.run(realkafka.Operator, "migrate status").Check(m.t, ExitOK, "only with the brokers' ZooKeeper login", "")
 	m.q.Kill(m.q.IDs()...)
-	m.run(realkafka.Operator, "migrate back --dry-run").Check(m.t, exitError, "", "kstate is not authenticated")
+	m.run(realkafka.Operator, "migrate back --dry-run").Check(m.t, ExitError, "", "kstate is not authenticated")
 	m.zooKeeperLogin = login
-	m.run(realkafka.Operator, "migrate back --yes").Check(m.t, exitOK, "every partition has a leader", "")
-	m.run(realkafka.Operator, "migrate status").Check(m.t, exitOK, "Next: restart broker 1 without the migration flag", "")
+	m.run(realkafka.Operator, "migrate back --yes").Check(m.t, ExitOK, "every partition has a leader", "")
+	m.run(realkafka.Operator, "migrate status").Check(m.t, ExitOK, "Next: restart broker 1 without the migration flag", "")
 }

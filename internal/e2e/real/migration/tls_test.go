@@ -1,4 +1,4 @@
-package cli
+package migration_test
 
 import (
 	"maps"
@@ -36,10 +36,10 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	withoutNetty := maps.Clone(conf)
 	delete(withoutNetty, "zookeeper.clientCnxnSocket")
 	file := realkafka.WriteProperties(t, s.Dir, "wrong.properties", withoutNetty)
-	Kstate(t, append(check, "--properties", file)...).Check(t, exitFound, "missing: zookeeper.clientCnxnSocket", "")
+	Kstate(t, append(check, "--properties", file)...).Check(t, ExitFound, "missing: zookeeper.clientCnxnSocket", "")
 
 	file = realkafka.WriteProperties(t, s.Dir, "controller.properties", conf)
-	Kstate(t, append(check, "--properties", file)...).Check(t, exitOK, "kafka-storage.sh info --config FILE", "")
+	Kstate(t, append(check, "--properties", file)...).Check(t, ExitOK, "kafka-storage.sh info --config FILE", "")
 	refused := realkafka.WriteProperties(t, s.Dir, "refused.properties", merged(conf, map[string]string{"zookeeper.session.timeout.ms": "18s"}))
 	if out, errs, _ := s.Jars.Run(t, "", "kafka.tools.StorageTool", "info", "--config", refused); !strings.Contains(out+errs, "zookeeper.session.timeout.ms") {
 		t.Errorf("Kafka's own check does not name the setting:\n%s%s", out, errs)

@@ -1,0 +1,2 @@
+// Package migration tests kstate during real migrations to KRaft.
+package migration
