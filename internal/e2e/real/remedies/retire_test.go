@@ -1,4 +1,4 @@
-package cli
+package remedies_test
 
 import (
 	"fmt"
@@ -98,7 +98,7 @@ func awaitHealthy(p *realtest.Prover) {
 	defer func() { p.T.Log(o.Out, o.Err) }()
 	Await(p.T, "a healthy cluster", func() bool {
 		o = Kstate(p.T, "check", "--ask-brokers", "--zookeeper", p.Cluster.Connect())
-		return o.Code == exitOK
+		return o.Code == ExitOK
 	})
 }
 
@@ -117,7 +117,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 		c.Link(2).CutFollower(3)
 		p.AwaitISR("lagging", model.Without(liveReplicas(p, "lagging"), []int32{3})...)
 		if x.beside != "" {
-			NewChanger(t, c.Connect()).JSON(exitOK, x.beside)
+			NewChanger(t, c.Connect()).JSON(ExitOK, x.beside)
 			p.AwaitReplicas("moving", 2, 3, 4)
 		}
 		verify := startWithKafkasTool(p, 4, x.topic)

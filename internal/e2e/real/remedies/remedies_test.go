@@ -1,4 +1,4 @@
-package cli
+package remedies_test
 
 import (
 	"errors"

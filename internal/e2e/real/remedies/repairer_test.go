@@ -1,4 +1,4 @@
-package cli
+package remedies_test
 
 import (
 	"cmp"
@@ -132,7 +132,7 @@ func (r *repairer) runLine(line string) {
 	case argv[0] == "kstate" && args[0] == "replay": // it only tells the cause, which the row has staged
 	case argv[0] == "kstate":
 		o := Kstate(r.T, append(args, "--yes", "--audit-log", filepath.Join(r.T.TempDir(), "audit.log"))...)
-		if o.Code != exitOK {
+		if o.Code != ExitOK {
 			err = fmt.Errorf("%s: exit code %d\n%s%s", line, o.Code, o.Out, o.Err)
 		}
 	case argv[0] == "kafka-configs.sh":

@@ -1,4 +1,4 @@
-package cli
+package remedies_test
 
 import (
 	"fmt"
@@ -41,11 +41,11 @@ func TestRealRemediesHelp(t *testing.T) {
 	follow(realtest.Audits(t, c, "broker-down", true), "start broker 3", func() { c.StartBroker(3) })
 	realtest.Audits(t, c, "under-replicated", false) // until then, it can't lead
 	moved := realtest.Audits(t, c, "leader-not-preferred", true)
-	follow(moved, "elect the preferred leaders", func() { ch.JSON(exitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
+	follow(moved, "elect the preferred leaders", func() { ch.JSON(ExitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
 
 	c.KillBroker(3)
 	realtest.Audits(t, c, "broker-down", true)
-	ch.JSON(exitFound, "topics delete --topic clicks --timeout 2000")
+	ch.JSON(ExitFound, "topics delete --topic clicks --timeout 2000")
 	follow(realtest.Audits(t, c, "deletion-blocked", true), "start broker 3", func() { c.StartBroker(3) })
 	c.WaitBrokers(1, 2, 3)
 
@@ -78,7 +78,7 @@ func TestRealRemediesHelp(t *testing.T) {
 	}
 	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
 	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
-	ch.JSON(exitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
+	ch.JSON(ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
 	fixes := realtest.Audits(t, c, "reassignment-throttled", true).Fix
 	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower limit of broker 3") {
 		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)

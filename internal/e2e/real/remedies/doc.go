@@ -1,0 +1,2 @@
+// Package remedies carries out kstate's remedies on real Kafka.
+package remedies
