@@ -97,6 +97,7 @@ var packages = map[string]rule{
 	"internal/e2e/real/incidents":  {},
 	"internal/e2e/real/migration":  {},
 	"internal/e2e/real/remedies":   {},
+	"internal/e2e/real/zookeeper":  {},
 	"internal/testkit/realtest":    {anything: true},
 	"internal/testkit/requesttest": {anything: true},
 }

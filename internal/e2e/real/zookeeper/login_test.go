@@ -1,4 +1,4 @@
-package cli
+package zookeeper_test
 
 import (
 	"archive/zip"
@@ -50,7 +50,7 @@ func TestRealLogins(t *testing.T) {
 func runSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, inOut string, args ...string) {
 	s.T.Helper()
 	r := Kstate(s.T, slices.Concat(args, []string{"--properties", c.Properties}, s.Flags)...)
-	r.Check(s.T, exitOK, inOut, "")
+	r.Check(s.T, ExitOK, inOut, "")
 	if strings.Contains(r.Err, "log in") || strings.Contains(r.Err, "cannot authenticate") {
 		s.T.Errorf("%s: %s", args, r.Err)
 	}
@@ -147,12 +147,12 @@ func controlSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster) {
 	c.TermBroker()
 	c.AwaitBrokerLog("Controlled shutdown request returned successfully")
 	controller.Cancel()
-	if code := controller.End(); code != exitOK {
+	if code := controller.End(); code != ExitOK {
 		s.T.Errorf("exit code %d: %s", code, controller.Errs.String())
 	}
 	keptSecret(s, "what control says", controller.Errs.String())
 	replayed := Kstate(s.T, "replay", journal, "--json")
-	replayed.Check(s.T, exitOK, "served", "")
+	replayed.Check(s.T, ExitOK, "served", "")
 	keptSecret(s, "the journal", replayed.Out)
 }
 
@@ -174,8 +174,8 @@ func refusedLogin(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, login s
 	s.T.Setenv("KAFKA_OPTS", JaasOption+file)
 	unasked := Kstate(s.T, "topics", "list", "--zookeeper", c.Connect)
 	for _, text := range append(says, "section Client of "+file) {
-		asked.Check(s.T, exitUnknown, "", text)
-		unasked.Check(s.T, exitOK, "there", text)
+		asked.Check(s.T, ExitUnknown, "", text)
+		unasked.Check(s.T, ExitOK, "there", text)
 	}
 	keptSecret(s, "an error", asked.Err+unasked.Err)
 	return asked
@@ -190,7 +190,7 @@ func TestRealDigestLoginsThatFail(t *testing.T) {
 			s.ZooKeeperOptions = append(s.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
 			c := realkafka.StartSecured(t, s.Jars, s.Security)
 			kafkaTree(t, c)
-			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.JAAS("ann.jaas", "Client", ByPassword(DigestModule, "ann", "päss"))); r.Code != exitOK || r.Err != "" {
+			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.JAAS("ann.jaas", "Client", ByPassword(DigestModule, "ann", "päss"))); r.Code != ExitOK || r.Err != "" {
 				t.Errorf("a password that is not ASCII: %+v", r)
 			}
 			refusedLogin(s, c, ByPassword(DigestModule, "kafka", realtest.LoginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
@@ -210,7 +210,7 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 	kafkaTree(t, c)
 	works := func(what, address, login string) {
 		t.Helper()
-		if r := Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.JAAS("works.jaas", "Client", login)); r.Code != exitOK || r.Err != "" {
+		if r := Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.JAAS("works.jaas", "Client", login)); r.Code != ExitOK || r.Err != "" {
 			t.Errorf("%s: %+v", what, r)
 		}
 	}
@@ -232,11 +232,11 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 	works("after the advised kinit", c.Connect, cached)
 
 	Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
-		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").Check(t, exitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
+		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").Check(t, ExitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
 	for property, says := range map[string]string{"zookeeper.sasl.client.username=other": "does not know the service other/localhost@KSTATE.TEST",
 		"zookeeper.server.principal=kafka/localhost": "the ticket is for kafka/localhost@KSTATE.TEST"} {
 		t.Setenv("KAFKA_OPTS", "-D"+property)
-		Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS).Check(t, exitUnknown, "", says)
+		Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS).Check(t, ExitUnknown, "", says)
 	}
 }
 
@@ -262,11 +262,11 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 		z.Stop()
 		z.Start()
 		topic := fmt.Sprintf("after-restart-%d", i+1)
-		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.BrokerJAAS).Check(t, exitOK, "written", "")
+		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.BrokerJAAS).Check(t, ExitOK, "written", "")
 		for _, p := range screens {
 			p.Await(2*time.Minute, topic, Holding(topic))
 		}
 	}
-	Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, exitUnknown, "", "requires authentication") // the cache itself has expired
-	Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").Check(t, exitUnknown, "", "requires SASL authentication")
+	Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, ExitUnknown, "", "requires authentication") // the cache itself has expired
+	Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").Check(t, ExitUnknown, "", "requires SASL authentication")
 }

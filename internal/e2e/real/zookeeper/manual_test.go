@@ -1,4 +1,4 @@
-package cli
+package zookeeper_test
 
 import (
 	"strings"

@@ -1,4 +1,4 @@
-package cli
+package zookeeper_test
 
 import (
 	"bytes"
@@ -157,7 +157,7 @@ func sameAsState(t *testing.T, r *realTree, w *realtest.Watcher) {
 	o := Kstate(t, "state", "--json", "--zookeeper", r.addr)
 	f := w.Frame()
 	p := realtest.PictureOf(&f)
-	o.Check(t, exitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
+	o.Check(t, ExitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
 }
 
 // namesWhatCannotBeRead checks that the observer and the commands report invalid and
@@ -173,20 +173,20 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *realtest.Watcher) {
 	notice("/brokers/topics/broken", "{oops")
 	for _, args := range []string{"state --json", "state", "topics list", "topics list --json", "topics describe", "topics describe --json"} {
 		o := Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		o.Check(t, exitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
+		o.Check(t, ExitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
 		if !strings.HasPrefix(args, "topics list") { // that reads no states
-			o.Check(t, exitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
+			o.Check(t, ExitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
 		}
 	}
-	Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, exitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
+	Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, ExitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
 	w.Await(Timeout, "the partition is unreadable", func(f *model.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
 
 	r.close("/brokers/topics/clicks/partitions/0/state")
-	Kstate(t, "state", "--zookeeper", r.addr).Check(t, exitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
-	Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
+	Kstate(t, "state", "--zookeeper", r.addr).Check(t, ExitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
+	Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, ExitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
 	closed := realtest.Watch(t, r.addr, 4*time.Second)
 	closed.Await(Timeout, "the whole tree was read", realtest.Synced)
@@ -196,14 +196,14 @@ func namesWhatCannotBeRead(t *testing.T, r *realTree, w *realtest.Watcher) {
 	}
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless"} {
 		o := Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		o.Check(t, exitUnknown, "", "NOAUTH")
+		o.Check(t, ExitUnknown, "", "NOAUTH")
 		if strings.HasSuffix(args, "--json") {
-			o.Check(t, exitUnknown, `"code":"permission-denied"`, "NOAUTH")
+			o.Check(t, ExitUnknown, `"code":"permission-denied"`, "NOAUTH")
 		} else if o.Out != "" {
 			t.Errorf("%s answers although it may read nothing:\n%s", args, o.Out)
 		}
 	}
-	Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK, "clicks-0", "")
+	Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, ExitOK, "clicks-0", "")
 }
 
 // survivesAbsence makes ZooKeeper hang, stop, and come back.
@@ -240,7 +240,7 @@ func survivesAbsence(t *testing.T, r *realTree, w *realtest.Watcher) {
 	r.zk.Stop()
 	digest.Await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	o := Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
-	o.Check(t, exitUnknown, "", r.zk.Addr)
+	o.Check(t, ExitUnknown, "", r.zk.Addr)
 	r.zk.Start()
 	if _, err := realkafka.Dial(t, r.zk.Addr).Create(realChroot+"/admin/delete_topics/unclean", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
@@ -266,17 +266,17 @@ func TestRealWrongPlaces(t *testing.T) {
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless", "export --out -"} {
 		for _, chroot := range []string{"", "/empty", "/kafka/brokers", "/nowhere"} {
 			o := Kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
-			o.Check(t, exitError, "", "/kafka")
+			o.Check(t, ExitError, "", "/kafka")
 			if strings.HasSuffix(args, "--json") {
-				o.Check(t, exitError, `"code":"wrong-chroot"`, "")
+				o.Check(t, ExitError, `"code":"wrong-chroot"`, "")
 			} else if o.Out != "" {
 				t.Errorf("%s of %q answers:\n%s", args, chroot, o.Out)
 			}
 		}
 		if !strings.HasPrefix(args, "export") {
-			Kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).Check(t, exitError, "", "there are Kafka trees under /kafka")
+			Kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).Check(t, ExitError, "", "there are Kafka trees under /kafka")
 		}
-		Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, exitUnknown, "", "127.0.0.1:1")
+		Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, ExitUnknown, "", "127.0.0.1:1")
 	}
 	p := OpenPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
 	p.Await(Timeout, "why it ended", Holding("/empty/brokers/ids does not exist", "/kafka"))
@@ -311,12 +311,12 @@ func TestRealReadOnly(t *testing.T) {
 	p.Keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
 	p.Await(Timeout, "that it lives", Holding("OBSERVE", "connected"))
 	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
-		Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, exitOK, "", "")
+		Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, ExitOK, "", "")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	var out, errs bytes.Buffer
-	if code := Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != exitOK {
+	if code := Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != ExitOK {
 		t.Errorf("observe --headless: exit code %d: %s", code, errs.String())
 	}
 	p.LeaveDialogs()

@@ -1,0 +1,2 @@
+// Package zookeeper tests kstate on real ZooKeeper servers: their releases, logins, and the hosted lab.
+package zookeeper
