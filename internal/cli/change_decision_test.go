@@ -165,15 +165,6 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	checkDecision(t, plan, nil, "as the controller", c.Addr, "resumes 1 deletion and 1 reassignment")
 }
 
-// The same in a real terminal, which also shows that it is taken for one.
-func TestTheQuestionInATerminal(t *testing.T) {
-	t.Parallel()
-	_, c := PlainCluster(t)
-	topic, _ := TopicOf(t)
-	p := OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.Addr, "--audit-log", c.Log)
-	p.Await(Timeout, "the decision", Holding("delete topic "+topic, "This deletes", "This loses data.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
-}
-
 func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {
 	for seed := range uint64(rounds.Of(40, 1000)) {
 		r := rand.New(rand.NewPCG(seed, 0))

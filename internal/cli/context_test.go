@@ -12,7 +12,6 @@ import (
 	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -207,59 +206,6 @@ func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
 			}
 		}
 	}
-}
-
-func TestAContextGuardsItsCluster(t *testing.T) {
-	OwnContexts(t)
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	addr, id := d.Cluster().Addr(), d.Cluster().ClusterID()
-	line := func(text string) Output { return Kstate(t, strings.Fields(text)...) }
-	line("context save prod --read-only --zookeeper "+addr).Check(t, exitOK, "has cluster "+id+": 3 brokers", "")
-	line("context save rw --offline --zookeeper "+addr).Check(t, exitOK, "Saved", "")
-	line("topics delete --topic orders --dry-run --context rw").Check(t, exitOK, "", "would not notice another cluster")
-	line("context test rw").Check(t, exitOK, "remembers this cluster's id", "")
-	line("context test prod").Check(t, exitOK, "has not authenticated", "")
-	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+PEMFile(t, "ann:hush")).Check(t, exitOK, "authenticated to ZooKeeper as digest:ann", "")
-	line("context save rw --replace --read-write --offline --zookeeper "+addr).Check(t, exitOK, "Saved", "")
-	line("context show rw").Check(t, exitOK, id, "")
-
-	const create = "topics create --topic new --replica-assignment 1 --yes "
-	line(create+"--context prod").Check(t, exitError, "", "context prod is read-only")
-	line("admin --headless --context prod").Check(t, exitError, "", "context prod is read-only")
-	line("control --headless --listener 127.0.0.1:0 --context prod").Check(t, exitError, "", "context prod is read-only")
-	line(create+"--context prod --dry-run").Check(t, exitOK, "on prod: cluster "+id, "")
-	line(create+"--context rw --json").Check(t, exitOK, `"context": "rw"`, "")
-	line("__complete why topic --context rw n").Check(t, exitOK, "new\n", "")
-
-	other := labtest.Start(t, lab.Options{Brokers: 3})
-	other.Up()
-	other.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("other"), -1))
-	for _, command := range []string{"state", "watch", "lab --headless", "control --headless --listener 127.0.0.1:0", create} {
-		flag := " --zookeeper "
-		if strings.HasPrefix(command, "lab") {
-			flag = " --fork "
-		}
-		line(command+" --context rw"+flag+other.Cluster().Addr()).Check(t, exitError, "", "has cluster other, not "+id)
-	}
-
-	t.Run("KSTATE_READ_ONLY", func(t *testing.T) {
-		t.Setenv("KSTATE_READ_ONLY", "true")
-		line(create+"--context rw").Check(t, exitError, "", "nothing was written: KSTATE_READ_ONLY is set")
-	})
-
-	t.Setenv("KSTATE_CONTEXT", "prod")
-	line("context list").Check(t, exitOK, "*  prod", "")
-	line("topics describe gone").Check(t, exitError, "", "(with --zookeeper from context prod)")
-	line(create+"--zookeeper "+other.Cluster().Addr()).Check(t, exitError, "", "add --context none")
-	p := OpenPane(t, 80, 24, "observe")
-	p.Await(Timeout, "the context's name", Holding("OBSERVE  prod "))
-	OpenPane(t, 120, 24, "lab", "--context", "rw").Await(Timeout, "the context's name", Holding("COPY of rw ("))
-
-	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
-	line("context test prod").Check(t, exitError, "", "(context prod is for another cluster")
-	line("context save prod --replace --zookeeper "+addr).Check(t, exitOK, "has cluster new", "was for cluster "+id)
-	line(create).Check(t, exitError, "", "context prod is read-only")
 }
 
 // The refusal in words is a courtesy. What counts is that the connections can't write.

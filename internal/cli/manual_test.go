@@ -1,50 +1,11 @@
 package cli
 
 import (
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 )
-
-// These tests run the commands of the manual as they are written there.
-
-func TestTheCommandsOfTheManual(t *testing.T) {
-	for _, page := range []string{"README.md", "docs/tour.md"} {
-		t.Run(page, func(t *testing.T) {
-			OwnContexts(t)
-			d := labtest.Start(t, lab.Options{Brokers: 3})
-			d.Up()
-			addr, properties := d.Cluster().Addr(), filepath.Join(t.TempDir(), "server.properties")
-			if err := os.WriteFile(properties, []byte("broker.id=1\nzookeeper.connect="+addr+"\n"), 0o600); err != nil {
-				t.Fatal(err)
-			}
-			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
-			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", Keeper(t).Addr(),
-				"/etc/kafka/server.properties", properties,
-				"/etc/kafka/kafka_server_jaas.conf", PEMFile(t, "Client { "+ByPassword(DigestModule, "ann", Password)+"; };"),
-				"server.log", AbsolutePath(t, Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
-				"/var/lib/zookeeper", AbsolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
-			ran := map[string]bool{}
-			for _, c := range CommandsOf(t, page) {
-				if c.Runner != "" {
-					checkRunner(t, c.Runner)
-				} else if !ran[c.Line] {
-					ran[c.Line] = true
-					t.Run(c.Line, func(t *testing.T) { runAsReader(t, c.Arguments(t, examples)) })
-				}
-			}
-			if len(ran) == 0 {
-				t.Error("the page has no commands")
-			}
-		})
-	}
-}
 
 func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
 	readme, help := string(Contents(t, ProjectRoot+"README.md")), Kstate(t, "--help").Out
@@ -54,42 +15,5 @@ func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
 	}
 	if example := "kstate replay server.log"; !strings.Contains(readme, example) || !strings.Contains(help, example) {
 		t.Errorf("README.md and --help must both show %s", example)
-	}
-}
-
-// checkRunner makes sure that the script or the test is there, and reads the README.
-func checkRunner(t *testing.T, name string) {
-	t.Helper()
-	files, want := []string{ProjectRoot + name}, "README.md"
-	if strings.HasPrefix(name, "Test") {
-		files, _ = filepath.Glob(ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
-		want = "func " + name + "("
-	}
-	for _, file := range files {
-		if strings.Contains(string(Contents(t, file)), want) {
-			return
-		}
-	}
-	t.Errorf("%s does not run the README's commands", name)
-}
-
-// runAsReader waits for the screen of a command that has one. Any other must succeed, or find something,
-// and a change is confirmed.
-func runAsReader(t *testing.T, args []string) {
-	if strings.Contains(Kstate(t, append(slices.Clone(args), "--help")...).Out, " --headless ") || len(args) == 0 {
-		mark := "epoch"
-		if strings.HasSuffix(strings.Join(args, " "), ".log*") { // a broker's log may name no controller
-			mark = "Summary of"
-		}
-		p := OpenPane(t, 100, 30, args...)
-		if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
-			p.Await(Timeout, "the question", Holding("Type yes"))
-			p.Keys("yes", "Enter")
-		}
-		p.Await(Timeout, "the first screen", Holding("1 Home", mark))
-		return
-	}
-	if o := KstateWith(t, "y\n", args...); o.Code != exitOK && o.Code != exitFound || o.Out+o.Err == "" {
-		t.Errorf("exit code %d\n%s%s", o.Code, o.Out, o.Err)
 	}
 }

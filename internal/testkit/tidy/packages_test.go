@@ -100,6 +100,7 @@ var packages = map[string]rule{
 	"internal/e2e/real/zookeeper":  {},
 	"internal/testkit/realtest":    {anything: true},
 	"internal/testkit/requesttest": {anything: true},
+	"internal/e2e/terminal":        {},
 }
 
 // engineBans are the standard packages that would give the engine a clock, random

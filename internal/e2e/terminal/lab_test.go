@@ -1,4 +1,4 @@
-package cli
+package terminal_test
 
 import (
 	"fmt"

@@ -1,0 +1,28 @@
+package terminal_test
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
+)
+
+// By Kafka's default, two replicas in sync are enough: see TestCommandsJudgeByTheGivenSettings.
+func TestScreensJudgeByTheGivenSettings(t *testing.T) {
+	t.Parallel()
+	for mode, own := range map[string]func(t *testing.T) []string{
+		"admin":   func(t *testing.T) []string { return []string{"--audit-log", filepath.Join(t.TempDir(), "audit.log")} },
+		"control": func(t *testing.T) []string { return []string{"--listener", "127.0.0.1:" + FreePort(t)} },
+	} {
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			EachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, flags ...string) {
+				address := Serve(t, labtest.LoadTree(t, TreeFile(t, "two-of-three-in-sync")))
+				p := OpenPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
+				p.Await(Timeout, "the finding", Holding("1 refuses acks=all", RefusesProducers))
+			})
+		})
+	}
+}
