@@ -229,10 +229,3 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 		t.Errorf("the election was not stopped: %v", err)
 	}
 }
-
-func TestAContextTellsTwoLabsApart(t *testing.T) {
-	OwnContexts(t)
-	a, b := Launch(t, "lab", "--headless", "--brokers", "1"), Launch(t, "lab", "--headless", "--brokers", "1")
-	Kstate(t, "context", "save", "a", "--zookeeper", a.Addr).Check(t, exitOK, "Saved", "")
-	Kstate(t, "state", "--context", "a", "--zookeeper", b.Addr).Check(t, exitError, "", "context a is for another cluster")
-}

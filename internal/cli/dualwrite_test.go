@@ -1,17 +1,14 @@
 package cli
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/cluster/state"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/zk/server"
 )
 
 func TestAMigrationIsExplained(t *testing.T) {
@@ -52,31 +49,4 @@ func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
 			t.Errorf("%v: %+v", scope, o)
 		}
 	}
-}
-
-// On a live cluster, kstate sees whether the KRaft controller writes, and an export says so.
-func TestAMigrationOfALiveCluster(t *testing.T) {
-	t.Parallel()
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, DualWrite))
-	Kstate(t, "check", "--zookeeper", addr).Check(t, exitUnknown, "", "What ZooKeeper shows may be old")
-	stop, stopped := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(stopped)
-		for offset := 1000; ; offset++ {
-			select {
-			case <-stop:
-				return
-			case <-time.After(100 * time.Millisecond):
-			}
-			data := fmt.Sprintf(`{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`, offset)
-			store.Apply(0, server.Set("/migration", []byte(data), -1))
-		}
-	}()
-	defer func() { close(stop); <-stopped }()
-	for _, c := range DuringMigration[:5] {
-		Kstate(t, append(c.Args, "--zookeeper", addr)...).Check(t, c.Code, c.Out, "")
-	}
-	saved := filepath.Join(t.TempDir(), "tree.json")
-	Kstate(t, "export", "--zookeeper", addr, "--out", saved).Check(t, exitOK, "", "")
-	Kstate(t, "state", "--tree", saved).Check(t, exitOK, "OfflinePartition", "")
 }

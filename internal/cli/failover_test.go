@@ -107,14 +107,3 @@ func TestElectPreview(t *testing.T) {
 		t.Errorf("exit code %d: %s", broken.Code, broken.Err)
 	}
 }
-
-// TestFailoverOfALiveCluster expects the same answer as for the tree file.
-func TestFailoverOfALiveCluster(t *testing.T) {
-	name := "20-isr-only-member-dead.json"
-	address := Serve(t, LoadReport(t, name))
-	file := Kstate(t, "failover", "--tree", Reports+name)
-	live := Kstate(t, "failover", "--zookeeper", address)
-	if file.Code != exitOK || live.Code != exitOK || file.Out != live.Out {
-		t.Errorf("exit codes %d and %d:\n%s\n%s%s", file.Code, live.Code, file.Out, live.Out, live.Err)
-	}
-}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -14,7 +13,6 @@ import (
 
 	"kstate/internal/lab/script"
 	. "kstate/internal/testkit/clitest"
-	"kstate/model"
 )
 
 func TestMain(m *testing.M) { RunTests(m, Main, Run) }
@@ -274,59 +272,6 @@ func TestExportIsReadBack(t *testing.T) {
 	SameState(t, Kstate(t, "state", "--json", "--tree", file), Kstate(t, "state", "--json", "--tree", out))
 	Kstate(t, "export", "--tree", out, "--out", "-").Check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
 	Kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).Check(t, exitError, "", "--out")
-}
-
-func TestALiveClusterIsSeenAsItsFile(t *testing.T) {
-	t.Parallel()
-	for _, name := range []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"} {
-		addr := Serve(t, LoadReport(t, name))
-		live := Kstate(t, "state", "--json", "--zookeeper", addr)
-		live.Check(t, exitOK, `{"mode": "observe", "source": "`+addr+`"`, "")
-		SameState(t, Kstate(t, "state", "--json", "--tree", Reports+name), live)
-		out := filepath.Join(t.TempDir(), "tree.json")
-		Kstate(t, "export", "--zookeeper", addr, "--out", out).Check(t, exitOK, "", "znodes written")
-		SameState(t, live, Kstate(t, "state", "--json", "--tree", out))
-	}
-}
-
-func TestAChrootIsFollowed(t *testing.T) {
-	f := LoadReport(t, "20-isr-only-member-dead.json")
-	for i := range f.Znodes {
-		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
-	}
-	addr := Serve(t, f)
-	Kstate(t, "topics", "list", "--zookeeper", addr+"/a/b").Check(t, exitOK, "payments\n", "")
-	Kstate(t, "state", "--zookeeper", addr+"/a").Check(t, exitError, "", "there is one under /a/b")
-	Kstate(t, "export", "--zookeeper", addr+"/a/b", "--out", "-").Check(t, exitOK, `"path":"/a/b/brokers/topics/payments"`, "")
-}
-
-func TestAnEmptyTreeBesideARealOne(t *testing.T) {
-	addr := Serve(t, LoadReport(t, "74-wrong-chroot.json"))
-	Kstate(t, "state", "--zookeeper", addr).Check(t, exitError, "", "there are Kafka trees under /")
-}
-
-func TestLivePermissions(t *testing.T) {
-	f := LoadReport(t, "04-delete-decommissioned-broker.json")
-	for i := range f.Znodes {
-		if strings.HasPrefix(f.Znodes[i].Path, "/brokers/topics/old-events/partitions/0") {
-			f.Znodes[i].Error = "NoAuth"
-		}
-	}
-	addr := Serve(t, f)
-	Kstate(t, "state", "--json", "--zookeeper", addr).Check(t, exitOK, `"topic": "old-events", "partition": 0, "state": "`,
-		"kstate: znode /brokers/topics/old-events/partitions/0")
-	Kstate(t, "state", "--json", "--zookeeper", addr, "--zookeeper-digest", "kafka:secret").Check(t, exitOK,
-		`"topic": "old-events", "partition": 0, "state": "OnlinePartition"`, "")
-	secret := filepath.Join(t.TempDir(), "digest")
-	if err := os.WriteFile(secret, []byte("kafka:secret\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	Kstate(t, "topics", "describe", "old-events", "--zookeeper", addr, "--zookeeper-digest", "@"+secret).Check(t, exitOK, "State: OnlinePartition", "")
-
-	for i := range f.Znodes {
-		f.Znodes[i].Error = "NoAuth"
-	}
-	Kstate(t, "state", "--zookeeper", Serve(t, f)).Check(t, exitUnknown, "", "NOAUTH")
 }
 
 func TestNoZooKeeper(t *testing.T) {

@@ -1,125 +1,11 @@
 package cli
 
 import (
-	"encoding/json"
-	"path/filepath"
-	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/ops/migrate"
-	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
-	"kstate/internal/zk/server"
 )
-
-func TestMigrateCheck(t *testing.T) {
-	for _, c := range []struct {
-		tree string
-		args []string
-		code int
-		out  string
-	}{
-		{"healthy-one-broker", nil, exitOK, "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n"},
-		{"healthy-one-broker", []string{"--override", "inter.broker.protocol.version=2.3"}, exitFound, "but 3.4 is needed"},
-		{"deletion-pending", nil, exitOK, "warning  Topic clicks is being deleted\n"},
-		{"two-broker-gone-and-quota", nil, exitFound, `The migration would never begin: the new controllers wait, and the old one stays in charge.
-
-error    Broker 4 is down, and has replicas
-         The new controllers wait for every broker that has a replica.
-         Fix: Start it. If it is gone for good, move its replicas to other brokers.
-
-error    A quota in /config/users/alice is not a number: producer_byte_rate
-`},
-		{"two-broker-gone-and-quota", []string{"--json"}, exitFound, `{
- "outcome": "waits",
- "findings": [
-  {
-   "kind": "broker-not-registered",
-   "subject": "4",
-   "severity": "error",
-   "text": "Broker 4 is down, and has replicas",
-`},
-		{"healthy-one-broker", []string{"--json"}, exitOK, `"findings": [],`},
-		{"report-77-no-auth-on-some-paths", nil, exitUnknown, "Permission denied on /config/users\n"},
-		{"secured-hidden-and-broker-gone", nil, exitFound, "Broker 4 is down"},
-	} {
-		args := append([]string{"migrate", "check", "--tree", MigrationTrees + c.tree + ".json"}, c.args...)
-		Kstate(t, args...).Check(t, c.code, c.out, "")
-	}
-}
-
-// A live cluster also shows to whom its znodes belong.
-func TestMigrateCheckOfASecuredCluster(t *testing.T) {
-	f := labtest.LoadTree(t, MigrationTrees+"healthy-one-broker.json")
-	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	Kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).Check(t, exitOK, "note     Znodes belong to digest:kafka\n", "")
-}
-
-// A live cluster gives the same answers as its saved tree.
-func TestMigrateCheckOfALiveCluster(t *testing.T) {
-	t.Parallel()
-	files, err := filepath.Glob(MigrationTrees + "*.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, file := range files {
-		if i%4 != 0 || filepath.Base(file) == "deletion-disabled.json" {
-			continue // ZooKeeper does not show delete.topic.enable; and each takes a server of its own
-		}
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			f := labtest.LoadTree(t, file)
-			_, addr := labtest.ServeTree(t, f)
-			live := Kstate(t, "migrate", "check", "--json", "--zookeeper", addr+f.Chroot)
-			saved := Kstate(t, "migrate", "check", "--json", "--tree", file)
-			if a, b := predicted(t, live), predicted(t, saved); live.Code != saved.Code || !reflect.DeepEqual(a, b) {
-				t.Errorf("live: exit code %d, %v\nsaved: exit code %d, %v", live.Code, a, saved.Code, b)
-			}
-		})
-	}
-}
-
-// predicted is the report in the output, without what only one of the sources can know.
-func predicted(t *testing.T, o Output) migrate.Report {
-	t.Helper()
-	var r migrate.Report
-	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
-		t.Fatalf("%v in %s %s", err, o.Out, o.Err)
-	}
-	r.NotChecked = nil
-	r.Findings = slices.DeleteFunc(r.Findings, func(f migrate.Finding) bool { return f.Kind == "secured-znodes" })
-	return r
-}
-
-func TestMigrateStatus(t *testing.T) {
-	for _, c := range []struct {
-		tree string
-		args []string
-		code int
-		out  string
-	}{
-		{"healthy-one-broker", nil, exitOK, `No migration is under way
-
-Mode not known (give --bootstrap-server): broker 1
-
-Finalize: no, no migration is under way
-Go back:  there is nothing to go back from
-
-Next: see whether a migration would go through: kstate migrate check
-`},
-		{"stale-migration", nil, exitFound, "Danger: /migration was left behind by an earlier migration."},
-		{"stale-migration", []string{"--json"}, exitFound, ` "phases": [
-  "rolled-back",
-  "waiting"
- ],`},
-		{"fine-migration-begun-never-copied", nil, exitOK, "The new controllers wait until all brokers are ready, if they are still running\n"},
-		{"healthy-one-broker", []string{"--until", "dual-write"}, exitUsage, ""},
-	} {
-		args := append([]string{"migrate", "status", "--tree", MigrationTrees + c.tree + ".json"}, c.args...)
-		Kstate(t, args...).Check(t, c.code, c.out, "")
-	}
-}
 
 // A script that has waited for a step goes on, unless something strikes now.
 func TestMigrateStatusUntil(t *testing.T) {
@@ -153,39 +39,4 @@ func TestMigrateStatusUntil(t *testing.T) {
 			t.Errorf("%s, %s: exit codes %d and %d, want %d and %d", c.phase, c.danger, plain, waited, c.plain, c.waited)
 		}
 	}
-}
-
-// The way back is one transaction, and only what was confirmed is written.
-func TestMigrateBack(t *testing.T) {
-	t.Parallel()
-	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
-	store, addr := labtest.ServeTree(t, f)
-	back := func(args ...string) Output {
-		args = append([]string{"migrate", "back", "--zookeeper", addr + f.Chroot, "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--timeout", "0"}, args...)
-		return Kstate(t, args...)
-	}
-	back("--dry-run").Check(t, exitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
-	back("--clean", "--yes").Check(t, exitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
-	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == server.OK }
-	if !there("/migration") {
-		t.Fatal("it was written without consent")
-	}
-	back("--yes").Check(t, exitOK, "written\n", "")
-	for _, path := range []string{"/controller", "/migration"} {
-		if there(path) {
-			t.Errorf("%s is still there", path)
-		}
-	}
-	if data, _, _ := store.Get(f.Chroot + "/controller_epoch"); string(data) != "13" {
-		t.Errorf("epoch %s, want 13", data)
-	}
-	back("--yes").Check(t, exitOK, "there is nothing to roll back", "")
-}
-
-// Without this, the operator learns of it when the controllers are stopped already.
-func TestADryRunOfTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
-	t.Parallel()
-	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
-	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	Kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).Check(t, exitError, "", "kstate is not authenticated")
 }

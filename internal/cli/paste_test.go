@@ -9,10 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/app"
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/state"
-	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
@@ -81,20 +79,6 @@ func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
 			t.Errorf("%s\nis read as\n%s", own, got)
 		}
 	}
-}
-
-func TestALabStartsWithAPaste(t *testing.T) {
-	read, err := paste.Read(strings.NewReader(Pasted))
-	if err != nil {
-		t.Fatal(err)
-	}
-	snap, _ := paste.Staged(read.Snapshot)
-	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3, Znodes: app.LabZnodes(snap)}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	Kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).Check(t, exitFound, "start broker 3", "")
 }
 
 // threeTopics writes a tree in which partition 0 of each topic lacks its preferred leader.

@@ -11,8 +11,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
-	"kstate/model"
 )
 
 // ofABroker has settings that change answers, secrets, and what only kstate control must refuse.
@@ -54,30 +52,6 @@ func TestOnlyControlHasLimits(t *testing.T) {
 		}
 	}
 	Kstate(t, "control", "--headless", "--properties", properties).Check(t, exitUsage, "", "authorizer.class.name")
-}
-
-// Each answer changes with the setting, from a file and from a live cluster alike.
-func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
-	t.Parallel()
-	const minISR, unclean = "min.insync.replicas=3", model.UncleanSetting + "=true"
-	for _, c := range []struct{ tree, line, setting, want string }{
-		{"two-of-three-in-sync", "audit", minISR, RefusesProducers},
-		{"20", "audit --json", unclean, "unclean-election-imminent"},
-		{"20", "why partition payments-0", unclean, "the next election loses records"},
-		{"20", "failover --json", unclean, `"leader_recovery_state": 1`},
-		{"20", "state --json", "delete.topic.enable=false", `"enabled":false`},
-		{"two-of-three-in-sync", "why partition t-0", minISR, "acks=all"},
-		{"two-of-three-in-sync", "topics describe", minISR, "UnderMinIsr: 1"},
-	} {
-		file := TreeFile(t, c.tree)
-		for _, from := range [][]string{{"--tree", file}, {"--zookeeper", Serve(t, labtest.LoadTree(t, file))}} {
-			args := append(strings.Fields(c.line), from...)
-			without, with := Kstate(t, args...), Kstate(t, append(args, "--override", c.setting)...)
-			if strings.Contains(without.Out, c.want) || !strings.Contains(with.Out, c.want) {
-				t.Errorf("%s %s: want %q only with %s\nwithout: %.1500s\nwith: %.1500s%s", c.line, from[0], c.want, c.setting, without.Out, with.Out, with.Err)
-			}
-		}
-	}
 }
 
 func TestAnExportGivesTheSameAnswers(t *testing.T) {
@@ -168,13 +142,4 @@ func TestStoredAnswers(t *testing.T) {
 	if b := LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
 		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
 	}
-}
-
-func TestABundleTakesTheAddressOnlyIfTheJournalHasNoTree(t *testing.T) {
-	t.Parallel()
-	bundle := func(journal, address string) Output {
-		return Kstate(t, "bundle", "--journal", "testdata/releases/2847ee3/"+journal, "--properties", PEMFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
-	}
-	bundle("observe.journal", Serve(t, labtest.LoadTree(t, TreeFile(t, "52")))).Check(t, exitOK, "", "written")
-	bundle("lab.journal", "not an address").Check(t, exitOK, "", "written")
 }

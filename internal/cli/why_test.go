@@ -84,15 +84,3 @@ func TestWhyOfEveryReport(t *testing.T) {
 		}
 	}
 }
-
-// The explanation of a live cluster must be the same as that of its tree file.
-func TestWhyOfALiveCluster(t *testing.T) {
-	t.Parallel()
-	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
-	o := Kstate(t, "why", "partition", "payments-0", "--json", "--zookeeper", addr)
-	o.Check(t, exitFound, `"why": [
-  "leader-not-live",
-  "no-live-isr-member",
-  "unclean-election-disabled"
- ]`, "")
-}

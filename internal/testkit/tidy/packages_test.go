@@ -92,6 +92,7 @@ var packages = map[string]rule{
 	"internal/testkit/tidy":        {},
 	"internal/testkit/clitest":     {anything: true},
 	"internal/testkit/drilltest":   {anything: true},
+	"internal/e2e/lab":             {},
 	"internal/e2e/real/admin":      {},
 	"internal/e2e/real/control":    {},
 	"internal/e2e/real/incidents":  {},

@@ -1,0 +1,2 @@
+// Package lab tests the whole program against clusters in the test's own process.
+package lab

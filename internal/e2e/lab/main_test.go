@@ -1,0 +1,10 @@
+package lab_test
+
+import (
+	"testing"
+
+	"kstate/internal/cli"
+	"kstate/internal/testkit/clitest"
+)
+
+func TestMain(m *testing.M) { clitest.RunTests(m, cli.Main, cli.Run) }

@@ -1,0 +1,19 @@
+package lab_test
+
+import (
+	"testing"
+
+	. "kstate/internal/testkit/clitest"
+)
+
+// The explanation of a live cluster must be the same as that of its tree file.
+func TestWhyOfALiveCluster(t *testing.T) {
+	t.Parallel()
+	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
+	o := Kstate(t, "why", "partition", "payments-0", "--json", "--zookeeper", addr)
+	o.Check(t, ExitFound, `"why": [
+  "leader-not-live",
+  "no-live-isr-member",
+  "unclean-election-disabled"
+ ]`, "")
+}
