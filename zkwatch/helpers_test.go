@@ -316,3 +316,10 @@ func (p *tape) end(t testing.TB, address string) {
 	}
 	endSession(t, address, id, password)
 }
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

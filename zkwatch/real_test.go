@@ -1,3 +1,5 @@
+//go:build real
+
 package zkwatch
 
 import (
@@ -25,13 +27,6 @@ func onReal(t *testing.T, f func(t *testing.T, z *realkafka.ZooKeeper, other *zk
 			z := realkafka.StartZooKeeper(t, realkafka.Require(t, r.release))
 			f(t, z, realkafka.Dial(t, z.Addr))
 		})
-	}
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

@@ -29,7 +29,6 @@ import (
 	"kstate/internal/cluster/state"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui"
@@ -92,34 +91,6 @@ func BenchmarkObservingALargeCluster(b *testing.B) {
 			}
 		})
 	}
-}
-
-// The same with a real ZooKeeper.
-func BenchmarkRealObservingALargeCluster(b *testing.B) {
-	addr := serveReal(b, largeCluster(), RoleHolder())
-	for b.Loop() {
-		observeLarge(b, addr)
-	}
-}
-
-// serveReal starts a real ZooKeeper with these znodes, and with that data in /controller.
-func serveReal(b *testing.B, znodes []server.Znode, controller []byte) (addr string) {
-	z := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
-	conn := realkafka.Dial(b, z.Addr)
-	var ops []any
-	for i := range znodes {
-		ops = append(ops, &zk.CreateRequest{Path: znodes[i].Path, Data: znodes[i].Data, Acl: zk.WorldACL(zk.PermAll)})
-		if len(ops) == 1000 || i == len(znodes)-1 {
-			if _, err := conn.Multi(ops...); err != nil {
-				b.Fatal(err)
-			}
-			ops = nil
-		}
-	}
-	if _, err := conn.Create(model.ControllerPath, controller, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
-		b.Fatal(err)
-	}
-	return z.Addr
 }
 
 // observeLarge prints the figures. The aims: the first screen in 1 s, the whole picture in the

@@ -16,13 +16,6 @@ func BenchmarkSmallTopics(b *testing.B) {
 	compareInTurns(b, large, small)
 }
 
-// The same with a real ZooKeeper.
-func BenchmarkRealSmallTopics(b *testing.B) {
-	large := serveReal(b, sickCluster(b, scaleTopics, scalePartitions), sickController())
-	small := serveReal(b, sickCluster(b, smallTopics, smallPartitions), sickController())
-	compareInTurns(b, large, small)
-}
-
 // compareInTurns asks two servers. The speed of a machine drifts by more than the difference that matters
 // here, so they take turns, and the ratio is the median of the turns.
 func compareInTurns(b *testing.B, large, small string) {

@@ -87,7 +87,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 
 func TestTheDrillShrinksAWrongRound(t *testing.T) {
 	parallelIfFew(t)
-	d := drilltest.Driller{Kstate: lying("check", ExitOK, ""), Site: drill.OnLab(), AtOnce: labsAtOnce, Environment: ""}
+	d := drilltest.Driller{Kstate: lying("check", ExitOK, ""), Site: drill.OnLab(), AtOnce: labsAtOnce, Package: "./internal/e2e/lab"}
 	failed := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
 	if small := d.Shrink(t, drilltest.DrillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {
 		t.Errorf("it is shrunk to %v", small)

@@ -14,7 +14,7 @@ const labsAtOnce = 30
 func TestDrill(t *testing.T) {
 	parallelIfFew(t)
 	seeds := rounds.Tiered(6, 15, 500)
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnLab(), AtOnce: labsAtOnce, Environment: ""}.Hold(t, 1, seeds)
+	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnLab(), AtOnce: labsAtOnce, Package: "./internal/e2e/lab"}.Hold(t, 1, seeds)
 }
 
 // parallelIfFew lets a drill wait beside other tests. The labs of a thorough run, and those of the race stage

@@ -6,12 +6,9 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 
 	"kstate/internal/testkit/cost"
@@ -65,16 +62,6 @@ func reportPeak() {
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 	}
-}
-
-// crashOnDemand lets a test crash this process in ways that no signal can.
-func crashOnDemand() {
-	demand := make(chan os.Signal, 1)
-	signal.Notify(demand, syscall.SIGUSR1, syscall.SIGUSR2)
-	if <-demand == syscall.SIGUSR1 {
-		panic("on demand")
-	}
-	new(sync.Mutex).Unlock() // a fatal error, which recover can't catch either
 }
 
 // isolate keeps the developer's own contexts, variables and logins from the tests, and the tests' files in dir.

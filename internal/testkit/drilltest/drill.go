@@ -26,10 +26,10 @@ func DrilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer)
 }
 
 type Driller struct {
-	Kstate      drill.Kstate
-	Site        drill.Site
-	AtOnce      int
-	Environment string // of the command that plays a round again
+	Kstate  drill.Kstate
+	Site    drill.Site
+	AtOnce  int
+	Package string // with its build tags, for the command that plays a round again
 }
 
 // Hold fails unless the rounds of these seeds, or those that the flags name, are all right.
@@ -61,7 +61,7 @@ func (d Driller) Hold(t *testing.T, first, last int) {
 		if *drillShrink {
 			small = d.Shrink(t, small, results[wrong[0]])
 		}
-		t.Logf("to play it again:\n%sgo test ./internal/cli -v -run '^%s$' -drill '%v'", d.Environment, t.Name(), small)
+		t.Logf("to play it again:\ngo test %s -v -run '^%s$' -drill '%v'", d.Package, t.Name(), small)
 	}
 }
 

@@ -9,10 +9,10 @@
 // It imports go-zookeeper/zk and franz-go, but nothing from this module.
 //
 // Duties of the caller:
-//   - Name a test that uses it TestReal..., and a benchmark BenchmarkReal...:
-//     `.ci/run full` finds them by that, and fails if one of them is skipped.
-//   - Call Require first. It skips the test unless KSTATE_REAL=1, so that a
-//     plain `go test ./...` needs neither Java nor minutes.
+//   - Call Require first, and only in a file with the build tag "real", so that
+//     a plain `go test ./...` needs neither Java nor minutes.
+//   - Name such a test TestReal..., and a benchmark BenchmarkReal...: .ci/run
+//     fails if one of them is skipped.
 //   - Call the methods from the goroutine of the test: they end the test with
 //     Fatalf when a process does not do what it should.
 //   - Do not use t.Parallel: a broker takes 400 MB, and three of them starting

@@ -26,8 +26,6 @@ const Oldest = "0.11.0.3"
 var Unrecorded = []string{"2.7.2", "2.2.2", "1.1.1", Oldest}
 
 const (
-	// realEnv must be 1, otherwise tests with real processes are skipped.
-	realEnv = "KSTATE_REAL"
 	// requireEnv can be 1. Then a test fails without Java or Maven, instead of being
 	// skipped.
 	requireEnv = "KSTATE_REQUIRE_KAFKA"
@@ -47,14 +45,11 @@ type Jars struct {
 }
 
 // Require returns the jars of a Kafka release (see Versions), and downloads them if
-// necessary. The test is skipped unless KSTATE_REAL=1, and also with -short. It is also
+// necessary. The test is skipped with -short. It is also
 // skipped if Java or Maven is missing or the download fails, but with
 // KSTATE_REQUIRE_KAFKA=1 it fails instead.
 func Require(t testing.TB, version string) *Jars {
 	t.Helper()
-	if os.Getenv(realEnv) != "1" {
-		t.Skipf("set %s=1 to run against real Kafka", realEnv)
-	}
 	if testing.Short() {
 		t.Skip("-short: real Kafka takes minutes")
 	}

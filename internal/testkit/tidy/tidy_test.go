@@ -209,7 +209,7 @@ func TestImpuritiesAreFound(t *testing.T) {
 	}
 }
 
-// .ci/run finds the tests that need a real Kafka by their names, and makes sure that none
+// Tests that need real Kafka are compiled only with a build tag. By their names, .ci/run makes sure that none
 // of them is skipped.
 func TestNamesOfRealKafkaTests(t *testing.T) {
 	for _, s := range files(t) {
@@ -219,6 +219,10 @@ func TestNamesOfRealKafkaTests(t *testing.T) {
 		pkg := "realkafka"
 		if s.pkg() == "internal/testkit/realkafka" {
 			pkg = ""
+		}
+		needsJava := calls(s.ast, pkg, "Require") != token.NoPos || strings.HasPrefix(s.path, "internal/e2e/real/")
+		if needsJava && !bytes.HasPrefix(s.text, []byte("//go:build real")) {
+			t.Errorf("%s needs real Kafka: begin it with //go:build real", s.path)
 		}
 		for _, d := range s.ast.Decls {
 			f, ok := d.(*ast.FuncDecl)

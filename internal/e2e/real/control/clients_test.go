@@ -1,3 +1,5 @@
+//go:build real
+
 package control_test
 
 import (

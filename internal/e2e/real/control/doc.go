@@ -1,2 +1,4 @@
+//go:build real
+
 // Package control tests kstate as the controller of real brokers.
 package control

@@ -1,3 +1,5 @@
+//go:build real
+
 package incidents_test
 
 import (
@@ -8,12 +10,14 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
+const thisPackage = "-tags real ./internal/e2e/real/incidents"
+
 func TestRealDrill(t *testing.T) {
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "3.9.2")), AtOnce: 1, Environment: "KSTATE_REAL=1 "}.Hold(t, 1, 3)
+	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "3.9.2")), AtOnce: 1, Package: thisPackage}.Hold(t, 1, 3)
 }
 
 func TestRealDrillOnOlderReleases(t *testing.T) {
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "2.4.1")), AtOnce: 1, Environment: "KSTATE_REAL=1 "}.Hold(t, 4, 6)
+	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "2.4.1")), AtOnce: 1, Package: thisPackage}.Hold(t, 4, 6)
 }
 
 func TestRealDrillDuringWork(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build real
+
 package incidents_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build real
+
 package migration_test
 
 import (

@@ -1,2 +1,4 @@
+//go:build real
+
 // Package remedies carries out kstate's remedies on real Kafka.
 package remedies

@@ -1,3 +1,5 @@
+//go:build real
+
 package remedies_test
 
 import (

@@ -1,0 +1,20 @@
+//go:build unix
+
+package clitest
+
+import (
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+)
+
+// crashOnDemand lets a test crash this process in ways that no signal can.
+func crashOnDemand() {
+	demand := make(chan os.Signal, 1)
+	signal.Notify(demand, syscall.SIGUSR1, syscall.SIGUSR2)
+	if <-demand == syscall.SIGUSR1 {
+		panic("on demand")
+	}
+	new(sync.Mutex).Unlock() // a fatal error, which recover can't catch either
+}
