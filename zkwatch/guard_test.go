@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -286,13 +287,10 @@ func TestSessionIsNotSwapped(t *testing.T) {
 	c := dialTest(t, Options{Servers: "bad", Dialer: h.dial})
 	done := make(chan model.Result, 1)
 	go func() { done <- c.Do(call(get("/a"))) }()
-	deadline := time.Now().Add(limit)
-	for time.Now().Before(deadline) {
-		if err := c.State().Err; err != nil && strings.Contains(err.Error(), "asked for session 0x63") {
-			break
-		}
-		time.Sleep(time.Millisecond)
-	}
+	wait.For(t, "the error about the session", func() bool {
+		err := c.State().Err
+		return err != nil && strings.Contains(err.Error(), "asked for session 0x63")
+	})
 	if err := c.State().Err; err == nil || !strings.Contains(err.Error(), "asked for session 0x63, but the server opened 0x1234") {
 		t.Errorf("error %v", err)
 	}

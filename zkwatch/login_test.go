@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -112,10 +113,8 @@ func (d *door) guard(client, back net.Conn, address string) {
 
 func awaitState(t *testing.T, c *Conn, what string, holds func(State) bool) {
 	t.Helper()
-	for end := time.Now().Add(limit); !holds(c.State()); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not %s: %+v", what, c.State())
-		}
+	if !wait.Within(limit, func() bool { return holds(c.State()) }) {
+		t.Fatalf("not %s: %+v", what, c.State())
 	}
 }
 

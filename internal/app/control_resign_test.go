@@ -14,6 +14,7 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -70,9 +71,7 @@ func TestSteppingDownStopsARunOfBatches(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.StepDown()
-		for deadline := time.Now().Add(labtest.Timeout); !a.Batches().Over && time.Now().Before(deadline); {
-			time.Sleep(time.Millisecond)
-		}
+		wait.For(t, "the end of the batches", func() bool { return a.Batches().Over })
 		if !strings.Contains(a.Batches().Result, "interrupted; after 1 of 2 batches") {
 			t.Errorf("%+v", a.Batches())
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/engine"
+	"kstate/internal/testkit/wait"
 )
 
 func TestAFailedTakeoverGoesOnOnlyWithoutAController(t *testing.T) {
@@ -49,7 +50,7 @@ func TestAPlanForAVacantRoleDoesNotDeposeTheBrokerThatWinsIt(t *testing.T) {
 	b.write(claimByBroker())
 	err := b.control(func(ctx context.Context, c *Control) {
 		ownEngine{c}.TakeOver(engine.NoController)
-		b.await("an empty queue", func() bool {
+		wait.For(b.t, "an empty queue", func() bool {
 			f, err := c.Session().Frame(ctx)
 			return err == nil && f.Event == nil && f.QueueLen == 0
 		})

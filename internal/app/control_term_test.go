@@ -18,6 +18,7 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
 	"kstate/internal/ops/admin"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -134,22 +135,13 @@ func (b *bareCluster) control(operate func(context.Context, *Control)) error {
 	})
 }
 
-func (b *bareCluster) await(what string, holds func() bool) {
-	b.t.Helper()
-	for deadline := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			b.t.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}
-
 func (b *bareCluster) awaitTerm(c *Control) *term {
-	b.await("the term", func() bool { return c.term.Load() != nil })
+	wait.For(b.t, "the term", func() bool { return c.term.Load() != nil })
 	return c.term.Load()
 }
 
 func (b *bareCluster) awaitNotice(c *Control, text string) {
-	b.await("the notice: "+text, func() bool {
+	wait.For(b.t, "the notice: "+text, func() bool {
 		f, _ := c.Session().Frame(b.t.Context())
 		return strings.Contains(fmt.Sprint(f.Notices), text)
 	})
@@ -294,7 +286,7 @@ func TestATermEndsWhileTheScreenHangs(t *testing.T) {
 	err := b.control(func(_ context.Context, c *Control) {
 		term := b.awaitTerm(c)
 		c.end(nil) // as a signal does
-		b.await("the end of the term", func() bool { return term.Err() != nil })
+		wait.For(b.t, "the end of the term", func() bool { return term.Err() != nil })
 		if b.controllerOwner() != 0 || c.outside.Conn.State().Phase == zkwatch.Connected {
 			t.Error("kstate still has /controller, or its session")
 		}
@@ -356,7 +348,7 @@ func TestATermEndsWhenEveryBrokerDeniesKstate(t *testing.T) {
 		c.traffic.deniedSince[1] = time.Now().Add(-rejectedLimit)
 		c.traffic.mu.Unlock()
 		b.addRefusingBroker(1)
-		b.await("the resignation", func() bool { return ctx.Err() != nil && b.controllerOwner() == 0 })
+		wait.For(b.t, "the resignation", func() bool { return ctx.Err() != nil && b.controllerOwner() == 0 })
 		b.write(claimByBroker())
 	})
 	if !strings.Contains(fmt.Sprint(err), errNoClusterAction.Error()) {
@@ -370,7 +362,7 @@ func TestKstateResignsIfABrokerTakesItsID(t *testing.T) {
 	err := b.control(func(ctx context.Context, c *Control) {
 		b.awaitTerm(c)
 		b.addRefusingBroker(c.id)
-		b.await("the resignation", func() bool { return ctx.Err() != nil && b.controllerOwner() == 0 })
+		wait.For(b.t, "the resignation", func() bool { return ctx.Err() != nil && b.controllerOwner() == 0 })
 		b.write(claimByBroker())
 	})
 	if !strings.Contains(fmt.Sprint(err), "resigned as the controller") || !strings.Contains(err.Error(), "id 1000") {
@@ -384,7 +376,7 @@ func TestKstateResignsIfNoControllerCanStart(t *testing.T) {
 	b.write(claimByBroker())
 	err := b.control(func(ctx context.Context, _ *Control) {
 		b.write(server.Create(model.BrokerIDsPath+"/one", nil, 0), server.Delete(model.ControllerPath, -1))
-		b.await("the resignation", func() bool { return ctx.Err() != nil })
+		wait.For(b.t, "the resignation", func() bool { return ctx.Err() != nil })
 		b.write(server.Delete(model.BrokerIDsPath+"/one", -1)) // or kstate would wait for that broker to take over
 	})
 	if !strings.Contains(fmt.Sprint(err), "no controller can start") {

@@ -18,6 +18,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/compat"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 )
 
 // These tests guard the promises of docs/compatibility.md.
@@ -161,9 +162,9 @@ func fieldsOfAChange(t *testing.T) []string {
 	addr, log := d.Cluster().Addr(), filepath.Join(t.TempDir(), "audit")
 	watching := RunBeside(t, "watch", "--zookeeper", addr)
 	watched := func() string { return string(Contents(t, watching.Out)) }
-	Await(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
+	wait.For(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
 	change := Kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
-	Await(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
+	wait.For(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
 	watching.End()
 	var ofTheTopic string // what else it reports depends on timing
 	for line := range strings.Lines(watched()) {

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -28,20 +30,17 @@ func (l *listener) told(e Event) {
 // find waits for an event of which the condition holds.
 func (l *listener) find(t *testing.T, what string, holds func(Event) bool) Event {
 	t.Helper()
-	for deadline := time.Now().Add(limit); ; time.Sleep(5 * time.Millisecond) {
+	var found Event
+	wait.For(t, "the event: "+what, func() bool {
 		l.mu.Lock()
-		for _, e := range l.events {
-			if holds(e) {
-				l.mu.Unlock()
-				return e
-			}
+		defer l.mu.Unlock()
+		i := slices.IndexFunc(l.events, holds)
+		if i >= 0 {
+			found = l.events[i]
 		}
-		all := len(l.events)
-		l.mu.Unlock()
-		if time.Now().After(deadline) {
-			t.Fatalf("no event: %s (of %d)", what, all)
-		}
-	}
+		return i >= 0
+	})
+	return found
 }
 
 // withController is a stage with a broker in the role that never does anything.

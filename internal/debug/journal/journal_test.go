@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/wait"
 	"kstate/internal/userfile"
 	"kstate/model"
 )
@@ -70,16 +71,6 @@ func (d *disk) path(t *testing.T, h Header) string {
 		t.Fatal(err)
 	}
 	return path
-}
-
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-		time.Sleep(time.Millisecond)
-	}
 }
 
 func create(t *testing.T, opt Options) *Writer {
@@ -212,7 +203,7 @@ func TestATornFileIsReadUpToTheTear(t *testing.T) {
 	size := len(headerBlock(h))
 	for i := range 4 {
 		w.Input(fired(i))
-		await(t, "a block", func() bool { d.mu.Lock(); defer d.mu.Unlock(); return len(d.blocks) == i+1 })
+		wait.For(t, "a block", func() bool { d.mu.Lock(); defer d.mu.Unlock(); return len(d.blocks) == i+1 })
 		size += len(d.blocks[i])
 		ends = append(ends, size)
 	}
@@ -252,7 +243,7 @@ func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
 	d := &disk{full: true}
 	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxHeld: 1, Open: func(Header) (Sink, error) { return d, nil }})
 	w.Input(fired(0))
-	await(t, "the failure", func() bool { s, _ := w.Status(); return s.Err != "" })
+	wait.For(t, "the failure", func() bool { s, _ := w.Status(); return s.Err != "" })
 	for i := 1; i < 1000; i++ {
 		w.Input(fired(i))
 	}
@@ -260,7 +251,7 @@ func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	d.set(false)
-	await(t, "the disk's recovery", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
+	wait.For(t, "the disk's recovery", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
 	w.Input(fired(1000))
 	if err := w.Close(); err == nil || !strings.Contains(err.Error(), "records are missing") {
 		t.Error(err)
@@ -304,7 +295,7 @@ func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
 	}
 	stopped.Store(nil)
 	close(d.hold)
-	await(t, "the gap", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
+	wait.For(t, "the gap", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
 	w.Close()
 	got, err := readAll(t, d.path(t, Header{Format: 1, From: 1}), true)
 	if err != nil || got[len(got)-1].To != 100 {
@@ -343,7 +334,7 @@ func TestFilesAreRotated(t *testing.T) {
 				w.Input(model.TimedInput{At: int64(n), Of: &model.AlarmRang{Name: fmt.Sprint(n * 7919 % 100003)}})
 				n++
 			}
-			await(t, "the disk", func() bool { s, _ := w.Status(); return s.Waiting == 0 })
+			wait.For(t, "the disk", func() bool { s, _ := w.Status(); return s.Waiting == 0 })
 		}
 		if want == 3 {
 			if got, err := readAll(t, path, false); err != nil || len(got) == 0 || got[0].N != 1 {

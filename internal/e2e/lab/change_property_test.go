@@ -19,6 +19,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -165,14 +166,13 @@ func (p *planProperty) replicas(n int, separator string) string {
 
 func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool) {
 	p.T.Helper()
-	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
-		_, f := p.export()
-		if holds(f) {
-			return
-		}
-		if time.Now().After(deadline) {
-			p.T.Fatalf("waited until %s, but the cluster is\n%s", what, standingOf(f))
-		}
+	var f *state.Snapshot
+	reached := wait.Within(Timeout, func() bool {
+		_, f = p.export()
+		return holds(f)
+	})
+	if !reached {
+		p.T.Fatalf("waited until %s, but the cluster is\n%s", what, standingOf(f))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -24,7 +25,7 @@ func interrupts(c *Changer, line string) {
 	code := make(chan int, 1)
 	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.Addr, "--audit-log", c.Log)
 	go func() { code <- Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
-	Await(c.T, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
+	wait.For(c.T, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
 	interrupt()
 	if code := <-code; code != ExitUnknown && code != ExitFound {
 		c.T.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
@@ -113,7 +114,7 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			follower.SetBehavior(broker.Behavior{})
 			d.Continue()
 			if x.repeated == ExitError {
-				Await(t, "the end of the request", func() bool { return c.With("", line+" --dry-run").Code == ExitOK })
+				wait.For(t, "the end of the request", func() bool { return c.With("", line+" --dry-run").Code == ExitOK })
 			}
 			c.JSON(ExitOK, line)
 			_, now := (&planProperty{Changer: c}).export()

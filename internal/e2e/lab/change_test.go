@@ -15,6 +15,7 @@ import (
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -204,9 +205,9 @@ func TestChangesOverTheWire(t *testing.T) {
 		t.Errorf("an unclean election that nobody needs: %+v", r.Plan)
 	}
 	brokers.Broker(2).Kill()
-	Await(t, "broker 2 is gone", func() bool { _, code := l.Store().Exists("/kafka/brokers/ids/2"); return code == server.NoNode })
+	wait.For(t, "broker 2 is gone", func() bool { _, code := l.Store().Exists("/kafka/brokers/ids/2"); return code == server.NoNode })
 	var led model.LeaderIsrAndControllerEpoch
-	Await(t, "t-1 is led by broker 3", func() bool {
+	wait.For(t, "t-1 is led by broker 3", func() bool {
 		path := "/kafka" + model.TopicPartitionStatePath(model.TP("t", 1))
 		data, _, _ := l.Store().Get(path)
 		var err error
@@ -274,7 +275,7 @@ func TestConsentIsInterrupted(t *testing.T) {
 	go func() {
 		done <- Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.Addr, "--audit-log", c.Log}, in, &out, &errs)
 	}()
-	Await(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
+	wait.For(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
 	cancel()
 	if code := <-done; code != ExitError || !strings.Contains(errs.String(), "interrupted: nothing was written") {
 		t.Errorf("exit code %d: %s", code, errs.String())
@@ -301,7 +302,7 @@ func TestFollowingIsInterrupted(t *testing.T) {
 	go func() {
 		done <- Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log}, strings.NewReader(""), &out, &errs)
 	}()
-	Await(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
+	wait.For(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
 	cancel()
 	if code := <-done; code != ExitUnknown || !strings.Contains(errs.String(), "kstate was stopped before it finished") {
 		t.Errorf("exit code %d: %s", code, errs.String())

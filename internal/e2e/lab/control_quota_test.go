@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -58,7 +59,7 @@ func TestControlHeedsQuotas(t *testing.T) {
 		t.Cleanup(cl.Close)
 		return cl
 	}
-	Await(t, "the controller knows the broker", func() bool { return len(askMetadata(t, dial("look")).Brokers) == 2 })
+	wait.For(t, "the controller knows the broker", func() bool { return len(askMetadata(t, dial("look")).Brokers) == 2 })
 	// A client waits as long as it is told to, so the second request needs a new client.
 	if code, wait := create(dial("slow one"), 60); code != model.ErrNone || wait < 45_000 || wait > 49_000 {
 		t.Errorf("the first: %v, to wait %d ms", code, wait)

@@ -19,6 +19,7 @@ import (
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/testcert"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -77,7 +78,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	}
 	AwaitState(t, l.Addr(), "the broker", func(st *ClusterState) bool { return len(st.Brokers) == 1 })
 	ann := dial("hush")
-	Await(t, "a topic", func() bool {
+	wait.For(t, "a topic", func() bool {
 		made, err := ann.CreateTopic(Soon(t), 2, 1, nil, "over-tls")
 		return err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 	})
@@ -147,7 +148,7 @@ func TestControlAuthorizes(t *testing.T) {
 			}
 			t.Cleanup(cl.Close)
 			adm := kadm.NewClient(cl)
-			Await(t, "a topic", func() bool {
+			wait.For(t, "a topic", func() bool {
 				made, err := adm.CreateTopic(Soon(t), 1, 1, nil, "kept")
 				return err == nil && made.Err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 			})
@@ -166,7 +167,7 @@ func TestControlAuthorizes(t *testing.T) {
 			if name == "ZooKeeper" {
 				put("/kafka-acl/Topic/kept", `{"version":1,"acls":[{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Delete","host":"*"}]}`)
 				put("/kafka-acl-changes/acl_changes_0000000001", "Topic:kept")
-				Await(t, "the deletion, which is allowed now", func() bool {
+				wait.For(t, "the deletion, which is allowed now", func() bool {
 					a, err := adm.DeleteTopic(Soon(t), "kept")
 					return err == nil && a.Err == nil
 				})

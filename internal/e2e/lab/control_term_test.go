@@ -20,6 +20,7 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/requesttest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -167,7 +168,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 		var answers atomic.Int32
 		clients.Go(func() { pollMetadata(polling, t, strings.Fields(listener)[0], &answers) })
 		d.await("the term", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
-		Await(t, "an answer to the client", func() bool { return answers.Load() > 0 })
+		wait.For(t, "an answer to the client", func() bool { return answers.Load() > 0 })
 		epoch, _ := b.store.Exists(model.ControllerEpochPath)
 		b.term = epoch.Version
 		if paused {
@@ -186,7 +187,7 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 		case bySignal:
 			mustRepair = b.created.Load()
 			signal()
-			Await(t, "a successor while the screen hangs", func() bool { return controllerIn(b.store) == labController })
+			wait.For(t, "a successor while the screen hangs", func() bool { return controllerIn(b.store) == labController })
 		case byExpiredSession:
 			role, _ := b.store.Exists(model.ControllerPath)
 			b.store.Expire(role.EphemeralOwner)

@@ -15,6 +15,7 @@ import (
 
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -86,7 +87,7 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 	defer client.Close()
 	admin := kadm.NewClient(client)
 	ctx := Soon(t)
-	Await(t, "the brokers are known", func() bool {
+	wait.For(t, "the brokers are known", func() bool {
 		m := askMetadata(t, client)
 		var ids []int32
 		for _, b := range m.Brokers {
@@ -106,7 +107,7 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 		t.Fatalf("grown %+v, %v", grown, err)
 	}
 	var m *kmsg.MetadataResponse
-	Await(t, "the new partitions are known", func() bool { // the answer may come before the metadata is updated
+	wait.For(t, "the new partitions are known", func() bool { // the answer may come before the metadata is updated
 		m = askMetadata(t, client)
 		return len(m.Topics) == 1 && len(m.Topics[0].Partitions) == 8
 	})
@@ -125,14 +126,14 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 	if err != nil || deleted.Error() != nil {
 		t.Fatalf("deleted %+v, %v", deleted, err)
 	}
-	Await(t, "the topic is gone", func() bool { return len(askMetadata(t, client).Topics) == 0 })
+	wait.For(t, "the topic is gone", func() bool { return len(askMetadata(t, client).Topics) == 0 })
 }
 
 // askMetadata asks the controller directly, because the client would use its cache.
 func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 	t.Helper()
 	var m *kmsg.MetadataResponse
-	Await(t, "metadata, which the controller withholds until it knows a broker", func() bool {
+	wait.For(t, "metadata, which the controller withholds until it knows a broker", func() bool {
 		var err error
 		m, err = kmsg.NewPtrMetadataRequest().RequestWith(Soon(t), client.SeedBrokers()[0])
 		return err == nil
@@ -222,7 +223,7 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 	second.Says(`waiting: the controller is 1002`)
 	third.Cancel()
 	third.End()
-	Await(t, "one of the others has it", func() bool {
+	wait.For(t, "one of the others has it", func() bool {
 		return strings.Contains(first.Errs.String()+second.Errs.String(), "is the controller, epoch 3")
 	})
 }

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -176,9 +176,7 @@ func TestARunSaysWhatIsNotDone(t *testing.T) {
 	ctx, interrupt := context.WithCancel(context.Background())
 	go func() {
 		defer interrupt()
-		for deadline := time.Now().Add(labtest.Timeout); c.Records() == 0 && time.Now().Before(deadline); {
-			time.Sleep(time.Millisecond)
-		}
+		wait.Within(Timeout, func() bool { return c.Records() > 0 })
 	}()
 	var out strings.Builder
 	Execute(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.Addr+" --audit-log "+c.Log), strings.NewReader(""), &out, io.Discard)

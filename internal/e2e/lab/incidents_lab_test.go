@@ -17,6 +17,7 @@ import (
 	"kstate/internal/lab/script"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -77,17 +78,18 @@ func (x *labIncident) ask(into any, args ...string) Output {
 // expect audits until all facts hold: with so short a pause, a broker that is only slow may be reported.
 func (x *labIncident) expect(code int, facts ...string) *AuditReport {
 	x.t.Helper()
-	for limit := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
-		a := &AuditReport{}
+	var a *AuditReport
+	var wrong []string
+	reached := wait.Within(Timeout, func() bool {
+		a = &AuditReport{}
 		a.Output = x.ask(a, "audit")
-		wrong := slices.DeleteFunc(slices.Clone(facts), a.Has)
-		if len(wrong) == 0 && a.Output.Code == code {
-			return a
-		}
-		if time.Now().After(limit) {
-			x.t.Fatalf("exit code %d, want %d; not so: %q\n%s%s", a.Output.Code, code, wrong, a.Output.Out, a.Output.Err)
-		}
+		wrong = slices.DeleteFunc(slices.Clone(facts), a.Has)
+		return len(wrong) == 0 && a.Output.Code == code
+	})
+	if !reached {
+		x.t.Fatalf("exit code %d, want %d; not so: %q\n%s%s", a.Output.Code, code, wrong, a.Output.Out, a.Output.Err)
 	}
+	return a
 }
 
 // heal gives commands, after which there must be no alarm.

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -56,7 +57,7 @@ func TestObserveRecords(t *testing.T) {
 	// An early change would only be part of the first copy, so repeat it until it is
 	// recorded.
 	marker := "/kafka" + model.DeleteTopicPath("nothing")
-	Await(t, "a change is in the journal", func() bool {
+	wait.For(t, "a change is in the journal", func() bool {
 		l.Store().Apply(0, server.Create(marker, nil, 0))
 		l.Store().Apply(0, server.Delete(marker, -1))
 		in, err := journal.Open(path, false)
@@ -122,7 +123,7 @@ func TestAKilledControllersJournalIsRead(t *testing.T) {
 		}
 		return was, err
 	}
-	Await(t, "the election is in the journal", func() bool { was, _ := elected(); return was })
+	wait.For(t, "the election is in the journal", func() bool { was, _ := elected(); return was })
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -6,13 +6,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -109,13 +109,9 @@ func sampleOutput(t *testing.T, args []string, lines int) string {
 	}
 	control := RunBeside(t, append(args, "--headless")...)
 	defer control.End()
-	for deadline := time.Now().Add(Timeout); ; time.Sleep(20 * time.Millisecond) {
-		said := string(Contents(t, control.Err))
-		if strings.Count(said, "\n") >= lines {
-			return said
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%v: fewer than %d lines:\n%s", args, lines, said)
-		}
+	said := func() string { return string(Contents(t, control.Err)) }
+	if !wait.Within(Timeout, func() bool { return strings.Count(said(), "\n") >= lines }) {
+		t.Fatalf("%v: fewer than %d lines:\n%s", args, lines, said())
 	}
+	return said()
 }

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -59,7 +60,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("it did not hold: %v", code)
 	}
-	Await(t, "the topic is gone", func() bool {
+	wait.For(t, "the topic is gone", func() bool {
 		_, code := l.Store().Exists("/kafka" + model.TopicPath("orders"))
 		return code == server.NoNode
 	})
@@ -71,7 +72,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	if err := syscall.Kill(pid, syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	Await(t, "the role is given up", func() bool {
+	wait.For(t, "the role is given up", func() bool {
 		_, code := l.Store().Exists("/kafka" + model.ControllerPath)
 		return code == server.NoNode
 	})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 )
 
 func TestHostedLabIsNamedByControl(t *testing.T) {
@@ -27,5 +28,5 @@ func TestHostedLabEndsWithItsTerminal(t *testing.T) {
 	outside := Keeper(t)
 	p, chroot := OpenHostedLab(t, outside.Addr())
 	p.Tmux("kill-server")
-	Await(t, "the removal", func() bool { return outside.Read(chroot).Missing })
+	wait.For(t, "the removal", func() bool { return outside.Read(chroot).Missing })
 }

@@ -20,6 +20,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -411,11 +412,7 @@ func TestAHangupEndsTheLab(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.Tmux("kill-server")
-	for end := time.Now().Add(Timeout); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the process lives on")
-		}
-	}
+	wait.For(t, "the end of the process", func() bool { return syscall.Kill(pid, 0) != nil })
 	if c, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
 		c.Close()
 		t.Error("its ZooKeeper still listens")

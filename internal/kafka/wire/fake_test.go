@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -31,10 +32,8 @@ func take[T any](t *testing.T, ch <-chan T, what string) T {
 // until waits for a condition that another goroutine brings about.
 func until(t *testing.T, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(deadline); !holds(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not within %v\n%s", what, deadline, stacks())
-		}
+	if !wait.Within(deadline, holds) {
+		t.Fatalf("%s: not within %v\n%s", what, deadline, stacks())
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"kstate/internal/clock"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 
@@ -105,21 +106,9 @@ func (l *lab) saw(id int32, kind Kind) (out []Event) {
 
 func (l *lab) await(what string, cond func() bool) {
 	l.t.Helper()
-	if err := await(l.ctx, cond); err != nil {
-		l.t.Fatalf("waiting for %s: %v\n%+v", what, err, l.c.snapshots())
+	if !wait.Within(wait.Timeout, cond) {
+		l.t.Fatalf("timed out waiting for %s\n%+v", what, l.c.snapshots())
 	}
-}
-
-// await looks again and again until cond holds.
-func await(ctx context.Context, cond func() bool) error {
-	for !cond() {
-		select {
-		case <-time.After(time.Millisecond):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
 }
 
 // snapshots of all brokers, in order.

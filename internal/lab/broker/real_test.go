@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -144,8 +145,8 @@ func (r *real) gone(path string) {
 
 func (r *real) await(what string, cond func() bool) {
 	r.t.Helper()
-	if err := await(r.ctx, cond); err != nil {
-		r.t.Fatalf("waiting for %s: %v\n%+v", what, err, r.c.snapshots())
+	if !wait.Within(2*wait.Timeout, cond) {
+		r.t.Fatalf("timed out waiting for %s\n%+v", what, r.c.snapshots())
 	}
 }
 

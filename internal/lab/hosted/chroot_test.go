@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -135,9 +136,7 @@ func TestCloseWithoutTheServerNamesTheCommand(t *testing.T) {
 	s, addr := outside(t)
 	c := created(t, addr)
 	s.Close()
-	for c.Unreachable() == nil {
-		time.Sleep(time.Millisecond)
-	}
+	wait.For(t, "the loss of the server", func() bool { return c.Unreachable() != nil })
 	if err := c.Close(); err == nil || !strings.HasSuffix(err.Error(), "zkCli.sh -server "+addr+" deleteall "+c.Address().Chroot) {
 		t.Error(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -42,9 +43,7 @@ func TestBatchesRunBesideTheScreen(t *testing.T) {
 	}
 	endsWith := func(want string, leads int) {
 		t.Helper()
-		for deadline := time.Now().Add(labtest.Timeout); !a.Batches().Over && time.Now().Before(deadline); {
-			time.Sleep(time.Millisecond)
-		}
+		wait.For(t, "the end of the batches", func() bool { return a.Batches().Over })
 		if !strings.Contains(a.Batches().Result, want) {
 			t.Fatalf("%+v", a.Batches())
 		}

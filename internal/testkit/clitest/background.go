@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/wait"
 )
 
 // SharedText is a writer that can be read at the same time.
@@ -62,17 +64,12 @@ func StartCommand(t testing.TB, args ...string) *Controlled {
 func (c *Controlled) Says(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
-	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		ended := len(c.done) > 0
-		if m := re.FindStringSubmatch(c.Errs.String()); m != nil {
-			return m
-		}
-		if ended {
-			break
-		}
+	wait.Within(Timeout, func() bool { return len(c.done) > 0 || re.MatchString(c.Errs.String()) })
+	groups := re.FindStringSubmatch(c.Errs.String())
+	if groups == nil {
+		c.t.Fatalf("within %v it did not say %q:\n%s", Timeout, pattern, c.Errs.String())
 	}
-	c.t.Fatalf("within %v it did not say %q:\n%s", Timeout, pattern, c.Errs.String())
-	return nil
+	return groups
 }
 
 // End waits for the exit code.

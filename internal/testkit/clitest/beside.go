@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 )
 
 // Beside is a kstate command that runs beside a cluster until the test ends. Its output
@@ -62,14 +63,9 @@ func (b *Beside) End() {
 // AwaitSaid waits for some words on standard error.
 func (b *Beside) AwaitSaid(limit time.Duration, words string) {
 	b.t.Helper()
-	for deadline := time.Now().Add(limit); ; time.Sleep(20 * time.Millisecond) {
-		said, err := os.ReadFile(b.Err)
-		if err == nil && strings.Contains(string(said), words) {
-			return
-		}
-		if time.Now().After(deadline) {
-			b.t.Fatalf("kstate did not say %q within %v, but: %s", words, limit, said)
-		}
+	said := func() string { return string(Contents(b.t, b.Err)) }
+	if !wait.Within(limit, func() bool { return strings.Contains(said(), words) }) {
+		b.t.Fatalf("kstate did not say %q within %v, but: %s", words, limit, said())
 	}
 }
 
@@ -78,16 +74,15 @@ func (b *Beside) AwaitSaid(limit time.Duration, words string) {
 func (b *Beside) Transitions(want []realkafka.Transition) []realkafka.Transition {
 	b.t.Helper()
 	var got []realkafka.Transition
-	for deadline := time.Now().Add(Timeout); ; time.Sleep(50 * time.Millisecond) {
+	wait.Within(Timeout, func() bool { // the caller reports a difference
 		more, err := b.Log.Next()
 		if err != nil {
 			b.t.Fatal(err)
 		}
 		got = append(got, more...)
-		if want == nil || SameSet(got, want) || time.Now().After(deadline) {
-			return got
-		}
-	}
+		return want == nil || SameSet(got, want)
+	})
+	return got
 }
 
 func SameSet(a, b []realkafka.Transition) bool {
@@ -135,10 +130,8 @@ func (b *Beside) events() []observe.Event {
 // Await waits for an event that meets a condition.
 func (b *Beside) Await(limit time.Duration, what string, holds func(observe.Event) bool) {
 	b.t.Helper()
-	for deadline := time.Now().Add(limit); !slices.ContainsFunc(b.events(), holds); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			events := b.events()
-			b.t.Fatalf("kstate watch printed no %s within %v; the last events: %+v", what, limit, events[max(0, len(events)-5):])
-		}
+	if !wait.Within(limit, func() bool { return slices.ContainsFunc(b.events(), holds) }) {
+		events := b.events()
+		b.t.Fatalf("kstate watch printed no %s within %v; the last events: %+v", what, limit, events[max(0, len(events)-5):])
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/wait"
 )
 
 // Pane is kstate in a tmux terminal.
@@ -90,13 +92,14 @@ func (p *Pane) Keys(keys ...string) {
 func (p *Pane) Await(limit time.Duration, what string, shows func(text string) bool) {
 	p.T.Helper()
 	text := ""
-	for end := time.Now().Add(limit); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	shown := wait.Within(limit, func() bool {
 		var err error
-		if text, err = p.Capture(); err == nil && shows(text) {
-			return
-		}
+		text, err = p.Capture()
+		return err == nil && shows(text)
+	})
+	if !shown {
+		p.T.Fatalf("the pane did not show %s within %v:\n%s", what, limit, text)
 	}
-	p.T.Fatalf("the pane did not show %s within %v:\n%s", what, limit, text)
 }
 
 // Home waits for the first screen, which has the graphs of the whole cluster.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -47,7 +48,7 @@ func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (scre
 	}
 	p.Await(Timeout, "the next stop", func(text string) bool { return !strings.Contains(text, "WAITING") && !strings.Contains(text, sentence) })
 	for path, want := range after {
-		Await(p.T, path+" as announced", func() bool { return read(path) == want })
+		wait.For(p.T, path+" as announced", func() bool { return read(path) == want })
 	}
 	return screen
 }

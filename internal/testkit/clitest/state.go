@@ -7,7 +7,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
+
+	"kstate/internal/testkit/wait"
 )
 
 // ClusterState is the output of kstate state --json, with the names that scripts use.
@@ -54,14 +55,14 @@ func LiveState(t testing.TB, addr string) (st ClusterState, err error) {
 func AwaitState(t testing.TB, addr, what string, holds func(*ClusterState) bool) {
 	t.Helper()
 	var last string
-	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	reached := wait.Within(Timeout, func() bool {
 		st, err := LiveState(t, addr)
-		if err == nil && holds(&st) {
-			return
-		}
 		last = fmt.Sprintf("%+v, %v", st.Counts, err)
+		return err == nil && holds(&st)
+	})
+	if !reached {
+		t.Fatalf("within %v the state did not say %s: %s", Timeout, what, last)
 	}
-	t.Fatalf("within %v the state did not say %s: %s", Timeout, what, last)
 }
 
 func OnlineIn(st *ClusterState, partitions, replicas int) bool {

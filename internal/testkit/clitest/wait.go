@@ -3,9 +3,8 @@ package clitest
 import (
 	"context"
 	"testing"
-	"time"
 
-	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
 )
 
 func Soon(t testing.TB) context.Context {
@@ -14,14 +13,5 @@ func Soon(t testing.TB) context.Context {
 	return ctx
 }
 
-func Await(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(Timeout); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not within %v", what, Timeout)
-		}
-	}
-}
-
 // Timeout is how long a test waits for something that must happen.
-const Timeout = labtest.Timeout
+const Timeout = wait.Timeout

@@ -14,12 +14,13 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // Timeout is how long a test waits for something that must happen.
-const Timeout = time.Minute
+const Timeout = wait.Timeout
 
 // Lab is a lab with its controller. A test uses it like a dashboard: it sends commands
 // and gets frames.

@@ -16,6 +16,7 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 )
 
 func DialKafka(t *testing.T, address string, opts ...kgo.Opt) *kgo.Client {
@@ -53,7 +54,7 @@ func Consume(ctx context.Context, t *testing.T, consumer *kgo.Client, enough fun
 // WholeISRs waits until all replicas of a topic are in sync.
 func WholeISRs(t *testing.T, c *realkafka.Cluster, topic string) {
 	t.Helper()
-	clitest.Await(t, "whole ISRs", func() bool {
+	wait.For(t, "whole ISRs", func() bool {
 		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
 		if err != nil || len(s.Topics[topic].Partitions) == 0 {
 			return false

@@ -18,6 +18,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -177,7 +178,7 @@ func (p *Prover) ByHand(a model.Action, printed string) {
 		p.Start(id)
 	}
 	if strings.Contains(a.Do, "wait until it is in sync") {
-		clitest.Await(p.T, "that it is in sync", func() bool { return p.InSyncEverywhere(a.Brokers[0]) })
+		wait.For(p.T, "that it is in sync", func() bool { return p.InSyncEverywhere(a.Brokers[0]) })
 	}
 }
 
@@ -229,7 +230,7 @@ func (p *Prover) RemoveTree(path string) {
 
 // AwaitForgotten waits until the controller has seen that a topic's znode is gone.
 func (p *Prover) AwaitForgotten(topic string) {
-	clitest.Await(p.T, "that the controller misses "+topic, func() bool {
+	wait.For(p.T, "that the controller misses "+topic, func() bool {
 		log, _ := os.ReadFile(p.Cluster.LogPath(p.Cluster.ControllerID()))
 		return regexp.MustCompile(`deleted topics: \[\w*Set\(` + topic + `\)`).Match(log)
 	})
@@ -244,19 +245,19 @@ func (p *Prover) Partition0(topic string) (leader int32, isr, replicas []int32) 
 
 func (p *Prover) AwaitISR(topic string, want ...int32) {
 	p.T.Helper()
-	clitest.Await(p.T, fmt.Sprint("the ISR ", want, " of ", topic), func() bool { _, isr, _ := p.Partition0(topic); return slices.Equal(isr, want) })
+	wait.For(p.T, fmt.Sprint("the ISR ", want, " of ", topic), func() bool { _, isr, _ := p.Partition0(topic); return slices.Equal(isr, want) })
 }
 
 func (p *Prover) AwaitReplicas(topic string, want ...int32) {
 	p.T.Helper()
-	clitest.Await(p.T, fmt.Sprint("the replicas ", want, " of ", topic), func() bool { _, _, have := p.Partition0(topic); return slices.Equal(have, want) })
+	wait.For(p.T, fmt.Sprint("the replicas ", want, " of ", topic), func() bool { _, _, have := p.Partition0(topic); return slices.Equal(have, want) })
 }
 
 func (p *Prover) Reassign(topic string, target ...int32) {
 	p.T.Helper()
 	var move kadm.AlterPartitionAssignmentsReq
 	move.Assign(topic, 0, target)
-	clitest.Await(p.T, "a move of "+topic, func() bool {
+	wait.For(p.T, "a move of "+topic, func() bool {
 		a, err := p.Admin.AlterPartitionAssignments(clitest.Soon(p.T), move)
 		return err == nil && a.Error() == nil
 	})
@@ -275,7 +276,7 @@ func (p *Prover) ChangeLeader(topic string) {
 	target = append(target, leader)
 	p.Reassign(topic, target...)
 	p.AwaitReplicas(topic, target...)
-	clitest.Await(p.T, "another leader of "+topic, func() bool {
+	wait.For(p.T, "another leader of "+topic, func() bool {
 		_, _ = p.Admin.ElectLeaders(clitest.Soon(p.T), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}}) // the leader shows whether it worked
 		now, _, _ := p.Partition0(topic)
 		return now == target[0]
@@ -290,7 +291,7 @@ func (p *Prover) Holds(w *Writer, r model.Remedy) {
 	w.Succeeds()
 	w.CheckLosses(&r)
 	p.Cluster.Put(model.DeleteTopicPath(w.Topic), "")
-	clitest.Await(p.T, "the deletion of "+w.Topic, func() bool {
+	wait.For(p.T, "the deletion of "+w.Topic, func() bool {
 		there, _, err := p.Cluster.Conn.Exists(p.Cluster.Chroot + model.DeleteTopicPath(w.Topic))
 		return err == nil && !there
 	})
@@ -300,7 +301,7 @@ func (p *Prover) Holds(w *Writer, r model.Remedy) {
 // remove a request for no elections.
 func (p *Prover) AwaitController() {
 	p.Cluster.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection(nil)))
-	clitest.Await(p.T, "that the controller has caught up", func() bool {
+	wait.For(p.T, "that the controller has caught up", func() bool {
 		there, _, err := p.Cluster.Conn.Exists(p.Cluster.Chroot + model.PreferredReplicaElectionPath)
 		return err == nil && !there
 	})
@@ -310,7 +311,7 @@ func (p *Prover) AwaitController() {
 func Audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f model.Finding) {
 	t.Helper()
 	took := time.Duration(0)
-	clitest.Await(t, kind, func() bool {
+	wait.For(t, kind, func() bool {
 		began := time.Now()
 		o := clitest.Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
 		took = time.Since(began)

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -80,7 +81,7 @@ func (w *Writer) Count() int {
 func (w *Writer) Succeeds() {
 	w.t.Helper()
 	want := w.Count() + 5
-	clitest.Await(w.t, "writes to "+w.Topic, func() bool { return w.Count() >= want })
+	wait.For(w.t, "writes to "+w.Topic, func() bool { return w.Count() >= want })
 }
 
 // AtRisk says that a replica is about to fall behind. It has all records so far.

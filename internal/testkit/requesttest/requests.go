@@ -9,13 +9,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -197,11 +197,9 @@ func (s *Stagehand) step(name string) {
 	want := s.golden[s.at]
 	s.at++
 	asks, states := lines(want.Entries), Standing(want.Partitions)
-	for end := time.Now().Add(clitest.Timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if missing := Only(asks, s.Lines()); len(missing) == 0 && slices.Equal(states, Standing(s.states())) {
-			break
-		}
-	}
+	wait.Within(wait.Timeout, func() bool { // a difference is reported below
+		return len(Only(asks, s.Lines())) == 0 && slices.Equal(states, Standing(s.states()))
+	})
 	s.barrier()
 	got := s.Lines()
 	for _, l := range Only(asks, got) {
@@ -229,7 +227,7 @@ func (s *Stagehand) barrier() {
 	s.T.Helper()
 	name := fmt.Sprintf("%s%d", barrier, s.at)
 	s.topic(name, byte(100+s.at), []int32{101})
-	clitest.Await(s.T, "metadata of "+name+" at each broker", func() bool {
+	wait.For(s.T, "metadata of "+name+" at each broker", func() bool {
 		s.Mu.Lock()
 		defer s.Mu.Unlock()
 		told := map[int32]bool{}

@@ -13,6 +13,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -74,7 +75,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(l
 	state := func(what string, leader int32, isr ...int32) {
 		t.Helper()
 		path := c.Chroot + model.TopicPartitionStatePath(model.TP("torn", 0))
-		Await(t, what, func() bool {
+		wait.For(t, what, func() bool {
 			data, _, err := c.Conn.Get(path)
 			if err != nil {
 				t.Fatalf("get %s: %v", path, err)

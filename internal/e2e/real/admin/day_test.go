@@ -13,6 +13,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -48,7 +49,7 @@ func (d *day) eventually(line string) {
 	d.t.Helper()
 	var o Output
 	defer func() { d.t.Logf("%s\n%s%s", line, o.Out, o.Err) }()
-	Await(d.t, line, func() bool {
+	wait.For(d.t, line, func() bool {
 		if o = Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.Addr)...); o.Code != ExitOK {
 			time.Sleep(time.Second)
 		}
@@ -94,7 +95,7 @@ func (d *day) deletesWhileABrokerIsDown() {
 		d.t.Fatalf("%+v", o)
 	}
 	d.Start(3)
-	Await(d.t, "the deletion", func() bool { _, _, replicas := d.Partition0("clicks"); return replicas == nil })
+	wait.For(d.t, "the deletion", func() bool { _, _, replicas := d.Partition0("clicks"); return replicas == nil })
 	d.AwaitISR("spare", 2, 3)
 	d.eventually("audit --ask-brokers")
 }

@@ -16,6 +16,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -288,7 +289,7 @@ func (w *twins) throttle(topic string) {
 	if a, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: setting, Value: kadm.StringPtr("*")}}, topic); err != nil || a[0].Err != nil {
 		w.t.Fatalf("throttle %s: %+v, %v", topic, a, err)
 	}
-	Await(w.t, "broker 1 has read the throttle", func() bool {
+	wait.For(w.t, "broker 1 has read the throttle", func() bool {
 		log, _ := os.ReadFile(w.c.LogPath(1))
 		return strings.Contains(string(log), "entityPath: topics/"+topic+" ")
 	})
@@ -303,13 +304,13 @@ func (w *twins) withBrokerDown() {
 	w.on([]int32{1, 3})("spared")
 	w.on([]int32{1, 3, 2})("dead-replica")
 	c.TermBroker(2)
-	Await(w.t, "broker 2 is out of sync", func() bool { return len(w.snapshot().Partitions["kstate-torn-all-0"].ISR) == 1 })
+	wait.For(w.t, "broker 2 is out of sync", func() bool { return len(w.snapshot().Partitions["kstate-torn-all-0"].ISR) == 1 })
 	c.TermBroker(3)
 	c.StartBroker(2)
 	c.WaitBrokers(1, 2)
 	c.Put(model.TopicConfigPath("never-led"), string(model.EncodeConfig(nil)))
 	c.Put(model.TopicPath("never-led"), `{"version":1,"partitions":{"0":[3]}}`)
-	Await(w.t, "broker 2 is in sync again", func() bool {
+	wait.For(w.t, "broker 2 is in sync again", func() bool {
 		s := w.snapshot()
 		for topic, t := range s.Topics {
 			for n, replicas := range t.Partitions {
@@ -324,7 +325,7 @@ func (w *twins) withBrokerDown() {
 	reordered := func(topic string) {
 		w.on([]int32{1, 2})(topic)
 		w.move(topic, 2, 1)
-		Await(w.t, "the new order", func() bool { return w.snapshot().Topics[topic].Partitions["0"][0] == 2 })
+		wait.For(w.t, "the new order", func() bool { return w.snapshot().Topics[topic].Partitions["0"][0] == 2 })
 	}
 	for _, way := range ways {
 		w.same(accepted{name: "all-" + way.name, given: reordered, partly: true, warnings: []string{"cannot be elected"},

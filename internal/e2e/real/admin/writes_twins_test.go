@@ -15,6 +15,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -162,7 +163,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 // settle waits until the controller has finished the requests in /admin that allow no second one.
 func (w *twins) settle() {
 	w.t.Helper()
-	Await(w.t, "the requests are done", func() bool {
+	wait.For(w.t, "the requests are done", func() bool {
 		s := w.snapshot()
 		return s.Reassign == nil && s.Preferred == nil
 	})

@@ -17,9 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -136,14 +136,14 @@ func producesThroughChange(t *testing.T, c *realkafka.Cluster, address string) {
 	if a, err := adm.AlterPartitionAssignments(ctx, move); err != nil || a.Error() != nil {
 		t.Errorf("reassignment: %+v, %v", a, err)
 	}
-	Await(t, "the reassignment is done", func() bool {
+	wait.For(t, "the reassignment is done", func() bool {
 		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
 		return err == nil && slices.Equal(s.Topics["kept"].Partitions["0"], []int32{2, 3})
 	})
 	if a, err := adm.DeleteTopics(ctx, "doomed"); err != nil || a.Error() != nil {
 		t.Errorf("deletion: %+v, %v", a, err)
 	}
-	Await(t, "the topic is gone", func() bool {
+	wait.For(t, "the topic is gone", func() bool {
 		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
 		_, there := s.Topics["doomed"]
 		return err == nil && !there
@@ -208,10 +208,10 @@ func tools(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, address str
 	has(configure("--alter", "--entity-type", "clients", "--entity-name", "tool client", "--add-config", "producer_byte_rate=1024"), "Completed updating config for client tool client")
 	has(configure("--describe", "--entity-type", "users", "--entity-name", "tool user"), "SCRAM-SHA-256", "iterations=8192")
 	has(configure("--alter", "--entity-type", "brokers", "--entity-default", "--add-config", "message.max.bytes=2000000"), "Completed updating default config for brokers")
-	Await(t, "the setting of all brokers, at a broker", func() bool {
+	wait.For(t, "the setting of all brokers, at a broker", func() bool {
 		return strings.Contains(configure("--describe", "--entity-type", "brokers", "--entity-default"), "message.max.bytes=2000000")
 	})
-	Await(t, "the setting, at a broker", func() bool {
+	wait.For(t, "the setting, at a broker", func() bool {
 		return strings.Contains(configure("--describe", "--entity-type", "topics", "--entity-name", "tooled"), "retention.ms=200000")
 	})
 	has(run("LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions"))
@@ -222,7 +222,7 @@ func tools(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, address str
 	target := []int32{1, 2, 3}
 	plan := reassignment(t, map[string][]int32{"0": target})
 	has(run("reassign.ReassignPartitionsCommand", "--execute", "--reassignment-json-file", plan), "Successfully started partition reassignment for tooled-0")
-	Await(t, "the reassignment is done", func() bool {
+	wait.For(t, "the reassignment is done", func() bool {
 		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
 		return err == nil && slices.Equal(s.Topics["tooled"].Partitions["0"], target) && len(s.Topics["tooled"].Adding) == 0
 	})
@@ -234,12 +234,12 @@ func tools(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars, address str
 	has(run("reassign.ReassignPartitionsCommand", "--execute", "--throttle", "1", "--reassignment-json-file", move), "Successfully started partition reassignment for tooled-1")
 	has(run("reassign.ReassignPartitionsCommand", "--list"), "Current partition reassignments", "tooled-1")
 	has(run("reassign.ReassignPartitionsCommand", "--cancel", "--preserve-throttles", "--reassignment-json-file", move), "Successfully cancelled")
-	Await(t, "the reassignment is taken back", func() bool {
+	wait.For(t, "the reassignment is taken back", func() bool {
 		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
 		return err == nil && slices.Equal(s.Topics["tooled"].Partitions["1"], old) && len(s.Topics["tooled"].Adding) == 0
 	})
 	has(run("TopicCommand", "--delete", "--topic", "tooled"))
-	Await(t, "the topic is gone", func() bool {
+	wait.For(t, "the topic is gone", func() bool {
 		_, _, err := c.Conn.Get(c.Chroot + model.TopicPath("tooled"))
 		return err != nil
 	})

@@ -11,6 +11,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -64,5 +65,5 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 	if err := f.conn.Delete(f.chroot+model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
-	Await(t, "the deletion of the topic, after kstate's advice", func() bool { return !there() })
+	wait.For(t, "the deletion of the topic, after kstate's advice", func() bool { return !there() })
 }

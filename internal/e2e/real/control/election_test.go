@@ -14,6 +14,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -72,7 +73,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 
 	c.StartBroker(1)
 	c.WaitBrokers(1, 2, 3)
-	Await(t, "broker 1 in sync", func() bool { return len(stateInZooKeeper(t, c, tp).ISR) == 3 })
+	wait.For(t, "broker 1 in sync", func() bool { return len(stateInZooKeeper(t, c, tp).ISR) == 3 })
 	p.Follow([][]string{{"V", "Elect leaders"}, {"1", "1 leader will change", "p plan"}, {"s", "Next ═  Elect"}})
 	elected("preferred", 2, 1, "broker 2  the leader so far")
 

@@ -19,6 +19,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -104,7 +105,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	p.Await(time.Minute, "the standby", Holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
 	p.Follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
 		{"y", "done: kstate is the controller"}, {"Escape", fmt.Sprintf("kstate took over from broker %d", holder)}})
-	Await(t, "a topic with the brokers' default replication factor", func() bool {
+	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
 		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(Soon(t), -1, -1, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
@@ -116,7 +117,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 		t.Errorf("%d logs are left before the marked step", n)
 	}
 	p.StepDeliberately()
-	Await(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
+	wait.For(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
 	p.Await(Timeout, "the end of the deletion", func(text string) bool {
 		p.Keys("Right")
 		return strings.Contains(text, "doomed is deleted")
@@ -167,14 +168,14 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	stepUntilTheDataGoes(p)
 	c.KillBroker(3)
 	readUntil("broker 3 died", "RUNNING")
-	Await(t, "the failover", func() bool { return stateInZooKeeper(t, c, model.TP("orders", 0)).Leader == 1 })
+	wait.For(t, "the failover", func() bool { return stateInZooKeeper(t, c, model.TP("orders", 0)).Leader == 1 })
 
 	p.Follow([][]string{{"Space", "PAUSED"}})
 	c.ZooKeeper.Stop()
 	readUntil("URGENT: ZooKeeper is unreachable")
 	c.ZooKeeper.Start()
 	c.StartBroker(3)
-	Await(t, "the return of broker 3 to the rescued topic, without a key", func() bool {
+	wait.For(t, "the return of broker 3 to the rescued topic, without a key", func() bool {
 		return len(stateInZooKeeper(t, c, model.TP("doomed", 0)).ISR) == 3
 	})
 	stop()

@@ -11,6 +11,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -45,7 +46,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 			continue
 		}
 		pattern := regexp.MustCompile(fmt.Sprintf(receipt, topic))
-		Await(x.t, request+" at the brokers "+announced[request], func() bool {
+		wait.For(x.t, request+" at the brokers "+announced[request], func() bool {
 			var ids []int32
 			for _, id := range x.c.IDs() {
 				if pattern.Match(Contents(x.t, x.c.LogPath(id))[seen[id]:]) {

@@ -18,6 +18,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -71,7 +72,7 @@ func (x *pausing) state(topic string) partitionZnode {
 
 func (x *pausing) awaitISR(topic string, ids ...int32) {
 	x.t.Helper()
-	Await(x.t, fmt.Sprint("the ISR ", ids, " of ", topic), func() bool { return slices.Equal(slices.Sorted(slices.Values(x.state(topic).ISR)), ids) })
+	wait.For(x.t, fmt.Sprint("the ISR ", ids, " of ", topic), func() bool { return slices.Equal(slices.Sorted(slices.Values(x.state(topic).ISR)), ids) })
 }
 
 // hold keeps a pause from timing out until the screen shows some words.
@@ -132,7 +133,7 @@ func (x *pausing) beforeUncleanElection(topic string) *realtest.Writer {
 	x.c.KillBroker(2)
 	x.c.StartBroker(1)
 	x.c.WaitBrokers(1, 3)
-	Await(x.t, "an offline partition", func() bool { return x.state(topic).Leader == model.NoLeader })
+	wait.For(x.t, "an offline partition", func() bool { return x.state(topic).Leader == model.NoLeader })
 
 	x.takeOver("--dead-man", "8s")
 	x.Follow([][]string{{"V", "Elect leaders"}, {"3", "loses records", "p plan"}, {"s", "To confirm, type " + topic}, {topic + "-0"},
@@ -146,7 +147,7 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 	x.hold("OUTDATED", "broker 2 is back")
 	end(x)
 
-	Await(x.t, "a leader", func() bool { return x.state(topic).Leader != model.NoLeader })
+	wait.For(x.t, "a leader", func() bool { return x.state(topic).Leader != model.NoLeader })
 	w.Succeeds()
 	w.CheckLosses(&model.Remedy{})
 	x.awaitISR(topic, 1, 2)
@@ -180,7 +181,7 @@ func (x *pausing) removeTopic(topic string) {
 	if err := x.c.DeleteTopic(topic); err != nil {
 		x.t.Fatal(err)
 	}
-	Await(x.t, "the deletion of "+topic, func() bool {
+	wait.For(x.t, "the deletion of "+topic, func() bool {
 		there, _, err := x.c.Conn.Exists(x.c.Chroot + model.TopicPath(topic))
 		return err == nil && !there
 	})
@@ -214,7 +215,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	w := x.writeTo(topic, 1, 2, 3)
 	var offsets kadm.Offsets
 	offsets.AddOffset(topic, 0, 3, -1)
-	Await(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(Soon(x.t), "readers", offsets) == nil })
+	wait.For(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(Soon(x.t), "readers", offsets) == nil })
 
 	x.Quiet("RUNNING")
 	x.Follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
@@ -272,7 +273,7 @@ func (x *pausing) abandonReassignment(topic string) {
 	x.Follow([][]string{{"Space", "RUNNING"}})
 
 	x.awaitISR(topic, 1, 2)
-	Await(x.t, "the removal of the added replica", func() bool { return logsOnDisk(x.c, topic+"-0") == 2 })
+	wait.For(x.t, "the removal of the added replica", func() bool { return logsOnDisk(x.c, topic+"-0") == 2 })
 	data, _, err := x.c.Conn.Get(x.c.Chroot + model.TopicPath(topic))
 	if text := string(data); err != nil || !strings.Contains(text, `"partitions":{"0":[1,2]}`) || !strings.Contains(text, `"removing_replicas":{}`) {
 		x.t.Errorf("the assignment is %s, %v", data, err)

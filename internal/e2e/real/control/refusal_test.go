@@ -13,6 +13,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -40,7 +41,7 @@ func TestRealControlForgetsNoRestart(t *testing.T) {
 		x := &pausing{t: t, c: c}
 		topic := fmt.Sprint("ledger", i)
 		w := x.writeTo(topic, 1, 2, 3)
-		Await(t, "some records", func() bool { return w.Count() >= 50 })
+		wait.For(t, "some records", func() bool { return w.Count() >= 50 })
 		round.pause(x, topic, round.flags)
 		round.end(x)
 
@@ -65,9 +66,9 @@ func (x *pausing) isRegistered(id int32) bool {
 }
 
 func (x *pausing) startAgain(id int32) {
-	Await(x.t, "the end of the broker's session", func() bool { return !x.isRegistered(id) })
+	wait.For(x.t, "the end of the broker's session", func() bool { return !x.isRegistered(id) })
 	x.c.StartBroker(id)
-	Await(x.t, "the broker's registration", func() bool { return x.isRegistered(id) })
+	wait.For(x.t, "the broker's registration", func() bool { return x.isRegistered(id) })
 }
 
 func (x *pausing) restartDuringFailover(topic string, flags []string) {
@@ -179,7 +180,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
 
 	x.awaitISR("tooled", 1, 2)
-	Await(t, "the removal of the added replica", func() bool { return logsOnDisk(c, "tooled-0") == 2 })
+	wait.For(t, "the removal of the added replica", func() bool { return logsOnDisk(c, "tooled-0") == 2 })
 	if leader := x.state("tooled").Leader; leader != 1 {
 		t.Errorf("broker %d leads", leader)
 	}
@@ -208,7 +209,7 @@ func TestRealControlRestoresNoOldISR(t *testing.T) {
 	x.Follow([][]string{{"Space", "RUNNING"}})
 	c.KillBroker(1)
 	c.ResumeBroker(2)
-	Await(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
+	wait.For(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
 	w.Succeeds()
 	w.CheckLosses(&model.Remedy{})
 }

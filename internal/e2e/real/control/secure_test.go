@@ -25,6 +25,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -123,7 +124,7 @@ ssl.truststore.location=%s
 	}
 	q.Resources[0].ResourceName = "secure"
 	q.Resources[0].Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "retention.ms", Value: &value}}
-	Await(t, "her rule holds", func() bool {
+	wait.For(t, "her rule holds", func() bool {
 		a, err := q.RequestWith(Soon(t), kstate)
 		if err != nil || len(a.Resources) != 2 {
 			t.Fatalf("settings: %+v, %v", a, err)

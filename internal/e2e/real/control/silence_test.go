@@ -9,6 +9,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -77,7 +78,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		x.stepToNoWayBack(round.topic)
 		round.end()
 
-		Await(t, "the withdrawal", func() bool { return !x.isMarked(round.topic) })
+		wait.For(t, "the withdrawal", func() bool { return !x.isMarked(round.topic) })
 		w.Succeeds()
 		x.awaitISR(round.topic, 1, 2, 3)
 		w.CheckLosses(&model.Remedy{})

@@ -10,6 +10,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -22,7 +23,7 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 	x := &pausing{t: t, c: c}
 	orders, payments := x.writeTo("orders", 1, 2, 3), x.writeTo("payments", 1, 3, 2)
 	c.CreateTopic("doomed", [][]int32{{2, 1, 3}}, nil)
-	Await(t, "the logs", func() bool { return logsOnDisk(c, "doomed-0") == 3 })
+	wait.For(t, "the logs", func() bool { return logsOnDisk(c, "doomed-0") == 3 })
 	x.takeOver()
 
 	x.stepDrain()
@@ -44,7 +45,7 @@ func (x *pausing) stepDrain() {
 		x.t.Errorf("broker %d leads before the election was stepped", leader)
 	}
 	x.Keys("Right")
-	Await(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
+	wait.For(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
 	x.Follow([][]string{{"c", "RUNNING"}})
 }
 

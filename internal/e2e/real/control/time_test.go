@@ -13,6 +13,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 )
 
 // A deletion hangs on a dead broker. Its journal is replayed, stepped back to the cause, and forked into
@@ -24,7 +25,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	r.Says(time.Minute, "is the controller, epoch 1")
 	c.StartAll()
 	logged := func(text string, times int) {
-		Await(t, text, func() bool { data, _ := os.ReadFile(r.Log); return strings.Count(string(data), text) >= times })
+		wait.For(t, text, func() bool { data, _ := os.ReadFile(r.Log); return strings.Count(string(data), text) >= times })
 	}
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	logged("to OnlineReplica", 9)

@@ -18,6 +18,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/requesttest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -122,7 +123,7 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 		cancel()
 		<-done
 	})
-	Await(t, "the observer", func() bool { return strings.Contains(said.String(), "follows the controller") })
+	wait.For(t, "the observer", func() bool { return strings.Contains(said.String(), "follows the controller") })
 	return &transitionTail{log: realkafka.FollowLogs(log)}
 }
 

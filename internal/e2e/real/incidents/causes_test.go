@@ -19,6 +19,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 )
 
 // Each incident is followed from audit to the broker's own log, whose summary must begin with what the test did.
@@ -121,7 +122,7 @@ func (x *realIncident) leaveBehind(topic string) {
 	if err := x.produce(Soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
 		x.t.Fatal(err)
 	}
-	Await(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
+	wait.For(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
 }
 
 // truncation elects a replica that lacks committed records, and brings back the one that has them.
@@ -194,7 +195,7 @@ func (x *realIncident) fullDisk() {
 	m := x.mark(2)
 	x.start(2)
 	for _, disk := range x.disks {
-		Await(x.t, "no checkpoint is being written", func() bool {
+		wait.For(x.t, "no checkpoint is being written", func() bool {
 			return os.Symlink("/dev/full", filepath.Join(disk, "replication-offset-checkpoint.tmp")) == nil
 		})
 	}
@@ -212,7 +213,7 @@ func TestRealIncidentsOfASlowFollower(t *testing.T) {
 		x.create(topic, []int32{1, 2, 3})
 		x.c.Link(1).SlowFollower(3, written*percent/100)
 		stop := x.keepWriting(topic, written)
-		Await(t, "broker 3 leaves the ISR", func() bool { l, _ := x.state(topic); return len(l.ISR) == 2 })
+		wait.For(t, "broker 3 leaves the ISR", func() bool { l, _ := x.state(topic); return len(l.ISR) == 2 })
 		x.expect("follower-not-fetching broker=3") // once it has had replica.lag.time.max.ms
 		for range 4 {
 			o := x.run("audit")

@@ -19,6 +19,7 @@ import (
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 )
 
 // One cluster in the shape of production goes through one thing after the other. Each time, its whole logs are read.
@@ -89,12 +90,12 @@ func (x *loggedCluster) recovered() {
 	x.AwaitISR("orders", 1, 2, 3)
 	x.orders.Succeeds()
 	before := x.consumed.Load()
-	Await(x.T, "the group reads", func() bool { return x.consumed.Load() > before })
+	wait.For(x.T, "the group reads", func() bool { return x.consumed.Load() > before })
 }
 
 func (x *loggedCluster) awaitGone(id int32) {
 	x.T.Helper()
-	Await(x.T, "the session ends", func() bool {
+	wait.For(x.T, "the session ends", func() bool {
 		exists, _, err := x.Cluster.Conn.Exists(fmt.Sprint(x.Cluster.Chroot, "/brokers/ids/", id))
 		return err == nil && !exists
 	})
@@ -143,7 +144,7 @@ func (x *loggedCluster) rollingRestart() {
 // fillDisk sends the next checkpoint to a device that is always full.
 func (x *loggedCluster) fillDisk(id int32) {
 	checkpoint := filepath.Join(x.Cluster.DataDir(id), "replication-offset-checkpoint.tmp")
-	Await(x.T, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
+	wait.For(x.T, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
 	x.Cluster.WaitBrokerExit(id)
 	x.firstProblemIs(id, "broker 2 ran out of disk space")
 	x.awaitGone(id)
@@ -173,5 +174,5 @@ func (x *loggedCluster) kill(id int32) {
 		x.T.Error("the broker's own summary does not begin with the kill")
 	}
 	lost := regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown; the controller lost it .*\n.* it was killed`)
-	Await(x.T, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
+	wait.For(x.T, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
 }

@@ -20,6 +20,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -273,7 +274,7 @@ func (x *realIncident) slowMove() {
 	x.ch.JSON(ExitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
 	var move AuditFinding
 	number := func(field string) float64 { n, _ := move[field].(float64); return n }
-	Await(x.t, "2 MB are copied", func() bool {
+	wait.For(x.t, "2 MB are copied", func() bool {
 		move = x.expect("alarms", "reassignment-in-progress partition=big-0").Only("reassignment-in-progress")
 		return number("bytes_copied") > 2e6
 	})
@@ -283,7 +284,7 @@ func (x *realIncident) slowMove() {
 	}
 	x.says(ExitOK, "reassign --list", " left\n")
 	throttle(kadm.DeleteConfig)
-	Await(x.t, "the move ends", func() bool { return x.audit().Only("reassignment-in-progress") == nil })
+	wait.For(x.t, "the move ends", func() bool { return x.audit().Only("reassignment-in-progress") == nil })
 	x.heal("big")
 }
 
@@ -400,7 +401,7 @@ func (x *realIncident) strayReplica() {
 	}
 	x.ch.JSON(ExitOK, "controller move")
 	x.start(3)
-	Await(x.t, "the stray log", func() bool {
+	wait.For(x.t, "the stray log", func() bool {
 		return slices.ContainsFunc(x.audit().Problems, func(f AuditFinding) bool {
 			return f["kind"] == "stray-replica" && f["partition"] == "old-0" && f["broker"] == 3.0 && f["bytes"].(float64) > 100
 		})
@@ -441,7 +442,7 @@ func (x *realIncident) withoutRights() {
 			x.t.Fatal(err)
 		}
 	}
-	Await(x.t, "that the ACLs hold", func() bool {
+	wait.For(x.t, "that the ACLs hold", func() bool {
 		return strings.Contains(x.run("audit").Out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
 	x.says(ExitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")

@@ -19,6 +19,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/logoracle"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -132,7 +133,7 @@ func (x *randomHistory) changeController() string {
 // settled returns a state, and a time long before and shortly after which ZooKeeper had that state.
 func (x *randomHistory) settled() (s realkafka.Step, at time.Time) {
 	const quiet = 4 * time.Second
-	Await(x.T, "the cluster settles", func() bool {
+	wait.For(x.T, "the cluster settles", func() bool {
 		time.Sleep(300 * time.Millisecond)
 		readAt := time.Now()
 		next, err := realkafka.Snapshot(x.Cluster.Conn, x.Cluster.Chroot)

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
 )
 
 // TestRealPlansKeepAcknowledgedRecords has two changes that lose records if a plan rests on old or partial knowledge.
@@ -46,7 +47,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 	x.c.Link(3).CutFollower(1)
 	x.c.Link(2).CutFollower(1)
 	x.ch.JSON(ExitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
-	Await(x.t, "broker 2 has caught up", func() bool {
+	wait.For(x.t, "broker 2 has caught up", func() bool {
 		l, _ := x.state("moving")
 		return len(l.ISR) == 2
 	})
@@ -64,7 +65,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 func (x *realIncident) hasRecords(topic string, count int64) {
 	x.t.Helper()
 	admin := kadm.NewClient(x.c.Client())
-	Await(x.t, topic+" has all acknowledged records", func() bool {
+	wait.For(x.t, topic+" has all acknowledged records", func() bool {
 		ends, err := admin.ListEndOffsets(Soon(x.t), topic)
 		return err == nil && ends[topic][0].Offset == count
 	})

@@ -17,6 +17,7 @@ import (
 
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/wait"
 )
 
 // These incidents need groups, transactions or bytes on a disk, which the lab lacks.
@@ -83,12 +84,12 @@ func (x *realIncident) hiddenTransaction() {
 	acl := kadm.NewACLs().TransactionalIDs("*").Allow("User:other").AllowHosts("*").Operations(kadm.OpAll).ResourcePatternType(kadm.ACLPatternLiteral)
 	_, err = admin.CreateACLs(Soon(x.t), acl)
 	x.must(err)
-	Await(x.t, "that the transaction is not known", hidden)
+	wait.For(x.t, "that the transaction is not known", hidden)
 	x.expect("alarms")
 
 	_, err = admin.DeleteACLs(Soon(x.t), acl)
 	x.must(err)
-	Await(x.t, "that the transaction is known", func() bool { return !hidden() })
+	wait.For(x.t, "that the transaction is known", func() bool { return !hidden() })
 	x.must(producer.EndTransaction(Soon(x.t), kgo.TryCommit))
 }
 
@@ -98,7 +99,7 @@ func (x *realIncident) offsetFromElsewhere() {
 	admin := kadm.NewClient(x.c.Client())
 	var commit kadm.Offsets
 	commit.AddOffset("mirrored", 0, 5000, -1)
-	Await(x.t, "a commit", func() bool { return admin.CommitAllOffsets(Soon(x.t), "idle", commit) == nil })
+	wait.For(x.t, "a commit", func() bool { return admin.CommitAllOffsets(Soon(x.t), "idle", commit) == nil })
 	x.expect("committed-offset-beyond-log-end partition=mirrored-0 severity=warning")
 	_, err := admin.DeleteGroup(Soon(x.t), "idle")
 	x.must(err)

@@ -20,6 +20,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -257,7 +258,7 @@ func (m *securedMigration) createSecrets() {
 	}
 	m.c.CreateTopic("fresh", [][]int32{{1, 2, 3}}, nil)
 	for _, path := range []string{"/kafka-acl/Topic/fresh", "/config/users/app", "/brokers/topics/fresh/partitions/0/state"} {
-		Await(m.t, path+" is there", func() bool { return !errors.Is(m.tryToWrite(path), zk.ErrNoNode) })
+		wait.For(m.t, path+" is there", func() bool { return !errors.Is(m.tryToWrite(path), zk.ErrNoNode) })
 		m.isProtected(path)
 	}
 	for _, root := range model.SecureRootPaths() {

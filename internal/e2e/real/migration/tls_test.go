@@ -11,6 +11,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 )
 
 // A controller's file has what step 1 of the runbook names, and the lines that kstate prints.
@@ -48,7 +49,7 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	}
 
 	c.StartController(conf)
-	Await(t, "the controller creates /migration", func() bool {
+	wait.For(t, "the controller creates /migration", func() bool {
 		return strings.Contains(Kstate(t, "migrate", "status", "--properties", c.Properties).Out, "The new controllers wait")
 	})
 }

@@ -19,6 +19,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -116,7 +117,7 @@ func proveSlowMove(p *realtest.Prover) {
 	limit("1001")
 	// The broker also logs the limit when it is asked to write it, which is before it has read the znode.
 	applied := regexp.MustCompile(`Processing override for entityPath: brokers/3 .*throttled.rate -> 1001`)
-	Await(p.T, "that broker 3 has the limit", func() bool {
+	wait.For(p.T, "that broker 3 has the limit", func() bool {
 		log, _ := os.ReadFile(p.Cluster.LogPath(3))
 		return applied.Match(log)
 	})
@@ -149,7 +150,7 @@ func proveNoSafeOrder(p *realtest.Prover) {
 	p.AwaitController()
 	for _, w := range []*realtest.Writer{first, second} { // without a notification, so that the controller does not act on it yet
 		allowed := model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})
-		Await(p.T, "that "+w.Topic+" is offline", func() bool {
+		wait.For(p.T, "that "+w.Topic+" is offline", func() bool {
 			leader, _, _ := p.Partition0(w.Topic)
 			return leader == model.NoLeader
 		})
@@ -278,7 +279,7 @@ func proveOffsetsMarked(p *realtest.Prover) {
 	w := p.Topic("read", nil, 1, 2, 3)
 	var commit kadm.Offsets
 	commit.AddOffset(w.Topic, 0, 3, -1)
-	Await(p.T, "a commit", func() bool { return p.Admin.CommitAllOffsets(Soon(p.T), group, commit) == nil })
+	wait.For(p.T, "a commit", func() bool { return p.Admin.CommitAllOffsets(Soon(p.T), group, commit) == nil })
 	p.Stop(3)
 	var r model.Remedy
 	for _, kind := range []model.RemedyKind{rules.CancelDeletion, cancelThenStart} {
@@ -291,7 +292,7 @@ func proveOffsetsMarked(p *realtest.Prover) {
 		w.Succeeds()
 	}
 	p.ChangeLeader(offsets)
-	Await(p.T, "the committed offset", func() bool {
+	wait.For(p.T, "the committed offset", func() bool {
 		fetched, err := p.Admin.FetchOffsets(Soon(p.T), group)
 		at, _ := fetched.Lookup(w.Topic, 0)
 		return err == nil && at.At == 3

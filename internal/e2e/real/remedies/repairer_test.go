@@ -19,6 +19,7 @@ import (
 	"kstate/internal/cluster/state"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -183,7 +184,7 @@ func (r *repairer) write() {
 	for i := range perPartition * int(r.partitions) {
 		values = append(values, fmt.Sprint(len(r.acked)+i))
 	}
-	Await(r.T, "writes to "+r.topic, func() bool {
+	wait.For(r.T, "writes to "+r.topic, func() bool {
 		client := r.newClient(kgo.DisableIdempotentWrite(), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		defer client.Close()
 		var records []*kgo.Record
@@ -250,6 +251,6 @@ func (r *repairer) state(leaderEpoch int32, isr ...int32) string {
 func (r *repairer) moveController() {
 	before := r.get(model.ControllerEpochPath)
 	r.RemoveTree(model.ControllerPath)
-	Await(r.T, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
+	wait.For(r.T, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
 	r.AwaitController()
 }

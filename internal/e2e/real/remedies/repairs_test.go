@@ -14,6 +14,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -81,7 +82,7 @@ func restartEverything(p *realtest.Prover) {
 		p.Start(id)
 		r.awaitHealth()
 	}
-	Await(p.T, "that the brokers delete old records", func() bool {
+	wait.For(p.T, "that the brokers delete old records", func() bool {
 		starts, err := p.Admin.ListStartOffsets(Soon(p.T), r.topic)
 		own := starts[r.topic]
 		return err == nil && min(own[0].Offset, own[1].Offset, own[2].Offset) > 0
@@ -333,7 +334,7 @@ var stateRepairs = []repair{
 		r.RemoveTree(model.ParentPath(r.statePath(0)))
 		r.repair("to clear the old leader epoch")
 		// The state of an earlier row was created again, too. Until that partition is in sync, the advice includes it.
-		Await(r.T, "that the other topics are in sync", func() bool {
+		wait.For(r.T, "that the other topics are in sync", func() bool {
 			return r.InSyncEverywhere(2, r.topic) && r.InSyncEverywhere(3, r.topic)
 		})
 		r.repair("raise the leader epoch")

@@ -15,6 +15,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -86,7 +87,7 @@ func wideTopic(p *realtest.Prover, broker int32, partitions int32) (check func()
 }
 
 func awaitDown(p *realtest.Prover, id int32) {
-	Await(p.T, "that the broker is down", func() bool { return strings.Contains(p.Why(fmt.Sprint("broker ", id)).Out, "gone for good") })
+	wait.For(p.T, "that the broker is down", func() bool { return strings.Contains(p.Why(fmt.Sprint("broker ", id)).Out, "gone for good") })
 	p.AwaitController()
 }
 
@@ -98,7 +99,7 @@ func retire(p *realtest.Prover, condition string) {
 func awaitHealthy(p *realtest.Prover) {
 	var o Output
 	defer func() { p.T.Log(o.Out, o.Err) }()
-	Await(p.T, "a healthy cluster", func() bool {
+	wait.For(p.T, "a healthy cluster", func() bool {
 		o = Kstate(p.T, "check", "--ask-brokers", "--zookeeper", p.Cluster.Connect())
 		return o.Code == ExitOK
 	})
@@ -179,7 +180,7 @@ func startWithKafkasTool(p *realtest.Prover, id int32, topic string) (verify fun
 		switch argv := strings.Fields(line); {
 		case len(argv) == 0 || classes[argv[0]] == "":
 		case slices.Contains(argv, "--verify"):
-			return func() { Await(p.T, line, func() bool { return strings.Contains(call(argv), "Clearing") }) }
+			return func() { wait.For(p.T, line, func() bool { return strings.Contains(call(argv), "Clearing") }) }
 		default:
 			call(argv)
 		}

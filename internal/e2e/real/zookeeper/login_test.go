@@ -19,6 +19,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -94,7 +95,7 @@ func createTopic(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, name str
 
 func awaitReplica(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, topic string) {
 	s.T.Helper()
-	Await(s.T, "the broker has "+topic, func() bool { _, err := os.Stat(filepath.Join(c.DataDir, topic+"-0")); return err == nil })
+	wait.For(s.T, "the broker has "+topic, func() bool { _, err := os.Stat(filepath.Join(c.DataDir, topic+"-0")); return err == nil })
 }
 
 // sameACLs holds a topic's lists against those of the topic that Kafka has made, unless ZooKeeper
