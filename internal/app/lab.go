@@ -185,6 +185,26 @@ func (l *Lab) AwaitController(ctx context.Context) {
 	l.awaitRest(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
 }
 
+// Flush returns a frame that reflects every command given before the call, and every notification of a change that
+// ZooKeeper had made by then. Work that a command has started may still be going on.
+func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
+	// Commands are handled in order, and this one does nothing in a lab.
+	if _, err := l.Session().Execute(ctx, model.KeepPaused{}); err != nil {
+		return model.Frame{}, err
+	}
+	l.mu.Lock()
+	outside := l.outside
+	l.mu.Unlock()
+	if outside == nil {
+		return model.Frame{}, errors.New("the controller is being replaced")
+	}
+	// ZooKeeper sends a notification before the response to any later request.
+	if err := outside.Conn.Sync(ctx); err != nil {
+		return model.Frame{}, err
+	}
+	return l.Session().Frame(ctx)
+}
+
 // awaitRest looks once in a period until the controller is paused, or is between events with done true.
 func (l *Lab) awaitRest(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
 	ctx, cancel := l.clock.WithTimeout(ctx, labAskPeriod)

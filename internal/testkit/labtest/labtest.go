@@ -219,21 +219,24 @@ func lastNotice(f *model.Frame) uint64 {
 // Idle reports whether the controller has nothing to do.
 func Idle(f *model.Frame) bool { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
 
-// Settled waits until the controller is active and idle, and all its requests are
-// answered.
+// Settled waits until the controller has handled all that happened before the call, is active and idle, and
+// all its requests are answered.
 func (d *Lab) Settled() model.Frame {
 	d.T.Helper()
-	return d.Await("all is done", func(f *model.Frame) bool {
-		if !Idle(f) || !f.Controller.Self {
-			return false
-		}
-		for i := range f.Channels {
-			if f.Channels[i].Depth > 0 {
-				return false
-			}
-		}
-		return true
+	var position uint64
+	wait.For(d.T, "the controller has settled", func() bool {
+		f, err := d.Flush(d.T.Context())
+		// The controller's own writes cause notifications. They have arrived if it took no step since the last flush.
+		rested := f.Position == position
+		position = f.Position
+		return err == nil && rested && isSettled(&f)
 	})
+	return d.Await("that is shown", func(f *model.Frame) bool { return f.Position >= position && isSettled(f) })
+}
+
+func isSettled(f *model.Frame) bool {
+	unanswered := slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 })
+	return Idle(f) && f.Controller.Self && !unanswered
 }
 
 // Online waits until this many partitions and replicas are online.
