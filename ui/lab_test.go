@@ -26,6 +26,7 @@ type operator struct {
 func newOperator(t *testing.T, of app.Screen) *operator {
 	o := &operator{newScreen(nil, 80, 24), t, of}
 	o.onCommand = of.Do
+	o.notices.neverExpire = true
 	return o
 }
 

@@ -39,6 +39,7 @@ type noticeBoard struct {
 	shown       notice
 	history     []notice // oldest first
 	receivedSeq uint64   // the highest sequence number among the notices received in frames
+	neverExpire bool     // for tests, which may be stalled for longer than a notice lasts
 }
 
 // post shows a notice in place of the current one.
@@ -65,6 +66,9 @@ func (b *noticeBoard) dismiss() { b.shown = notice{} }
 
 // expire dismisses the current notice if it has been shown long enough.
 func (b *noticeBoard) expire(now int64) {
+	if b.neverExpire {
+		return
+	}
 	limit := int64(noticeMillis)
 	if b.shown.level >= model.Error {
 		limit = errorMillis

@@ -137,6 +137,8 @@ type program struct {
 	lastDrawn       time.Time
 	redrawScheduled bool // drawing is put off until the next redrawMsg
 	motionScheduled bool // a motionMsg will come
+
+	syncs syncRequests
 }
 
 func newProgram(ctx context.Context, o Options, captured <-chan string) *program {
@@ -151,6 +153,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 	p.canvas.ASCII = o.ASCII
 	p.motion.on = !o.NoMotion
 	p.canvas.Theme = canvas.NewTheme(o.Palette, o.Background == "light")
+	p.notices.neverExpire = term.Scripted
 	p.flags = clusterFlags(o.ClusterFlags)
 	return p
 }
@@ -243,6 +246,10 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 	case tea.WindowSizeMsg:
 		p.resize(m.Width, m.Height)
 	case tea.KeyPressMsg:
+		if term.Scripted && m.String() == syncKey {
+			p.syncs.add(time.Now())
+			break
+		}
 		p.press(m)
 		p.throttleRedraw()
 	case redrawMsg:
@@ -274,6 +281,9 @@ func (p *program) View() tea.View {
 		v.MouseMode = tea.MouseModeCellMotion
 	}
 	v.WindowTitle = p.windowTitle()
+	if p.syncs.count > 0 {
+		v.WindowTitle = p.syncTitle(p.syncs)
+	}
 	return v
 }
 

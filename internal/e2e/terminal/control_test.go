@@ -50,7 +50,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
 	AwaitState(t, l.Addr()+"/kafka", "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 3, 9) })
 	p.Await(Timeout, "the findings", Holding("0 offline", "ZooKeeper shows nothing wrong"))
-	p.Quiet("RUNNING", "idle") // otherwise it might pause at a late answer
+	p.Idle("RUNNING") // otherwise it might pause at a late answer
 	p.Keys("Space")
 	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)

@@ -50,16 +50,11 @@ func openLab(t *testing.T, width, height int, args ...string) (*Pane, string) {
 	return p, addr
 }
 
-// sound waits until the screen doesn't change any more, and checks it: it must have as many
+// sound waits until kstate is idle, and checks the screen: it must have as many
 // lines as the terminal, no line may be too wide, and the first and last must be complete.
 func sound(p *Pane, width, height int) {
 	p.T.Helper()
-	last := ""
-	p.Await(Timeout, "a picture that stands still", func(text string) bool {
-		same := text == last
-		last = text
-		return same
-	})
+	last := p.Idle()
 	lines := strings.Split(strings.TrimSuffix(last, "\n"), "\n")
 	if len(lines) != height {
 		p.T.Errorf("%d lines in a terminal of %d:\n%s", len(lines), height, last)

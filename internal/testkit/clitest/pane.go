@@ -5,8 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -19,6 +17,7 @@ import (
 type Pane struct {
 	T      testing.TB
 	Socket string
+	syncs  int // how often sync has asked
 }
 
 // NeedTmux skips a test if there is no tmux, but fails it if CI=true or
@@ -112,49 +111,6 @@ func (p *Pane) Home() {
 func (p *Pane) Ended() {
 	p.T.Helper()
 	p.Await(Timeout, "its end", func(string) bool { return p.Tmux("display-message", "-p", "#{pane_dead}") == "1\n" })
-}
-
-// Quiet waits until the terminal shows these words and has stopped changing.
-func (p *Pane) Quiet(words ...string) {
-	p.T.Helper()
-	looks, last := 0, ""
-	p.Await(Timeout, fmt.Sprintf("%q at rest", words), func(text string) bool {
-		if looks++; text != last || !Holding(words...)(text) {
-			looks, last = 0, text
-		}
-		return looks > 15
-	})
-}
-
-var dialogTitle = regexp.MustCompile(`╭─ [A-Z][a-z ]*|Elect leaders, for|Leaders per broker|enter keeps`)
-
-// paneTitles are those in the frames of Home and Step, which look like a dialog's.
-var paneTitles = regexp.MustCompile(`.*╮╭.*|├─ Leaders per broker`)
-
-// LeaveDialogs presses Escape until no dialog is open. After each one it waits for the effect: on a slow machine, one
-// Escape too many would also leave the view below the dialogs.
-func (p *Pane) LeaveDialogs() {
-	p.T.Helper()
-	for open := p.openDialogs(nil); len(open) > 0; open = p.openDialogs(open) {
-		p.Keys("Escape")
-	}
-}
-
-// openDialogs returns the titles of the dialogs on a screen at rest. If before is not nil, it waits until they differ
-// from those, or for a long time, because an Escape may only clear a dialog's filter.
-func (p *Pane) openDialogs(before []string) (titles []string) {
-	p.T.Helper()
-	looks, last := 0, ""
-	giveUp := time.Now().Add(Timeout / 4)
-	p.Await(Timeout, "a screen at rest", func(text string) bool {
-		if text != last {
-			looks, last = 0, text
-		}
-		looks++
-		titles = dialogTitle.FindAllString(paneTitles.ReplaceAllString(text, ""), -1)
-		return looks > 3 && (before == nil || !slices.Equal(titles, before) || time.Now().After(giveUp))
-	})
-	return titles
 }
 
 // Holding is a condition for await: the text contains all words.

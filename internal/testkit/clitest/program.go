@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/term"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/testmain"
 )
@@ -31,6 +32,7 @@ const PeakTo = "KSTATE_TEST_PEAK_TO"
 // could not use a package that imports them.
 func RunTests(m *testing.M, main func(commit string) int, run RunFunc) {
 	if os.Getenv(AsCommand) == "1" {
+		term.Scripted = true
 		go crashOnDemand()
 		code := main("")
 		reportPeak()

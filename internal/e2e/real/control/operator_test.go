@@ -109,7 +109,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(Soon(t), -1, -1, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
-	p.Quiet("RUNNING")
+	p.Idle("RUNNING")
 	nameForDeletion(p, "doomed")
 	p.Follow([][]string{{"Enter", "s step  y delete", "After at most 120 s without a key"}, {"s", "[4 Step]", "clients notice nothing yet", "abandons your deletion in"}})
 	stepUntilTheDataGoes(p)
@@ -122,7 +122,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 		p.Keys("Right")
 		return strings.Contains(text, "doomed is deleted")
 	})
-	p.Quiet("PAUSED")
+	p.Idle("PAUSED")
 	p.Follow([][]string{{"Space", "RUNNING"}, {"V", "orders-0", "no data loss", "y elect"}})
 	if leader := stateInZooKeeper(t, c, skewed).Leader; leader != 1 {
 		t.Errorf("broker %d became the leader unasked", leader)

@@ -217,12 +217,12 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	offsets.AddOffset(topic, 0, 3, -1)
 	wait.For(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(Soon(x.t), "readers", offsets) == nil })
 
-	x.Quiet("RUNNING")
+	x.Idle("RUNNING")
 	x.Follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
 		{"Enter", "stays paused"}, {"y", "Handle the event", "Q abandon"}})
 	announced, screen := false, ""
 	for step := 0; ; step++ {
-		x.Quiet("PAUSED")
+		x.Idle("PAUSED")
 		if screen, _ = x.Capture(); step == steps {
 			break
 		}
@@ -259,7 +259,7 @@ func (x *pausing) confirm(question string) {
 // abandonReassignment waits until the new replica is in sync and has been chosen, and the old one is about to go.
 func (x *pausing) abandonReassignment(topic string) {
 	w := x.writeTo(topic, 1, 2)
-	x.Quiet("RUNNING")
+	x.Idle("RUNNING")
 	x.Follow([][]string{{"Space", "PAUSED"}})
 	x.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[3,2]}]}`)
 	stepTo(x.Pane, "Elect broker 3 for "+topic, func() {})

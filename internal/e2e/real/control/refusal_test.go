@@ -148,7 +148,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	x.Follow([][]string{{"4", "[4 Step]"}})
 
 	abandon := func(what string, step func(), tool string, args ...string) {
-		x.Quiet("RUNNING")
+		x.Idle("RUNNING")
 		x.Follow([][]string{{"Space", "PAUSED"}})
 		printed := make(chan string, 1)
 		go func() {

@@ -144,7 +144,8 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.CreateTopic("held", [][]int32{{1, 2}, {2, 3}}, nil)
 	p := OpenPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
-	p.Await(time.Minute, "that it is the controller", Holding("CONTROL", "kstate epoch", "RUNNING", "idle"))
+	p.Await(time.Minute, "that it is the controller", Holding("CONTROL", "kstate epoch", "RUNNING"))
+	p.Idle()
 	p.Keys("Space")
 	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
 	c.Put(model.DeleteTopicPath("held"), "")

@@ -24,7 +24,7 @@ func (x *pausing) stepToNoWayBack(topic string) {
 
 func (x *pausing) beginSteppedDeletion(topic string) {
 	x.takeOver()
-	x.Quiet("RUNNING")
+	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, topic)
 	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
 }
@@ -97,7 +97,7 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 			t.Fatalf("after %d keys:\n%s", keys, text)
 		}
 		x.Keys("s")
-		x.Quiet("PAUSED")
+		x.Idle("PAUSED")
 	}
 	x.Await(Timeout, "the end", Holding("doomed is deleted", "PAUSED"))
 	if n := logsOnDisk(c, "doomed-0"); n != 0 {

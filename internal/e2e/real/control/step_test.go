@@ -38,7 +38,7 @@ func TestRealControlStepsFromItsQuestions(t *testing.T) {
 
 // stepDrain takes broker 1's two leaders away in two steps.
 func (x *pausing) stepDrain() {
-	x.Quiet("RUNNING")
+	x.Idle("RUNNING")
 	x.Follow([][]string{{"V", "7 drain"}, {"7", "Name the brokers"}, {"1"}, {"Enter", "s step", "p plan"},
 		{"s", "Next ═  Reorder the replicas of 2 partitions", "PAUSED"}, {"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
 	if leader := x.state("orders").Leader; leader != 1 {
@@ -51,7 +51,7 @@ func (x *pausing) stepDrain() {
 
 // stepDeletion mistypes the name, and loses a broker right before the logs are deleted.
 func (x *pausing) stepDeletion() {
-	x.Quiet("RUNNING")
+	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, "doomed")
 	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "After at most 120 s without a key"},
 		{"s", "[4 Step]", "clients notice nothing yet", "PAUSED"}})

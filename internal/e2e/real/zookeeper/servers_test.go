@@ -301,7 +301,7 @@ func TestRealReadOnly(t *testing.T) {
 		if k == ';' {
 			key = `\;` // tmux uses a plain ; to separate commands
 		}
-		p.Keys("1", "2", "2", key, "Enter", "Escape")
+		p.Keys("1", "2", "2", key, "Enter", EscapeKey)
 		p.LeaveDialogs()
 	}
 	p.Keys("1", "L")
