@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"kstate/internal/debug/debugger"
-	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
 
@@ -43,7 +42,7 @@ func TestBreakpointsStopBeforeTheirStep(t *testing.T) {
 		o, f, _, _ := stopping(t, model.Breakpoint{When: "begin", Off: true}, model.Breakpoint{When: "event=TopicChange begin", LogOnly: true}, b)
 		o.change(func() { o.createTopic("late") })
 		x := f.await("it stops", held)
-		if !want.In(x.At.String()) || x.StopReason != "breakpoint 3: "+b.When || !strings.Contains(labtest.Tail(&x, 100), "breakpoint 2, hit 1: begin TopicChange") {
+		if !want.In(x.At.String()) || x.StopReason != "breakpoint 3: "+b.When || !hasRemark(&x, "breakpoint 2, hit 1: begin TopicChange") {
 			t.Errorf("%s stops at %s, because of %s", b.When, x.At, x.StopReason)
 		}
 	}
@@ -91,4 +90,14 @@ func TestABreakpointThatCouldNeverStopIsRefused(t *testing.T) {
 			t.Errorf("%s: %v, want %s", when, err, advice)
 		}
 	}
+}
+
+// hasRemark reports whether an input in the history, or a notice, contains a text.
+func hasRemark(f *model.Frame, text string) bool {
+	for i := range f.History.N {
+		if in := f.History.At(i).Input; in != nil && strings.Contains(in.String(), text) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return strings.Contains(n.Text, text) })
 }
