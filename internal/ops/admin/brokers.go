@@ -66,6 +66,9 @@ type leaderChecker interface {
 	NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt
 }
 
+// CheckLeadersWith lets a test give the verdicts that a Prober reaches only after a timeout.
+func (a *Administrator) CheckLeadersWith(c leaderChecker) { a.checker = c }
+
 func (a *Administrator) leaderChecker() leaderChecker {
 	if a.checker != nil {
 		return a.checker

@@ -1,4 +1,4 @@
-package admin_test
+package integration_test
 
 import (
 	"context"

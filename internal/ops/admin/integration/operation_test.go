@@ -1,4 +1,4 @@
-package admin_test
+package integration_test
 
 import (
 	"context"
@@ -28,7 +28,7 @@ type deleting struct {
 
 func newDeleting(t *testing.T) *deleting {
 	t.Helper()
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, "../../cluster/state/testdata/reports/20-isr-only-member-dead.json"))
+	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, "../../../cluster/state/testdata/reports/20-isr-only-member-dead.json"))
 	d := &deleting{&admin.Administrator{Ctx: context.Background()}, t, store, filepath.Join(t.TempDir(), "audit.log"), nil}
 	if err := d.Connect(zkwatch.Options{Servers: addr}, admin.Settings{}, false); err != nil {
 		t.Fatal(err)

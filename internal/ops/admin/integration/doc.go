@@ -1,0 +1,2 @@
+// Package integration has the tests of package admin that change a running lab.
+package integration
