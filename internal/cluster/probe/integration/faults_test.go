@@ -1,4 +1,4 @@
-package probe_test
+package integration_test
 
 import (
 	"encoding/binary"

@@ -1,4 +1,4 @@
-package source_test
+package integration_test
 
 import (
 	"context"
@@ -20,7 +20,7 @@ import (
 
 func reportTree(t *testing.T, name string) *state.File {
 	t.Helper()
-	return labtest.LoadTree(t, "../state/testdata/reports/"+name)
+	return labtest.LoadTree(t, "../../state/testdata/reports/"+name)
 }
 
 func liveOf(t *testing.T, f *state.File) source.Live {
