@@ -8,7 +8,7 @@ var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster
 var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay"}
 
 // rule says what the non-test files of a package may import in addition to the standard
-// library. Test files may import anything.
+// library. For test files, see TestTestsDoNotImportUpwards.
 type rule struct {
 	own      []string // packages of this module, by their path in it; in a group, nil stands for all below
 	modules  []string // modules or packages of them, including everything below
@@ -84,6 +84,7 @@ var packages = map[string]rule{
 	"internal/testkit/cireport":    {},
 	"internal/testkit/parsers":     {},
 	"internal/testkit/wait":        {},
+	"internal/testkit/txnlog":      {own: []string{"model"}},
 	"internal/testkit/rounds":      {},
 	"internal/testkit/property":    {own: []string{"internal/testkit/rounds"}, modules: []string{"pgregory.net/rapid"}},
 	"internal/testkit/testmain":    {},

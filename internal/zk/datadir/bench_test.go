@@ -1,72 +1,17 @@
 package datadir
 
 import (
-	"encoding/binary"
-	"fmt"
 	"math"
 	"runtime"
 	"testing"
 
-	"kstate/model"
+	"kstate/internal/testkit/txnlog"
 )
-
-// logWriter makes a transaction log, with one transaction a millisecond.
-type logWriter struct {
-	log, body []byte
-	count     int
-}
-
-// write adds a transaction. rest follows the data: what that is depends on the kind.
-func (w *logWriter) write(session int32, kind Type, path, data string, rest ...byte) {
-	w.count++
-	b := binary.BigEndian.AppendUint64(w.body[:0], 0x1000073e43b0000+uint64(session))
-	b = binary.BigEndian.AppendUint32(b, uint32(w.count))
-	b = binary.BigEndian.AppendUint64(b, uint64(w.count))
-	b = binary.BigEndian.AppendUint64(b, uint64(1797524694993+w.count))
-	b = binary.BigEndian.AppendUint32(b, uint32(kind))
-	b = append(binary.BigEndian.AppendUint32(b, uint32(len(path))), path...)
-	b = append(binary.BigEndian.AppendUint32(b, uint32(len(data))), data...)
-	w.body = append(b, rest...)
-	w.log = appendRecord(w.log, w.body)
-}
-
-func (w *logWriter) create(session int32, path, data string, ephemeral byte) {
-	w.write(session, Create, path, data, binary.BigEndian.AppendUint32([]byte{0, 0, 0, 0, ephemeral}, uint32(w.count+1))...) // no ACL
-}
-
-// BusyCluster is a data directory with that many transactions: a cluster of 1,000 partitions is set up,
-// and then their ISRs shrink and grow again and again.
-func BusyCluster(t testing.TB, transactions int) string {
-	const topics = 1000
-	w := &logWriter{log: newLog()}
-	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
-		w.create(1, path, "", 0)
-	}
-	for id := int32(1); id <= 3; id++ {
-		b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: id}}}
-		w.create(id, model.BrokerIDPath(id), string(model.EncodeBroker(b, 5, -1, 0)), 1)
-	}
-	w.create(1, model.ControllerEpochPath, "1", 0)
-	w.create(1, model.ControllerPath, `{"version":1,"brokerid":1,"timestamp":"1"}`, 1)
-	for i := 0; w.count < transactions; i++ {
-		topic, version := model.TopicPath(fmt.Sprint("t", i%topics)), i/topics
-		state := fmt.Sprintf(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":%s}`, []string{"[1,2,3]", "[1,2]"}[version%2])
-		if version > 0 {
-			w.write(1, SetData, topic+"/partitions/0/state", state, binary.BigEndian.AppendUint32(nil, uint32(version))...)
-			continue
-		}
-		w.create(1, topic, `{"version":2,"partitions":{"0":[1,2,3]}}`, 0)
-		w.create(1, topic+"/partitions", "", 0)
-		w.create(1, topic+"/partitions/0", "", 0)
-		w.create(1, topic+"/partitions/0/state", state, 0)
-	}
-	return writeFiles(t, map[string][]byte{"log.1": w.log})
-}
 
 // BenchmarkMillionRecords opens a log of a million records and replays it. heap-MB is the
 // largest live heap on the way.
 func BenchmarkMillionRecords(b *testing.B) {
-	dir := BusyCluster(b, 1_000_000)
+	dir := txnlog.BusyCluster(b, 1_000_000)
 	runtime.GC()
 	b.ReportAllocs()
 	for b.Loop() {

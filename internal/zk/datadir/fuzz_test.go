@@ -1,13 +1,12 @@
 package datadir
 
 import (
-	"encoding/binary"
-	"hash/adler32"
 	"math"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"kstate/internal/testkit/txnlog"
 	"kstate/internal/userfile"
 )
 
@@ -72,15 +71,7 @@ func FuzzRecords(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, first, second []byte) {
-		log := appendRecord(appendRecord(newLog(), first), second)
+		log := txnlog.AppendRecord(txnlog.AppendRecord(txnlog.NewLog(), first), second)
 		tryAll(t, writeFiles(t, map[string][]byte{"log.1": log}))
 	})
-}
-
-func newLog() []byte { return append([]byte("ZKLG\x00\x00\x00\x02"), make([]byte, 8)...) }
-
-func appendRecord(log, body []byte) []byte {
-	log = binary.BigEndian.AppendUint64(log, uint64(adler32.Checksum(body)))
-	log = binary.BigEndian.AppendUint32(log, uint32(len(body)))
-	return append(append(log, body...), recordMark)
 }

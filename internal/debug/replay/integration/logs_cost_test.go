@@ -1,4 +1,4 @@
-package replay_test
+package integration_test
 
 import (
 	"context"
@@ -52,7 +52,7 @@ func about(topic string, texts ...string) *replay.Source {
 // Real logs lose files and lines, and come in other orders and layouts. Lines about busy topics come first,
 // so that all the others are subject to the filter.
 func TestOneTopicIsReadAsInTheWholeLog(t *testing.T) {
-	folders, busy := must(filepath.Glob("testdata/kafka-*")), busyLog(210)
+	folders, busy := must(filepath.Glob("../testdata/kafka-*")), busyLog(210)
 	r, changes := rand.New(rand.NewPCG(3, 4)), 0
 	for round := range rounds.Of(4, 200) {
 		var texts []string

@@ -1,4 +1,4 @@
-package datadir_test
+package integration_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/txnlog"
 	"kstate/internal/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
@@ -18,7 +19,7 @@ import (
 // The aims are 10 s, and a heap of about the history's size.
 func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	const history = 512 << 20 // the default
-	dir := datadir.BusyCluster(b, 1_000_000)
+	dir := txnlog.BusyCluster(b, 1_000_000)
 	runtime.GC()
 	var f model.Frame
 	b.ReportAllocs()
@@ -67,7 +68,7 @@ func list(t testing.TB, dir string, transitions bool) (lines int) {
 
 func TestWhatATransactionCosts(t *testing.T) {
 	const transactions = 6000
-	dir := datadir.BusyCluster(t, transactions)
+	dir := txnlog.BusyCluster(t, transactions)
 	for transitions, most := range map[bool]int{false: 48, true: 125} {
 		lines := 0
 		objects, _ := cost.Allocations(func() { lines = list(t, dir, transitions) })
@@ -78,7 +79,7 @@ func TestWhatATransactionCosts(t *testing.T) {
 }
 
 func BenchmarkListing100000Transactions(b *testing.B) {
-	dir := datadir.BusyCluster(b, 100_000)
+	dir := txnlog.BusyCluster(b, 100_000)
 	for _, transitions := range []bool{false, true} {
 		b.Run(fmt.Sprint("transitions=", transitions), func(b *testing.B) {
 			b.ReportAllocs()

@@ -1,4 +1,4 @@
-package triage_test
+package integration_test
 
 import (
 	"bytes"
@@ -17,7 +17,7 @@ import (
 
 // The recordings are of TestRealIncidentsAreInTheLogs.
 func TestTheSummaryAgreesWithZooKeeper(t *testing.T) {
-	recordings := must(filepath.Glob("testdata/history-*"))
+	recordings := must(filepath.Glob("../../../logs/triage/testdata/history-*"))
 	if len(recordings) == 0 {
 		t.Fatal("no recordings")
 	}

@@ -1,4 +1,4 @@
-package replay_test
+package integration_test
 
 import (
 	"slices"
@@ -14,7 +14,7 @@ import (
 )
 
 // dataDir is what a real cluster left behind.
-const dataDir = "../../cluster/source/testdata/past"
+const dataDir = "../../../cluster/source/testdata/past"
 
 // replayed lists what Replay reports, as "who: what".
 func replayed(t *testing.T, dir string, opt source.ReplayOptions) []string {

@@ -1,6 +1,6 @@
 //go:build linux
 
-package replay_test
+package integration_test
 
 import (
 	"bufio"

@@ -1,4 +1,4 @@
-package replay_test
+package integration_test
 
 import (
 	"archive/zip"
@@ -104,7 +104,7 @@ type recordedStep struct {
 
 // ZooKeeper's files, Kafka's logs and a bundle each tell what was recorded on the real cluster.
 func TestWhatRealClustersLeftBehind(t *testing.T) {
-	releases := []string{"testdata/kafka-3.9.2", "testdata/kafka-3.4.1", "testdata/kafka-2.4.1"}
+	releases := []string{"../testdata/kafka-3.9.2", "../testdata/kafka-3.4.1", "../testdata/kafka-2.4.1"}
 	for _, dir := range rounds.Sample(releases, 3) {
 		var steps []recordedStep
 		must(0, json.Unmarshal(must(os.ReadFile(dir+"/recording.json")), &steps))
@@ -171,7 +171,7 @@ func TestFragmentsOfLogs(t *testing.T) {
 			t.Errorf("%s: no line says that %+v", name, b)
 		}
 	}
-	whole := must(os.ReadFile("testdata/kafka-3.9.2/broker-1/state-change.log.gz"))
+	whole := must(os.ReadFile("../testdata/kafka-3.9.2/broker-1/state-change.log.gz"))
 	if got := lines(t, logsOf(string(whole[:len(whole)/2]))); len(got) < 40 || got[len(got)-1].Doubt != "damaged" {
 		t.Errorf("half a file: %v", got)
 	}
@@ -183,7 +183,7 @@ func TestFragmentsOfLogs(t *testing.T) {
 // Neither one broker's log nor one without TRACE makes a deleted topic serve, or an outage of it.
 func TestADeletionInIncompleteLogs(t *testing.T) {
 	read := func(broker string) string {
-		return string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile("testdata/kafka-3.9.2/" + broker + "/state-change.log.gz"))))))))
+		return string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile("../testdata/kafka-3.9.2/" + broker + "/state-change.log.gz"))))))))
 	}
 	for i, text := range []string{read("broker-2"), regexp.MustCompile(`.* TRACE .*`).ReplaceAllString(read("broker-1"), "")} {
 		if state := end(logsOf(text)).View.PartitionState(model.TP("orders", 0)); state != model.NoPartitionState {
@@ -273,7 +273,7 @@ func TestABundleHasNoSecrets(t *testing.T) {
 
 // The logs of the oldest releases tell of the same leaders as their ZooKeeper, and every transition is found.
 func TestTheOldestReleases(t *testing.T) {
-	for _, dir := range []string{"testdata/kafka-0.11.0.3", "testdata/kafka-1.1.1"} {
+	for _, dir := range []string{"../testdata/kafka-0.11.0.3", "../testdata/kafka-1.1.1"} {
 		var texts []string
 		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
 			texts = append(texts, string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(name)))))))))

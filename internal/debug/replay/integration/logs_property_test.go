@@ -1,4 +1,4 @@
-package replay_test
+package integration_test
 
 import (
 	"archive/tar"
@@ -91,7 +91,7 @@ var (
 )
 
 func TestTheFormOfALogDoesNotChangeItsHistory(t *testing.T) {
-	groups := milliseconds("testdata/kafka-3.9.2/broker-1/controller.log.gz", "testdata/kafka-3.9.2/broker-1/state-change.log.gz")
+	groups := milliseconds("../testdata/kafka-3.9.2/broker-1/controller.log.gz", "../testdata/kafka-3.9.2/broker-1/state-change.log.gz")
 	slices.SortStableFunc(groups, func(a, b []string) int { return strings.Compare(a[0][:25], b[0][:25]) })
 	want := lines(t, logsOf(strings.Join(slices.Concat(groups...), "")))
 	if len(want) < 50 {

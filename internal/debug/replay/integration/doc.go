@@ -1,0 +1,2 @@
+// Package integration tests package replay on whole recordings, of which a running lab makes some.
+package integration

@@ -1,0 +1,2 @@
+// Package txnlog writes ZooKeeper transaction logs for tests.
+package txnlog
