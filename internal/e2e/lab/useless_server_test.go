@@ -111,8 +111,10 @@ func talkNonsense(c net.Conn) {
 		if _, err := io.ReadFull(c, head[:]); err != nil {
 			return
 		}
-		request := make([]byte, binary.BigEndian.Uint32(head[:]))
-		if _, err := io.ReadFull(c, request); err != nil {
+		// A four-letter command reads as a length of gigabytes, so nothing is allocated in advance.
+		length := int64(binary.BigEndian.Uint32(head[:]))
+		request, err := io.ReadAll(io.LimitReader(c, length))
+		if err != nil || int64(len(request)) < length {
 			return
 		}
 		var answer []byte
