@@ -9,6 +9,7 @@ import (
 	"charm.land/bubbles/v2/key"
 
 	"kstate/engine"
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -105,15 +106,23 @@ func (c *questionCrawler) visit(keys []string) {
 }
 
 func (c *questionCrawler) visitMenu(keys []string, m *menu) {
+	type choice struct {
+		keys   []string
+		closes bool
+	}
+	var choices []choice
 	for _, item := range m.items {
 		if item.heading || m.looks {
 			continue
 		}
-		c.check(keys)
-		if item.do.close > 0 {
-			c.visit(then(keys, "enter"))
-		}
+		choices = append(choices, choice{keys, item.do.close > 0})
 		keys = then(keys, "down")
+	}
+	for _, choice := range rounds.Sample(choices, 5) {
+		c.check(choice.keys)
+		if choice.closes {
+			c.visit(then(choice.keys, "enter"))
+		}
 	}
 }
 

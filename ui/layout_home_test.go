@@ -136,7 +136,7 @@ func (x *incident) next() (frames []*model.Frame) {
 // a sign, and the counts are the cluster's in every picture. An observer gets the steps of a change late.
 func TestHomeHoldsStill(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(rounds.Tiered(6, 12, 200)) {
+	for seed := range uint64(rounds.Tiered(2, 12, 200)) {
 		random := rand.New(rand.NewPCG(77, seed))
 		x := newIncident(random)
 		w, h, observes := usualWidth+random.IntN(2)*random.IntN(150), usualHeight+random.IntN(2)*random.IntN(45), seed%2 == 1

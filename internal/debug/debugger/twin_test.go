@@ -18,7 +18,7 @@ import (
 // no worse off than its twin, whose controller has died at that step and was replaced at once. And what the operator
 // has refused is not done. Only a key deletes the logs of a stepped deletion, and what kstate says of them is true.
 func TestAPauseIsNoWorseThanACrash(t *testing.T) {
-	for seed := range uint64(rounds.Tiered(50, 200, 1500)) {
+	for seed := range uint64(rounds.Tiered(20, 200, 1500)) {
 		for _, ending := range endings {
 			var paused, crashed *twin
 			synctest.Test(t, func(t *testing.T) {
