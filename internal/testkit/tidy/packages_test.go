@@ -94,16 +94,8 @@ var packages = map[string]rule{
 	"internal/testkit/tidy":        {},
 	"internal/testkit/clitest":     {anything: true},
 	"internal/testkit/drilltest":   {anything: true},
-	"internal/e2e/lab":             {},
-	"internal/e2e/real/admin":      {},
-	"internal/e2e/real/control":    {},
-	"internal/e2e/real/incidents":  {},
-	"internal/e2e/real/migration":  {},
-	"internal/e2e/real/remedies":   {},
-	"internal/e2e/real/zookeeper":  {},
 	"internal/testkit/realtest":    {anything: true},
 	"internal/testkit/requesttest": {anything: true},
-	"internal/e2e/terminal":        {},
 }
 
 // engineBans are the standard packages that would give the engine a clock, random
