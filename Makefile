@@ -8,14 +8,14 @@ test: ## run the tests (about three minutes on two cores; most packages take sec
 	go test ./...
 check: ## run every check that a change has to pass (about 25 minutes; installs what is missing)
 	bash .ci/run
-full: ## run every check that a release has to pass, or some: make full STAGES='sweep real-other'
+full: ## run every check that a release has to pass, or some: make full STAGES='sweep real-admin'
 	bash .ci/run full $(STAGES)
 bench: ## measure speed and memory (with real Kafka: make full STAGES=bench-real)
 	bash .ci/run full bench
 golden: ## write the expected screens and the generated documents again; then read the diff
 	go test ./ui ./model ./internal/cluster/report ./internal/diagnose/rules ./internal/diagnose/audit ./internal/ops/migrate -update
 	go test ./engine -run TestMirrors -update
-	go test ./internal/cli -run 'TestTheReferenceIsUpToDate|TestTheSamplesOfTheManual' -update
+	go test ./internal/cli ./internal/e2e/lab -run 'TestTheReferenceIsUpToDate|TestTheSamplesOfTheManual' -update
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Java and Maven)
 	bash .ci/run full real
 sim: ## play 100 random clusters with faults
