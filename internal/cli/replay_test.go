@@ -113,7 +113,7 @@ func halfOfThePast(t *testing.T) string {
 // No answer about a doubtful tree ends with exit code 0.
 func TestADoubtfulPast(t *testing.T) {
 	dir := halfOfThePast(t)
-	const why = "log.1.gz, byte 10231: damaged: its gzip data is cut off. This is the cluster at 0x4c; what came later is not known"
+	const why = "log.1.gz, byte 10232: damaged: its gzip data is cut off. This is the cluster at 0x4c; what came later is not known"
 	for _, c := range []struct{ args, want string }{
 		{"state", "brokers: 2"},
 		{"audit", "2 brokers"},
@@ -130,7 +130,7 @@ func TestADoubtfulPast(t *testing.T) {
 		Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", dir)...).Check(t, exitUnknown, c.want, why)
 	}
 	for _, from := range []string{"0x40", "0x4d", "0x60"} { // the damage may hide what was asked for
-		Kstate(t, "replay", "--from", from, "--zookeeper-data", dir).Check(t, exitUnknown, "! log.1.gz, byte 10231: damaged", "")
+		Kstate(t, "replay", "--from", from, "--zookeeper-data", dir).Check(t, exitUnknown, "! log.1.gz, byte 10232: damaged", "")
 	}
 	Kstate(t, "replay", "--to", "0x40", "--zookeeper-data", dir).Check(t, exitOK, "  0x40  ", "")
 	Kstate(t, "check", "--at", "0x4b", "--zookeeper-data", dir).Check(t, exitOK, "healthy", "")

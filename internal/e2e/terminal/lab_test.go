@@ -377,6 +377,9 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 			p := openShell(t, 80, 24, "PIDFILE="+pidFile, "TMPDIR="+dir)
 			p.Keys("before=$(stty -g); sh -c 'echo $$ >$PIDFILE; exec $KSTATE lab'; echo ended $?", "Enter")
 			labUp(p)
+			// In its first second, Bubble Tea queries the terminal when it ends. The shell gets the reply if
+			// that is slow, or if the parent was killed. Nothing signals the end of that second.
+			time.Sleep(time.Second)
 			text, err := os.ReadFile(pidFile)
 			if err != nil {
 				t.Fatal(err)

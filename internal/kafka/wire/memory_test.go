@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/binary"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,8 +16,8 @@ import (
 // largeMetadata is a request of more than 200 KB.
 func largeMetadata() *kmsg.MetadataRequest {
 	q := kmsg.NewPtrMetadataRequest()
-	name := strings.Repeat("x", 200_000)
-	q.Topics = []kmsg.MetadataRequestTopic{{Topic: &name}}
+	name := strings.Repeat("x", 20_000)
+	q.Topics = slices.Repeat([]kmsg.MetadataRequestTopic{{Topic: &name}}, 10)
 	return q
 }
 
