@@ -23,7 +23,6 @@ var recompiled = map[string][]string{
 // If a package has internal tests, and an external one imports a package above it, Go compiles everything between
 // the two a second time.
 func TestTestsDoNotImportUpwards(t *testing.T) {
-	files(t) // go test repeats a cached result unless a file that the test has read has changed
 	list := exec.Command("go", "list", "-buildvcs=false", "-test", "-deps", "-f", "{{if .ForTest}}{{.ForTest}} {{.ImportPath}}{{end}}", "./...")
 	list.Dir = root
 	list.Stderr = t.Output()
@@ -31,6 +30,7 @@ func TestTestsDoNotImportUpwards(t *testing.T) {
 	if err != nil || len(out) == 0 {
 		t.Fatalf("go list names no tests: %v", err)
 	}
+	again := map[string][]string{}
 	for line := range strings.Lines(string(out)) {
 		words := strings.Fields(line)
 		tested := strings.TrimPrefix(words[0], module+"/")
@@ -38,6 +38,16 @@ func TestTestsDoNotImportUpwards(t *testing.T) {
 		if compiled == tested || compiled == tested+"_test" || slices.Contains(recompiled[tested], compiled) {
 			continue
 		}
-		t.Errorf("%s is compiled again for the tests of %s: move the tests that need it to %[2]s/integration", compiled, tested)
+		again[tested] = append(again[tested], module+"/"+compiled)
+	}
+	for tested, list := range again {
+		t.Errorf("Go compiles %d packages again for the tests of %s, such as %s", len(list), tested, list[len(list)-1])
+	}
+	for _, s := range files(t) {
+		for _, path := range imports(s) {
+			if slices.Contains(again[s.pkg()], path) {
+				t.Errorf("%s imports %s: move that test to %s/integration", s.path, path, s.pkg())
+			}
+		}
 	}
 }

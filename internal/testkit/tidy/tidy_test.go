@@ -24,7 +24,7 @@ func itoa(n int) string { return strconv.Itoa(n) }
 
 func TestImportDirections(t *testing.T) {
 	for _, s := range files(t) {
-		onlyTests := strings.HasPrefix(s.path, "internal/e2e/")
+		onlyTests := strings.HasPrefix(s.path, "internal/e2e/") || strings.HasSuffix(s.pkg(), "/integration")
 		if _, listed := packages[s.pkg()]; !listed && !onlyTests && groupOf(s.pkg()) < 0 {
 			t.Errorf("%s: package %s is in no group, and not listed in internal/testkit/tidy/packages_test.go", s.path, s.pkg())
 			continue
