@@ -6,7 +6,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 )
 
-// The same in a real terminal, which also shows that it is taken for one.
+// A real terminal is recognised as one, and has the decision on its screen.
 func TestTheQuestionInATerminal(t *testing.T) {
 	t.Parallel()
 	_, c := PlainCluster(t)

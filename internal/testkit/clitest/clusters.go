@@ -19,7 +19,7 @@ import (
 	"kstate/model"
 )
 
-// BusyLab is a cluster on which each of everyChange has something to do. Broker 5 is down, and broker 4 copies nothing.
+// BusyLab is a cluster on which each kind of change has something to do. Broker 5 is down, and broker 4 copies nothing.
 type BusyLab struct {
 	*labtest.Lab
 	Changer *Changer

@@ -19,11 +19,13 @@ type Output struct {
 	Out, Err string
 }
 
+// Kstate runs a command line in the test's own process.
 func Kstate(t testing.TB, args ...string) Output {
 	t.Helper()
 	return KstateWith(t, "", args...)
 }
 
+// KstateWith is Kstate with a text as standard input.
 func KstateWith(t testing.TB, in string, args ...string) Output {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)

@@ -21,7 +21,7 @@ type Pane struct {
 }
 
 // NeedTmux skips a test if there is no tmux, but fails it if CI=true or
-// KSTATE_REQUIRE_KAFKA=1, as in .ci/run. It also skips with -short, which is used with the
+// KSTATE_REQUIRE_KAFKA=1, as in the real stages. It also skips with -short, which is used with the
 // race detector. That makes kstate slow, and reports a race in Bubble Tea, whose key reader
 // may run a moment longer than the program.
 func NeedTmux(t testing.TB) {
@@ -113,7 +113,7 @@ func (p *Pane) Ended() {
 	p.Await(Timeout, "its end", func(string) bool { return p.Tmux("display-message", "-p", "#{pane_dead}") == "1\n" })
 }
 
-// Holding is a condition for await: the text contains all words.
+// Holding is a condition for Await: the text contains all words.
 func Holding(words ...string) func(string) bool {
 	return func(text string) bool {
 		for _, w := range words {

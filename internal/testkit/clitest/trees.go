@@ -39,6 +39,7 @@ func RoleHolder() []byte { return model.EncodeController(2, 1, 1, -1) }
 
 var DualWrite = Testdata + "trees/dual-write.json"
 
+// DuringMigration lists commands on DualWrite, with their results.
 // Two of three brokers have died, all in KRaft mode. While the KRaft controller writes to
 // ZooKeeper, kstate knows what that means, and otherwise it knows nothing.
 var DuringMigration = []struct {

@@ -242,7 +242,7 @@ func (f *follower) String() string {
 	return fmt.Sprintf("%d pictures of the tree shown, the slowest after %v", f.pictures, f.worst.Round(time.Millisecond))
 }
 
-// graphsOfTree is pictureOfTree for the graphs, which have the controller's states. Of a topic that is
+// graphsOfTree is realtest.PictureOfTree for the graphs, which have the controller's states. Of a topic that is
 // being deleted, only the replicas of dead brokers stay offline.
 func graphsOfTree(s realkafka.Step) realtest.Picture {
 	whole := realtest.PictureOfTree(&s)

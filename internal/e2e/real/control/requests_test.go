@@ -9,7 +9,7 @@ import (
 	"kstate/internal/testkit/requesttest"
 )
 
-// The same with a real ZooKeeper.
+// The comparison of e2e/lab/requests_test.go, with a real ZooKeeper.
 func TestRealControlAsksWhatKafkaAsks(t *testing.T) {
 	jars := realkafka.Require(t, realkafka.Versions[0])
 	for _, r := range requesttest.RecordedRequests {

@@ -56,7 +56,7 @@ func (x *realIncident) audit() *AuditReport {
 	return a
 }
 
-// expect audits until all facts hold. See auditReport.has.
+// expect audits until all facts hold. See AuditReport.Has.
 func (x *realIncident) expect(facts ...string) *AuditReport {
 	x.t.Helper()
 	for limit := time.Now().Add(Timeout); ; time.Sleep(200 * time.Millisecond) {
