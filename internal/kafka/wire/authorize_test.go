@@ -272,7 +272,11 @@ func configures(c net.Conn, asked *atomic.Int32) {
 				out.(*kmsg.IncrementalAlterConfigsResponse).Resources = append(out.(*kmsg.IncrementalAlterConfigsResponse).Resources, x)
 			}
 		}
-		if _, err := c.Write(encodeResponse(out, int32(binary.BigEndian.Uint32(frame[4:])))); err != nil {
+		encoded, err := encodeResponse(out, int32(binary.BigEndian.Uint32(frame[4:])))
+		if err != nil {
+			return
+		}
+		if _, err := c.Write(encoded); err != nil {
 			return
 		}
 	}

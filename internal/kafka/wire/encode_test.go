@@ -143,7 +143,11 @@ func BenchmarkDecodeLeaderAndIsr(b *testing.B) {
 		t := &answer.Topics[len(answer.Topics)-1]
 		t.Partitions = append(t.Partitions, kmsg.LeaderAndISRResponseTopicPartition{Partition: r.Entries[i].Partition})
 	}
-	frame := encodeResponse(answer, 1)[4:]
+	frame, err := encodeResponse(answer, 1)
+	if err != nil {
+		b.Fatal(err)
+	}
+	frame = frame[4:]
 	b.ReportAllocs()
 	for b.Loop() {
 		if a, err := DecodeResponse(r, 1, frame); err != nil || len(a.Partitions) != len(r.Entries) {

@@ -142,7 +142,11 @@ func edited(c *call, answer []byte, edits []answerEdit) ([]byte, error) {
 	for _, edit := range edits {
 		edit(response)
 	}
-	return encodeResponse(response, c.correlationID)[4:], nil
+	encoded, err := encodeResponse(response, c.correlationID)
+	if err != nil {
+		return nil, err
+	}
+	return encoded[4:], nil
 }
 
 // run passes requests on until the client's connection closes. If one cannot be answered,
@@ -184,7 +188,11 @@ func (u *upstream) forward(ctx context.Context, h handOn) ([]byte, error) {
 		return u.exchange(h.frame)
 	}
 	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(c.clientID))
-	answer, err := u.exchange(formatter.AppendRequest(nil, c.request, c.correlationID)[4:])
+	frame := formatter.AppendRequest(nil, c.request, c.correlationID)
+	if frame == nil {
+		return nil, errLongString
+	}
+	answer, err := u.exchange(frame[4:])
 	if err != nil {
 		return nil, err
 	}

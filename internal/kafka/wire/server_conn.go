@@ -337,7 +337,11 @@ func (sc *serverConn) send(r reply) error {
 			return fmt.Errorf("%s was answered with a %T", kmsg.NameForKey(c.request.Key()), r.answer)
 		}
 	}
-	return sc.put(encodeResponse(response, c.correlationID), kmsg.NameForKey(response.Key()))
+	frame, err := encodeResponse(response, c.correlationID)
+	if err != nil {
+		return err
+	}
+	return sc.put(frame, kmsg.NameForKey(response.Key()))
 }
 
 func (sc *serverConn) put(frame []byte, to string) error {
@@ -350,15 +354,21 @@ func (sc *serverConn) put(frame []byte, to string) error {
 	return nil
 }
 
+// errLongString is why kmsg encodes a message as nil. It decodes such a string, so a client can cause that.
+var errLongString = errors.New("a string is too long for Kafka's protocol")
+
 // encodeResponse is the whole frame. The header of a flexible response has tagged fields,
 // except for ApiVersions, which every client must be able to read.
-func encodeResponse(r kmsg.Response, correlationID int32) []byte {
+func encodeResponse(r kmsg.Response, correlationID int32) ([]byte, error) {
 	b := make([]byte, 4, 256)
 	b = binary.BigEndian.AppendUint32(b, uint32(correlationID))
 	if r.IsFlexible() && r.Key() != apiVersionsKey {
 		b = append(b, 0)
 	}
 	b = r.AppendTo(b)
+	if b == nil {
+		return nil, fmt.Errorf("answer %s: %w", kmsg.NameForKey(r.Key()), errLongString)
+	}
 	binary.BigEndian.PutUint32(b, uint32(len(b)-4))
-	return b
+	return b, nil
 }

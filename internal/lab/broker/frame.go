@@ -182,7 +182,7 @@ func flagFirst(b []byte) []byte {
 }
 
 // appendResponse encodes a response with its frame and header. The header of an
-// ApiVersions response is never flexible.
+// ApiVersions response is never flexible. It returns nil if a string is too long for the protocol.
 func appendResponse(dst []byte, resp kmsg.Response, correlation int32) []byte {
 	start := len(dst)
 	dst = append(dst, 0, 0, 0, 0)
@@ -191,6 +191,9 @@ func appendResponse(dst []byte, resp kmsg.Response, correlation int32) []byte {
 		dst = append(dst, 0)
 	}
 	dst = resp.AppendTo(dst)
+	if dst == nil {
+		return nil
+	}
 	binary.BigEndian.PutUint32(dst[start:], uint32(len(dst)-start-4))
 	return dst
 }

@@ -183,3 +183,11 @@ func FuzzRequest(f *testing.F) {
 		r.Handle(epoch0, req)
 	})
 }
+
+func TestAResponseWithAStringThatIsTooLongHasNoFrame(t *testing.T) {
+	resp := kmsg.NewPtrMetadataResponse()
+	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new(strings.Repeat("x", 40_000))}}
+	if frame := appendResponse(nil, resp, 1); frame != nil {
+		t.Errorf("a frame of %d bytes", len(frame))
+	}
+}

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -25,7 +26,11 @@ func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol,
 	if err != nil {
 		return nil, err
 	}
-	return appendResponse(nil, resp, correlation), nil
+	response := appendResponse(nil, resp, correlation)
+	if response == nil {
+		return nil, errors.New("a string of the response is too long")
+	}
+	return response, nil
 }
 
 func (r *Replicas) carryOut(now time.Time, release model.InterBrokerProtocol, x incoming) (_ kmsg.Response, correlation int32, _ error) {

@@ -210,6 +210,10 @@ func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Respon
 
 // write sends an answer.
 func (s *serverConn) write(resp kmsg.Response, correlation int32) bool {
-	_, err := s.conn.Write(appendResponse(nil, resp, correlation))
+	frame := appendResponse(nil, resp, correlation)
+	if frame == nil {
+		return false
+	}
+	_, err := s.conn.Write(frame)
 	return err == nil
 }
