@@ -16,6 +16,7 @@ func TestLeadersAreMovedAsPreviewed(t *testing.T) {
 	t.Parallel()
 	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2, 3}}, 6)}}})
 	d.Online(6, 18)
+	d.Settled() // a broker that is not connected yet would be refused as a leader
 	for _, c := range []struct {
 		command model.PreviewLeaders
 		want    string
