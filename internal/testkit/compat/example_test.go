@@ -28,8 +28,14 @@ func TestTheExampleRunsOutsideTheModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	module := "module example\n" + strings.Replace(blocks[1], "../kstate", strconv.Quote(clone), 1)
-	run := exec.CommandContext(t.Context(), "go", "run", "-mod=mod", ".")
+	// With kstate's own list of modules, the go command needs nothing that go.sum lacks, and so no network.
+	own, err := os.ReadFile(filepath.Join(clone, "go.mod"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	module := strings.Replace(string(own), "module kstate", "module example", 1)
+	module += strings.Replace(blocks[1], "../kstate", strconv.Quote(clone), 1)
+	run := exec.CommandContext(t.Context(), "go", "run", "-mod=readonly", ".")
 	run.Dir = t.TempDir()
 	run.Env = append(os.Environ(), "GOWORK=off")
 	for name, text := range map[string]string{"go.mod": module, "go.sum": string(sums), "main.go": blocks[2]} {
