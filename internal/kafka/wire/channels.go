@@ -86,6 +86,7 @@ type Channels struct {
 
 	mu     sync.Mutex
 	links  map[int32]*link
+	ahead  map[registration]*link // see SendAhead
 	closed bool
 	done   sync.WaitGroup
 
@@ -107,7 +108,7 @@ func NewChannels(opt Options) *Channels {
 	if own := opt.Clock; opt.Now == nil {
 		opt.Now = func() int64 { return own.Now().UnixMilli() }
 	}
-	return &Channels{opt: opt, links: map[int32]*link{}}
+	return &Channels{opt: opt, links: map[int32]*link{}, ahead: map[registration]*link{}}
 }
 
 // Link opens or drops the channel to a broker. It is an error if the broker has no
@@ -130,19 +131,31 @@ func (c *Channels) Link(b model.Broker, up bool) error {
 	if c.links[b.ID] != nil {
 		return nil
 	}
+	l, err := c.open(b)
+	if err != nil {
+		return err
+	}
+	delete(c.ahead, registrationOf(b))
+	c.links[b.ID] = l
+	return nil
+}
+
+// open returns the channel that SendAhead has opened to a broker, or else a new one. The caller holds c.mu.
+func (c *Channels) open(b model.Broker) (*link, error) {
+	if l := c.ahead[registrationOf(b)]; l != nil {
+		return l, nil
+	}
 	if c.closed {
-		return fmt.Errorf("open the channel to broker %d: %w", b.ID, errClosed)
+		return nil, fmt.Errorf("open the channel to broker %d: %w", b.ID, errClosed)
 	}
 	e, ok := b.Endpoint(c.opt.Listener)
 	if !ok {
-		return fmt.Errorf("open the channel to broker %d: it has no endpoint for listener %s, only %v", b.ID, c.opt.Listener, b.Endpoints)
+		return nil, fmt.Errorf("open the channel to broker %d: it has no endpoint for listener %s, only %v", b.ID, c.opt.Listener, b.Endpoints)
 	}
 	l := newLink(c.opt, b.ID, e)
-	c.links[b.ID] = l
-	c.done.Go(func() {
-		l.run()
-	})
-	return nil
+	l.brokerEpoch = b.Epoch
+	c.done.Go(l.run)
+	return l, nil
 }
 
 // Send queues a request. It is an error if there is no channel to the broker.
@@ -209,7 +222,12 @@ func (c *Channels) Close() {
 	c.closed = true
 	links := c.links
 	c.links = map[int32]*link{}
+	ahead := c.ahead
+	c.ahead = nil
 	c.mu.Unlock()
+	for _, l := range ahead {
+		l.drop()
+	}
 	for _, id := range slices.Sorted(maps.Keys(links)) {
 		links[id].drop()
 	}

@@ -20,16 +20,18 @@ type queued struct {
 	shared  *sharedTopics
 	at      int64    // ms since 1970
 	then    []func() // are called when it is answered
+	ahead   bool     // it is not the controller's; see SendAhead
 }
 
 // link is the channel to one broker. Its goroutine is run, and only that uses the
 // connection.
 type link struct {
-	opt      Options
-	broker   int32
-	endpoint model.Endpoint
-	ctx      context.Context
-	cancel   context.CancelFunc
+	opt         Options
+	broker      int32
+	brokerEpoch int64
+	endpoint    model.Endpoint
+	ctx         context.Context
+	cancel      context.CancelFunc
 
 	mu        sync.Mutex
 	queue     []queued
@@ -102,7 +104,9 @@ func (l *link) finish(q queued, answer model.ControlResponse) {
 	l.queue = l.queue[1:]
 	l.headSince = l.opt.Now()
 	l.mu.Unlock()
-	l.opt.OnInput(&model.Responded{Broker: l.broker, Request: q.request, Response: answer})
+	if !q.ahead {
+		l.opt.OnInput(&model.Responded{Broker: l.broker, Request: q.request, Response: answer})
+	}
 	for _, f := range then {
 		f()
 	}
@@ -202,6 +206,10 @@ func (l *link) held(hold <-chan struct{}) bool {
 
 // attempt sends a request once and waits for its answer.
 func (l *link) attempt(q queued) (model.ControlResponse, error) {
+	if q.ahead {
+		answer, err := l.exchange(q)
+		return answer, l.explain(q, "sending", err)
+	}
 	if answer, err := l.intercept(func(i Interceptor) Fault { return i.Request(l.broker, q.request) }); answer != nil || err != nil {
 		return deref(answer), l.explain(q, "sending", err)
 	}
