@@ -10,27 +10,29 @@ type Look struct {
 
 	succeeded  bool
 	registered map[int32]int64 // broker epochs by id
+	brokers    []model.Broker  // those whose registration is valid
 	znodes     []model.Znode   // in the order of paths
 }
 
 // Read carries out the look with a function that performs calls to ZooKeeper. Any goroutine may call it.
 func (l *Look) Read(perform func(model.Step) model.Result) {
 	if l.ofBrokers {
-		l.registered = registrations(perform)
+		l.registered, l.brokers = registrations(perform)
 		if l.registered == nil {
 			return
 		}
 	}
-	l.znodes, l.succeeded = readZnodes(perform, model.OpGet, l.paths)
+	l.znodes, l.succeeded = readZnodes(perform, l.paths)
 }
 
 const lookPurpose = "look"
 
-// registrations returns the epoch of each registered broker, or nil if ZooKeeper does not tell.
-func registrations(perform func(model.Step) model.Result) map[int32]int64 {
+// registrations returns the epoch of each registered broker, and the valid registrations. Both are nil if ZooKeeper
+// does not tell.
+func registrations(perform func(model.Step) model.Result) (epochs map[int32]int64, brokers []model.Broker) {
 	listed := perform(&model.Call{Purpose: lookPurpose, Ops: []model.Op{{Kind: model.OpChildren, Path: model.BrokerIDsPath}}})
 	if listed.Failure() != "" {
-		return nil
+		return nil, nil
 	}
 	var ids []int32
 	var paths []string
@@ -40,27 +42,33 @@ func registrations(perform func(model.Step) model.Result) map[int32]int64 {
 			paths = append(paths, model.BrokerIDPath(id))
 		}
 	}
-	found, ok := readZnodes(perform, model.OpExists, paths)
+	found, ok := readZnodes(perform, paths)
 	if !ok {
-		return nil
+		return nil, nil
 	}
-	epochs := map[int32]int64{}
+	epochs = map[int32]int64{}
 	for i, z := range found {
-		if !z.Missing { // it may have gone since the list was read
-			epochs[ids[i]] = z.Stat.Czxid
+		if z.Missing { // it has gone since the list was read
+			continue
+		}
+		epochs[ids[i]] = z.Stat.Czxid
+		if registration, err := model.DecodeBroker(z.Path, z.Data); err == nil {
+			b := registration.Broker
+			b.ID, b.Epoch = ids[i], z.Stat.Czxid
+			brokers = append(brokers, b)
 		}
 	}
-	return epochs
+	return epochs, brokers
 }
 
 // readZnodes fails unless ZooKeeper tells of each znode whether it exists.
-func readZnodes(perform func(model.Step) model.Result, kind model.OpKind, paths []string) (found []model.Znode, ok bool) {
+func readZnodes(perform func(model.Step) model.Result, paths []string) (found []model.Znode, ok bool) {
 	if len(paths) == 0 {
 		return nil, true
 	}
 	call := &model.Call{Purpose: lookPurpose}
 	for _, path := range paths {
-		call.Ops = append(call.Ops, model.Op{Kind: kind, Path: path})
+		call.Ops = append(call.Ops, model.Op{Kind: model.OpGet, Path: path})
 	}
 	results := perform(call).Ops
 	if len(results) != len(paths) {

@@ -20,6 +20,7 @@ const lookPeriod = 200 * time.Millisecond
 type news struct {
 	ofBrokers  bool            // from the first change of the brokers during a hold until the controller has handled the last
 	registered map[int32]int64 // broker epochs by id; nil while they are not known. Replaced, never changed
+	brokers    []model.Broker  // their valid registrations; a failed look leaves them
 	revoked    []string        // the paths of the event's premises that no longer hold
 
 	wanted   int // counts the demands for a fresh look
@@ -47,6 +48,7 @@ func (h *Hold) stopWatchingBrokers() {
 	}
 	h.news.ofBrokers = false
 	h.news.registered = nil
+	h.news.brokers = nil
 	h.news.expire()
 }
 
@@ -97,6 +99,7 @@ func (h *Hold) Saw(look *Look, now time.Time) {
 	n.registered = look.registered
 	n.revoked = revoked
 	if look.registered != nil {
+		n.brokers = look.brokers
 		h.departures.compare(look.registered, h.opt.IsHeld())
 	}
 	if look.succeeded {
@@ -145,6 +148,9 @@ func (h *Hold) allowsUnclean(topicConfig model.Znode) bool {
 // Registered returns the broker epochs in ZooKeeper while brokers have come or gone and the controller has not handled
 // that. Otherwise it returns nil.
 func (h *Hold) Registered() map[int32]int64 { return h.news.registered }
+
+// Registrations is Registered with the brokers' endpoints. While ZooKeeper does not answer, it returns the last known.
+func (h *Hold) Registrations() []model.Broker { return h.news.brokers }
 
 // isRegistered goes by the news if there are any, and otherwise by the controller's memory.
 func (h *Hold) isRegistered(broker int32) bool {
