@@ -216,10 +216,13 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 	cfg := c.settings.current.Load().Engine
 	cfg.ID, cfg.BrokerConfig, cfg.Self, cfg.RegisterForOldBrokers = c.id, c.brokerConfig, &self, true
 	eng := engine.New(cfg)
-	options := debugger.Options{Engine: eng, Env: &controlEnvironment{c.outside, c, eng}, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
+	newcomers := c.outside.NewNewcomers()
+	environment := &controlEnvironment{c.outside, c, eng, newcomers}
+	options := debugger.Options{Engine: eng, Env: environment, Mode: model.ControlMode, Source: c.opt.ZooKeeper.Servers, Context: c.opt.Context,
 		StateChangeLog: c.opt.StateChangeLog, Journal: c.journal, NoFaults: noFaults, DeadMan: c.opt.DeadMan, Paused: c.opt.Paused}
 	options.ResumeOnBrokerDeath = c.opt.ResumeOnBrokerDeath
 	options.ReadingTime = c.opt.ReadingTime
+	options.ServeNewcomers = newcomers.Serve
 	options.Dropping = c.dropping
 	options.Dropped = c.dropped
 	options.ElectsUncleanly = c.admin.ElectsUncleanly
@@ -237,14 +240,18 @@ func (c *Control) start(self model.Broker) *debugger.Session {
 // controlEnvironment tells a Control what its controller does, and ends control mode if the controller can't go on.
 type controlEnvironment struct {
 	*env.Live
-	control *Control
-	engine  *engine.Engine
+	control   *Control
+	engine    *engine.Engine
+	newcomers *env.Newcomers
 }
 
 // Perform implements debugger.Environment.
 func (e *controlEnvironment) Perform(s model.Step) model.Result {
 	if joinsElection(s) && !e.control.awaitFitness() {
 		return model.Result{At: time.Now().UnixMilli(), Code: model.CodeSessionExpired} // kstate is about to close it
+	}
+	if send, ok := s.(*model.Send); ok {
+		e.newcomers.Sent(send)
 	}
 	return e.Live.Perform(s)
 }
@@ -258,6 +265,7 @@ func joinsElection(s model.Step) bool {
 // EventEnded implements debugger.Environment.
 func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
 	e.Live.EventEnded(ev, v, active)
+	e.newcomers.EventEnded(v, active)
 	e.control.noteRole(active, e.engine.Epoch())
 	if _, brokers := ev.(*model.BrokerChange); brokers {
 		replace(e.control.settings.wake, struct{}{})

@@ -68,6 +68,18 @@ func (s *Session) lookAround() time.Duration {
 	return wait
 }
 
+// serveNewcomers passes on what the last look has shown of the brokers. What is sent to them is no step, so a remark
+// records it.
+func (s *Session) serveNewcomers() {
+	if s.opt.ServeNewcomers == nil {
+		return
+	}
+	for _, id := range s.opt.ServeNewcomers(s.hold.Registrations()) {
+		text := fmt.Sprintf("broker %d has registered during the pause: sending it the other brokers' metadata", id)
+		s.acceptNow(&model.Remarked{Text: text})
+	}
+}
+
 // dropStep carries out the operator's command to drop the held step, or to abandon its request.
 func (s *Session) dropStep(c model.DropStep) {
 	var refusal error

@@ -27,6 +27,7 @@ func (s *Session) Run(ctx context.Context) {
 			s.beginWork()
 		}
 		s.drainInbox(ctx)
+		s.serveNewcomers()
 		s.dropIfDue()
 		s.resumeIfBrokerDied()
 		moreAdminSteps := false

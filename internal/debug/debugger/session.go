@@ -55,6 +55,8 @@ type Options struct {
 	Refuses  func(model.Command) error // why the environment cannot carry out a command, or nil
 	// ElectsUncleanly reports whether a change is under way that will go on to ask for an unclean election.
 	ElectsUncleanly func() bool
+	// ServeNewcomers sends metadata to the brokers that have started during a hold; see env.Newcomers.Serve.
+	ServeNewcomers func(registered []model.Broker) []int32
 }
 
 // Session runs a Kafka controller under the control of an operator, who can pause it and step through it.
