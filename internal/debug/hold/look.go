@@ -54,7 +54,8 @@ func registrations(perform func(model.Step) model.Result) (epochs map[int32]int6
 		epochs[ids[i]] = z.Stat.Czxid
 		if registration, err := model.DecodeBroker(z.Path, z.Data); err == nil {
 			b := registration.Broker
-			b.ID, b.Epoch = ids[i], z.Stat.Czxid
+			b.ID = ids[i]
+			b.Epoch = z.Stat.Czxid
 			brokers = append(brokers, b)
 		}
 	}
