@@ -25,9 +25,10 @@ import (
 // pausing is a real cluster whose controller kstate becomes, in a terminal of the usual size.
 type pausing struct {
 	*Pane
-	t     *testing.T
-	c     *realkafka.Cluster
-	admin *kadm.Client
+	t        *testing.T
+	c        *realkafka.Cluster
+	admin    *kadm.Client
+	auditLog string // of the last takeover
 }
 
 func (x *pausing) writeTo(topic string, replicas ...int32) *realtest.Writer {
@@ -39,8 +40,9 @@ func (x *pausing) takeOver(args ...string) {
 	if strings.Contains(string(Contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
 		protocol = "SASL_PLAINTEXT"
 	}
+	x.auditLog = filepath.Join(x.t.TempDir(), "audit.log")
 	x.Pane = OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
-		"--listener", protocol + "://127.0.0.1:" + FreePort(x.t), "--audit-log", filepath.Join(x.t.TempDir(), "audit.log")}, args...)...)
+		"--listener", protocol + "://127.0.0.1:" + FreePort(x.t), "--audit-log", x.auditLog}, args...)...)
 	x.Await(time.Minute, "the takeover", Holding("kstate epoch", "RUNNING"))
 }
 

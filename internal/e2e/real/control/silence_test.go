@@ -22,8 +22,8 @@ func (x *pausing) stepToNoWayBack(topic string) {
 	stepUntilTheDataGoes(x.Pane)
 }
 
-func (x *pausing) beginSteppedDeletion(topic string) {
-	x.takeOver()
+func (x *pausing) beginSteppedDeletion(topic string, flags ...string) {
+	x.takeOver(flags...)
 	x.Idle("RUNNING")
 	nameForDeletion(x.Pane, topic)
 	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})
@@ -103,4 +103,53 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 	if n := logsOnDisk(c, "doomed-0"); n != 0 {
 		t.Errorf("%d logs are left", n)
 	}
+}
+
+// ZooKeeper becomes unreachable just before the operator confirms an abandonment, and a broker completes the deletion.
+func TestRealControlReportsAFailedAbandonment(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})
+	x := &pausing{t: t, c: c}
+	x.writeTo("doomed", 1, 2, 3)
+	link := realkafka.StartSessionLink(t, c.ZKAddr)
+	x.beginSteppedDeletion("doomed", "--zookeeper", link.Addr+c.Chroot)
+	stepUntilTheDataGoes(x.Pane)
+	x.Follow([][]string{{"Q", "every record stays"}})
+
+	if err := link.Cut(); err != nil {
+		t.Fatal(err)
+	}
+	x.Keys("y")
+	x.Await(Timeout, "the warning", Holding("has not confirmed"))
+	wait.For(t, "the deletion by the next controller", func() bool { return !x.isMarked("doomed") })
+	link.Repair()
+	x.Await(Timeout, "the standby", Holding("STANDBY"))
+	screen, _ := x.Capture()
+	x.terminate()
+
+	audited := string(Contents(t, x.auditLog))
+	if strings.Contains(screen+audited, "is abandoned") || !strings.Contains(audited, "doomed may be deleted") {
+		t.Errorf("the screen has\n%s\nand the audit log\n%s", screen, audited)
+	}
+}
+
+// A follower that leads nothing loses its session during a pause, and returns. Then its leader loses power.
+func TestRealControlSurvivesAFollowersAndItsLeadersFailure(t *testing.T) {
+	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})
+	x := &pausing{t: t, c: c}
+	w := x.writeTo("ledger", 1, 2)
+	x.writeTo("doomed", 3)
+	wait.For(t, "some records", func() bool { return w.Count() >= 50 })
+	x.beginSteppedDeletion("doomed")
+
+	c.PauseBroker(2)
+	x.hold("is abandoned", "RUNNING", "broker 2 died")
+	x.awaitISR("ledger", 1)
+	c.ResumeBroker(2)
+	x.awaitISR("ledger", 1, 2)
+	x.cutPower("ledger")
+	x.startAgain(1)
+
+	w.Succeeds()
+	x.awaitISR("ledger", 1, 2)
+	w.CheckLosses(&model.Remedy{})
 }
