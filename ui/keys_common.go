@@ -62,6 +62,9 @@ func holdLabel(d *dashboard) string {
 	if mustDrop(d.frame) {
 		return "drop"
 	}
+	if d.frame.Run == model.Paused && d.frame.Stepped != nil {
+		return "delete topic"
+	}
 	if d.frame.Run == model.Paused {
 		return "continue"
 	}

@@ -69,6 +69,14 @@ func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 	}
 }
 
+func TestTheFooterSaysThatSpaceFinishesASteppedDeletion(t *testing.T) {
+	f := noWayBackFrame()
+	holds(t, "current", newScreen(f, 80, 24).typed("4").text(), "space delete topic", "Q abandon")
+	outdated := outdatedFrame(model.NoDataLoss)
+	outdated.Stepped = f.Stepped
+	holds(t, "outdated", newScreen(outdated, 80, 24).typed("4").text(), "space drop")
+}
+
 func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 	f := noWayBackFrame()
 	synctest.Test(t, func(t *testing.T) {

@@ -153,6 +153,8 @@ func findPause(r *finder, f *model.Frame) {
 		r.add(model.Finding{}, "the controller is paused at an outdated step: %s", f.Outdated.Change)
 	case f.Run == model.Paused && f.Request != nil && f.Request.LosesRecords:
 		r.add(model.Finding{}, "the controller is paused before %s", f.Request.What)
+	case f.Run == model.Paused && f.Stepped != nil:
+		r.add(model.Finding{}, "the controller is paused; space completes %s", f.Stepped.What)
 	case f.Run == model.Paused:
 		r.add(model.Finding{}, "the controller is paused; space continues")
 	case f.Pace > 0:

@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -83,4 +84,15 @@ func TestSteppedDeletionIsNotCalledAbandonedIfThatFails(t *testing.T) {
 	if claimsSuccess || !Holding("so orders may be deleted", "done: the topic is gone")(audited) {
 		t.Errorf("the audit log has\n%s", audited)
 	}
+}
+
+func TestSteppedDeletionHasAFindingThatWarnsOfSpace(t *testing.T) {
+	t.Parallel()
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	warns := func(c model.Concern) bool { return strings.Contains(c.Text, "space completes the deletion of orders") }
+	afterSteppedDeletion(t, l, func(d controlDesk) {
+		d.Do(model.KeepPaused{})
+		d.await("the finding", func(f *model.Frame) bool { return f.Attention != nil && slices.ContainsFunc(f.Attention.Concerns, warns) })
+	})
 }
