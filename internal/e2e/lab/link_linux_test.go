@@ -106,6 +106,7 @@ func (l *link) count() linkFault {
 		return noFault
 	case left == -1 && l.fault == cuts:
 		l.closeAll()
+		l.reservePorts()
 	case left == -1 && l.fault == drops:
 		l.dropNewConnections()
 	}
@@ -120,6 +121,22 @@ func (l *link) closeAll() {
 	}
 	for _, conn := range l.conns {
 		conn.Close()
+	}
+}
+
+// reservePorts binds the closed ports without listening. Otherwise another link could get one, and answer there.
+func (l *link) reservePorts() {
+	for _, listener := range l.listeners {
+		fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+		if err != nil {
+			continue
+		}
+		syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1) // its connections may still be closing
+		syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: listener.Addr().(*net.TCPAddr).Port})
+		go func() {
+			<-l.ended
+			syscall.Close(fd)
+		}()
 	}
 }
 
