@@ -93,6 +93,8 @@ func TestSteppedDeletionHasAFindingThatWarnsOfSpace(t *testing.T) {
 	warns := func(c model.Concern) bool { return strings.Contains(c.Text, "space completes the deletion of orders") }
 	afterSteppedDeletion(t, l, func(d controlDesk) {
 		d.Do(model.KeepPaused{})
-		d.await("the finding", func(f *model.Frame) bool { return f.Attention != nil && slices.ContainsFunc(f.Attention.Concerns, warns) })
+		d.await("the finding", func(f *model.Frame) bool {
+			return f.Attention != nil && slices.ContainsFunc(f.Attention.Concerns, warns)
+		})
 	})
 }
