@@ -42,7 +42,7 @@ func (x *pausing) takeOver(args ...string) {
 	}
 	x.auditLog = filepath.Join(x.t.TempDir(), "audit.log")
 	x.Pane = OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
-		"--listener", protocol + "://127.0.0.1:" + FreePort(x.t), "--audit-log", x.auditLog}, args...)...)
+		"--listener", protocol + "://127.0.0.1:0", "--audit-log", x.auditLog}, args...)...)
 	x.Await(time.Minute, "the takeover", Holding("kstate epoch", "RUNNING"))
 }
 
