@@ -4,13 +4,11 @@ package control_test
 
 import (
 	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
@@ -40,9 +38,7 @@ func (x *pausing) metadataOf(id int32) brokerMetadata {
 // A broker restarts while a deletion is stepped. There are three ZooKeeper servers and three brokers, which ask for a
 // login.
 func TestRealControlServesABrokerThatStartsDuringAPause(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	c := startProductionCluster(t, 3)
 	x := &pausing{t: t, c: c}
 	agreeOn := func(topics int) func() bool {
 		return func() bool {

@@ -5,12 +5,10 @@ package control_test
 import (
 	"fmt"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
@@ -61,9 +59,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 
 // There are three ZooKeeper servers and three brokers, which ask for a login, and producers write throughout.
 func TestRealControlPanesAreRight(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	c := startProductionCluster(t, 3)
 	x := &pausing{t: t, c: c}
 	first := c.ControllerID()
 	kept := x.writeTo("kept", first, first%3+1, (first+1)%3+1)

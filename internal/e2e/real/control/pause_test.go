@@ -31,6 +31,14 @@ type pausing struct {
 	auditLog string // of the last takeover
 }
 
+// startProductionCluster starts three ZooKeeper servers, and brokers that ask for a login.
+func startProductionCluster(t *testing.T, brokers int) *realkafka.Cluster {
+	jars := realkafka.Require(t, "3.9.2")
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+	servers := strings.TrimSuffix(ensemble.Connect, "/kafka")
+	return realkafka.StartCluster(t, jars, realkafka.Options{Brokers: brokers, Login: true, ZooKeeper: servers})
+}
+
 func (x *pausing) writeTo(topic string, replicas ...int32) *realtest.Writer {
 	return (&realtest.Prover{T: x.t, Cluster: x.c}).Topic(topic, nil, replicas...)
 }
@@ -115,9 +123,7 @@ var pauseEndings = []struct {
 // The cluster changes during a pause before an election, and the pause ends in each way. There are three ZooKeeper
 // servers and three brokers, which ask for a login.
 func TestRealControlDropsOutdatedElections(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	c := startProductionCluster(t, 3)
 	for _, ending := range pauseEndings {
 		t.Log("by ", ending.name)
 		x := &pausing{t: t, c: c}

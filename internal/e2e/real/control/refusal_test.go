@@ -20,9 +20,7 @@ import (
 // A leader loses power during a pause, and starts again without the end of its log. There are three ZooKeeper servers
 // and three brokers, which ask for a login.
 func TestRealControlForgetsNoRestart(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	c := startProductionCluster(t, 3)
 	longPause := []string{"--dead-man", "2m"}
 	for i, round := range []struct {
 		name  string

@@ -37,9 +37,7 @@ func (x *pausing) isMarked(topic string) bool {
 // The operator does not take the step that deletes the logs. There are three ZooKeeper servers and four brokers, which
 // ask for a login, and a producer writes throughout.
 func TestRealControlKeepsASteppedDeletion(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4, Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	c := startProductionCluster(t, 4)
 	x := &pausing{t: t, c: c}
 	unrelated := x.writeTo("unrelated", 4, 1, 2)
 	for _, round := range []struct {

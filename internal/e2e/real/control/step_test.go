@@ -3,12 +3,10 @@
 package control_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	. "kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -17,9 +15,7 @@ import (
 // A running controller is stepped from the questions alone, without space. There are three ZooKeeper servers and three
 // brokers, which ask for a login, and producers write throughout.
 func TestRealControlStepsFromItsQuestions(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
+	c := startProductionCluster(t, 3)
 	x := &pausing{t: t, c: c}
 	orders, payments := x.writeTo("orders", 1, 2, 3), x.writeTo("payments", 1, 3, 2)
 	c.CreateTopic("doomed", [][]int32{{2, 1, 3}}, nil)
