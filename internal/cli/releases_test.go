@@ -55,7 +55,7 @@ func hasAll(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	eachStored(t, "tree.json", 8, func(t *testing.T, path string) {
+	eachStored(t, "tree.json", 9, func(t *testing.T, path string) {
 		want, got := readStoredTree(t, string(Contents(t, path))), readStoredTree(t, Kstate(t, "export", "--tree", path, "--out", "-").Out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
@@ -102,7 +102,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func TestStoredJournals(t *testing.T) {
-	eachStored(t, "*.journal", 24, func(t *testing.T, path string) {
+	eachStored(t, "*.journal", 27, func(t *testing.T, path string) {
 		Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
 		l := LoadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
@@ -118,7 +118,7 @@ func TestStoredJournals(t *testing.T) {
 			}
 		}
 	})
-	eachStored(t, "lab.journal", 8, func(t *testing.T, path string) {
+	eachStored(t, "lab.journal", 9, func(t *testing.T, path string) {
 		l := LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
@@ -127,7 +127,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 		Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
 	})
-	eachStored(t, "scenario.journal", 8, func(t *testing.T, path string) {
+	eachStored(t, "scenario.journal", 9, func(t *testing.T, path string) {
 		l := LoadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
@@ -148,6 +148,11 @@ func TestAJournalOfFormat3(t *testing.T) {
 // In this recording, the operator abandons one deletion, and quits in another whose marker somebody has removed.
 func TestAJournalOfFormat4(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format4/abandoned.journal", "kstate resigns")
+}
+
+// In this recording, the operator quits in a stepped deletion, so the resignation removes its marker.
+func TestAJournalOfFormat5(t *testing.T) {
+	checkReplaysWhole(t, "testdata/format5/abandoned.journal", "call delete /admin/delete_topics/orders")
 }
 
 // checkReplaysWhole checks that the engine takes every step of a journal again.
@@ -174,7 +179,7 @@ func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 }
 
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	eachStored(t, "lab-data", 8, func(t *testing.T, path string) {
+	eachStored(t, "lab-data", 9, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -204,11 +209,11 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 8, func(t *testing.T, path string) { Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 9, func(t *testing.T, path string) { Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
-	eachStored(t, "bundle.zip", 7, func(t *testing.T, path string) {
+	eachStored(t, "bundle.zip", 8, func(t *testing.T, path string) {
 		z, err := zip.OpenReader(path)
 		if err != nil {
 			t.Fatal(err)
@@ -241,7 +246,7 @@ func TestStoredBundles(t *testing.T) {
 }
 
 func TestStoredBreakpoints(t *testing.T) {
-	eachStored(t, "breakpoints.json", 7, func(t *testing.T, path string) {
+	eachStored(t, "breakpoints.json", 8, func(t *testing.T, path string) {
 		saved, copied := Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
