@@ -1,6 +1,8 @@
 module kstate
 
-go 1.26.7
+go 1.26.0
+
+toolchain go1.26.7
 
 require (
 	charm.land/bubbles/v2 v2.2.2
