@@ -41,10 +41,7 @@ func openFile(path string, max int64, h Header) (*file, error) {
 		return nil, unwritable(path, err)
 	}
 	s := &file{path: target, max: max}
-	if err := ifReplaceable(path, s.shift); err != nil {
-		return nil, unwritable(path, err)
-	}
-	if err := s.begin(h); err != nil {
+	if err := s.Rotate(h); err != nil {
 		return nil, unwritable(path, err)
 	}
 	return s, nil
@@ -52,7 +49,7 @@ func openFile(path string, max int64, h Header) (*file, error) {
 
 // Check tells why Create would refuse a path, and changes nothing.
 func Check(path string) error {
-	if err := cmp.Or(ifReplaceable(path, func() error { return nil }), userfile.CheckCreatable(path)); err != nil {
+	if err := cmp.Or(ifReplaceable(path, filelock.Close), userfile.CheckCreatable(path)); err != nil {
 		return unwritable(path, err)
 	}
 	return nil
@@ -62,9 +59,9 @@ func unwritable(path string, err error) error {
 	return fmt.Errorf("the journal %s cannot be written: %w", path, err)
 }
 
-// ifReplaceable calls replace if there is an old recording, and keeps that locked meanwhile. It refuses if
-// another process writes it, or if the file is something else.
-func ifReplaceable(path string, replace func() error) error {
+// ifReplaceable passes an old recording, if there is one, to replace. It is locked, and replace must close it.
+// ifReplaceable refuses if another process writes the file, or if it is something else.
+func ifReplaceable(path string, replace func(*os.File) error) error {
 	st, err := os.Stat(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
@@ -73,21 +70,22 @@ func ifReplaceable(path string, replace func() error) error {
 		return err
 	case st.IsDir() || userfile.IsSpecial(path):
 		return errors.New("it is not a regular file")
-	case st.Size() > 0:
-		f, err := os.Open(path)
-		if err != nil {
-			return err
-		}
-		defer filelock.Close(f)
-		if err := lock(f); err != nil {
-			return err
-		}
-		h, err := readHeader(f)
-		if err != nil || h.Format == 0 {
-			return errors.New("the file there is not a kstate journal; move it away, or choose another with --journal")
-		}
 	}
-	return replace()
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	if err := lock(f); err != nil {
+		f.Close()
+		return err
+	}
+	h, err := readHeader(f)
+	isJournal := err == nil && h.Format != 0
+	if st.Size() > 0 && !isJournal {
+		filelock.Close(f)
+		return errors.New("the file there is not a kstate journal; move it away, or choose another with --journal")
+	}
+	return replace(f)
 }
 
 // lock makes sure that no other kstate writes to this file until it is closed.
@@ -99,23 +97,33 @@ func lock(f *os.File) error {
 	return err
 }
 
-// shift renames each file to the next number and deletes the oldest.
-func (s *file) shift() error {
-	name := func(i int) string {
-		if i == 0 {
-			return s.path
-		}
-		return fmt.Sprintf("%s.%d", s.path, i)
-	}
-	if err := os.Remove(name(keptFiles - 1)); err != nil && !errors.Is(err, os.ErrNotExist) {
+// shift renames the locked current file to FILE.1, and closes it whatever happens.
+func (s *file) shift(current *os.File) error {
+	if err := s.vacate(1); err != nil {
+		filelock.Close(current)
 		return err
 	}
-	for i := keptFiles - 2; i >= 0; i-- {
-		if err := os.Rename(name(i), name(i+1)); err != nil && !errors.Is(err, os.ErrNotExist) {
-			return err
-		}
+	if err := filelock.Rename(current, s.older(1)); !errors.Is(err, os.ErrNotExist) {
+		return err
 	}
 	return nil
+}
+
+func (s *file) older(number int) string { return fmt.Sprintf("%s.%d", s.path, number) }
+
+// vacate frees a number for a newer file. It moves only the files that are in the way, so a rotation that fails
+// deletes nothing more when it is retried. On Windows, it fails for as long as any program has a file open.
+func (s *file) vacate(number int) error {
+	if _, err := os.Lstat(s.older(number)); errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if number == keptFiles-1 {
+		return os.Remove(s.older(number))
+	}
+	if err := s.vacate(number + 1); err != nil {
+		return err
+	}
+	return os.Rename(s.older(number), s.older(number+1))
 }
 
 // begin creates the file and writes its header.
@@ -182,7 +190,7 @@ func (s *file) Sync() error { return s.f.Sync() }
 // Size is the length of the current file.
 func (s *file) Size() int64 { return s.size }
 
-// Rotate starts a new file if the current one has reached its limit.
+// Rotate starts a new file if the current one has reached its limit, or if none is open.
 func (s *file) Rotate(h Header) error {
 	if s.f != nil {
 		if s.size < s.max/keptFiles {
@@ -191,13 +199,14 @@ func (s *file) Rotate(h Header) error {
 		if err := s.f.Sync(); err != nil {
 			return err
 		}
-		if err := s.shift(); err != nil {
-			return err
-		}
-		if err := s.f.Close(); err != nil {
-			return err
-		}
+		full := s.f
 		s.f = nil
+		if err := s.shift(full); err != nil {
+			return err
+		}
+	}
+	if err := ifReplaceable(s.path, s.shift); err != nil { // left by an earlier run, or by a rotation that failed
+		return err
 	}
 	return s.begin(h)
 }
