@@ -2,15 +2,14 @@ package zkwatch
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
+	"kstate/internal/oserr"
 	"kstate/model"
 )
 
@@ -112,13 +111,10 @@ func (c *Conn) askName(ctx context.Context, name string) []model.EnsembleServer 
 	return found
 }
 
-// refusedOnWindows is WSAECONNREFUSED.
-const refusedOnWindows = syscall.Errno(10061)
-
 func (c *Conn) askAddress(ctx context.Context, name, address string) model.EnsembleServer {
 	socket, err := c.dialFirst(ctx, "tcp", []string{address})
 	switch {
-	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, refusedOnWindows):
+	case oserr.IsRefused(err):
 		return model.EnsembleServer{State: model.ServerRefusing}
 	case err != nil:
 		return model.EnsembleServer{State: model.ServerUnreachable}

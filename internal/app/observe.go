@@ -6,7 +6,6 @@ import (
 	"io"
 	"runtime/debug"
 	"sync"
-	"syscall"
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/source"
@@ -17,6 +16,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
+	"kstate/internal/oserr"
 	"kstate/internal/progress"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -145,7 +145,7 @@ func lost(err error) error {
 
 // reason returns the error that ended something. It is nil if somebody just stopped it.
 func reason(ctx context.Context, err error) error {
-	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) && !errors.Is(why, context.DeadlineExceeded) && !errors.Is(why, syscall.EPIPE) {
+	if why := context.Cause(ctx); err == nil && why != nil && !errors.Is(why, context.Canceled) && !errors.Is(why, context.DeadlineExceeded) && !oserr.IsBrokenPipe(why) {
 		return why
 	}
 	return err

@@ -19,6 +19,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
+	"kstate/internal/oserr"
 	"kstate/model"
 )
 
@@ -97,7 +98,7 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	limited, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
 	defer cancel()
 	versions, err := b.node.APIVersions(limited)
-	b.refused = errors.Is(err, syscall.ECONNREFUSED)
+	b.refused = oserr.IsRefused(err)
 	switch {
 	case err == nil:
 		b.versions = versions.ApiKeys
@@ -132,6 +133,9 @@ func isDialFailure(err error) bool {
 func describe(err error) string {
 	if _, ok := errors.AsType[*net.DNSError](err); ok {
 		return "the host name can't be resolved"
+	}
+	if oserr.IsRefused(err) {
+		return "connection refused"
 	}
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		return errno.Error()

@@ -8,10 +8,10 @@ import (
 	"net"
 	"regexp"
 	"slices"
-	"syscall"
 	"testing"
 	"time"
 
+	"kstate/internal/oserr"
 	"kstate/internal/zk/server"
 	"kstate/model"
 
@@ -72,7 +72,7 @@ func TestTwentyBrokers(t *testing.T) {
 	}
 }
 
-func refused(err error) bool { return errors.Is(err, syscall.ECONNREFUSED) }
+func refused(err error) bool { return oserr.IsRefused(err) }
 
 func TestKillLeavesTheSession(t *testing.T) {
 	l := newLab(t, labOptions{})

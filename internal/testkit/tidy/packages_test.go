@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay", "internal/oserr"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. For test files, see TestTestsDoNotImportUpwards.
@@ -25,7 +25,7 @@ const (
 var packages = map[string]rule{
 	"model":   {own: []string{"internal/cow"}},
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
-	"zkwatch": {own: []string{"model", "internal/cow", "internal/progress"}, modules: []string{zookeeper}},
+	"zkwatch": {own: []string{"model", "internal/cow", "internal/oserr", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
@@ -40,6 +40,7 @@ var packages = map[string]rule{
 
 	"internal/permute":  {},
 	"internal/spell":    {},
+	"internal/oserr":    {},
 	"internal/spool":    {},
 	"internal/relay":    {},
 	"internal/clock":    {},
