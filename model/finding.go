@@ -2,7 +2,8 @@ package model
 
 import (
 	"fmt"
-	"strings"
+
+	"kstate/internal/shell"
 )
 
 // Severity says how bad a finding is.
@@ -20,12 +21,12 @@ func PartitionFlags(tp TopicPartition) string {
 	return fmt.Sprintf(" --topic %s --partition %d", QuoteTopic(tp.Topic), tp.Partition)
 }
 
-// QuoteTopic is a topic's name for a shell.
+// QuoteTopic is a topic's name for the shells of this system.
 func QuoteTopic(topic string) string {
 	if topic == "" || ValidateTopicName(topic) == nil {
 		return topic
 	}
-	return "'" + strings.ReplaceAll(topic, "'", `'\''`) + "'"
+	return shell.Quote(topic)
 }
 
 // Finding is one thing that is wrong with a cluster, or worth knowing. Its subject is in the

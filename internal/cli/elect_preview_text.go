@@ -80,7 +80,7 @@ func (t *previewText) suggestReordering(now *state.Cluster) {
 		}
 		if id, found := leaders.FirstInEveryList(now.View(), tp.Topic); found {
 			t.Line(term.Plain.Sprintf("Broker %d is first in every replica list of %s. To spread its leaders: ", id, tp.Topic),
-				term.Command.Of("kstate elect balance --topic "+model.QuoteWord(tp.Topic)))
+				term.Command.Of("kstate elect balance --topic "+model.QuoteTopic(tp.Topic)))
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/shell"
 	"kstate/model"
 )
 
@@ -107,7 +108,7 @@ func (c command) line(to Target) string {
 	for i, word := range words {
 		isPattern := c.program == kstateProgram && c.args[0] == "replay" // its words are our own, see readLogs
 		if !isBlank(word) && !isPattern {
-			words[i] = strings.ReplaceAll(shellQuote(word), gap, "'"+blankValue+"'")
+			words[i] = strings.ReplaceAll(shell.Word(word), gap, "'"+blankValue+"'")
 		}
 	}
 	return strings.Join(words, " ")
@@ -115,44 +116,13 @@ func (c command) line(to Target) string {
 
 // argv is what a shell makes of the printed command. It is not complete if the operator has to fill something in.
 func (c command) argv(to Target) (argv []string, complete bool) {
-	argv = shellSplit(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
+	argv = shell.Split(model.Action{Command: c.line(to)}.CommandLine(cmp.Or(to.Flags, " --zookeeper "+placeholder)))
 	return argv, !c.hasBlank() && !slices.Contains(argv, placeholder) && !slices.ContainsFunc(argv, isBlank)
 }
 
 // hasBlank tells that the operator has to fill in a value, whatever the Target is.
 func (c command) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
-}
-
-// shellQuote keeps a word one word. Anybody may have written it into a znode.
-func shellQuote(word string) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.,:/=@-"
-	if word != "" && word[0] != '=' && strings.Trim(word, plain) == "" {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
-// shellSplit undoes shellQuote for each word of a line.
-func shellSplit(line string) (words []string) {
-	var word []byte
-	var quoted, escaped, begun bool
-	for _, b := range []byte(line + " ") {
-		switch {
-		case escaped, quoted && b != '\'':
-			word, escaped = append(word, b), false
-		case b == '\'':
-			quoted, begun = !quoted, true
-		case b == '\\':
-			escaped, begun = true, true
-		case b != ' ':
-			word, begun = append(word, b), true
-		case begun:
-			words = append(words, string(word))
-			word, begun = nil, false
-		}
-	}
-	return words
 }
 
 func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.bootstrap()) }
@@ -194,7 +164,7 @@ func seeWhy(s model.Subject) Plan {
 	if s.Name() == "" {
 		words = "look at the " + s.Kind.String()
 	}
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", shellSplit(s.Arguments()))})
+	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", shell.Split(s.Arguments()))})
 }
 
 func seeMigration() Plan {

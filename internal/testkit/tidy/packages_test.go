@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay", "internal/oserr"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay", "internal/oserr", "internal/shell"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. For test files, see TestTestsDoNotImportUpwards.
@@ -23,7 +23,7 @@ const (
 // packages has the rules of packages outside the groups, and of those in a group that use other
 // modules or may import less than their group.
 var packages = map[string]rule{
-	"model":   {own: []string{"internal/cow"}},
+	"model":   {own: []string{"internal/cow", "internal/shell"}},
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
 	"zkwatch": {own: []string{"model", "internal/cow", "internal/oserr", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story", "ui/internal/compare"}, modules: []string{
@@ -40,6 +40,7 @@ var packages = map[string]rule{
 
 	"internal/permute":  {},
 	"internal/spell":    {},
+	"internal/shell":    {},
 	"internal/oserr":    {},
 	"internal/spool":    {},
 	"internal/relay":    {},
