@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"runtime"
 	"strings"
 	"time"
 	_ "time/tzdata" // a container may have no zones
@@ -26,7 +27,16 @@ var zoneRemark struct {
 // adoptZone makes a TZ in the form of POSIX the local zone. Call it before any goroutine starts.
 func adoptZone() {
 	tz := strings.TrimPrefix(os.Getenv("TZ"), ":")
-	if tz == "" || tz == "UTC" || time.Local.String() != "UTC" {
+	if tz == "" {
+		return
+	}
+	if runtime.GOOS == "windows" { // where Go ignores TZ
+		time.Local = time.UTC
+		if named, err := time.LoadLocation(tz); err == nil {
+			time.Local = named
+		}
+	}
+	if tz == "UTC" || time.Local.String() != "UTC" {
 		return
 	}
 	zone, remark := posixZone(tz)

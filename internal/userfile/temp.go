@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 )
 
@@ -39,7 +40,11 @@ func NewTempFile() (*TempFile, error) {
 }
 
 func tempError(err error) error {
-	return fmt.Errorf("cannot write a temporary file in %s (%v); set TMPDIR to another directory", os.TempDir(), withoutName(err))
+	variable := "TMPDIR"
+	if runtime.GOOS == "windows" {
+		variable = "TMP"
+	}
+	return fmt.Errorf("cannot write a temporary file in %s (%v); set %s to another directory", os.TempDir(), withoutName(err), variable)
 }
 
 // Close gives its space back.
