@@ -2,6 +2,7 @@ package term
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -29,6 +30,14 @@ var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
 // OnlyASCII tells whether TERM names a terminal that has no Unicode.
 func OnlyASCII() bool { return onlyASCII.MatchString(os.Getenv("TERM")) }
 
+// hasLegacyCharset reports whether the locale names a character set other than UTF-8, as zh_CN.GBK does. That is
+// all that a plain command can go by: see anyBackground for why it does not ask the terminal.
+func hasLegacyCharset() bool {
+	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_CTYPE"), os.Getenv("LANG"))
+	_, charset, isNamed := strings.Cut(strings.ToLower(locale), ".")
+	return isNamed && !strings.HasPrefix(charset, "utf")
+}
+
 // descriptor is what a file has.
 type descriptor interface{ Fd() uintptr }
 
@@ -43,10 +52,10 @@ func terminalOf(w io.Writer) *Terminal {
 	if t, ok := w.(*Terminal); ok {
 		return t
 	}
-	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" {
+	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" || !enableEscapes(w.(descriptor).Fd()) {
 		return nil
 	}
-	t := &Terminal{Writer: w, ASCII: OnlyASCII()}
+	t := &Terminal{Writer: w, ASCII: OnlyASCII() || hasLegacyCharset()}
 	t.Width, _, _ = term.GetSize(w.(descriptor).Fd()) // 0 after an error
 	if os.Getenv("NO_COLOR") == "" {
 		t.Colors = colorprofile.Env(os.Environ())

@@ -168,3 +168,15 @@ func TestAPathIsNotBroken(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestLegacyCharsets(t *testing.T) {
+	t.Setenv("LANG", "zh_CN.GBK")
+	for locale, want := range map[string]bool{
+		"zh_CN.GBK": true, "de_DE.ISO-8859-15@euro": true, "zh_CN.UTF-8": false, "C.utf8": false, "C": false, "UTF-8": false,
+	} {
+		t.Setenv("LC_ALL", locale)
+		if got := hasLegacyCharset(); got != want {
+			t.Errorf("%s: got %t", locale, got)
+		}
+	}
+}

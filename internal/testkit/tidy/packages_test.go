@@ -57,6 +57,7 @@ var packages = map[string]rule{
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with
 		"github.com/muesli/cancelreader", // and reads keys with
 		"golang.org/x/sys/unix",          // dup2, to keep other output off the screen
+		"golang.org/x/sys/windows",       // the mode of the console
 	}},
 
 	"internal/debug/journal":  {own: []string{"model", "internal/filelock", "internal/limit", "internal/userfile"}, modules: []string{"github.com/klauspost/compress"}},
