@@ -12,6 +12,7 @@ import (
 	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
@@ -159,7 +160,7 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 		save + "--zookeeper u:hush@z":                        "holds no passwords",
 		save + "--zookeeper z --bootstrap-server u:hush@b:1": "holds no passwords",
 		save + "--zookeeper z --command-config -":            "not standard input",
-		save + "--zookeeper z --zookeeper-tls-ca gone":       "no such file",
+		save + "--zookeeper z --zookeeper-tls-ca gone":       system.NoSuchFile,
 		save:                              "which cluster?",
 		"context save none --zookeeper z": "cannot be called none",
 		"context delete a":                `there is no context "a"`,

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/system"
 )
 
 // TestFailoverOfEveryReport checks that the JSON tells whether a controller starts, and
@@ -69,7 +70,7 @@ func TestFailoverThatMeansNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	Kstate(t, "failover", "--tree", any, "--steps", steps).Check(t, exitError, "", "step dance: no such step")
-	Kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").Check(t, exitError, "", "--steps nowhere.json: no such file")
+	Kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").Check(t, exitError, "", "--steps nowhere.json: "+system.NoSuchFile)
 	Kstate(t, "failover").Check(t, exitUsage, "", "which cluster?")
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/lab/script"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/system"
 )
 
 func TestMain(m *testing.M) { RunTests(m, Main, Run) }
@@ -231,7 +232,7 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 }
 
 func TestTreeFilesThatCannotBeRead(t *testing.T) {
-	Kstate(t, "state", "--tree", "testdata/nothing.json").Check(t, exitError, "", "tree file testdata/nothing.json: no such file")
+	Kstate(t, "state", "--tree", "testdata/nothing.json").Check(t, exitError, "", "tree file testdata/nothing.json: "+system.NoSuchFile)
 	KstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").Check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
 	KstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").Check(t, exitError, "", "format 99, but this kstate reads format 1")
 }
@@ -330,7 +331,7 @@ func TestCompletionScripts(t *testing.T) {
 			t.Errorf("%s: the script does not ask kstate", shell)
 		}
 		path, err := exec.LookPath(shell)
-		if err != nil || shell == "powershell" {
+		if err != nil || shell == "powershell" || system.IsWindows { // see system.NeedBash
 			t.Logf("%s is not there to parse its script", shell)
 			continue
 		}

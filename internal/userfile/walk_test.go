@@ -80,6 +80,7 @@ func TestOneTextInAnyPacking(t *testing.T) {
 func TestAWalkLeavesNothingOnDisk(t *testing.T) {
 	dir, temp := t.TempDir(), t.TempDir()
 	t.Setenv("TMPDIR", temp)
+	t.Setenv("TMP", temp) // for Windows
 	os.WriteFile(filepath.Join(dir, "a.tgz"), []byte(gzipped(tarred("../../b.zip", zipped("/c", "text\x00\x00")))), 0o600)
 	os.Symlink(dir, filepath.Join(dir, "loop"))
 	var kept []Source

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"kstate/internal/testkit/system"
 )
 
 func fileWith(t *testing.T, text string) File {
@@ -93,14 +95,15 @@ func TestUpdatesAtOnceLoseNothing(t *testing.T) {
 	if s, err := f.Read(); err != nil || len(s) != 4 {
 		t.Errorf("%v, %v", s.Names(), err)
 	}
-	if info, err := os.Stat(string(f)); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(string(f)); err != nil || !system.IsPrivate(info.Mode()) {
 		t.Errorf("%v, %v", info, err)
 	}
 }
 
 func TestALinkStaysALink(t *testing.T) {
 	target, link := File(filepath.Join(t.TempDir(), "a")), File(filepath.Join(t.TempDir(), "b"))
-	for _, err := range []error{target.Update(add("one")), os.Symlink(string(target), string(link)), link.Update(add("two"))} {
+	system.Symlink(t, string(target), string(link))
+	for _, err := range []error{target.Update(add("one")), link.Update(add("two"))} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -157,7 +158,7 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if st, err := os.Stat(path); err != nil || st.Mode().Perm() != 0o600 {
+	if st, err := os.Stat(path); err != nil || !system.IsPrivate(st.Mode()) {
 		t.Error(st.Mode(), err)
 	}
 	got, err := readAll(t, path, false)

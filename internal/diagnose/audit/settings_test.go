@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
@@ -29,9 +30,7 @@ func correction(t *testing.T, c *cluster) (model.Action, model.Remedy) {
 // valueThroughShell is the new value of the znode, as a shell passes it to the tool.
 func valueThroughShell(t *testing.T, line string) (string, error) {
 	t.Helper()
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("there is no bash")
-	}
+	system.NeedBash(t)
 	shell := exec.Command("bash", "-c", "zookeeper-shell.sh() { printf %s \"$4\"; }\n"+line)
 	shell.Dir = t.TempDir()
 	out, err := shell.Output()

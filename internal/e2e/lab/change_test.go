@@ -108,7 +108,7 @@ func TestConsent(t *testing.T) {
 	if there() || c.Records() != 0 {
 		t.Fatal("it was written without consent")
 	}
-	Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.Addr, "--audit-log", "/dev/null/x").Check(t, ExitError, "", "audit log /dev/null/x")
+	Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.Addr, "--audit-log", belowAFile).Check(t, ExitError, "", "audit log "+belowAFile)
 	if there() {
 		t.Fatal("it was written without a record")
 	}

@@ -15,6 +15,7 @@ import (
 
 	"kstate/internal/lab/broker"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -70,7 +71,7 @@ func TestControl(t *testing.T) {
 			if err != nil || !strings.Contains(string(written), "[Controller id=1000 epoch=1] Changed partition t-0 from NewPartition to OnlinePartition with state LeaderAndIsr(leader=") {
 				t.Errorf("state-change log: %v\n%s", err, written)
 			}
-			if info, err := os.Stat(log); err != nil || info.Mode().Perm()&0o077 != 0 {
+			if info, err := os.Stat(log); err != nil || !system.IsPrivate(info.Mode()) {
 				t.Errorf("others can read the state-change log: %v, %v", info.Mode(), err)
 			}
 		})

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -25,7 +26,7 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): "no such file or directory"} {
+	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): system.NoSuchFile} {
 		o := Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
 		o.Check(t, ExitError, "", why)
 		if !strings.Contains(o.Err, "control mode requires a journal") {
@@ -37,6 +38,7 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	}
 	t.Setenv("XDG_STATE_HOME", "")
 	t.Setenv("HOME", "")
+	t.Setenv("USERPROFILE", "")
 	Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, ExitError, "", "give --journal FILE")
 	Kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").Check(t, ExitUsage, "", "no controller")
 }

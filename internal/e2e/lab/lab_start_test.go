@@ -21,6 +21,7 @@ import (
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
@@ -42,6 +43,7 @@ func BenchmarkStartingALab(b *testing.B) {
 var hangupIgnored = signal.Ignored(syscall.SIGHUP)
 
 func TestSignalsEndTheLab(t *testing.T) {
+	system.NeedUnix(t, "signals that one process sends to another")
 	for _, s := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP} {
 		if s == syscall.SIGHUP && hangupIgnored {
 			continue

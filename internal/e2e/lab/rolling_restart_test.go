@@ -14,6 +14,7 @@ import (
 	"kstate/internal/lab"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
@@ -27,6 +28,7 @@ type rollingRestart struct {
 // run returns the script's result, and the brokers that it has asked to restart.
 func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, restarted []int32) {
 	t.Helper()
+	system.NeedBash(t)
 	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	}

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/system"
 )
 
 const scramModule = "org.apache.kafka.common.security.scram.ScramLoginModule"
@@ -69,7 +71,7 @@ func TestClientSettings(t *testing.T) {
 		{sasl("sasl.mechanism", "", "sasl.jaas.config", "Krb5LoginModule required useTicketCache=true;"), "sasl.kerberos.service.name"},
 		{sasl("sasl.mechanism", "", "sasl.jaas.config", "Krb5LoginModule required serviceName=kafka;"), "run kinit"},
 		{ssl("ssl.truststore.location", store, "ssl.truststore.type", "BCFKS"), `"BCFKS" is not supported`},
-		{ssl("ssl.truststore.location", store+"x", "ssl.truststore.type", "PEM"), "no such file"},
+		{ssl("ssl.truststore.location", store+"x", "ssl.truststore.type", "PEM"), system.NoSuchFile},
 		{ssl("ssl.truststore.certificates", "hush", "ssl.truststore.type", "PEM"), "no certificate"},
 		{ssl("ssl.keystore.certificate.chain", string(both), "ssl.keystore.type", "PEM"), "ssl.keystore.key: it is missing"},
 		{ssl("ssl.keystore.certificate.chain", string(both), "ssl.keystore.type", "PEM", "ssl.keystore.key", "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n"), "damaged"},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/system"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -131,7 +132,7 @@ func TestAPlanIsWrittenAndRecorded(t *testing.T) {
 		t.Errorf("written: %s, version %d", data, st.Version)
 	}
 	st, err := os.Stat(s.log)
-	if err != nil || st.Mode().Perm() != 0o600 {
+	if err != nil || !system.IsPrivate(st.Mode()) {
 		t.Errorf("the log: %v %v", st, err)
 	}
 	r := s.records()

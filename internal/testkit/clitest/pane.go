@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 )
 
@@ -29,6 +30,7 @@ func NeedTmux(t testing.TB) {
 	if testing.Short() {
 		t.Skip("-short: no terminals")
 	}
+	system.NeedUnix(t, "tmux")
 	_, err := exec.LookPath("tmux")
 	switch {
 	case err == nil:

@@ -3,6 +3,7 @@ package clitest
 import (
 	"bufio"
 	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -11,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/system"
 )
 
 // Process is kstate in its own process, without a terminal.
@@ -22,6 +25,8 @@ type Process struct {
 	mu   sync.Mutex // protects errs
 	errs strings.Builder
 	done chan error
+
+	stdin io.Closer // only on Windows; see untilEndOfInput
 }
 
 var addressLine = regexp.MustCompile(`ZooKeeper (?:is )?at (\S+)`)
@@ -35,6 +40,13 @@ func Launch(t testing.TB, args ...string) *Process {
 	}
 	p := &Process{t: t, Cmd: exec.Command(self, args...), done: make(chan error, 1)}
 	p.Cmd.Env = append(os.Environ(), AsCommand+"=1")
+	if system.IsWindows {
+		p.Cmd.Env = append(p.Cmd.Env, AsCommand+"="+untilEndOfInput)
+		p.stdin, err = p.Cmd.StdinPipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
 	stdout, err := p.Cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -73,8 +85,12 @@ func Launch(t testing.TB, args ...string) *Process {
 		readers.Wait()
 		close(ended)
 		p.done <- p.Cmd.Wait()
+		close(p.done)
 	}()
-	t.Cleanup(func() { p.Cmd.Process.Kill() })
+	t.Cleanup(func() {
+		p.Cmd.Process.Kill()
+		<-p.done // Windows does not remove the files of a running process
+	})
 	select {
 	case p.Addr = <-address:
 	case <-ended:
@@ -98,7 +114,9 @@ func (p *Process) Said() string {
 // End sends a signal and waits until the process has ended.
 func (p *Process) End(s syscall.Signal) error {
 	p.t.Helper()
-	if err := p.Cmd.Process.Signal(s); err != nil {
+	if p.stdin != nil && s != syscall.SIGKILL {
+		p.stdin.Close()
+	} else if err := p.Cmd.Process.Signal(s); err != nil {
 		p.t.Fatal(err)
 	}
 	return p.Wait()

@@ -25,6 +25,10 @@ var Execute RunFunc
 // AsCommand is an environment variable that makes this test binary run as kstate.
 const AsCommand = "KSTATE_TEST_AS_COMMAND"
 
+// untilEndOfInput is a value of AsCommand for Windows, where a test cannot send SIGTERM. The end of standard input
+// then has the same effect.
+const untilEndOfInput = "until-end-of-input"
+
 // PeakTo names the file to which such a kstate writes how many MB it has used, when it ends.
 const PeakTo = "KSTATE_TEST_PEAK_TO"
 
@@ -37,6 +41,14 @@ func RunTests(m *testing.M, main func(commit string) int, run RunFunc) {
 		code := main("")
 		reportPeak()
 		os.Exit(code)
+	}
+	if os.Getenv(AsCommand) == untilEndOfInput {
+		ctx, cancel := context.WithCancel(context.Background())
+		go func() {
+			io.Copy(io.Discard, os.Stdin)
+			cancel()
+		}()
+		os.Exit(run(ctx, os.Args[1:], strings.NewReader(""), os.Stdout, os.Stderr))
 	}
 	Execute = run
 	dir, err := os.MkdirTemp("", "kstate")

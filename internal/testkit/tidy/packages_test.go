@@ -87,6 +87,7 @@ var packages = map[string]rule{
 	"internal/testkit/cireport":    {},
 	"internal/testkit/parsers":     {},
 	"internal/testkit/wait":        {},
+	"internal/testkit/system":      {},
 	"internal/testkit/txnlog":      {own: []string{"model"}},
 	"internal/testkit/rounds":      {},
 	"internal/testkit/property":    {own: []string{"internal/testkit/rounds"}, modules: []string{"pgregory.net/rapid"}},

@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	"errors"
 	"math"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -252,19 +251,6 @@ func TestLostAtARestart(t *testing.T) {
 	}); err != nil || lost != 25 || kept != 25 {
 		t.Errorf("%d lost, %d kept, %v", lost, kept, err)
 	}
-}
-
-// closeFile puts a socket in the place of a file, which nobody can open, not even root.
-func closeFile(t *testing.T, path string) {
-	t.Helper()
-	if err := os.Remove(path); err != nil {
-		t.Fatal(err)
-	}
-	in, err := net.Listen("unix", path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { in.Close() })
 }
 
 // An older tree must not pass for the cluster because kstate may not open the rest.

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/system"
+
 	"github.com/go-zookeeper/zk"
 )
 
@@ -162,6 +164,7 @@ func TestAStoppedProcessExpiresNobody(t *testing.T) {
 		t.Skip("stops a server process for seconds: not in -short")
 	}
 	t.Parallel()
+	system.NeedUnix(t, "SIGSTOP")
 	kill, err := exec.LookPath("kill")
 	if err != nil {
 		t.Skip("needs kill")

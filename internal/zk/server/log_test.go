@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/system"
 )
 
 // opened opens a data directory. Its clock stands still.
@@ -202,6 +204,7 @@ func TestAFullDiskIsTold(t *testing.T) {
 
 // The znodes may hold secrets, so only their owner can read them.
 func TestOnlyTheOwnerReadsTheLog(t *testing.T) {
+	system.NeedUnix(t, "file modes")
 	dir := filepath.Join(t.TempDir(), "data")
 	opened(t, dir, nil).Close()
 	log := filepath.Join(dir, logName)

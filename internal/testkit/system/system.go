@@ -1,0 +1,49 @@
+package system
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"runtime"
+	"syscall"
+	"testing"
+)
+
+// IsWindows is true on Windows.
+const IsWindows = runtime.GOOS == "windows"
+
+// NoSuchFile is the system's message for a missing file, in the user's language.
+var NoSuchFile = syscall.ENOENT.Error()
+
+// IsPrivate reports whether a mode keeps other users out. Windows has no such modes, so there it always holds.
+func IsPrivate(mode fs.FileMode) bool { return IsWindows || mode.Perm()&0o077 == 0 }
+
+// NeedUnix skips the test on Windows, which lacks what is named.
+func NeedUnix(t testing.TB, what string) {
+	t.Helper()
+	if IsWindows {
+		t.Skip("Windows has no " + what)
+	}
+}
+
+// NeedBash skips the test if there is no bash. The bash.exe of Windows starts another system, with other paths.
+func NeedBash(t testing.TB) {
+	t.Helper()
+	NeedUnix(t, "POSIX shell")
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("there is no bash")
+	}
+}
+
+// Symlink creates a link, or skips the test if Windows does not let this user do so.
+func Symlink(t testing.TB, target, link string) {
+	t.Helper()
+	err := os.Symlink(target, link)
+	if err == nil {
+		_, err = os.Readlink(link)
+	}
+	if err != nil {
+		NeedUnix(t, "symbolic links for this user: "+err.Error())
+		t.Fatal(err)
+	}
+}
