@@ -199,7 +199,7 @@ func (d *dashboard) demoHint() line {
 	}
 	title := span{heading, "Demo " + itoa(int(run.demo)+1) + " of 3: "}
 	press := func(key, does string) line {
-		return line{title, {strong, "press "}, {keyName, key}, {strong, " " + does}}
+		return line{title, {strong, "press "}, {keyName, d.canvas.KeyNames(key)}, {strong, " " + does}}
 	}
 	broker := "broker " + itoa(run.broker)
 	switch stepped := run.demo != productionDemo && !run.over; {

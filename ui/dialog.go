@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"slices"
+
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
@@ -60,7 +62,7 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		top.PutLine(0, line{{heading, " kstate  "}, {strong, g.title()}})
 		top.Put(max(0, top.W-countdownWidth), 0, countdown.Style, countdown.Text)
 		if g == d.dialogs.top() {
-			drawKeyRow(foot.Sub(1, 0, foot.W-2, 1), g.keys(d))
+			drawKeyRow(foot.Sub(1, 0, foot.W-2, 1), d.dialogKeys(g))
 		}
 		if n := d.notices.current(); n.text != "" {
 			a.Put(1, a.H-1, n.style(), n.text)
@@ -68,16 +70,25 @@ func drawDialog(screen area, d *dashboard, g dialog) {
 		}
 		d.front = a
 	} else {
-		w = max(w, canvas.Width(g.title())+2+countdownWidth, keysWidth(g.keys(d))+2)
+		w = max(w, canvas.Width(g.title())+2+countdownWidth, keysWidth(d.dialogKeys(g))+2)
 		w, h = min(w+frameWidth, a.W), min(h+2, a.H)
 		x, y := (a.W-w)/2, (a.H-h)/2
 		top.Dim()
 		a.Dim()
 		a.Sub(x-1, y, w+2, h).Clear() // words that touch the border are hard to read
-		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(g.keys(d)))
+		d.front = a.Sub(x, y, w, h).Frame(g.title(), keysLegend(d.dialogKeys(g)))
 		a.Put(x+max(2, w-2-countdownWidth), y, countdown.Style, countdown.Text)
 	}
 	g.draw(d.front, d)
+}
+
+// dialogKeys returns the keys of a dialog, named as the terminal can show them.
+func (d *dashboard) dialogKeys(g dialog) []key.Help {
+	keys := slices.Clone(g.keys(d))
+	for i := range keys {
+		keys[i].Key = d.canvas.KeyNames(keys[i].Key)
+	}
+	return keys
 }
 
 // drawKeyRow shows the first keys, as many as fit, and the last one on the right.

@@ -100,7 +100,7 @@ func keyLines(d *dashboard) []line {
 		for _, g := range groups {
 			sides[i] = append(sides[i], line{{heading, g.name}})
 			for _, k := range g.keys {
-				l := line{{keyName, canvas.Pad(k.keys, helpKey)}, {plain, k.does}}
+				l := line{{keyName, canvas.Pad(d.canvas.KeyNames(k.keys), helpKey)}, {plain, k.does}}
 				if k.lacking(d) {
 					l = line{{faint, l.Text()}}
 				}

@@ -41,7 +41,7 @@ func newPalette(d *dashboard) dialog {
 	listed := map[*binding]bool{}
 	addKey := func(b *binding) {
 		if !listed[b] && b.group != moveGroup && b.Keys()[0] != ":" {
-			add(b.Help().Desc, canvas.Pad(shownKey(b.Keys()[0]), helpKey)+b.does, b.why(d), b.try)
+			add(b.Help().Desc, canvas.Pad(d.canvas.KeyNames(shownKey(b.Keys()[0])), helpKey)+b.does, b.why(d), b.try)
 		}
 		listed[b] = true
 	}

@@ -107,7 +107,7 @@ func (d *dashboard) drawKeys(a area) {
 
 // shown is the binding in the footer: its first key, and what it does now.
 func (b *binding) shown(d *dashboard) key.Help {
-	return key.Help{Key: cmp.Or(b.shownAs, shownKey(b.Keys()[0])), Desc: b.word(d)}
+	return key.Help{Key: d.canvas.KeyNames(cmp.Or(b.shownAs, shownKey(b.Keys()[0]))), Desc: b.word(d)}
 }
 
 func helpWidthOf(h key.Help) int { return canvas.Width(h.Key) + 1 + canvas.Width(h.Desc) }

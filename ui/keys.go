@@ -127,7 +127,7 @@ func (b *binding) why(d *dashboard) string {
 // try does what the key does, or says why not.
 func (b *binding) try(d *dashboard) {
 	if why := b.why(d); why != "" {
-		d.notify(model.Warn, shownKey(b.Keys()[0])+": "+why)
+		d.notify(model.Warn, d.canvas.KeyNames(shownKey(b.Keys()[0]))+": "+why)
 		return
 	}
 	b.run(d)

@@ -306,7 +306,7 @@ func (d *dashboard) wayBack() string {
 	if last := d.lastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
 		return "5 lists what has happened"
 	}
-	return "← goes back through what the controller did"
+	return d.canvas.KeyNames("←") + " goes back through what the controller did"
 }
 
 // awaitedText says what the request on the screen needs to go on; empty if nothing.

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"kstate/internal/term"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -126,6 +128,13 @@ func TestASCII(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestASCIINamesTheArrowKeys(t *testing.T) {
+	s := newScreen(paused(), 160, 50)
+	s.canvas.ASCII = true
+	holds(t, "Step", ansi.Strip(s.typed("4").draw()), "<- -> step", "up/down states")
+	holds(t, "the help", ansi.Strip(s.typed("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
 }
 
 // Colours on white have the contrast that WCAG asks of text.

@@ -55,6 +55,9 @@ func (a Area) Put(x, y int, st Style, s string) int {
 	if y < 0 || y >= a.H || x < 0 || x >= a.W {
 		return x
 	}
+	if a.c.ASCII {
+		s = withASCIIArrows(s)
+	}
 	for len(s) > 0 {
 		text, width, size := glyph(s)
 		if x+width > a.W {

@@ -61,34 +61,3 @@ func opening(look lipgloss.Style) string {
 	before, _, _ := strings.Cut(look.Render("x"), "x")
 	return before
 }
-
-// symbolsByASCII lists kstate's own symbols under what replaces them on a terminal that has only ASCII.
-var symbolsByASCII = map[string]string{
-	"-": "▱─╌◌",
-	"|": "│",
-	"+": "┌┐└┘╭╮╯╰├┤┬┴✓",
-	"_": "▁",
-	"#": "▂▃▄▅▆█▇━┃┓┛┏┗┝┥┰┸≠▰",
-	"=": "═║╗╝╔╚╞╡╥╨",
-	">": "►→»▸",
-	"<": "◄←",
-	"v": "▼↓▾",
-	"^": "▲↑",
-	"x": "✗",
-	"X": "◆",
-	"O": "◇",
-	"*": "●",
-	"o": "○",
-	".": "·░",
-	"~": "…",
-}
-
-var asciiOf = func() map[string]string {
-	m := map[string]string{}
-	for ascii, symbols := range symbolsByASCII {
-		for _, symbol := range symbols {
-			m[string(symbol)] = ascii
-		}
-	}
-	return m
-}()
