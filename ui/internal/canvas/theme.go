@@ -4,12 +4,19 @@ import (
 	"strings"
 
 	"charm.land/lipgloss/v2"
+	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/term"
 )
 
 // ResetSequence ends a style.
 const ResetSequence = "\x1b[m"
+
+// These colours do not depend on the terminal's colour scheme.
+const (
+	darkRed lipgloss.ANSIColor = 124
+	white   lipgloss.ANSIColor = 231
+)
 
 // Theme has the escape sequence that starts each style.
 type Theme [256]string
@@ -19,7 +26,11 @@ func NewTheme(palette string, light bool) *Theme {
 	ink := term.InksOf(palette, light)
 	normal := lipgloss.NewStyle()
 	bold := normal.Bold(true)
-	inverse := bold.Reverse(true)
+	inverse := normal.Reverse(true) // never bold, which PuTTY would draw as grey text
+	alarm := inverse.Foreground(ink.Bad)
+	if ink.Bad == ansi.Red { // that is often too dark for black text. The reversal also marks an alarm without colours
+		alarm = inverse.Foreground(darkRed).Background(white)
+	}
 	dim := normal.Faint(true)
 	if light {
 		dim = normal.Foreground(lipgloss.ANSIColor(242))
@@ -34,7 +45,7 @@ func NewTheme(palette string, light bool) *Theme {
 		Warn:       normal.Foreground(ink.Warn),
 		Bad:        bold.Foreground(ink.Bad),
 		Badge:      inverse,
-		Alarm:      inverse.Foreground(ink.Bad),
+		Alarm:      alarm,
 		Current:    inverse.Foreground(ink.Accent),
 		KeyName:    bold.Foreground(ink.Accent),
 		LastEdge:   bold.Foreground(ink.Warn),
