@@ -51,6 +51,15 @@ func (b *noticeBoard) post(level model.Level, text string, now int64) {
 	b.history = append(b.history, b.shown)
 }
 
+// postBehindWarning posts information, but leaves a warning or an error on the screen.
+func (b *noticeBoard) postBehindWarning(text string, now int64) {
+	before := b.shown
+	b.post(model.Info, text, now)
+	if before.level >= model.Warn {
+		b.shown = before
+	}
+}
+
 // receive posts the notices of f that are new. Each frame repeats the latest notices, because frames may be dropped.
 func (b *noticeBoard) receive(f *model.Frame) {
 	for _, n := range f.Notices {

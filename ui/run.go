@@ -32,7 +32,7 @@ type Options struct {
 	NoColor    bool           // also set by NO_COLOR in the environment
 	Palette    string         // one of Palettes; empty for the first
 	Background string         // dark or light; if empty, the terminal is asked
-	ASCII      bool           // draw with ASCII characters only
+	ASCII      bool           // draw with ASCII characters only; if false, the terminal is asked
 	NoMouse    bool           // leave the mouse to the terminal
 	NoMotion   bool           // the graphs show each state at once, without marks that travel
 	Zone       *time.Location // for the times on the screen; nil: local time
@@ -82,6 +82,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	}()
 
 	program := newProgram(ctx, o, captured)
+	if term.IsTerminal(out) {
+		program.tty = out
+	}
 	if term.Unattended() {
 		program.terminal.forbidSuspend()
 	}
@@ -134,6 +137,9 @@ type program struct {
 	searchDone chan struct{} // signals that a list has been filtered or sorted in the background
 	options    Options
 
+	tty          io.Writer // the output, if it is a terminal
+	awaitsCursor bool      // symbolQuery has had no reply yet
+
 	lastDrawn       time.Time
 	redrawScheduled bool // drawing is put off until the next redrawMsg
 	motionScheduled bool // a motionMsg will come
@@ -172,9 +178,10 @@ type (
 // thousands of keys at once, for example a pasted text, and Ctrl-C comes behind them.
 const minRedrawInterval = time.Second / redrawsPerSecond
 
-// Init waits for the first frame and for other output.
+// Init queries the terminal, and waits for the first frame and for other output.
 func (p *program) Init() tea.Cmd {
-	if p.options.Background != "" || p.options.NoColor || p.options.ASCII {
+	p.querySymbols()
+	if p.options.Background != "" || p.options.NoColor || term.OnlyASCII() { // a vt100 would print the query
 		return tea.Batch(p.nextFrame, p.nextCapturedLine)
 	}
 	return tea.Batch(p.nextFrame, p.nextCapturedLine, tea.RequestBackgroundColor)
@@ -229,6 +236,8 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 		return p.nextFrame
 	case tea.BackgroundColorMsg:
 		p.canvas.Theme, p.dirty = canvas.NewTheme(p.options.Palette, !m.IsDark()), true
+	case tea.CursorPositionMsg:
+		p.checkSymbols(m)
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
 			p.click(m.X, m.Y)

@@ -56,12 +56,17 @@ type running struct {
 
 func start(t *testing.T, ctx context.Context) *running {
 	t.Helper()
+	return startWith(t, func(o Options) error { return Run(ctx, o) })
+}
+
+func startWith(t *testing.T, run func(Options) error) *running {
+	t.Helper()
 	// No file: the end of Bubble Tea closes one while its reader may be at it.
 	in, keys := io.Pipe()
 	t.Cleanup(func() { keys.Close() })
 	r := &running{t: t, keys: keys, out: &output{wrote: make(chan struct{}, 1)}, frames: make(chan model.Frame), commands: make(chan model.Command, 10), ended: make(chan error, 1)}
 	o := Options{Frames: r.frames, Do: func(c model.Command) { r.commands <- c }, Zone: time.UTC, In: in, Out: r.out, Width: 80, Height: 24, NoColor: true}
-	go func() { r.ended <- Run(ctx, o) }()
+	go func() { r.ended <- run(o) }()
 	return r
 }
 

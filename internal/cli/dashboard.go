@@ -28,7 +28,7 @@ func dashboardFlags() flags {
 		toggle("no-color", "use no colours; setting NO_COLOR does the same"),
 		word("colors", "PALETTE", ui.Palettes, "normal, or red-green or blue-yellow for colour blindness"),
 		word("background", "SHADE", []string{"dark", "light"}, "dark or light (default: ask the terminal)"),
-		toggle("ascii", "draw with ASCII only; the default if TERM is vt100 or the like"),
+		toggle("ascii", "draw with ASCII only; the default if the terminal cannot draw the symbols"),
 		toggle("no-mouse", "leave the mouse to the terminal"),
 		toggle("no-motion", "show each state of the graphs at once, without marks that travel along the edges"))
 }

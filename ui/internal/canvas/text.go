@@ -39,6 +39,9 @@ func glyph(s string) (text string, width, size int) {
 	if r >= 0x2500 && r < 0x2600 { // box drawing, blocks and arrowheads: one cell each
 		return s[:n], 1, n
 	}
+	if asciiOf[s[:n]] != "" { // so are our other symbols, whatever RUNEWIDTH_EASTASIAN says
+		return s[:n], 1, n
+	}
 	cluster, width := ansi.FirstGraphemeCluster(s, ansi.GraphemeWidth)
 	size = max(len(cluster), 1)
 	widthIsCertain := width == ansi.StringWidthWc(cluster) && (width == 1 || width == 2)
