@@ -19,6 +19,9 @@ const (
 	// the sample again, and moves back up.
 	symbolQuery = "\r\n" + sampleSymbols + ansi.RequestCursorPositionReport + "\r" + ansi.EraseLineRight + ansi.CUU1
 
+	// unprotect is DECSCA 0. A Latin-1 xterm takes a byte of "►" for the start of an area that cannot be erased.
+	unprotect = "\x1b[0\"q"
+
 	asciiNotice = "using ASCII: this terminal draws symbols at another width"
 )
 
@@ -44,7 +47,8 @@ func (p *program) checkSymbols(cursor tea.CursorPositionMsg) {
 	p.awaitsCursor = false
 	if cursor.X != sampleWidth {
 		p.useASCII()
-		p.terminal.request(tea.ClearScreen) // what has been drawn is not where Bubble Tea believes it to be
+		// What has been drawn is not where Bubble Tea believes it to be.
+		p.terminal.request(tea.Sequence(tea.Raw(unprotect), tea.ClearScreen))
 	}
 }
 

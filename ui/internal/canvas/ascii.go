@@ -1,12 +1,16 @@
 package canvas
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // symbolsByASCII lists kstate's own symbols under what replaces them on a terminal that has only ASCII.
 var symbolsByASCII = map[string]string{
 	"-": "▱─╌◌",
-	"|": "│",
-	"+": "┌┐└┘╭╮╯╰├┤┬┴✓",
+	"|": "│├┤",
+	"+": "┌┐└┘┬┴✓",
+	"'": "╯╰",
 	"_": "▁▂",
 	"#": "▆█▇━┃┓┛┏┗┝┥┰┸▰",
 	"!": "≠",
@@ -20,7 +24,7 @@ var symbolsByASCII = map[string]string{
 	"O": "◇",
 	"*": "●",
 	"o": "○",
-	".": "·░",
+	".": "·░╭╮",
 	"~": "…",
 }
 
@@ -45,4 +49,13 @@ func (c *Canvas) KeyNames(keys string) string {
 		return spelledArrows.Replace(keys)
 	}
 	return keys
+}
+
+// ToASCII replaces our symbols in a text whose width does not matter.
+func ToASCII(text string) string {
+	var b strings.Builder
+	for _, r := range spelledArrows.Replace(Clean(text)) {
+		b.WriteString(cmp.Or(asciiOf[string(r)], string(r)))
+	}
+	return b.String()
 }
