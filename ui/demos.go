@@ -20,6 +20,8 @@ const (
 	demoCount
 )
 
+func (x demo) title() string { return "Demo " + itoa(int(x)+1) + " of 3: " }
+
 // productionScenario is the shipped one that productionDemo starts.
 const productionScenario = "production"
 
@@ -197,7 +199,7 @@ func (d *dashboard) demoHint() line {
 	if run == nil {
 		return nil
 	}
-	title := span{heading, "Demo " + itoa(int(run.demo)+1) + " of 3: "}
+	title := span{heading, run.title()}
 	press := func(key, does string) line {
 		return line{title, {strong, "press "}, {keyName, d.canvas.KeyNames(key)}, {strong, " " + does}}
 	}

@@ -41,6 +41,10 @@ type Options struct {
 	// with a space. If empty, a command gets only the frame's address.
 	ClusterFlags string
 
+	// Transcript, if set, replaces the screen: Run plays the three demos, writes them here as text, and returns.
+	// The frames must be those of a lab, which the demos reset.
+	Transcript io.Writer
+
 	// In and Out are for tests. Without them kstate uses its own terminal. Width and
 	// Height are the size of Out.
 	In            io.Reader
@@ -53,6 +57,9 @@ type Options struct {
 // else the process writes to its standard output or error appears as a notice, and is
 // written to the standard error at the end.
 func Run(ctx context.Context, o Options) (err error) {
+	if o.Transcript != nil {
+		return printDemos(ctx, o)
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 

@@ -1,0 +1,121 @@
+package ui
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
+)
+
+const (
+	transcriptWidth = 110
+	writesWidth     = 90 // of a step's writes, behind their label
+	writesRows      = 8
+)
+
+// print writes a text behind a label. It uses ASCII, because the encoding of the reader is unknown.
+func (t *transcript) print(label, text string) {
+	for _, row := range canvas.WrapText(plain, label+canvas.ToASCII(text), transcriptWidth, len(label)) {
+		if t.err == nil {
+			_, t.err = fmt.Fprintln(t.out, strings.TrimRight(row.Text(), " "))
+		}
+	}
+}
+
+// fact prints a line about a whole demo.
+func (t *transcript) fact(label, text string) { t.print(fmt.Sprintf("  %-9s", label), text) }
+
+// detail prints the rows of one pane of a step.
+func (t *transcript) detail(label string, rows ...string) {
+	if len(rows) == 0 {
+		rows = []string{"none"}
+	}
+	for _, row := range rows {
+		t.print(fmt.Sprintf("       %-13s", label), row)
+		label = ""
+	}
+}
+
+// printStep prints what the Step view shows before the next key.
+func (t *transcript) printStep(number int) {
+	d := t.d
+	step := d.step()
+	t.print(fmt.Sprintf("  %d. ", number), d.nextSentence(doIt, transcriptWidth).Text+".")
+	if loss := d.loss(); loss != "" {
+		t.detail(strings.TrimSpace(noReturn), loss+".")
+	}
+	if step.Origin != nil {
+		t.detail("In Kafka", decidingMethod(*step.Origin))
+	}
+	if class := strategyClass(step.strategy); class != "" {
+		t.detail("Strategy", class)
+	}
+	t.detail("Transitions", transitionTexts(step)...)
+	t.detail("Writes", writeTexts(step)...)
+	t.detail("Requests", requestTexts(step)...)
+	if step.unknown != "" {
+		t.detail("", step.sendsNote(d.frame))
+	}
+}
+
+func transitionTexts(s *shownStep) (texts []string) {
+	var all story.Phase
+	for _, r := range s.Records {
+		if moved, ok := graph.TransitionOf(r.Step); ok && !moved.Refused {
+			all.AddEdges([]story.EdgeCount{{Edge: moved.Edge, N: 1}}, 1)
+		}
+	}
+	for _, e := range all.Edges {
+		texts = append(texts, fmt.Sprintf("%s: %s → %s", model.Plural(e.N, e.To.Noun()), e.From, e.To))
+	}
+	return texts
+}
+
+func writeTexts(s *shownStep) (texts []string) {
+	rows, complete := writeLines(&s.Effects, foldedTopics, writesWidth, writesRows)
+	for _, row := range rows {
+		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
+	}
+	if !complete {
+		texts = append(texts, s.writeCount()+" in all")
+	}
+	return texts
+}
+
+func requestTexts(s *shownStep) (texts []string) {
+	for _, sends := range s.Sends {
+		texts = append(texts, requestName(&sends).Text+receivers(sends.Brokers))
+	}
+	return texts
+}
+
+// printConcern prints what Home shows of a cause that has a fix.
+func (t *transcript) printConcern(c *model.Concern) {
+	t.fact("Cluster", sizeText(t.d.frame))
+	t.fact("Health", t.d.healthText())
+	t.fact("Cause", c.Text)
+	for _, effect := range c.Effects {
+		t.fact("Effect", effect.Headline)
+	}
+	best := &c.Fix[0]
+	t.fact("Fix", fixTitle(&best.Remedy)+" ("+fixCost(best, c).Text+")")
+}
+
+func (d *dashboard) healthText() string {
+	var counts []string
+	for _, c := range d.healthCounts() {
+		counts = append(counts, itoa(c.n)+" "+c.text)
+	}
+	return strings.Join(counts, ", ")
+}
+
+func leaderCountsText(f *model.Frame) string {
+	var counts []string
+	for _, b := range f.Brokers {
+		counts = append(counts, itoa(b.Leads)+" on broker "+itoa(b.ID))
+	}
+	return "leaders: " + strings.Join(counts, ", ")
+}
