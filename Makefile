@@ -4,7 +4,7 @@ run: ## start kstate, on a cluster of its own
 	go run ./cmd/kstate
 dist: ## build the archives and packages of a release into dist/, or some: make dist TARGETS=linux/amd64
 	bash packaging/dist.sh $(TARGETS)
-test: ## run the tests (about four minutes on two cores; most packages take seconds)
+test: ## run the tests (four to eleven minutes on two cores; most packages take seconds)
 	go test ./...
 check: ## run every check that a change has to pass (about 25 minutes; installs what is missing)
 	bash .ci/run
@@ -15,7 +15,7 @@ bench: ## measure speed and memory (with real Kafka: make full STAGES=bench-real
 golden: ## write the expected screens and the generated documents again; then read the diff
 	go test ./ui ./model ./internal/cluster/report ./internal/diagnose/rules ./internal/diagnose/audit ./internal/ops/migrate -update
 	go test ./engine -run TestMirrors -update
-	go test ./internal/cli ./internal/e2e/lab -run 'TestTheReferenceIsUpToDate|TestTheSamplesOfTheManual' -update
+	go test ./internal/cli ./internal/e2e/lab -run 'TestTheReferenceIsUpToDate|TestTheSamplesOfTheManual|TestDemosWithoutATerminal' -update
 real: ## run the tests with a real ZooKeeper and real Kafka brokers (installs Java and Maven)
 	bash .ci/run full real
 sim: ## play 100 random clusters with faults

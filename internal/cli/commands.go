@@ -50,7 +50,7 @@ func migrateCommand() *cobra.Command {
 // commands returns all commands of kstate.
 func commands() *cobra.Command {
 	root := newGroup("kstate", "A debugger and dashboard for Kafka clusters that use ZooKeeper")
-	root.Long = "Without a command, kstate starts the lab."
+	root.Long = "Without a command, kstate starts the lab. Without arguments and without a terminal, it prints the lab's three demos."
 	root.Example = `  kstate replay server.log*
   kstate observe --zookeeper zk1:2181/kafka
   kstate audit --zookeeper zk1:2181/kafka

@@ -76,7 +76,11 @@ func needTerminal(inv *invocation) error {
 	if inv.has("headless") || term.IsTerminal(inv.console.out) {
 		return nil
 	}
-	return inv.misuse("standard output is not a terminal: give --headless to run without one")
+	hint := ""
+	if nameOf(inv.command) == "lab" {
+		hint = ", or run kstate without arguments for the demos as text"
+	}
+	return inv.misuse("standard output is not a terminal: give --headless to run without one%s", hint)
 }
 
 // show runs the dashboard until the operator or a signal ends it. Ctrl-C is a key there.

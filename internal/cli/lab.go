@@ -33,6 +33,9 @@ const maxTick = 30 * time.Minute
 // connections, and a process may only have so many open files.
 const maxBrokers = 200
 
+// riskyTopic allows unclean elections in a lab that people look at.
+const riskyTopic = "visits"
+
 func labCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "lab [SCENARIO]",
@@ -76,7 +79,7 @@ func runLab(inv *invocation) error {
 		cluster.Log = inv.say
 	}
 	if !inv.has("headless") { // on the screen, a partition called unclean-0 looks like an alarm; scripts know it by that name
-		cluster.RiskyTopic = "visits"
+		cluster.RiskyTopic = riskyTopic
 	}
 	if inv.has("journal") && cluster.Brokers == 0 {
 		return inv.misuse("--journal: without brokers there is no controller to record")

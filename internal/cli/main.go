@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/term"
 	"kstate/internal/userfile"
 	"kstate/ui"
 )
@@ -60,6 +61,9 @@ type console struct {
 
 // run runs the command line in args and returns the exit code.
 func run(ctx context.Context, args []string, c console) int {
+	if len(args) == 0 && !term.IsTerminal(c.out) {
+		return reportError(printDemos(ctx, c.out), c.err)
+	}
 	root := commands()
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		registerCompletions(root)

@@ -57,6 +57,8 @@ func runScript(inv *invocation) error {
 		return fmt.Errorf("%s: %w", s.Name, err)
 	case failed > 0:
 		return &exitCode{exitError, nil}
+	case len(s.Solution) > 0 && !inv.has("solution") && !p.json && !p.quiet:
+		inv.say("that was only the scenario's setup; add --solution to play it to its goal")
 	}
 	return nil
 }

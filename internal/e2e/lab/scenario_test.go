@@ -36,6 +36,7 @@ func TestRun(t *testing.T) {
 			"FAIL line 3: expect topic a exists: found: absent", "checks: 1 passed, 2 failed"}, ""},
 		"brokers 1\nstart:\nwait idle\ncreate topic a 1x1\nexpect eventually leader a-0 1\n": {ExitOK, []string{
 			"> create topic a 1x1", "! topic a created with 1 partition", "checks: 1 passed, 0 failed"}, " --quiet"},
+		"brokers 1\nstart:\nwait idle\nsolution:\nkill broker 1": {ExitOK, []string{"add --solution"}, ""},
 		"start:\nkil broker 1":          {ExitUsage, []string{`mine:2:1: "kil" is not understood: expected cancel, `}, ""},
 		"set delete.topic.enable maybe": {ExitUsage, []string{"delete.topic.enable=maybe: must be true or false"}, ""},
 		"brokers 1\nsay x":              {ExitUsage, []string{"say belongs after start:"}, ""},
