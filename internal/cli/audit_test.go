@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/shell"
 	. "kstate/internal/testkit/clitest"
 	"kstate/model"
 )
@@ -214,9 +215,9 @@ func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 }
 
 func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
-	for digest, shown := range map[string]string{"admin:hush": "<USER:PASSWORD>", "@login": "'@login'"} {
+	for digest, shown := range map[string]string{"admin:hush": "<USER:PASSWORD>", "@login": shell.Quote("@login")} {
 		inv := &invocation{given: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}
-		if have, want := zookeeperLogin(inv), " --zookeeper-tls-ca 'my ca.pem' --zookeeper-digest "+shown; have != want {
+		if have, want := zookeeperLogin(inv), " --zookeeper-tls-ca "+shell.Quote("my ca.pem")+" --zookeeper-digest "+shown; have != want {
 			t.Errorf("have %q, want %q", have, want)
 		}
 	}

@@ -148,10 +148,10 @@ func TestWhichClusterIsMeant(t *testing.T) {
 
 func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 	path, dir := OwnContexts(t), t.TempDir()
-	login := filepath.Join(dir, "login")
-	here, _ := os.Getwd()
-	relative, err := filepath.Rel(here, login)
-	if err := errors.Join(err, os.WriteFile(login, []byte("u:hush\n"), 0o600)); err != nil {
+	const relative = "login"
+	login := filepath.Join(dir, relative)
+	t.Chdir(dir)
+	if err := os.WriteFile(login, []byte("u:hush\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	const save = "context save a --offline "

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
+	"kstate/internal/shell"
 	. "kstate/internal/testkit/clitest"
 )
 
@@ -131,10 +132,10 @@ func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
 func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
 	tree := TreeFile(t, "20")
 	o := Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
-	o.Check(t, exitFound, "kstate why partition payments-0 --tree '"+tree+"' --override min.insync.replicas=2\n", "")
+	o.Check(t, exitFound, "kstate why partition payments-0 --tree "+shell.Quote(tree)+" --override min.insync.replicas=2\n", "")
 
 	tree = TreeFile(t, "67")
-	Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree '"+tree+"'\n", "")
+	Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree "+shell.Quote(tree)+"\n", "")
 }
 
 func TestStoredAnswers(t *testing.T) {

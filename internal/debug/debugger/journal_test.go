@@ -190,6 +190,7 @@ func TestNoEngineIsFedFromBeside(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		defer in.Close()
 		if _, err := debugger.NewReplay(in); err == nil || !strings.Contains(err.Error(), "was recorded from outside (observe or admin mode), and cannot be replayed") {
 			t.Errorf("%s: %v", mode, err)
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/shell"
 	"kstate/model"
 )
 
@@ -51,6 +52,7 @@ func TestExplanations(t *testing.T) {
 	} {
 		path := "testdata/why/" + strings.Trim(x.report+"-"+x.kind.String()+"-"+x.name, "-") + ".txt"
 		have := explained(t, x.report, x.kind, x.name)
+		have = strings.ReplaceAll(have, " "+shell.Quote("")+"\n", " ''\n") // Windows has other quotes
 		if *update {
 			if err := os.WriteFile(path, []byte(have), 0o644); err != nil {
 				t.Fatal(err)

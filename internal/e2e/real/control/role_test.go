@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
@@ -70,6 +71,7 @@ func goneFrom(t testing.TB, c *realkafka.Cluster, topic string) {
 // time with kill -9. Then kstate is stopped for longer than its session timeout, and loses
 // the role.
 func TestRealControlRoleMoves(t *testing.T) {
+	system.NeedUnix(t, "SIGSTOP")
 	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{Hold: true})
 	first := realtest.TakeControl(t, c)
 	first.Says(time.Minute, "is the controller, epoch 1")
@@ -112,10 +114,10 @@ func TestRealControlRoleMoves(t *testing.T) {
 	from = size(second.Log)
 	c.Put(model.DeleteTopicPath("three"), "")
 	logged(t, second.Log, from, "to ReplicaDeletionStarted")
-	second.Signal(syscall.SIGSTOP)
+	second.Signal(system.Suspend)
 	realtest.AwaitController(t, c, isBroker)
 	goneFrom(t, c, "three")
-	second.Signal(syscall.SIGCONT)
+	second.Signal(system.Resume)
 	second.Says(time.Minute, "no longer the controller")
 	noWriteOfAnOldEpoch(t, c)
 }
