@@ -28,6 +28,9 @@ var (
 // ellipsis ends a sample that shows only the first lines of the output.
 const ellipsis = "...\n"
 
+// noScenario marks a sample that reads only files.
+const noScenario = "none"
+
 // Each sample is what its commands print on a lab with the named scenario.
 func TestTheSamplesOfTheManual(t *testing.T) {
 	pages, _ := filepath.Glob(ProjectRoot + "docs/*.md") // the pattern is valid
@@ -78,7 +81,11 @@ func sampleLab(t *testing.T, name string) string {
 // playSample runs the commands of a sample, and returns them with their output.
 func playSample(t *testing.T, scenario, shown string) string {
 	OwnContexts(t)
-	addr, stateHome := sampleLab(t, scenario), t.TempDir()
+	addr := "no-lab"
+	if scenario != noScenario {
+		addr = sampleLab(t, scenario)
+	}
+	stateHome := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", stateHome)
 	toLab := strings.NewReplacer("zk1:2181/kafka", addr, "host1:9092", "127.0.0.1:0",
 		"/var/lib/zookeeper", AbsolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))

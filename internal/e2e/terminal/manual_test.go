@@ -17,7 +17,7 @@ import (
 // These tests run the commands of the manual as they are written there.
 
 func TestTheCommandsOfTheManual(t *testing.T) {
-	for _, page := range []string{"README.md", "docs/tour.md"} {
+	for _, page := range []string{"README.md", "docs/tour.md", "docs/examples/README.md"} {
 		t.Run(page, func(t *testing.T) {
 			OwnContexts(t)
 			d := labtest.Start(t, lab.Options{Brokers: 3})
@@ -69,7 +69,7 @@ func checkRunner(t *testing.T, name string) {
 func runAsReader(t *testing.T, args []string) {
 	if strings.Contains(Kstate(t, append(slices.Clone(args), "--help")...).Out, " --headless ") || len(args) == 0 {
 		mark := "epoch"
-		if strings.HasSuffix(strings.Join(args, " "), ".log*") { // a broker's log may name no controller
+		if strings.Contains(strings.Join(args, " "), ".log") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
 		p := OpenPane(t, 100, 30, args...)
