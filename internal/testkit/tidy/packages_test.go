@@ -85,6 +85,7 @@ var packages = map[string]rule{
 	"internal/testkit/drill":       {own: []string{"model", "internal/lab", "internal/lab/broker", "internal/testkit/labtest", "internal/testkit/realkafka"}, modules: []string{zookeeper, "github.com/twmb/franz-go/pkg"}},
 	"internal/testkit/testcert":    {},
 	"internal/testkit/cireport":    {},
+	"internal/testkit/typecheck":   {modules: []string{"golang.org/x/tools/go/packages"}},
 	"internal/testkit/parsers":     {},
 	"internal/testkit/wait":        {},
 	"internal/testkit/system":      {},

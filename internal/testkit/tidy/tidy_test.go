@@ -254,8 +254,8 @@ func TestReadmeHasTheTestCommand(t *testing.T) {
 	if !found {
 		t.Fatalf("README.md lacks the line %s that .ci/run finds the test command by", m[1])
 	}
-	if !regexp.MustCompile("^\\s*```[a-z]*\n(go test .+\n)+```\n").MatchString(after) {
-		t.Errorf("README.md: after %s there is no block of go test commands only", m[1])
+	if !regexp.MustCompile("^\\s*```[a-z]*\ngo run .+\ngo test .+\n```\n").MatchString(after) {
+		t.Errorf("README.md: after %s there is no block with go run and go test", m[1])
 	}
 }
 
