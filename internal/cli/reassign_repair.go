@@ -12,6 +12,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/limit"
 	"kstate/internal/ops/admin"
+	"kstate/internal/shell"
 	"kstate/internal/term"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -149,8 +150,9 @@ func throttleCommands(throttle admin.Throttle, connection string) (commands []st
 			alter, id, sampleThrottle))
 	}
 	for _, t := range throttle.Topics {
-		commands = append(commands, fmt.Sprintf("%stopics --entity-name %s --add-config 'leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]'",
-			alter, model.QuoteTopic(t.Topic), strings.Join(t.Leaders, ","), strings.Join(t.Followers, ",")))
+		replicas := fmt.Sprintf("leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]",
+			strings.Join(t.Leaders, ","), strings.Join(t.Followers, ","))
+		commands = append(commands, fmt.Sprintf("%stopics --entity-name %s --add-config %s", alter, model.QuoteTopic(t.Topic), shell.Quote(replicas)))
 	}
 	return commands
 }

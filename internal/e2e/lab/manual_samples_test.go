@@ -100,7 +100,7 @@ func playSample(t *testing.T, scenario, shown string) string {
 		if lines := strings.SplitAfter(out, "\n"); shortened && len(lines) > length {
 			out = strings.Join(lines[:length], "") + ellipsis
 		}
-		printed.WriteString("$ " + command + "\n" + labAddress.ReplaceAllString(toPage.Replace(out), "host1:9092"))
+		printed.WriteString("$ " + command + "\n" + labAddress.ReplaceAllString(filepath.ToSlash(toPage.Replace(out)), "host1:9092"))
 	}
 	return printed.String()
 }

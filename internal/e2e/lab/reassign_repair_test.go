@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
+	"kstate/internal/shell"
 	. "kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -35,7 +36,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 		t.Errorf("scripts read the moves from plan.writes: %+v", r.Plan)
 	}
 	notes := strings.Join(r.Plan.Notes, "\n")
-	if r.Written || !strings.Contains(notes, file+"' --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]'") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "copies") {
+	if r.Written || !strings.Contains(notes, shell.Quote(file)+" --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "copies") {
 		t.Errorf("%+v", r.Plan)
 	}
 	if o := c.With("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.Out, " --verify\n") {

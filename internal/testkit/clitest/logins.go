@@ -26,7 +26,7 @@ func PEMFile(t testing.TB, content string) string {
 	if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return name
+	return filepath.ToSlash(name) // in a properties file, a backslash begins an escape
 }
 
 const Password = "hunter2"

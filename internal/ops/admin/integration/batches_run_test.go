@@ -36,6 +36,7 @@ func twoBatches(t *testing.T) (*labtest.Lab, *admin.Administrator) {
 	if err := a.Connect(zkwatch.Options{Servers: d.Cluster().Addr()}, admin.Settings{}, false); err != nil {
 		t.Fatal(err)
 	}
+	t.TempDir() // the first call registers the removal, which on Windows must follow the closing of the audit log
 	t.Cleanup(a.Close)
 	a.Planner.Pace = leaders.Pace{BatchSize: 1}
 	return d, a

@@ -93,6 +93,7 @@ func connectThroughLink(t *testing.T, d *labtest.Lab, then outage) (*admin.Admin
 	if err := a.Connect(zkwatch.Options{Servers: addr.String(), SessionTimeout: 4 * time.Second, OnState: onState}, admin.Settings{}, false); err != nil {
 		t.Fatal(err)
 	}
+	t.TempDir() // the first call registers the removal, which on Windows must follow the closing of the audit log
 	t.Cleanup(a.Close)
 	a.Planner.Pace = leaders.Pace{BatchSize: 1}
 	return a, link
