@@ -36,10 +36,12 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 		}
 		unchanged[tp] = true
 		decided := r.decided(tp, p)
+		r.confirmStale(tp, &decided)
 		if r.isDisputed(tp, p) {
 			answers.Disputes = append(answers.Disputes, decided)
+		} else {
+			decided.ISR = p.ISR() // the metadata may still have the one before
 		}
-		r.confirmStale(tp, &decided)
 		r.confirmOffline(tp)
 		if leader := r.byID[decided.Leader]; leader != nil && leader.Contact == state.Answered {
 			r.confirmLeader(leader, tp, &decided)
@@ -123,8 +125,14 @@ func (r *round) controllerWritesISR() bool {
 }
 
 func (r *round) confirmStale(tp model.TopicPartition, decided *state.Belief) {
+	// An ISR that a leader has written reaches the brokers late, and may do so in the middle of the second look.
+	agrees := agree
+	wasKnown := slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.first.agreesWithZnodes(tp) })
+	if !wasKnown && !r.controllerWritesISR() {
+		agrees = agreeButForISR
+	}
 	for _, b := range r.brokers {
-		if belief, differs := b.look.beliefs[tp]; differs && b.Contact == state.Answered && !agree(&belief, decided) {
+		if belief, differs := b.look.beliefs[tp]; differs && b.Contact == state.Answered && !agrees(&belief, decided) {
 			b.Stale = append(b.Stale, belief)
 		}
 	}

@@ -13,6 +13,10 @@ import (
 // errListenerNotFound is for a partition whose leader lacks the listener that was asked.
 const errListenerNotFound model.KafkaError = 72
 
+// firstWithReliableEpochs is the version of Metadata in Kafka 2.4. Before, a reassignment raises the leader epoch
+// without updating the brokers' metadata (KAFKA-9212). Kafka: MetadataResponse.hasReliableLeaderEpochs.
+const firstWithReliableEpochs = 9
+
 // metadataRequest names its topics, also if there are none. Asked for all, a broker leaves out those that
 // kstate may not see, without an error.
 func metadataRequest(topics []string) *kmsg.MetadataRequest {
@@ -67,12 +71,13 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
 			b.gap(state.AboutLeaders, describeCode(kmsg.Metadata, code))
 		case t.Topic != nil && r.view.KnowsTopic(*t.Topic):
-			r.compareTopic(b.look, r.view.Topic(*t.Topic), t.Partitions)
+			r.compareTopic(b, r.view.Topic(*t.Topic), t.Partitions, a.Version)
 		}
 	}
 }
 
-func (r *round) compareTopic(l *look, t *model.Topic, told []kmsg.MetadataResponseTopicPartition) {
+func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResponseTopicPartition, version int16) {
+	l := b.look
 	l.topics[t.Name] = true
 	byNumber := make(map[int32]*kmsg.MetadataResponseTopicPartition, len(told))
 	for i := range told {
@@ -91,10 +96,13 @@ func (r *round) compareTopic(l *look, t *model.Topic, told []kmsg.MetadataRespon
 		written := beliefOfZnodes(tp, p)
 		belief := state.Belief{Observed: written.Observed, Missing: true, Leader: model.NoLeader, Epoch: state.Unknown}
 		if m := byNumber[n]; m != nil {
-			if model.KafkaError(m.ErrorCode) == errListenerNotFound {
+			if hidesLeader(m, r.view.Broker(written.Leader), b.Listener) {
 				continue
 			}
 			belief = state.Belief{Observed: written.Observed, Leader: m.Leader, Epoch: m.LeaderEpoch, Replicas: m.Replicas, ISR: m.ISR}
+			if version < firstWithReliableEpochs && belief.Epoch < written.Epoch { // an outdated epoch is never too high
+				belief.Epoch = state.Unknown
+			}
 			if live := slices.DeleteFunc(m.OfflineReplicas, func(id int32) bool { return !r.view.IsLive(id) }); len(live) > 0 {
 				l.offline[tp] = live
 			}
@@ -103,6 +111,16 @@ func (r *round) compareTopic(l *look, t *model.Topic, told []kmsg.MetadataRespon
 			l.beliefs[tp] = belief
 		}
 	}
+}
+
+// hidesLeader reports whether a broker may name no leader only because that lacks the listener. Before Kafka 2.0,
+// there is no error code for that. Kafka: MetadataCache.getPartitionMetadata.
+func hidesLeader(m *kmsg.MetadataResponseTopicPartition, leader *model.Broker, listener string) bool {
+	if model.KafkaError(m.ErrorCode) == errListenerNotFound {
+		return true
+	}
+	isAsked := func(e model.Endpoint) bool { return e.Listener == listener }
+	return m.Leader == model.NoLeader && leader != nil && listener != "" && !slices.ContainsFunc(leader.Endpoints, isAsked)
 }
 
 func beliefOfZnodes(tp model.TopicPartition, p *model.Partition) state.Belief {
@@ -115,7 +133,8 @@ func observed(tp model.TopicPartition, p *model.Partition) state.Observed {
 }
 
 func agree(a, b *state.Belief) bool {
-	return agreeButForISR(a, b) && len(model.Without(a.ISR, b.ISR)) == 0 && len(model.Without(b.ISR, a.ISR)) == 0
+	sameISR := len(model.Without(a.ISR, b.ISR)) == 0 && len(model.Without(b.ISR, a.ISR)) == 0
+	return agreeButForISR(a, b) && (sameISR || a.HidesISR() || b.HidesISR())
 }
 
 func agreeButForISR(a, b *state.Belief) bool {

@@ -142,9 +142,14 @@ type Belief struct {
 	Observed
 	Missing  bool    `json:"missing,omitempty"` // it does not know the partition
 	Leader   int32   `json:"leader"`
-	Epoch    int32   `json:"leader_epoch"` // Unknown before Kafka 2.1
+	Epoch    int32   `json:"leader_epoch"` // Unknown before Kafka 2.1; before 2.4, also if it is below the znode's
 	Replicas []int32 `json:"replicas,omitempty"`
 	ISR      []int32 `json:"isr,omitempty"`
+}
+
+// HidesISR reports whether the ISR is unknown. Before Kafka 2.4, a broker names none for a partition without a leader.
+func (b *Belief) HidesISR() bool {
+	return b.Leader == model.NoLeader && b.Epoch == Unknown && len(b.ISR) == 0
 }
 
 // Refusal is the error with which a broker answers a consumer.

@@ -86,7 +86,7 @@ func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 	for _, told := range adv.znodes.Disputes() {
 		l := adv.view.Leadership(told.TopicPartition())
 		restored := l.PartitionEpoch < told.Epoch%safeLeaderEpoch || adv.view.Epoch-l.ControllerEpoch >= electionsSinceBackup
-		if l.LeaderEpoch > told.Epoch && restored {
+		if told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch && restored {
 			list = append(list, told.TopicPartition())
 		}
 	}

@@ -92,6 +92,9 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 	if adv.epochIsTooLow() {
 		retell = adv.raiseEpoch()
 	}
+	if told.HidesISR() { // so their state cannot be written back
+		return []Plan{retell.when("if the ISR in the state znode has all records of " + tp.String()).withoutTrial()}
+	}
 	sameLeader := l.Leader == told.Leader && l.LeaderEpoch >= told.Epoch
 	accepted := told.Epoch != state.Unknown && l.LeaderEpoch > told.Epoch
 	hasAllRecords := len(model.Without(l.ISR, told.ISR)) == 0 && slices.Contains(told.ISR, l.Leader)

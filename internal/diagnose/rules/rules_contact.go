@@ -156,7 +156,10 @@ func describeBelief(b *state.Belief) string {
 	if b.Epoch != state.Unknown {
 		text += fmt.Sprintf(", leader epoch %d", b.Epoch)
 	}
-	return fmt.Sprintf("%s, ISR %s, replicas %s", text, model.IDsOrNone(b.ISR), model.IDsOrNone(b.Replicas))
+	if !b.HidesISR() {
+		text += ", ISR " + model.IDsOrNone(b.ISR)
+	}
+	return text + ", replicas " + model.IDsOrNone(b.Replicas)
 }
 
 // ifController is the text if a broker is the controller, and otherwise empty.
