@@ -130,6 +130,7 @@ func symbolLines() (lines []line) {
 	explain(nextEdge, "══►", "the next step")
 	explain(plain, "● ○ ◌ ✗ ·", "a replica leads, is in sync, is not, is down; there is none")
 	explain(plain, "► ◇ ◆", "the next leader, the former one, a former one that is down")
+	explain(plain, "▾ …", "a replica that is to be deleted; text that is cut short")
 	explain(plain, "┌ │ └", "in the log entries: an event begins, takes a step, ends")
 	explain(plain, "» · ~", "an input, a step outside of events, something inferred")
 	explain(plain, "= ≠", "in the inspector: the znode says the same, or not")

@@ -199,7 +199,7 @@ func svg(shots []shot) string {
 // svgRow gives each run of cells its exact width, so that any font keeps the columns.
 func svgRow(theme *canvas.Theme, row []canvas.Cell) string {
 	var b strings.Builder
-	colours := map[string]string{"2": "#868b96", "31": "#ff6b6b", "32": "#7ecb83", "33": "#e5c76b", "35": "#d694f0", "36": "#63c9d8"}
+	colours := map[string]string{"2": "#868b96", "31": "#ff6b6b", "32": "#7ecb83", "33": "#e5c76b", "35": "#d694f0", "36": "#63c9d8", "124": "#af0000"}
 	for from, to := 0, 0; from < len(row); from = to {
 		text, look := "", theme[row[from].Style]
 		for ; to < len(row) && theme[row[to].Style] == look; to++ {
@@ -213,6 +213,9 @@ func svgRow(theme *canvas.Theme, row []canvas.Cell) string {
 		if slices.Contains(codes, "7") {
 			fmt.Fprintf(&b, `<rect x="%d" width="%d" height="%d" fill="%s"/>`, x, w, cellHeight, fill)
 			fill = paper
+		}
+		if slices.Contains(codes, "231") { // the reversed background of an alarm
+			fill = "#ffffff"
 		}
 		if slices.Contains(codes, "1") {
 			more = ` font-weight="bold"`

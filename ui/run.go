@@ -266,6 +266,9 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 			p.syncs.add(time.Now())
 			break
 		}
+		if m.String() == "ctrl+j" { // what the terminal makes of an enter that was typed while kstate started
+			m = tea.KeyPressMsg{Code: tea.KeyEnter}
+		}
 		p.press(m)
 		p.throttleRedraw()
 	case redrawMsg:

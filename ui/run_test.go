@@ -152,6 +152,16 @@ func TestRunDrawsAndGivesCommands(t *testing.T) {
 	}
 }
 
+func TestLineFeedIsEnter(t *testing.T) {
+	r := start(t, t.Context())
+	r.send(paused())
+	r.drawn("Needs attention")
+	r.press("2/orders\nDy")
+	if c := r.command(); c != (model.DeleteTopic{Topic: "orders"}) {
+		t.Errorf("the keys give %#v", c)
+	}
+}
+
 func TestRunEndsWithTheFrames(t *testing.T) {
 	r := start(t, context.Background())
 	r.send(labFrame())

@@ -20,7 +20,8 @@ const (
 	symbolQuery = "\r\n" + sampleSymbols + ansi.RequestCursorPositionReport + "\r" + ansi.EraseLineRight + ansi.CUU1
 
 	// unprotect is DECSCA 0. A Latin-1 xterm takes a byte of "►" for the start of an area that cannot be erased.
-	unprotect = "\x1b[0\"q"
+	// The rest erases what a terminal prints that does not know this sequence.
+	unprotect = "\r\x1b[0\"q\r" + ansi.EraseLineRight
 
 	asciiNotice = "using ASCII: this terminal draws symbols at another width"
 )

@@ -135,8 +135,12 @@ func (t *transcript) playOutage() {
 	t.press('f')
 	t.press('y')
 	hasRecovered := func() bool { return d.frame.Scenario.Reached && isInSync(d.frame) && hasCurrentFindings(d.frame) }
-	if t.await("the recovery", hasRecovered) {
-		t.fact("Result", d.healthText())
+	if !t.await("the recovery", hasRecovered) {
+		return
+	}
+	t.fact("Result", d.healthText())
+	if d.frame.Attention.NotPreferred > 0 {
+		t.fact("Next", "a preferred election, as in demo 2, gives the broker its leaders back")
 	}
 }
 
