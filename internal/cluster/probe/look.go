@@ -142,6 +142,7 @@ func (r *round) secondLook(ctx context.Context, s *suspects) {
 	r.Clock.Sleep(ctx, r.pause(s))
 	r.watchFollowers(ctx)
 	r.awaitNewReplicas(ctx)
+	r.findLeadersBehind(ctx)
 	list, topics := sorted(s.partitions), r.topicsToAskAgain()
 	r.each(func(b *broker) {
 		b.first, b.look = b.look, newLook()

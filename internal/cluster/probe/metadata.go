@@ -100,7 +100,8 @@ func (r *round) compareTopic(b *broker, t *model.Topic, told []kmsg.MetadataResp
 				continue
 			}
 			belief = state.Belief{Observed: written.Observed, Leader: m.Leader, Epoch: m.LeaderEpoch, Replicas: m.Replicas, ISR: m.ISR}
-			if version < firstWithReliableEpochs && belief.Epoch < written.Epoch { // an outdated epoch is never too high
+			mayBeOutdated := version < firstWithReliableEpochs && belief.Epoch < written.Epoch // that is never too high
+			if mayBeOutdated && !r.leaderIsBehind[tp] {
 				belief.Epoch = state.Unknown
 			}
 			if live := slices.DeleteFunc(m.OfflineReplicas, func(id int32) bool { return !r.view.IsLive(id) }); len(live) > 0 {
@@ -158,6 +159,29 @@ func (r *round) findDisputes() {
 		if slices.ContainsFunc(r.brokers, func(b *broker) bool { return b.look.agreesWithZnodes(tp) }) {
 			delete(r.disputes, tp)
 		}
+	}
+}
+
+// findLeadersBehind notes the partitions whose leaders do not know the znode's epoch. That confirms a lower one in
+// the metadata of an old broker. It asks again, because the first look may have met a change on its way.
+func (r *round) findLeadersBehind(ctx context.Context) {
+	behind := inParallel(r.brokers, func(b *broker) (list []model.TopicPartition) {
+		var leads []lead
+		for _, tp := range sorted(b.look.refusals) {
+			if b.look.refusals[tp] == model.ErrUnknownLeaderEpoch && !b.supports(kmsg.Metadata, firstWithReliableEpochs) {
+				leads = append(leads, lead{tp, r.view.Leadership(tp).LeaderEpoch})
+			}
+		}
+		b.listOffsets(ctx, state.AboutOffsets, latestOffsets(leads), func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+			if model.KafkaError(p.ErrorCode) == model.ErrUnknownLeaderEpoch {
+				list = append(list, tp)
+			}
+		})
+		return list
+	})
+	r.leaderIsBehind = map[model.TopicPartition]bool{}
+	for _, tp := range behind {
+		r.leaderIsBehind[tp] = true
 	}
 }
 

@@ -32,16 +32,19 @@ func TestMetadataIsTrustedByVersion(t *testing.T) {
 		leader   int32 // in the znode
 		listener string
 		told     told
+		behind   bool // the leader does not know the epoch of the znode
 		differs  bool
 	}{
 		"a move on 2.3":             {version: 8, told: told{LeaderEpoch: 4, ISR: []int32{0}}},
 		"a missed update on 2.4":    {version: 9, told: told{LeaderEpoch: 4, ISR: []int32{0}}, differs: true},
+		"a raised znode on 2.2":     {version: 7, told: told{LeaderEpoch: 4, ISR: []int32{0}}, behind: true, differs: true},
 		"a restored znode on 2.2":   {version: 7, told: told{LeaderEpoch: 6, ISR: []int32{0}}, differs: true},
 		"offline on 1.1":            {version: 5, leader: model.NoLeader, told: leaderless},
 		"a missed election on 1.1":  {version: 5, listener: "CLIENT", told: leaderless, differs: true},
 		"a missing listener on 1.1": {version: 5, listener: "NEW", told: leaderless},
 	} {
 		r, tp := roundWithState(c.leader)
+		r.leaderIsBehind = map[model.TopicPartition]bool{tp: c.behind}
 		b := r.brokers[1]
 		b.Listener = c.listener
 		c.told.Replicas = []int32{0}

@@ -215,6 +215,9 @@ func (b *broker) searchLogs(ctx context.Context, about state.Question, queries [
 // error for each other one that the debugger asks about, with or without a leader epoch. If the broker does not list
 // its logs, all queries are kept. Kafka: ReplicaManager.getPartitionOrError, Partition.getLocalLog.
 func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) []offsetQuery {
+	if b.Newest < model.IBP_1_0_IV0 {
+		return b.withoutUnknownPartitions(ctx, queries)
+	}
 	listingFailed := slices.ContainsFunc(b.Gaps, func(g state.Gap) bool { return g.About == state.AboutLogs })
 	if len(queries) == 0 || b.Oldest >= model.IBP_2_6_IV0 || listingFailed {
 		return queries
@@ -232,4 +235,18 @@ func (b *broker) withoutAbsentLogs(ctx context.Context, queries []offsetQuery) [
 		served[model.TP(topic, log.Partition)] = !log.Unserved
 	}
 	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return !served[query.TopicPartition] })
+}
+
+// withoutUnknownPartitions is for Kafka 0.11, which cannot list its logs. It tells a consumer, without logging it,
+// whether it lacks a partition or only does not lead it. Kafka 0.11: ReplicaManager.getLeaderReplicaIfLocal.
+func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQuery) []offsetQuery {
+	q := newOffsetsRequest(asConsumer)
+	for _, query := range queries {
+		q.add(lead{query.TopicPartition, state.Unknown}, latestOffset)
+	}
+	unknown := map[model.TopicPartition]bool{}
+	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
+		unknown[tp] = model.KafkaError(p.ErrorCode) == model.ErrUnknownTopicOrPartition
+	})
+	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return unknown[query.TopicPartition] })
 }

@@ -54,6 +54,8 @@ type round struct {
 	task    *progress.Task
 	// disputes are those of the last look.
 	disputes map[model.TopicPartition]state.Belief
+	// leaderIsBehind is nil at the first look; see findLeadersBehind.
+	leaderIsBehind map[model.TopicPartition]bool
 }
 
 // each runs a function for all brokers at once, and waits for it.

@@ -142,7 +142,7 @@ type Belief struct {
 	Observed
 	Missing  bool    `json:"missing,omitempty"` // it does not know the partition
 	Leader   int32   `json:"leader"`
-	Epoch    int32   `json:"leader_epoch"` // Unknown before Kafka 2.1; before 2.4, also if it is below the znode's
+	Epoch    int32   `json:"leader_epoch"` // Unknown before Kafka 2.1; before 2.4, also if it may be outdated
 	Replicas []int32 `json:"replicas,omitempty"`
 	ISR      []int32 `json:"isr,omitempty"`
 }
