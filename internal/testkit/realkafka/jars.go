@@ -25,6 +25,10 @@ const Oldest = "0.11.0.3"
 // of a newer release (Options.ZooKeeper).
 var Unrecorded = []string{"2.7.2", "2.2.2", "1.1.1", Oldest}
 
+// Routine are the releases on which routine work is watched. 2.1 and 2.3 are the first and the last whose metadata
+// can have an outdated leader epoch.
+var Routine = []string{"3.9.2", "2.7.2", "2.3.1", "2.1.1", "1.1.1", Oldest}
+
 const (
 	// requireEnv can be 1. Then a test fails without Java or Maven, instead of being
 	// skipped.
@@ -66,7 +70,7 @@ func Require(t testing.TB, version string) *Jars {
 }
 
 func open(version string) (*Jars, error) {
-	if known := slices.Concat(Versions, Unrecorded); !slices.Contains(known, version) {
+	if known := slices.Concat(Versions, Unrecorded, Routine); !slices.Contains(known, version) {
 		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(known, ", "))
 	}
 	if !processGroups {

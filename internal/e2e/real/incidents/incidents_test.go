@@ -30,13 +30,18 @@ type realIncident struct {
 	c     *realkafka.Cluster
 	ch    *Changer
 	disks [2]string // of broker 2
+
+	version string // of Kafka
 }
 
 func startRealIncidents(t *testing.T, version string, conf map[string]string) *realIncident {
-	x := &realIncident{t: t, disks: [2]string{filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")}}
+	x := &realIncident{t: t, version: version, disks: [2]string{filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")}}
 	conf["zookeeper.session.timeout.ms"] = "30000" // a frozen broker must stay registered while it is asked
-	x.c = realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Links: true, BrokerConf: conf,
-		OfBroker: map[int32]map[string]string{2: {"log.dirs": strings.Join(x.disks[:], ",")}}})
+	options := realkafka.Options{Links: true, BrokerConf: conf, OfBroker: map[int32]map[string]string{2: {"log.dirs": strings.Join(x.disks[:], ",")}}}
+	if version < "2.4" {
+		options.ZooKeeper = realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0])).Addr
+	}
+	x.c = realkafka.StartCluster(t, realkafka.Require(t, version), options)
 	x.ch = NewChanger(t, x.c.Connect())
 	x.create("steady", []int32{1, 2, 3})
 	x.keepAsking()

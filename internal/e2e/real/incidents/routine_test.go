@@ -22,47 +22,81 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
 	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-const routineLength = 10 * time.Minute
+// Clients work for so long before the operator does. The first is for the newest release.
+const (
+	longRoutine  = 7 * time.Minute
+	shortRoutine = 45 * time.Second
+)
 
 // neverInRoutine are the findings that rest on comparing logs, offsets and epochs.
 var neverInRoutine = []rules.Kind{rules.ZooKeeperRolledBack, rules.TopicOnlyOnBrokers, rules.ZombieBroker,
 	rules.FollowerNotFetching, rules.LogNotReplicating, rules.ISRNotExpanding,
-	rules.OffsetBeyondLogEnd, rules.LeaderStartedEmpty, rules.LogEndFell, rules.UncleanElection, rules.HangingTransaction}
+	rules.OffsetBeyondLogEnd, rules.LeaderStartedEmpty, rules.LogEndFell, rules.UncleanElection, rules.HangingTransaction,
+	rules.LeaderNotServing, rules.StateDiffers, rules.BrokerMetadataStale, rules.ReplicaCountsDiffer}
 
-// A monitor looks on, as that of the dashboard does, while clients use a healthy cluster.
+// A monitor looks on, as that of the dashboard does, while clients use a healthy cluster and an operator maintains it.
 func TestRealRoutineRaisesNoAlarm(t *testing.T) {
-	x := startRealIncidents(t, "3.9.2", map[string]string{"log.cleaner.enable": "true", "log.cleaner.dedupe.buffer.size": "2000000",
+	for _, version := range realkafka.Routine {
+		t.Run(version, func(t *testing.T) { watchRoutine(t, version) })
+	}
+}
+
+func watchRoutine(t *testing.T, version string) {
+	x := startRealIncidents(t, version, map[string]string{"delete.topic.enable": "true", "replica.fetch.max.bytes": "65536",
+		"offsets.topic.replication.factor": "3", "transaction.state.log.replication.factor": "3",
+		"log.cleaner.enable": "true", "log.cleaner.dedupe.buffer.size": "2000000",
 		"log.cleaner.backoff.ms": "5000", "log.retention.check.interval.ms": "5000", "group.initial.rebalance.delay.ms": "0",
 		"offsets.topic.num.partitions": "3", "transaction.state.log.num.partitions": "3"})
 	x.c.CreateTopic("compacted", [][]int32{{2, 3, 1}}, map[string]string{"cleanup.policy": "compact", "segment.ms": "5000", "min.cleanable.dirty.ratio": "0.01"})
 	x.c.CreateTopic("expiring", [][]int32{{3, 1, 2}}, map[string]string{"retention.ms": "20000", "segment.ms": "5000"})
-	ctx, cancel := context.WithTimeout(t.Context(), routineLength)
+	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	for name, work := range map[string]func(context.Context, int) error{
-		"transactions": x.transact, "groups": x.joinAndLeave, "topics": x.useAndDelete, "elections": x.rotateLeader,
-	} {
-		wg.Go(func() { x.repeat(ctx, name, work) })
+	wg.Go(func() { x.monitor(ctx) })
+	wg.Go(func() { x.repeat(ctx, "transactions", x.transact) })
+	wg.Go(func() { x.repeat(ctx, "groups", x.joinAndLeave) })
+
+	length := shortRoutine
+	if version == realkafka.Versions[0] {
+		length = longRoutine
 	}
+	allUp, stop := context.WithTimeout(ctx, length) // this work needs all brokers, and the one znode for reassignments
+	defer stop()
+	var changes sync.WaitGroup
+	changes.Go(func() { x.repeat(allUp, "topics", x.useAndDelete) })
+	x.repeat(allUp, "elections", x.rotateLeader)
+	changes.Wait()
+
+	x.moveAcrossControllers()
+	x.restartAll()
+}
+
+func (x *realIncident) monitor(ctx context.Context) {
+	t := x.t
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: x.c.Connect()}, OnUnasked: func(why string) { t.Log(why) },
 		Brokers: &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}}
 	var m audit.Monitor
+	seen := map[string]bool{}
 	x.repeat(ctx, "looks", func(ctx context.Context, _ int) error {
 		snap, err := live.Snapshot(ctx, source.ControllerZnodes)
 		if err != nil {
 			return err
 		}
 		for c := range m.Look(snap, &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}).All {
-			if slices.Contains(neverInRoutine, rules.Kind(c.Kind)) {
-				t.Errorf("%s: %s", c.Kind, c.Text)
+			if slices.Contains(neverInRoutine, rules.Kind(c.Kind)) || c.Severity == model.SeverityError {
+				t.Errorf("%s %s: %s", time.Now().Format(time.TimeOnly), c.Kind, c.Text)
+			} else if !seen[c.Kind] {
+				t.Logf("%s %s %s: %s", time.Now().Format(time.TimeOnly), c.Severity, c.Kind, c.Text)
 			}
+			seen[c.Kind] = true
 		}
-		if gaps := snap.Brokers.NotKnown(); gaps != nil {
+		if gaps := snap.Brokers.NotKnown(); gaps != nil && x.version == realkafka.Versions[0] { // older ones lack some requests
 			return fmt.Errorf("not known: %q", gaps)
 		}
 		return nil
@@ -73,7 +107,7 @@ func TestRealRoutineRaisesNoAlarm(t *testing.T) {
 func (x *realIncident) repeat(ctx context.Context, name string, work func(context.Context, int) error) {
 	rounds, succeeded := 0, 0
 	for ; ctx.Err() == nil; rounds++ {
-		limited, cancel := context.WithTimeout(ctx, Timeout)
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), Timeout) // a round is not cut off
 		if err := work(limited, rounds); err != nil {
 			x.t.Logf("%s: %v", name, err)
 		} else {
@@ -119,7 +153,7 @@ func (x *realIncident) consume(ctx context.Context, group string, topics ...stri
 
 func (x *realIncident) joinAndLeave(ctx context.Context, round int) error {
 	group := fmt.Sprint("group-", round%7)
-	if err := x.consume(ctx, group, "steady", "compacted", "expiring"); err != nil || round%3 != 0 {
+	if err := x.consume(ctx, group, "steady", "compacted", "expiring"); err != nil || round%3 != 0 || x.version < "1.1" {
 		return err
 	}
 	return x.withClient(func(client *kgo.Client) error {
@@ -142,7 +176,12 @@ func (x *realIncident) useAndDelete(ctx context.Context, round int) error {
 
 func (x *realIncident) rotateLeader(_ context.Context, round int) error {
 	time.Sleep(15 * time.Second)
-	if o := x.run(fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)); o.Code != ExitOK {
+	command := fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)
+	run := x.run
+	if x.version < "2.4" { // these brokers take no reassignment
+		run = func(command string) Output { return x.ch.With("", command+" --ask-brokers") }
+	}
+	if o := run(command); o.Code != ExitOK {
 		return errors.New(o.Err)
 	}
 	return nil
