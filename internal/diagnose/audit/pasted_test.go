@@ -31,7 +31,7 @@ func TestAnExtraReplicaInAPasteMayBeAReassignment(t *testing.T) {
 		"one of the usual replicas": spokenOfPaste(t, "", header, settled, "Partition: 1\tLeader: 1\tReplicas: 1,3\tIsr: 1"),
 		"a tool that shows moves":   spokenOfPaste(t, "", "TopicId: SiX7TQJGmcLYK70KZR63Zg\t"+header, settled, extra),
 	} {
-		if strings.Contains(text, "reassignment") {
+		if strings.Contains(text, "running") || strings.Contains(text, "reassign --list") {
 			t.Errorf("%s:\n%s", name, text)
 		}
 	}

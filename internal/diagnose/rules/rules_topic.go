@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"math"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -88,10 +87,10 @@ var topicRules = []Rule{
 		Advice: "do not add partitions to it",
 	},
 	{
-		Kind: ReplicaCountsDiffer, Severity: model.SeverityInfo, Needs: state.Znodes | state.ZooKeeperMode,
+		Kind: ReplicaCountsDiffer, Severity: model.SeverityInfo, Needs: state.ZooKeeperMode,
 		Means: "the partitions of a topic have different numbers of replicas", Many: "topics have partitions with different numbers of replicas",
-		Topic:  checkReplicaCounts,
-		Advice: "reassign these partitions to as many brokers as the others",
+		Topic:    checkReplicaCounts,
+		Remedies: []Proposer{each((*adviser).evenReplicaCounts)},
 	},
 	{
 		Kind: TopicIDMissing, Severity: model.SeverityWarning, Needs: state.Znodes | state.ZooKeeperMode,
@@ -163,29 +162,4 @@ var topicRules = []Rule{
 		Remedies:  []Proposer{each((*adviser).settleOrphan)},
 		MayBeTorn: tornWithItsPartition,
 	},
-}
-
-func checkReplicaCounts(r *finder, t *model.Topic) {
-	if r.view.IsQueued(t.Name) {
-		return
-	}
-	var fewest []model.TopicPartition
-	low, high := math.MaxInt, 0
-	for _, p := range t.Partitions() {
-		count := len(p.Assignment.Target())
-		low, high = min(low, count), max(high, count)
-	}
-	if low >= high {
-		return
-	}
-	for n, p := range t.Partitions() {
-		if len(p.Assignment.Target()) == low {
-			fewest = append(fewest, model.TP(t.Name, n))
-		}
-	}
-	have := "have"
-	if len(fewest) == 1 {
-		have = "has"
-	}
-	r.add(model.Finding{Topic: t.Name, Reported: naming(fewest)}, "%s %s %s, and others of %s have up to %d", model.FirstOf(fewest, numbersShown, ", "), have, model.Plural(low, "replica"), t.Name, high)
 }

@@ -1,0 +1,94 @@
+package rules
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// replicaCounts has the partitions of a topic by their number of replicas.
+type replicaCounts map[int][]model.TopicPartition
+
+// replicaCountsOf returns nil if all partitions have the same number.
+func replicaCountsOf(t *model.Topic) replicaCounts {
+	low, high := math.MaxInt, 0
+	for _, p := range t.Partitions() {
+		count := len(p.Assignment.Target())
+		low = min(low, count)
+		high = max(high, count)
+	}
+	if low >= high {
+		return nil
+	}
+	counts := replicaCounts{}
+	for n, p := range t.Partitions() {
+		count := len(p.Assignment.Target())
+		counts[count] = append(counts[count], model.TP(t.Name, n))
+	}
+	return counts
+}
+
+// usual is the most frequent number, and at a tie the higher one.
+func (c replicaCounts) usual() (usual int) {
+	for _, count := range sorted(c) {
+		if len(c[count]) >= len(c[usual]) {
+			usual = count
+		}
+	}
+	return usual
+}
+
+// checkReplicaCounts names the minority. Which number was meant is not known.
+func checkReplicaCounts(r *finder, t *model.Topic) {
+	counts := replicaCountsOf(t)
+	if counts == nil || r.view.IsQueued(t.Name) {
+		return
+	}
+	usual := counts.usual()
+	var unusual []model.TopicPartition
+	var texts []string
+	for _, count := range sorted(counts) {
+		if list := counts[count]; count != usual {
+			unusual = append(unusual, list...)
+			texts = append(texts, model.FirstOf(list, numbersShown, ", ")+byNumber(list, " has ", " have ")+model.Plural(count, "replica"))
+		}
+	}
+	slices.SortFunc(unusual, model.TopicPartition.Compare)
+	f := r.add(model.Finding{Topic: t.Name, Reported: naming(unusual)}, "%s, and the rest of %s has %d", strings.Join(texts, ", "), t.Name, usual)
+	move := "an abandoned reassignment"
+	if r.pasted() && t.ID.IsZero() { // before Kafka 2.4, a description does not show that one runs
+		move = "a running or abandoned reassignment"
+	}
+	detailed(f, ": that can be from %s, or from an unfinished change of the replication factor", move)
+}
+
+// evenReplicaCounts has a plan for each reading, first the one that changes only the minority.
+func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
+	counts := replicaCountsOf(adv.view.Topic(f.Topic))
+	numbers := sorted(counts)
+	high := slices.Max(numbers)
+	lower := min(counts.usual(), numbers[len(numbers)-2])
+	add := planOf(action{verb: model.ActionOther, words: "add the missing replicas, which copies their data",
+		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(high)))}).
+		when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, high))
+	if lower == 0 {
+		return []Plan{add}
+	}
+	var longer []model.TopicPartition
+	for _, count := range numbers[slices.Index(numbers, lower)+1:] {
+		longer = append(longer, counts[count]...)
+	}
+	isOffline := func(tp model.TopicPartition) bool { return !adv.view.Partition(tp).IsOnline() }
+	if slices.ContainsFunc(longer, isOffline) { // any of its replicas may be the last one with the records
+		return nil
+	}
+	drop := byHand("reassign %s without the surplus replicas, and keep those that are in sync", model.FirstOf(longer, numbersShown, ", ")).
+		when(fmt.Sprintf("if %s is meant to have %s, and no reassignment runs", f.Topic, model.Plural(lower, "replica")))
+	if counts.usual() == high {
+		return []Plan{add, drop}
+	}
+	return []Plan{drop, add}
+}
