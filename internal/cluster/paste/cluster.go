@@ -128,7 +128,9 @@ func (c *cluster) result() (*Result, error) {
 	var short []model.TopicPartition
 	for _, name := range slices.Sorted(maps.Keys(c.topics)) {
 		t := c.topics[name]
-		shown.Settings = shown.Settings && t.settings != nil && !t.lacksSetting
+		if onlyMarked := t.deleting && len(t.partitions) == 0; !onlyMarked {
+			shown.Settings = shown.Settings && t.settings != nil && !t.lacksSetting
+		}
 		shown.Partitions = shown.Partitions && t.count > 0 && t.count == len(t.partitions)
 		for _, n := range slices.Sorted(maps.Keys(t.partitions)) {
 			p := t.partitions[n]

@@ -161,10 +161,31 @@ var noBreakSpaces = strings.NewReplacer("\u00a0", " ", "\u2003", " ", "\u200b", 
 
 func (t *text) add(line string) {
 	switch {
-	case t.addDescription(line), t.addKcat(line):
+	case t.addDeletionMarks(line), t.addDescription(line), t.addKcat(line):
 	case strings.Contains(line, "Error while executing topic command"), strings.HasPrefix(line, "% ERROR"):
 		t.skip("line %d is an error of the tool", t.line)
 	case t.looksForOther():
 		t.noteOther(otherLine(line))
 	}
+}
+
+const deletionMark = " - marked for deletion"
+
+var markedTopic = regexp.MustCompile(`([\w.-]+)` + deletionMark)
+
+// addDeletionMarks takes a line of kafka-topics --zookeeper --list. It reports whether the line has nothing else.
+func (t *text) addDeletionMarks(line string) bool {
+	if !strings.Contains(line, deletionMark) {
+		return false
+	}
+	for _, m := range markedTopic.FindAllStringSubmatch(line, -1) {
+		if topic := t.topicNamed(m[1]); topic != nil {
+			topic.deleting = true
+		}
+	}
+	if strings.Contains(line, "Topic:") {
+		return false
+	}
+	t.end()
+	return true
 }

@@ -59,6 +59,9 @@ var pasteRules = []Rule{{
 
 // pastedDeletionWait says what the deletion of a topic waits for, as far as a paste shows it.
 func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
+	if t.PartitionCount() == 0 {
+		return "that needs all its brokers, which the paste does not show: add the output of kafka-topics --describe"
+	}
 	if absent := c.downOf(c.hosts(t.Name)); len(absent) > 0 {
 		return "it " + waitsIfDown(absent)
 	}
@@ -67,7 +70,7 @@ func (c *knownCluster) pastedDeletionWait(t *model.Topic) string {
 			return "it waits for the reassignment of " + model.TP(t.Name, n).String()
 		}
 	}
-	return "its brokers seem to be up, and the paste does not show what it waits for"
+	return "its brokers seem to be up, and the paste does not show what it waits for. It needs " + brokers(c.hosts(t.Name))
 }
 
 func waitsIfDown(ids []int32) string {
