@@ -257,8 +257,12 @@ func (c *checked) write(inv *invocation) error {
 
 // limits is the end of a verdict that says yes: what was not looked at.
 func (c *checked) limits() (text string) {
-	if !c.BrokersAsked {
+	switch {
+	case c.BrokersAsked:
+	case c.IfDown != nil: // see askInDualWrite
 		text = "; " + state.NotAsked
+	default:
+		text = "; " + state.WhyNotAsked(c.result.Cluster.View())
 	}
 	if len(c.NotKnown) > 0 {
 		text += "; not known: " + strings.Join(c.NotKnown, "; ")

@@ -37,6 +37,14 @@ func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
 	check("--if-down-rack", "a").Check(t, exitUnknown, "", "Name the brokers with --if-down")
 }
 
+func TestDualWriteSuggestsNoFlagThatIsIgnored(t *testing.T) {
+	for _, command := range []string{"check --ignore offline-partition,under-replicated", "audit"} {
+		if o := Kstate(t, append(strings.Fields(command), "--tree", DualWrite)...); strings.Contains(o.Out, "--ask-brokers") || !strings.Contains(o.Out, "not asked while KRaft") {
+			t.Errorf("%s: %s", command, o.Out)
+		}
+	}
+}
+
 func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
 	const tool = "kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type preferred"
 	for want, scope := range map[string][]string{

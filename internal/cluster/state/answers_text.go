@@ -10,6 +10,14 @@ import (
 // NotAsked is what a verdict says, once, if it rests on ZooKeeper alone.
 const NotAsked = "the brokers were not asked (--ask-brokers)"
 
+// WhyNotAsked is NotAsked, unless no flag would make kstate ask them.
+func WhyNotAsked(v *model.View) string {
+	if v.KRaft {
+		return "the brokers are not asked while KRaft is the controller (see kstate migrate status)"
+	}
+	return NotAsked
+}
+
 // Unasked says which brokers kstate has failed to ask for a reason that may be on its own side. It is empty
 // if there are none.
 func (a BrokerAnswers) Unasked() string {

@@ -13,7 +13,7 @@ import (
 // unlessAsked notes that only the brokers know something, if they were not asked.
 func (e *explainer) unlessAsked(what string) {
 	if !e.answers().Asked() {
-		e.NotKnown = append(e.NotKnown, what+": "+state.NotAsked)
+		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
 	}
 }
 

@@ -162,10 +162,10 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, names in
 	case len(list) == 0 && answers.Asked():
 		out.Verdict(term.Good, term.Good.Of("Nothing is wrong in ZooKeeper, or in what the brokers say."))
 	case len(list) == 0:
-		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows nothing wrong"), term.Plain.Of("; "+state.NotAsked+"."))
+		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows nothing wrong"), term.Plain.Of("; "+state.WhyNotAsked(s.View())+"."))
 	case !answers.Asked() && len(s.View().Brokers()) > 0:
 		out.Line()
-		out.Line(term.Faint.Of(sentence(state.NotAsked) + "."))
+		out.Line(term.Faint.Of(sentence(state.WhyNotAsked(s.View())) + "."))
 	}
 	for _, line := range s.NotKnown() {
 		out.Item(term.Warn.Of("Not known: "), term.Plain.Of(line+"."))
