@@ -97,17 +97,21 @@ func dropDir(id int32) Plan {
 	return planOf(action{verb: model.ActionDropDir, words: fmt.Sprintf("remove the directory that has failed from log.dirs of broker %d", id), brokers: []int32{id}})
 }
 
-// removeLogs names the directories of a topic's partitions one by one, because a pattern could match those of
+// folderNames names the directories of a topic's partitions one by one, because a pattern could match those of
 // other topics.
-func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
+func folderNames(list []model.TopicPartition) string {
 	first, last := list[0], list[len(list)-1]
-	dirs := model.FirstOf(list, len(list), ", ")
 	if len(list) > FewLines && int(last.Partition-first.Partition) == len(list)-1 {
-		dirs = first.String() + " to " + last.String()
+		return first.String() + " to " + last.String()
 	}
+	return model.FirstOf(list, len(list), ", ")
+}
+
+func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
+	first := list[0]
 	hosts := pl.hosts(first.Topic)
 	a := action{kind: RemoveLogs, verb: model.ActionOther, brokers: hosts,
-		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", inTurn(hosts), dirs)}
+		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again", inTurn(hosts), folderNames(list))}
 	for _, id := range hosts {
 		if pl.view.IsLiveOrShuttingDown(id) {
 			a.changes = append(a.changes, model.Change{Do: brokerDown, Broker: id})

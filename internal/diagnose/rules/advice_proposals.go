@@ -78,6 +78,25 @@ func each(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
 	}
 }
 
+// eachTopicAndBroker is each for plans that cover all replicas of a topic on a broker. One large topic must not use up
+// maxOneByOne, so the first finding of each pair comes first.
+func eachTopicAndBroker(plans func(adv *adviser, f *model.Finding) []Plan) Proposer {
+	return func(adv *adviser, same []*model.Finding) []Proposal {
+		var first, rest []*model.Finding
+		seen := map[model.Subject]bool{}
+		for _, f := range same {
+			pair := model.Subject{Topic: partitionOf(f).Topic, Broker: *f.Broker}
+			if seen[pair] {
+				rest = append(rest, f)
+			} else {
+				first = append(first, f)
+			}
+			seen[pair] = true
+		}
+		return each(plans)(adv, append(first, rest...))
+	}
+}
+
 // eachPartition is each for findings about partitions.
 func eachPartition(plans func(*adviser, model.TopicPartition, *model.Partition) []Plan) Proposer {
 	return each(func(adv *adviser, f *model.Finding) []Plan {

@@ -39,10 +39,13 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 
 // repairByCause begins with the likelier cause. A copy's brokers know only that one.
 func (adv *adviser) repairByCause(tp model.TopicPartition) []Plan {
-	if adv.leftover(tp) == state.LostState {
-		return []Plan{adv.ifStatesWereLost(adv.restoreStates()), adv.ifSameID(adv.withUnknownISR(adv.writeStateBack(tp), tp), tp)}
-	}
 	own := adv.statelessOf(tp.Topic)
+	if !slices.Contains(own, tp) {
+		own = []model.TopicPartition{tp}
+	}
+	if adv.leftover(tp) == state.LostState {
+		return []Plan{adv.ifStatesWereLost(adv.restoreStates()), adv.ifSameID(adv.withUnknownISR(adv.writeStateBack(own...), own...), own[0])}
+	}
 	plans := []Plan{then(adv.removeLogs(own), moveController())}
 	if !model.IsInternalTopic(tp.Topic) { // kstate does not delete those
 		plans = append(plans, then(moveController(), adv.recreate(tp.Topic)))
@@ -121,23 +124,35 @@ func (adv *adviser) idFile(tp model.TopicPartition) string {
 	return fmt.Sprintf("%s/partition.metadata on %s", tp, brokers(adv.liveReplicas(tp)))
 }
 
-// writeStateBack can't be tried: only the operator knows what the state was.
-func (adv *adviser) writeStateBack(tp model.TopicPartition) Plan {
+// writeStateBack can't be tried: only the operator knows what the states were. The partitions are of one topic.
+func (adv *adviser) writeStateBack(list ...model.TopicPartition) Plan {
+	var parents, states []Plan
+	for _, tp := range list {
+		if path := model.TopicPartitionPath(tp); len(adv.subtree(path)) == 0 {
+			parents = append(parents, createParent(path))
+		}
+		states = append(states, adv.writeLastState(tp))
+	}
+	topic := list[0].Topic
+	var plan Plan
+	if path := model.TopicPartitionsPath(topic); len(adv.subtree(path)) == 0 {
+		plan = createParent(path)
+	}
+	plan = then(plan, series(parents, "create the znodes of %d partitions of %s", len(parents), topic),
+		series(states, "write the last leader and ISR into %d state znodes of %s, each with a leader epoch above that of its brokers", len(states), topic))
+	return adv.thenReread(plan).
+		noting("its brokers may still serve it: kafka-topics.sh --describe shows the leader and the ISR, and their state-change.log the leader epoch")
+}
+
+func (adv *adviser) writeLastState(tp model.TopicPartition) Plan {
 	above, highest := "that of its brokers", int32(state.Unknown)
 	for _, id := range adv.liveReplicas(tp) {
 		if log, found := adv.answers().Log(id, tp); found && log.Epoch > highest {
 			above, highest = fmt.Sprint(log.Epoch), log.Epoch
 		}
 	}
-	var plan Plan
-	for _, parent := range []string{model.TopicPartitionsPath(tp.Topic), model.TopicPartitionPath(tp)} {
-		if len(adv.subtree(parent)) == 0 {
-			plan = then(plan, createParent(parent))
-		}
-	}
 	path := model.TopicPartitionStatePath(tp)
-	return adv.thenReread(then(plan, adv.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil))).
-		noting("its brokers may still serve it: kafka-topics.sh --describe shows the leader and the ISR, and their state-change.log the leader epoch")
+	return adv.write("write its last leader and ISR into "+path+", with a leader epoch above "+above, path, nil)
 }
 
 // earlierTopicHarm is why it does not help to move the controller.

@@ -76,9 +76,25 @@ func (adv *adviser) endRefusal(f *model.Finding) []Plan {
 	case failedLogDir:
 		return []Plan{seeBroker(id)}
 	case higherLeaderEpoch:
-		return []Plan{adv.restart(adv.liveReplicas(tp)...).withoutTrial()}
+		return []Plan{adv.restart(adv.hostsOfFenced(tp.Topic)...).withoutTrial()}
 	}
 	return []Plan{adv.applyRequest(id, tp)}
+}
+
+// hostsOfFenced lists the live brokers of those partitions of a topic whose leaders have a higher epoch than the znode.
+func (adv *adviser) hostsOfFenced(topic string) []int32 {
+	hosts := map[int32]bool{}
+	for _, b := range adv.answers().Brokers {
+		for _, refusal := range b.Refusals {
+			if refusal.Topic != topic || refusal.Code != model.ErrFencedLeaderEpoch || !adv.znodes.Holds(refusal.Observed) {
+				continue
+			}
+			for _, id := range adv.liveReplicas(refusal.TopicPartition()) {
+				hosts[id] = true
+			}
+		}
+	}
+	return sorted(hosts)
 }
 
 // settleDispute lets a new controller tell the brokers what the znodes have. That is only good if they accept it,

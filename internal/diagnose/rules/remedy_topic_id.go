@@ -31,19 +31,47 @@ func (adv *adviser) applyRequest(id int32, tp model.TopicPartition) Plan {
 		return then(findCause(id, "an outdated epoch, or an error with its log", stateChangeLog), adv.restart(id)).withoutTrial()
 	}
 	plan := then(findCause(id, "a changed topic id, an outdated epoch, or an error with its log", stateChangeLog),
-		adv.compareTopicIDs(tp), adv.restart(id).adding(" if the ids are the same"))
+		adv.compareTopicIDs(adv.firstRefused(id, tp)), adv.restart(id).adding(" if the ids are the same"))
 	return adv.orRestoreTopicID(plan.withoutTrial(), tp.Topic)
 }
 
-// removeOldLog has the plans for such a log.
+// removeOldLog has the plans for such a log. One restart serves all that the broker has of the topic.
 func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Log) []Plan {
-	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, adv.logPath(id, tp, log))
+	folders := adv.logPath(id, tp, log)
+	theLogIs := "that log is"
+	if all := adv.unservedLogs(id, tp.Topic); len(all) > 1 {
+		folders = fmt.Sprintf("%d folders (%s)", len(all), folderNames(all))
+		tp = all[0]
+		theLogIs = "those logs are"
+	}
+	move := startByHand([]int32{id}, "stop broker %d, move %s out of its log directory, and start it again", id, folders)
 	recreate := byHand("delete the topic %s, which removes the old log too, and create it again", tp.Topic).
 		when(fmt.Sprintf("if %s was created again, and the new topic has no records yet", tp.Topic)).asRetreat()
 	if !adv.hasTopicID(tp.Topic) {
 		return []Plan{then(findCause(id, "an old log, or an error when it was loaded", stateChangeLog), move), recreate}
 	}
 	plan := then(findCause(id, "an old log, or a changed topic id", stateChangeLog), adv.compareTopicIDs(tp),
-		move.adding(", if that log is of an earlier topic"))
+		move.adding(", if %s of an earlier topic", theLogIs))
 	return []Plan{adv.orRestoreTopicID(plan, tp.Topic), recreate}
+}
+
+// unservedLogs lists the replicas of a topic whose logs a broker has, and does not serve.
+func (adv *adviser) unservedLogs(id int32, topic string) (list []model.TopicPartition) {
+	for n, p := range adv.view.Topic(topic).Partitions() {
+		tp := model.TP(topic, n)
+		if log, found := adv.answers().Log(id, tp); found && log.Unserved && slices.Contains(p.Assignment.Replicas, id) {
+			list = append(list, tp)
+		}
+	}
+	return list
+}
+
+// firstRefused stands for all partitions of a topic that a broker refuses, so that their plans are equal.
+func (adv *adviser) firstRefused(id int32, like model.TopicPartition) model.TopicPartition {
+	for _, refusal := range adv.answer(id).Refusals {
+		if refusal.Topic == like.Topic && adv.znodes.Holds(refusal.Observed) {
+			return refusal.TopicPartition()
+		}
+	}
+	return like
 }

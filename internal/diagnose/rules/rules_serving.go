@@ -33,7 +33,7 @@ var servingRules = []Rule{
 			_, why := e.whyRefused(*f.Broker, e.refusalOf(f))
 			x.Holds, x.Evidence = true, append(why.Evidence, x.Evidence...)
 		},
-		Remedies: []Proposer{each((*adviser).endRefusal)},
+		Remedies: []Proposer{eachTopicAndBroker((*adviser).endRefusal)},
 	},
 	{
 		Kind: StateDiffers, Severity: model.SeverityWarning, Needs: state.Znodes | state.LiveBrokers | state.States,
