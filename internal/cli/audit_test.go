@@ -147,7 +147,8 @@ func TestAnswers(t *testing.T) {
 			for _, ask := range c.Ask {
 				args := strings.Fields(ask)[1:]
 				for i := range args {
-					if args[i] == "--tree" || args[i] == "--properties" || args[i] == "--from-state-change-log" {
+					isLog := args[0] == "replay" && i+1 < len(args) && strings.Contains(args[i+1], ".log")
+					if isLog || args[i] == "--tree" || args[i] == "--properties" || args[i] == "--from-state-change-log" {
 						args[i+1] = filepath.Join(filepath.Dir(file), args[i+1])
 					}
 				}

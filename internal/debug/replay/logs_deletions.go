@@ -72,7 +72,7 @@ func (k *logCluster) ineligibleListed(text string, m []string) {
 		k.remark(text, nil)
 	}
 	listed := topicSet(m[1])
-	k.triage.EndMoves(func(topic string) bool { return !listed[topic] && isWhole(m[1]) })
+	k.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp.Topic] && isWhole(m[1]) })
 	for topic := range listed {
 		if k.IsQueued(topic) {
 			w := k.queueDeletion(topic)

@@ -31,8 +31,9 @@ type logCluster struct {
 	confirming map[int32]bool                      // see noteConfirming
 	unanswered map[model.TopicPartition]*isrChange // what those leaders have proposed
 
-	proposed *isrChange                                                  // see readLeaderLine
-	isrOnly  map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
+	proposed  *isrChange                                                  // see readLeaderLine
+	isrOnly   map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch // see unnamedLeader
+	changedAt map[model.TopicPartition]int64                              // when each state was first logged
 }
 
 func newLogCluster(p *Player, confirming map[int32]bool) *logCluster {
@@ -40,6 +41,7 @@ func newLogCluster(p *Player, confirming map[int32]bool) *logCluster {
 		partialCluster: newPartialCluster(), p: p, authors: map[string]*author{}, deleted: map[string]bool{},
 		unreached: map[link]int64{}, confirming: confirming, unanswered: map[model.TopicPartition]*isrChange{},
 		controllerLogs: map[string]bool{}, isrOnly: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
+		changedAt: map[model.TopicPartition]int64{},
 	}
 	k.triage = triage.NewReader(k, p.from)
 	return k
@@ -82,6 +84,7 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Handling reassignment of partition ", logtext.Expression(`^`+logtext.PartitionName+` to new replicas ([\d,]+)`), (*logCluster).oldMoveBegun),
 	rule("Waiting for new replicas ", logtext.Expression(`^([\d,]+) for partition `+logtext.PartitionName), (*logCluster).oldMoveWaits),
 	rule("caught up with the leader for partition ", logtext.Expression(`^`+logtext.PartitionName+`.*Replica\(s\) ([\d,]+)`), (*logCluster).oldMoveLags),
+	rule("Partitions being reassigned: ", logtext.Expression(`^\w*Map\((.*)`), (*logCluster).oldMovesInherited),
 	rule(" from the list of reassigned partitions", logtext.Expression(`^`), (*logCluster).oldMovesEnded),
 	rule("Topics not in preferred replica for broker ", logtext.Expression(`^\d+ \w*\((.+)`), (*logCluster).replicasListed),
 	rule("ISR for partition ", logtext.Expression(`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`), (*logCluster).isrUpdated),
@@ -250,6 +253,9 @@ func (k *logCluster) leadershipNamed(text string, m []string) {
 		return
 	}
 	known := k.Leadership(tp)
+	if known != nil && k.beginsAnew(tp, l, known) {
+		known = nil
+	}
 	if isNewer(l, known) {
 		if known != nil && l.LeaderEpoch == known.LeaderEpoch && strings.HasPrefix(k.entry.Who, "controller") && !strings.HasPrefix(text, "ISR for") {
 			k.entry.Who = "seen by " + k.entry.Who // the leader may have written it long before

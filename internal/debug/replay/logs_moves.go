@@ -80,3 +80,16 @@ func (k *logCluster) oldMovesEnded(text string, _ []string) {
 		k.triage.EndMove(logtext.Partition(name))
 	}
 }
+
+// oldMovesInherited reads what a new controller has found in /admin/reassign_partitions. Any other move was abandoned.
+// Kafka 2.3: KafkaController.initializePartitionReassignment.
+func (k *logCluster) oldMovesInherited(_ string, m []string) {
+	if isCut := strings.Count(m[1], ")") <= strings.Count(m[1], "("); isCut {
+		return
+	}
+	listed := map[model.TopicPartition]bool{}
+	for _, name := range namedPartition.FindAllString(m[1], -1) {
+		listed[logtext.Partition(name)] = true
+	}
+	k.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp] })
+}

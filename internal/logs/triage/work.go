@@ -58,7 +58,7 @@ func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
 	}
 	r.NoteDeletion(l, topic)
 	r.EndDeletion(topic)
-	r.EndMoves(func(other string) bool { return other == topic })
+	r.EndMoves(func(tp model.TopicPartition) bool { return tp.Topic == topic })
 }
 
 // EndDeletion forgets a deletion that was completed or withdrawn.
@@ -67,7 +67,7 @@ func (r *Reader) EndDeletion(topic string) { delete(r.history.deletions, topic) 
 // EndMove forgets a reassignment that was completed or cancelled.
 func (r *Reader) EndMove(tp model.TopicPartition) { delete(r.history.moves, tp) }
 
-// EndMoves forgets the reassignments of some topics.
-func (r *Reader) EndMoves(ofTopic func(string) bool) {
-	maps.DeleteFunc(r.history.moves, func(tp model.TopicPartition, _ *Work) bool { return ofTopic(tp.Topic) })
+// EndMoves forgets the reassignments of some partitions.
+func (r *Reader) EndMoves(isOver func(model.TopicPartition) bool) {
+	maps.DeleteFunc(r.history.moves, func(tp model.TopicPartition, _ *Work) bool { return isOver(tp) })
 }
