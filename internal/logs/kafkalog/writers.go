@@ -132,27 +132,29 @@ func (l *Log) findNotGiven(sources []userfile.Source) {
 // kafkasFiles are the logs that a broker writes into one directory, by Kafka's log4j.properties.
 var kafkasFiles = regexp.MustCompile(`\b(?:server|controller|state-change|log-cleaner|kafka-authorizer|kafka-request)\.log$`)
 
-// joinRotations gives each file of a rotated log the end of the newest one, and the broker's id if only others have it.
-// A log that never shows an id gets that of the other logs in its directory.
+// joinRotations gives each file of a rotated log the broker's id if only others have it, and the end of that broker's
+// newest file: several brokers may share one log. A log that never shows an id gets that of the others in its directory.
 func (l *Log) joinRotations() {
-	logs := l.joinedBy(func(log string) string { return log })
+	logs := l.joinedBy(func(o *origin) string { return o.log })
 	for _, o := range l.origins {
-		o.latest = logs[o.log].latest
 		o.inheritBroker(logs[o.log])
 	}
-	directoryOf := func(log string) string { return kafkasFiles.ReplaceAllString(log, "") }
+	authorAndLog := func(o *origin) string { return o.author() + " " + o.log }
+	ownLogs := l.joinedBy(authorAndLog)
+	directoryOf := func(o *origin) string { return kafkasFiles.ReplaceAllString(o.log, "") }
 	directories := l.joinedBy(directoryOf)
 	for _, o := range l.origins {
-		o.inheritBroker(directories[directoryOf(o.log)])
+		o.latest = ownLogs[authorAndLog(o)].latest
+		o.inheritBroker(directories[directoryOf(o)])
 	}
 }
 
-// joinedBy sums up the origins whose logs have the same key.
-func (l *Log) joinedBy(key func(log string) string) map[string]*origin {
+// joinedBy sums up the origins that have the same key.
+func (l *Log) joinedBy(key func(*origin) string) map[string]*origin {
 	joined := map[string]*origin{}
 	for _, o := range l.origins {
-		whole := cmp.Or(joined[key(o.log)], &origin{})
-		joined[key(o.log)] = whole
+		whole := cmp.Or(joined[key(o)], &origin{})
+		joined[key(o)] = whole
 		whole.latest = max(whole.latest, o.latest)
 		whole.mixed = whole.mixed || o.mixed
 		if o.broker != "" {

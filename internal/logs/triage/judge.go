@@ -41,6 +41,9 @@ func (j *judge) status(t *tally) (status, string) {
 	if ended {
 		return earlier, evidence
 	}
+	if t.isToItself() && !t.endsUnanswered && t.last-t.spell.began > firstRequests.Milliseconds() { // no start takes so long to listen
+		return needsAction, evidence
+	}
 	if why := j.whyEndMayBeMissing(t); why != "" {
 		return mayPass, why
 	}

@@ -173,10 +173,24 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, quoted: true,
 	},
 	{
+		logged:   []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
+		title:    "{peer} refused the Kerberos login of {broker}",
+		cause:    "the other node's principal or keytab does not fit the host name by which it is addressed, or the clocks differ",
+		next:     "compare its principal and keytab (klist -kt) with its host name in advertised.listeners or controller.quorum.voters",
+		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+	},
+	{
+		logged:   []string{"failed authentication due to*mechanism OAUTHBEARER", "SaslAuthenticationException*mechanism OAUTHBEARER", "uthentication*invalid_token"},
+		title:    "{peer} refused the OAuth token of {broker}",
+		cause:    "the token has expired, or the other node does not accept its issuer, audience or signature",
+		next:     "read that node's log for the reason, and compare the sasl.oauthbearer.* settings and the clocks",
+		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+	},
+	{
 		logged: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
 		title:  "{peer} refused the login of {broker}",
 		cause:  "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
-		next: "correct sasl.jaas.config of the inter-broker listener, or the user's entry on the other brokers (with SCRAM: in ZooKeeper); " +
+		next: "correct sasl.jaas.config of the listener for that node (inter-broker or controller), or the user's entry on the other brokers (with SCRAM: in ZooKeeper); " +
 			"a changed file needs a restart, which kstate check --if-down {id} judges",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
@@ -240,6 +254,7 @@ var failedFetch = &problemKind{
 
 var unreachedBroker = &problemKind{
 	logged:   []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
+	details:  regexp.MustCompile(`(?:to node \d+ \(/?|to broker )(?P<address>[^\s()]+:\d+)`),
 	title:    "the controller could not reach {peer}",
 	cause:    "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. It learns of no change meanwhile",
 	next:     checkPeer,
@@ -300,6 +315,13 @@ var connectionProblems = []*problemKind{
 // byConnection narrows the causes of a failed connection down by what its lines show.
 func byConnection(p *problem) (cause, next string) {
 	switch {
+	case p.toItself && p.unanswered < p.lines:
+		address := "its advertised address"
+		if p.details["address"] != "" {
+			address += " {address}"
+		}
+		return "that is the controller's own broker, so it runs. Unless it was still starting or stopping, " + address + " does not lead to it",
+			"compare its advertised.listeners with its listeners, and try that address from its own host"
 	case p.unanswered == p.lines:
 		return "the connection was open, so the address is right: {peer} closed it, or did not answer within the timeout, as when it stops, stalls, is overloaded or is cut off",
 			"read the server.log of {peer}, and look at its load and at the network between the two; throttle a reassignment that runs"

@@ -28,15 +28,16 @@ type problemKey struct {
 	kind      *problemKind
 	status    status
 	exception string
+	toItself  bool // see tally.isToItself
 }
 
 // problemsOf has each problem once, in the order of a summary.
 func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 	byKey := map[problemKey]*problem{}
 	add := func(t *tally, status status, evidence string) *problem {
-		key := problemKey{t.kind, status, t.exception}
+		key := problemKey{t.kind, status, t.exception, t.isToItself()}
 		if status == earlier {
-			key.exception = "" // its one line would not show the difference
+			key = problemKey{kind: t.kind, status: status} // its one line would not show the difference
 		}
 		p := byKey[key]
 		if p == nil {

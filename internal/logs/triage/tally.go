@@ -222,6 +222,11 @@ func (t *tally) noteConnection(c connection) {
 	t.loopback = t.loopback || (c.loopback && t.peer != t.broker.Broker)
 }
 
+// isToItself reports whether a controller has failed to reach its own broker.
+func (t *tally) isToItself() bool {
+	return t.kind == unreachedBroker && t.peer != unknown && t.peer == t.broker.Broker
+}
+
 // every is the time within which Kafka would log it again, while it lasts.
 func (t *tally) every() time.Duration {
 	if t.endsUnanswered {
