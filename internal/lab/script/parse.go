@@ -66,6 +66,11 @@ func (p *parser) whole() *ParseError {
 
 // line reads one line.
 func (p *parser) line(number int, line string) *ParseError {
+	t := split(number, line)
+	isProse := len(t.list) > 0 && !t.list[0].quoted && slices.Contains(textWords, t.list[0].text)
+	if !isProse { // a comment is never shown, so it may be in any encoding
+		line = strings.TrimSuffix(line, t.comment)
+	}
 	if i := strings.IndexFunc(line, func(r rune) bool {
 		return r != '\t' && !unicode.IsPrint(r) && !unicode.IsSpace(r) || r == utf8.RuneError
 	}); i >= 0 {
@@ -74,12 +79,11 @@ func (p *parser) line(number int, line string) *ParseError {
 			return &ParseError{Line: number, Column: utf8.RuneCountInString(line[:i]) + 1, Word: line[i : i+n], Want: "printable UTF-8 text"}
 		}
 	}
-	t := split(number, line)
 	if len(t.list) == 0 {
 		return nil
 	}
 	p.said = true
-	if first := t.list[0]; !first.quoted && slices.Contains(textWords, first.text) {
+	if first := t.list[0]; isProse {
 		rest := strings.Join(strings.Fields(strings.TrimSpace(line)[len(first.text):]), " ")
 		return p.prose(t, first.text, rest)
 	}

@@ -156,3 +156,13 @@ func (s *Scenario) Equal(o *Scenario) bool {
 	a.settingLines, b.settingLines = nil, nil
 	return reflect.DeepEqual(a, b)
 }
+
+func TestCommentsMayHaveAnyEncoding(t *testing.T) {
+	s, err := Parse("gbk", "# \xd6\xd0\xce\xc4\nstart:\nwait idle # \u0081\\\n")
+	if err != nil || len(s.Start) != 1 {
+		t.Errorf("%+v, %v", s, err)
+	}
+	if _, err := Parse("prose", "title a # \x1b[2J"); err == nil {
+		t.Error("a title, in which # begins no comment, may have an escape sequence")
+	}
+}

@@ -48,6 +48,8 @@ type tokens struct {
 	at   int
 	end  int // the column after the last word
 	err  *ParseError
+
+	comment string // the rest of the line, from its #
 }
 
 // split divides a line into words. It ignores comments, which start with #.
@@ -62,6 +64,7 @@ func split(number int, line string) *tokens {
 			column++
 			continue
 		case r == '#':
+			t.comment = rest
 			t.end = column
 			return t
 		case r == '"':
