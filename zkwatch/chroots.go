@@ -53,6 +53,7 @@ func (c *Conn) FindChroots(ctx context.Context) ([]string, error) {
 type NoKafkaError struct {
 	Address    Address
 	Candidates []string // chroots that have one; "/" stands for no chroot
+	Labs       []string // chroots of kstate's own labs, which are no candidates
 }
 
 // Error names the missing path, and the chroots to try instead.
@@ -90,5 +91,17 @@ func (c *Conn) RequireKafka(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return &NoKafkaError{Address: c.address, Candidates: candidates}
+	none := &NoKafkaError{Address: c.address, Candidates: candidates}
+	err = c.crawl(ctx, crawling{first: []read{{path: "/", kind: readChildren}}, land: func(_ read, v *value) []read {
+		for _, name := range slices.Sorted(slices.Values(v.children)) {
+			if strings.HasPrefix("/"+name, model.LabChrootPrefix) {
+				none.Labs = append(none.Labs, "/"+name)
+			}
+		}
+		return nil
+	}})
+	if err != nil {
+		return err
+	}
+	return none
 }

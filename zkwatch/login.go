@@ -286,9 +286,12 @@ var loginStep = step{op: opExists, done: func(answer) {}, body: func(e *encoder)
 	e.bool(false)
 }}
 
+// ErrLoginRequired is wrapped by the error of a server that serves no client without a login.
+var ErrLoginRequired = errors.New("requires SASL authentication")
+
 // loginRequired closes the link to a server that requires authentication.
 func (l *link) loginRequired() error {
-	err := fmt.Errorf("ZooKeeper %s requires SASL authentication. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server)
+	err := fmt.Errorf("ZooKeeper %s %w. Give the brokers' JAAS file, or another with a section Client, with --jaas", l.server, ErrLoginRequired)
 	if l.anonymous != nil {
 		err = fmt.Errorf("%w. The server requires authentication", l.anonymous)
 	}

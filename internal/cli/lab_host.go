@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"regexp"
 	"strings"
 	"syscall"
 
@@ -16,6 +15,7 @@ import (
 	"kstate/internal/config/contexts"
 	"kstate/internal/lab"
 	"kstate/internal/lab/hosted"
+	"kstate/internal/shell"
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -41,19 +41,9 @@ func commandMissing(args []string) error {
 		return &usageError{"--zookeeper needs a command: put its name first. Nothing was written", fmt.Sprintf(
 			"To look at the Kafka cluster there, read-only:\n  kstate observe --zookeeper %s\n"+
 				"To run kstate's controller and simulated brokers there, in a new znode:\n  kstate lab --zookeeper %s\n",
-			addressWord(address.String()), addressWord(strings.Join(address.Servers, ",")))}
+			shell.Word(address.String()), shell.Word(strings.Join(address.Servers, ",")))}
 	}
 	return nil
-}
-
-var plainAddress = regexp.MustCompile(`^[\w.,:/-]+$`)
-
-// addressWord quotes an address for a shell if it has to.
-func addressWord(address string) string {
-	if plainAddress.MatchString(address) {
-		return address
-	}
-	return model.QuoteTopic(address)
 }
 
 // hostMisuse rejects what cannot go with --zookeeper.
@@ -80,7 +70,7 @@ func hostMisuse(inv *invocation) error {
 		return inv.misuse("--zookeeper: %v", err)
 	case address.Chroot != "":
 		return inv.misuse("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n"+
-			"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s", addressWord(address.String()))
+			"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s", shell.Word(address.String()))
 	case brokers == 0:
 		return inv.misuse("--brokers 0 runs only the built-in ZooKeeper, which --zookeeper replaces")
 	case brokers > hosted.MaxBrokers:
@@ -119,6 +109,9 @@ func runOnHost(inv *invocation, opt app.LabOptions) (err error) {
 	connected := showConnecting(inv, &connection)
 	chroot, err := hosted.Connect(inv.ctx, address.Servers, connection.SessionTimeout, connection.OnState)
 	connected()
+	if errors.Is(err, zkwatch.ErrLoginRequired) {
+		err = fmt.Errorf("ZooKeeper %s %w, and the lab's simulated brokers have no login. Leave out --zookeeper to use the built-in one", address, zkwatch.ErrLoginRequired)
+	}
 	if err != nil {
 		return inv.interruptedOr(source.DialError(err))
 	}
@@ -163,14 +156,22 @@ func labInstead(err error) string {
 	if !ok || len(none.Candidates) > 0 {
 		return ""
 	}
-	return "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + addressWord(strings.Join(none.Address.Servers, ","))
+	servers := strings.Join(none.Address.Servers, ",")
+	if len(none.Labs) == 0 {
+		return "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + shell.Word(servers)
+	}
+	text := "\nThe server has the znodes of a simulated cluster. To look at that, give its chroot:"
+	for _, chroot := range none.Labs {
+		text += "\n  --zookeeper " + shell.Word(servers+chroot)
+	}
+	return text
 }
 
 // suggestLab is for a server that has Kafka's empty znodes, as kstate control leaves them, and no cluster elsewhere.
 func suggestLab(inv *invocation, v *model.View) {
 	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
 	if servers != "" && v.ShowsWhoIsDown() && v.TopicCount+len(v.Brokers()) == 0 && !inv.has("json") {
-		inv.say("there is no broker and no topic. For simulated ones on this server:\n  kstate lab --zookeeper " + addressWord(servers))
+		inv.say("there is no broker and no topic. For simulated ones on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
 	}
 }
 

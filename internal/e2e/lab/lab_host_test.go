@@ -94,6 +94,7 @@ func TestHostedLabIsNoClusterToASearch(t *testing.T) {
 	running := StartCommand(t, "lab", "--headless", "--yes", "--zookeeper", at)
 	Kstate(t, "topics", "list", "--zookeeper", running.Says(`ZooKeeper is at (\S+)`)[1]).Check(t, ExitOK, "orders", "")
 	Kstate(t, "audit", "--zookeeper", at).Check(t, ExitError, "", "no cluster under any other chroot")
+	Kstate(t, "audit", "--zookeeper", at).Check(t, ExitError, "", "give its chroot:\n  --zookeeper "+at+"/kstate-lab-")
 	running.Cancel()
 	if code, left := running.End(), LabsAt(t, at); code != ExitOK || len(left) > 0 {
 		t.Errorf("exit code %d, and %v is left", code, left)

@@ -272,4 +272,5 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 	}
 	Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, ExitUnknown, "", "requires authentication") // the cache itself has expired
 	Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").Check(t, ExitUnknown, "", "requires SASL authentication")
+	Kstate(t, "lab", "--headless", "--yes", "--zookeeper", strings.Split(c.Connect, "/")[0]).Check(t, ExitUnknown, "", "simulated brokers have no login")
 }
