@@ -63,3 +63,19 @@ func TestReplicaCountsNameTheMinority(t *testing.T) {
 		says(t, spoken(t, auditOf(t, c.Snapshot), "topic t"), want...)
 	}
 }
+
+func TestSurplusReplicaOfALostBrokerIsNotReplaced(t *testing.T) {
+	for isr, want := range map[string]string{"1,2": "--topic t --partition 0 --replicas 1,2", "1": "--replace-broker 9"} {
+		c := healthy()
+		c.Znodes.Remove(model.TopicPath("u"))
+		c.widen("t", "1,9,2", "1,2", "1,3")
+		c.put(model.TopicPath("t"), `{"version":1,"partitions":{"0":[1,9,2],"1":[1,2],"2":[1,3]}}`)
+		c.lead("t", 1, 1, isr)
+		c.running(model.IBP_2_2_IV0, model.IBP_2_2_IV1)
+		text := spoken(t, auditOf(t, c.Snapshot), "broker 9")
+		says(t, text, "gone for good", want)
+		if isr == "1,2" && strings.Contains(text, "--replace-broker") {
+			t.Error(text)
+		}
+	}
+}

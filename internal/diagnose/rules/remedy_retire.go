@@ -207,6 +207,15 @@ func (adv *adviser) replaceBrokers(r *retirement) (plan Plan) {
 		args = append(args, adv.bootstrapOption()...)
 	}
 	words := "reassign " + byNumber(r.gone, "its", "their") + " replicas"
+	if surplus := adv.withSurplusOn(r.gone, r.moved); surplus != nil {
+		if !r.moving && slices.ContainsFunc(surplus, adv.mayRememberMove) {
+			plan = moveController().adding(", because this one may still hold an abandoned reassignment")
+		}
+		plan = then(plan, adv.dropSurplus(r.gone, surplus))
+		if len(surplus) == len(r.moved) {
+			return plan
+		}
+	}
 	if len(r.short) < len(r.moved) {
 		words += ", which copies data"
 	}

@@ -94,8 +94,11 @@ func (adv *adviser) rolledForward() (list []model.TopicPartition) {
 }
 
 // finishRollForward restarts the brokers, because they skip a state with a lower version, and no command sets that.
-// Kafka: Partition.makeLeader.
+// Old brokers go by the leader epoch alone. Kafka: Partition.makeLeader.
 func (adv *adviser) finishRollForward() Plan {
+	if adv.predates24() && len(adv.missingTopics()) == 0 {
+		return then(moveController(), auditAgain()).withoutTrial()
+	}
 	restart := adv.restart(adv.view.Live()...).adding(" without waiting for them to be in sync, so that they accept the restored znodes")
 	plan := then(moveController(), restart).withoutTrial()
 	if list := adv.rolledForward(); list != nil {

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -14,7 +13,8 @@ type replicaCounts map[int][]model.TopicPartition
 
 // replicaCountsOf returns nil if all partitions have the same number.
 func replicaCountsOf(t *model.Topic) replicaCounts {
-	low, high := math.MaxInt, 0
+	low := math.MaxInt
+	high := 0
 	for _, p := range t.Partitions() {
 		count := len(p.Assignment.Target())
 		low = min(low, count)
@@ -63,32 +63,4 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 		move = "a running or abandoned reassignment"
 	}
 	detailed(f, ": that can be from %s, or from an unfinished change of the replication factor", move)
-}
-
-// evenReplicaCounts has a plan for each reading, first the one that changes only the minority.
-func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
-	counts := replicaCountsOf(adv.view.Topic(f.Topic))
-	numbers := sorted(counts)
-	high := slices.Max(numbers)
-	lower := min(counts.usual(), numbers[len(numbers)-2])
-	add := planOf(action{verb: model.ActionOther, words: "add the missing replicas, which copies their data",
-		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(high)))}).
-		when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, high))
-	if lower == 0 {
-		return []Plan{add}
-	}
-	var longer []model.TopicPartition
-	for _, count := range numbers[slices.Index(numbers, lower)+1:] {
-		longer = append(longer, counts[count]...)
-	}
-	isOffline := func(tp model.TopicPartition) bool { return !adv.view.Partition(tp).IsOnline() }
-	if slices.ContainsFunc(longer, isOffline) { // any of its replicas may be the last one with the records
-		return nil
-	}
-	drop := byHand("reassign %s without the surplus replicas, and keep those that are in sync", model.FirstOf(longer, numbersShown, ", ")).
-		when(fmt.Sprintf("if %s is meant to have %s, and no reassignment runs", f.Topic, model.Plural(lower, "replica")))
-	if counts.usual() == high {
-		return []Plan{add, drop}
-	}
-	return []Plan{drop, add}
 }

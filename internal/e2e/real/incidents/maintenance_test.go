@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
@@ -89,7 +90,35 @@ func TestRealRestoredStateOnAnOldRelease(t *testing.T) {
 
 	// The remedy raises the epoch, and its next step depends on seeing that.
 	x.editState("steady", func(l *model.LeaderIsrAndControllerEpoch) { l.LeaderEpoch = 9 })
+	if _, err := x.c.Conn.Set(x.c.Chroot+model.ControllerEpochPath, []byte("100001"), -1); err != nil {
+		t.Fatal(err)
+	}
 	x.expect("alarms state-differs-from-brokers")
+	if advice := x.run("audit").Out; !strings.Contains(advice, "kstate controller move") || strings.Contains(advice, "restart") {
+		t.Error(advice)
+	}
 	x.ch.JSON(clitest.ExitOK, "controller move")
 	x.expect("alarms")
+	x.write("steady", 1, 100)
+}
+
+// The operator has deleted the request for a move to a broker that is gone, and asks again.
+func TestRealAbandonedMoveOnAnOldRelease(t *testing.T) {
+	x := startRealIncidents(t, "2.2.2", map[string]string{})
+	x.create("orders", []int32{1, 2}, []int32{2, 3}, []int32{3, 1})
+	x.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,9]}]}`)
+	wait.For(t, "the start of the move", func() bool {
+		l, _ := x.state("orders")
+		return l.LeaderEpoch > 0
+	})
+	if err := x.c.Conn.Delete(x.c.Chroot+model.ReassignPartitionsPath, -1); err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range []string{"controller move", "reassign --topic orders --partition 0 --replicas 1,2"} {
+		x.says(clitest.ExitFound, "why broker 9", "kstate "+command)
+		x.ch.JSON(clitest.ExitOK, command)
+		x.write("orders", 1, 100)
+	}
+	x.expect("alarms")
+	clitest.Kstate(t, "replay", x.c.LogPath(1), x.c.LogPath(2), x.c.LogPath(3)).Check(t, clitest.ExitOK, "nothing to act on", "")
 }

@@ -1,0 +1,75 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/model"
+)
+
+// evenReplicaCounts has a plan for each reading, first the one that changes only the minority.
+func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
+	counts := replicaCountsOf(adv.view.Topic(f.Topic))
+	numbers := sorted(counts)
+	high := slices.Max(numbers)
+	lower := min(counts.usual(), numbers[len(numbers)-2])
+	add := planOf(action{verb: model.ActionOther, words: "add the missing replicas, which copies their data",
+		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(high)))}).
+		when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, high))
+	if lower == 0 {
+		return []Plan{add}
+	}
+	var longer []model.TopicPartition
+	for _, count := range numbers[slices.Index(numbers, lower)+1:] {
+		longer = append(longer, counts[count]...)
+	}
+	isOffline := func(tp model.TopicPartition) bool { return !adv.view.Partition(tp).IsOnline() }
+	if slices.ContainsFunc(longer, isOffline) { // any of its replicas may be the last one with the records
+		return nil
+	}
+	drop := byHand("reassign %s without the surplus replicas, and keep those that are in sync", model.FirstOf(longer, numbersShown, ", ")).
+		when(fmt.Sprintf("if %s is meant to have %s, and no reassignment runs", f.Topic, model.Plural(lower, "replica")))
+	if counts.usual() == high {
+		return []Plan{add, drop}
+	}
+	return []Plan{drop, add}
+}
+
+// withSurplusOn lists those partitions that have their usual number of replicas without some brokers. A reassignment
+// that is abandoned before Kafka 2.4 leaves them so, and to replace these replicas would copy data for nothing.
+func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (surplus []model.TopicPartition) {
+	if !adv.mayPredate24() {
+		return nil
+	}
+	usual := map[string]int{} // 0 if all partitions of the topic have the same number
+	for _, tp := range list {
+		if _, counted := usual[tp.Topic]; !counted {
+			usual[tp.Topic] = replicaCountsOf(adv.view.Topic(tp.Topic)).usual()
+		}
+		p := adv.view.Partition(tp)
+		wanted := usual[tp.Topic]
+		if p.Reassigning && adv.predates24() {
+			wanted = len(p.Assignment.Target())
+		}
+		if wanted > 0 && p.IsOnline() && len(model.Without(p.ISR(), gone)) >= wanted {
+			surplus = append(surplus, tp)
+		}
+	}
+	return surplus
+}
+
+// mayRememberMove reports whether this controller may have begun a reassignment of the partition. It would ignore a
+// new one, even after the request was deleted. Kafka 2.3: KafkaController.processPartitionReassignment.
+func (adv *adviser) mayRememberMove(tp model.TopicPartition) bool {
+	return adv.view.Leadership(tp).ControllerEpoch == adv.view.Epoch
+}
+
+func (adv *adviser) dropSurplus(gone []int32, list []model.TopicPartition) Plan {
+	var steps []Plan
+	for _, tp := range list {
+		target := model.Without(adv.view.Assignment(tp).Replicas, gone)
+		steps = append(steps, adv.reassign(RetireBroker, fmt.Sprintf("reassign %s to its other replicas, %s", tp, model.JoinIDs(target)), tp, target))
+	}
+	return series(steps, "reassign %s to their other replicas", NamePartitions(list)).
+		noting("that leaves the usual number of replicas; if more were meant, add them with kstate reassign --replication-factor")
+}
