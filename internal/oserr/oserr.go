@@ -3,14 +3,16 @@ package oserr
 import (
 	"errors"
 	"runtime"
+	"slices"
 	"syscall"
 )
 
 // Windows' error codes.
 const (
-	wsaeConnRefused syscall.Errno = 10061
-	errorBrokenPipe syscall.Errno = 109
-	errorNoData     syscall.Errno = 232 // "the pipe is being closed"
+	wsaeConnRefused       syscall.Errno = 10061
+	errorBrokenPipe       syscall.Errno = 109
+	errorNoData           syscall.Errno = 232 // "the pipe is being closed"
+	errorPipeNotConnected syscall.Errno = 233
 )
 
 // IsRefused reports whether nothing listens on the port that was dialled.
@@ -20,9 +22,10 @@ func IsRefused(err error) bool {
 
 // IsBrokenPipe reports whether a write has failed because the reader of the pipe has exited.
 func IsBrokenPipe(err error) bool {
-	return errors.Is(err, syscall.EPIPE) || isOnWindows(err, errorBrokenPipe) || isOnWindows(err, errorNoData)
+	return errors.Is(err, syscall.EPIPE) || isOnWindows(err, errorBrokenPipe, errorNoData, errorPipeNotConnected)
 }
 
-func isOnWindows(err error, code syscall.Errno) bool {
-	return runtime.GOOS == "windows" && errors.Is(err, code)
+func isOnWindows(err error, codes ...syscall.Errno) bool {
+	code, ok := errors.AsType[syscall.Errno](err)
+	return runtime.GOOS == "windows" && ok && slices.Contains(codes, code)
 }
