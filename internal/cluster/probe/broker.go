@@ -31,6 +31,7 @@ type broker struct {
 	timeout      time.Duration // of a request
 	node         *client.Node  // nil if it has no address
 	refused      bool          // the connection, at once
+	isStarting   bool          // it has registered within creationGrace
 	controlPlane string        // its control.plane.listener.name
 	failed       bool          // a request has timed out or lost its connection, after it had answered others
 
@@ -86,6 +87,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 			b.askSettings(ctx)
 		}
 	}
+	b.isStarting = time.Since(time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))) < creationGrace
 	b.askLogs(ctx)
 }
 

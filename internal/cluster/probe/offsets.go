@@ -246,7 +246,9 @@ func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQ
 	}
 	unknown := map[model.TopicPartition]bool{}
 	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
-		unknown[tp] = model.KafkaError(p.ErrorCode) == model.ErrUnknownTopicOrPartition
+		code := model.KafkaError(p.ErrorCode)
+		mayLackReplica := b.isStarting && code != model.ErrNone // it creates all partitions first, and then their replicas
+		unknown[tp] = code == model.ErrUnknownTopicOrPartition || mayLackReplica
 	})
 	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return unknown[query.TopicPartition] })
 }
