@@ -59,8 +59,15 @@ func watchRoutine(t *testing.T, version string) {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() { x.monitor(ctx) })
-	wg.Go(func() { x.repeat(ctx, "transactions", x.transact) })
-	wg.Go(func() { x.repeat(ctx, "groups", x.joinAndLeave) })
+	write := func(ctx context.Context, _ int) error { return x.produce(ctx, "steady", 10, 100, kgo.AllISRAcks()) }
+	wg.Go(func() { x.repeat(ctx, "writes", write) })
+
+	coordinated, stopClients := context.WithCancel(ctx)
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	defer stopClients()
+	clients.Go(func() { x.repeat(coordinated, "transactions", x.transact) })
+	clients.Go(func() { x.repeat(coordinated, "groups", x.joinAndLeave) })
 
 	length := shortRoutine
 	if version == realkafka.Versions[0] {
@@ -74,6 +81,9 @@ func watchRoutine(t *testing.T, version string) {
 	changes.Wait()
 
 	x.moveAcrossControllers()
+	// A search for a coordinator makes a starting broker log an error that keepAsking would blame on kstate.
+	stopClients()
+	clients.Wait()
 	x.restartAll()
 }
 

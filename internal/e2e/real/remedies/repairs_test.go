@@ -315,7 +315,7 @@ var stateRepairs = []repair{
 		r.moveController()
 		r.repair("write the replica with the most records", r.state(2, 3))
 	}},
-	{name: "broken-states", covers: "correctBlockers writeStateBack", assignment: twoPartitions, run: func(r *repairer) {
+	{name: "broken-states", covers: "correctBlockers writeLastState", assignment: twoPartitions, run: func(r *repairer) {
 		r.overwrite(r.statePath(0), brokenState)
 		r.overwrite(r.statePath(1), brokenState)
 		r.repair("correct "+r.statePath(0), r.state(1, 3, 2, 1))
