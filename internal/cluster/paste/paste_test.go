@@ -308,3 +308,10 @@ func TestATopicWithoutPartitionsIsBeingCreated(t *testing.T) {
 		t.Error(doubts)
 	}
 }
+
+func TestListedDeletionMarks(t *testing.T) {
+	v := state.ClusterOf(read(t, "kept\nold-1 - marked for deletion\n> old.2 – marked for deletion\n").Snapshot).View()
+	if !v.IsQueued("old-1") || !v.IsQueued("old.2") || v.IsQueued("kept") {
+		t.Errorf("queued: %v", v.TopicsToBeDeleted)
+	}
+}

@@ -169,9 +169,10 @@ func (t *text) add(line string) {
 	}
 }
 
-const deletionMark = " - marked for deletion"
+const deletionMark = " marked for deletion"
 
-var markedTopic = regexp.MustCompile(`([\w.-]+)` + deletionMark)
+// markedTopic allows for the dashes that word processors and blogs make of a hyphen.
+var markedTopic = regexp.MustCompile(`([\w.-]+)\s+\p{Pd}` + deletionMark)
 
 // addDeletionMarks takes a line of kafka-topics --zookeeper --list. It reports whether the line has nothing else.
 func (t *text) addDeletionMarks(line string) bool {
