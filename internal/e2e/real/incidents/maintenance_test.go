@@ -108,8 +108,8 @@ func TestRealAbandonedMoveOnAnOldRelease(t *testing.T) {
 	x.create("orders", []int32{1, 2}, []int32{2, 3}, []int32{3, 1})
 	x.c.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,9]}]}`)
 	wait.For(t, "the start of the move", func() bool {
-		l, _ := x.state("orders")
-		return l.LeaderEpoch > 0
+		exists, stat, _ := x.c.Conn.Exists(x.c.Chroot + model.ReassignPartitionsPath)
+		return exists && stat.Version > 0 // the controller's last step writes it again, also if it was deleted
 	})
 	if err := x.c.Conn.Delete(x.c.Chroot+model.ReassignPartitionsPath, -1); err != nil {
 		t.Fatal(err)
