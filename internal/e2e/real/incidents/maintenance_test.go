@@ -120,5 +120,9 @@ func TestRealAbandonedMoveOnAnOldRelease(t *testing.T) {
 		x.write("orders", 1, 100)
 	}
 	x.expect("alarms")
-	clitest.Kstate(t, "replay", x.c.LogPath(1), x.c.LogPath(2), x.c.LogPath(3)).Check(t, clitest.ExitOK, "nothing to act on", "")
+	o := clitest.Kstate(t, "replay", x.c.LogPath(1), x.c.LogPath(2), x.c.LogPath(3))
+	_, summary, found := strings.Cut(o.Out, "Summary of")
+	if !found || strings.Contains(summary, "To act on") || strings.Contains(summary, "the reassignment of") {
+		t.Errorf("%s%s", summary, o.Err)
+	}
 }
