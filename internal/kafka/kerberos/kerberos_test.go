@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kstate/internal/shell"
+
 	"github.com/jcmturner/gokrb5/v8/crypto"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 	"github.com/jcmturner/gokrb5/v8/iana/flags"
@@ -95,7 +97,7 @@ func TestWhatIsWrongWithTheFiles(t *testing.T) {
 		{tab(write(t, dir, "cut", whole[:len(whole)-2]), "kafka/h"), "damaged"},
 		{tab(write(t, dir, "whole", whole), "kafka/other"), "only has keys for kafka/h@A.TEST"},
 		{tab(write(t, dir, "whole", whole), "kafka/h"), "no KDC answers for the realm A.TEST"},
-		{cache(write(t, dir, "empty", "")), "there is no ticket. Run: kinit -c 'FILE:" + dir + "/empty' ann@A.TEST"},
+		{cache(write(t, dir, "empty", "")), "there is no ticket. Run: kinit -c " + shell.Quote("FILE:"+filepath.Join(dir, "empty")) + " ann@A.TEST"},
 		{cache(write(t, dir, "short", "\x05\x04\x00")), "there is no ticket"},
 		{cache("KEYRING:persistent:0"), "export KRB5CCNAME=FILE:"},
 	} {

@@ -55,7 +55,8 @@ func (c ManualCommand) Arguments(t *testing.T, examples *strings.Replacer) []str
 	}
 	for i, word := range words {
 		if _, err := os.Stat(ProjectRoot + word); err == nil && strings.Contains(word, "/") {
-			word = AbsolutePath(t, ProjectRoot+word)
+			words[i] = AbsolutePath(t, ProjectRoot+word) // on Windows it has a colon, and is no address
+			continue
 		}
 		if words[i] = examples.Replace(word); strings.Contains(word, ":") && words[i] == word {
 			t.Fatalf("%q: %s may be an address, and only those of the test's own cluster are used", c.Line, word)
