@@ -31,7 +31,7 @@ type broker struct {
 	timeout      time.Duration // of a request
 	node         *client.Node  // nil if it has no address
 	refused      bool          // the connection, at once
-	isStarting   bool          // it has registered within creationGrace
+	isStarting   bool          // it has registered within creationGrace, or was down at the first look
 	controlPlane string        // its control.plane.listener.name
 	failed       bool          // a request has timed out or lost its connection, after it had answered others
 
@@ -75,6 +75,7 @@ func (b *broker) close() {
 
 // contact finds out whether the broker is there, and asks what does not depend on a topic.
 func (r *round) contact(ctx context.Context, b *broker) {
+	wasDown := b.refused
 	r.greet(ctx, b)
 	b.askSettings(ctx)
 	if r.guessesListener() && strings.EqualFold(b.controlPlane, b.Listener) {
@@ -87,7 +88,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 			b.askSettings(ctx)
 		}
 	}
-	b.isStarting = time.Since(time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))) < creationGrace
+	b.isStarting = wasDown || time.Since(time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))) < creationGrace
 	b.askLogs(ctx)
 }
 

@@ -247,7 +247,8 @@ func (b *broker) withoutUnknownPartitions(ctx context.Context, queries []offsetQ
 	unknown := map[model.TopicPartition]bool{}
 	b.listOffsets(ctx, state.AboutOffsets, q, func(tp model.TopicPartition, p *kmsg.ListOffsetsResponseTopicPartition) {
 		code := model.KafkaError(p.ErrorCode)
-		mayLackReplica := b.isStarting && code != model.ErrNone // it creates all partitions first, and then their replicas
+		// At a start, it creates all partitions before their replicas. A lost connection may have been a restart.
+		mayLackReplica := (b.isStarting || b.failed) && code != model.ErrNone
 		unknown[tp] = code == model.ErrUnknownTopicOrPartition || mayLackReplica
 	})
 	return slices.DeleteFunc(slices.Clone(queries), func(query offsetQuery) bool { return unknown[query.TopicPartition] })
