@@ -81,6 +81,13 @@ var internalRules = []Rule{
 				x.Resumes = seePartition(tp)
 			}
 		},
+		Task: func(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+			existed := func(n int32) bool { return !c.znodes.IsBeingCreated(model.TP(f.Topic, n)) }
+			if !c.view.KnowsTopic(f.Topic) || slices.ContainsFunc(c.withoutCoordinator(f.Topic), existed) {
+				return state.TaskID{}, ""
+			}
+			return topicTask(state.CreateTopic, f), f.Topic + " is being created"
+		},
 		Goal: func(after *knownCluster, f *model.Finding) bool {
 			return after.view.KnowsTopic(f.Topic) && after.withoutCoordinator(f.Topic) == nil
 		},
