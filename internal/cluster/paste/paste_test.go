@@ -315,3 +315,10 @@ func TestListedDeletionMarks(t *testing.T) {
 		t.Errorf("queued: %v", v.TopicsToBeDeleted)
 	}
 }
+
+func TestToolErrorAboutADeletionIsReported(t *testing.T) {
+	r := read(t, "Topic: a Partition: 0 Leader: 1 Replicas: 1 Isr: 1\nError while executing topic command : Topic 'b' is marked for deletion.\n")
+	if len(r.Doubts) != 1 || !strings.Contains(r.Doubts[0], "line 2 is an error of the tool") {
+		t.Errorf("doubts: %q", r.Doubts)
+	}
+}

@@ -168,25 +168,3 @@ func (t *text) add(line string) {
 		t.noteOther(otherLine(line))
 	}
 }
-
-const deletionMark = " marked for deletion"
-
-// markedTopic allows for the dashes that word processors and blogs make of a hyphen.
-var markedTopic = regexp.MustCompile(`([\w.-]+)\s+\p{Pd}` + deletionMark)
-
-// addDeletionMarks takes a line of kafka-topics --zookeeper --list. It reports whether the line has nothing else.
-func (t *text) addDeletionMarks(line string) bool {
-	if !strings.Contains(line, deletionMark) {
-		return false
-	}
-	for _, m := range markedTopic.FindAllStringSubmatch(line, -1) {
-		if topic := t.topicNamed(m[1]); topic != nil {
-			topic.deleting = true
-		}
-	}
-	if strings.Contains(line, "Topic:") {
-		return false
-	}
-	t.end()
-	return true
-}

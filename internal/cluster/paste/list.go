@@ -1,0 +1,30 @@
+package paste
+
+import (
+	"regexp"
+	"strings"
+)
+
+const deletionMark = " marked for deletion"
+
+// markedTopic allows for the dashes that word processors and blogs make of a hyphen.
+var markedTopic = regexp.MustCompile(`([\w.-]+)\s+\p{Pd}` + deletionMark)
+
+// addDeletionMarks takes a line of kafka-topics --zookeeper --list. It reports whether the line has marks, and no
+// description.
+func (t *text) addDeletionMarks(line string) bool {
+	if !strings.Contains(line, deletionMark) {
+		return false
+	}
+	marks := markedTopic.FindAllStringSubmatch(line, -1)
+	for _, m := range marks {
+		if topic := t.topicNamed(m[1]); topic != nil {
+			topic.deleting = true
+		}
+	}
+	if marks == nil || strings.Contains(line, "Topic:") {
+		return false
+	}
+	t.end()
+	return true
+}
