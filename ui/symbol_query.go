@@ -27,7 +27,7 @@ const (
 )
 
 // querySymbols must run in Init: the terminal then no longer echoes the reply, and nothing is drawn yet. The reply is
-// not awaited. Bubble Tea tells it from the keys, and discards it if the program ends first.
+// not awaited. Bubble Tea tells it from the keys, and waits up to 500 ms for it if the program ends at once.
 func (p *program) querySymbols() {
 	switch {
 	case p.tty == nil || p.canvas.ASCII:

@@ -12,7 +12,7 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	counts := replicaCountsOf(adv.view.Topic(f.Topic))
 	numbers := sorted(counts)
 	high := slices.Max(numbers)
-	lower := min(counts.usual(), numbers[len(numbers)-2])
+	lower := min(counts.mostCommon(), numbers[len(numbers)-2])
 	add := planOf(action{verb: model.ActionOther, words: "add the missing replicas, which copies their data",
 		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(high)))}).
 		when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, high))
@@ -29,7 +29,7 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 	}
 	drop := byHand("reassign %s without the surplus replicas, and keep those that are in sync", model.FirstOf(longer, numbersShown, ", ")).
 		when(fmt.Sprintf("if %s is meant to have %s, and no reassignment runs", f.Topic, model.Plural(lower, "replica")))
-	if counts.usual() == high {
+	if counts.mostCommon() == high {
 		return []Plan{add, drop}
 	}
 	return []Plan{drop, add}
@@ -44,7 +44,7 @@ func (adv *adviser) withSurplusOn(gone []int32, list []model.TopicPartition) (su
 	usual := map[string]int{} // 0 if all partitions of the topic have the same number
 	for _, tp := range list {
 		if _, counted := usual[tp.Topic]; !counted {
-			usual[tp.Topic] = replicaCountsOf(adv.view.Topic(tp.Topic)).usual()
+			usual[tp.Topic] = replicaCountsOf(adv.view.Topic(tp.Topic)).mostCommon()
 		}
 		p := adv.view.Partition(tp)
 		wanted := usual[tp.Topic]

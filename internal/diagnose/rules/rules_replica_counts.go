@@ -31,8 +31,9 @@ func replicaCountsOf(t *model.Topic) replicaCounts {
 	return counts
 }
 
-// usual is the most frequent number, and at a tie the higher one.
-func (c replicaCounts) usual() (usual int) {
+// mostCommon takes the higher number at a tie. Advice to drop a replica cannot rest on usualReplicas, which is only a
+// lower bound.
+func (c replicaCounts) mostCommon() (usual int) {
 	for _, count := range sorted(c) {
 		if len(c[count]) >= len(c[usual]) {
 			usual = count
@@ -47,7 +48,7 @@ func checkReplicaCounts(r *finder, t *model.Topic) {
 	if counts == nil || r.view.IsQueued(t.Name) {
 		return
 	}
-	usual := counts.usual()
+	usual := counts.mostCommon()
 	var unusual []model.TopicPartition
 	var texts []string
 	for _, count := range sorted(counts) {
