@@ -1,0 +1,38 @@
+package engine_test
+
+import (
+	"slices"
+	"testing"
+
+	"kstate/model"
+)
+
+// Kafka: TopicDeletionManager.onPartitionDeletion.
+func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
+	s := newStage(t, nil, 1, 2, 3)
+	defer s.engine.Close()
+	s.create("t", []int32{1, 2, 3})
+	s.run()
+	s.kill(3)
+	s.mark("t")
+	s.run() // brokers 1 and 2 delete their replicas
+
+	s.taken = nil
+	s.start(3)
+	s.run()
+	var retried []int32
+	for _, step := range s.taken {
+		if move, ok := step.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
+			retried = append(retried, move.Broker)
+		}
+	}
+	if !slices.Equal(retried, []int32{3}) {
+		t.Errorf("the deletion is retried on brokers %v, want only 3", retried)
+	}
+	if errors := s.complaints(); errors != nil {
+		t.Errorf("the retry logs errors: %v", errors)
+	}
+	if s.has(model.TopicPath("t")) {
+		t.Error("the topic is not deleted")
+	}
+}
