@@ -161,3 +161,20 @@ func TestMirrorSaysThatItIsBehindWhileAReadFails(t *testing.T) {
 		}
 	})
 }
+
+func TestRepeatedReadAnswersItsOwnZnode(t *testing.T) {
+	ways(t, func(t *testing.T, l *lab) {
+		l.seed("/brokers/topics/a=a", "/brokers/topics/b=b", "/brokers/topics/c=c", "/brokers/topics/d=d")
+		failReads(l, model.TopicPath("b"), model.CodeThrottledOp, 0, 2)
+		failReads(l, model.TopicPath("d"), model.CodeThrottledOp, 0, 3)
+		znodes, err := hurried(l).ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+		if err != nil || len(znodes) != 5 {
+			t.Fatalf("%+v, %v", znodes, err)
+		}
+		for _, z := range znodes[1:] {
+			if string(z.Data) != model.ChildName(z.Path) {
+				t.Errorf("%s has the data %q", z.Path, z.Data)
+			}
+		}
+	})
+}
