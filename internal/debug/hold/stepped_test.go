@@ -42,6 +42,29 @@ func TestSteppedDeletionNeedsAKeyForEachErasure(t *testing.T) {
 	}
 }
 
+// One BrokerChange resumes deletions twice: for the new brokers, and then for those that have restarted.
+// Kafka: KafkaController.processBrokerChange.
+func TestSecondErasureOfLogsInAnEventNeedsItsOwnKey(t *testing.T) {
+	r := newRig(t)
+	onBroker4 := []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{4}}}}
+	r.put(model.TopicPath("u"), model.EncodeTopic(model.TopicAssignment{Version: 3, ID: model.Uuid{2}, Partitions: onBroker4}))
+	r.kill(3)
+	r.put(model.DeleteTopicPath("t"), nil)
+	r.run()
+	r.put(model.DeleteTopicPath("u"), nil)
+	r.start(3)
+	r.restart(4)
+	r.runTo("begin BrokerChange")
+
+	for _, replica := range []string{"t-0@3", "u-0@4"} {
+		r.holdAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
+		if !r.NeedsKey(true) {
+			t.Errorf("the log of %s is deleted without a key", replica)
+		}
+		r.PermitErasure()
+	}
+}
+
 func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 	for _, c := range []struct {
 		lostBefore, told string
