@@ -83,16 +83,17 @@ func TestBrokersCannotWriteOutside(t *testing.T) {
 	}
 }
 
+func topic(partitions int32) []byte {
+	a := model.TopicAssignment{Version: 1}
+	for n := range partitions {
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}})
+	}
+	return model.EncodeTopic(a)
+}
+
 func TestPartitionsAreLimited(t *testing.T) {
 	_, addr := outside(t)
 	c := created(t, addr)
-	topic := func(partitions int32) []byte {
-		a := model.TopicAssignment{Version: 1}
-		for n := range partitions {
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}})
-		}
-		return model.EncodeTopic(a)
-	}
 	for _, step := range []struct {
 		op   server.Op
 		want model.Code
@@ -108,6 +109,21 @@ func TestPartitionsAreLimited(t *testing.T) {
 	} {
 		if r, _ := c.Apply(0, step.op); r.Code != step.want {
 			t.Fatalf("%s: %s, want %s", step.op.Path, r.Code, step.want)
+		}
+	}
+}
+
+func TestWipeFreesAllPartitions(t *testing.T) {
+	_, addr := outside(t)
+	c := created(t, addr)
+	for _, name := range []string{"before", "after"} {
+		c.Apply(0, server.Create(model.BrokersPath, nil, 0))
+		c.Apply(0, server.Create(model.TopicsPath, nil, 0))
+		if r, _ := c.Apply(0, server.Create(model.TopicPath(name), topic(MaxPartitions), 0)); r.Code != model.CodeOK {
+			t.Fatalf("the largest topic %s a reset: %s", name, r.Code)
+		}
+		if err := c.Wipe(t.Context()); err != nil {
+			t.Fatal(err)
 		}
 	}
 }
