@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	forecastDetail = 1000      // records after which a forecast keeps only calls and requests
+	forecastDetail = 1000      // records after which a forecast counts the transitions that repeat
 	forecastSteps  = 5_000_000 // ends the forecast of a controller in an endless loop
 	forecastCalls  = 50_000    // the same for calls and requests, which take memory
 )
@@ -20,7 +20,7 @@ const (
 // Forecast takes the next step of a paused frame on a copy of its controller and of the znodes, which are nil if they
 // are not known. It stops where the session would, but knows nothing of breakpoints and injected faults.
 func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forecast {
-	out := &model.Forecast{Step: model.StepBy{Grain: grain, Position: f.Position}}
+	out := &model.Forecast{Step: model.StepBy{Grain: grain, Position: f.Position}, Repeats: map[int]int{}}
 	if err := fillForecast(out, f, tree); err != nil {
 		out.Unknown = err.Error()
 	}
@@ -60,6 +60,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 	beginsPhase := f.History.PhaseTracker()
 	before := &model.Moment{Znodes: tree}
 	hasRead := false
+	kept := forecastRecorder{Forecast: out}
 	for n := uint64(0); e.At() != nil; n++ {
 		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), Origin: e.Origin(0), Inferred: hasRead, Before: before}
 		r.BeginsPhase = beginsPhase(&r)
@@ -70,7 +71,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 				return nil
 			}
 		}
-		if n == forecastSteps || len(out.Records) == forecastCalls {
+		if n == forecastSteps || kept.calls == forecastCalls {
 			return errors.New("the step is too long")
 		}
 		result := outside.Perform(r.Step)
@@ -79,9 +80,7 @@ func fillForecast(out *model.Forecast, f *model.Frame, tree *znodes.Tree) error 
 		} else if ok {
 			hasRead = true
 		}
-		if n < forecastDetail || Performed(r.Step) {
-			out.Records = append(out.Records, r)
-		}
+		kept.add(&r)
 		e.Settle(result)
 	}
 	return nil
