@@ -50,18 +50,6 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	}
 }
 
-// One event may have the start of a broker and the death of another. The second still counts as live during the start.
-func TestABrokerWithoutAChannelIsNotSaidToBeTold(t *testing.T) {
-	t.Parallel()
-	o, _ := openScenario(t, "announced", announcedLab)
-	o.until("four channels", func() bool { return len(o.frame.Channels) == 4 })
-	f := *o.frame
-	f.Channels = slices.DeleteFunc(slices.Clone(f.Channels), func(c model.Channel) bool { return c.Broker == 4 })
-	if have := toldText(&f); have != "brokers 1, 2 and 3 are told" {
-		t.Error(have)
-	}
-}
-
 type randomStepper struct {
 	*operator
 	lab    *app.Lab
@@ -133,7 +121,7 @@ var (
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
 	saysWrite     = regexp.MustCompile(`^Remove the znodes|That is written to ZooKeeper|(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
-	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers stop`)
+	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers (stop|delete)|Sends `)
 )
 
 // step presses →, and compares what it has done with what the screen had said.

@@ -29,7 +29,7 @@ type dashboard struct {
 	pace               pace            // whether the controller is paused or slow enough to show single steps
 	motion             motion          // of the marks in the graphs
 	following          story.Following // the topic or election whose progress the Step tab shows
-	shown              shownStep       // see step
+	shown              shownSteps      // see step
 	chart, chartOfCopy healthChart
 
 	refusedForecast *model.Forecast // the last one that had the wrong step size
@@ -166,7 +166,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.episodes.moved = false // its cursor returns to the newest row
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
-	d.shown = shownStep{}
+	d.shown = shownSteps{}
 	d.chartOfCopy = healthChart{}
 	d.steps = stepQueue{}
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it

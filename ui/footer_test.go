@@ -125,5 +125,6 @@ func TestObserveCannotHold(t *testing.T) {
 func TestTheNextStepIsWhole(t *testing.T) {
 	f := paused()
 	f.At.(*model.MoveReplica).Topic = oddNames[0]
+	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
 	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted the replica of an.ext", "xx-0\n")
 }

@@ -90,7 +90,12 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	case still || d.showsSteps() || f.Past != nil:
 		out.light(new(d.lastPhase(s)), lastEdge)
 	}
-	if still || f.Pace > 0 {
+	switch {
+	case still && s.Topic == "":
+		out.light(&d.nextStep().Moves, nextEdge)
+	case still:
+		out.light(&d.nextStep().TopicMoves, nextEdge)
+	case f.Pace > 0:
 		out.light(new(d.nextPhaseOf(s)), nextEdge)
 	}
 	d.motion.apply(out)

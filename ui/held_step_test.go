@@ -22,7 +22,7 @@ func uncleanChoice(t *testing.T) *operator {
 func TestTheRestOfAnElectionAnnouncesNoLoss(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)
-	o.play("u|u|right|~already written.*PAUSED|u|u") // one call, and then whole phases again
+	o.play("u|u|right|~already written.*PAUSED|u|u|~Next") // one call, and then whole phases again
 	if !o.nextPhase().Rest || strings.Contains(o.text(), "NO WAY BACK") {
 		t.Errorf("the leader is written, and the screen still warns:\n%s", o.text())
 	}

@@ -51,9 +51,10 @@ func openScenarioIn(t *testing.T, cluster lab.Options, name, text string) (*oper
 	return o, l
 }
 
+// until also waits for the forecast of a held step, without which the screen describes only a part of it.
 func (o *operator) until(what string, holds func() bool) {
 	o.t.Helper()
-	for late := time.After(2 * deadline); !holds(); {
+	for late := time.After(2 * deadline); awaitsForecast(o.frame) || !holds(); {
 		select {
 		case f := <-o.of.Frames:
 			o.setFrame(&f)
@@ -61,6 +62,10 @@ func (o *operator) until(what string, holds func() bool) {
 			o.t.Fatalf("the screen does not show %s:\n%s\nits messages: %v", what, o.text(), o.notices.recent())
 		}
 	}
+}
+
+func awaitsForecast(f *model.Frame) bool {
+	return f.Run == model.Paused && f.At != nil && f.Past == nil && !f.Mode.Beside() && f.Forecast == nil
 }
 
 // play presses keys, which are separated by |, and counts them. A text counts as one. After ~ comes a

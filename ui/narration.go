@@ -97,7 +97,7 @@ func (d *dashboard) lastSentence() span {
 		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
-		return span{plain, "Began the event: " + eventTitle(episodeOf(f, event))}
+		return span{plain, "Handling the event: " + eventTitle(episodeOf(f, event))}
 	}
 	if d.following.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
@@ -125,7 +125,7 @@ func lastEventSentence(f *model.Frame) span {
 	case event.Event == nil:
 		return span{}
 	case runs && !isEnd(f.At):
-		return span{plain, "Began the event: " + eventTitle(episodeOf(f, event))}
+		return span{plain, "Handling the event: " + eventTitle(episodeOf(f, event))}
 	case runs:
 		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, event))}
 	default:
@@ -201,10 +201,18 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 		}
 		next.Text += short
 	}
+	step := d.nextStep()
+	_, beginsEvent := d.frame.At.(*model.Begin)
+	hasOtherPhases := step.Phases > 1 || (step.Phases == 1 && !p.Exists())
+	goesFurther := d.stepSize == model.EventGrain && !beginsEvent && hasOtherPhases
+	if when == doIt && goesFurther {
+		next.Text += ", and finish the event"
+	}
 	switch written := when == doIt && d.following.Cluster.Written(d.frame); {
-	case when == doIt && erasesOffsets(d.frame, &p):
+	case when == doIt && (step.ErasesOffsets || erasesOffsets(d.frame)):
 		next.Style = bad
 		ending(": this erases the consumers' committed offsets", ": erases committed offsets")
+	case goesFurther:
 	case written && p.Writes && p.Member.To.Replica == model.OfflineReplica && len(p.Brokers) != 1:
 		broker := itoa(p.Member.Subject.Broker)
 		ending(" (already written to ZooKeeper for broker "+broker+")", " (already written for broker "+broker+")")
@@ -216,6 +224,9 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 		ending(stateDetail(nextRecord(d.frame).Step), "")
 	case p.Moves() && !p.Member.Refused && d.request() != nil:
 		ending(whyWords[d.request().Kind][p.Member.To], "")
+	}
+	if step.unknown != "" && d.frame.Past == nil {
+		ending("; the rest of the step is not known", "; rest unknown")
 	}
 	return next
 }
@@ -366,8 +377,6 @@ func (d *dashboard) drawNarration(a area) {
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
 		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.meaning())
-	case then != "" && !d.stepsWholePhases() && d.nextPhase().Effect == nil: // the rest of the phase takes more keys
-		row(2, strong, "Later", line{{plain, then + "."}})
 	case then != "":
 		row(2, strong, "Effect", line{{plain, then + "."}})
 	case ending != nil && !d.goesOn():

@@ -9,10 +9,13 @@ import (
 // It is kept between frames, which then cost nothing that grows with the step.
 type shownStep struct {
 	story.Effects
-	source   stepSource
-	end      int            // the record of the history up to which it has been read
-	strategy model.Strategy // 0 unless it is an election
-	unknown  string         // why it may do more; empty if all is known
+	story.Outlook // only of a step that is yet to be taken
+	source        stepSource
+	end           int            // the record of the history up to which it has been read
+	strategy      model.Strategy // 0 unless it is an election
+	unknown       string         // why it may do more; empty if all is known
+
+	leaderChanges *bool // the result of changesLeader; nil before its first call
 
 	writeRows []line // of the pane Writes; nil after a change
 	writeSize [2]int // for which they were made
@@ -24,38 +27,73 @@ type stepSource struct {
 	forecast *model.Forecast
 	held     model.Step // while there is no forecast yet
 	first    int        // its first record, if it is taken from the history
+	topic    string     // the followed one, for a step that is yet to be taken
 }
 
-// requestForecast asks for a forecast of the chosen step size, if that on the screen has another.
-func (d *dashboard) requestForecast() {
-	if x := d.frame.Forecast; x != nil && x.Step.Grain != d.stepSize && x != d.refusedForecast {
-		d.refusedForecast = x
-		d.sendCommand(model.PreviewStep{Grain: d.stepSize})
-	}
-}
+// shownSteps are the steps before and after the moment on the screen. The zero value has read neither.
+type shownSteps struct{ last, next shownStep }
 
 // step returns the step that the panes describe. It has no records if there is none.
 func (d *dashboard) step() *shownStep {
 	f := d.frame
-	looksAhead := !f.Mode.Beside() && !f.Mode.Replays() && d.pace.isStill(f) && (f.At != nil || f.Past != nil)
-	var phase story.Phase
+	if !f.Mode.Beside() && !f.Mode.Replays() && d.looksAhead() {
+		return d.nextStep().withStrategyOf(d.nextPhase().Election)
+	}
+	phase := d.lastPhase(d.following.Story())
+	first, end := d.lastRecords(&phase)
+	last := &d.shown.last
+	if source := (stepSource{when: didIt, first: first}); source != last.source || end < last.end {
+		*last = shownStep{source: source, end: first}
+	}
+	last.readHistory(f.History, end)
+	return last.withStrategyOf(phase.Election)
+}
+
+// withStrategyOf notes the strategy of the step's election, which may be nil.
+func (s *shownStep) withStrategyOf(e *story.Election) *shownStep {
+	s.strategy = 0
+	if e != nil {
+		s.strategy = e.Strategy
+	}
+	return s
+}
+
+// looksAhead reports whether the screen stands still before a step.
+func (d *dashboard) looksAhead() bool {
+	return d.pace.isStill(d.frame) && (d.frame.At != nil || d.frame.Past != nil)
+}
+
+// nextStep returns all that → will do: from the forecast, or in the past from the history. It is the only source of
+// that. It has no records while the controller runs.
+func (d *dashboard) nextStep() *shownStep {
+	f := d.frame
+	s := &d.shown.next
+	source := stepSource{when: doIt, topic: d.following.Topic()}
 	switch {
-	case !looksAhead:
-		phase = d.lastPhase(d.following.Story())
-		first, end := d.lastRecords(&phase)
-		d.shown.readHistory(f.History, stepSource{when: didIt, first: first}, end)
+	case !d.looksAhead():
+		*s = shownStep{}
+		return s
 	case f.Past != nil:
-		phase = d.nextPhase()
-		d.shown.readHistory(f.History, stepSource{when: doIt, first: f.Moment()}, d.nextStop())
+		source.first = f.Moment()
+	case mustDrop(f):
+		*s = shownStep{source: stepSource{when: doIt, first: model.Now}, unknown: "the step is dropped, and a new epoch begins"}
+		s.Origin = f.Origin
+		return s
+	case f.Forecast == nil:
+		source.held = f.At
 	default:
-		phase = d.nextPhase()
-		d.shown.readForecast(f, d.stepSize)
+		source.forecast = f.Forecast
 	}
-	d.shown.strategy = 0
-	if phase.Election != nil {
-		d.shown.strategy = phase.Election.Strategy
+	isNew := source != s.source
+	if isNew {
+		*s = shownStep{source: source, end: source.first, Outlook: d.following.NewOutlook(f)}
 	}
-	return &d.shown
+	if f.Past != nil {
+		s.readHistory(f.History, d.nextStop())
+	} else if isNew {
+		s.readForecast(f)
+	}
+	return s
 }
 
 // lastRecords returns the range of records of the last step, which has the given phase.
@@ -68,8 +106,8 @@ func (d *dashboard) lastRecords(last *story.Phase) (first, end int) {
 		return last.First, last.Last + 1
 	}
 	end = d.frame.Moment()
-	if d.shown.source.when == didIt && d.shown.end == end {
-		return d.shown.source.first, end
+	if d.shown.last.end == end {
+		return d.shown.last.source.first, end
 	}
 	for first = end - 1; first > h.First; first-- {
 		_, endsEvent := h.Record(first).Step.(*model.End)
@@ -83,21 +121,15 @@ func (d *dashboard) lastRecords(last *story.Phase) (first, end int) {
 // nextStop returns the record before which a step from a moment of the past ends.
 func (d *dashboard) nextStop() int {
 	h := d.frame.History
-	n := d.frame.Moment() + 1
-	if d.shown.source == (stepSource{when: doIt, first: n - 1}) {
-		n = d.shown.end
-	}
+	n := max(d.frame.Moment()+1, d.shown.next.end)
 	for n < h.End() && !d.stepSize.StopsAt(h.Record(n), model.Phase{}) {
 		n++
 	}
 	return n
 }
 
-// readHistory reads the records from source.first up to before end, as far as it has not read them yet.
-func (s *shownStep) readHistory(h model.HistoryView, source stepSource, end int) {
-	if source != s.source || end < s.end {
-		*s = shownStep{source: source, end: source.first}
-	}
+// readHistory reads the records up to before end, as far as it has not read them yet.
+func (s *shownStep) readHistory(h model.HistoryView, end int) {
 	if s.end < min(end, h.First) {
 		s.end = h.First
 		s.unknown = "the history has dropped its beginning"
@@ -106,33 +138,34 @@ func (s *shownStep) readHistory(h model.HistoryView, source stepSource, end int)
 		r := h.Record(s.end)
 		if _, calls := r.Step.(*model.Call); calls {
 			isOwn := r.Digest != 0
-			if isOwn && r.Result == nil && s.end == end-1 && source.when == didIt {
+			if isOwn && r.Result == nil && s.end == end-1 && s.source.when == didIt {
 				return // the write may still fail
 			}
 			s.writeRows = nil
+			s.leaderChanges = nil
 		}
-		s.Add(r)
+		s.take(r, 0)
 	}
 }
 
 // readForecast shows only the held step until the forecast is ready.
-func (s *shownStep) readForecast(f *model.Frame, size model.Grain) {
-	source := stepSource{when: doIt, forecast: f.Forecast}
-	if f.Forecast == nil || f.Forecast.Step.Grain != size {
-		source = stepSource{when: doIt, held: f.At}
+func (s *shownStep) readForecast(f *model.Frame) {
+	if f.Forecast == nil {
+		s.unknown = "it is being worked out"
+		s.take(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}}, 0)
+		return
 	}
-	switch {
-	case mustDrop(f):
-		*s = shownStep{source: stepSource{when: doIt}, unknown: "the step is dropped, and a new epoch begins"}
-		s.Origin = f.Origin
-	case source == s.source:
-	case source.forecast == nil:
-		*s = shownStep{source: source, unknown: "it is being worked out"}
-		s.Add(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}})
-	default:
-		*s = shownStep{source: source, unknown: f.Forecast.Unknown}
-		for i := range f.Forecast.Records {
-			s.Add(&f.Forecast.Records[i])
-		}
+	s.unknown = f.Forecast.Unknown
+	for i := range f.Forecast.Records {
+		s.take(&f.Forecast.Records[i], f.Forecast.Repeats[i])
+	}
+}
+
+// take adds a record, and the number of transitions like it that a forecast has left out.
+func (s *shownStep) take(r *model.Record, repeats int) {
+	s.Add(r)
+	s.Total += repeats
+	if s.source.when == doIt {
+		s.Count(r, 1+repeats)
 	}
 }

@@ -162,9 +162,24 @@ func (d *dashboard) expectsStep() bool {
 func (d *dashboard) adoptStepSize(g model.Grain) {
 	if slices.Contains(stepSizes, g) && g != d.stepSize {
 		d.stepSize = g
-		d.shown = shownStep{}
+		d.shown = shownSteps{}
 		d.refusedForecast = nil
 		d.requestForecast()
+	}
+}
+
+// requestForecast asks for a forecast of the chosen step size, if the frame has one of another size. That one is
+// taken out of the frame, so that nothing describes it.
+func (d *dashboard) requestForecast() {
+	x := d.frame.Forecast
+	if x == nil || x.Step.Grain == d.stepSize {
+		return
+	}
+	d.frame = new(*d.frame)
+	d.frame.Forecast = nil
+	if x != d.refusedForecast {
+		d.refusedForecast = x
+		d.sendCommand(model.PreviewStep{Grain: d.stepSize})
 	}
 }
 

@@ -144,26 +144,3 @@ func requestsSentence(first *model.Send, p *story.Phase, when tense) string {
 	}
 	return text + " who leads"
 }
-
-// effectConsequence is consequence for a phase without members.
-func effectConsequence(f *model.Frame, p *story.Phase) string {
-	if p.Reorders > 0 {
-		return "That is written to ZooKeeper, and the brokers are told"
-	}
-	switch effect := p.Effect.(type) {
-	case *model.Send:
-		var names []string
-		for kind, n := range p.Requests {
-			if n > 0 {
-				names = append(names, model.RequestKind(kind).String())
-			}
-		}
-		return "That is sent as " + model.FirstOf(names, len(names), " and ") + "; nothing is written"
-	case *model.Call:
-		if model.ParsePath(effect.Ops[0].Path).Kind == model.PartitionStateZnode {
-			return "That is written to ZooKeeper, and " + toldText(f)
-		}
-		return "That is written to ZooKeeper"
-	}
-	return ""
-}

@@ -109,16 +109,9 @@ func restOfElection(e *story.Election) string {
 	return "Finish the election of " + electorateText(e, e.Count())
 }
 
-// electionOutcome says what comes of an election at the brokers, and before its write also in ZooKeeper.
-func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
-	told := toldText(f)
+// withoutLeaderText says what it means that an election has found nobody.
+func withoutLeaderText(e *story.Election) string {
 	switch {
-	case e.Elected() > 0 && whole && e.Stage(f) >= story.Written: // Kafka logs an election after its write
-		return "That is already written to ZooKeeper; " + told
-	case e.Elected() > 0 && whole:
-		return "That is written to ZooKeeper, and " + told
-	case e.Elected() > e.Unwritten || e.Tells && e.Elected() == 0:
-		return capitalized(told)
 	case e.Strategy == model.OfflineStrategy || e.Strategy == model.OfflineUncleanStrategy:
 		return "Nothing is written. Without a leader, nobody can read or write"
 	case e.Selected.Was != nil && e.Selected.Was.Leader == model.NoLeader:
@@ -127,37 +120,18 @@ func electionOutcome(f *model.Frame, e *story.Election, whole bool) string {
 	return "Nothing is written, and the leader stays the same"
 }
 
-// toldText names the brokers that hear of a partition's new state: all get the metadata.
-// Kafka: AbstractControllerBrokerRequestBatch.addLeaderAndIsrRequestForBrokers.
-func toldText(f *model.Frame) string {
-	ids := f.Cluster().LiveOrShuttingDown()
-	if f.Past == nil && len(f.Channels) > 0 { // a dead broker loses its channel before the brokers that came with the same event are welcomed
-		ids = slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
-			return !slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Broker == id })
-		})
+// electionLoss says which records an unclean election gives up. told names the brokers that hear of it, or is empty.
+func electionLoss(f *model.Frame, e *story.Election, told string) string {
+	text := "Records can be lost"
+	if e.Count() > 1 {
+		text += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")
+	} else if loss := previewedLoss(f, e.Selected); loss != "" {
+		return capitalized(loss)
 	}
-	switch {
-	case len(ids) == 0, f.Mode.Beside(): // nobody sees the requests of another controller
-		return "the brokers are told"
-	case len(ids) == 1:
-		return brokersText(ids) + " is told"
-	default:
-		return brokersText(ids) + " are told"
+	if told != "" {
+		text += "; " + told
 	}
-}
-
-// electionLoss says which records an election gives up; empty if none.
-func electionLoss(f *model.Frame, e *story.Election) string {
-	switch n := e.Tally[model.ChangesUncleanly]; {
-	case n == 0:
-		return ""
-	case e.Count() == 1 && previewedLoss(f, e.Selected) != "":
-		return capitalized(previewedLoss(f, e.Selected))
-	case e.Count() == 1:
-		return "Records can be lost; " + toldText(f)
-	default:
-		return "Records can be lost in " + model.Plural(n, "partition") + "; the brokers are told"
-	}
+	return text
 }
 
 // previewedLoss is what the plan or the preview of an unclean election knew of its loss; empty if they knew nothing.

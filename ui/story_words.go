@@ -21,35 +21,29 @@ const (
 // of chooses the form of a verb.
 func (t tense) of(did, do string) string { return [...]string{didIt: did, doIt: do}[t] }
 
-// inMemory is what comes of a phase that neither writes nor sends anything.
-const inMemory = "Only in the controller's memory"
-
-// phaseWords are the sentences of a phase, by tense, and what comes of it. WHO stands for its members, ON
-// for " on" their brokers, and BROKERS for these alone.
-type phaseWords struct {
-	says [2]string
-	then string
-}
+// phaseWords are the sentences of a phase, by tense. WHO stands for its members, ON for " on" their brokers, and BROKERS
+// for these alone.
+type phaseWords [2]string
 
 var wordsByState = map[graph.State]phaseWords{
-	graph.OfPartitions(model.NewPartition):            {[2]string{"Created WHO", "Create WHO"}, inMemory + "; replicas and a leader come next"},
-	graph.OfPartitions(model.OnlinePartition):         {[2]string{"Set WHO online", "Set WHO online"}, "The brokers are told who leads"},
-	graph.OfPartitions(model.OfflinePartition):        {[2]string{"Took WHO offline", "Take WHO offline"}, inMemory + "; an election follows"},
-	graph.OfPartitions(model.NonExistentPartition):    {[2]string{"Removed WHO", "Remove WHO"}, "The brokers are told, and clients can no longer read or write"},
-	graph.OfReplicas(model.NewReplica):                {[2]string{"Created WHOON", "Create WHOON"}, "Their brokers are told to follow the leader"},
-	graph.OfReplicas(model.OnlineReplica):             {[2]string{"Set WHOON online", "Set WHOON online"}, "Their brokers are told who leads"},
-	graph.OfReplicas(model.OfflineReplica):            {[2]string{"Took WHOON offline", "Take WHOON offline"}, ""},
-	graph.OfReplicas(model.ReplicaDeletionStarted):    {[2]string{"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"}, "The brokers delete these logs, and answer the controller"},
-	graph.OfReplicas(model.ReplicaDeletionSuccessful): {[2]string{"BROKERS deleted WHO", "Record that BROKERS deleted WHO"}, "When all replicas are deleted, the controller forgets them"},
-	graph.OfReplicas(model.ReplicaDeletionIneligible): {[2]string{"Marked WHOON ineligible for deletion", "Mark WHOON ineligible for deletion"}, "The deletion can't end without them"},
-	graph.OfReplicas(model.NonExistentReplica):        {[2]string{"Removed WHO from memory", "Remove WHO from memory"}, inMemory + "; ZooKeeper is updated next"},
+	graph.OfPartitions(model.NewPartition):            {"Created WHO", "Create WHO"},
+	graph.OfPartitions(model.OnlinePartition):         {"Set WHO online", "Set WHO online"},
+	graph.OfPartitions(model.OfflinePartition):        {"Took WHO offline", "Take WHO offline"},
+	graph.OfPartitions(model.NonExistentPartition):    {"Removed WHO", "Remove WHO"},
+	graph.OfReplicas(model.NewReplica):                {"Created WHOON", "Create WHOON"},
+	graph.OfReplicas(model.OnlineReplica):             {"Set WHOON online", "Set WHOON online"},
+	graph.OfReplicas(model.OfflineReplica):            {"Took WHOON offline", "Take WHOON offline"},
+	graph.OfReplicas(model.ReplicaDeletionStarted):    {"Asked BROKERS to delete WHO", "Ask BROKERS to delete WHO"},
+	graph.OfReplicas(model.ReplicaDeletionSuccessful): {"BROKERS deleted WHO", "Record that BROKERS deleted WHO"},
+	graph.OfReplicas(model.ReplicaDeletionIneligible): {"Marked WHOON ineligible for deletion", "Mark WHOON ineligible for deletion"},
+	graph.OfReplicas(model.NonExistentReplica):        {"Removed WHO from memory", "Remove WHO from memory"},
 }
 
 var (
-	queuedWords      = phaseWords{[2]string{"Queued WHO for deletion", "Queue WHO for deletion"}, "Its partitions go first, then its replicas, then its znodes"}
-	deletedWords     = phaseWords{[2]string{"Removed the znodes of WHO", "Remove the znodes of WHO"}, "The deletion is complete"}
-	firstLeaderWords = phaseWords{[2]string{"Elected a first leader for WHO", "Elect a first leader for WHO"}, "The brokers are told who leads"}
-	retryWords       = phaseWords{[2]string{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}, ""}
+	queuedWords      = phaseWords{"Queued WHO for deletion", "Queue WHO for deletion"}
+	deletedWords     = phaseWords{"Removed the znodes of WHO", "Remove the znodes of WHO"}
+	firstLeaderWords = phaseWords{"Elected a first leader for WHO", "Elect a first leader for WHO"}
+	retryWords       = phaseWords{"Moved WHOON to Offline, for a retry", "Move WHOON to Offline, for a retry"}
 )
 
 func wordsOf(p *story.Phase) phaseWords {
@@ -59,7 +53,7 @@ func wordsOf(p *story.Phase) phaseWords {
 	case p.Kind.Deleted:
 		return deletedWords
 	case t.Refused:
-		return phaseWords{says: [2]string{"Could not move WHO to " + t.To.Short(), "Fail to move WHO to " + t.To.Short()}}
+		return phaseWords{"Could not move WHO to " + t.To.Short(), "Fail to move WHO to " + t.To.Short()}
 	case t.From.Replica == model.ReplicaDeletionIneligible && t.To.Replica == model.OfflineReplica:
 		return retryWords
 	case t.From.Partition == model.NewPartition && t.To.Partition == model.OnlinePartition:
@@ -119,7 +113,7 @@ func phaseSentence(p *story.Phase, when tense) string {
 		brokers = brokersText(p.Brokers)
 		on = " on " + brokers
 	}
-	says := wordsOf(p).says[when]
+	says := wordsOf(p)[when]
 	if strings.HasPrefix(says, "BROKERS") {
 		brokers = capitalized(brokers)
 	}
@@ -150,7 +144,7 @@ func stepSentence(s model.Step, when tense) string {
 	verb := when.of
 	switch s := s.(type) {
 	case *model.Begin:
-		return verb("Began", "Handle") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
+		return verb("Handling", "Handle") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.End:
 		return verb("Finished", "Finish") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.OpenBatch:

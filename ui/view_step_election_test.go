@@ -109,7 +109,7 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
 	s.kill(3)
 	holds(t, "the transition", at(online, "4"), "Finish the election of orders-0 (already written to ZooKeeper).", "Brokers 1, 2 and 4 are told.")
-	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper).")
+	holds(t, "by transitions", at(online, "4", "u"), "Set orders-0 online (already written to ZooKeeper)")
 	holds(t, "in another view", at(online, "2"), "(already written")
 	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
 	holds(t, "the requests", at(sends, "4"), "Tell 3 brokers who leads orders-0", "written")

@@ -168,11 +168,11 @@ func TestTheQueueAndWhatIsFollowed(t *testing.T) {
 	}
 }
 
-// A batch names only its first members. The next step still says how many will move.
+// A forecast keeps only its first transitions. The next step still says how many will move.
 func TestTheNextStepOfALargeBatch(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
-	replicas := make([][]int32, model.MembersKept)
+	replicas := make([][]int32, 600)
 	for i := range replicas {
 		replicas[i] = []int32{1, 2, 3}
 	}
@@ -181,7 +181,9 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 	seen := 0
 	s.deleteTopic("logs").run(func() {
 		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
-			holds(t, "the next step", newScreen(s.frame(), 80, 24).typed("4").text(), fmt.Sprintf("Next ═  Take %d replicas offline (already written to ZooKeeper for broker %d).", 600-200*seen, move.Broker))
+			brokers := brokersText([]int32{1, 2, 3}[seen:])
+			next := fmt.Sprintf("Next ═  Take %d replicas on %s offline (already written to ZooKeeper", 1800-600*seen, brokers)
+			holds(t, "the next step", newScreen(s.frame(), 120, 36).typed("4").text(), next)
 			seen++
 		}
 	})

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/graph"
 )
 
 // Election is one round of an election: its decisions, the write, the transitions and the requests. A retry is
@@ -16,7 +15,6 @@ type Election struct {
 	Choices   [model.NotNeeded][]Choice
 	Selected  Choice
 	Gains     map[int32]int // how many partitions each broker leads more afterwards, or fewer
-	Tells     bool          // the brokers get requests, if only for what its batch has done before
 	Unwritten int           // leaders whose write has failed
 	Conflicts int           // those of them whose state had changed since it was read
 	Retry     bool
@@ -31,9 +29,7 @@ type Election struct {
 
 	over        bool // no more records belong to it
 	outcomeOnly bool // its choices are taken from its transitions
-	reason      string
-	writes      int // operations in its write
-	pending     int // partitions of its batch that are elected, and not moved yet
+	writes      int  // operations in its write
 	result      *model.Result
 	sent        bool
 }
@@ -76,8 +72,7 @@ func (e *Election) add(x *model.Elect) {
 		return
 	}
 	e.writes++
-	e.pending++
-	e.Tells, e.Incidental = true, false
+	e.Incidental = false
 	e.Gains[x.Verdict.Leader]++
 	if x.Was != nil {
 		e.Gains[x.Was.Leader]--
@@ -134,7 +129,6 @@ func (e *Election) takeResult(h model.HistoryView) {
 			e.Conflicts++
 		}
 	}
-	e.pending -= e.Unwritten
 }
 
 // ElectionStage is how far an election is.
@@ -174,40 +168,4 @@ func (e *Election) inFlight(f *model.Frame) bool {
 // isNext tells that the next step of the present is its first effect. The election may be nil.
 func (e *Election) isNext(f *model.Frame) bool {
 	return e != nil && f.Past == nil && (e.effect == model.Now && !e.over || e.inFlight(f))
-}
-
-// upcoming is the whole election as a phase. Of a large one, the edges have no numbers.
-func (e *Election) upcoming(f *model.Frame) Phase {
-	p := Phase{Effect: f.At, Writes: e.writes > 0, Election: e}
-	add := func(c Choice) {
-		subject := model.Replica{TopicPartition: c.TopicPartition, Broker: model.NoBroker}
-		edge := graph.Edge{From: stateBefore(f.Cluster(), subject), To: graph.OfPartitions(model.OnlinePartition)}
-		p.add(graph.Transition{Edge: edge, Subject: subject, Refused: c.Effect == model.CannotChange, Reason: e.reason})
-	}
-	for _, list := range e.Choices {
-		if e.Count() > model.MembersKept {
-			list = list[:min(1, len(list))]
-		}
-		for _, c := range list {
-			add(c)
-		}
-	}
-	if e.Count() > model.MembersKept {
-		p.Count, p.Topic = e.Count(), ""
-		for i := range p.Edges {
-			p.Edges[i].N = 0
-		}
-	}
-	return p
-}
-
-// rest is what is left of it after the write, if the next step is a transition.
-func (e *Election) rest(f *model.Frame) Phase {
-	t, _ := graph.TransitionOf(f.At)
-	p := Phase{Election: e, Rest: true}
-	p.add(t)
-	if !t.Refused && e.pending > 1 {
-		p.Count, p.Topic, p.Edges[0].N = e.pending, "", 0
-	}
-	return p
 }

@@ -10,9 +10,6 @@ import (
 type electionLog struct {
 	read int // how many records
 	all  []*Election
-
-	reason   string // of the last batch
-	firstLed bool   // the open batch has given a partition its first leader
 }
 
 // update reads the new records. The requests have read them before.
@@ -80,11 +77,7 @@ func (l *electionLog) note(h model.HistoryView, n int) {
 		}
 		e.Inferred = e.Inferred || r.Inferred
 		e.add(s)
-	case *model.OpenBatch:
-		l.reason, l.firstLed = s.Reason, false
-		e.end()
-	case *model.Begin, *model.End:
-		l.reason, l.firstLed = "", false
+	case *model.OpenBatch, *model.Begin, *model.End:
 		e.end()
 	default:
 		if r.IsEffect() {
@@ -100,11 +93,11 @@ func (e *Election) end() {
 	}
 }
 
-// begin adds an election. If it follows one in the same batch, it is a retry, and its requests are those of both.
+// begin adds an election. If it follows one in the same batch, it is a retry.
 func (l *electionLog) begin(n int, strategy model.Strategy) *Election {
-	e := &Election{Strategy: strategy, Gains: map[int32]int{}, Tells: l.firstLed, reason: l.reason, first: n, effect: model.Now, write: model.Now}
+	e := &Election{Strategy: strategy, Gains: map[int32]int{}, first: n, effect: model.Now, write: model.Now}
 	if before := l.newest(); before != nil && !before.over && before.Conflicts > 0 {
-		e.Retry, e.Tells, e.pending = true, true, before.pending
+		e.Retry = true
 	}
 	l.newest().end()
 	l.all = append(l.all, e)
@@ -117,11 +110,7 @@ func (l *electionLog) noteEffect(r *model.Record, n int) {
 		e.end()
 	}
 	move, moves := r.Step.(*model.MovePartition)
-	elects := moves && move.To == model.OnlinePartition
-	if elects && move.From == model.NewPartition {
-		elects = false
-		l.firstLed = true
-	}
+	elects := moves && move.To == model.OnlinePartition && move.From != model.NewPartition
 	if elects && (e == nil || e.over) && move.Leadership != nil { // Kafka's logs have only the outcome
 		e = l.begin(n, 0)
 		e.outcomeOnly = true
@@ -140,8 +129,5 @@ func (l *electionLog) noteEffect(r *model.Record, n int) {
 	if elects && e.outcomeOnly && move.Leadership != nil {
 		record := &move.Leadership.LeaderAndIsr
 		e.add(&model.Elect{TopicPartition: move.TopicPartition, Verdict: model.Verdict{Leader: record.Leader, New: record}})
-	}
-	if elects {
-		e.pending--
 	}
 }

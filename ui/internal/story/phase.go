@@ -27,7 +27,7 @@ type Phase struct {
 	Topic   string      // empty if there are several
 
 	Effect   model.Step // the write, request or answer that it begins with; nil if it begins with a member
-	Writes   bool       // it writes to ZooKeeper; of a phase that is yet to come: it may
+	Writes   bool       // it writes to ZooKeeper
 	Failure  string     // of its last write; empty if there is none
 	Requests Requests
 	Reported bool      // it is the first phase after a leader's report of its ISRs
@@ -77,10 +77,10 @@ func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
 // Moves tells that its members are partitions or replicas, not topics.
 func (p *Phase) Moves() bool { return p.Member.Edge != graph.Edge{} }
 
-// add counts a member.
-func (p *Phase) add(t graph.Transition) {
-	p.Count++
-	if p.Count == 1 {
+// add counts n members that are alike.
+func (p *Phase) add(t graph.Transition, n int) {
+	p.Count += n
+	if p.Count == n {
 		p.Member, p.Topic = t, t.Subject.Topic
 	} else if p.Topic != t.Subject.Topic {
 		p.Topic = ""
@@ -91,7 +91,7 @@ func (p *Phase) add(t graph.Transition) {
 	if t.Refused || t.Edge == (graph.Edge{}) {
 		return
 	}
-	p.AddEdges([]EdgeCount{{t.Edge, 1}}, 1)
+	p.AddEdges([]EdgeCount{{t.Edge, n}}, 1)
 }
 
 // AddEdges adds to the counts of its edges, or with the sign -1 takes from them. An edge that nobody takes is removed.
@@ -122,4 +122,14 @@ func (p *Phase) Intent() model.Intent {
 		return *call.Intent
 	}
 	return model.Intent{}
+}
+
+// isReorder reports whether a step changes the order of a partition's replicas, and nothing else.
+func isReorder(s model.Step) bool {
+	call, ok := s.(*model.Call)
+	return ok && call.Intent != nil && call.Intent.Is != nil && onlyOrderDiffers(*call.Intent.Was, *call.Intent.Is)
+}
+
+func onlyOrderDiffers(was, is model.ReplicaAssignment) bool {
+	return !was.IsBeingReassigned() && !is.IsBeingReassigned() && !slices.Equal(was.Replicas, is.Replicas)
 }

@@ -25,14 +25,15 @@ type Story struct {
 	unlisted Phase
 	awaited  *int // the record of its write, until that has a result
 
-	batch      batch
-	reported   bool                 // the event under way is a leader's report of its ISRs, and has had no phase yet
-	abandoning uint64               // the last event that has abandoned a request
-	reordering model.TopicPartition // the last one whose reorder has begun
-	election   *Election            // the newest one; may be nil
+	reported   bool      // the event under way is a leader's report of its ISRs, and has had no phase yet
+	abandoning uint64    // the last event that has abandoned a request
+	election   *Election // the newest one; may be nil
 
 	split  [2]Phase // the parts of one before and from a record
 	splits int      // that record
+
+	upcoming Phase
+	forecast *model.Forecast // from which it was read
 }
 
 // update reads the new records, and forgets the phases whose records are gone. The elections have read them before.
@@ -40,7 +41,6 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 	s.takeResult(h)
 	for n := max(s.read, s.From, h.First); n < h.End(); n++ {
 		r := h.Record(n)
-		s.batch.note(r, n)
 		if r.Step == nil && r.ChangesZnodes() {
 			s.seen++
 		}
@@ -56,7 +56,7 @@ func (s *Story) update(h model.HistoryView, elections *electionLog) {
 		if r.Passed || s.noteAbandonment(r, n) {
 			continue
 		}
-		if s.note(r, n) {
+		if s.note(r, n, 1) {
 			s.current().Election = elections.withEffect(n)
 		}
 	}
@@ -99,8 +99,9 @@ func (s *Story) current() *Phase {
 	return &s.unlisted
 }
 
-// note adds a record to the current phase, and tells whether it has begun a new one for it.
-func (s *Story) note(r *model.Record, n int) (begins bool) {
+// note adds a record to the current phase, and tells whether it has begun a new one for it. A transition of a
+// forecast may count several times.
+func (s *Story) note(r *model.Record, n, times int) (begins bool) {
 	t, kind, isMember := memberOf(r)
 	if !isMember && !r.IsEffect() {
 		return false
@@ -123,7 +124,6 @@ func (s *Story) note(r *model.Record, n int) (begins bool) {
 		s.noteResult(r)
 		if isReorder(step) {
 			p.Reorders++
-			s.reordering = step.Intent.First
 		}
 	case *model.Send:
 		p.Requests[step.Request.Kind()]++
@@ -134,11 +134,11 @@ func (s *Story) note(r *model.Record, n int) (begins bool) {
 	case !isMember:
 	case s.follows(t.Subject.Topic):
 		p.Kind, p.Inferred = kind, p.Inferred || r.Inferred
-		p.add(t)
+		p.add(t, times)
 		s.changed, about = n, true
 	default:
 		p.Kind = kind
-		p.Others++
+		p.Others += times
 	}
 	if about && !s.listed {
 		s.Phases, s.listed = append(s.Phases, *p), true
@@ -175,7 +175,7 @@ func (s *Story) part(h model.HistoryView, of *Phase, first, last int) Phase {
 	part := Story{Topic: s.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
 		r := h.Record(n)
-		if part.note(r, n) && of.Reorders > 0 {
+		if part.note(r, n, 1) && of.Reorders > 0 {
 			part.current().Reorders = 1 // also if that partition's reorder has begun before
 		}
 	}
@@ -244,7 +244,7 @@ func (s *Story) Single(r *model.Record) Phase {
 		return Phase{}
 	}
 	p := Phase{Kind: kind, Inferred: r.Inferred}
-	p.add(t)
+	p.add(t, 1)
 	return p
 }
 

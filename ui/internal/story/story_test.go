@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"kstate/internal/debug/debugger"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
@@ -28,6 +29,7 @@ func stepThrough(t *testing.T, d *labtest.Lab, c model.Command, done func(*Follo
 			f = d.Held()
 			continue
 		}
+		f.Forecast = debugger.Forecast(&f, model.EffectGrain, new(d.Cluster().Store().Znodes()))
 		_, announced := w.Cluster.Around(&f)
 		f = d.Step(model.EffectGrain)
 		w.Update(&f)

@@ -1,0 +1,68 @@
+package story
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// Outlook sums up the transitions of a step that is yet to be taken, and what it loses.
+type Outlook struct {
+	Phases          int   // that it begins or goes on with
+	Moves           Phase // has all its edges
+	TopicMoves      Phase // has those of the followed topic
+	DeletesTopic    bool  // it tells a broker to delete a log of a topic that is being deleted
+	ErasesOffsets   bool  // it removes a partition, whose committed offsets the brokers then erase
+	ElectsUncleanly bool  // it writes a leader that is not in the ISR
+
+	topic        string
+	view         *model.View     // before the step
+	queued       map[string]bool // the topics that the step itself queues for deletion
+	choseUnclean bool            // the next write is that of an unclean election
+}
+
+// NewOutlook returns an empty Outlook for the step that follows the moment of a frame.
+func (w *Following) NewOutlook(f *model.Frame) Outlook {
+	o := Outlook{topic: w.Topic(), view: f.Cluster(), queued: map[string]bool{}}
+	if e := w.elections.newest(); e.isNext(f) {
+		o.choseUnclean = e.Tally[model.ChangesUncleanly] > 0
+	}
+	return o
+}
+
+// Count takes the next record of the step. A transition of a forecast may count several times.
+func (o *Outlook) Count(r *model.Record, times int) {
+	if r.Aside != 0 || r.Passed {
+		return
+	}
+	if r.BeginsPhase || (o.Phases == 0 && r.IsEffect()) {
+		o.Phases++
+	}
+	if t, moves := graph.TransitionOf(r.Step); moves && !t.Refused {
+		o.Moves.add(t, times)
+		if t.Subject.Topic == o.topic {
+			o.TopicMoves.add(t, times)
+		}
+		o.ErasesOffsets = o.ErasesOffsets || t.To.Partition == model.NonExistentPartition
+	}
+	switch s := r.Step.(type) {
+	case *model.Mark:
+		if s.Set == model.ToBeDeleted {
+			o.queued[s.Topic] = true
+		}
+	case *model.Elect:
+		o.choseUnclean = o.choseUnclean || s.Verdict.Unclean
+	case *model.Call:
+		o.ElectsUncleanly = o.ElectsUncleanly || (o.choseUnclean && s.Writes())
+	case *model.Send:
+		if stop, ok := s.Request.(*model.StopReplicaRequest); ok && slices.ContainsFunc(stop.Entries, o.deletesTopic) {
+			o.DeletesTopic = true
+		}
+	}
+}
+
+// deletesTopic is false for the old replica of a reassignment, whose records have been copied.
+func (o *Outlook) deletesTopic(e model.StopReplicaEntry) bool {
+	return e.Delete && (o.queued[e.Topic] || o.view.IsQueued(e.Topic))
+}

@@ -1,0 +1,115 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// This file has the warnings of a loss. They must not wait for the forecast, which may be late or fail, so they also
+// judge the held step by itself. A forecast only adds to them.
+
+// noReturn marks the step after which records are gone.
+const noReturn = " NO WAY BACK "
+
+// loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
+// stands alone.
+func (d *dashboard) loss() string {
+	if mustDrop(d.frame) {
+		return ""
+	}
+	step := d.nextStep()
+	if step.DeletesTopic || d.destroysData() {
+		return "All records are lost: the brokers delete the logs"
+	}
+	if p := d.nextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
+		return electionLoss(d.frame, p.Election, step.toldText())
+	}
+	if step.ElectsUncleanly || (d.stepSize == model.EventGrain && beginsUncleanElection(d.frame.At)) {
+		return "Records that the new leaders lack are lost"
+	}
+	return ""
+}
+
+func beginsUncleanElection(s model.Step) bool {
+	begin, ok := s.(*model.Begin)
+	if !ok {
+		return false
+	}
+	switch e := begin.Event.Event.(type) {
+	case *model.OperatorElection:
+		return e.Strategy == model.OfflineUncleanStrategy
+	case *model.ReplicaLeaderElection:
+		return e.Request != nil && e.Request.Type == model.UncleanElection
+	}
+	return false
+}
+
+// destroysData reports whether the held step alone shows that the next key can make a broker delete a log of a topic
+// that is being deleted.
+func (d *dashboard) destroysData() bool {
+	f, v := d.frame, d.frame.Cluster()
+	switch at := f.At.(type) {
+	case nil, *model.End:
+		return false
+	case *model.Send:
+		stop, ok := at.Request.(*model.StopReplicaRequest)
+		if ok && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete && v.IsQueued(e.Topic) }) {
+			return true
+		}
+	case *model.MoveReplica:
+		if at.To == model.ReplicaDeletionStarted && v.IsQueued(at.Topic) {
+			return d.stepSize != model.IOGrain
+		}
+	}
+	if d.stepSize == model.IOGrain {
+		return false
+	}
+	last := f.Edges.LastReplica
+	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
+	return unsent || d.stepSize == model.EventGrain && eventDeletes(f)
+}
+
+// mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is
+// then that of an earlier batch, whose requests have been sent.
+func mayEndDeletionBatch(s model.Step) bool {
+	switch s := s.(type) {
+	case *model.Call, *model.Elect, *model.MovePartition:
+		return false
+	case *model.MoveReplica:
+		return s.To == model.ReplicaDeletionStarted
+	case *model.Send:
+		return s.Request.Kind() == model.StopReplicaKind
+	}
+	return true
+}
+
+// eventDeletes tells whether the rest of an event carries out a deletion that was just requested.
+func eventDeletes(f *model.Frame) bool {
+	event := f.Event
+	if begin, ok := f.At.(*model.Begin); ok {
+		event = &begin.Event
+	}
+	if event == nil || deletionOff(f) || f.Mode == model.ControlMode { // there, every step stops before it erases
+		return false
+	}
+	_, deletion := event.Event.(*model.TopicDeletion)
+	// The event also follows the end of a deletion, when there is no request left.
+	tree, known := f.Znodes.(interface{ HasChildren(path string) bool })
+	return deletion && known && tree.HasChildren(model.DeleteTopicsPath)
+}
+
+// erasesOffsets reports whether the held step is a part of the phase that tells the brokers to forget a topic.
+// Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
+func erasesOffsets(f *model.Frame) bool {
+	if t, moves := graph.TransitionOf(nextRecord(f).Step); moves && t.To.Partition == model.NonExistentPartition {
+		return true
+	}
+	r := f.Request
+	if r == nil || len(r.Withdrawal.Deletions) == 0 || r.Lost != "" {
+		return false
+	}
+	t := f.Cluster().Topic(r.Withdrawal.Deletions[0])
+	return t != nil && t.PartitionCounts[model.NonExistentPartition] > 0
+}
