@@ -68,10 +68,8 @@ func takenEdges(h model.HistoryView, from int, topic string) (taken map[graph.Ed
 func (s *randomStepper) checkEdges(before, after []picture, from int, topic string, raced bool) {
 	taken, effects := takenEdges(s.frame.History, from, topic)
 	for i := range steppedSizes {
-		for e, st := range before[i].edges {
-			if (st == nextEdge) != taken[e] && !raced {
-				s.t.Fatalf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before[i].text)
-			}
+		if !raced {
+			s.checkAnnouncedEdges(before[i], taken)
 		}
 		namesNone := strings.Contains(after[i].text, "Last ━  No step yet") || strings.Contains(after[i].text, "Last ━  Read the state")
 		if !effects && !namesNone || topic != s.following.Topic() { // Last is as it was, or is of another story
@@ -81,6 +79,14 @@ func (s *randomStepper) checkEdges(before, after []picture, from int, topic stri
 			if want := taken[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
 				s.t.Fatalf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, taken[e], after[i].text)
 			}
+		}
+	}
+}
+
+func (s *randomStepper) checkAnnouncedEdges(before picture, taken map[graph.Edge]bool) {
+	for e, st := range before.edges {
+		if (st == nextEdge) != taken[e] {
+			s.t.Fatalf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before.text)
 		}
 	}
 }

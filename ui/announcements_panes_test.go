@@ -42,6 +42,14 @@ type delivery struct {
 	broker  int32
 }
 
+func deliveryOf(send *model.Send) delivery {
+	d := delivery{send.Request.Kind().String(), send.Broker}
+	if stop, ok := send.Request.(*model.StopReplicaRequest); ok {
+		d.request += fmt.Sprint(" delete=", stop.Entries[0].Delete)
+	}
+	return d
+}
+
 // receivedRequests counts what the simulated brokers have decoded.
 type receivedRequests struct {
 	mu     sync.Mutex
@@ -158,10 +166,7 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 
 	unsent := maps.Clone(said.requests)
 	for _, send := range did.sent {
-		d := delivery{send.Request.Kind().String(), send.Broker}
-		if stop, ok := send.Request.(*model.StopReplicaRequest); ok {
-			d.request += fmt.Sprint(" delete=", stop.Entries[0].Delete)
-		}
+		d := deliveryOf(send)
 		before, announced := said.requests[d]
 		if !announced {
 			s.t.Fatalf("%v was sent:\n%s", d, said.text)

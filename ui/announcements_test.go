@@ -26,7 +26,8 @@ start:
 
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
 // what the rows Next and Effect have said, and exactly what the panes Writes and Sends have listed. It takes the edges that
-// were lit as the next, which are then lit as the last, and panes and boxes keep their places.
+// were lit as the next, which are then lit as the last, and panes and boxes keep their places. Other operations are
+// stepped with a random size for each key. Each step is also shown without its forecast.
 func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
@@ -37,10 +38,18 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 			o.resize(200, 40)
 			o.play("4|space|~PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: random, wire: wire}
+			for _, c := range s.riskyCommands(seed) {
+				s.cause(c)
+				s.stepByAnySize()
+			}
 			for i := range 7 {
 				s.first = s.frame.History.End()
 				s.places = map[string][]picture{}
 				s.operate(i)
+				if random.IntN(4) == 0 {
+					s.stepByAnySize()
+					continue
+				}
 				for s.hasNextStep() {
 					s.step()
 				}
@@ -75,9 +84,7 @@ func (s *randomStepper) operate(round int) {
 	case kind < 4 && !v.IsLiveOrShuttingDown(broker):
 		s.onCommand(model.StartBroker{Broker: broker})
 	case kind < 3:
-		session := s.lab.Cluster().Cluster().Broker(broker).SessionID()
-		s.execute(model.KillBroker{Broker: broker})
-		s.lab.Cluster().Store().Expire(session)
+		s.kill(broker)
 	case kind < 4:
 		s.onCommand(model.ShutDownBroker{Broker: broker})
 	case kind < 5 || topics == nil:
@@ -97,6 +104,12 @@ func (s *randomStepper) operate(round int) {
 		s.execute(c)
 	}
 	s.until("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > told })
+}
+
+func (s *randomStepper) kill(broker int32) {
+	session := s.lab.Cluster().Cluster().Broker(broker).SessionID()
+	s.execute(model.KillBroker{Broker: broker})
+	s.lab.Cluster().Store().Expire(session)
 }
 
 // execute ignores a refusal: the operations are chosen blindly.
@@ -119,15 +132,16 @@ var (
 	electedBroker = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
 	electedMany   = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
 	toldBrokers   = regexp.MustCompile(`brokers? ([\d, and]+) (?:is|are) told`)
-	saysWrite     = regexp.MustCompile(`^Remove the znodes|That is written to ZooKeeper|(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
+	saysWrite     = regexp.MustCompile(`^Remove the znodes|That is written to ZooKeeper|(Writes|Deletes) \d+ |(changes?|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
 	namesZnode    = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
 	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |told|brokers (stop|delete)|Sends `)
 )
 
 // step presses →, and compares what it has done with what the screen had said.
 func (s *randomStepper) step() {
-	s.until("the forecast", func() bool { return s.frame.Forecast != nil })
+	s.chooseSize(model.EffectGrain)
 	panes := s.readPanes()
+	warnings := s.readWarnings()
 	screen, store := s.text(), s.lab.Cluster().Store()
 	m := announcedRows.FindStringSubmatch(screen)
 	if m == nil {
@@ -153,6 +167,7 @@ func (s *randomStepper) step() {
 	if why := x.unannounced(); why != "" {
 		s.t.Fatalf("%s\n%s", why, screen)
 	}
+	s.checkWarnings(warnings, &x)
 	if !raced {
 		s.checkPanes(panes, &x)
 	}

@@ -1,0 +1,216 @@
+package ui
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that tries all step sizes, and the warnings of a loss.
+
+// riskyCommands lead to a loss of records that blind operations seldom reach: by turns a deletion that a broker's
+// return resumes, and an unclean election.
+func (s *randomStepper) riskyCommands(seed uint64) (commands []model.Command) {
+	v := s.frame.Cluster()
+	var topic string
+	var replicas []int32
+	for t := range v.Topics() {
+		if ids := v.Assignment(model.TP(t.Name, 0)).Replicas; len(ids) > len(replicas) {
+			topic = t.Name
+			replicas = ids
+		}
+	}
+	if seed%2 == 0 {
+		broker := pick(s.random, replicas)
+		return []model.Command{model.KillBroker{Broker: broker}, model.DeleteTopic{Topic: topic}, model.StartBroker{Broker: broker}}
+	}
+	for _, id := range replicas {
+		commands = append(commands, model.KillBroker{Broker: id})
+	}
+	election := model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: topicSubject(topic)}}
+	commands = append(commands, model.StartBroker{Broker: replicas[0]}, election)
+	for _, id := range replicas[1:] {
+		commands = append(commands, model.StartBroker{Broker: id})
+	}
+	return commands
+}
+
+// cause waits until the controller has heard of a command, or has refused it.
+func (s *randomStepper) cause(c model.Command) {
+	told := s.frame.Notices.Seq()
+	if kill, ok := c.(model.KillBroker); ok {
+		s.kill(kill.Broker)
+	} else {
+		s.onCommand(c)
+	}
+	_, mayBeRefused := c.(model.RunElection)
+	s.until(fmt.Sprintf("an effect of %#v", c), func() bool {
+		return s.frame.At != nil || (mayBeRefused && s.frame.Notices.Seq() > told)
+	})
+}
+
+// chooseSize also waits for the forecast.
+func (s *randomStepper) chooseSize(size model.Grain) {
+	s.adoptStepSize(size)
+	s.until("the forecast", func() bool { return s.frame.Forecast != nil && s.frame.Forecast.Step.Grain == size })
+	s.dirty = true
+}
+
+// stepByAnySize takes all steps that there are, each with a random size.
+func (s *randomStepper) stepByAnySize() {
+	for s.hasNextStep() {
+		s.chooseSize(pick(s.random, stepSizes))
+		panes := s.readPanes()
+		warnings := s.readWarnings()
+		pictures := s.pictures()
+		topic := s.following.Topic()
+		held := s.frame
+		before := s.lab.Cluster().Store().Znodes()
+		s.typed("right")
+		s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > held.Position })
+
+		did := stepEffects{before: &before, after: new(s.lab.Cluster().Store().Znodes())}
+		taken := map[graph.Edge]bool{}
+		sent := map[delivery]bool{}
+		for _, r := range s.foreseeableRecords(held) {
+			if t, moves := graph.TransitionOf(r.Step); moves && !t.Refused && (topic == "" || t.Subject.Topic == topic) {
+				taken[t.Edge] = true
+			}
+			if send, ok := r.Step.(*model.Send); ok {
+				did.sent = append(did.sent, send)
+				sent[deliveryOf(send)] = true
+			}
+		}
+		s.checkWarnings(warnings, &did)
+		s.checkEffectRow(warnings.screen, panes)
+		if !maps.EqualFunc(sent, panes.requests, func(bool, int) bool { return true }) {
+			s.t.Fatalf("%v were sent:\n%s", sent, warnings.screen)
+		}
+		for _, p := range pictures {
+			s.checkAnnouncedEdges(p, taken)
+		}
+	}
+	// A step that leaves the controller idle would go on with the next answer of a broker.
+	s.execute(model.Pause{})
+}
+
+// foreseeableRecords are those of the step that was taken from a frame, without the events that came after its forecast.
+func (s *randomStepper) foreseeableRecords(held *model.Frame) (records []*model.Record) {
+	h := s.frame.History
+	for n := held.History.End(); n < h.End(); n++ {
+		r := h.Record(n)
+		begin, begins := r.Step.(*model.Begin)
+		isSame := func(x model.Record) bool {
+			other, ok := x.Step.(*model.Begin)
+			return ok && other.Event.Seq == begin.Event.Seq
+		}
+		if begins && !slices.ContainsFunc(held.Forecast.Records, isSame) {
+			break
+		}
+		if !r.Passed {
+			records = append(records, r)
+		}
+	}
+	return records
+}
+
+// checkEffectRow holds the sentences against the panes.
+func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
+	effect := announcedRows.FindStringSubmatch(screen)[2]
+	if strings.Contains(effect, "NO WAY BACK") {
+		return
+	}
+	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "The deletion is complete")
+	if writes != writeRow.MatchString(panes.text) || saysRequests.MatchString(effect) != (len(panes.requests) > 0) {
+		s.t.Fatalf("the row Effect and the panes differ:\n%s", screen)
+	}
+}
+
+// lossWarnings is where a screen has said NO WAY BACK before a key.
+type lossWarnings struct {
+	screen          string
+	withForecast    bool
+	withoutForecast bool
+	isPlain         bool // if the step loses records, that shows without a forecast
+}
+
+// readWarnings also shows the frame as it is while its forecast is late, or after that has failed.
+func (s *randomStepper) readWarnings() lossWarnings {
+	f := s.frame
+	blind := *f
+	blind.Forecast = nil
+	if s.random.IntN(2) == 0 {
+		blind.Forecast = &model.Forecast{Step: f.Forecast.Step, Records: f.Forecast.Records[:1], Unknown: "the znodes are not current"}
+	}
+	s.setFrame(&blind)
+	without := s.text()
+	s.setFrame(f)
+	s.checkSaysUnknown(without)
+	return lossWarnings{
+		screen:          s.text(),
+		withForecast:    strings.Contains(s.text(), "NO WAY BACK"),
+		withoutForecast: strings.Contains(without, "NO WAY BACK"),
+		isPlain:         showsItsLoss(f, s.stepSize),
+	}
+}
+
+func (s *randomStepper) checkSaysUnknown(screen string) {
+	rows := announcedRows.FindStringSubmatch(screen)
+	if !strings.Contains(rows[1], "not known") || strings.Contains(rows[2], "nothing is") {
+		s.t.Fatalf("the sentences claim to know the whole step without a forecast:\n%s", screen)
+	}
+}
+
+// showsItsLoss reports whether a loss by the next key must be announced from the held step alone.
+func showsItsLoss(f *model.Frame, size model.Grain) bool {
+	switch at := f.At.(type) {
+	case *model.MoveReplica:
+		if at.To == model.ReplicaDeletionStarted {
+			return true
+		}
+	case *model.Begin:
+		switch at.Event.Event.(type) {
+		case *model.TopicDeletion, *model.OperatorElection:
+			return size == model.EventGrain
+		}
+	}
+	return size == model.EffectGrain || size == model.IOGrain
+}
+
+func (s *randomStepper) checkWarnings(said lossWarnings, did *stepEffects) {
+	switch lost := did.loss(); {
+	case lost != "" && !said.withForecast:
+		s.t.Fatalf("without NO WAY BACK, %s:\n%s", lost, said.screen)
+	case lost != "" && said.isPlain && !said.withoutForecast:
+		s.t.Fatalf("only the forecast shows that %s:\n%s", lost, said.screen)
+	case said.withoutForecast && !said.withForecast:
+		s.t.Fatalf("the forecast has taken a warning away:\n%s", said.screen)
+	}
+}
+
+// loss says how the key has lost records; empty if it has not.
+func (x *stepEffects) loss() (how string) {
+	for _, send := range x.sent {
+		if stop, ok := send.Request.(*model.StopReplicaRequest); ok {
+			for _, e := range stop.Entries {
+				if e.Delete && !x.before.Znode(model.DeleteTopicPath(e.Topic)).Missing {
+					return "a log of " + e.Topic + " is deleted"
+				}
+			}
+		}
+	}
+	znodes.Diff(x.before, x.after, func(z model.Znode) {
+		tp := model.ParsePath(z.Path).TopicPartition()
+		was, existed := stateIn(x.before, tp)
+		is, exists := stateIn(x.after, tp)
+		if existed && exists && is.Leader != model.NoLeader && !slices.Contains(was.ISR, is.Leader) {
+			how = tp.String() + " gets a leader from outside its ISR"
+		}
+	})
+	return how
+}
