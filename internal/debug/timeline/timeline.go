@@ -28,7 +28,7 @@ type Options struct {
 const (
 	// playPace is that of the past until the operator changes it.
 	playPace = 5
-	// detailTimeout is how long a moment waits for its findings, so that the screen does not flicker.
+	// detailTimeout is how long a moment waits for its findings or its forecast, so that the screen does not flicker.
 	detailTimeout = 30 * time.Millisecond
 )
 
@@ -82,6 +82,9 @@ func Run(ctx context.Context, opt Options) {
 			t.play()
 		case <-t.presentWorker.Changed():
 			t.attachAnswers()
+			if t.past == nil && t.present.Forecast != nil {
+				t.patience = nil
+			}
 		case <-t.pastWorker.Changed():
 			if _, complete := t.pastWorker.Answers(); complete {
 				t.patience = nil
@@ -123,6 +126,10 @@ func (t *timeline) setPresent(f model.Frame) {
 		}
 	}
 	t.submitPresent()
+	isNewStop := f.Run == model.Paused && f.At != nil && f.Position != was.Position
+	if isNewStop && t.past == nil && t.patience == nil && t.present.Forecast == nil {
+		t.patience = time.After(detailTimeout)
+	}
 }
 
 // takeAnswers has the present judged again, with what the brokers have said.
