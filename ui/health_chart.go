@@ -5,6 +5,7 @@ import "kstate/model"
 // healthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
 type healthChart struct {
 	intervals [chartIntervals]healthInterval
+	begun     bool // it has seen a partition online
 }
 
 const (
@@ -39,11 +40,15 @@ func chartCounts(f *model.Frame) (counts [len(chartSeries)]int, known bool) {
 func (c *healthChart) note(f *model.Frame) {
 	counts, known := chartCounts(f)
 	isLost := !f.Connection.Connected && f.Attention != nil
+	has := func(s model.PartitionState) bool {
+		return known && f.Attention.View != nil && f.Attention.View.PartitionCounts[s] > 0
+	}
 	// The topics of a new lab have no leaders until its controller has started, which is no outage.
-	isNewLab := known && f.Mode == model.LabMode && f.Attention.View != nil && f.Attention.View.PartitionCounts[model.NewPartition] > 0
+	isNewLab := f.Mode == model.LabMode && !c.begun && has(model.NewPartition)
 	if f.Now <= 0 || isNewLab || (!known && !isLost) {
 		return
 	}
+	c.begun = c.begun || has(model.OnlinePartition)
 	now := c.open(f.Now / intervalMillis)
 	for i, n := range counts {
 		now.worst[i] = max(now.worst[i], n)

@@ -30,3 +30,17 @@ func TestHealthChart(t *testing.T) {
 	pass(chartIntervals, 7, true)
 	holds(t, "much later", s.text(), "max 7 ")
 }
+
+func TestHealthChartSkipsNewPartitionsOnlyAtTheStartOfALab(t *testing.T) {
+	var chart healthChart
+	for i, state := range []model.PartitionState{model.NewPartition, model.OnlinePartition, model.NewPartition} {
+		f := labFrame()
+		f.Now += int64(i) * intervalMillis
+		f.Attention = &model.Attention{View: &model.View{}}
+		f.Attention.View.PartitionCounts[state] = 1
+		chart.note(f)
+		if noted := chart.intervals[f.Now/intervalMillis%chartIntervals].number != 0; noted != (i > 0) {
+			t.Errorf("frame %d is in the chart: %t", i, noted)
+		}
+	}
+}
