@@ -19,10 +19,12 @@ func demoMenu(f *model.Frame) [demoCount]demoEntry {
 	}
 }
 
-// welcomes tells that Home offers the demos. A lab with data of its own, a goal or a problem has none.
+// welcomes tells that Home offers the demos. A lab with data of its own, a goal, a problem or a held step has
+// none, because a demo resets the lab.
 func welcomes(f *model.Frame) bool {
 	problem := func(c model.Concern) bool { return c.Severity != model.SeverityInfo }
-	return f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil && f.Past == nil &&
+	holdsStep := f.Run == model.Paused && f.At != nil && f.Controller.Self
+	return f.Mode == model.LabMode && !holdsStep && f.Scenario == nil && f.Scenarios != nil && f.Past == nil &&
 		(f.Attention == nil || !slices.ContainsFunc(f.Attention.Concerns, problem) && f.Attention.Unknown == "")
 }
 
