@@ -72,20 +72,21 @@ type ElectionTally [NotNeeded + 1]int
 // Changes is how many partitions get another leader.
 func (t ElectionTally) Changes() int { return t[ChangesUncleanly] + t[ChangesLeader] }
 
-// String is the outcome: "30 leaders will change. 59 cannot. 617 are already right."
+// String is the outcome: "30 leaders will change. 59 blocked, 617 unchanged."
 func (t ElectionTally) String() string {
 	parts := []string{"No leader would change."}
 	if n := t.Changes(); n > 0 {
 		parts[0] = Plural(n, "leader") + " will change."
 	}
+	var others []string
 	if n := t[CannotChange]; n > 0 {
-		parts = append(parts, fmt.Sprintf("%d cannot.", n))
+		others = append(others, fmt.Sprintf("%d blocked", n))
 	}
-	switch n := t[ElectsAgain] + t[NotNeeded]; {
-	case n == 1:
-		parts = append(parts, "1 is already right.")
-	case n > 1:
-		parts = append(parts, fmt.Sprintf("%d are already right.", n))
+	if n := t[ElectsAgain] + t[NotNeeded]; n > 0 {
+		others = append(others, fmt.Sprintf("%d unchanged", n))
+	}
+	if others != nil {
+		parts = append(parts, strings.Join(others, ", ")+".")
 	}
 	return strings.Join(parts, " ")
 }

@@ -100,7 +100,7 @@ func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	}
 	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 loses records.")
 	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
-	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 are already right.", "There is nothing to do.")
+	holds(t, "healthy", healthy.typed("y").text(), "No leader would change. 6 unchanged.", "There is nothing to do.")
 	holds(t, "offline, when healthy", healthy.typed("2").text(), "No partition is offline.")
 }
 
@@ -116,7 +116,7 @@ func TestTheScopeOfAnElection(t *testing.T) {
 	}
 	s = newScreen(f, 80, 24).typed("V").previewed().typed("/", "'nope", "enter")
 	holds(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
-	holds(t, "a broker", s.typed("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 are already right.")
+	holds(t, "a broker", s.typed("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
 	holds(t, "tab", s.typed("tab").previewed().text(), "for all 6 partitions")
 }
 

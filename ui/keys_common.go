@@ -73,7 +73,7 @@ func holdLabel(d *dashboard) string {
 
 func clusterKeys(d *dashboard) []binding {
 	return []binding{
-		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, after a preview; it begins on what helps", footer: often, near: &d.partitions,
+		{Binding: bind("elect", "V"), does: "elect, balance or drain leaders, after a preview", footer: often, near: &d.partitions,
 			disabled: cannotKnow, helps: onlyLeadersAreOff, run: open(newElection)},
 		{Binding: bind("create", "C"), does: "create a topic", footer: often, near: &d.topics,
 			disabled: cannotChange, run: open(newCreateTopic)},

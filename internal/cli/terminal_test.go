@@ -88,7 +88,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 			[]string{"✗ 12 partitions offline", "partitions not online: 13, of which 1 in topics to be deleted", "events-9 ", "events-15 ", "logs-3", "brokers: 6", "\n  4 ", "\n  1 "},
 			[]string{"12 partitions offline, 24 partitions under-replicated, 2 of 6 brokers down, 1 deletion blocked\n", "why\n", "... and 2 more: --limit 0 shows all"}, "partitions online:"},
 		{"elect preview",
-			[]string{"! 13 leaders will change. 30 cannot. 36 are already right. No data loss.", "leaders by broker", "+13", "events-6 ", "2 → 1", "events-12", "... and 3 more: --limit 0 shows all",
+			[]string{"! 13 leaders will change. 30 blocked, 36 unchanged. No data loss.", "leaders by broker", "+13", "events-6 ", "2 → 1", "events-12", "... and 3 more: --limit 0 shows all",
 				"12 partitions: broker 4 is down"},
 			[]string{"13 leaders will change.", "2 -> 1", "events-66", `x\u202e-0`, "12 partitions: broker 4 is down", "events-69\n", "no election needed: 36", "events-71\n"}, "failed to elect"},
 		{"failover --limit 3", []string{"✓ a new controller starts", "events-9", "events-15", "... and 10 more"}, []string{"a new controller starts"}, "logs-0"},
