@@ -37,17 +37,20 @@ func joinLast(list []Episode) []Episode {
 	return list
 }
 
-// join takes in the next episode: an event that was inferred from these changes of znodes, or one more
-// routine event. It is false if next is neither.
+// join takes in the next episode: an event that was inferred from these changes of znodes, one more routine
+// event, or a broker's answer to its deletion. It is false if next is none of these.
 func (e *Episode) join(next *Episode) bool {
 	if e.joinLeaders(next) {
 		return true
 	}
+	trouble := next.Trouble
 	switch after := next.At - e.At; {
 	case e.Event == nil && e.Seen > 0 && next.Event != nil && next.Seen == 0 && after <= inferredMillis:
 		e.Event, e.Assumed = next.Event, next.Assumed
 	case e.routine() != notRoutine && e.routine() == next.routine() && after <= routineMillis:
 		e.Folded += next.Folded + 1
+	case e.isAnsweredBy(next) && after <= routineMillis:
+		trouble = trouble || e.Trouble
 	default:
 		return false
 	}
@@ -55,7 +58,9 @@ func (e *Episode) join(next *Episode) bool {
 	if e.Input == nil {
 		e.Input = next.Input
 	}
-	e.Inferred, e.Resigned, e.Trouble = e.Inferred || next.Inferred, next.Resigned, next.Trouble
+	e.Inferred = e.Inferred || next.Inferred
+	e.Resigned = next.Resigned
+	e.Trouble = trouble
 	e.Relocated = slices.Concat(e.Relocated, next.Relocated)
 	e.Gone = slices.Concat(e.Gone, next.Gone)
 	e.Failovers += next.Failovers
@@ -74,6 +79,27 @@ func (e *Episode) join(next *Episode) bool {
 		}
 		for _, id := range more.Brokers {
 			x.addBroker(id)
+		}
+	}
+	return true
+}
+
+// isAnsweredBy reports whether a broker confirms in next that it has deleted replicas, as this episode has asked. A
+// failure keeps its own episode.
+func (e *Episode) isAnsweredBy(next *Episode) bool {
+	answer, ok := next.Event.(*TopicDeletionStopReplicaResponseReceived)
+	if !ok || answer.Error != ErrNone || len(answer.Partitions) == 0 || e.Resigned {
+		return false
+	}
+	var asked map[string]bool
+	for _, x := range e.Effects {
+		if move, ok := x.Step.(*MoveReplica); ok && move.To == ReplicaDeletionStarted {
+			asked = x.topics
+		}
+	}
+	for _, p := range answer.Partitions {
+		if p.Error != ErrNone || !asked[p.Topic] {
+			return false
 		}
 	}
 	return true

@@ -69,6 +69,7 @@ func TestTheScreenOfAScenario(t *testing.T) {
 		}
 		send := scenarioFrame()
 		send.At = &model.Send{Broker: 2, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{{TopicPartition: model.TP("orders", 0), Delete: true}}}}
+		send.Forecast = nil
 		fmt.Fprintf(&b, "F at a request\n%s\n", newScreen(send, size.w, size.h).typed("F").text())
 		for _, change := range []func(*model.Scenario){func(s *model.Scenario) { s.Reached = true }, func(s *model.Scenario) { s.Doing = "kill broker 3" }, func(s *model.Scenario) { s.Failed = "line 3: kill broker 9: there is no broker 9" }} {
 			f := scenarioFrame()

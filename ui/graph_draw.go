@@ -34,23 +34,11 @@ type traffic struct {
 // litEvent returns the last event that has moved a partition or replica, with its edges. Home lights those while the
 // controller runs. It is nil if there is none, or if the graphs show single steps.
 func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
-	const searched = 500 // limits the work of a frame
 	f := d.frame
 	if d.showsSteps() || d.pace.isStill(f) || f.Past != nil {
 		return nil, moves
 	}
-	all := f.History.Episodes
-	for i := all.Len() - 1; i >= max(0, all.Len()-searched); i-- {
-		for _, x := range all.At(i).Effects {
-			if t, ok := graph.TransitionOf(x.Step); ok && !t.Refused {
-				moves.AddEdges([]story.EdgeCount{{Edge: t.Edge, N: x.Count}}, 1)
-			}
-		}
-		if moves.Edges != nil {
-			return all.At(i), moves
-		}
-	}
-	return nil, moves
+	return story.LastMoves(f.History.Episodes)
 }
 
 // litEventText says whose counts are on the edges.
@@ -81,10 +69,13 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 		out.remark = partitionRemark(f.Cluster())
 	}
 	still := d.pace.isStill(f)
+	atFullSpeed := !still && f.Past == nil && f.Pace == 0
 	event, moves := d.litEvent()
 	switch running := d.motion.current(); {
 	case event != nil:
 		out.light(&moves, lastEdge)
+	case s.Topic != "" && d.following.FollowsDeletion(f) && atFullSpeed:
+		out.light(new(s.AllMoves()), lastEdge)
 	case running != nil && !still:
 		out.light(&running.Phase, lastEdge)
 	case still || d.showsSteps() || f.Past != nil:

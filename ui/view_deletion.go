@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
@@ -133,7 +134,13 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	if l.query == "" {
 		hidden += listed + n - len(rows)
 	}
-	a = a.Title("Deletion queue", focused, l.titleInfo(f, len(rows), hidden))
+	const title = "Deletion queue"
+	info := l.titleInfo(f, len(rows), hidden)
+	if x, ok := l.following.Deletion(now, followed); ok && a.W >= narrowPane && len(deletionLines(now, &x)) > details {
+		isAlone := len(rows)+hidden == 1 && l.query == ""
+		info = withSets(info, x.Sets, isAlone, a.W-canvas.Width("─ "+title+" ─  ─"))
+	}
+	a = a.Title(title, focused, info)
 
 	columns := fitDeletions(now, rows, a.W)
 	for i := range rows {
@@ -152,6 +159,9 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		if x.Topic == followed {
 			lines := deletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
+			if a.W < narrowPane {
+				lines = setLines(x.Sets, a.H-2*len(rows[i+1:]))
+			}
 			a.Take(len(lines)).PutLines(lines)
 		}
 	}

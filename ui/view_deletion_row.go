@@ -194,3 +194,26 @@ func deletionLines(f *model.Frame, x *story.Deletion) []line {
 	}
 	return lines
 }
+
+// withSets adds Kafka's sets that have the followed topic to the count in the queue's title, within w columns. They
+// replace the count if the topic isAlone. The last set says most, so the first ones give way.
+func withSets(count string, sets []model.DeletionSet, isAlone bool, w int) string {
+	prefix := count + "; ► in "
+	if isAlone {
+		prefix = "in "
+	}
+	for i := range sets {
+		if text := prefix + model.FirstOf(sets[i:], len(sets), ", "); canvas.Width(text) <= w {
+			return text
+		}
+	}
+	return count
+}
+
+// setLines name the last sets that fit into h narrow rows.
+func setLines(sets []model.DeletionSet, h int) (lines []line) {
+	for _, set := range sets[max(0, len(sets)-max(0, h)):] {
+		lines = append(lines, line{{faint, "   in " + set.String()}})
+	}
+	return lines
+}

@@ -96,6 +96,8 @@ func (o *outcomes) movedVerb() string {
 }
 
 func (o *outcomes) addTopics() {
+	_, isRequest := o.Event.(*model.TopicDeletion)
+	queued, first := sumOf(o.Episode, func(s *model.Mark) bool { return s.Set == model.ToBeDeleted && s.On })
 	for _, x := range o.Effects {
 		mark, ok := x.Step.(*model.Mark)
 		if !ok {
@@ -105,10 +107,13 @@ func (o *outcomes) addTopics() {
 		if x.Count > 1 {
 			who = model.Plural(x.Count, "topic")
 		}
-		switch {
+		isInTitle := queued.Count == 1 && x.Count == 1 && first.Topic == mark.Topic && isRequest
+		switch blocks := mark.Set == model.IneligibleForDeletion && mark.On; {
 		case mark.Set == model.ToBeDeleted && !mark.On:
 			o.add(x, plain, who+" gone")
-		case mark.Set == model.IneligibleForDeletion && mark.On:
+		case blocks && isInTitle:
+			o.add(x, warn, "blocked")
+		case blocks:
 			o.add(x, warn, "deletion of "+who+" blocked")
 		}
 	}
@@ -142,9 +147,18 @@ func (o *outcomes) addReplicas() {
 	if o.onlineFrom(model.NewPartition).Count == 0 {
 		add(" added", func(s *model.MoveReplica) bool { return s.To == model.NewReplica })
 	}
-	if x, _ := sumOf(o.Episode, deleted); x.Count > 0 { // they go offline on their way
+	asked, _ := sumOf(o.Episode, deleted) // they go offline on their way
+	done, _ := sumOf(o.Episode, func(s *model.MoveReplica) bool { return s.To == model.ReplicaDeletionSuccessful })
+	marks, _ := sumOf(o.Episode, func(*model.Mark) bool { return true })
+	isAnswered := asked.Count > 0 && done.Count > 0 && marks.Count > 0 // a reassignment awaits no answer
+	switch {
+	case isAnswered && done.Count >= asked.Count:
+		add(" deleted", deleted)
+	case isAnswered:
+		o.add(done, plain, itoa(done.Count)+" of "+model.Plural(asked.Count, "replica")+" deleted")
+	case asked.Count > 0:
 		add(" to be deleted", deleted)
-	} else {
+	default:
 		add(" went offline", func(s *model.MoveReplica) bool { return s.From == model.OnlineReplica && s.To == model.OfflineReplica })
 	}
 	add(" back online", func(s *model.MoveReplica) bool { return s.From == model.OfflineReplica && s.To == model.OnlineReplica })

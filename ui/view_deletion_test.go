@@ -1,0 +1,63 @@
+package ui
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// A deletion takes two edges of the partitions' graph, and four of the replicas'.
+func TestLiveDeletionLightsItsWholePath(t *testing.T) {
+	for name, answersAfter := range map[string]int64{"at once": 0, "after five minutes": 300_000} {
+		s := newStage()
+		defer s.engine.Close()
+		screen := newScreen(s.frame(), 120, 36)
+		s.deleteTopic("orders").takeUntil(isEnd)
+		s.Now += answersAfter
+		screen.setFrame(s.run(nil))
+		for _, tab := range []string{"1", "4"} {
+			text := screen.typed(tab).text()
+			sum := 0
+			for _, x := range screen.graphs.scene.traffic {
+				sum += x.n
+			}
+			if sum != 2*3+4*9 {
+				t.Errorf("answers %s: the lit edges count %d transitions:\n%s", name, sum, text)
+			}
+		}
+	}
+}
+
+func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
+	s := newStage()
+	defer s.engine.Close()
+	s.deleteTopic("orders").run(nil)
+	s.kill(3).run(nil)
+	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).typed("5").text()
+	holds(t, "the log", text,
+		"deletion of orders requested: orders gone, 9 replicas on brokers 1, 2 and 3 deleted",
+		"deletion of clicks requested: blocked, 2 replicas on brokers 1 and 2 deleted")
+	if strings.Contains(text, "broker 1 deleted") {
+		t.Errorf("an answer has its own row:\n%s", text)
+	}
+}
+
+func TestBlockedDeletionNamesItsSetWithoutAKey(t *testing.T) {
+	f := troubleFrame()
+	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
+		screen := newScreen(f, size[0], size[1])
+		holds(t, "Home", screen.text(), "topicsIneligibleForDeletion")
+		holds(t, "Step", screen.typed("4").text(), "topicsIneligibleForDeletion")
+	}
+}
+
+func TestDemosAreNotOfferedWhileAStepIsHeld(t *testing.T) {
+	f := healthyFrame()
+	f.Run = model.Paused
+	holds(t, "an idle controller", newScreen(f, 120, 36).text(), "Step through a deletion")
+	f.At = &model.Begin{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}
+	if s := newScreen(f, 120, 36).typed("enter"); len(s.commands) > 0 || strings.Contains(s.text(), "Step through a deletion") {
+		t.Errorf("enter sends %v:\n%s", s.commands, s.text())
+	}
+}
