@@ -25,12 +25,12 @@ func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
 		if move, ok := step.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
 			retried = append(retried, move.Broker)
 		}
+		if _, refused := step.(*model.RefuseReplica); refused {
+			t.Errorf("the retry attempts an illegal transition: %v", step)
+		}
 	}
 	if !slices.Equal(retried, []int32{3}) {
 		t.Errorf("the deletion is retried on brokers %v, want only 3", retried)
-	}
-	if errors := s.complaints(); errors != nil {
-		t.Errorf("the retry logs errors: %v", errors)
 	}
 	if s.has(model.TopicPath("t")) {
 		t.Error("the topic is not deleted")
