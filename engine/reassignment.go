@@ -30,7 +30,7 @@ func (e *Engine) initializeReassignments() error {
 // Kafka: KafkaController.maybeResumeReassignments.
 func (e *Engine) resumeReassignments(resume func(model.TopicPartition, model.ReplicaAssignment) bool) error {
 	return e.inOneRun(func() error {
-		for _, tp := range e.reassigning() {
+		for _, tp := range reassigning(&e.ctx.View) {
 			if a := e.ctx.Assignment(tp); resume(tp, a) {
 				if err := e.onPartitionReassignment(tp, a); err != nil && !e.passOver(err) {
 					return err
@@ -42,12 +42,12 @@ func (e *Engine) resumeReassignments(resume func(model.TopicPartition, model.Rep
 }
 
 // reassigning lists partitionsBeingReassigned, sorted.
-func (e *Engine) reassigning() []model.TopicPartition {
+func reassigning(v *model.View) []model.TopicPartition {
 	var out []model.TopicPartition
-	if e.ctx.ReassigningCount() == 0 {
+	if v.ReassigningCount() == 0 {
 		return nil
 	}
-	for t := range e.ctx.Entries() {
+	for t := range v.Entries() {
 		if t.Reassigning == 0 {
 			continue
 		}
@@ -533,20 +533,24 @@ func (e *Engine) validTarget(r model.ReassignmentTarget) bool {
 // processListPartitionReassignments. Kafka:
 // KafkaController.processListPartitionReassignments.
 func (e *Engine) processListPartitionReassignments(ev *model.ListPartitionReassignmentsEvent) {
-	answer := &model.ListPartitionReassignmentsResponse{}
 	if !e.IsActive() {
-		answer.Error = model.ErrNotController
-		e.reply(ev.RequestID, answer)
+		e.reply(ev.RequestID, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController})
 		return
 	}
-	tps := ev.Request.Partitions
-	if ev.Request.All {
-		tps = e.reassigning()
+	e.reply(ev.RequestID, ListReassignments(&e.ctx.View, ev.Request))
+}
+
+// ListReassignments returns the answer of an active controller that has this memory between two events.
+func ListReassignments(v *model.View, request *model.ListPartitionReassignments) *model.ListPartitionReassignmentsResponse {
+	answer := &model.ListPartitionReassignmentsResponse{}
+	tps := request.Partitions
+	if request.All {
+		tps = reassigning(v)
 	}
 	for _, tp := range tps {
-		if a := e.ctx.Assignment(tp); a.IsBeingReassigned() {
+		if a := v.Assignment(tp); a.IsBeingReassigned() {
 			answer.Partitions = append(answer.Partitions, model.Reassignment{TopicPartition: tp, ReplicaAssignment: a})
 		}
 	}
-	e.reply(ev.RequestID, answer)
+	return answer
 }

@@ -35,6 +35,26 @@ func (s *Session) Ask(ctx context.Context, r model.Request) (model.Response, err
 	}
 }
 
+// answerListing answers a client's ListPartitionReassignments during a pause, and reports whether it has. That request
+// is part of kafka-topics --describe, which must neither hang nor shorten the pause. The listener has authorized it.
+// The engine never sees it, so it is in neither the history nor the journal.
+func (s *Session) answerListing(in model.Input) bool {
+	asked, ok := in.(*model.Asked)
+	if !ok || !s.hasEngine() {
+		return false
+	}
+	request, ok := asked.Request.(*model.ListPartitionReassignments)
+	if !ok || !s.opt.Env.Connection().Connected { // without ZooKeeper, a failover would go unnoticed
+		return false
+	}
+	response := s.hold.ListReassignments(request)
+	if response == nil {
+		return false
+	}
+	s.opt.Env.Perform(&model.Reply{RequestID: asked.ID, Response: response})
+	return true
+}
+
 // failWaiters gives an error to the callers of Ask. The controller's own answers to their requests are not shown.
 func (s *Session) failWaiters(err error) {
 	for _, waiter := range s.replyWaiters {

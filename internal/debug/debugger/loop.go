@@ -93,7 +93,9 @@ func (s *Session) drainInbox(ctx context.Context) {
 	inputs, jobs, commands := s.inbox.take(!s.replacing)
 	s.dirty = s.dirty || len(inputs)+len(jobs)+len(commands) > 0
 	for _, in := range inputs {
-		s.accept(in)
+		if !s.answerListing(in.Of) {
+			s.accept(in)
+		}
 	}
 	for _, f := range jobs {
 		f()
