@@ -65,6 +65,7 @@ type Live struct {
 	warnings []string // see ListenerWarnings
 
 	view      atomic.Pointer[model.View] // nil without the role
+	round     uint64                     // of the last UpdateMetadata, which is the same for each broker
 	clusterID atomic.Pointer[string]
 	brokers   *brokers
 	scram     scramUsers
@@ -244,6 +245,25 @@ func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 	o.Server.Viewed()
 }
 
+// hideDeletedTopics takes a topic out of this listener's metadata when the brokers are told to forget it. A pause can
+// delay the end of that event, and kafka-topics --describe fails if one broker lists a topic that another does not know.
+// Kafka: ZkMetadataCache.updateMetadata.
+func (o *Live) hideDeletedTopics(request model.ControlRequest) {
+	update, ok := request.(*model.UpdateMetadataRequest)
+	view := o.view.Load()
+	if !ok || view == nil || update.Round == o.round {
+		return
+	}
+	o.round = update.Round
+	shown := view.Thaw()
+	for i := range update.Entries {
+		if x := &update.Entries[i]; x.Leadership.Leader == model.LeaderDuringDelete {
+			shown.QueueTopicDeletion(x.Topic)
+		}
+	}
+	o.view.Store(shown.Freeze())
+}
+
 // Perform carries out one step. Only calls wait for an answer.
 func (o *Live) Perform(s model.Step) model.Result {
 	var r model.Result
@@ -251,6 +271,7 @@ func (o *Live) Perform(s model.Step) model.Result {
 	case *model.Call:
 		r = o.Conn.Do(s)
 	case *model.Send:
+		o.hideDeletedTopics(s.Request)
 		if err := o.channels.Send(s.Broker, s.Request); err != nil { // the link was closed by Close
 			r.Code = model.CodeConnectionLoss
 		}
