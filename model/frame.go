@@ -434,6 +434,8 @@ type Frame struct {
 	Urgent string
 	// ClientWaits reports that another client's request cuts a pause short, so that only a step extends it.
 	ClientWaits bool
+	// ClientRequest says what that client waits for, such as "to delete orders".
+	ClientRequest string
 	// DropsStep tells that at ContinuesAt the held step is dropped, not taken.
 	DropsStep bool
 	// Stepped are the deletions that the operator steps in control mode, or nil. Only a key deletes their logs, and any

@@ -114,7 +114,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.Urgent != "" {
 		out = append(out, span{alarm, " URGENT: " + f.Urgent + " "})
 	} else if f.ClientWaits {
-		out = append(out, span{warn, "another client waits "})
+		out = append(out, span{warn, "a client waits " + canvas.Clean(f.ClientRequest) + " "})
 	}
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" {
 		text := "the pause timed out at " + d.clock(f.ContinuedAt)

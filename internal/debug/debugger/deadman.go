@@ -41,13 +41,13 @@ func (s *Session) grantsReadingTime() bool {
 }
 
 // delaysClient reports whether a client's request takes the reading time away.
-func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.DelaysClient() }
+func (s *Session) delaysClient() bool { return s.grantsReadingTime() && s.hold.DelayedRequest() != "" }
 
 // whyNeeded returns what waits for the controller, so that only a step extends the pause; or "".
 func (s *Session) whyNeeded() string {
 	why := s.urgentReason()
 	if why == "" && s.delaysClient() {
-		return "a client's request waits"
+		return "a client waits " + model.Printable(s.hold.DelayedRequest())
 	}
 	return why
 }

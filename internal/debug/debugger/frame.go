@@ -84,6 +84,9 @@ func (s *Session) frame() model.Frame {
 	f.ContinuedAt, f.ContinuedBecause = s.autoResumed.at, s.autoResumed.cause
 	f.Urgent = s.urgentReason()
 	f.ClientWaits = f.ContinuesAt > 0 && s.delaysClient()
+	if f.ClientWaits {
+		f.ClientRequest = s.hold.DelayedRequest()
+	}
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
 	if f.Run == model.Paused && s.holds() {

@@ -120,6 +120,7 @@ func TestReadingTime(t *testing.T) {
 		"it ends with the pause":     {addTopic, stepDeletion, proceed, noticed, pause, input(&model.UncleanEnabled{}), wantTimeLeft(pauseLimit)},
 		"a client cuts it short":     {addTopic, atNoWayBack, minute, moveLate, noticed, anyKey, wantTimeLeft(pauseLimit - time.Second)},
 		"so does its marker":         {addTopic, atNoWayBack, minute, deleteLate, wantTimeLeft(pauseLimit)},
+		"the frame names it":         {addTopic, atNoWayBack, deleteLate, want("the name", func(x *model.Frame) bool { return x.ClientRequest == "to delete late" })},
 		"a step renews the rest":     {addTopic, stepDeletion, moveLate, noticed, stepBy(model.EffectGrain), wantTimeLeft(pauseLimit)},
 		"a client never prolongs it": {addTopic, atNoWayBack, sleep(readingTime - time.Second), moveLate, wantTimeLeft(time.Second)},
 

@@ -52,6 +52,7 @@ type described struct {
 	held    *description           // may be nil
 	stepped *description           // may be nil
 	lossy   []model.TopicPartition // see findLossyElections
+	delayed string                 // see DelayedRequest
 }
 
 // descriptionBasis has all that a description depends on. The znodes may be a moment behind the controller.
@@ -81,6 +82,7 @@ func (h *Hold) describe() *described {
 	if basis != h.described.basis {
 		h.described = described{basis: basis, stepped: h.describeStepped(), lossy: h.findLossyElections()}
 		h.described.held = cmp.Or(h.describeHeld(), h.described.stepped)
+		h.described.delayed = h.findDelayedRequest()
 	}
 	return &h.described
 }

@@ -1,6 +1,8 @@
 package hold
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"kstate/model"
@@ -11,19 +13,61 @@ import (
 // IsForOperator reports whether the operator has made a request during this hold, or one that has led to it.
 func (h *Hold) IsForOperator() bool { return h.operatorAsked || h.HasStepped() }
 
-// DelaysClient reports whether the request of a client other than the operator waits for the controller.
-func (h *Hold) DelaysClient() bool {
-	for id, asked := range h.engine.Unanswered() {
-		_, changesISR := asked.(*model.AlterPartition) // see ChangesLiveISR
-		if !changesISR && originOfID(id) == fromClient {
-			return true
+// DelayedRequest says what a client other than the operator waits for, such as "to delete orders". It returns "" if no
+// client waits for the controller.
+func (h *Hold) DelayedRequest() string { return h.describe().delayed }
+
+func (h *Hold) findDelayedRequest() string {
+	if r := h.deletionRequestOf(h.unfinished(h.work.deleting)); r.isClients() {
+		return r.purpose()
+	}
+	for _, q := range h.Events() {
+		if r := h.requestOf(q); r.isClients() {
+			return r.purpose()
 		}
 	}
-	isClients := func(r *request) bool { return r != nil && r.origin == fromClient }
-	if isClients(h.deletionRequestOf(h.unfinished(h.work.deleting))) {
-		return true
+	unanswered := h.engine.Unanswered()
+	for _, id := range slices.Sorted(maps.Keys(unanswered)) {
+		_, changesISR := unanswered[id].(*model.AlterPartition) // see ChangesLiveISR
+		if !changesISR && originOfID(id) == fromClient {
+			return h.purposeOf(unanswered[id])
+		}
 	}
-	return slices.ContainsFunc(h.Events(), func(q model.QueuedEvent) bool { return isClients(h.requestOf(q)) })
+	return ""
+}
+
+func (r *request) isClients() bool { return r != nil && r.origin == fromClient }
+
+func (r *request) purpose() string {
+	switch r.kind {
+	case deletionRequest:
+		return "to delete " + nameFew(r.topics, "topic")
+	case electionRequest:
+		return "to elect leaders of " + nameFew(r.partitions, "partition")
+	}
+	return "to reassign " + nameFew(r.partitions, "partition")
+}
+
+func (h *Hold) purposeOf(asked model.Request) string {
+	var topics []string
+	switch asked := asked.(type) {
+	case *model.CreateTopics:
+		for _, t := range asked.Topics {
+			topics = append(topics, t.Topic)
+		}
+		return "to create " + nameFew(topics, "topic")
+	case *model.CreatePartitions:
+		for _, t := range asked.Topics {
+			topics = append(topics, t.Topic)
+		}
+		return "to add partitions to " + nameFew(topics, "topic")
+	case *model.DeleteTopics:
+		for _, t := range asked.Topics {
+			topics = append(topics, cmp.Or(t.Topic, h.engine.TopicName(t.ID)))
+		}
+		return "to delete " + nameFew(topics, "topic")
+	}
+	return "for " + asked.RequestName()
 }
 
 // ChangesLiveISR reports whether an event changes the ISR of a topic that is not being deleted. A deletion itself
