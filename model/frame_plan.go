@@ -32,6 +32,9 @@ type Plan struct {
 	Erases          bool              `json:"-"` // to lose data is what it is for
 	Rescues         bool              `json:"-"` // it saves records, but cannot put everything back
 	Instead         string            `json:"-"` // a sentence on the way that loses nothing; empty if none is known
+
+	// DeletedAnyway is set if the plan of a DropStep loses nothing but these topics, which continuing would delete too.
+	DeletedAnyway []string `json:"-"`
 }
 
 // Risk says whether a plan can lose data.
@@ -56,6 +59,8 @@ func (p *Plan) RiskText() string {
 	switch {
 	case p.Erases:
 		return "This loses data."
+	case p.DeletedAnyway != nil:
+		return "A pending request deletes " + strings.Join(p.DeletedAnyway, ", ") + ", whether you " + p.Confirm + " or continue."
 	case p.Rescues && p.Risk == NoDataLoss:
 		return "This is a rescue: it saves the records, but cannot put everything back."
 	case assumed == "":
@@ -66,9 +71,9 @@ func (p *Plan) RiskText() string {
 	return p.Risk.String() + " The plan assumes that " + assumed + "."
 }
 
-// Asks is the least that the operator has to type to agree: y if nothing can be lost, or else Confirm.
+// Asks is the least that the operator has to type to agree: y if agreeing causes no loss, or else Confirm.
 func (p *Plan) Asks() string {
-	if p.Risk == NoDataLoss {
+	if p.takesYes() {
 		return "y"
 	}
 	return p.Confirm
@@ -76,8 +81,11 @@ func (p *Plan) Asks() string {
 
 // Accepts tells whether the operator has agreed by typing this. Confirm always does.
 func (p *Plan) Accepts(typed string) bool {
-	return typed == p.Confirm || p.Risk == NoDataLoss && (strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes"))
+	isYes := strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes")
+	return typed == p.Confirm || (p.takesYes() && isYes)
 }
+
+func (p *Plan) takesYes() bool { return p.Risk == NoDataLoss || p.DeletedAnyway != nil }
 
 // PlannedWrite is one operation of a plan, with the znode as it was before.
 type PlannedWrite struct {

@@ -20,6 +20,7 @@ import (
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
 	p := &Plan{effects: newEffects(), takeover: true, failover: true, newTerm: true, withdrawal: f.Request.Withdrawn(c).WithStepped(f.Stepped)}
 	p.withdrawal.Gone = f.Gone
+	p.paused = f
 	p.What, p.Confirm = "drop the outdated step", "drop"
 	var requests []*model.HeldRequest
 	if c.Abandon && f.Request != f.Stepped {
@@ -47,6 +48,13 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	if err := tryForAllValues(p, before, (&Administrator{Ctx: ctx}).try); err != nil {
 		p.warn("%v", err)
 	}
+	if deleted := slices.Concat(p.effects.erased, p.effects.gone); len(deleted) > 0 {
+		if p.Risk == model.NoDataLoss { // rate has left out what continuing would delete too
+			slices.Sort(deleted)
+			p.DeletedAnyway = slices.Compact(deleted)
+		}
+		p.Risk = model.MayLoseData
+	}
 	if f.Gone != nil {
 		p.Outcome = fmt.Sprintf("First kstate takes %s out of the ISRs, as after any failure. %s", state.NameBrokers(f.Gone), p.Outcome)
 	}
@@ -66,6 +74,42 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	}
 	p.rankWarnings()
 	return &p.Plan
+}
+
+// continuingDeletes reports whether the plan is for a drop, and the paused controller would delete a marked topic
+// without that drop too. In doubt, it reports false.
+// Kafka: KafkaController.processTopicDeletion, TopicDeletionManager.onPartitionDeletion.
+func (p *Plan) continuingDeletes(topic string) bool {
+	f := p.paused
+	if f == nil || !f.View.KnowsTopic(topic) || f.View.TopicsIneligibleForDeletion.Has(topic) {
+		return false
+	}
+	for n, partition := range f.View.Topic(topic).Partitions() {
+		isOffline := func(id int32) bool { return !f.View.IsReplicaOnline(id, model.TP(topic, n), false) }
+		if partition.Reassigning || slices.ContainsFunc(partition.Assignment.Replicas, isOffline) {
+			return false
+		}
+	}
+	events := f.Queue
+	if f.Event != nil {
+		events = append([]model.QueuedEvent{*f.Event}, events...)
+	}
+	for _, q := range events {
+		switch event := q.Event.(type) {
+		case *model.ZkPartitionReassignment: // the frame does not show which topics it blocks
+			return false
+		case *model.ApiPartitionReassignment:
+			if slices.ContainsFunc(event.Request.Partitions, func(to model.ReassignmentTarget) bool { return to.Topic == topic }) {
+				return false
+			}
+		case *model.TopicDeletion:
+			hasBegun := f.Event != nil && q.Seq == f.Event.Seq // and may have read the markers before this one
+			if !hasBegun || f.View.IsQueued(topic) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // afterWithdrawal is a cluster after its deletions are withdrawn. A copy must begin there: from the znodes of a begun

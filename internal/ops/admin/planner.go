@@ -70,6 +70,7 @@ type Plan struct {
 	newTerm    bool                          // of a controller that stays, after a dropped step
 	controller int32                         // its id
 	withdrawal model.Withdrawal              // what it takes back first, after a dropped step
+	paused     *model.Frame                  // has that step; nil in any other plan
 	copies     []model.PartitionReassignment // the replicas that its moves add
 
 	repair *Repair // nil unless kstate has chosen those

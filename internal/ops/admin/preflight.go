@@ -158,7 +158,8 @@ func (a *Administrator) tryChange(p *Plan, before situation) (*trial, error) {
 
 // rate gives a plan the risk that its trial has shown. unproven is the result of disputed.
 func (p *Plan) rate(d *whatif.Difference, unproven []model.TopicPartition) {
-	if len(d.Lost)+len(d.Guessed)+len(d.Erased)+len(d.Gone) > 0 {
+	deleted := slices.DeleteFunc(slices.Concat(d.Erased, d.Gone), p.continuingDeletes)
+	if len(d.Lost)+len(d.Guessed)+len(deleted) > 0 {
 		p.Risk = model.MayLoseData
 	} else if unproven != nil {
 		p.warnOf(lossOfService, "a copy can't show what this does, because the brokers don't follow the znodes of %s. See: kstate audit --ask-brokers", model.FirstOf(unproven, namesShown, ", "))
@@ -287,6 +288,8 @@ func describe(p *Plan, d *whatif.Difference, before, after situation) {
 			p.Expect = append(p.Expect, "nothing blocks the deletion")
 		case wrote(p, model.OpDelete, marker):
 			p.warnOf(lossOfRecords, "nothing in ZooKeeper blocks the deletion of %s: it may finish before you cancel it", topic)
+		case p.continuingDeletes(topic):
+			p.warnOf(lossOfRecords, "the deletion of %s waits only for the pause: it goes on, and deletes all records", topic)
 		default:
 			p.warnOf(lossOfRecords, "a blocked deletion resumes: %s is deleted", topic)
 		}
