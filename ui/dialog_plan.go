@@ -207,7 +207,9 @@ func (c *consent) writable() bool {
 func (c *consent) asking() bool { return c.writable() && !c.given }
 
 // needsName tells that y is not enough.
-func (c *consent) needsName() bool { return c.asking() && c.plan.Risk != model.NoDataLoss && !c.named }
+func (c *consent) needsName() bool {
+	return c.asking() && c.plan.Risk != model.NoDataLoss && c.plan.DeletedAnyway == nil && !c.named
+}
 
 // name is what the operator is asked to type: the partition if the change is of only one, or else the plan's subject.
 func (c *consent) name() string {
@@ -416,6 +418,7 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 		d.following.AwaitDeletion(d.frame, deletion.Topic)
 	}
 	o.steps = how == stepByStep
+	d.pausedForStep = d.pausedForStep || isPaused
 	if o.steps || isPaused || c.plan.Leaders != nil { // the status row says how it goes on
 		o.close = 1
 		d.notify(model.Info, "checking the plan again")

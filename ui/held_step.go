@@ -74,7 +74,7 @@ func (d *dashboard) askToDrop(c model.DropStep) { d.applyOutcome(outcome{open: n
 const heldStepRows = 5
 
 // heldStepLines say that the held step is outdated, and what it would now cost. Or they say why a step was dropped,
-// until a key is pressed.
+// until a key is pressed, or that nothing is left to step.
 func (d *dashboard) heldStepLines(w int) []line {
 	var rows []line
 	switch f := d.frame; {
@@ -89,11 +89,25 @@ func (d *dashboard) heldStepLines(w int) []line {
 	case f.Dropped != nil && f.Dropped != d.seenDrop:
 		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
 		rows = canvas.Wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, w, keyGap)
+	case d.isPausedAfterRequest():
+		text := " Your request has ended."
+		if f.Outcome.State == "done" {
+			text = " Your request is done."
+		}
+		rows = canvas.Wrap(line{{strong, text}, {keyName, " space"}, {warn, " gives the cluster its controller back."}}, w, keyGap)
 	}
 	if len(rows) > heldStepRows {
 		rows = append(rows[:heldStepRows-1], line{{faint, "  " + canvas.Ellipsis + " a larger terminal shows the rest"}})
 	}
 	return rows
+}
+
+// isPausedAfterRequest reports whether a real cluster's controller is still paused for a request that has ended.
+func (d *dashboard) isPausedAfterRequest() bool {
+	f := d.frame
+	isPaused := d.pausedForStep && f.Mode == model.ControlMode && f.Run == model.Paused && f.Past == nil
+	hasWork := f.At != nil || f.Stepped != nil
+	return isPaused && !hasWork && f.Outcome != nil && f.Outcome.Done
 }
 
 // unreachableWarning says what becomes of the stepped deletions if kstate cannot reach ZooKeeper.
@@ -146,6 +160,9 @@ func newTermLine(f *model.Frame) line {
 	return l
 }
 
+// countdownNameWidth leaves room for the title of a dialog, beside which the countdown stands.
+const countdownNameWidth = 26
+
 // countdownText says when a pause ends by itself, and what happens then.
 func countdownText(f *model.Frame) string {
 	seconds := itoa(max(0, f.ContinuesAt-f.Now+999)/1000) + " s"
@@ -161,7 +178,8 @@ func countdownText(f *model.Frame) string {
 	case r != nil && r.LosesRecords:
 		return "continues in " + seconds + ", and can lose records"
 	case r != nil && len(r.Withdrawal.Deletions) > 0:
-		return "continues in " + seconds + ", and deletes"
+		topics := canvas.Clean(model.FirstOf(r.Withdrawal.Deletions, 1, ", "))
+		return "continues in " + seconds + ", and deletes " + canvas.ShortMiddle(topics, countdownNameWidth)
 	}
 	return "continues in " + seconds
 }
