@@ -18,6 +18,11 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 	d.dialogs.forgetSubmitted()
 	d.extendPause()
 	d.keyRhythm.pressed(k.String(), time.Now())
+	isLate := d.keyRhythm.takeLate(k.String(), time.Now())
+	if isLate {
+		d.notify(model.Warn, "key ignored: the question has closed; press esc")
+		return
+	}
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
 	d.noteDropSeen()
 	switch s := k.String(); {

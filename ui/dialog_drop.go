@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"time"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -37,6 +38,7 @@ func (c *dropConsent) follow(d *dashboard) {
 	}
 	if f.Position != drop.Position || !isPossible {
 		d.applyOutcome(c.cancel())
+		d.keyRhythm.expectLateKeys(time.Now())
 		if f.ContinuedAt == 0 { // otherwise the controller says what has become of the step
 			d.notify(model.Warn, "too late: the held step has changed")
 		}

@@ -11,9 +11,10 @@ const deliberateGap = 700 * time.Millisecond
 // keyRhythm tells a stepping key that is pressed on purpose from one that is held down or tapped in a hurry. It also
 // counts those in a dialog, where s and n are answers. The zero value has seen no key.
 type keyRhythm struct {
-	lastStep time.Time
-	hurried  bool
-	ignored  bool
+	lastStep  time.Time
+	hurried   bool
+	ignored   bool
+	lateUntil time.Time // keys before then were meant for a dialog that has closed by itself
 }
 
 // pressed takes every key.
@@ -33,3 +34,19 @@ func (r *keyRhythm) isHurried() bool { return r.hurried }
 // ignore notes that the last key has not counted. That is no notice, because the next one would replace it.
 func (r *keyRhythm) ignore()          { r.ignored = true }
 func (r *keyRhythm) wasIgnored() bool { return r.ignored }
+
+// lateGap is how long an operator who looks at the keyboard may take for the next letter of an answer.
+const lateGap = 3 * time.Second
+
+// expectLateKeys is called when a dialog closes before it was answered.
+func (r *keyRhythm) expectLateKeys(now time.Time) { r.lateUntil = now.Add(lateGap) }
+
+// takeLate reports whether a key belongs to the answer to that dialog. The keys that leave or quit never do.
+func (r *keyRhythm) takeLate(key string, now time.Time) bool {
+	isLate := now.Before(r.lateUntil) && !slices.Contains([]string{"esc", "q", "ctrl+c"}, key)
+	r.lateUntil = time.Time{}
+	if isLate && key != "enter" {
+		r.expectLateKeys(now)
+	}
+	return isLate
+}

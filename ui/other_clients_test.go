@@ -1,0 +1,79 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/model"
+)
+
+func TestPauseNamesTheWaitingRequest(t *testing.T) {
+	f := noWayBackFrame()
+	f.ClientWaits = true
+	f.ClientRequest = "to delete clicks"
+	holds(t, "beside the operator's", newScreen(f, 80, 24).typed("4").text(), "a client waits to delete clicks")
+	f.Stepped = nil
+	holds(t, "held", newScreen(f, 80, 24).typed("4").text(), "continues in 120 s, and deletes orders")
+}
+
+func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
+	const advice = "space gives the cluster its controller back"
+	for _, answer := range []string{"s", "y"} {
+		f := paused()
+		f.Mode = model.ControlMode
+		s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
+		s.setFrame(with(f, samplePlan(1), nil))
+		s.typed("'orders", "enter", answer)
+		shown := func(at model.Step, state string, done bool) string {
+			next := with(f, samplePlan(1), &model.PlanProgress{Number: 1, State: state, Done: done})
+			next.At = at
+			s.setFrame(next)
+			return s.text()
+		}
+		if text := shown(nil, "running", false) + shown(f.At, "done", true); strings.Contains(text, advice) {
+			t.Errorf("the request has steps left:\n%s", text)
+		}
+		holds(t, answer, shown(nil, "abandoned", true), "Your request has ended. "+advice)
+		holds(t, answer, shown(nil, "done", true), "Your request is done. "+advice)
+		holds(t, "Home", s.typed("1").text(), advice)
+	}
+}
+
+func TestDropAsksForYIfContinuingDeletesTheSame(t *testing.T) {
+	f := outdatedFrame(model.MayLoseData)
+	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
+	s := newScreen(f, 80, 24).typed("4", "space")
+	holds(t, "the question", s.text(), "A pending request deletes clicks", "y drop")
+	if !slices.Contains(s.typed("y").commands, model.Command(model.DropStep{Position: f.Position})) {
+		t.Errorf("y sends %#v", s.commands)
+	}
+}
+
+func TestLateKeysForAClosedQuestionAreIgnored(t *testing.T) {
+	f := outdatedFrame(model.MayLoseData)
+	for name, end := range map[string]func(*screen){
+		"enter":   func(s *screen) { s.typed("enter") },
+		"esc":     func(s *screen) { s.typed("esc") },
+		"silence": func(*screen) { time.Sleep(lateGap) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newScreen(f, 80, 24).typed("4", "space")
+			s.setFrame(labFrame())
+			s.commands = nil
+			for _, letter := range "abandon" {
+				time.Sleep(lateGap - time.Millisecond)
+				holds(t, string(letter), s.typed(string(letter)).text(), "key ignored")
+			}
+			if s.commands != nil || s.dialogs.len() != 0 {
+				t.Errorf("the letters send %#v:\n%s", s.commands, s.text())
+			}
+			end(s)
+			if s.typed("?").dialogs.len() != 1 {
+				t.Errorf("keys do not count after %s", name)
+			}
+		})
+	}
+}
