@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 
@@ -8,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 )
 
-// User logs in to a cluster with Options.Login. Both are super users.
+// User logs in to a cluster with Options.Login. Both are super users, unless Options.BrokerConf has super.users.
 type User string
 
 const (
@@ -53,7 +54,7 @@ func (c *Cluster) addLogin(conf map[string]string) {
 		"sasl.mechanism.inter.broker.protocol": "PLAIN",
 		"sasl.mechanism.controller.protocol":   "PLAIN",
 		"authorizer.class.name":                authorizer,
-		"super.users":                          fmt.Sprintf("User:%s;User:%s", BrokerUser, Operator),
+		"super.users":                          cmp.Or(conf["super.users"], fmt.Sprintf("User:%s;User:%s", BrokerUser, Operator)),
 
 		"listener.name.sasl_plaintext.plain.sasl.jaas.config": BrokerUser.jaas(BrokerUser, Operator),
 		"listener.name.controller.plain.sasl.jaas.config":     BrokerUser.jaas(BrokerUser),
