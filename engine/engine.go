@@ -84,9 +84,9 @@ type Engine struct {
 	rebalancing   bool              // the timer for the next check of preferred leaders is set
 	scheduling    bool              // the timers were started since the last failover
 
-	origins   map[callers]*model.Origin // nil unless they are traced
-	terse     bool                      // see OmitStateRequests
-	coalesces bool                      // see CoalesceWrites
+	origins   map[callSite]*model.Origin // nil unless they are traced
+	terse     bool                       // see OmitStateRequests
+	coalesces bool                       // see CoalesceWrites
 	held      *heldWrites
 	headStart headStart
 	unclean   int // elections since the process started

@@ -2,6 +2,7 @@ package engine
 
 import (
 	_ "embed"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -9,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// mirrorsText has a line for each function whose comment names one of Kafka's: ours, a space, and theirs.
-// go test ./engine -run TestMirrors -update writes it.
+// mirrorsText has a line for each function that can take a step, and whose comment names one of Kafka's: ours, a
+// space, and theirs. go test ./engine -run TestMirrors -update writes it.
 //
 //go:embed mirrors.txt
 var mirrorsText string
@@ -19,21 +20,56 @@ var mirrorsText string
 var kafkaNames = func() map[string]string {
 	names := map[string]string{}
 	for line := range strings.Lines(mirrorsText) {
-		if ours, theirs, ok := strings.Cut(strings.TrimSuffix(line, "\n"), " "); ok {
+		if ours, theirs, ok := strings.Cut(strings.TrimSuffix(line, "\n"), " "); ok && ours != "#" {
 			names["kstate/engine."+ours] = theirs
 		}
 	}
 	return names
 }()
 
-// callers are the return addresses of a coroutine, innermost first.
-type callers [32]uintptr
+// electionMethods take no step themselves, so they are added to the stack of the Elect that has their verdict.
+var electionMethods = map[model.Strategy]string{
+	model.OfflineStrategy:            "Election.leaderForOffline",
+	model.OfflineUncleanStrategy:     "Election.leaderForOffline",
+	model.ReassignStrategy:           "Election.leaderForReassign",
+	model.PreferredStrategy:          "Election.leaderForPreferredReplica",
+	model.ControlledShutdownStrategy: "Election.leaderForControlledShutdown",
+}
+
+// An Origin has these two methods with their target state.
+const (
+	partitionChanges = "ZkPartitionStateMachine.handleStateChanges"
+	replicaChanges   = "ZkReplicaStateMachine.handleStateChanges"
+)
+
+// Methods returns the calls that an Origin can have, sorted.
+func Methods() []string {
+	calls := slices.AppendSeq([]string{eventThread}, maps.Values(kafkaNames))
+	calls = slices.AppendSeq(calls, maps.Values(electionMethods))
+	for _, state := range model.PartitionStates {
+		calls = append(calls, partitionChanges+"("+state.String()+")")
+	}
+	for _, state := range model.ReplicaStates {
+		calls = append(calls, replicaChanges+"("+state.String()+")")
+	}
+	slices.Sort(calls)
+	return slices.Compact(calls)
+}
+
+// callSite is all that the Origin of a step depends on.
+type callSite struct {
+	callers  [32]uintptr    // the return addresses of the coroutine, innermost first
+	target   string         // see turn.target
+	strategy model.Strategy // 0 unless the step is an Elect
+}
 
 // TraceOrigins makes Origin work. It costs about a microsecond for each step. Forks don't trace.
-func (e *Engine) TraceOrigins() { e.origins = map[callers]*model.Origin{} }
+func (e *Engine) TraceOrigins() { e.origins = map[callSite]*model.Origin{} }
 
 // eventThread is where events begin and end.
 const eventThread = "ControllerEventThread.doWork"
+
+var betweenEvents = &model.Origin{eventThread}
 
 // Origin is where Kafka's controller would be at the next step of the event thread, or of the admin
 // request with that number. It is nil without TraceOrigins.
@@ -47,27 +83,39 @@ func (e *Engine) Origin(aside uint64) *model.Origin {
 	if e.origins == nil {
 		return nil
 	} else if t == nil {
-		return &model.Origin{eventThread}
+		return betweenEvents
 	}
 	return t.origin
 }
 
-// originHere translates our own call stack.
-func (e *Engine) originHere() *model.Origin {
-	var at callers
-	n := runtime.Callers(3, at[:])
-	if e.origins[at] == nil {
-		e.origins[at] = originOf(slices.Clone(at[:n]), e.running == e.turn)
+// originHere translates our own call stack at a step.
+func (e *Engine) originHere(s model.Step) *model.Origin {
+	site := callSite{target: e.running.target}
+	if election, ok := s.(*model.Elect); ok {
+		site.strategy = election.Verdict.Strategy
 	}
-	return e.origins[at]
+	depth := runtime.Callers(3, site.callers[:])
+	origin := e.origins[site]
+	if origin == nil {
+		origin = site.origin(depth, e.running == e.turn)
+		e.origins[site] = origin
+	}
+	return origin
 }
 
-func originOf(at []uintptr, inEvent bool) *model.Origin {
+func (site *callSite) origin(depth int, inEvent bool) *model.Origin {
 	var o model.Origin
-	for frames, more := runtime.CallersFrames(at), true; more; {
+	if site.strategy != 0 {
+		o = append(o, electionMethods[site.strategy])
+	}
+	for frames, more := runtime.CallersFrames(slices.Clone(site.callers[:depth])), true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		if theirs := kafkaNames[f.Function]; theirs != "" {
+		switch theirs := kafkaNames[f.Function]; theirs {
+		case "":
+		case partitionChanges, replicaChanges:
+			o = append(o, theirs+"("+site.target+")")
+		default:
 			o = append(o, theirs)
 		}
 	}

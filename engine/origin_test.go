@@ -16,23 +16,69 @@ import (
 
 var update = flag.Bool("update", false, "write mirrors.txt")
 
-func TestMirrors(t *testing.T) {
-	files, _ := filepath.Glob("*.go")
-	source := regexp.MustCompile(`Kafka:\s+(\w*[A-Z][\w.]*\w)`)
-	want := "# Generated from the comments: go test ./engine -run TestMirrors -update\n"
-	for _, name := range files {
-		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
+// engineFunctions returns the functions of this package, and what their identifiers refer to.
+func engineFunctions(t *testing.T) (all []*ast.FuncDecl, info *types.Info) {
+	names, _ := filepath.Glob("*.go")
+	positions := token.NewFileSet()
+	var files []*ast.File
+	for _, name := range names {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		f, err := parser.ParseFile(positions, name, nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
 		}
+		files = append(files, f)
 		for _, d := range f.Decls {
-			fn, ok := d.(*ast.FuncDecl)
-			if !ok || fn.Recv == nil || strings.HasSuffix(name, "_test.go") { // only methods take steps
-				continue
+			if fn, ok := d.(*ast.FuncDecl); ok {
+				all = append(all, fn)
 			}
-			if m := source.FindStringSubmatch(fn.Doc.Text()); m != nil {
-				want += fmt.Sprintf("(%s).%s %s\n", types.ExprString(fn.Recv.List[0].Type), fn.Name, m[1])
+		}
+	}
+	info = &types.Info{Uses: map[*ast.Ident]types.Object{}}
+	checker := types.Config{Error: func(error) {}}
+	_, _ = checker.Check("engine", positions, files, info) // the imports are missing, but only our own names matter
+	return all, info
+}
+
+// stepTakers returns the functions whose calls can lead to Engine.step. The others are on no stack, so a breakpoint on
+// them must be refused.
+func stepTakers(all []*ast.FuncDecl, info *types.Info) map[*ast.FuncDecl]bool {
+	callers := map[token.Pos][]*ast.FuncDecl{}
+	var queue []*ast.FuncDecl
+	for _, fn := range all {
+		if fn.Name.Name == "step" {
+			queue = append(queue, fn)
+		}
+		ast.Inspect(fn.Body, func(node ast.Node) bool {
+			if name, ok := node.(*ast.Ident); ok && info.Uses[name] != nil {
+				callee := info.Uses[name].Pos()
+				callers[callee] = append(callers[callee], fn)
 			}
+			call, isCall := node.(*ast.CallExpr)
+			return !isCall || types.ExprString(call.Fun) != "e.startAside" // that work has a stack of its own
+		})
+	}
+	takers := map[*ast.FuncDecl]bool{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		if fn := queue[0]; !takers[fn] {
+			takers[fn] = true
+			queue = append(queue, callers[fn.Name.Pos()]...)
+		}
+	}
+	return takers
+}
+
+func TestMirrors(t *testing.T) {
+	source := regexp.MustCompile(`Kafka:\s+(\w*[A-Z][\w.]*\w)`)
+	want := "# Generated from the comments: go test ./engine -run TestMirrors -update\n"
+	all, info := engineFunctions(t)
+	takesSteps := stepTakers(all, info)
+	for _, fn := range all {
+		m := source.FindStringSubmatch(fn.Doc.Text())
+		if m != nil && fn.Recv != nil && takesSteps[fn] {
+			want += fmt.Sprintf("(%s).%s %s\n", types.ExprString(fn.Recv.List[0].Type), fn.Name, m[1])
 		}
 	}
 	if *update {

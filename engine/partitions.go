@@ -95,6 +95,7 @@ func (e *Engine) triggerOnlinePartitionStateChange(reason string) (outcomes, err
 }
 
 // triggerOnlineForTopic does the same for the partitions of one topic.
+// Kafka: PartitionStateMachine.triggerOnlinePartitionStateChange.
 func (e *Engine) triggerOnlineForTopic(topic string) error {
 	t := e.ctx.Topic(topic)
 	if t == nil {

@@ -16,6 +16,7 @@ type turn struct {
 	result model.Result
 	origin *model.Origin // of its next step
 	moving bool          // that step moves a replica
+	target string        // the state to which its last batch of transitions leads
 	next   func() (model.Step, bool)
 	stop   func()
 }
@@ -60,10 +61,13 @@ func (e *Engine) resume(t *turn) model.Step {
 func (e *Engine) step(s model.Step) model.Result {
 	t := e.running
 	if e.origins != nil {
+		if batch, ok := s.(*model.OpenBatch); ok && batch.Target != "" {
+			t.target = batch.Target
+		}
 		// A batch begins with a step, and all its replicas are moved by one function. Most steps are such.
 		_, moves := s.(*model.MoveReplica)
 		if !moves || !t.moving {
-			t.origin = e.originHere()
+			t.origin = e.originHere(s)
 		}
 		t.moving = moves
 	}

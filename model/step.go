@@ -62,7 +62,8 @@ func (g *Group) Add(r Replica) {
 	}
 }
 
-// Origin is the call stack that Kafka's own controller has at a step, innermost first.
+// Origin is the call stack that Kafka's own controller has at a step, innermost first. Each call is
+// "Class.method". That of handleStateChanges ends with its target state, as in "(OfflineReplica)".
 type Origin []string
 
 // CloseBatch: the collected requests are about to be queued.
