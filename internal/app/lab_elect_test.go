@@ -5,8 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/debug/debugger"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
+	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -48,8 +50,7 @@ func (d electing) elect(s model.Strategy, scope model.Scope, tp model.TopicParti
 	d.Do(model.RunElection{Strategy: s, Scope: scope})
 	f = d.Await("the election has ended", func(f *model.Frame) bool {
 		return slices.ContainsFunc(labtest.Steps[*model.End](f, from), func(e *model.End) bool {
-			_, ok := e.Event.Event.(*model.OperatorElection)
-			return ok
+			return e.Event.Event.State() == model.StateManualLeaderBalance
 		})
 	})
 	return outcomeOf(&f, from, tp)
@@ -65,7 +66,8 @@ func outcomeOf(f *model.Frame, from uint64, tp model.TopicPartition) (out electe
 		}
 		switch s := r.Step.(type) {
 		case *model.Begin:
-			if _, within = s.Event.Event.(*model.OperatorElection); within {
+			within = s.Event.Event.State() == model.StateManualLeaderBalance
+			if within {
 				out, ok = elected{}, false
 			}
 		case *model.End:
@@ -340,5 +342,30 @@ func TestElectionOnATopicAndOnABroker(t *testing.T) {
 	}
 	if r := d.preview(model.PreferredStrategy, partition(model.TP("nosuch", 7))).Results; len(r) != 1 || r[0].Error != model.ErrUnknownTopicOrPartition {
 		t.Errorf("a partition that is not there: %+v", r)
+	}
+}
+
+func TestPreferredElectionIsARequestExceptInScenarios(t *testing.T) {
+	t.Parallel()
+	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d.Up()
+	for event, stage := range map[string]script.Stage{
+		"ReplicaLeaderElection": d.Session(),
+		"OperatorElection":      debugger.ScenarioStage{Session: d.Session()},
+	} {
+		d.Cut(1)
+		d.Back(1)
+		before := d.Await("broker 1 is in sync", func(f *model.Frame) bool { return slices.Contains(f.View.Partition(orders0).ISR(), 1) })
+		if _, err := stage.Execute(t.Context(), model.RunElection{Strategy: model.PreferredStrategy, Scope: partition(orders0)}); err != nil {
+			t.Fatal(err)
+		}
+		isResult := func(n model.Notice) bool {
+			return n.Seq > before.Notices.Seq() && n.Text == "1 leader changed: broker 1 now leads orders-0"
+		}
+		after := d.Await("the result", func(f *model.Frame) bool { return slices.ContainsFunc(f.Notices, isResult) })
+		isEvent := func(b *model.Begin) bool { return strings.HasPrefix(b.Event.Event.String(), event) }
+		if !slices.ContainsFunc(labtest.Steps[*model.Begin](&after, labtest.Records(&before)), isEvent) {
+			t.Errorf("there was no event %s", event)
+		}
 	}
 }

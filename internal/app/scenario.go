@@ -10,6 +10,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/config"
+	"kstate/internal/debug/debugger"
 	"kstate/internal/lab/broker"
 	"kstate/internal/lab/script"
 	"kstate/model"
@@ -202,7 +203,7 @@ func (r *scenarioRunner) note(change func()) {
 // play runs some lines and returns how many expectations failed.
 func (r *scenarioRunner) play(ctx context.Context, lines []script.Line) (failed int, err error) {
 	defer r.note(func() { r.now.Doing = "" })
-	p := script.Runner{Stage: r.lab.Session(), See: r, Clock: r.lab.clock, Patience: r.scenario.Time(script.PatienceTime),
+	p := script.Runner{Stage: debugger.ScenarioStage{Session: r.lab.Session()}, See: r, Clock: r.lab.clock, Patience: r.scenario.Time(script.PatienceTime),
 		Begin: func(l script.Line) {
 			r.note(func() { r.now.Doing = l.Do.String() })
 			r.tell(func() { r.report.Begin(l) })

@@ -99,7 +99,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	case model.ForceMove:
 		s.forceMove(c)
 	case model.RunElection:
-		s.runElection(c)
+		s.runElection(c, cmd.scripted)
 	case model.MoveLeaders:
 		s.moveLeaders(c)
 	case model.StopBatches:
@@ -156,17 +156,17 @@ func (s *Session) forceMove(c model.ForceMove) {
 }
 
 // runElection queues an election of partition leaders. A large one is split into batches.
-func (s *Session) runElection(c model.RunElection) {
+func (s *Session) runElection(c model.RunElection, scripted bool) {
 	tps := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
 	if len(tps) == 0 {
 		s.notice(model.Warn, "there are no such partitions")
 		return
 	}
 	if plan := largeElection(s.opt.Engine.View(), c.Strategy, tps); plan != nil {
-		s.startLeaders(plan)
+		s.startLeaders(plan, scripted)
 		return
 	}
-	s.acceptNow(&model.OperatorElects{Strategy: c.Strategy, Partitions: tps})
+	s.elect(c.Strategy, tps, scripted)
 	s.notice(model.Info, fmt.Sprintf("%s election of %s is queued", c.Strategy, model.Plural(len(tps), "partition")))
 }
 

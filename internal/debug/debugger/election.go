@@ -6,17 +6,43 @@ import (
 	"slices"
 
 	"kstate/engine"
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
 // electionsNamed is how many partitions the result of an election names.
 const electionsNamed = 3
 
+// elect queues an election in the lab. A preferred one is an ElectLeaders request, so that it passes through Kafka's
+// methods. A scenario uses kstate's own event, because its steps must stay the same from release to release.
+func (s *Session) elect(strategy model.Strategy, tps []model.TopicPartition, scripted bool) {
+	var accepted []model.TopicPartition
+	if strategy == model.PreferredStrategy && !scripted {
+		// One partition without a readable state would fail the whole request. Whether the others need or find a leader
+		// is left to the event, because those before it in the queue can change that.
+		for _, r := range engine.Preview(s.opt.Engine.View(), model.NoIBP, strategy, tps, nil) {
+			switch r.Error {
+			case model.ErrNone, model.ErrElectionNotNeeded, model.ErrPreferredLeaderNotAvailable:
+				accepted = append(accepted, r.TopicPartition)
+			}
+		}
+	}
+	if accepted == nil { // in a request, that would mean all partitions
+		s.acceptNow(&model.OperatorElects{Strategy: strategy, Partitions: tps})
+		return
+	}
+	s.sendRequest(&model.ElectLeaders{Type: model.PreferredElection, Partitions: accepted})
+}
+
 // reportElection looks at the end of an event. If that was a leader election that the operator asked for, it shows
 // which leaders have changed, and wakes the caller of Ask, if any.
 func (s *Session) reportElection(end *model.End) {
-	e, ok := end.Event.Event.(*model.OperatorElection)
-	if !ok || errors.Is(end.Err, engine.ErrDropped) {
+	e, _ := end.Event.Event.(*model.OperatorElection)
+	asked, isRequest := end.Event.Event.(*model.ReplicaLeaderElection)
+	if isRequest && asked.RequestID&hold.OperatorRequestBit != 0 && !s.opt.Mode.Plans() { // a plan reports its own result
+		e = &model.OperatorElection{Strategy: model.PreferredStrategy, Partitions: asked.Request.Partitions}
+	}
+	if e == nil || errors.Is(end.Err, engine.ErrDropped) {
 		return
 	}
 	s.notice(model.Info, electionResult(e, s.hold.Begun(), s.opt.Engine.View()))

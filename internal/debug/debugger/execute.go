@@ -12,8 +12,9 @@ import (
 
 // pendingCommand is a command of the operator that has not been answered yet.
 type pendingCommand struct {
-	command model.Command
-	done    chan<- commandResult // nil if nobody waits
+	command  model.Command
+	done     chan<- commandResult // nil if nobody waits
+	scripted bool                 // it is a line of a scenario
 }
 
 // commandResult is what Execute returns.
@@ -32,8 +33,21 @@ func (cmd pendingCommand) answer(text string, err error) {
 // Execute queues a command, and waits until it has been carried out or refused. It does not wait for the
 // controller's reaction. The text says what was done; the error is the refusal, or ctx.Err().
 func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
+	return s.execute(ctx, pendingCommand{command: c})
+}
+
+// ScenarioStage is a Session as a scenario uses it. Only its elections differ, see Session.elect.
+type ScenarioStage struct{ *Session }
+
+// Execute is Session.Execute for a line of a scenario.
+func (s ScenarioStage) Execute(ctx context.Context, c model.Command) (string, error) {
+	return s.execute(ctx, pendingCommand{command: c, scripted: true})
+}
+
+func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, error) {
 	done := make(chan commandResult, 1)
-	s.inbox.addCommand(pendingCommand{c, done})
+	cmd.done = done
+	s.inbox.addCommand(cmd)
 	select {
 	case r := <-done:
 		return r.text, r.err

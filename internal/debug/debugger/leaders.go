@@ -36,12 +36,14 @@ type leaderRun struct {
 	step    int         // of the batch: 0 before its reorder, then one for each of leaders.Elections
 	resume  time.Time   // when the next batch may begin
 	stop    bool        // the operator wants no further batch
+
+	scripted bool // a scenario has started it
 }
 
 // moveLeaders plans a leader move and starts it.
 func (s *Session) moveLeaders(c model.MoveLeaders) {
 	c.Order = cmp.Or(c.Order, s.leaders.saved)
-	s.startLeaders(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c))
+	s.startLeaders(leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c), false) // scenarios have no word for it
 }
 
 // largeElection is the plan for a preferred or an unclean election that needs more than one batch, or else nil.
@@ -61,7 +63,7 @@ func largeElection(v *model.View, strategy model.Strategy, tps []model.TopicPart
 }
 
 // startLeaders starts to carry out a plan, or tells the operator why it does not.
-func (s *Session) startLeaders(plan *model.LeaderPlan) {
+func (s *Session) startLeaders(plan *model.LeaderPlan, scripted bool) {
 	m, v := &s.leaders, s.opt.Engine.View()
 	switch {
 	case m.run != nil:
@@ -77,7 +79,7 @@ func (s *Session) startLeaders(plan *model.LeaderPlan) {
 		s.notice(model.Info, model.Printable("nothing to do: "+plan.Outcome))
 		return
 	}
-	run := &leaderRun{plan: plan, rollout: leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)), before: v}
+	run := &leaderRun{plan: plan, rollout: leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, 0)), before: v, scripted: scripted}
 	if leaders.Saves(plan.Command) {
 		s.saveOrder(run, v)
 	}
@@ -165,7 +167,7 @@ func (s *Session) electBatch(run *leaderRun, v *model.View) {
 		strategy := leaders.Elections[run.step-1]
 		run.step++
 		if list := run.rollout.ToElect(v, strategy); len(list) > 0 {
-			s.acceptNow(&model.OperatorElects{Strategy: strategy, Partitions: list})
+			s.elect(strategy, list, run.scripted)
 		}
 		return
 	}
