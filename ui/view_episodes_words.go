@@ -125,6 +125,10 @@ func eventTitle(e *model.Episode) string {
 		return "broker " + itoa(ev.Request.BrokerID) + " asked to change " + model.Plural(len(ev.Request.Partitions), "ISR")
 	case *model.OperatorElection:
 		return ev.Strategy.String() + " election"
+	case *model.ReplicaLeaderElection:
+		if ev.Request != nil && ev.Request.Type == model.PreferredElection {
+			return "preferred election"
+		}
 	case *model.AutoPreferredReplicaLeaderElection:
 		return "the balancer checked the leaders"
 	case *model.LogDirEventNotification:
