@@ -43,7 +43,7 @@ func (s *stepDetail) follow(d *dashboard) {
 		s.section("It begins with", stepLines(step.Records[0].Step, nil, &d.inspector.payloads))
 	}
 	if step.Origin != nil {
-		s.section("In Kafka", stackLines(*step.Origin, step.strategy, detailWidth))
+		s.section(stackTitle, stackLines(*step.Origin, step.strategy, detailWidth))
 	}
 	s.section("Requests", slices.Concat(requestLines(step), senderLines(step, detailWidth), noteLines(step.sendsNote(f), detailWidth)))
 	s.section("Znodes, before and after", znodeChangeLines(step, &d.inspector.payloads))

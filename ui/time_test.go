@@ -39,7 +39,7 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 		o.play(x[0] + "|" + nextIs("PAST", x[1]))
 	}
 	o.play("K|~you are viewing the history|.|" + nextIs("PAUSED", "Successful") + "|:last phase|" + nextIs("PAST", "Started") + "|[|" + nextIs("PAST", "call set") + "|]|" + nextIs("PAST", "Started"))
-	o.play("enter|~In Kafka.*TopicDeletionManager.*ZkReplicaStateMachine|esc")
+	o.play("enter|~Call stack.*TopicDeletionManager.*ZkReplicaStateMachine|esc")
 	o.play("L|~COPY|" + nextIs("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted") + "|space|S|'3|y|~orders is deleted|=|~deleted since +0 replicas +9 replicas.*broker 3 +down +up.*orders +is being deleted: stuck +does not exist|esc")
 	o.play("L|~ PAST |+|~20 transitions|space|" + nextIs("PAUSED", "Successful") + "|-|~PAUSED 20/s|space|~RUNNING 20/s")
 }

@@ -48,10 +48,11 @@ func (t *transcript) printStep(number int) {
 		t.detail(strings.TrimSpace(noReturn), loss+".")
 	}
 	if step.Origin != nil {
-		t.detail("In Kafka", decidingMethod(*step.Origin))
+		t.detail("Method", decidingMethod(*step.Origin))
 	}
 	if class := strategyClass(step.strategy); class != "" {
 		t.detail("Strategy", class)
+		t.detail("Chosen by", electionMethods[step.strategy])
 	}
 	t.detail("Transitions", transitionTexts(step)...)
 	t.detail("Writes", writeTexts(step)...)

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -31,10 +32,21 @@ func strategyClass(s model.Strategy) string {
 	return strategyClasses[s] + strategyEnding
 }
 
-// drawStack shows Kafka's methods, the outermost first. Without room for all, it keeps the deciding one and the innermost.
+// electionMethods choose the leaders. They have returned by the time that their choice is written.
+var electionMethods = map[model.Strategy]string{
+	model.OfflineStrategy:            "Election.leaderForOffline",
+	model.OfflineUncleanStrategy:     "Election.leaderForOffline",
+	model.ReassignStrategy:           "Election.leaderForReassign",
+	model.PreferredStrategy:          "Election.leaderForPreferredReplica",
+	model.ControlledShutdownStrategy: "Election.leaderForControlledShutdown",
+}
+
+const stackTitle = "Call stack"
+
+// drawStack shows Kafka's methods, the outermost first, as far as there is room.
 func drawStack(a area, s *shownStep) {
 	if s.Origin == nil {
-		a = a.Title("In Kafka", false, "")
+		a = a.Title(stackTitle, false, "")
 		if s.Total > 0 {
 			a.Put(1, 0, faint, "not known for this step")
 		} else {
@@ -42,49 +54,93 @@ func drawStack(a area, s *shownStep) {
 		}
 		return
 	}
-	a = a.Title("In Kafka", false, marked(s.source.when.of("last step", "next step"), s.Inferred))
-	methods := slices.Clone(*s.Origin)
+	a = a.Title(stackTitle, false, marked(s.source.when.of("last step", "next step"), s.Inferred))
+	methods := withoutEventLoop(*s.Origin)
 	lines := stackLines(methods, s.strategy, a.W)
-	for len(lines) > a.H && len(methods) > 1 {
-		drop := len(methods) - 1
-		if methods[drop] == decidingMethod(*s.Origin) && drop > 1 {
-			drop--
-		}
+	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {
+		drop := leastImportant(methods)
 		methods = slices.Delete(methods, drop, drop+1)
 		lines = stackLines(methods, s.strategy, a.W)
-		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(len(*s.Origin)-len(methods), "call") + ")"})
+		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
 	}
 	a.PutLines(lines)
 }
 
-// stackLines groups the methods by their classes.
+// withoutEventLoop returns a copy of a stack without the calls that every event has, but keeps the innermost call.
+func withoutEventLoop(methods model.Origin) model.Origin {
+	if i := slices.Index(methods, "KafkaController.process"); i >= 0 {
+		methods = methods[:max(1, i)]
+	}
+	return slices.Clone(methods)
+}
+
+// leastImportant returns the index of the call to omit first: one within handleStateChanges, or else the outermost.
+// It is never the deciding one.
+func leastImportant(methods model.Origin) int {
+	deciding := slices.Index(methods, decidingMethod(methods))
+	stateChange := slices.IndexFunc(methods, func(name string) bool { return strings.Contains(name, ".handleStateChanges") })
+	outermost := len(methods) - 1
+	switch {
+	case stateChange > 0 && stateChange-1 != deciding:
+		return stateChange - 1
+	case outermost == deciding:
+		return outermost - 1
+	}
+	return outermost
+}
+
+// shownMethods returns the methods that the pane names if it has room, the outermost first.
+func shownMethods(s *shownStep) []string {
+	if s.Origin == nil {
+		return nil
+	}
+	methods := withoutEventLoop(*s.Origin)
+	slices.Reverse(methods)
+	if chooser := electionMethods[s.strategy]; chooser != "" {
+		methods = append(methods, chooser)
+	}
+	return slices.Compact(methods)
+}
+
+// stackLines groups the methods by their classes, and highlights the deciding one.
 func stackLines(methods model.Origin, strategy model.Strategy, w int) (lines []line) {
 	lastClass := ""
-	for i, name := range slices.Backward(methods) {
-		class, method, hasClass := strings.Cut(name, ".")
-		if !hasClass { // a function within its caller
-			class = lastClass
-			method = name
-		}
+	for _, name := range slices.Backward(methods) {
+		class, method, _ := strings.Cut(name, ".")
 		if class != lastClass {
-			lines = append(lines, line{{jsonName, " " + class}})
+			lines = append(lines, wrapName(span{plain, " "}, span{jsonName, class}, w)...)
 		}
 		lastClass = class
-		method = canvas.ShortMiddle(method, w-len("   "))
-		if i == 0 {
-			lines = append(lines, line{{nextEdge, " ► "}, {strong, method}})
-		} else {
-			lines = append(lines, line{{plain, "   " + method}})
-		}
+		lines = append(lines, listedName(method, name == decidingMethod(methods), w)...)
 	}
-	switch class := strategyClass(strategy); {
-	case class == "":
-	case len(" with "+class) <= w:
+	if chooser := electionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
+		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, strings.TrimPrefix(chooser, "Election.")}, w)...)
+	}
+	if class := strategyClass(strategy); class != "" && len(" with "+class) <= w { // the pane of the election has it too
 		lines = append(lines, line{{faint, " with "}, {jsonWord, class}})
-	default:
-		lines = append(lines, line{{faint, " with "}, {jsonWord, strategyClasses[strategy]}}, line{{jsonWord, "        " + strategyEnding}})
 	}
 	return lines
+}
+
+// listedName returns the rows of a method or an event.
+func listedName(name string, highlighted bool, w int) []line {
+	if highlighted {
+		return wrapName(span{nextEdge, " ► "}, span{strong, name}, w)
+	}
+	return wrapName(span{plain, "   "}, span{plain, name}, w)
+}
+
+// namePart matches the arguments of a call, or one word of a name in camel case.
+var namePart = regexp.MustCompile(`\(.*|.[^A-Z(]*`)
+
+// wrapName breaks a name that is wider than w columns between its words.
+func wrapName(prefix, name span, w int) []line {
+	const indent = 5
+	l := line{prefix}
+	for _, part := range namePart.FindAllString(name.Text, -1) {
+		l = append(l, span{name.Style, part})
+	}
+	return canvas.Wrap(l, w, indent)
 }
 
 // requestName has the flag that tells the two uses of StopReplica apart.
@@ -140,6 +196,7 @@ func senderLines(s *shownStep, w int) []line {
 	}
 	for _, name := range *s.Sends[0].Origin {
 		if class, method, _ := strings.Cut(name, "."); !strings.HasSuffix(class, "RequestBatch") && !strings.HasSuffix(class, "ChannelManager") {
+			method, _, _ = strings.Cut(method, "(")
 			return canvas.Wrap(line{{faint, " sent by "}, {jsonName, class}, {plain, "." + method}}, w, len(" sent by "))
 		}
 	}
@@ -215,13 +272,12 @@ func drawEventQueue(a area, f *model.Frame) {
 		return
 	}
 	a = a.Title(title, false, itoa(f.QueueLen)+" waiting")
-	name := func(e model.Event) string { return canvas.ShortMiddle(e.String(), a.W-len("   ")) }
 	lines := []line{{{faint, "   no event is running"}}}
 	if f.Event != nil {
-		lines[0] = line{{nextEdge, " ► "}, {strong, name(f.Event.Event)}}
+		lines = listedName(f.Event.Event.String(), true, a.W)
 	}
 	for _, q := range f.Queue[:min(len(f.Queue), a.H)] {
-		lines = append(lines, line{{plain, "   " + name(q.Event)}})
+		lines = append(lines, listedName(q.Event.String(), false, a.W)...)
 	}
 	a.PutLines(lines)
 }
@@ -230,7 +286,7 @@ func drawEventQueue(a area, f *model.Frame) {
 func decidingMethod(methods model.Origin) string {
 	for _, name := range methods {
 		class, method, _ := strings.Cut(name, ".")
-		decides := class == "KafkaController" || class == "TopicDeletionManager"
+		decides := class == "KafkaController" || class == "TopicDeletionManager" || class == "Election"
 		if decides && !strings.HasPrefix(method, "send") && method != "process" {
 			return name
 		}
