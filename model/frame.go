@@ -420,7 +420,8 @@ type Frame struct {
 	Origin      *Origin // of At; nil if not known
 	Pace        Pace
 	Breakpoints []Breakpoint
-	Past        *Past // nil if this is the present
+	Methods     []string // the calls that an Origin can have; nil if the source has no call stacks
+	Past        *Past    // nil if this is the present
 	// ContinuesAt is when a paused controller continues by itself if no command comes, in
 	// ms since 1970; 0 if it does not.
 	ContinuesAt int64

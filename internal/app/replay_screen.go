@@ -23,6 +23,11 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 		return Screen{}, err
 	}
 	h := l.Frame.History
+	if t.Breakpoints != nil && !hasStacks(h) {
+		if err := t.Breakpoints.RefuseMethods(); err != nil {
+			return Screen{}, err
+		}
+	}
 	if t.start.Record = l.Start; r.At != nil && !r.At.IsZxid {
 		if at := r.At.Time.UnixMilli(); at < h.At(0).At || at > h.At(h.N-1).At {
 			l.Frame.Notices.Add(at, model.Warn, "there are no records around "+r.At.String()+"; this is the nearest moment")
@@ -46,4 +51,14 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	frames <- *end
 	now := func(context.Context) (*state.Snapshot, error) { return snap, nil }
 	return withForks(ctx, Screen{frames, func(model.Command) {}}, now, t), nil
+}
+
+// hasStacks reports whether an engine has taken any of the steps. None has for Kafka's logs or an observer's journal.
+func hasStacks(h model.HistoryView) bool {
+	for i := range h.N {
+		if h.At(i).Origin != nil {
+			return true
+		}
+	}
+	return false
 }

@@ -22,7 +22,7 @@ import (
 func dashboardFlags() flags {
 	return slices.Concat(
 		toggle("headless", "run without a terminal"),
-		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition")),
+		repeated(text("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
 		file("breakpoints", "FILE", "load the breakpoints from this file, and save them there"),
 		number("history-size", "MB", 1, 1<<20, fmt.Sprintf("memory for the history (default %d; in a replay %d)", historyMB, replayMB)),
 		toggle("no-color", "use no colours; setting NO_COLOR does the same"),

@@ -17,6 +17,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/jsonout"
 	"kstate/internal/logs/triage"
+	"kstate/internal/query"
 	"kstate/internal/term"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
@@ -136,7 +137,7 @@ func rangeMisuse(inv *invocation, err error) error {
 	if empty, ok := errors.AsType[*source.EmptyRangeError](err); ok {
 		return inv.misuse("%v", empty)
 	}
-	if errors.Is(err, replay.ErrNotAlone) {
+	if errors.Is(err, replay.ErrNotAlone) || errors.Is(err, query.ErrNoStacks) {
 		return inv.misuse("%v", err)
 	}
 	return err

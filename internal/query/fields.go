@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/spell"
 	"kstate/model"
 )
 
@@ -23,8 +24,9 @@ type Field[R any] struct {
 	// Unknown says why a Flag has no value for a row; empty if it has one. It may be nil.
 	Unknown func(R) string
 
-	Values []string // all that its Text can be; nil if it can be anything
-	One    bool     // the name stands for any one of the Brokers: broker=3 is not about three of them
+	Refusal error    // why no query may compare its text; nil if one may
+	Values  []string // all that its Text can be; nil if it can be anything
+	One     bool     // the name stands for any one of the Brokers: broker=3 is not about three of them
 }
 
 // Fields are those of one kind of row. The first one is a text, in which plain words are looked for.
@@ -76,6 +78,8 @@ func (f *Field[R]) value(r R) any {
 // checkValue refuses a value that no row can have. A breakpoint with a typo would never stop.
 func (f *Field[R]) checkValue(op, value string) error {
 	switch {
+	case f.Refusal != nil:
+		return f.Refusal
 	case f.Values == nil:
 		return nil
 	case op == "~":
@@ -96,5 +100,9 @@ func (f *Field[R]) checkValue(op, value string) error {
 	for n < len(value) && len(with(value[:n+1])) > 0 {
 		n++
 	}
-	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, model.FirstOf(with(value[:n]), 2, ", "))
+	nearest := spell.Near(value, f.Values)
+	if nearest == nil {
+		nearest = with(value[:n])
+	}
+	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, model.FirstOf(nearest, 2, ", "))
 }

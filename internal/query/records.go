@@ -10,8 +10,9 @@ import (
 // Record is a record of the log as a row. For a breakpoint it may be a finding instead, with an empty record.
 type Record struct {
 	*model.Record
-	Number  int // counted from the first one ever
-	Finding *model.Concern
+	Number   int // counted from the first one ever
+	Finding  *model.Concern
+	Previous *model.Origin // of the previous step of the event thread, or of the same admin request; may be nil
 }
 
 // Records are the fields of records, for the log's filter and for breakpoints.
@@ -28,6 +29,7 @@ var Records = Fields[Record]{
 	{Name: "write", About: "it writes to ZooKeeper", Flag: Record.Writes},
 	{Name: "request", About: "that is sent or comes in, as in StopReplica", Values: model.RequestNames, Text: Record.Request},
 	{Name: "event", About: "that begins, as in TopicDeletion", Values: model.EventNames, Text: Record.Event},
+	{Name: "method", About: "of Kafka's that the step enters, as in onPartitionDeletion", Texts: Record.enteredMethods},
 	{Name: "finding", About: "for breakpoints: its kind, as in offline-partition", Text: func(r Record) string { return cmp.Or(r.Finding, &model.Concern{}).Kind }},
 	{Name: "inferred", About: "it is not certain", Flag: func(r Record) bool { return r.Inferred }},
 	{Name: "seq", About: "the number of its event", Number: func(r Record) int { return int(r.EventSeq) }},

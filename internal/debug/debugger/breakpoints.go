@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"kstate/engine"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
 	"kstate/internal/userfile"
@@ -26,6 +27,8 @@ type Breakpoints struct {
 	list   []breakpoint
 	lastID int
 	file   string // where the list is kept; empty if nowhere
+
+	noStacks bool // see RefuseMethods
 }
 
 type breakpoint struct {
@@ -34,12 +37,34 @@ type breakpoint struct {
 	onFinding bool
 }
 
-// conditions are the fields of records, which know the kinds of findings here.
-var conditions = func() query.Fields[query.Record] {
-	fields := slices.Clone(query.Records)
+var engineMethods = sync.OnceValue(engine.Methods)
+
+// Methods returns those at which a breakpoint can stop, see model.Frame.Methods.
+func (t *Breakpoints) Methods() []string {
+	if t.noStacks {
+		return nil
+	}
+	return engineMethods()
+}
+
+// RefuseMethods is for a recording without call stacks. Call it before the list is shared. The error wraps
+// query.ErrNoStacks, and names a breakpoint on a method that is already on.
+func (t *Breakpoints) RefuseMethods() error {
+	t.noStacks = true
+	for _, b := range t.List() {
+		if _, err := t.compile(b.When); err != nil && !b.Off {
+			return fmt.Errorf("%s: %w", b, err)
+		}
+	}
+	return nil
+}
+
+// compile knows the methods and the kinds of findings, unlike the log's filter.
+func (t *Breakpoints) compile(condition string) (func(query.Record) bool, error) {
+	fields := query.RecordsWith(t.Methods())
 	fields.Find("finding").Values = rules.Kinds()
-	return fields
-}()
+	return fields.Compile(condition)
+}
 
 var namesFinding = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
@@ -65,8 +90,10 @@ func (t *Breakpoints) Keep(file string) error {
 // Set adds, replaces or removes one. A new one replaces one with the same condition. The error says what
 // is wrong with the condition, or that the list could not be saved.
 func (t *Breakpoints) Set(c model.SetBreakpoint) error {
-	matches, err := conditions.Compile(c.When)
-	if err != nil || strings.TrimSpace(c.When) == "" {
+	matches, err := t.compile(c.When)
+	isInvalid := err != nil || strings.TrimSpace(c.When) == ""
+	removesListed := c.Remove && c.ID != 0
+	if isInvalid && !removesListed {
 		return cmp.Or(err, errors.New("a breakpoint needs a condition, such as state=OfflinePartition"))
 	}
 	t.mu.Lock()

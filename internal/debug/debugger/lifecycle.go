@@ -31,6 +31,8 @@ func (s *Session) resetState() {
 // attachEngine prepares the session for a new engine in s.opt.Engine, and starts that engine unless it is
 // already running.
 func (s *Session) attachEngine() {
+	s.lastOrigin = s.opt.Engine.Origin(0) // a copy can begin in the middle of an event
+	s.lastAdminOrigins = map[uint64]*model.Origin{}
 	s.dirty = true
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,

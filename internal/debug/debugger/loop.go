@@ -125,7 +125,7 @@ func (s *Session) accept(in model.TimedInput) {
 	if endsRole(in.Of) && s.opt.Engine.IsActive() {
 		s.loseRole()
 	}
-	s.checkBreakpoints(&r)
+	s.checkBreakpoints(&r, nil)
 	if _, expired := in.Of.(*model.SessionExpired); expired && s.resigning {
 		// An expired session empties the engine's event queue. If that dropped the shutdown, the engine would
 		// become the controller again while kstate quits.

@@ -14,6 +14,7 @@ func (s *Session) recordStep(step model.Step) {
 	if r.IsTransition() {
 		s.lastPhase, s.lastTransitionAt = r.Phase(), r.At
 	}
+	s.lastOrigin = r.Origin
 	s.next = model.Record{}
 	switch step.(type) {
 	case *model.MovePartition, *model.RefusePartition:

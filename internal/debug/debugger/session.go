@@ -118,6 +118,10 @@ type Session struct {
 	lastPartitionMove model.Step      // the newest transition of a partition, which the screen highlights
 	lastReplicaMove   model.Step      // the same for a replica
 
+	// For breakpoints on methods.
+	lastOrigin       *model.Origin            // the call stack of the last step of an event
+	lastAdminOrigins map[uint64]*model.Origin // the same for each admin request, while any has steps
+
 	// What the operator has asked the controller to do.
 	lastRequestID  uint64                   // numbers the operator's requests
 	replyWaiters   map[uint64]chan<- answer // the callers of Ask, by request ID

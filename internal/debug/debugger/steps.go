@@ -151,12 +151,17 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 	if s.replacing {
 		return false
 	}
-	for _, a := range s.opt.Engine.Asides() {
+	asides := s.opt.Engine.Asides()
+	if len(asides) == 0 {
+		clear(s.lastAdminOrigins)
+	}
+	for _, a := range asides {
 		if s.inFlight.hasAdminStep(a.ID, a.Step) {
 			continue
 		}
 		r := s.record(model.Record{At: s.opt.Clock(), Step: a.Step, Aside: a.ID, Origin: s.opt.Engine.Origin(a.ID)})
-		s.checkBreakpoints(&r)
+		s.checkBreakpoints(&r, s.lastAdminOrigins[a.ID])
+		s.lastAdminOrigins[a.ID] = r.Origin
 		s.dirty = true
 		call, ok := a.Step.(*model.Call)
 		if !ok {

@@ -23,7 +23,8 @@ func (s *Session) runnableStep() model.Step {
 	if s.next.Step != step { // check each step only once, because breakpoints count their hits
 		s.next = model.Record{Position: s.recordCount + 1, EventSeq: s.opt.Engine.EventSeq(), Step: step, BeginsPhase: s.history.BeginsPhase(step)}
 		s.next.Passed = s.stepper.passes(&s.next)
-		s.checkBreakpoints(&s.next)
+		s.next.Origin = s.opt.Engine.Origin(0)
+		s.checkBreakpoints(&s.next, s.lastOrigin)
 	}
 	s.pauseBeforeRequest(step)
 	if reason, stop := s.stepper.stopsBefore(&s.next, s.position(), s.lastPhase); stop {
@@ -43,9 +44,9 @@ func (s *Session) runnableStep() model.Step {
 }
 
 // checkBreakpoints tests an input or a step against the breakpoints. A match pauses the controller, or, if
-// the breakpoint only logs, adds a remark to the history.
-func (s *Session) checkBreakpoints(r *model.Record) {
-	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r})
+// the breakpoint only logs, adds a remark to the history. For previous, see query.Record.
+func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
+	stop, logged := s.opt.Breakpoints.Hit(query.Record{Record: r, Previous: previous})
 	for _, text := range logged {
 		s.acceptNow(&model.Remarked{Text: text})
 	}

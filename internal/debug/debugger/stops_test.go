@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/internal/debug/debugger"
+	"kstate/internal/query"
 	"kstate/model"
 )
 
@@ -19,6 +20,7 @@ func stopping(t *testing.T, list ...model.Breakpoint) (*outside, *front, *atomic
 	clock.Store(1_000_000)
 	options := o.options()
 	options.DeadMan, options.Clock, options.Breakpoints = 20*time.Second, clock.Load, table
+	options.Engine.TraceOrigins()
 	f := open(t, o, options)
 	f.await("the controller is up", func(x *model.Frame) bool { return active(x) && idle(x) })
 	for _, b := range list {
@@ -31,13 +33,15 @@ func stopping(t *testing.T, list ...model.Breakpoint) (*outside, *front, *atomic
 
 func TestBreakpointsStopBeforeTheirStep(t *testing.T) {
 	for b, want := range map[model.Breakpoint]model.Pattern{
-		{When: "state=OnlinePartition"}:      "move partition late-0 NewPartition",
-		{When: "from=NewReplica broker=1"}:   "move replica late-0@1 NewReplica",
-		{When: "partition=late-0", Count: 2}: "move replica late-0@0 NonExistentReplica",
-		{When: "topic=late read"}:            "call get /brokers/topics/late",
-		{When: "znode~state$ write"}:         "call create */state",
-		{When: "request=LeaderAndIsr"}:       "send to broker 0 LeaderAndIsr",
-		{When: "event=TopicChange"}:          "begin TopicChange",
+		{When: "state=OnlinePartition"}:                                       "move partition late-0 NewPartition",
+		{When: "from=NewReplica broker=1"}:                                    "move replica late-0@1 NewReplica",
+		{When: "partition=late-0", Count: 2}:                                  "move replica late-0@0 NonExistentReplica",
+		{When: "topic=late read"}:                                             "call get /brokers/topics/late",
+		{When: "znode~state$ write"}:                                          "call create */state",
+		{When: "request=LeaderAndIsr"}:                                        "send to broker 0 LeaderAndIsr",
+		{When: "event=TopicChange"}:                                           "begin TopicChange",
+		{When: "method=onNewPartitionCreation"}:                               "new partition creation callback",
+		{When: "method=ZkReplicaStateMachine.doHandleStateChanges", Count: 2}: "move replica late-0@0 NewReplica",
 	} {
 		o, f, _, _ := stopping(t, model.Breakpoint{When: "begin", Off: true}, model.Breakpoint{When: "event=TopicChange begin", LogOnly: true}, b)
 		o.change(func() { o.createTopic("late") })
@@ -84,6 +88,8 @@ func TestABreakpointThatCouldNeverStopIsRefused(t *testing.T) {
 	for when, advice := range map[string]string{
 		"state=Offline": "try OfflinePartition, OfflineReplica", "from:onlime": "try OnlinePartition", "event=BrokerChanged": "try BrokerChange",
 		"request!=StopReplicas": "try StopReplica", "finding=offline-partitions": "try offline-partition",
+		"method=onPratitionDeletion": "try onPartitionDeletion", "method=KafkaController.onPartitionDeletion": "try onPartitionDeletion",
+		"method=isActive": "there is no method", "method=leaderForOffline": "<nil>", "method=handleStateChanges(NewReplica)": "<nil>",
 		"state:offline": "<nil>", "event=brokerchange": "<nil>", "request~^Stop": "<nil>", "topic=later": "<nil>",
 	} {
 		if err := new(debugger.Breakpoints).Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); !strings.Contains(fmt.Sprint(err), advice) {
@@ -100,4 +106,23 @@ func hasRemark(f *model.Frame, text string) bool {
 		}
 	}
 	return slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return strings.Contains(n.Text, text) })
+}
+
+func TestMethodBreakpointsNeedStacks(t *testing.T) {
+	var table debugger.Breakpoints
+	set := func(when string) error {
+		return table.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}})
+	}
+	if err := set("method=elect"); err != nil {
+		t.Fatal(err)
+	}
+	for _, err := range []error{table.RefuseMethods(), set("bad or method:elect")} {
+		if !errors.Is(err, query.ErrNoStacks) {
+			t.Errorf("a method without stacks: %v", err)
+		}
+	}
+	removal := model.SetBreakpoint{Breakpoint: table.List()[0], Remove: true}
+	if err := errors.Join(table.Set(removal), set(`"a method=elect"`)); err != nil {
+		t.Error(err)
+	}
 }

@@ -122,7 +122,7 @@ func (t *timeline) setPresent(f model.Frame) {
 	}
 	if f.Mode.Beside() && t.Breakpoints.List() != nil { // kstate's own controller checks its records itself
 		for n := max(was.History.End(), f.History.First); n < f.History.End(); n++ {
-			t.hit(query.Record{Record: f.History.Record(n), Number: n})
+			t.hit(query.RecordAt(&f.History, n))
 		}
 	}
 	t.submitPresent()
@@ -354,5 +354,6 @@ func (t *timeline) frame() model.Frame {
 		}
 	}
 	f.Notices, f.Breakpoints = t.notices, t.Breakpoints.List()
+	f.Methods = t.Breakpoints.Methods()
 	return f
 }

@@ -168,7 +168,7 @@ func (t *timeline) causeEndsAt(n int) int {
 // breakpointAt names a breakpoint that matches a record, or a finding that the cause before it has brought.
 func (t *timeline) breakpointAt(n int) string {
 	h := t.history
-	stop := t.Breakpoints.Match(query.Record{Record: h.Record(n), Number: n})
+	stop := t.Breakpoints.Match(query.RecordAt(&h, n))
 	if stop != "" || !t.Breakpoints.OnFindings() {
 		return stop
 	}

@@ -51,7 +51,7 @@ var packages = map[string]rule{
 	"internal/filelock": {modules: []string{"golang.org/x/sys"}},
 	"internal/userfile": {own: []string{"internal/filelock", "internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
 	"internal/jsonout":  {own: []string{"model"}},
-	"internal/query":    {own: []string{"model", "internal/limit"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/query":    {own: []string{"model", "internal/limit", "internal/spell"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with

@@ -1,0 +1,65 @@
+package query
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"kstate/model"
+)
+
+// ErrNoStacks refuses a condition on a method where no step has a call stack.
+var ErrNoStacks = errors.New("this recording has no call stacks, so it cannot stop at a method")
+
+// RecordsWith returns a copy of Records that accepts only the given methods, see model.Frame.Methods.
+func RecordsWith(methods []string) Fields[Record] {
+	fields := slices.Clone(Records)
+	method := fields.Find("method")
+	method.Values = spellings(methods)
+	if methods == nil {
+		method.Refusal = ErrNoStacks
+	}
+	return fields
+}
+
+// RecordAt returns the record number n of a history.
+func RecordAt(h *model.HistoryView, n int) Record {
+	r := Record{Record: h.Record(n), Number: n}
+	for i := n - 1; r.Origin != nil && i >= h.First; i-- {
+		earlier := h.Record(i)
+		if asked, ok := earlier.Input.(*model.Asked); ok && r.Aside != 0 && asked.ID == r.Aside {
+			break
+		}
+		if earlier.Origin != nil && earlier.Aside == r.Aside {
+			r.Previous = earlier.Origin
+			break
+		}
+	}
+	return r
+}
+
+// enteredMethods are those on the stack of the step, but not on that of the previous step of its event.
+func (r Record) enteredMethods() []string {
+	_, beginsEvent := r.Step.(*model.Begin)
+	switch {
+	case r.Origin == nil:
+		return nil
+	case r.Previous == nil || beginsEvent:
+		return spellings(*r.Origin)
+	case r.Previous == r.Origin: // as for most steps of a large batch
+		return nil
+	}
+	before := spellings(*r.Previous)
+	return slices.DeleteFunc(spellings(*r.Origin), func(name string) bool { return slices.Contains(before, name) })
+}
+
+// spellings returns each call with and without its class, and with and without its argument.
+func spellings(calls []string) (names []string) {
+	for _, call := range calls {
+		withoutArgument, _, _ := strings.Cut(call, "(")
+		method := strings.Index(call, ".") + 1
+		names = append(names, call, call[method:], withoutArgument, withoutArgument[method:])
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
