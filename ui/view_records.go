@@ -25,7 +25,7 @@ var recordRows = &rowKind[int, recordRow]{
 	noun:   "line",
 	fields: query.Records,
 	source: func(f *model.Frame) rowSource[int] { return numbers{f.History.First, f.History.End()} },
-	row:    func(f *model.Frame, n int) recordRow { return recordRow{Record: f.History.Record(n), Number: n} },
+	row:    func(f *model.Frame, n int) recordRow { return query.RecordAt(&f.History, n) },
 	bad:    recordRow.Bad,
 }
 
