@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -17,12 +18,18 @@ import (
 // breakpoints offers breakpoints on what is selected, and lists those that there are.
 type breakpoints struct {
 	menu
-	offers []string
-	rows   []model.Breakpoint // of the items; those that are only offered have no ID
+	offers  []string
+	methods []string           // of the call stack
+	rows    []model.Breakpoint // of the items; those that are only offered have no ID
 }
 
 func newBreakpoints(d *dashboard) dialog {
-	return &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
+	b := &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
+	isHeld := d.frame.Run == model.Paused && d.frame.Past == nil
+	if d.showsSteps() || isHeld {
+		b.methods = shownMethods(d.step())
+	}
+	return b
 }
 
 // armed counts the breakpoints that are on.
@@ -86,11 +93,17 @@ func (d *dashboard) conditions() (out []string) {
 func (b *breakpoints) follow(d *dashboard) {
 	b.items, b.rows = nil, nil
 	add := func(x model.Breakpoint, item menuItem) { b.rows, b.items = append(b.rows, x), append(b.items, item) }
-	for _, when := range b.offers {
+	offer := func(when string) {
 		x := model.Breakpoint{When: when}
 		add(x, menuItem{text: "stop at " + when, yes: "set", do: outcome{close: 1, command: model.SetBreakpoint{Breakpoint: x}}})
 	}
+	for _, when := range b.offers {
+		offer(when)
+	}
 	add(model.Breakpoint{}, menuItem{text: "stop at any text or condition …", yes: "type it", do: outcome{close: 1, open: breakpointForm(model.Breakpoint{})}})
+	for _, call := range b.methods {
+		offer("method=" + call)
+	}
 	for _, x := range d.frame.Breakpoints {
 		state, note := "on ", model.Plural(x.Hits, "hit")
 		if x.Off {
@@ -138,12 +151,23 @@ func newUntil(*dashboard) dialog {
 	return f
 }
 
+// methodName matches "someMethod" and "Class.method". A word in lower case, such as "elect", is more likely meant as text.
+var methodName = regexp.MustCompile(`^([A-Z]\w+\.[a-z]|[a-z]+[A-Z])\w*(\(\w+\))?$`)
+
 func breakpointForm(x model.Breakpoint) *form {
 	return &form{name: "Breakpoint", yes: "set",
-		about:  []string{"Stop at a step that contains some text, or that fits a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline"},
+		about: []string{"Stop at a step that contains some text, or that fits a condition:", "state:offline topic=orders     from:online broker=3", "znode:/admin write             request=StopReplica", "event=BrokerChange             finding:offline",
+			"method=leaderForOffline"},
 		fields: []formField{{label: "condition", input: newInput(x.When), hint: "as in a filter"}, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
-		build: func(_ *dashboard, v []string) (model.Command, error) {
-			_, invalid := query.Records.Compile(v[0])
+		build: func(d *dashboard, v []string) (model.Command, error) {
+			when := v[0]
+			if when != x.When && methodName.MatchString(when) { // a saved text stays a text
+				when = "method=" + when
+			}
+			_, invalid := query.RecordsWith(d.frame.Methods).Compile(when)
+			if invalid != nil && when != v[0] {
+				invalid = fmt.Errorf("%w; put text in quotes", invalid)
+			}
 			count, err := number("from hit", v[1], 1)
 			if v[0] == "" {
 				invalid = errors.New("enter a condition")
@@ -151,6 +175,6 @@ func breakpointForm(x model.Breakpoint) *form {
 			if !slices.Contains([]string{"yes", "y", "no", "n"}, v[2]) {
 				err = errors.New("log only must be yes or no")
 			}
-			return model.SetBreakpoint{Breakpoint: model.Breakpoint{ID: x.ID, When: v[0], Count: count, LogOnly: strings.HasPrefix(v[2], "y")}}, cmp.Or(invalid, err)
+			return model.SetBreakpoint{Breakpoint: model.Breakpoint{ID: x.ID, When: when, Count: count, LogOnly: strings.HasPrefix(v[2], "y")}}, cmp.Or(invalid, err)
 		}}
 }

@@ -1,0 +1,51 @@
+package ui
+
+import (
+	"slices"
+	"testing"
+
+	"kstate/engine"
+	"kstate/model"
+)
+
+func TestBreakpointFormTakesABareMethod(t *testing.T) {
+	f := labFrame()
+	f.Methods = engine.Methods()
+	for typed, want := range map[string]string{
+		"onPartitionDeletion":   "method=onPartitionDeletion",
+		"KafkaController.elect": "method=KafkaController.elect",
+		"elect":                 "elect",
+		"StopReplica":           "StopReplica",
+		`"userEvents"`:          `"userEvents"`,
+	} {
+		if got, _ := newScreen(f, 80, 24).typed("U", "'"+typed, "enter").given().(model.SetBreakpoint); got.When != want {
+			t.Errorf("%s sets %q, want %s", typed, got.When, want)
+		}
+	}
+	holds(t, "a typo", newScreen(f, 80, 24).typed("U", "'leaderForOfline", "enter").text(), "try leaderForOffline")
+	holds(t, "no stacks", newScreen(labFrame(), 80, 24).typed("U", "'leaderForOffline", "enter").text(), "no call stacks")
+
+	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
+	if got, _ := newScreen(f, 80, 24).typed("*", "G", "e", "enter").given().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
+		t.Errorf("a saved text becomes %q", got.When)
+	}
+}
+
+func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
+	for _, strategy := range model.Strategies {
+		if !slices.Contains(engine.Methods(), electionMethods[strategy]) {
+			t.Errorf("%s: the engine has no method %q", strategy, electionMethods[strategy])
+		}
+	}
+}
+
+func TestBreakpointAtAMethodOfAnElection(t *testing.T) {
+	t.Parallel()
+	o, _ := openScenario(t, "methods", threeByThree)
+	o.resize(120, 36)
+	o.play(`4|U|'leaderForOffline|enter|~\*1`)
+	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
+	o.play(`~► leaderForOffline.*PAUSED|right|~► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
+	o.play(`*|~stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit|esc`)
+	o.play(`[|~► leaderForOffline.*PAST`)
+}
