@@ -12,6 +12,10 @@ import (
 )
 
 func (s *stage) elect(strategy model.Strategy, tps ...model.TopicPartition) {
+	if strategy == model.PreferredStrategy { // as the lab does
+		s.Push(&model.Asked{ID: 1, From: "operator", Request: &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}})
+		return
+	}
 	s.Push(&model.OperatorElects{Strategy: strategy, Partitions: tps})
 }
 
