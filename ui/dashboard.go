@@ -62,7 +62,7 @@ type dashboard struct {
 	prompt        *input    // the filter being edited, or nil
 	steps         stepQueue // keys that single-step the controller, and have had no result yet
 	keyRhythm     keyRhythm
-	pausedForStep bool        // the last pause came from s in a question, and not from a key of its own
+	pausedForStep bool        // the last pause is for a change that the operator has confirmed
 	stepSize      model.Grain // how far ← and → step
 	demo          *demoRun    // the guided demo in progress, or nil
 

@@ -253,7 +253,7 @@ func (d *dashboard) askDemoDeletion() {
 		d.demo = nil
 		return
 	}
-	const lesson = "Whenever you press D, kstate asks like this. Press s to step through it."
+	const lesson = "D deletes a topic. Press s to step through the deletion."
 	run := d.demo
 	c := model.DeleteTopic{Topic: largest.Name}
 	run.deleting = largest.Name

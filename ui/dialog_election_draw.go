@@ -88,7 +88,7 @@ func (e *election) head(d *dashboard, w, h int) []line {
 func (e *election) remark(d *dashboard) span {
 	switch {
 	case e.message.Text == "" && d.inAct(brokerIsBack) && e.chosen().strategy == model.PreferredStrategy:
-		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. This is V; press s to step through it"}
+		return span{heading, "Demo 2 of 3: broker " + itoa(d.demo.broker) + " has restarted. Press s to step through the election"}
 	case e.message.Text == "" && d.inAct(brokerIsBack):
 		return span{heading, "Demo 2 of 3: press 1 for the preferred election, and then s"}
 	case e.message.Text == "" && e.forecast.run == nil:

@@ -49,7 +49,8 @@ func beginsUncleanElection(s model.Step) bool {
 // destroysData reports whether the held step alone shows that the next key can make a broker delete a log of a topic
 // that is being deleted.
 func (d *dashboard) destroysData() bool {
-	f, v := d.frame, d.frame.Cluster()
+	f := d.frame
+	v := f.Cluster()
 	switch at := f.At.(type) {
 	case nil, *model.End:
 		return false
@@ -68,7 +69,7 @@ func (d *dashboard) destroysData() bool {
 	}
 	last := f.Edges.LastReplica
 	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
-	return unsent || d.stepSize == model.EventGrain && eventDeletes(f)
+	return unsent || (d.stepSize == model.EventGrain && eventDeletes(f))
 }
 
 // mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is

@@ -243,9 +243,21 @@ func requestContents(x *story.Sends, h int) []line {
 		lines = append(lines, line{{faint, "   " + text}})
 	}
 	if len(lines) > h && h > 0 {
-		lines[h-1] = append(lines[h-1], span{faint, "; more"})
+		lines[h-1] = line{{faint, "   " + requestSizes(x)}}
 	}
 	return lines[:max(0, min(h, len(lines)))]
+}
+
+// requestSizes counts the partitions of the requests.
+func requestSizes(x *story.Sends) string {
+	switch most := model.Plural(x.Most, "partition"); {
+	case x.Fewest < x.Most:
+		return itoa(x.Fewest) + " to " + most + " each"
+	case len(x.Requests) > 1:
+		return most + " each"
+	default:
+		return most
+	}
 }
 
 func entryText(r model.ControlRequest, i int) string {
@@ -307,7 +319,7 @@ func engineLine(f *model.Frame, s *shownStep, w int) line {
 		l := line{{jsonName, marked(name, s.Inferred)}, {plain, ": "}}
 		switch {
 		case s.Writes != nil:
-			l = append(l, span{plain, s.source.when.of("wrote ", "writes ") + s.writeCount() + "; "})
+			l = append(l, span{plain, s.writeVerb() + s.writeCount() + "; "})
 		case s.unknown == "":
 			l = append(l, span{faint, "no write; "})
 		}

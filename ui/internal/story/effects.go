@@ -35,6 +35,8 @@ type Sends struct {
 	Deletes  bool    // of StopReplica
 	Brokers  []int32 // sorted
 	Requests []*model.Send
+	Fewest   int // partitions in one request
+	Most     int
 	Origin   *model.Origin // of the first one; may be nil
 	Inferred bool
 }
@@ -157,10 +159,12 @@ func (x *Effects) addSend(r *model.Record, send *model.Send) {
 	at := slices.IndexFunc(x.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
 	if at < 0 {
 		at = len(x.Sends)
-		x.Sends = append(x.Sends, Sends{Kind: kind, Deletes: deletes, Origin: r.Origin})
+		x.Sends = append(x.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: send.Request.Size(), Origin: r.Origin})
 	}
 	s := &x.Sends[at]
 	s.Brokers = withBroker(s.Brokers, send.Broker)
+	s.Fewest = min(s.Fewest, send.Request.Size())
+	s.Most = max(s.Most, send.Request.Size())
 	s.Inferred = s.Inferred || r.Inferred
 	if len(s.Requests) < requestsKept {
 		s.Requests = append(s.Requests, send)
