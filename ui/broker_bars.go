@@ -38,7 +38,7 @@ func drawBrokerBars(a area, f *model.Frame) {
 			row.PutRight(x, 0, st, itoa(b.Leads))
 			row.Put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 8*most)))
 		}
-		onClick(row, reveal(brokerSubject(b.ID)))
+		row.Place(brokerSubject(b.ID))
 	}
 }
 

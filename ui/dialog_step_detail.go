@@ -24,22 +24,23 @@ func newStepDetail(*dashboard) dialog {
 
 // follow shows a newer frame.
 func (s *stepDetail) follow(d *dashboard) {
+	narrator := d.narrator()
 	f := d.frame
-	step := d.step()
+	step := narrator.step()
 	if s.position != f.Position {
 		s.scroll.Y = 0
 	}
 	s.position = f.Position
 	s.name = step.source.when.of("Last step", "Next step")
 	s.rows = nil
-	s.lines = []line{{cmp.Or(d.lastSentence(), span{faint, "None: the controller is between events."})}}
+	s.lines = []line{{cmp.Or(narrator.lastSentence(), span{faint, "None: the controller is between events."})}}
 	if step.source.when == doIt {
-		s.lines = []line{{d.nextSentence(doIt, detailWidth)}, {{faint, heldText(f) + "."}}}
+		s.lines = []line{{narrator.nextSentence(doIt, detailWidth)}, {{faint, heldText(f) + "."}}}
 	}
-	if loss := d.loss(); loss != "" && step.source.when == doIt {
+	if loss := narrator.loss(); loss != "" && step.source.when == doIt {
 		s.lines = append(s.lines, line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	}
-	if step.Total > 0 && (!d.stepsWholePhases() || !step.Records[0].IsEffect()) {
+	if step.Total > 0 && (!narrator.stepsWholePhases() || !step.Records[0].IsEffect()) {
 		s.section("It begins with", stepLines(step.Records[0].Step, nil, &d.inspector.payloads))
 	}
 	if step.Origin != nil {

@@ -79,15 +79,15 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	case running != nil && !still:
 		out.light(&running.Phase, lastEdge)
 	case still || d.showsSteps() || f.Past != nil:
-		out.light(new(d.lastPhase(s)), lastEdge)
+		out.light(new(d.narrator().lastPhase(s)), lastEdge)
 	}
 	switch {
 	case still && s.Topic == "":
-		out.light(&d.nextStep().Moves, nextEdge)
+		out.light(&d.narrator().nextStep().Moves, nextEdge)
 	case still:
-		out.light(&d.nextStep().TopicMoves, nextEdge)
+		out.light(&d.narrator().nextStep().TopicMoves, nextEdge)
 	case f.Pace > 0:
-		out.light(new(d.nextPhaseOf(s)), nextEdge)
+		out.light(new(d.narrator().nextPhaseOf(s)), nextEdge)
 	}
 	d.motion.apply(out)
 	d.graphs.scene, d.graphs.pair = out, pair

@@ -82,7 +82,7 @@ func (d *dashboard) drawHome(a area) {
 	}
 	remarks := canvas.CutLines(d.remarks(l.findings.W), l.findings.H-leastFindings)
 	l.findings.TakeLast(len(remarks)).PutLines(remarks)
-	if migration := d.migrationPane(l.findings.W, a.H); migration.height() <= l.findings.H-leastFindings {
+	if migration := newMigrationPane(d.frame, l.findings.W, a.H, d.h >= usualHeight); migration.height() <= l.findings.H-leastFindings {
 		migration.draw(l.findings.TakeLast(migration.height()))
 		d.drawGraphsPane(l.graphs, l.drawings, d.litEventText())
 	} else {

@@ -75,7 +75,7 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 		lists = lists.Stack()
 		drawEventQueue(lists.Take(h/4), d.frame)
 		d.drawSteps(lists.Take(h / 2))
-		d.drawLeaderBars(lists)
+		drawLeaderBars(lists, d.frame, d.election())
 	case h >= listsBelowFrom:
 		lists := a
 		h = h * 3 / 4
@@ -89,7 +89,7 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 	if noStep(d) == "" {
 		onClick(a, open(newStepDetail))
 	}
-	step := d.step()
+	step := d.narrator().step()
 	const mostStack = 15
 	stack := min(mostStack, h*4/9)
 	drawStack(a.Take(stack), step)
@@ -129,7 +129,7 @@ func (d *dashboard) drawGraphsColumn(a area, h int) {
 // graphs hold still from its first step to its last.
 func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	if a.H > requestHeight+countsHeight+leastElection {
-		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.step(), a.W-1))
+		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.narrator().step(), a.W-1))
 	}
 	head := requestHeight
 	need := graphsFor(d.request())
@@ -148,7 +148,7 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	a.TakeLast(len(remarks)).PutLines(remarks)
 	middle := a.Take(graphs)
 	if pair != nil && middle.W >= 2*pair.Width() {
-		d.drawLeaderBars(middle.Sub(pair.Width()+1, 0, middle.W, middle.H))
+		drawLeaderBars(middle.Sub(pair.Width()+1, 0, middle.W, middle.H), d.frame, d.election())
 		middle.W = pair.Width()
 	}
 	d.drawGraphs(middle, pair)
@@ -176,7 +176,7 @@ func (d *dashboard) drawStepHead(a area) {
 	if d.showsQueue() {
 		d.drawView(a, &d.deletion)
 	} else {
-		d.drawRequest(a, d.request())
+		drawRequest(a, d.frame, &d.following, d.request(), d.clock)
 	}
 }
 
@@ -219,12 +219,20 @@ func (d *dashboard) drawStepGrid(a area) {
 		a = a.Title(gridTitle, false, "")
 		text := "The topic has no replicas."
 		if d.w < sideBySide { // there is no pane for the writes
-			text += d.step().deletedZnodes()
+			text += d.narrator().step().deletedZnodes()
 		}
 		a.PutLines(canvas.CutLines(noteLines(text, a.W), a.H))
 	case r != nil && len(r.Partitions) > 0:
 		drawRequestGrid(a, f, r, d.election())
 	default:
 		drawWorstPartitions(a, f)
+	}
+}
+
+// drawElection lets a click list the election's partitions.
+func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
+	drawElection(a, d.frame, e, r)
+	if d.listsElection() {
+		onClick(a, open(newChoices))
 	}
 }

@@ -21,9 +21,9 @@ type migrationPane struct {
 	phase, next []line
 }
 
-// migrationPane is for an area of w columns and h rows, which it shares with a view.
-func (d *dashboard) migrationPane(w, h int) migrationPane {
-	f := d.frame
+// newMigrationPane is for an area of w columns and h rows, which it shares with a view. The phase gets a row only if
+// the screen isTall.
+func newMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
 	if m == nil || !m.Exists {
 		return migrationPane{}
@@ -33,7 +33,7 @@ func (d *dashboard) migrationPane(w, h int) migrationPane {
 	if most := max(2, h/4); len(p.next) > most {
 		p.next = append(p.next[:most-1], line{{faint, "      … kstate migrate status says the rest"}})
 	}
-	if canvas.Width(m.Text) <= w && d.h >= usualHeight { // otherwise the title has its name
+	if canvas.Width(m.Text) <= w && isTall { // otherwise the title has its name
 		p.phase = []line{{{strong, m.Text}}}
 	}
 	if isStale(f) {
@@ -66,7 +66,7 @@ func (p *migrationPane) draw(a area) {
 // drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
 func (d *dashboard) drawMigration(a area) area {
 	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
-	if p := d.migrationPane(a.W, a.H); belongs && !d.zoomed && a.H-p.height() >= least {
+	if p := newMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight); belongs && !d.zoomed && a.H-p.height() >= least {
 		p.draw(a.Take(p.height()))
 	}
 	return a

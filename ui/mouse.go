@@ -54,6 +54,10 @@ func (d *dashboard) spotAt(x, y int) (s spot) {
 			if s.click == nil {
 				s.click = target
 			}
+		case model.Subject: // of a pane, which has no actions
+			if s.click == nil {
+				s.click = reveal(target)
+			}
 		case view:
 			s.view = target
 			return s

@@ -1,39 +1,44 @@
 package ui
 
 import (
-	"slices"
-	"strings"
-
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
-// narrationHeight is a row each for the last step, the next one, and what comes of it.
-const narrationHeight = 3
+// narrator says what the last step has done, and what the next one will do. It is good for one frame.
+type narrator struct {
+	frame      *model.Frame
+	following  *story.Following
+	pace       *pace
+	stepSize   model.Grain
+	showsSteps bool           // the Step view is open
+	request    *story.Request // the one that heads the Step view; may be nil
+	shown      *shownSteps    // must be kept from one frame to the next, and reset when stepSize changes
+}
 
 func told(p *story.Phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
 
 // lastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
 // light.
-func (d *dashboard) lastPhase(s *story.Story) story.Phase {
-	f := d.frame
+func (n *narrator) lastPhase(s *story.Story) story.Phase {
+	f := n.frame
 	last, _ := s.Around(f)
-	if other, _ := d.following.Cluster.Around(f); f.Past == nil && d.pace.held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
-		s, last = &d.following.Cluster, other
+	if other, _ := n.following.Cluster.Around(f); f.Past == nil && n.pace.held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
+		s, last = &n.following.Cluster, other
 		last.Aside = true
 	}
-	all := &d.following.Cluster
+	all := &n.following.Cluster
 	byLastKey := all.WasPaused(last.First) && !all.WasPaused(last.Last+1)
-	switch r := d.request(); {
-	case !d.showsSteps() && !d.pace.isStill(f):
-	case d.stepSize == model.IOGrain:
+	switch r := n.request; {
+	case !n.showsSteps && !n.pace.isStill(f):
+	case n.stepSize == model.IOGrain:
 		return s.Single(lastRecord(f))
-	case d.stepSize == model.EventGrain:
-		return d.lastEventPhase(s, last)
-	case s.Topic == "" && !byLastKey && (wasOverBefore(&last, r) || d.hasOnlyRead(&last)):
+	case n.stepSize == model.EventGrain:
+		return n.lastEventPhase(s, last)
+	case s.Topic == "" && !byLastKey && (wasOverBefore(&last, r) || n.hasOnlyRead(&last)):
 		return story.Phase{}
-	case d.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
+	case n.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
 		single := s.Single(s.LastMember(f, &last))
 		single.Aside = last.Aside
 		return single
@@ -42,11 +47,11 @@ func (d *dashboard) lastPhase(s *story.Story) story.Phase {
 }
 
 // hasOnlyRead reports whether the last key has begun an event after a phase, and stopped before its first effect.
-func (d *dashboard) hasOnlyRead(last *story.Phase) bool {
-	f := d.frame
+func (n *narrator) hasOnlyRead(last *story.Phase) bool {
+	f := n.frame
 	event, runs := lastEvent(f)
 	isLater := last.Last >= f.History.First && last.Exists() && f.History.Record(last.Last).EventSeq != event.Seq
-	return f.Past == nil && d.pace.held && runs && isLater && d.following.Cluster.WasPaused(last.Last+1)
+	return f.Past == nil && n.pace.held && runs && isLater && n.following.Cluster.WasPaused(last.Last+1)
 }
 
 // wasOverBefore reports whether a phase was over before a request came, which may be nil.
@@ -55,10 +60,10 @@ func wasOverBefore(p *story.Phase, r *story.Request) bool {
 }
 
 // lastEventPhase has the edges of the event that lastEvent names, up to the last phase.
-func (d *dashboard) lastEventPhase(s *story.Story, last story.Phase) (all story.Phase) {
-	h := d.frame.History
-	event, _ := lastEvent(d.frame)
-	for _, p := range s.Between(&story.Phase{First: episodeOf(d.frame, event).First}, &last) {
+func (n *narrator) lastEventPhase(s *story.Story, last story.Phase) (all story.Phase) {
+	h := n.frame.History
+	event, _ := lastEvent(n.frame)
+	for _, p := range s.Between(&story.Phase{First: episodeOf(n.frame, event).First}, &last) {
 		if p.First >= h.First && h.Record(p.First).EventSeq == event.Seq {
 			all.AddEdges(p.Edges, 1)
 		}
@@ -77,29 +82,29 @@ func lastRecord(f *model.Frame) *model.Record {
 }
 
 // lastSentence says what the last step has done, or is empty.
-func (d *dashboard) lastSentence() span {
-	f := d.frame
+func (n *narrator) lastSentence() span {
+	f := n.frame
 	switch record := lastRecord(f); {
-	case d.stepSize == model.IOGrain && record.Step == nil && record.Input == nil:
+	case n.stepSize == model.IOGrain && record.Step == nil && record.Input == nil:
 		return span{}
-	case d.stepSize == model.IOGrain:
-		return d.recordSentence(record, didIt)
-	case d.stepSize == model.EventGrain:
+	case n.stepSize == model.IOGrain:
+		return n.recordSentence(record, didIt)
+	case n.stepSize == model.EventGrain:
 		return lastEventSentence(f)
 	}
-	if last := d.lastPhase(d.following.Story()); last.Exists() {
+	if last := n.lastPhase(n.following.Story()); last.Exists() {
 		return told(&last, didIt)
 	}
-	if e := d.election(); e != nil && e.Stage(f) == story.Chosen {
+	if e := n.following.Election(f); e != nil && e.Stage(f) == story.Chosen {
 		return span{plain, marked("Read the state of "+electorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
 	}
-	if r := d.request(); r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
+	if r := n.request; r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
 		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
 		return span{plain, "Handling the event: " + eventTitle(episodeOf(f, event))}
 	}
-	if d.following.Cluster.WasPaused(0) {
+	if n.following.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
 	}
 	return span{}
@@ -161,38 +166,38 @@ func nextRecord(f *model.Frame) *model.Record {
 }
 
 // nextPhase is what → would do, by the size of a step. It does not exist if the next record is in no phase.
-func (d *dashboard) nextPhase() story.Phase { return d.nextPhaseOf(d.following.Story()) }
+func (n *narrator) nextPhase() story.Phase { return n.nextPhaseOf(n.following.Story()) }
 
-func (d *dashboard) nextPhaseOf(followed *story.Story) story.Phase {
-	r := nextRecord(d.frame)
+func (n *narrator) nextPhaseOf(followed *story.Story) story.Phase {
+	r := nextRecord(n.frame)
 	if !story.InPhase(r) {
 		return story.Phase{}
 	}
 	next := func(s *story.Story) story.Phase {
-		_, p := s.Around(d.frame)
-		if d.stepsWholePhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
+		_, p := s.Around(n.frame)
+		if n.stepsWholePhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
 			return p
 		}
 		return s.Single(r)
 	}
 	p := next(followed)
-	if !p.Exists() || p.First > d.frame.Moment() {
-		p = next(&d.following.Cluster)
+	if !p.Exists() || p.First > n.frame.Moment() {
+		p = next(&n.following.Cluster)
 		p.Aside = followed.Topic != ""
 	}
 	return p
 }
 
 // nextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
-func (d *dashboard) nextSentence(when tense, w int) span {
-	if mustDrop(d.frame) {
+func (n *narrator) nextSentence(when tense, w int) span {
+	if mustDrop(n.frame) {
 		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
 	}
-	p := d.nextPhase()
-	next := d.recordSentence(nextRecord(d.frame), when)
+	p := n.nextPhase()
+	next := n.recordSentence(nextRecord(n.frame), when)
 	if p.Exists() {
 		next = told(&p, when)
-	} else if d.beginsReorder() {
+	} else if n.beginsReorder() {
 		next.Text = "Handle the event: reorder requested"
 	}
 	ending := func(long, short string) {
@@ -201,15 +206,15 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 		}
 		next.Text += short
 	}
-	step := d.nextStep()
-	_, beginsEvent := d.frame.At.(*model.Begin)
+	step := n.nextStep()
+	_, beginsEvent := n.frame.At.(*model.Begin)
 	hasOtherPhases := step.Phases > 1 || (step.Phases == 1 && !p.Exists())
-	goesFurther := d.stepSize == model.EventGrain && !beginsEvent && hasOtherPhases
+	goesFurther := n.stepSize == model.EventGrain && !beginsEvent && hasOtherPhases
 	if when == doIt && goesFurther {
 		next.Text += ", and finish the event"
 	}
-	switch written := when == doIt && d.following.Cluster.Written(d.frame); {
-	case when == doIt && (step.ErasesOffsets || erasesOffsets(d.frame)):
+	switch written := when == doIt && n.following.Cluster.Written(n.frame); {
+	case when == doIt && (step.ErasesOffsets || erasesOffsets(n.frame)):
 		next.Style = bad
 		ending(": this erases the consumers' committed offsets", ": erases committed offsets")
 	case goesFurther:
@@ -221,20 +226,20 @@ func (d *dashboard) nextSentence(when tense, w int) span {
 	case p.Election != nil && !p.Rest:
 		ending(electionDetail(p.Election), "")
 	case p.Count == 0 && !p.Exists():
-		ending(stateDetail(nextRecord(d.frame).Step), "")
-	case p.Moves() && !p.Member.Refused && d.request() != nil:
-		ending(whyWords[d.request().Kind][p.Member.To], "")
+		ending(stateDetail(nextRecord(n.frame).Step), "")
+	case p.Moves() && !p.Member.Refused && n.request != nil:
+		ending(whyWords[n.request.Kind][p.Member.To], "")
 	}
-	if step.unknown != "" && d.frame.Past == nil {
+	if step.unknown != "" && n.frame.Past == nil {
 		ending("; the rest of the step is not known", "; rest unknown")
 	}
 	return next
 }
 
 // beginsReorder tells that the next step begins a reassignment with which a change of leaders only reorders replicas.
-func (d *dashboard) beginsReorder() bool {
-	begin, ok := nextRecord(d.frame).Step.(*model.Begin)
-	r := d.following.Request(d.frame)
+func (n *narrator) beginsReorder() bool {
+	begin, ok := nextRecord(n.frame).Step.(*model.Begin)
+	r := n.following.Request(n.frame)
 	return ok && begin.Event.Event.State() == model.StateAlterPartitionReassignment && r != nil && r.Kind == story.MovesLeaders
 }
 
@@ -251,8 +256,8 @@ func stateDetail(s model.Step) string {
 	return ": leader " + model.LeaderName(l.Leader) + ", ISR " + model.IDsOrNone(l.ISR) + ", leader epoch " + itoa(l.LeaderEpoch)
 }
 
-func (d *dashboard) recordSentence(r *model.Record, when tense) span {
-	switch p := d.following.Cluster.Single(r); {
+func (n *narrator) recordSentence(r *model.Record, when tense) span {
+	switch p := n.following.Cluster.Single(r); {
 	case p.Count > 0:
 		return told(&p, when)
 	case r.Step != nil:
@@ -262,71 +267,15 @@ func (d *dashboard) recordSentence(r *model.Record, when tense) span {
 }
 
 // goesOn tells that there is a next step, and that it is not about another topic than the followed one.
-func (d *dashboard) goesOn() bool { return d.frame.At != nil && !d.nextPhase().Aside }
-
-// deletionOutcome says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
-func (d *dashboard) deletionOutcome() line {
-	f := d.frame
-	x, ok := d.following.Deletion(f, d.following.Topic())
-	name := x.Topic
-	switch {
-	case !ok && d.following.Vanished(f):
-		return line{{good, d.following.Topic() + " is deleted"}}
-	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
-		return line{{plain, "there is no topic " + d.following.Topic() + " at this moment"}}
-	case !ok:
-		return nil
-	case x.Stage == story.Deleted:
-		return line{{good, name + " is deleted"}}
-	case x.Waits == nil:
-		return nil
-	}
-	text := name + " waits for " + blockersText(x.Waits)
-	if d.goesOn() {
-		text = name + " will wait for " + blockersText(x.Waits)
-	}
-	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
-	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
-		text += ", and is then deleted without a key"
-	}
-	return append(line{{warn, text}}, fixHint(d, x.Topic)...)
-}
-
-// fixHint says what f offers for a topic.
-func fixHint(d *dashboard, topic string) line {
-	x := bestFix(d.frame, topic)
-	if x == nil {
-		return nil
-	}
-	starts := len(x.Act) > 0 && cannotAct(d, x.Act) == ""
-	for _, c := range x.Act {
-		_, start := c.(model.StartBroker)
-		starts = starts && start
-	}
-	words := " shows the fix"
-	if starts && len(x.Act) > 1 {
-		words = " starts them"
-	} else if starts && len(d.frame.Attention.Deletions[topic].Waits.Brokers) == 1 {
-		words = " starts it"
-	}
-	return line{{plain, "; "}, {keyName, "f"}, {plain, words}}
-}
-
-// wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
-func (d *dashboard) wayBack() string {
-	if last := d.lastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
-		return "5 lists what has happened"
-	}
-	return d.canvas.KeyNames("←") + " goes back through what the controller did"
-}
+func (n *narrator) goesOn() bool { return n.frame.At != nil && !n.nextPhase().Aside }
 
 // awaitedText says what the request on the screen needs to go on; empty if nothing.
-func (d *dashboard) awaitedText() string {
-	r := d.request()
+func (n *narrator) awaitedText() string {
+	r := n.request
 	if r == nil {
 		return ""
 	}
-	switch r.Awaited(d.frame) {
+	switch r.Awaited(n.frame) {
 	case story.Copies:
 		return "for the new replicas to catch up"
 	case story.AwaitsExit:
@@ -337,52 +286,7 @@ func (d *dashboard) awaitedText() string {
 	return ""
 }
 
-// drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
-func (d *dashboard) drawNarration(a area) {
-	margin := canvas.Width(" Last ━  ")
-	row := func(y int, st style, label string, l line) {
-		a.Put(1, y, st, label)
-		rest := a.Sub(margin, y, a.W, 1)
-		rest.PutLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.W), rest.W))
-	}
-	sentence := func(s span, otherwise string) line {
-		if s.Text == "" {
-			return line{{faint, otherwise}}
-		}
-		return line{s, {s.Style, "."}}
-	}
-	next, then, loss := d.nextSentence(doIt, a.W-margin), d.consequence(), d.loss()
-	idle := "Nothing: the controller is idle."
-	switch f := d.frame; {
-	case d.howToStep() != "":
-		idle = "Nothing yet. " + d.howToStep()
-	case f.Mode.Beside():
-		idle = "Not known yet. " + d.wayBack() + "."
-	case f.OnStandby():
-		idle = standbyText(f) + "."
-	case d.awaitedText() != "":
-		idle = "Nothing yet: the controller waits " + d.awaitedText() + "."
-	}
-	row(0, lastEdge, "Last ━", sentence(d.lastSentence(), "No step yet."))
-	row(1, nextEdge, "Next ═", sentence(next, idle))
-	switch ending := d.deletionOutcome(); {
-	case loss != "":
-		if margin+canvas.Width(noReturn+" "+loss+".") > a.W {
-			loss = loss[:strings.IndexAny(loss+":", ":;")]
-		}
-		row(2, strong, "Effect", line{{alarm, noReturn}, {bad, " " + loss + "."}})
-	case d.view == &d.graphs && d.graphs.hasSelection():
-		if ending != nil && next.Text == "" { // that says more than "idle"
-			a.Sub(0, 1, a.W, 1).Clear()
-			row(1, strong, "Now", append(ending, span{plain, "."}))
-		}
-		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.meaning())
-	case then != "":
-		row(2, strong, "Effect", line{{plain, then + "."}})
-	case ending != nil && !d.goesOn():
-		row(2, strong, "Now", append(ending, span{plain, "."}))
-	case ending != nil:
-		row(2, strong, "Later", append(ending, span{plain, "."}))
-	}
-	offerKeys(a.Sub(0, 2, a.W, 1))
+// stepsWholePhases reports whether the step size is a phase or larger.
+func (n *narrator) stepsWholePhases() bool {
+	return n.stepSize == model.EffectGrain || n.stepSize == model.EventGrain
 }

@@ -8,15 +8,15 @@ import (
 )
 
 // consequence says what the next step writes and sends; empty if its sentence says all, or if that is not known.
-func (d *dashboard) consequence() string {
-	f := d.frame
+func (n *narrator) consequence() string {
+	f := n.frame
 	if mustDrop(f) {
 		return "Nothing of the step is written or sent, and kstate pauses again"
 	}
-	step := d.nextStep()
+	step := n.nextStep()
 	var p story.Phase
 	if step.Phases <= 1 {
-		p = d.nextPhase()
+		p = n.nextPhase()
 	}
 	isComplete := step.unknown == "" && !f.Mode.Beside() // not all that another controller does is seen
 	switch {

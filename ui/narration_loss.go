@@ -15,18 +15,18 @@ const noReturn = " NO WAY BACK "
 
 // loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
 // stands alone.
-func (d *dashboard) loss() string {
-	if mustDrop(d.frame) {
+func (n *narrator) loss() string {
+	if mustDrop(n.frame) {
 		return ""
 	}
-	step := d.nextStep()
-	if step.DeletesTopic || d.destroysData() {
+	step := n.nextStep()
+	if step.DeletesTopic || n.destroysData() {
 		return "All records are lost: the brokers delete the logs"
 	}
-	if p := d.nextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
-		return electionLoss(d.frame, p.Election, step.toldText())
+	if p := n.nextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
+		return electionLoss(n.frame, p.Election, step.toldText())
 	}
-	if step.ElectsUncleanly || (d.stepSize == model.EventGrain && beginsUncleanElection(d.frame.At)) {
+	if step.ElectsUncleanly || (n.stepSize == model.EventGrain && beginsUncleanElection(n.frame.At)) {
 		return "Records that the new leaders lack are lost"
 	}
 	return ""
@@ -48,8 +48,8 @@ func beginsUncleanElection(s model.Step) bool {
 
 // destroysData reports whether the held step alone shows that the next key can make a broker delete a log of a topic
 // that is being deleted.
-func (d *dashboard) destroysData() bool {
-	f := d.frame
+func (n *narrator) destroysData() bool {
+	f := n.frame
 	v := f.Cluster()
 	switch at := f.At.(type) {
 	case nil, *model.End:
@@ -61,15 +61,15 @@ func (d *dashboard) destroysData() bool {
 		}
 	case *model.MoveReplica:
 		if at.To == model.ReplicaDeletionStarted && v.IsQueued(at.Topic) {
-			return d.stepSize != model.IOGrain
+			return n.stepSize != model.IOGrain
 		}
 	}
-	if d.stepSize == model.IOGrain {
+	if n.stepSize == model.IOGrain {
 		return false
 	}
 	last := f.Edges.LastReplica
 	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
-	return unsent || (d.stepSize == model.EventGrain && eventDeletes(f))
+	return unsent || (n.stepSize == model.EventGrain && eventDeletes(f))
 }
 
 // mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is

@@ -46,7 +46,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	for y, p := range rows[:n] {
 		g.drawRow(a, y, f, p)
-		onClick(a.Sub(0, y, a.W, 1), reveal(model.PartitionAsSubject(p.Name)))
+		a.Sub(0, y, a.W, 1).Place(model.PartitionAsSubject(p.Name))
 	}
 	if !g.hasWords {
 		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
@@ -112,7 +112,7 @@ func drawWorstPartitions(a area, f *model.Frame) {
 	var rows []gridRow
 	for _, tp := range firstDistinct(a.H, troubled(f.Attention, "", a.H), first) {
 		if all.has(tp) {
-			rows = append(rows, gridRowOf(f, partitionRows.row(f, tp)))
+			rows = append(rows, gridRowOf(f, partitionRowOf(f, tp)))
 		}
 	}
 	drawGridPane(a, f, rows, all.v.PartitionCount(), f.Brokers, false)

@@ -49,7 +49,10 @@ func serviceNotes(s model.TopicService) (notes []string) {
 
 // drawTroubledTopics lists the worst topics in a pane that has no keys.
 func drawTroubledTopics(a area, f *model.Frame) {
-	names := worstFirst(f).troubled()
+	var names []string
+	if services := servicesOf(f); services != nil {
+		names = services.Troubled
+	}
 	const noteWidth = len(" 100 under-replicated")
 	rows := 1
 	if a.W < 2*noteWidth+leastName/2 {
@@ -64,7 +67,7 @@ func drawTroubledTopics(a area, f *model.Frame) {
 		if !f.View.KnowsTopic(name) {
 			continue
 		}
-		t, row := topicRows.row(f, name), a.Take(rows)
+		t, row := topicRowOf(f, name), a.Take(rows)
 		worst, _, _ := strings.Cut(t.notes(), ", ")
 		room := a.W - 1
 		if rows == 1 {
@@ -74,6 +77,6 @@ func drawTroubledTopics(a area, f *model.Frame) {
 			row.Put(3, 1, t.style(), worst)
 		}
 		row.Put(1, 0, plain, shortName(f.View, name, room))
-		onClick(row, reveal(topicSubject(name)))
+		row.Place(topicSubject(name))
 	}
 }

@@ -34,14 +34,14 @@ type stepSource struct {
 type shownSteps struct{ last, next shownStep }
 
 // step returns the step that the panes describe. It has no records if there is none.
-func (d *dashboard) step() *shownStep {
-	f := d.frame
-	if !f.Mode.Beside() && !f.Mode.Replays() && d.looksAhead() {
-		return d.nextStep().withStrategyOf(d.nextPhase().Election)
+func (n *narrator) step() *shownStep {
+	f := n.frame
+	if !f.Mode.Beside() && !f.Mode.Replays() && n.looksAhead() {
+		return n.nextStep().withStrategyOf(n.nextPhase().Election)
 	}
-	phase := d.lastPhase(d.following.Story())
-	first, end := d.lastRecords(&phase)
-	last := &d.shown.last
+	phase := n.lastPhase(n.following.Story())
+	first, end := n.lastRecords(&phase)
+	last := &n.shown.last
 	if source := (stepSource{when: didIt, first: first}); source != last.source || end < last.end {
 		*last = shownStep{source: source, end: first}
 	}
@@ -59,18 +59,18 @@ func (s *shownStep) withStrategyOf(e *story.Election) *shownStep {
 }
 
 // looksAhead reports whether the screen stands still before a step.
-func (d *dashboard) looksAhead() bool {
-	return d.pace.isStill(d.frame) && (d.frame.At != nil || d.frame.Past != nil)
+func (n *narrator) looksAhead() bool {
+	return n.pace.isStill(n.frame) && (n.frame.At != nil || n.frame.Past != nil)
 }
 
 // nextStep returns all that → will do: from the forecast, or in the past from the history. It is the only source of
 // that. It has no records while the controller runs.
-func (d *dashboard) nextStep() *shownStep {
-	f := d.frame
-	s := &d.shown.next
-	source := stepSource{when: doIt, topic: d.following.Topic()}
+func (n *narrator) nextStep() *shownStep {
+	f := n.frame
+	s := &n.shown.next
+	source := stepSource{when: doIt, topic: n.following.Topic()}
 	switch {
-	case !d.looksAhead():
+	case !n.looksAhead():
 		*s = shownStep{}
 		return s
 	case f.Past != nil:
@@ -86,10 +86,10 @@ func (d *dashboard) nextStep() *shownStep {
 	}
 	isNew := source != s.source
 	if isNew {
-		*s = shownStep{source: source, end: source.first, Outlook: d.following.NewOutlook(f)}
+		*s = shownStep{source: source, end: source.first, Outlook: n.following.NewOutlook(f)}
 	}
 	if f.Past != nil {
-		s.readHistory(f.History, d.nextStop())
+		s.readHistory(f.History, n.nextStop())
 	} else if isNew {
 		s.readForecast(f)
 	}
@@ -97,21 +97,21 @@ func (d *dashboard) nextStep() *shownStep {
 }
 
 // lastRecords returns the range of records of the last step, which has the given phase.
-func (d *dashboard) lastRecords(last *story.Phase) (first, end int) {
-	h := d.frame.History
-	if d.stepSize == model.EffectGrain && !last.Exists() {
+func (n *narrator) lastRecords(last *story.Phase) (first, end int) {
+	h := n.frame.History
+	if n.stepSize == model.EffectGrain && !last.Exists() {
 		return 0, 0
 	}
-	if d.stepSize == model.EffectGrain {
+	if n.stepSize == model.EffectGrain {
 		return last.First, last.Last + 1
 	}
-	end = d.frame.Moment()
-	if d.shown.last.end == end {
-		return d.shown.last.source.first, end
+	end = n.frame.Moment()
+	if n.shown.last.end == end {
+		return n.shown.last.source.first, end
 	}
 	for first = end - 1; first > h.First; first-- {
 		_, endsEvent := h.Record(first).Step.(*model.End)
-		if !endsEvent && d.stepSize.StopsAt(h.Record(first), model.Phase{}) {
+		if !endsEvent && n.stepSize.StopsAt(h.Record(first), model.Phase{}) {
 			break
 		}
 	}
@@ -119,13 +119,13 @@ func (d *dashboard) lastRecords(last *story.Phase) (first, end int) {
 }
 
 // nextStop returns the record before which a step from a moment of the past ends.
-func (d *dashboard) nextStop() int {
-	h := d.frame.History
-	n := max(d.frame.Moment()+1, d.shown.next.end)
-	for n < h.End() && !d.stepSize.StopsAt(h.Record(n), model.Phase{}) {
-		n++
+func (n *narrator) nextStop() int {
+	h := n.frame.History
+	end := max(n.frame.Moment()+1, n.shown.next.end)
+	for end < h.End() && !n.stepSize.StopsAt(h.Record(end), model.Phase{}) {
+		end++
 	}
-	return n
+	return end
 }
 
 // readHistory reads the records up to before end, as far as it has not read them yet.

@@ -146,11 +146,11 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		} else if f.Run == model.Paused {
 			x = a.Put(x, 0, faint, "next: ")
 		}
-		if loss := d.loss(); loss != "" && when == doIt && f.Run == model.Paused {
+		if loss := d.narrator().loss(); loss != "" && when == doIt && f.Run == model.Paused {
 			x = a.Put(x, 0, alarm, noReturn) + 1
 			return a.Put(x, 0, bad, loss)
 		}
-		next := d.nextSentence(when, a.W-x)
+		next := d.narrator().nextSentence(when, a.W-x)
 		return a.Put(x, 0, next.Style, fitNames(f.Cluster(), line{next}, a.W-x).Text())
 	case f.Past != nil:
 		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).Text)

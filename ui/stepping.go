@@ -30,11 +30,6 @@ func sizeName(g model.Grain) string {
 	return g.String()
 }
 
-// stepsWholePhases reports whether the step size is a phase or larger.
-func (d *dashboard) stepsWholePhases() bool {
-	return d.stepSize == model.EffectGrain || d.stepSize == model.EventGrain
-}
-
 // forwardKeys take the next step. debuggerKeys do so in the Step view, as in gdb; elsewhere they belong to the lists.
 var (
 	forwardKeys  = []string{"right", "l"}

@@ -42,9 +42,10 @@ func (t *transcript) detail(label string, rows ...string) {
 // printStep prints what the Step view shows before the next key.
 func (t *transcript) printStep(number int) {
 	d := t.d
-	step := d.step()
-	t.print(fmt.Sprintf("  %d. ", number), d.nextSentence(doIt, transcriptWidth).Text+".")
-	if loss := d.loss(); loss != "" {
+	narrator := d.narrator()
+	step := narrator.step()
+	t.print(fmt.Sprintf("  %d. ", number), narrator.nextSentence(doIt, transcriptWidth).Text+".")
+	if loss := narrator.loss(); loss != "" {
 		t.detail(strings.TrimSpace(noReturn), loss+".")
 	}
 	if step.Origin != nil {

@@ -33,10 +33,12 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster(), by} }
 		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] { return allPartitions(f, by) }
 	},
-	row: func(f *model.Frame, tp model.TopicPartition) query.Partition {
-		return partitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
-	},
+	row: partitionRowOf,
 	bad: func(p query.Partition) bool { return partitionStyle(p) != plain },
+}
+
+func partitionRowOf(f *model.Frame, tp model.TopicPartition) query.Partition {
+	return partitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
 }
 
 func partitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {

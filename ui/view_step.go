@@ -57,7 +57,7 @@ func (d *dashboard) listsElection() bool {
 }
 
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && d.step().Total == 0 && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
+	if d.frame.At == nil && d.narrator().step().Total == 0 && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
 		return "there is no next step: the controller is idle"
 	}
 	return ""

@@ -19,8 +19,7 @@ const leastElection = 5
 
 // drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
-func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
-	f := d.frame
+func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	title := marked("Election of "+electorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
 	stages[0].Text = " "
@@ -41,9 +40,6 @@ func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
 	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-canvas.Width(stages.Text()))).Text()
 	a.Title(title, false, "").PutLines(electionLines(f, e, a.W, a.H-1))
 	a.Sub(canvas.Width(title)+frameWidth, 0, a.W, 1).PutLine(0, stages)
-	if d.listsElection() {
-		onClick(a, open(newChoices))
-	}
 }
 
 // electionLines are at most h, unless that is too few for the choice and its winner.

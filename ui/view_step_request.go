@@ -52,15 +52,15 @@ func joinStages(stages ...line) line {
 }
 
 // drawRequest names a request, which may be nil, and shows how far it is.
-func (d *dashboard) drawRequest(a area, r *story.Request) {
-	f, e := d.frame, d.election()
+func drawRequest(a area, f *model.Frame, following *story.Following, r *story.Request, clock func(millis int64) string) {
+	e := following.Election(f)
 	if r == nil {
 		a.Title("The controller's steps", false, "")
 		return
 	}
 	info := ""
 	if r.At > 0 {
-		info = d.clock(r.At)
+		info = clock(r.At)
 	}
 	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
 		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
@@ -78,7 +78,7 @@ func (d *dashboard) drawRequest(a area, r *story.Request) {
 	case r.Kind == story.Elects:
 		a.PutLine(0, electionStages(f, e, "written to ZooKeeper"))
 	case r.Tasks() != nil:
-		a.PutLine(0, requestStages(f, r, d.following.Stage(f, r), e))
+		a.PutLine(0, requestStages(f, r, following.Stage(f, r), e))
 	case r.Kind == story.BrokerKilled:
 		a.Put(3, 0, faint, "The controller learns of that when its ZooKeeper session expires.")
 	case r.Kind == story.ChangesISRs:
@@ -196,12 +196,11 @@ func existingRow(f *model.Frame, tp model.TopicPartition) (gridRow, bool) {
 	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
 		return gridRow{}, false
 	}
-	return gridRowOf(f, partitionRows.row(f, tp)), true
+	return gridRowOf(f, partitionRowOf(f, tp)), true
 }
 
 // drawLeaderBars shows what the election on the screen does to the leaders of each broker, or else only how many it has.
-func (d *dashboard) drawLeaderBars(a area) {
-	f, e := d.frame, d.election()
+func drawLeaderBars(a area, f *model.Frame, e *story.Election) {
 	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
 		drawBrokerBars(a, f)
 		return

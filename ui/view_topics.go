@@ -18,6 +18,10 @@ type topicRow struct {
 	service model.TopicService
 }
 
+func topicRowOf(f *model.Frame, name string) topicRow {
+	return topicRow{f.View.Topic(name), f.View, f.Attention, servicesOf(f).Topic(name)}
+}
+
 // unreadable counts the partitions whose state znodes cannot be read.
 func (t topicRow) unreadable() (n int) {
 	if _, anywhere := t.view.UnreadableCounts(); anywhere == 0 {
@@ -121,9 +125,7 @@ var topicRows = &rowKind[string, topicRow]{
 	rank: func(k *rowKind[string, topicRow], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster(), by} }
 	},
-	row: func(f *model.Frame, name string) topicRow {
-		return topicRow{f.View.Topic(name), f.View, f.Attention, servicesOf(f).Topic(name)}
-	},
+	row: topicRowOf,
 	bad: func(t topicRow) bool { return t.style() != plain },
 }
 

@@ -1,0 +1,133 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/story"
+)
+
+// narrator describes the steps around the moment on the screen.
+func (d *dashboard) narrator() *narrator {
+	return &narrator{
+		frame:      d.frame,
+		following:  &d.following,
+		pace:       &d.pace,
+		stepSize:   d.stepSize,
+		showsSteps: d.showsSteps(),
+		request:    d.request(),
+		shown:      &d.shown,
+	}
+}
+
+// narrationHeight is a row each for the last step, the next one, and what comes of it.
+const narrationHeight = 3
+
+// deletionOutcome says how the followed deletion has ended, or what it waits for. It is empty while it goes on.
+func (d *dashboard) deletionOutcome() line {
+	f := d.frame
+	x, ok := d.following.Deletion(f, d.following.Topic())
+	name := x.Topic
+	switch {
+	case !ok && d.following.Vanished(f):
+		return line{{good, d.following.Topic() + " is deleted"}}
+	case !ok && d.following.Topic() != "" && f.View != nil && !f.Unaware() && !f.View.KnowsTopic(d.following.Topic()):
+		return line{{plain, "there is no topic " + d.following.Topic() + " at this moment"}}
+	case !ok:
+		return nil
+	case x.Stage == story.Deleted:
+		return line{{good, name + " is deleted"}}
+	case x.Waits == nil:
+		return nil
+	}
+	text := name + " waits for " + blockersText(x.Waits)
+	if d.narrator().goesOn() {
+		text = name + " will wait for " + blockersText(x.Waits)
+	}
+	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
+	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
+		text += ", and is then deleted without a key"
+	}
+	return append(line{{warn, text}}, fixHint(d, x.Topic)...)
+}
+
+// fixHint says what f offers for a topic.
+func fixHint(d *dashboard, topic string) line {
+	x := bestFix(d.frame, topic)
+	if x == nil {
+		return nil
+	}
+	starts := len(x.Act) > 0 && cannotAct(d, x.Act) == ""
+	for _, c := range x.Act {
+		_, start := c.(model.StartBroker)
+		starts = starts && start
+	}
+	words := " shows the fix"
+	if starts && len(x.Act) > 1 {
+		words = " starts them"
+	} else if starts && len(d.frame.Attention.Deletions[topic].Waits.Brokers) == 1 {
+		words = " starts it"
+	}
+	return line{{plain, "; "}, {keyName, "f"}, {plain, words}}
+}
+
+// wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
+func (d *dashboard) wayBack() string {
+	if last := d.narrator().lastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
+		return "5 lists what has happened"
+	}
+	return d.canvas.KeyNames("←") + " goes back through what the controller did"
+}
+
+// drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.
+func (d *dashboard) drawNarration(a area) {
+	narrator := d.narrator()
+	margin := canvas.Width(" Last ━  ")
+	row := func(y int, st style, label string, l line) {
+		a.Put(1, y, st, label)
+		rest := a.Sub(margin, y, a.W, 1)
+		rest.PutLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.W), rest.W))
+	}
+	sentence := func(s span, otherwise string) line {
+		if s.Text == "" {
+			return line{{faint, otherwise}}
+		}
+		return line{s, {s.Style, "."}}
+	}
+	next, then, loss := narrator.nextSentence(doIt, a.W-margin), narrator.consequence(), narrator.loss()
+	idle := "Nothing: the controller is idle."
+	switch f := d.frame; {
+	case d.howToStep() != "":
+		idle = "Nothing yet. " + d.howToStep()
+	case f.Mode.Beside():
+		idle = "Not known yet. " + d.wayBack() + "."
+	case f.OnStandby():
+		idle = standbyText(f) + "."
+	case narrator.awaitedText() != "":
+		idle = "Nothing yet: the controller waits " + narrator.awaitedText() + "."
+	}
+	row(0, lastEdge, "Last ━", sentence(narrator.lastSentence(), "No step yet."))
+	row(1, nextEdge, "Next ═", sentence(next, idle))
+	switch ending := d.deletionOutcome(); {
+	case loss != "":
+		if margin+canvas.Width(noReturn+" "+loss+".") > a.W {
+			loss = loss[:strings.IndexAny(loss+":", ":;")]
+		}
+		row(2, strong, "Effect", line{{alarm, noReturn}, {bad, " " + loss + "."}})
+	case d.view == &d.graphs && d.graphs.hasSelection():
+		if ending != nil && next.Text == "" { // that says more than "idle"
+			a.Sub(0, 1, a.W, 1).Clear()
+			row(1, strong, "Now", append(ending, span{plain, "."}))
+		}
+		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.meaning())
+	case then != "":
+		row(2, strong, "Effect", line{{plain, then + "."}})
+	case ending != nil && !narrator.goesOn():
+		row(2, strong, "Now", append(ending, span{plain, "."}))
+	case ending != nil:
+		row(2, strong, "Later", append(ending, span{plain, "."}))
+	}
+	offerKeys(a.Sub(0, 2, a.W, 1))
+}
