@@ -4,12 +4,16 @@ import (
 	"slices"
 	"testing"
 
+	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/ui/internal/graph"
 )
+
+// withHistory keeps the checkpoints that a forecast starts from.
+func withHistory(o *app.LabOptions) { o.Time.HistoryBytes = 64 << 20 }
 
 // stepThrough gives a command to a paused lab, and takes one phase after the other until done is true. Each phase
 // must move as many members to the same state as was announced before it.
@@ -42,7 +46,7 @@ func stepThrough(t *testing.T, d *labtest.Lab, c model.Command, done func(*Follo
 
 func TestADeletionGoesThroughItsStages(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
 	d.Up()
 	var stages []Stage
 	stepThrough(t, d, model.DeleteTopic{Topic: "orders"}, func(w *Following, f *model.Frame) bool {
@@ -66,7 +70,7 @@ func TestADeletionGoesThroughItsStages(t *testing.T) {
 
 func TestAPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
+	d := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
 	d.Up()
 	d.Cut(3)
 	d.Back(3)
