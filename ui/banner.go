@@ -41,3 +41,6 @@ func drawBanner(a *area, f *model.Frame) {
 	banner.Sub(0, 0, w, rows).PutLines(canvas.Wrap(l, w, keyGap))
 	banner.Sub(w+1, 0, a.W, 1).PutLine(0, more)
 }
+
+// productionScenario is the shipped one that productionDemo starts.
+const productionScenario = "production"

@@ -1,6 +1,11 @@
 package ui
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
@@ -56,4 +61,79 @@ func brokerTrouble(b *brokerRow) string {
 		text += ", leads " + itoa(b.Leads)
 	}
 	return text
+}
+
+// leadersNow counts the leaders where there is no change to show.
+func leadersNow(f *model.Frame) (counts []model.LeaderCount) {
+	for _, b := range f.Brokers {
+		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
+	}
+	return counts
+}
+
+func leaderCount(broker int32, before, after int) model.LeaderCount {
+	return model.LeaderCount{Broker: broker, Before: before, Gains: max(0, after-before), Loses: max(0, before-after)}
+}
+
+func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }
+
+const (
+	nowAndAfter  = "now → after"
+	beforeAndNow = "before → now"
+)
+
+// drawLeaders shows how many partitions each broker leads at two times. If not all fit, it shows those that
+// change most, and sums up the others.
+func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
+	title := "Leaders per broker: " + times
+	if canvas.Width(title)+frameWidth > a.W {
+		title = "Leaders: " + times
+	}
+	a = a.Title(title, false, "")
+	shown, most := all, 1
+	if len(all) > a.H && a.H > 0 {
+		size := func(c model.LeaderCount) int { return max(leaderGain(c), -leaderGain(c)) }
+		sorted := slices.SortedStableFunc(slices.Values(all), func(x, y model.LeaderCount) int { return cmp.Or(size(y)-size(x), y.Before-x.Before) })
+		shown = sorted[:a.H-1]
+		a.Put(1, a.H-1, faint, otherBrokers(sorted[a.H-1:]))
+	}
+	ids := 0
+	for _, c := range all {
+		most, ids = max(most, c.Before, c.After()), max(ids, len(itoa(c.Broker)))
+	}
+	digits := len(itoa(most))
+	for y, c := range shown {
+		x := a.Put(1, y, plain, fmt.Sprintf("broker %-*d  ", ids, c.Broker))
+		if b := brokerOf(f, c.Broker); b != nil && !isUp(b) && b.State != model.BrokerUnknown && c.Before+c.After() == 0 {
+			a.Put(x, y, bad, "down")
+			continue
+		}
+		x = a.Put(x, y, plain, fmt.Sprintf("%*d → %*d  ", digits, c.Before, digits, c.After()))
+		st, changed := good, "▇"
+		if leaderGain(c) < 0 {
+			st, changed = warn, "░"
+		}
+		if gain := leaderGain(c); gain != 0 {
+			a.PutRight(x+digits+1, y, st, fmt.Sprintf("%+d", gain))
+		}
+		x += digits + 1 + keyGap
+		const longestBar = 40
+		room := max(0, min(longestBar, a.W-x-1))
+		a.Put(x, y, st, bar(changed, max(c.Before, c.After()), most, room))
+		a.Put(x, y, faint, bar("▇", min(c.Before, c.After()), most, room))
+	}
+}
+
+func otherBrokers(rest []model.LeaderCount) string {
+	byGain := func(x, y model.LeaderCount) int { return leaderGain(x) - leaderGain(y) }
+	low, high := leaderGain(slices.MinFunc(rest, byGain)), leaderGain(slices.MaxFunc(rest, byGain))
+	signed := func(n int) string { return strings.Replace(fmt.Sprintf("%+d", n), "+0", "0", 1) }
+	switch text := model.Plural(len(rest), "more broker") + ": "; {
+	case low == 0 && high == 0:
+		return text + "no change"
+	case low == high:
+		return text + signed(low) + " each"
+	default:
+		return text + signed(low) + " to " + signed(high) + " each"
+	}
 }

@@ -49,15 +49,6 @@ func (d *dashboard) showDeletion() {
 	}
 }
 
-// letsRun reports whether a command lets a paused controller take steps.
-func letsRun(c model.Command) bool {
-	switch c.(type) {
-	case model.Continue, model.StepBy, model.RunUntil:
-		return true
-	}
-	return false
-}
-
 // applyOutcome carries out what a dialog or a key asks for. In this order, it closes dialogs, sends the command,
 // opens a dialog, runs the follow-up action, and quits; each part is optional.
 func (d *dashboard) applyOutcome(o outcome) {

@@ -22,9 +22,6 @@ const (
 
 func (x demo) title() string { return "Demo " + itoa(int(x)+1) + " of 3: " }
 
-// productionScenario is the shipped one that productionDemo starts.
-const productionScenario = "production"
-
 // demoRun is a demo that has been started.
 type demoRun struct {
 	demo

@@ -47,8 +47,6 @@ type outcome struct {
 	steps     bool // the operator steps through the command's work
 }
 
-const frameWidth = 4 // border and margin on both sides
-
 // drawDialog draws a dialog over the screen. The status row, which says what cluster this is, stays.
 func drawDialog(screen area, d *dashboard, g dialog) {
 	d.canvas.ForgetTargets() // no click reaches what is behind it

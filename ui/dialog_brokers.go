@@ -8,11 +8,6 @@ import (
 	"kstate/model"
 )
 
-// isUp tells that the process of a broker runs.
-func isUp(b *model.BrokerStatus) bool {
-	return b.State == model.BrokerLive || b.State == model.BrokerShuttingDown || b.State == model.BrokerRunning
-}
-
 // brokerForm asks for one of the brokers that fit. The hint is none if there is none.
 func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus) bool, make func(id int32) model.Command) *form {
 	preset, hint := "", none

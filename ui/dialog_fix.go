@@ -2,7 +2,6 @@ package ui
 
 import (
 	"cmp"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -28,53 +27,6 @@ func (d *dashboard) fixable() *model.Concern {
 		return ownFixes(f.Attention, c, c.About)
 	}
 	return fixesFor(f.Attention, s)
-}
-
-// fixesFor is the worst concern of a subject that has remedies for it, or nil.
-func fixesFor(a *model.Attention, s model.Subject) *model.Concern {
-	for c := range a.All {
-		if !isAbout(c, s) {
-			continue
-		}
-		if own := ownFixes(a, c, s); own != nil {
-			return own
-		}
-	}
-	return nil
-}
-
-// ownFixes is a concern with only those remedies that help one subject, or else its cause with those
-// that help that. It is nil if there are none.
-func ownFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
-	if s.Kind == model.ReplicaSubject {
-		s.Kind, s.Broker = model.PartitionSubject, 0
-	}
-	own := *c
-	own.Fix = nil
-	for _, x := range c.Fix {
-		if slices.ContainsFunc(x.Helps, func(h model.Subject) bool { return h == s || s.Kind == model.TopicSubject && h.Topic == s.Topic }) {
-			own.Fix = append(own.Fix, x)
-		}
-	}
-	if own.Fix != nil {
-		return &own
-	}
-	if cause := causeOf(a, c); cause != c {
-		return ownFixes(a, cause, cause.About)
-	}
-	return nil
-}
-
-func isAbout(c *model.Concern, s model.Subject) bool {
-	switch s.Kind {
-	case model.PartitionSubject, model.ReplicaSubject:
-		return c.Has(model.TP(s.Topic, s.Partition))
-	case model.TopicSubject:
-		_, itself := slices.BinarySearch(c.Topics, s.Topic)
-		_, part := slices.BinarySearchFunc(c.Partitions, s.Topic, func(tp model.TopicPartition, t string) int { return strings.Compare(tp.Topic, t) })
-		return itself || part
-	}
-	return c.About == s
 }
 
 // advised has the remedies of an explanation that were tried.
@@ -115,51 +67,6 @@ func noFix(d *dashboard) string {
 		return "nothing to fix for " + subjectName(s)
 	}
 	return "nothing to fix"
-}
-
-// fixTitle cuts a long remedy after its first step. The dialog has them all.
-func fixTitle(r *model.Remedy) string {
-	const long = 120
-	const then = ", then "
-	steps, shown := strings.Split(r.Do, then), 1
-	if beginsByAbandoning(r) { // all remedies begin with that
-		shown++
-	}
-	if len(steps) > shown && len(r.Do) > long {
-		return fmt.Sprintf("%s, … (%d steps)", strings.Join(steps[:shown], then), len(r.Order))
-	}
-	return r.Do
-}
-
-func beginsByAbandoning(r *model.Remedy) bool {
-	return len(r.Order) > 0 && r.Order[0].Abandons
-}
-
-// fixCost says what a remedy loses, and how far it helps.
-func fixCost(x *model.Fix, c *model.Concern) span {
-	switch {
-	case len(x.Loses) > 0:
-		text := "loses records of " + x.Loses[0]
-		if more := len(x.Loses) + x.More - 1; more > 0 {
-			text += fmt.Sprintf(" and %d more", more)
-		}
-		return span{bad, text}
-	case x.Harm >= model.LosesRecords:
-		return span{bad, "loses records"}
-	case x.Harm != model.Harmless:
-		return span{warn, "has a side effect"}
-	case endsPause(x.Act): // there is nothing to test
-		return span{}
-	case !x.Tried:
-		return span{warn, "not tested"}
-	case !x.Tested:
-		return span{warn, "worked in a simulation; may not on real brokers"}
-	case len(x.Helps) < c.Count-c.LeftOut:
-		return span{good, fmt.Sprintf("tested on a copy: fixes %d of %d, no data loss", len(x.Helps), c.Count-c.LeftOut)}
-	case len(x.Helps) < c.Count:
-		return span{good, fmt.Sprintf("tested on a copy for %d of them: no data loss", len(x.Helps))}
-	}
-	return span{good, "tested on a copy: no data loss"}
 }
 
 // fix opens the list of remedies only if it has something to choose or to read first.
@@ -246,15 +153,6 @@ func remedyStyle(l *model.ExplanationLine) style {
 		return faint
 	}
 	return plain
-}
-
-// endsPause reports whether all that a remedy does is to take or drop a held step.
-func endsPause(act []model.Command) bool {
-	if len(act) != 1 {
-		return false
-	}
-	_, drops := act[0].(model.DropStep)
-	return drops || letsRun(act[0])
 }
 
 // cannotAct says why this mode can't give the commands of a remedy; empty if it can.

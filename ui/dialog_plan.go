@@ -72,14 +72,6 @@ func (c *consent) follow(d *dashboard) {
 	}
 }
 
-// outcomeOf is nil until the operator has agreed to that plan, which may be nil.
-func outcomeOf(f *model.Frame, p *model.Plan) *model.PlanProgress {
-	if p == nil || f.Outcome == nil || f.Outcome.Number != p.Number {
-		return nil
-	}
-	return f.Outcome
-}
-
 // takePlan is true if the frame has a new plan for the command. That one has to be seen before it can be confirmed.
 func (c *consent) takePlan(f *model.Frame) bool {
 	p := f.Plan

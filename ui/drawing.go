@@ -1,6 +1,10 @@
 package ui
 
-import "kstate/ui/internal/canvas"
+import (
+	"strconv"
+
+	"kstate/ui/internal/canvas"
+)
 
 // Nearly every line that draws names one of these types or styles, so they have short names here.
 
@@ -35,4 +39,10 @@ const (
 	removed    = canvas.Removed
 	field      = canvas.Field
 	selected   = canvas.Selected
+
+	keyGap     = canvas.Gap
+	frameWidth = canvas.FrameWidth
+	listChrome = canvas.ListChrome
 )
+
+func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

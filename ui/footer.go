@@ -38,8 +38,6 @@ func (d *dashboard) drawPrompt(a area) {
 	a.Put(x+w+1, 0, hint.Style, hint.Text)
 }
 
-const keyGap = 2 // columns between two keys
-
 // rank is a binding's group in the footer.
 type rank uint8
 

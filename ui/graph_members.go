@@ -36,9 +36,6 @@ func lookOf(c *story.Census, s graph.State) stateLook {
 	return l
 }
 
-// notKnown replaces a count before anything was read. Zero would be a guess.
-const notKnown = "-"
-
 // mostDots is up to how many members a graph has a dot for each.
 const mostDots = 24
 

@@ -3,7 +3,6 @@ package ui
 import (
 	"slices"
 
-	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
@@ -63,33 +62,4 @@ func (x graphItem) condition() string {
 		return "state=" + x.From.String()
 	}
 	return "from=" + x.From.String() + " state=" + x.To.String()
-}
-
-// listMembers lists what is in a state now, or the transitions that have taken an edge: those of one topic, or of all.
-func (d *dashboard) listMembers(x graphItem, topic string) {
-	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
-	if !x.isState() {
-		name = x.From.Noun() + "s " + graph.EdgeText(graph.Edge(x))
-	}
-	if topic != "" {
-		name += ", of " + topic
-	}
-	switch {
-	case !x.isState():
-		d.goTo(&d.records, d.records.narrow(scopeOf(name, func(r recordRow) bool {
-			t, _ := graph.TransitionOf(r.Step)
-			return t.Edge == graph.Edge(x) && !t.Refused && wanted(t.Subject.Topic)
-		})))
-	case x.From.Replica == model.NoReplicaState:
-		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(name, func(p query.Partition) bool { return p.State == x.From.Partition && wanted(p.Name.Topic) })))
-	default:
-		d.goTo(&d.replicas, d.replicas.narrow(scopeOf("with "+name, func(p query.Partition) bool {
-			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.Replica })
-		})))
-	}
-}
-
-// scopeOf is a scope that a row itself decides.
-func scopeOf[R any](name string, in func(R) bool) *scope[R] {
-	return &scope[R]{name, func(*model.Frame) func(R) bool { return in }}
 }

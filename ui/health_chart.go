@@ -125,22 +125,3 @@ func drawColumn(a area, st style, n, peak int) {
 		height -= full
 	}
 }
-
-// noteHealth goes on with the chart of the original while the screen shows a copy.
-func (d *dashboard) noteHealth(before, f *model.Frame) {
-	if liveFrame(before).Resets != liveFrame(f).Resets {
-		d.chart = healthChart{}
-	}
-	d.chart.note(liveFrame(f).Present())
-	if f.Original != nil {
-		d.chartOfCopy.note(f.Present())
-	}
-}
-
-func (d *dashboard) drawHealthChart(a area) {
-	if d.frame.Original != nil {
-		d.chartOfCopy.draw(a, d.frame)
-	} else {
-		d.chart.draw(a, d.frame)
-	}
-}

@@ -46,9 +46,6 @@ func cannotAbandon(d *dashboard) string {
 	return ""
 }
 
-// mustDrop reports whether the next step cannot be taken. The lab takes an outdated step, as Kafka would.
-func mustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
-
 // planOfDrop is what the term after a dropped step would do, or nil if that is still being tested.
 func planOfDrop(f *model.Frame, c model.DropStep) *model.Plan {
 	if f.Drop == nil || f.Drop.Command != c {

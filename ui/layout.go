@@ -132,9 +132,6 @@ func (d *dashboard) drawBody(a area) {
 	}
 }
 
-// listChrome is a list's title and header.
-const listChrome = 2
-
 // drawTopics shows the replicas of the selected topic below a short list, or beside a long one.
 func (d *dashboard) drawTopics(a area) {
 	var grid area
@@ -165,4 +162,13 @@ func (d *dashboard) drawView(a area, v view) {
 	} else {
 		v.draw(a, d.frame, d.view == v)
 	}
+}
+
+// drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
+func (d *dashboard) drawMigration(a area) area {
+	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
+	if p := newMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight); belongs && !d.zoomed && a.H-p.height() >= least {
+		p.draw(a.Take(p.height()))
+	}
+	return a
 }

@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 
+	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 )
@@ -100,4 +101,34 @@ func (d *dashboard) drawHome(a area) {
 	if l.partitions.H > 0 {
 		drawWorstPartitions(l.partitions, f)
 	}
+}
+
+// noteHealth goes on with the chart of the original while the screen shows a copy.
+func (d *dashboard) noteHealth(before, f *model.Frame) {
+	if liveFrame(before).Resets != liveFrame(f).Resets {
+		d.chart = healthChart{}
+	}
+	d.chart.note(liveFrame(f).Present())
+	if f.Original != nil {
+		d.chartOfCopy.note(f.Present())
+	}
+}
+
+func (d *dashboard) drawHealthChart(a area) {
+	if d.frame.Original != nil {
+		d.chartOfCopy.draw(a, d.frame)
+	} else {
+		d.chart.draw(a, d.frame)
+	}
+}
+
+// drawHomeOfLogs gives the summary all the room that it needs, and the events what is left.
+func (d *dashboard) drawHomeOfLogs(a area) {
+	wanted := 1 + len(summaryLines(d.frame.Summary, a.W))
+	if a.H-wanted < logHeight {
+		d.drawView(a, &d.home)
+		return
+	}
+	d.drawView(a.Take(wanted), &d.home)
+	d.drawView(a, &d.episodes)
 }

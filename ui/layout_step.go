@@ -6,9 +6,6 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// leastGrid is a header and three partitions.
-const leastGrid = 4
-
 // graphsFor are the graphs that a request needs; it may be nil.
 func graphsFor(r *story.Request) graph.Need {
 	if r == nil {

@@ -28,8 +28,6 @@ func subjectNamed(v *model.View, name string) model.Subject {
 // cutMark stands for an ellipsis in a name.
 const cutMark = "\x01"
 
-var partitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
-
 // subjectCut finds a name that shortName has cut, unless several fit.
 func subjectCut(v *model.View, name string) (only model.Subject) {
 	for _, suffix := range slices.Compact([]string{"", partitionSuffix.FindString(name)}) {

@@ -6,7 +6,6 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/graph"
 )
 
 // brokerModes are the states of the third graph, in the order in which a broker goes through them.
@@ -61,15 +60,6 @@ func (p *migrationPane) draw(a area) {
 		drawModes(a.Take(modeBoxRows), p.Migration)
 	}
 	a.PutLines(p.next)
-}
-
-// drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
-func (d *dashboard) drawMigration(a area) area {
-	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
-	if p := newMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight); belongs && !d.zoomed && a.H-p.height() >= least {
-		p.draw(a.Take(p.height()))
-	}
-	return a
 }
 
 func drawModes(a area, m *model.Migration) {

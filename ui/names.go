@@ -132,3 +132,5 @@ func withoutTopic(l line, topic string, w int) line {
 	}
 	return l
 }
+
+var partitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)

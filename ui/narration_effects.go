@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/story"
@@ -113,4 +114,56 @@ func (s *shownStep) requestKinds() string {
 		names = append(names, requestName(&s.Sends[i]).Text)
 	}
 	return model.FirstOf(names, len(names), " and ")
+}
+
+// requestName has the flag that tells the two uses of StopReplica apart.
+func requestName(s *story.Sends) span {
+	switch {
+	case s.Deletes:
+		return span{bad, "StopReplica delete=true"}
+	case s.Kind == model.StopReplicaKind:
+		return span{strong, "StopReplica delete=false"}
+	}
+	return span{strong, s.Kind.String()}
+}
+
+func (s *shownStep) sendsNote(f *model.Frame) string {
+	switch {
+	case s.unknown != "":
+		return "The rest is not known: " + s.unknown
+	case s.Total == 0:
+	case f.Mode.Beside():
+		return "Only StopReplica is inferred for another controller"
+	case s.Reports > 0:
+		return "Also handles " + model.Plural(s.Reports, "ISR report")
+	case s.Sends == nil:
+		return "nothing"
+	}
+	return ""
+}
+
+// writeCount counts the znodes, or the writes if there are too many to tell their znodes apart.
+func (s *shownStep) writeCount() string {
+	if s.Unlisted == 0 {
+		return model.Plural(len(s.Writes), "znode")
+	}
+	n := s.Unlisted
+	for i := range s.Writes {
+		n += s.Writes[i].Times
+	}
+	return model.Plural(n, "change")
+}
+
+// deletedZnodes is a sentence, after a space, with the znodes that the step deletes, except those below a topic; or "".
+func (s *shownStep) deletedZnodes() string {
+	var paths []string
+	for _, w := range s.Writes {
+		if w.Op.Kind == model.OpDelete && w.Failure == model.CodeOK && !story.IsBelowTopic(w.Op.Path) {
+			paths = append(paths, w.Op.Path)
+		}
+	}
+	if paths == nil {
+		return ""
+	}
+	return s.source.when.of(" The last step deleted ", " The next step deletes ") + strings.Join(paths, ", ")
 }

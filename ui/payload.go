@@ -169,3 +169,16 @@ func tokenStyle(t chroma.TokenType) style {
 	}
 	return plain
 }
+
+// kafkaPath removes a chroot from a path, as far as it can be recognized.
+func kafkaPath(path string) string {
+	if model.ParsePath(path).Kind != model.UnknownZnode {
+		return path
+	}
+	for _, root := range []string{"/brokers/", "/admin/", "/config/"} {
+		if i := strings.Index(path, root); i > 0 {
+			return path[i:]
+		}
+	}
+	return path
+}

@@ -197,3 +197,5 @@ func fieldName(s string) string {
 	}
 	return strings.Join(words, " ")
 }
+
+const factWidth = 17

@@ -185,3 +185,13 @@ func versionText(o *model.Op) string {
 	}
 	return fmt.Sprintf(" if version %d", o.Version)
 }
+
+func recordLine(r *model.Record) span {
+	switch {
+	case r.Step != nil:
+		return span{stepStyle(r.Step), r.Step.String()}
+	case r.Input != nil:
+		return span{good, r.Input.String()}
+	}
+	return span{}
+}

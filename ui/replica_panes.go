@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
@@ -54,9 +55,6 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	a.PutLine(n, rest)
 }
-
-// partitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.
-const partitionsSearched = 1000
 
 // drawTopicGrid shows the replicas of a topic, the partitions in trouble first. inferred tells that its
 // states are not just those that the znodes show.
@@ -143,3 +141,37 @@ func firstDistinct(n int, lists ...[]model.TopicPartition) (out []model.TopicPar
 	}
 	return out
 }
+
+// drawTroubledTopics lists the worst topics in a pane that has no keys.
+func drawTroubledTopics(a area, f *model.Frame) {
+	names := worstFirst(f).troubled()
+	const noteWidth = len(" 100 under-replicated")
+	rows := 1
+	if a.W < 2*noteWidth+leastName/2 {
+		rows = 2
+	}
+	info := itoa(len(names))
+	if shown := (a.H - 1) / rows; shown < len(names) {
+		info = itoa(shown) + " of " + info
+	}
+	a = a.Title("Topics in trouble", false, info)
+	for _, name := range names[:min(len(names), a.H/rows)] {
+		if !f.View.KnowsTopic(name) {
+			continue
+		}
+		t, row := topicRowOf(f, name), a.Take(rows)
+		worst, _, _ := strings.Cut(t.notes(), ", ")
+		room := a.W - 1
+		if rows == 1 {
+			room -= max(noteWidth, a.W/3)
+			row.Put(room+2, 0, t.style(), worst)
+		} else {
+			row.Put(3, 1, t.style(), worst)
+		}
+		row.Put(1, 0, plain, shortName(f.View, name, room))
+		row.Place(topicSubject(name))
+	}
+}
+
+// leastGrid is a header and three partitions.
+const leastGrid = 4

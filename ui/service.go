@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"strings"
-
 	"kstate/model"
 )
 
@@ -45,38 +43,4 @@ func serviceNotes(s model.TopicService) (notes []string) {
 	}
 	add(s.UnderReplicated, "under-replicated")
 	return notes
-}
-
-// drawTroubledTopics lists the worst topics in a pane that has no keys.
-func drawTroubledTopics(a area, f *model.Frame) {
-	var names []string
-	if services := servicesOf(f); services != nil {
-		names = services.Troubled
-	}
-	const noteWidth = len(" 100 under-replicated")
-	rows := 1
-	if a.W < 2*noteWidth+leastName/2 {
-		rows = 2
-	}
-	info := itoa(len(names))
-	if shown := (a.H - 1) / rows; shown < len(names) {
-		info = itoa(shown) + " of " + info
-	}
-	a = a.Title("Topics in trouble", false, info)
-	for _, name := range names[:min(len(names), a.H/rows)] {
-		if !f.View.KnowsTopic(name) {
-			continue
-		}
-		t, row := topicRowOf(f, name), a.Take(rows)
-		worst, _, _ := strings.Cut(t.notes(), ", ")
-		room := a.W - 1
-		if rows == 1 {
-			room -= max(noteWidth, a.W/3)
-			row.Put(room+2, 0, t.style(), worst)
-		} else {
-			row.Put(3, 1, t.style(), worst)
-		}
-		row.Put(1, 0, plain, shortName(f.View, name, room))
-		row.Place(topicSubject(name))
-	}
 }

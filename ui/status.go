@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -98,11 +97,6 @@ func (d *dashboard) linkText(short bool) (string, style) {
 
 // pingMillis is for how long a server may be silent on a sound connection.
 const pingMillis = 10_000
-
-// deletionOff tells that delete.topic.enable is false: no topic can be deleted.
-func deletionOff(f *model.Frame) bool {
-	return slices.ContainsFunc(f.Settings, func(s model.SettingValue) bool { return s.Name == "delete.topic.enable" && s.Value == "false" })
-}
 
 // roomy is the width from which words need no abbreviation.
 const roomy = 100

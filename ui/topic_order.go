@@ -86,33 +86,3 @@ func (s topicSource) all(yield func(*model.Topic) bool) {
 
 // worstFirst is the present order of a frame's topics.
 func worstFirst(f *model.Frame) topicSource { return topicSource{f.Cluster(), servicesOf(f)} }
-
-// rank keeps the worst row first, and the cursor on it. Once the operator has moved the cursor, the rows stay
-// where they are until rankAgain.
-func (l *finder[K, R]) rank(f *model.Frame) {
-	if l.kind.rank == nil || l.ranked && l.moved {
-		return
-	}
-	by := servicesOf(f)
-	if l.by != nil {
-		by = nil
-	}
-	if !l.ranked || by != l.ranking {
-		l.kind = new(*l.kind) // a search may be using the old one
-		l.kind.rank(l.kind, f, by)
-	}
-	l.ranked, l.ranking, l.set = true, by, l.set && l.moved
-}
-
-func (l *finder[K, R]) rankAgain() { l.ranked = false }
-
-// rankInfo is the end of the list's title.
-func (l *finder[K, R]) rankInfo(f *model.Frame) string {
-	switch now := worstFirst(f).troubled(); {
-	case l.kind.rank == nil || l.by != nil || now == nil:
-		return ""
-	case l.ranking != servicesOf(f) && !slices.Equal(now, topicSource{by: l.ranking}.troubled()):
-		return "; g puts the worst first"
-	}
-	return ", worst first"
-}

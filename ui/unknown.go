@@ -6,9 +6,6 @@ import (
 	"kstate/model"
 )
 
-// isStale tells that the findings may be old, because they come over a connection that is lost.
-func isStale(f *model.Frame) bool { return f.Mode != model.LabMode && !f.Connection.Connected }
-
 func standbyText(f *model.Frame) string {
 	who := "There is no controller"
 	if f.Controller.ID >= 0 {

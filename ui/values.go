@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -66,8 +65,6 @@ func duration(ms int64) string {
 	}
 	return fmt.Sprintf("%dh", ms/3_600_000)
 }
-
-func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
 // numberIf is a number, or a dash if there is none.
 func numberIf[N int32 | int64](known bool, n N) string {
@@ -140,4 +137,19 @@ func sentence(phrase string) string {
 		return ""
 	}
 	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
+}
+
+// notKnown replaces a count before anything was read. Zero would be a guess.
+const notKnown = "-"
+
+func blockersText(b *model.Blockers) string {
+	switch {
+	case b == nil:
+		return ""
+	case b.Brokers == nil:
+		return b.Other
+	case b.Other == "":
+		return brokersText(b.Brokers)
+	}
+	return brokersText(b.Brokers) + ", and " + b.Other
 }

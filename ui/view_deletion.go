@@ -81,14 +81,6 @@ func (l *deletionList) chosen(f *model.Frame) model.Subject {
 	return model.Subject{}
 }
 
-// bestFix is the first remedy for a topic, or nil.
-func bestFix(f *model.Frame, topic string) *model.Fix {
-	if c := fixesFor(f.Attention, topicSubject(topic)); c != nil {
-		return &c.Fix[0]
-	}
-	return nil
-}
-
 // deletionDetails is how many rows the followed topic has below its own, at most: its stages, its fix, and Kafka's sets.
 const deletionDetails = 3
 

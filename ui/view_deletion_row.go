@@ -21,18 +21,6 @@ var stageWords = [...][2]string{
 	story.StageUnknown:      {"requested", "requested"},
 }
 
-func blockersText(b *model.Blockers) string {
-	switch {
-	case b == nil:
-		return ""
-	case b.Brokers == nil:
-		return b.Other
-	case b.Other == "":
-		return brokersText(b.Brokers)
-	}
-	return brokersText(b.Brokers) + ", and " + b.Other
-}
-
 // deletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
 type deletionColumns struct {
 	topic, bar, count, stage, waits, age, retries int

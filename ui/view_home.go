@@ -171,18 +171,6 @@ func (d *dashboard) listConcerned(name string, wanted func(*model.Concern) bool)
 	}}))
 }
 
-// causeOf is the concern that c follows from, or else c itself.
-func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
-	for i := range a.Concerns {
-		for j := range a.Concerns[i].Effects {
-			if a.Concerns[i].Effects[j].Key == c.Key {
-				return &a.Concerns[i]
-			}
-		}
-	}
-	return c
-}
-
 func (h *home) draw(a area, f *model.Frame, focused bool) {
 	switch {
 	case showsSummary(f):

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // findingsPane fits the findings into a pane. Each has one row, and the selected one also has its fix. If that is too
@@ -97,4 +98,9 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	if hidden > 0 {
 		a.PutRight(a.W-1, 0, warn, " "+itoa(hidden)+" more; z zooms ")
 	}
+}
+
+func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
+	a = a.Title("Summary", focused, "of the whole log, the present first")
+	h.summary.Draw(a, canvas.Columns{Left: summaryLines(f.Summary, a.W)})
 }

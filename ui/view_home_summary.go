@@ -30,19 +30,3 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 	}
 	return lines
 }
-
-func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
-	a = a.Title("Summary", focused, "of the whole log, the present first")
-	h.summary.Draw(a, canvas.Columns{Left: summaryLines(f.Summary, a.W)})
-}
-
-// drawHomeOfLogs gives the summary all the room that it needs, and the events what is left.
-func (d *dashboard) drawHomeOfLogs(a area) {
-	wanted := 1 + len(summaryLines(d.frame.Summary, a.W))
-	if a.H-wanted < logHeight {
-		d.drawView(a, &d.home)
-		return
-	}
-	d.drawView(a.Take(wanted), &d.home)
-	d.drawView(a, &d.episodes)
-}

@@ -17,8 +17,6 @@ type facts struct {
 	differs int
 }
 
-const factWidth = 17
-
 // plainFact adds a value that no znode has.
 func (fs *facts) plainFact(name, value string) {
 	fs.lines = append(fs.lines, line{{faint, canvas.Pad(name, factWidth)}, {plain, value}})

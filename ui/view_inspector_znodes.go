@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
@@ -91,19 +90,6 @@ func (d *decoded) decodeZnode(z *model.Znode) error {
 		d.brokerRead = true
 	}
 	return nil
-}
-
-// kafkaPath removes a chroot from a path, as far as it can be recognized.
-func kafkaPath(path string) string {
-	if model.ParsePath(path).Kind != model.UnknownZnode {
-		return path
-	}
-	for _, root := range []string{"/brokers/", "/admin/", "/config/"} {
-		if i := strings.Index(path, root); i > 0 {
-			return path[i:]
-		}
-	}
-	return path
 }
 
 // inspection is what was read for the subject, nil until it is ready.

@@ -150,16 +150,6 @@ func eventOrigin(e *model.QueuedEvent, now int64) string {
 // recordMargin is the width of the time, the position and the mark before a record.
 const recordMargin = 23
 
-func recordLine(r *model.Record) span {
-	switch {
-	case r.Step != nil:
-		return span{stepStyle(r.Step), r.Step.String()}
-	case r.Input != nil:
-		return span{good, r.Input.String()}
-	}
-	return span{}
-}
-
 func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	var clock [16]byte
 	x := a.Put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))

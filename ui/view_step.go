@@ -2,6 +2,7 @@ package ui
 
 import (
 	"cmp"
+	"slices"
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
@@ -131,4 +132,31 @@ func (d *dashboard) followCursor() {
 // leavesTopic tells that esc turns from the followed topic to the whole cluster.
 func (d *dashboard) leavesTopic() bool {
 	return d.view == &d.graphs && d.following.Topic() != "" && !d.graphs.hasSelection() && !d.zoomed
+}
+
+// election is the one that the Step view shows, or nil.
+func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
+
+// newChoices lists the partitions of the election by outcome. The Step view then explains the one that is chosen.
+func newChoices(d *dashboard) dialog {
+	const noteWidth = len("  leader 1001 → 1002")
+	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
+	m := &menu{name: "Partitions of this election", yes: "explain", looks: true}
+	for _, effect := range listedOutcomes {
+		list := slices.Clone(e.Choices[effect])
+		if len(list) == 0 {
+			continue
+		}
+		heading := outcomeText(e, effect, e.Tally[effect])
+		if len(list) < e.Tally[effect] {
+			heading += "; these are the first " + itoa(len(list)) + ", and the log (v) has all"
+		}
+		m.head(heading)
+		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
+		for _, c := range list {
+			m.items = append(m.items, menuItem{text: shortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
+				do: outcome{close: d.dialogs.len() + 1, then: func(*dashboard) { e.Selected = c }}})
+		}
+	}
+	return m
 }

@@ -11,9 +11,6 @@ import (
 
 // This file is the part of the Step view that follows an election.
 
-// election is the one that the Step view shows, or nil.
-func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
-
 // leastElection is a title, the choice for a partition, and three replicas.
 const leastElection = 5
 
@@ -158,27 +155,3 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 
 // listedOutcomes has the outcomes that need the operator first.
 var listedOutcomes = []model.ElectionEffect{model.ChangesUncleanly, model.CannotChange, model.ChangesLeader, model.ElectsAgain}
-
-// newChoices lists the partitions of the election by outcome. The Step view then explains the one that is chosen.
-func newChoices(d *dashboard) dialog {
-	const noteWidth = len("  leader 1001 → 1002")
-	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
-	m := &menu{name: "Partitions of this election", yes: "explain", looks: true}
-	for _, effect := range listedOutcomes {
-		list := slices.Clone(e.Choices[effect])
-		if len(list) == 0 {
-			continue
-		}
-		heading := outcomeText(e, effect, e.Tally[effect])
-		if len(list) < e.Tally[effect] {
-			heading += "; these are the first " + itoa(len(list)) + ", and the log (v) has all"
-		}
-		m.head(heading)
-		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
-		for _, c := range list {
-			m.items = append(m.items, menuItem{text: shortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
-				do: outcome{close: d.dialogs.len() + 1, then: func(*dashboard) { e.Selected = c }}})
-		}
-	}
-	return m
-}

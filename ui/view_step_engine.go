@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,149 +9,7 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// This file has the panes of the Step view that show the engine: Kafka's call stack, the requests, and the event queue.
-// view_step_writes.go has that of the znodes.
-
-// strategyClasses are Kafka's names, without their common ending.
-var strategyClasses = map[model.Strategy]string{
-	model.OfflineStrategy:            "OfflinePartition",
-	model.OfflineUncleanStrategy:     "OfflinePartition",
-	model.ReassignStrategy:           "ReassignPartition",
-	model.PreferredStrategy:          "PreferredReplicaPartition",
-	model.ControlledShutdownStrategy: "ControlledShutdownPartition",
-}
-
-const strategyEnding = "LeaderElectionStrategy"
-
-// strategyClass returns "" if the strategy is not known.
-func strategyClass(s model.Strategy) string {
-	if s == 0 {
-		return ""
-	}
-	return strategyClasses[s] + strategyEnding
-}
-
-// electionMethods choose the leaders. They have returned by the time that their choice is written.
-var electionMethods = map[model.Strategy]string{
-	model.OfflineStrategy:            "Election.leaderForOffline",
-	model.OfflineUncleanStrategy:     "Election.leaderForOffline",
-	model.ReassignStrategy:           "Election.leaderForReassign",
-	model.PreferredStrategy:          "Election.leaderForPreferredReplica",
-	model.ControlledShutdownStrategy: "Election.leaderForControlledShutdown",
-}
-
-const stackTitle = "Call stack"
-
-// drawStack shows Kafka's methods, the outermost first, as far as there is room.
-func drawStack(a area, s *shownStep) {
-	if s.Origin == nil {
-		a = a.Title(stackTitle, false, "")
-		if s.Total > 0 {
-			a.Put(1, 0, faint, "not known for this step")
-		} else {
-			a.Put(1, 0, faint, "no step to show")
-		}
-		return
-	}
-	a = a.Title(stackTitle, false, marked(s.source.when.of("last step", "next step"), s.Inferred))
-	methods := withoutEventLoop(*s.Origin)
-	lines := stackLines(methods, s.strategy, a.W)
-	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {
-		drop := leastImportant(methods)
-		methods = slices.Delete(methods, drop, drop+1)
-		lines = stackLines(methods, s.strategy, a.W)
-		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
-	}
-	a.PutLines(lines)
-}
-
-// withoutEventLoop returns a copy of a stack without the calls that every event has, but keeps the innermost call.
-func withoutEventLoop(methods model.Origin) model.Origin {
-	if i := slices.Index(methods, "KafkaController.process"); i >= 0 {
-		methods = methods[:max(1, i)]
-	}
-	return slices.Clone(methods)
-}
-
-// leastImportant returns the index of the call to omit first: one within handleStateChanges, or else the outermost.
-// It is never the deciding one.
-func leastImportant(methods model.Origin) int {
-	deciding := slices.Index(methods, decidingMethod(methods))
-	stateChange := slices.IndexFunc(methods, func(name string) bool { return strings.Contains(name, ".handleStateChanges") })
-	outermost := len(methods) - 1
-	switch {
-	case stateChange > 0 && stateChange-1 != deciding:
-		return stateChange - 1
-	case outermost == deciding:
-		return outermost - 1
-	}
-	return outermost
-}
-
-// shownMethods returns the methods that the pane names if it has room, the outermost first.
-func shownMethods(s *shownStep) []string {
-	if s.Origin == nil {
-		return nil
-	}
-	methods := withoutEventLoop(*s.Origin)
-	slices.Reverse(methods)
-	if chooser := electionMethods[s.strategy]; chooser != "" {
-		methods = append(methods, chooser)
-	}
-	return slices.Compact(methods)
-}
-
-// stackLines groups the methods by their classes, and highlights the deciding one.
-func stackLines(methods model.Origin, strategy model.Strategy, w int) (lines []line) {
-	lastClass := ""
-	for _, name := range slices.Backward(methods) {
-		class, method, _ := strings.Cut(name, ".")
-		if class != lastClass {
-			lines = append(lines, wrapName(span{plain, " "}, span{jsonName, class}, w)...)
-		}
-		lastClass = class
-		lines = append(lines, listedName(method, name == decidingMethod(methods), w)...)
-	}
-	if chooser := electionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
-		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, strings.TrimPrefix(chooser, "Election.")}, w)...)
-	}
-	if class := strategyClass(strategy); class != "" && len(" with "+class) <= w { // the pane of the election has it too
-		lines = append(lines, line{{faint, " with "}, {jsonWord, class}})
-	}
-	return lines
-}
-
-// listedName returns the rows of a method or an event.
-func listedName(name string, highlighted bool, w int) []line {
-	if highlighted {
-		return wrapName(span{nextEdge, " ► "}, span{strong, name}, w)
-	}
-	return wrapName(span{plain, "   "}, span{plain, name}, w)
-}
-
-// namePart matches the arguments of a call, or one word of a name in camel case.
-var namePart = regexp.MustCompile(`\(.*|.[^A-Z(]*`)
-
-// wrapName breaks a name that is wider than w columns between its words.
-func wrapName(prefix, name span, w int) []line {
-	const indent = 5
-	l := line{prefix}
-	for _, part := range namePart.FindAllString(name.Text, -1) {
-		l = append(l, span{name.Style, part})
-	}
-	return canvas.Wrap(l, w, indent)
-}
-
-// requestName has the flag that tells the two uses of StopReplica apart.
-func requestName(s *story.Sends) span {
-	switch {
-	case s.Deletes:
-		return span{bad, "StopReplica delete=true"}
-	case s.Kind == model.StopReplicaKind:
-		return span{strong, "StopReplica delete=false"}
-	}
-	return span{strong, s.Kind.String()}
-}
+// This file has the panes of the requests and of the event queue.
 
 // receivers lists the brokers, or counts them if they are many.
 func receivers(ids []int32) string {
@@ -201,21 +58,6 @@ func senderLines(s *shownStep, w int) []line {
 		}
 	}
 	return nil
-}
-
-func (s *shownStep) sendsNote(f *model.Frame) string {
-	switch {
-	case s.unknown != "":
-		return "The rest is not known: " + s.unknown
-	case s.Total == 0:
-	case f.Mode.Beside():
-		return "Only StopReplica is inferred for another controller"
-	case s.Reports > 0:
-		return "Also handles " + model.Plural(s.Reports, "ISR report")
-	case s.Sends == nil:
-		return "nothing"
-	}
-	return ""
 }
 
 func noteLines(text string, w int) []line {
@@ -292,20 +134,6 @@ func drawEventQueue(a area, f *model.Frame) {
 		lines = append(lines, listedName(q.Event.String(), false, a.W)...)
 	}
 	a.PutLines(lines)
-}
-
-// decidingMethod returns the innermost method that says why a step is taken. Those below it only carry it out.
-func decidingMethod(methods model.Origin) string {
-	for _, name := range methods {
-		class, method, _ := strings.Cut(name, ".")
-		decides := class == "KafkaController" || class == "TopicDeletionManager" || class == "Election"
-		if decides && !strings.HasPrefix(method, "send") && method != "process" {
-			return name
-		}
-	}
-	// An election by kstate's operator has no such method in Kafka.
-	isAboveClient := func(name string) bool { return !strings.HasPrefix(name, "KafkaZkClient.") }
-	return methods[max(0, slices.IndexFunc(methods, isAboveClient))]
 }
 
 // engineLine takes the place of the three panes on a small screen. It leaves out the class, and then the receivers, to fit

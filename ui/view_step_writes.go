@@ -21,32 +21,6 @@ const (
 	foldedTopics                     // the same, but the znodes below a deleted topic are only counted
 )
 
-// writeCount counts the znodes, or the writes if there are too many to tell their znodes apart.
-func (s *shownStep) writeCount() string {
-	if s.Unlisted == 0 {
-		return model.Plural(len(s.Writes), "znode")
-	}
-	n := s.Unlisted
-	for i := range s.Writes {
-		n += s.Writes[i].Times
-	}
-	return model.Plural(n, "change")
-}
-
-// deletedZnodes is a sentence, after a space, with the znodes that the step deletes, except those below a topic; or "".
-func (s *shownStep) deletedZnodes() string {
-	var paths []string
-	for _, w := range s.Writes {
-		if w.Op.Kind == model.OpDelete && w.Failure == model.CodeOK && !story.IsBelowTopic(w.Op.Path) {
-			paths = append(paths, w.Op.Path)
-		}
-	}
-	if paths == nil {
-		return ""
-	}
-	return s.source.when.of(" The last step deleted ", " The next step deletes ") + strings.Join(paths, ", ")
-}
-
 // drawWrites shows the znodes of a step in the most detail that fits.
 func drawWrites(a area, s *shownStep) {
 	title := s.source.when.of("Wrote", "Writes")

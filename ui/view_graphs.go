@@ -1,0 +1,113 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/internal/query"
+	"kstate/model"
+	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
+)
+
+// litEvent returns the last event that has moved a partition or replica, with its edges. Home lights those while the
+// controller runs. It is nil if there is none, or if the graphs show single steps.
+func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
+	f := d.frame
+	if d.showsSteps() || d.pace.isStill(f) || f.Past != nil {
+		return nil, moves
+	}
+	return story.LastMoves(f.History.Episodes)
+}
+
+// litEventText says whose counts are on the edges.
+func (d *dashboard) litEventText() string {
+	if e, _ := d.litEvent(); e != nil {
+		return "━ " + d.clock(e.At) + " " + episodeTitle(e)
+	}
+	return ""
+}
+
+// shownStory is the one that the graphs show; nil if they are not on the screen. Home has the whole cluster.
+func (d *dashboard) shownStory() *story.Story {
+	switch {
+	case d.view == &d.home:
+		return &d.following.Cluster
+	case d.showsSteps():
+		return d.following.Story()
+	}
+	return nil
+}
+
+// drawGraphs draws a pair of graphs, or with nil only the counts. They light the edges of the steps that the rows Last
+// and Next name.
+func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
+	f, s := d.frame, d.shownStory()
+	out := &scene{of: s.Topic, view: f.Cluster(), Census: d.following.Census(f, s.Topic)}
+	if s.Topic == "" {
+		out.remark = partitionRemark(f.Cluster())
+	}
+	still := d.pace.isStill(f)
+	atFullSpeed := !still && f.Past == nil && f.Pace == 0
+	event, moves := d.litEvent()
+	switch running := d.motion.current(); {
+	case event != nil:
+		out.light(&moves, lastEdge)
+	case s.Topic != "" && d.following.FollowsDeletion(f) && atFullSpeed:
+		out.light(new(s.AllMoves()), lastEdge)
+	case running != nil && !still:
+		out.light(&running.Phase, lastEdge)
+	case still || d.showsSteps() || f.Past != nil:
+		out.light(new(d.narrator().lastPhase(s)), lastEdge)
+	}
+	switch {
+	case still && s.Topic == "":
+		out.light(&d.narrator().nextStep().Moves, nextEdge)
+	case still:
+		out.light(&d.narrator().nextStep().TopicMoves, nextEdge)
+	case f.Pace > 0:
+		out.light(new(d.narrator().nextPhaseOf(s)), nextEdge)
+	}
+	d.motion.apply(out)
+	d.graphs.scene, d.graphs.pair = out, pair
+	d.drawView(a, &d.graphs)
+}
+
+// drawGraphsPane centres the graphs, below a title if the area has a row for it.
+func (d *dashboard) drawGraphsPane(a area, pair *graph.Pair, info string) {
+	if pair != nil && a.H > pair.Height() {
+		a = a.Title("State machines", false, info)
+	}
+	if pair != nil {
+		a = a.Sub((a.W-pair.Width())/2, 0, a.W, a.H)
+	}
+	d.drawGraphs(a, pair)
+}
+
+// listMembers lists what is in a state now, or the transitions that have taken an edge: those of one topic, or of all.
+func (d *dashboard) listMembers(x graphItem, topic string) {
+	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
+	if !x.isState() {
+		name = x.From.Noun() + "s " + graph.EdgeText(graph.Edge(x))
+	}
+	if topic != "" {
+		name += ", of " + topic
+	}
+	switch {
+	case !x.isState():
+		d.goTo(&d.records, d.records.narrow(scopeOf(name, func(r recordRow) bool {
+			t, _ := graph.TransitionOf(r.Step)
+			return t.Edge == graph.Edge(x) && !t.Refused && wanted(t.Subject.Topic)
+		})))
+	case x.From.Replica == model.NoReplicaState:
+		d.goTo(&d.partitions, d.partitions.narrow(scopeOf(name, func(p query.Partition) bool { return p.State == x.From.Partition && wanted(p.Name.Topic) })))
+	default:
+		d.goTo(&d.replicas, d.replicas.narrow(scopeOf("with "+name, func(p query.Partition) bool {
+			return wanted(p.Name.Topic) && slices.ContainsFunc(p.Replicas, func(r model.ReplicaStatus) bool { return r.State == x.From.Replica })
+		})))
+	}
+}
+
+// scopeOf is a scope that a row itself decides.
+func scopeOf[R any](name string, in func(R) bool) *scope[R] {
+	return &scope[R]{name, func(*model.Frame) func(R) bool { return in }}
+}
