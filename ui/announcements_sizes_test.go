@@ -9,6 +9,7 @@ import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/words"
 )
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that tries all step sizes, and the warnings of a loss.
@@ -32,7 +33,7 @@ func (s *randomStepper) riskyCommands(seed uint64) (commands []model.Command) {
 	for _, id := range replicas {
 		commands = append(commands, model.KillBroker{Broker: id})
 	}
-	election := model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: topicSubject(topic)}}
+	election := model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: words.TopicSubject(topic)}}
 	commands = append(commands, model.StartBroker{Broker: replicas[0]}, election)
 	for _, id := range replicas[1:] {
 		commands = append(commands, model.StartBroker{Broker: id})

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 const announcedLab = `brokers 4
@@ -96,9 +97,9 @@ func (s *randomStepper) operate(round int) {
 	case kind < 8:
 		s.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}})
 	case kind < 9:
-		s.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: model.Scope{Subject: topicSubject(pick(s.random, topics))}})
+		s.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject(pick(s.random, topics))}})
 	default:
-		c = model.RunElection{Strategy: pick(s.random, model.Strategies), Scope: model.Scope{Subject: topicSubject(pick(s.random, topics))}}
+		c = model.RunElection{Strategy: pick(s.random, model.Strategies), Scope: model.Scope{Subject: words.TopicSubject(pick(s.random, topics))}}
 	}
 	if c != nil {
 		s.execute(c)

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // assumptionLines say, below the health strip, what its counts rest on. While nothing is wrong, Home says that.
@@ -32,7 +33,7 @@ func assumptionLines(f *model.Frame, w int) []line {
 	if text == "" {
 		return nil
 	}
-	lines := canvas.WrapText(warn, " "+capitalized(text), w, 1)
+	lines := canvas.WrapText(warn, " "+words.Capitalized(text), w, 1)
 	if len(lines) > 2 {
 		return []line{lines[0], slices.Concat(lines[1:]...)}
 	}
@@ -60,7 +61,7 @@ func withAskKey(f *model.Frame, text, press string) string {
 	}
 	return strings.NewReplacer("("+flag+")", "("+press+" to ask them)",
 		"give "+flag+")", press+" to ask the brokers)",
-		"Give "+flag+" or", capitalized(press)+", or give").Replace(text)
+		"Give "+flag+" or", words.Capitalized(press)+", or give").Replace(text)
 }
 
 // closeAndAsk is the way to the key from a dialog.

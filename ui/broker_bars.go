@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 const leadersTitle = "Leaders by broker"
@@ -41,9 +42,9 @@ func drawBrokerBars(a area, f *model.Frame) {
 		} else {
 			x += len(itoa(most)) + 1
 			row.PutRight(x, 0, st, itoa(b.Leads))
-			row.Put(x+1, 0, good, bar("▇", b.Leads, most, min(w-x-2, 8*most)))
+			row.Put(x+1, 0, good, words.Bar("▇", b.Leads, most, min(w-x-2, 8*most)))
 		}
-		row.Place(brokerSubject(b.ID))
+		row.Place(words.BrokerSubject(b.ID))
 	}
 }
 
@@ -119,8 +120,8 @@ func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) 
 		x += digits + 1 + keyGap
 		const longestBar = 40
 		room := max(0, min(longestBar, a.W-x-1))
-		a.Put(x, y, st, bar(changed, max(c.Before, c.After()), most, room))
-		a.Put(x, y, faint, bar("▇", min(c.Before, c.After()), most, room))
+		a.Put(x, y, st, words.Bar(changed, max(c.Before, c.After()), most, room))
+		a.Put(x, y, faint, words.Bar("▇", min(c.Before, c.After()), most, room))
 	}
 }
 

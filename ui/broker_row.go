@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 type brokerRow struct {
@@ -52,7 +53,7 @@ func lastSeen(f *model.Frame, id int32) string {
 	if !seen {
 		return ""
 	}
-	return "was at " + endpointText(gone.Broker.Endpoints) + " until " + gone.At.Format(time.TimeOnly)
+	return "was at " + words.EndpointText(gone.Broker.Endpoints) + " until " + gone.At.Format(time.TimeOnly)
 }
 
 // rackOf is the rack with which a broker is registered; empty if it has none, or is down.
@@ -76,18 +77,18 @@ func (b *brokerRow) reportsTrouble() bool {
 }
 
 func disks(b *brokerRow) string {
-	var words []string
+	var parts []string
 	for _, d := range b.said.Disks {
 		switch {
 		case d.Failed:
-			words = append(words, "failed")
+			parts = append(parts, "failed")
 		case d.Total > 0:
-			words = append(words, fmt.Sprintf("%.0f%%", 100*float64(d.Total-d.Usable)/float64(d.Total)))
+			parts = append(parts, fmt.Sprintf("%.0f%%", 100*float64(d.Total-d.Usable)/float64(d.Total)))
 		default:
-			words = append(words, "up")
+			parts = append(parts, "up")
 		}
 	}
-	return cmp.Or(strings.Join(words, " "), notKnown)
+	return cmp.Or(strings.Join(parts, " "), words.NotKnown)
 }
 
 // askedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
@@ -96,7 +97,7 @@ func askedAgo(f *model.Frame) string {
 	if f.Asking == nil || f.Asking.At == 0 || f.Now-f.Asking.At < fresh {
 		return ""
 	}
-	return " (asked " + ageText(f.Now-f.Asking.At) + " ago)"
+	return " (asked " + words.AgeText(f.Now-f.Asking.At) + " ago)"
 }
 
 func brokerState(b *model.BrokerStatus) string {
@@ -128,7 +129,7 @@ func (b *brokerRow) stateAndRole() string {
 
 func endpoints(b *brokerRow) string {
 	if b.Endpoints == nil && !b.gone.At.IsZero() {
-		return endpointText(b.gone.Broker.Endpoints)
+		return words.EndpointText(b.gone.Broker.Endpoints)
 	}
 	return strings.Join(b.Endpoints, " ")
 }

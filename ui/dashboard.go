@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // dashboard is the state of the terminal UI. It draws frames, and turns the operator's keys into commands.
@@ -20,7 +21,7 @@ type dashboard struct {
 	// Set at the start.
 	onCommand  func(model.Command) // receives each command; must not block
 	zone       *time.Location      // for the times on the screen
-	flags      clusterFlags        // connection flags for the shell commands that the screen suggests
+	flags      words.ClusterFlags  // connection flags for the shell commands that the screen suggests
 	tabs       []tab
 	commonKeys []binding // the keys that work in every view
 

@@ -1,5 +1,7 @@
 package ui
 
+import "kstate/ui/internal/words"
+
 // breakPage is one page of the menu that breaks and repairs things.
 type breakPage struct {
 	name     string
@@ -42,7 +44,7 @@ func breakMenuAt(page int) func(*dashboard) dialog {
 
 // newFailure opens the menu on the page that is about the selected row.
 func newFailure(d *dashboard) dialog {
-	if hasPartition(d.row()) {
+	if words.HasPartition(d.row()) {
 		return breakMenuAt(controllerPage)(d)
 	}
 	return breakMenuAt(brokersPage)(d)

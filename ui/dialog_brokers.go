@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // brokerForm asks for one of the brokers that fit. The hint is none if there is none.
 func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus) bool, make func(id int32) model.Command) *form {
 	preset, hint := "", none
-	chosen := brokerIn(d.chosen())
+	chosen := words.BrokerIn(d.chosen())
 	for i := range d.frame.Brokers {
 		b := &d.frame.Brokers[i]
 		if !fits(b) {

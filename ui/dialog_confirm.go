@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // sight makes sure that a y answers what the operator has seen.
@@ -52,7 +53,7 @@ func dataLossWarning(f *model.Frame, c model.Command) dialog {
 		scope = "topic " + s.Topic
 	}
 	harm := "This allows unclean elections for " + scope + ". They lose records when all in-sync replicas of a partition are down."
-	if lossy := offlineIn(f.Cluster(), topicSubject(s.Topic)).lossy; lossy != nil {
+	if lossy := offlineIn(f.Cluster(), words.TopicSubject(s.Topic)).lossy; lossy != nil {
 		harm += " That is the case for " + model.FirstOf(lossy, 3, ", ") + "."
 	}
 	return newHarm(c, "change the config", harm)

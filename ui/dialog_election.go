@@ -10,6 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // method is a way to change leaders that the election dialog offers: one of Kafka's strategies, or a goal that is
@@ -85,7 +86,7 @@ type basis struct {
 // changed in batches, it offers to stop that instead.
 func newElection(d *dashboard) dialog {
 	if p := d.frame.Batches; isMovingLeaders(d.frame) {
-		return &question{name: capitalized(p.What), yes: "stop after this batch", do: outcome{close: 1, command: model.StopBatches{}},
+		return &question{name: words.Capitalized(p.What), yes: "stop after this batch", do: outcome{close: 1, command: model.StopBatches{}},
 			lines: []string{"This change of leaders is under way. If you stop it, the leaders that have moved stay where they are."}}
 	}
 	return electionOf(d, undecided, scopesOf(d.row())[0])
@@ -141,9 +142,9 @@ func scopesOf(s model.Subject) (scopes []model.Scope) {
 	switch s.Kind {
 	case model.ReplicaSubject, model.PartitionSubject:
 		add(model.PartitionAsSubject(model.TP(s.Topic, s.Partition)))
-		add(topicSubject(s.Topic))
+		add(words.TopicSubject(s.Topic))
 		if s.Kind == model.ReplicaSubject {
-			add(brokerSubject(s.Broker))
+			add(words.BrokerSubject(s.Broker))
 		}
 	case model.TopicSubject, model.BrokerSubject:
 		add(s)
@@ -159,7 +160,7 @@ func scopeName(s model.Scope) string {
 	case model.BrokerSubject:
 		return "the partitions on broker " + itoa(s.Subject.Broker)
 	}
-	return subjectName(s.Subject)
+	return words.SubjectName(s.Subject)
 }
 
 // choose takes another scope, and adds it if it is new.
@@ -246,7 +247,7 @@ func (e *election) take(f *model.Frame) {
 	case e.method != undecided:
 	case len(drained) > 0:
 		e.turn(methodOf(0, model.RestoreLeaders))
-		e.message = span{plain, "kstate has drained " + brokersText(drained) + "; this undoes that."}
+		e.message = span{plain, "kstate has drained " + words.BrokersText(drained) + "; this undoes that."}
 		return
 	case p.Drained != nil:
 		e.turn(methodOf(model.PreferredStrategy, 0))
@@ -402,7 +403,7 @@ func (e *election) scopeForm() dialog {
 			case s.Kind != model.NoSubject:
 				e.choose(scopesOf(s)[0])
 			case isID && brokerOf(d.frame, id) != nil:
-				e.choose(model.Scope{Subject: brokerSubject(id)})
+				e.choose(model.Scope{Subject: words.BrokerSubject(id)})
 			default:
 				return nil, fmt.Errorf("there is no topic, partition or broker %s", v[0])
 			}
@@ -415,7 +416,7 @@ func (e *election) title() string {
 	switch c := e.forecast; {
 	case c == nil:
 	case c.of == nil:
-		return strings.TrimSuffix(sentence(c.what), ".")
+		return strings.TrimSuffix(words.Sentence(c.what), ".")
 	case c.of.Scope.OnlyOffline:
 		return "Elect leaders, for " + model.Plural(c.of.Total, "offline partition")
 	case c.of.Total > 1 && scope == model.Scope{}:

@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 const (
@@ -280,7 +281,7 @@ func drawReasons(a area, r *forecastRow) {
 	case r.from == r.to:
 		title = "Why " + r.String() + " stays on broker " + itoa(r.to)
 	}
-	a = a.Title(withoutTopic(line{{plain, title}}, r.Topic, a.W-frameWidth).Text(), false, "")
+	a = a.Title(words.WithoutTopic(line{{plain, title}}, r.Topic, a.W-frameWidth).Text(), false, "")
 	var lines []line
 	for _, l := range r.why {
 		lines = append(lines, canvas.Wrap(append(line{{plain, " "}}, l...), a.W, 3)...)

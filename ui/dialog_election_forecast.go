@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // forecast is a preview in the words of the election dialog.
@@ -56,9 +57,9 @@ type forecastRow struct {
 
 func (r *forecastRow) name(v *model.View, w int) string {
 	if r.partitions > 0 {
-		return shortName(v, r.Topic, w)
+		return words.ShortName(v, r.Topic, w)
 	}
-	return shortPartition(v, r.TopicPartition, w)
+	return words.ShortPartition(v, r.TopicPartition, w)
 }
 
 // add adds a group, whose rows are sorted partitions. Many of several topics get a row for each topic instead,

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // What the election dialog says and offers before records are given up.
@@ -47,7 +48,7 @@ func (c *forecast) compareLogs(f *model.Frame, p *model.ElectionPreview) {
 		}
 	}
 	if passedOver != nil {
-		c.warnings = append(c.warnings, capitalized(model.WarnBetterReplica)+model.FirstOf(passedOver, 2, ", "))
+		c.warnings = append(c.warnings, words.Capitalized(model.WarnBetterReplica)+model.FirstOf(passedOver, 2, ", "))
 	}
 	if unknown != nil {
 		c.warnings = append(c.warnings, unknownLogs+model.FirstOf(unknown, 2, ", "))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // On a real cluster, the election dialog asks for the plan of what it previews, and y confirms that plan.
@@ -71,9 +72,9 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 		}
 		return append(risk, span{faint, "Testing it on a copy …"}), c.warnings
 	case p.Refused() != "":
-		return line{{bad, sentence("not possible: " + p.Refused())}}, nil
+		return line{{bad, words.Sentence("not possible: " + p.Refused())}}, nil
 	case p.Nothing != "":
-		return line{{warn, sentence("nothing to do: " + p.Nothing)}}, nil
+		return line{{warn, words.Sentence("nothing to do: " + p.Nothing)}}, nil
 	case p.Risk == model.NoDataLoss:
 		risk = append(risk, span{good, p.RiskText()})
 	default:

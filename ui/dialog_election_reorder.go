@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // targets are whom the operator has named, for the methods that need that.
@@ -18,7 +19,7 @@ type targets struct {
 
 // targetsOf proposes the broker of the selected row.
 func targetsOf(s model.Subject) targets {
-	if brokerIn(s) != model.NoBroker {
+	if words.BrokerIn(s) != model.NoBroker {
 		return targets{drained: []int32{s.Broker}, leader: s.Broker}
 	}
 	return targets{leader: model.NoBroker}
@@ -187,7 +188,7 @@ func changeRow(x *model.LeaderChange) forecastRow {
 	add := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
 	if x.Reorders() {
 		row.detail += " → " + model.JoinIDs(x.To)
-		add(plain, sentence(row.detail))
+		add(plain, words.Sentence(row.detail))
 		add(plain, fmt.Sprintf("Broker %d becomes the first replica, so that the automatic balancer prefers it.", x.To[0]))
 	}
 	switch {

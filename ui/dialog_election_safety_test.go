@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // A preview may answer an earlier request. If the dialog showed it, y would run what the operator no longer wants.
@@ -12,7 +13,7 @@ func TestOnlyTheRequestedElectionIsShown(t *testing.T) {
 	for name, change := range map[string]func(*model.PreviewElection){
 		"nothing":      func(*model.PreviewElection) {},
 		"the strategy": func(c *model.PreviewElection) { c.Strategy = model.OfflineUncleanStrategy },
-		"the scope":    func(c *model.PreviewElection) { c.Scope.Subject = topicSubject("orders") },
+		"the scope":    func(c *model.PreviewElection) { c.Scope.Subject = words.TopicSubject("orders") },
 	} {
 		s := newScreen(onlyUncleanHelps(), 80, 24).typed("V", "2")
 		answered := s.given().(model.PreviewElection)
@@ -28,7 +29,7 @@ func TestOnlyTheRequestedLeaderMoveIsShown(t *testing.T) {
 	for name, change := range map[string]func(*model.MoveLeaders){
 		"nothing":    func(*model.MoveLeaders) {},
 		"the goal":   func(c *model.MoveLeaders) { c.Goal = model.BalanceLeaders },
-		"the scope":  func(c *model.MoveLeaders) { c.Scope.Subject = topicSubject("orders") },
+		"the scope":  func(c *model.MoveLeaders) { c.Scope.Subject = words.TopicSubject("orders") },
 		"the leader": func(c *model.MoveLeaders) { c.Leader++ },
 		"the rack":   func(c *model.MoveLeaders) { c.Rack = "b" },
 		"the broker": func(c *model.MoveLeaders) { c.Brokers = []int32{2} },

@@ -4,12 +4,13 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // brokerFailures lists what can happen to each broker of the lab, and how to repair it. The selected one comes first.
 func brokerFailures(d *dashboard) *menu {
 	m := &menu{yes: "apply", empty: "the lab has no broker"}
-	chosen := brokerIn(d.chosen())
+	chosen := words.BrokerIn(d.chosen())
 	if b := brokerOf(d.frame, chosen); b != nil {
 		addBroker(m, b)
 	}
@@ -112,7 +113,7 @@ func znodeForm(d *dashboard, remove bool) *form {
 // controller refuses them.
 func forced(m *menu, d *dashboard) {
 	sub, v := d.chosen(), d.frame.View
-	if v == nil || !hasPartition(sub) {
+	if v == nil || !words.HasPartition(sub) {
 		return
 	}
 	t := model.Transition{TopicPartition: model.TP(sub.Topic, sub.Partition), Broker: model.NoBroker}

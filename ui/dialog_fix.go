@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // fixable is what f is about: the explanation that is shown, the worst concern of the selected row, or
@@ -64,7 +65,7 @@ func noFix(d *dashboard) string {
 		}
 	}
 	if len(a.Concerns) > 0 {
-		return "nothing to fix for " + subjectName(s)
+		return "nothing to fix for " + words.SubjectName(s)
 	}
 	return "nothing to fix"
 }
@@ -98,7 +99,7 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 
 // newFix lists the remedies. What this mode can't do is copied as a command, or explained.
 func newFix(d *dashboard, c *model.Concern) dialog {
-	flags := d.flags.of(d.frame)
+	flags := d.flags.Of(d.frame)
 	m := &menu{name: "Fix", yes: "apply", about: canvas.WrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
@@ -207,7 +208,7 @@ func (d *dashboard) commandLine(r *model.Remedy) string {
 		if r.Command == "" || a.Command == "" || a.Kind == model.ActionLook && a.Command != r.Command {
 			return ""
 		}
-		lines = append(lines, a.CommandLine(d.flags.of(d.frame)))
+		lines = append(lines, a.CommandLine(d.flags.Of(d.frame)))
 	}
 	return strings.Join(lines, " && ")
 }

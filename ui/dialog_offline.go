@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // hopeless are the offline partitions that no clean election can give a leader.
@@ -39,9 +40,9 @@ func offlineIn(v *model.View, scope model.Subject) (h hopeless) {
 
 // warning says what helps those that have no replica to elect. It is empty if there are none.
 func (h hopeless) warning(v *model.View) string {
-	cure := "Start " + brokersText(h.holders)
+	cure := "Start " + words.BrokersText(h.holders)
 	if slices.ContainsFunc(h.holders, v.IsLive) {
-		cure = "Bring back the replicas on " + brokersText(h.holders)
+		cure = "Bring back the replicas on " + words.BrokersText(h.holders)
 	}
 	switch h.stranded {
 	case 0:

@@ -11,6 +11,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // palette is a menu of everything, which typing narrows down.
@@ -83,7 +84,7 @@ func newPalette(d *dashboard) dialog {
 		add("last "+name, noKey+"go back to the last "+name, "", func(d *dashboard) { d.stepBack(s.grain) })
 	}
 	for _, b := range d.frame.Brokers {
-		p.all = append(p.all, subjectItem(brokerSubject(b.ID)))
+		p.all = append(p.all, subjectItem(words.BrokerSubject(b.ID)))
 	}
 	for i, page := range breakPages {
 		if page.disabled(d) == "" && i != faultsPage { // a fault makes no sense without its heading
@@ -95,7 +96,7 @@ func newPalette(d *dashboard) dialog {
 }
 
 func subjectItem(s model.Subject) menuItem {
-	return menuItem{text: subjectName(s), do: outcome{close: 1, then: reveal(s)}}
+	return menuItem{text: words.SubjectName(s), do: outcome{close: 1, then: reveal(s)}}
 }
 
 // narrow keeps what matches the text, the best first.
@@ -107,7 +108,7 @@ func (p *palette) narrow() {
 		items = append(items, subjectItem(s))
 	}
 	for _, name := range topics {
-		items = append(items, subjectItem(topicSubject(name)))
+		items = append(items, subjectItem(words.TopicSubject(name)))
 	}
 	p.items, p.at, p.top = items, 0, 0
 	if text != "" {

@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // choice is a value that a field offers.
@@ -107,7 +108,7 @@ func (p *picker) draw(a area, v *model.View) {
 		names = max(names, canvas.Width(c.value))
 	}
 	for y, c := range shown {
-		name := fitNames(v, line{{plain, c.value}}, a.W-1).Text()
+		name := words.FitNames(v, line{{plain, c.value}}, a.W-1).Text()
 		a.PutLine(y, line{{plain, " " + canvas.Pad(name, names+keyGap)}, c.note})
 		onRow(a.Sub(0, y, a.W, 1), top+y == p.at, func() { p.at = top + y })
 		if top+y == p.at {
@@ -157,7 +158,7 @@ func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
 				if numbered && n != named.Partition {
 					continue
 				}
-				if !yield(choice{model.TP(topic.value, n).String(), span{faint, "on " + assignmentText(*p.Assignment)}}) {
+				if !yield(choice{model.TP(topic.value, n).String(), span{faint, "on " + words.AssignmentText(*p.Assignment)}}) {
 					return
 				}
 			}
@@ -194,7 +195,7 @@ func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
 // offerScopes has the topics and the brokers, and nothing for a text that names a partition.
 func offerScopes(f *model.Frame, typed string) iter.Seq[choice] {
 	return func(yield func(choice) bool) {
-		if hasPartition(subjectNamed(f.Cluster(), typed)) {
+		if words.HasPartition(subjectNamed(f.Cluster(), typed)) {
 			return
 		}
 		for c := range offerBrokers(anyBroker)(f, "") {

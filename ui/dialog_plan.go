@@ -11,6 +11,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // consent shows the plan of a change, asks for y or a name, and then shows how the change
@@ -101,9 +102,9 @@ const planRowWidth = 80 - frameWidth
 func deletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
 	for _, l := range summary {
 		if l.Kind == model.PlanTitle {
-			l.Text = withoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
+			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
 		} else if !strings.Contains(l.Text, " --") { // a command must stay as it is
-			l.Text = withoutTopic(line{{plain, l.Text}}, topic, 0).Text()
+			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, 0).Text()
 		}
 		short = append(short, l)
 	}
@@ -126,7 +127,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	if unknown != nil {
 		short.Notes = append(slices.Clip(p.Notes), "not known: "+strings.Join(unknown, ", ")+" (tab says more)")
 	}
-	if lines := expectedByTopic(p); lines != nil {
+	if lines := words.ExpectedByTopic(p); lines != nil {
 		short.Expect = lines
 		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
 		for _, text := range p.Expect {
@@ -357,7 +358,7 @@ func (c *consent) press(d *dashboard, k tea.KeyPressMsg) outcome {
 			return c.agree(d, c.answer)
 		}
 	default:
-		c.err = withoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).Text()
+		c.err = words.WithoutTopic(line{{plain, "Type " + c.name() + " to confirm."}}, c.name(), 0).Text()
 	}
 	return outcome{}
 }

@@ -7,6 +7,7 @@ import (
 	"charm.land/bubbles/v2/key"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // This file has the second answer to every question that starts work for kstate's own controller: y lets the controller
@@ -75,7 +76,7 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 	if endings == nil {
 		return "s pauses before its first effect."
 	}
-	return "s pauses before its first effect. " + capitalized(strings.Join(endings, ", or ")) + ", " + result
+	return "s pauses before its first effect. " + words.Capitalized(strings.Join(endings, ", or ")) + ", " + result
 }
 
 // stepElsewhere is for the modes in which kstate is not the controller. keys lead to a copy of the cluster.

@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // brokerIDs reads a list like 1,2,3.
@@ -235,12 +236,12 @@ func newReassign(d *dashboard) dialog {
 	name, target := "", ""
 	f := &form{name: "Reassign a partition", yes: enterDoes(d, toQuestion), build: buildReassign,
 		about: []string{"Leave brokers empty to cancel the reassignment."}}
-	if hasPartition(s) {
+	if words.HasPartition(s) {
 		tp := model.TP(s.Topic, s.Partition)
 		a := d.frame.Cluster().Assignment(tp)
 		name, target = tp.String(), model.JoinIDs(a.Target())
 		f.at = 1
-		f.about = append(f.about, "The replicas are now on "+assignmentText(a)+".")
+		f.about = append(f.about, "The replicas are now on "+words.AssignmentText(a)+".")
 	}
 	f.fields = []formField{newField("partition", name, "like orders-0").picking(offerPartitions), newField("brokers", target, "like 1,2,3, or empty").pickingBrokers()}
 	return f

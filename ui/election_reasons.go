@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // standing is why one replica wins an election, or is passed over.
@@ -128,9 +129,9 @@ func unrecordedStandings(f *model.Frame, c story.Choice) (list []standing) {
 			why = notConsidered(v.Strategy)
 		case v.Strategy == 0:
 		case f.Cluster().ShowsWhoIsDown() && !f.Cluster().IsLiveOrShuttingDown(id):
-			why = marked("down", true)
+			why = words.Marked("down", true)
 		case won >= 0 && i > won && v.Strategy != model.ReassignStrategy:
-			why = marked("later in the order", true)
+			why = words.Marked("later in the order", true)
 		}
 		list = append(list, standing{broker: id, why: span{plain, why}})
 	}
@@ -156,7 +157,7 @@ func standingLines(list []standing, n int, inferred bool) (lines []line) {
 		if x.wins {
 			mark, name.Style = span{heading, "   ► "}, strong
 		}
-		lines = append(lines, line{mark, name, {x.why.Style, marked(x.why.Text, inferred && x.why.Text[0] != '~')}})
+		lines = append(lines, line{mark, name, {x.why.Style, words.Marked(x.why.Text, inferred && x.why.Text[0] != '~')}})
 	}
 	if hidden > 0 {
 		lines = append(lines, line{{faint, "     and " + model.Plural(hidden, "more replica")}})

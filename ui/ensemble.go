@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // drawEnsemble lists ZooKeeper's servers at the bottom of an area, and returns the rest. e may be nil.
@@ -23,14 +24,14 @@ func drawEnsemble(a area, e *model.Ensemble) area {
 	for y, s := range e.Servers {
 		switch {
 		case s.State == model.ServerServing && s.Role == "": // only kstate's own session shows that
-			t.Row(rows, y, plain, s.Address, s.State.String(), notKnown)
+			t.Row(rows, y, plain, s.Address, s.State.String(), words.NotKnown)
 		case s.State == model.ServerServing:
 			latency := fmt.Sprintf("%.1f / %d ms", float64(s.Latency)/float64(time.Millisecond), s.MaxLatency.Milliseconds())
 			t.Row(rows, y, plain, s.Address, s.Role, latency)
 		case s.State.Out():
-			t.Row(rows, y, bad, s.Address, s.State.String(), notKnown)
+			t.Row(rows, y, bad, s.Address, s.State.String(), words.NotKnown)
 		default:
-			t.Row(rows, y, faint, s.Address, s.State.String(), notKnown)
+			t.Row(rows, y, faint, s.Address, s.State.String(), words.NotKnown)
 		}
 	}
 	return a
@@ -40,5 +41,5 @@ func whyNoConnection(c model.Connection) string {
 	if c.Ensemble.LacksQuorum() {
 		return "ZooKeeper has no quorum"
 	}
-	return orNone(c.Text)
+	return words.OrNone(c.Text)
 }

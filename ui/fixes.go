@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // fixesFor is the worst concern of a subject that has remedies for it, or nil.
@@ -102,7 +103,7 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 
 // bestFix is the first remedy for a topic, or nil.
 func bestFix(f *model.Frame, topic string) *model.Fix {
-	if c := fixesFor(f.Attention, topicSubject(topic)); c != nil {
+	if c := fixesFor(f.Attention, words.TopicSubject(topic)); c != nil {
 		return &c.Fix[0]
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // scene is what the graphs show: who is in which state, and what has moved or will move.
@@ -139,9 +140,9 @@ func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
 		return
 	}
 	from, to := p.Gap(at) // beside a count, it would read as a part of that
-	text := rounded(x.N) + head
+	text := words.Rounded(x.N) + head
 	if head == "◄" {
-		text = head + rounded(x.N)
+		text = head + words.Rounded(x.N)
 	} else {
 		at.X -= canvas.Width(text) - 1
 	}
@@ -152,7 +153,7 @@ func (s *scene) topicName(w int) string {
 	if canvas.Width(s.of) > w && s.Deleting { // the queue above has its name
 		return "this topic"
 	}
-	return shortName(s.view, s.of, w)
+	return words.ShortName(s.view, s.of, w)
 }
 
 func (s *scene) drawNode(a area, n *graph.Node, widest int) {
@@ -173,7 +174,7 @@ func lightEdge(a area, p *graph.Picture, t traffic) {
 
 // labelEdge writes the number on an edge. Without room there, it goes into the border of its box.
 func labelEdge(a area, p *graph.Picture, t traffic) {
-	number := rounded(t.n)
+	number := words.Rounded(t.n)
 	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
 		if at, ok := p.LabelPlace(t.Edge, len(text), margin); ok {
 			a.Put(at.X, at.Y, t.st, text)

@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // stateLook is how a state is shown.
@@ -47,17 +48,17 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 	room := w - len(text)
 	switch {
 	case !c.Known:
-		return span{faint, notKnown}
+		return span{faint, words.NotKnown}
 	case n == 0:
 		return span{faint, ""}
 	case len(itoa(n)) > w:
-		text = rounded(n)
+		text = words.Rounded(n)
 	case room < 1:
 		text = itoa(n)
 	case total <= mostDots && len(itoa(total)+" ")+total <= widest && n <= room:
 		text += strings.Repeat(look.dot, n)
 	default:
-		text += bar("▇", n, total, room)
+		text += words.Bar("▇", n, total, room)
 	}
 	return span{look.st, text}
 }

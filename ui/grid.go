@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // gridColumn is a column of a list. It is as wide as its texts need.
@@ -104,7 +105,7 @@ func (l *finder[K, R]) fit(rows [][]string, w int) canvas.Table {
 		if field == l.by {
 			t[i].Title += map[bool]string{false: "↑", true: "↓"}[l.reversed]
 		}
-		if l.widths[i] == 0 && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, func(row []string) bool { return row[i] != notKnown }) {
+		if l.widths[i] == 0 && slices.Contains(l.kind.optional, c.field) && !slices.ContainsFunc(rows, func(row []string) bool { return row[i] != words.NotKnown }) {
 			over--
 			continue
 		}

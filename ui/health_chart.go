@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/ui/internal/words"
+)
 
 // healthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
 type healthChart struct {
@@ -97,7 +100,7 @@ func (c *healthChart) draw(a area, f *model.Frame) {
 		}
 		a.PutLine(0, line{label})
 		if peak > 0 {
-			a.PutRight(a.W, 0, faint, "max "+rounded(peak))
+			a.PutRight(a.W, 0, faint, "max "+words.Rounded(peak))
 		}
 		bars := a.Take(1 + chartBarRows).Below(1)
 		for x, interval := range shown {

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // This file has what the screen says and offers when the operator does not want the step at which the controller is
@@ -85,7 +86,7 @@ func (d *dashboard) heldStepLines(w int) []line {
 		}
 	case f.Dropped != nil && f.Dropped != d.seenDrop:
 		st := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}[f.Dropped.Level]
-		rows = canvas.Wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, sentence(f.Dropped.Text)}}, w, keyGap)
+		rows = canvas.Wrap(line{{faint, " " + d.clock(f.Dropped.At) + " "}, {st, words.Sentence(f.Dropped.Text)}}, w, keyGap)
 	case d.isPausedAfterRequest():
 		text := " Your request has ended."
 		if f.Outcome.State == "done" {
@@ -152,7 +153,7 @@ func newTermLine(f *model.Frame) line {
 	}
 	l = append(l, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})
 	for _, text := range p.Warnings {
-		l = append(l, span{warn, " " + sentence(text)})
+		l = append(l, span{warn, " " + words.Sentence(text)})
 	}
 	return l
 }
@@ -185,7 +186,7 @@ func countdownText(f *model.Frame) string {
 func quitConsequence(f *model.Frame) string {
 	dropped := "Nothing of the held step is written or sent."
 	if f.Gone != nil {
-		dropped += " kstate takes " + brokersText(f.Gone) + " out of the ISRs, as after any failure."
+		dropped += " kstate takes " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
 	}
 	if own := f.Stepped; own != nil {
 		dropped = strings.TrimSpace("First it abandons "+own.What+". "+own.Returns+" "+own.Lost) + " " + dropped

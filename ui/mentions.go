@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // subjectNamed is the topic, partition or replica of that name, or no subject.
@@ -15,7 +16,7 @@ func subjectNamed(v *model.View, name string) model.Subject {
 		return subjectCut(v, name)
 	}
 	if v.KnowsTopic(name) {
-		return topicSubject(name)
+		return words.TopicSubject(name)
 	}
 	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
 		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v: v}).has(model.TP(s.Topic, s.Partition)) {
@@ -30,12 +31,12 @@ const cutMark = "\x01"
 
 // subjectCut finds a name that shortName has cut, unless several fit.
 func subjectCut(v *model.View, name string) (only model.Subject) {
-	for _, suffix := range slices.Compact([]string{"", partitionSuffix.FindString(name)}) {
+	for _, suffix := range slices.Compact([]string{"", words.PartitionSuffix.FindString(name)}) {
 		short := strings.TrimSuffix(name, suffix)
 		head, tail := short[:strings.Index(short, cutMark)], short[strings.LastIndex(short, cutMark)+1:]
 		shown := strings.ReplaceAll(short, cutMark, canvas.Ellipsis)
 		for t := range v.Topics() {
-			if head == "" || !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, tail) || shortName(v, t.Name, len(short)) != shown {
+			if head == "" || !strings.HasPrefix(t.Name, head) || !strings.HasSuffix(t.Name, tail) || words.ShortName(v, t.Name, len(short)) != shown {
 				continue
 			}
 			if only.Kind != model.NoSubject {
@@ -79,7 +80,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 			from, list := m[0], row[m[2]:m[3]]
 			for _, n := range aNumber.FindAllIndex(list, -1) {
 				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
-					out = append(out, mention{a.Sub(from, y, m[2]+n[1]-from, 1), brokerSubject(id)})
+					out = append(out, mention{a.Sub(from, y, m[2]+n[1]-from, 1), words.BrokerSubject(id)})
 				}
 				from = m[2] + n[1] + 1
 			}

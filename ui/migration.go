@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // brokerModes are the states of the third graph, in the order in which a broker goes through them.
@@ -38,7 +39,7 @@ func newMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
 	if isStale(f) {
 		p.info += ", when the connection was lost"
 	} else if m.Since > 0 && p.info == "waiting" {
-		p.info += " for " + ageText(f.Now-m.Since)
+		p.info += " for " + words.AgeText(f.Now-m.Since)
 	}
 	return p
 }
@@ -76,7 +77,7 @@ func drawModes(a area, m *model.Migration) {
 		case ids == nil:
 			box.Put(0, 0, faint, "0")
 		default:
-			box.Put(box.Put(0, 0, strong, itoa(len(ids))), 0, plain, "  "+brokersText(ids))
+			box.Put(box.Put(0, 0, strong, itoa(len(ids))), 0, plain, "  "+words.BrokersText(ids))
 		}
 	}
 	if down := m.Brokers["down"]; down != nil {

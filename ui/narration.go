@@ -4,6 +4,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // narrator says what the last step has done, and what the next one will do. It is good for one frame.
@@ -96,10 +97,10 @@ func (n *narrator) lastSentence() span {
 		return told(&last, didIt)
 	}
 	if e := n.following.Election(f); e != nil && e.Stage(f) == story.Chosen {
-		return span{plain, marked("Read the state of "+electorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
+		return span{plain, words.Marked("Read the state of "+electorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
 	}
 	if r := n.request; r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
-		return span{plain, capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
+		return span{plain, words.Capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
 		return span{plain, "Handling the event: " + eventTitle(episodeOf(f, event))}
@@ -261,7 +262,7 @@ func (n *narrator) recordSentence(r *model.Record, when tense) span {
 	case p.Count > 0:
 		return told(&p, when)
 	case r.Step != nil:
-		return span{plain, marked(stepSentence(r.Step, when), r.Inferred)}
+		return span{plain, words.Marked(stepSentence(r.Step, when), r.Inferred)}
 	}
 	return recordLine(r)
 }

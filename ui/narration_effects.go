@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // consequence says what the next step writes and sends; empty if its sentence says all, or if that is not known.
@@ -32,7 +33,7 @@ func (n *narrator) consequence() string {
 	case step.Sends != nil && step.ErasesOffsets:
 		return "The brokers are told, and clients can no longer read or write"
 	case step.Sends != nil:
-		return capitalized(step.sentText())
+		return words.Capitalized(step.sentText())
 	case p.Election != nil && p.Election.Elected() == 0:
 		return withoutLeaderText(p.Election)
 	case p.Election != nil && !p.Rest && p.Election.Stage(f) >= story.Written: // Kafka logs an election after its write
@@ -49,13 +50,13 @@ func (s *shownStep) writtenText(p *story.Phase) string {
 	case p.Kind.Deleted:
 		return "The deletion is complete"
 	case !p.Writes:
-		return capitalized(s.writeVerb()) + s.writeCount()
+		return words.Capitalized(s.writeVerb()) + s.writeCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
 		return "That is written to ZooKeeper"
 	case s.changesLeader():
 		return "Leader and ISR change in ZooKeeper"
 	case len(s.Moves.Brokers) == 1:
-		return capitalized(brokersText(s.Moves.Brokers)) + " leaves " + model.Plural(len(s.Writes), "ISR") + " in ZooKeeper"
+		return words.Capitalized(words.BrokersText(s.Moves.Brokers)) + " leaves " + model.Plural(len(s.Writes), "ISR") + " in ZooKeeper"
 	}
 	return "The ISR changes in ZooKeeper"
 }
@@ -103,9 +104,9 @@ func (s *shownStep) toldText() string {
 	case 0:
 		return ""
 	case 1:
-		return brokersText(ids) + " is told"
+		return words.BrokersText(ids) + " is told"
 	}
-	return brokersText(ids) + " are told"
+	return words.BrokersText(ids) + " are told"
 }
 
 func (s *shownStep) requestKinds() string {

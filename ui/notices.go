@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // notify shows a notice, which is a one-line message to the operator, until the next key or until it expires.
@@ -42,7 +43,7 @@ func (d *dashboard) drawNotice(a area) {
 		text = strings.TrimPrefix(text, p.What+": ")
 	}
 	if d.showsSteps() { // the Step view already shows the topic's name, so a long notice can omit it
-		text = withoutTopic(line{{plain, text}}, d.following.Topic(), a.W).Text()
+		text = words.WithoutTopic(line{{plain, text}}, d.following.Topic(), a.W).Text()
 	}
 	if canvas.Width(text) > a.W && d.dialogs.len() == 0 {
 		w := a.W - helpWidthOf(more) - 1

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // productionStage is the cluster of the shipped scenario, before its broker dies.
@@ -79,14 +80,14 @@ func TestCutNamesStayDistinct(t *testing.T) {
 	for w := 24; w < 60; w++ {
 		seen := map[string]string{}
 		for topic := range v.Topics() {
-			short := shortName(v, topic.Name, w)
+			short := words.ShortName(v, topic.Name, w)
 			if canvas.Width(short) != min(w, len(topic.Name)) || strings.Count(short, canvas.Ellipsis) > 1 || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
 				t.Fatalf("in %d columns, %s is %s; the same as %q", w, topic.Name, short, seen[short])
 			}
 			seen[short] = topic.Name
 		}
 	}
-	short := strings.ReplaceAll(shortName(v, cartTopic, leastName), canvas.Ellipsis, cutMark)
+	short := strings.ReplaceAll(words.ShortName(v, cartTopic, words.LeastName), canvas.Ellipsis, cutMark)
 	if got := subjectNamed(v, short+"-0"); got.Name() != cartTopic+"-0" {
 		t.Errorf("a click on %q leads to %v", short, got)
 	}

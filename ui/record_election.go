@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // electLines shows an election: its outcome, the candidates, and what will be written.
@@ -12,7 +13,7 @@ func electLines(s *model.Elect) []line {
 	st, outcome := good, "broker "+itoa(v.Leader)+" is elected"
 	switch {
 	case v.Leader == model.NoLeader:
-		st, outcome = bad, "no leader: "+orNone(v.Why)
+		st, outcome = bad, "no leader: "+words.OrNone(v.Why)
 	case v.Unclean:
 		st, outcome = bad, outcome+", UNCLEAN: records may be lost"
 	}

@@ -10,6 +10,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // fieldsShown is the most lines of one list. A request may have 100,000 partitions.
@@ -123,33 +124,33 @@ func valueText(v reflect.Value) (string, bool) {
 	case model.Replica:
 		return x.String(), true
 	case model.Uuid:
-		return idText(x), true
+		return words.IDText(x), true
 	case model.Endpoint:
 		return x.String(), true
 	case model.ReplicaAssignment:
-		return assignmentText(x), true
+		return words.AssignmentText(x), true
 	case *model.ReplicaAssignment:
 		if x == nil {
 			return "none", true
 		}
-		return assignmentText(*x), true
+		return words.AssignmentText(*x), true
 	case *model.LeaderIsrAndControllerEpoch:
 		if x == nil {
 			return "none", true
 		}
-		return recordText(x), true
+		return words.RecordText(x), true
 	case []int32:
 		return model.IDsOrNone(x), true
 	case bool:
 		return model.YesNo(x), true
 	case string:
-		return orNone(x), true
+		return words.OrNone(x), true
 	case error:
 		return x.Error(), true
 	}
 	switch v.Kind() {
 	case reflect.String: // a named type
-		return orNone(v.String()), true
+		return words.OrNone(v.String()), true
 	case reflect.Slice:
 		return "none", v.Len() == 0
 	case reflect.Map:
@@ -171,7 +172,7 @@ func mapText(v reflect.Value) string {
 	for _, k := range slices.Sorted(maps.Keys(parts)) {
 		out = append(out, k+"="+parts[k])
 	}
-	return orNone(strings.Join(out, " "))
+	return words.OrNone(strings.Join(out, " "))
 }
 
 // fieldName is the name of a field in words: LeaderEpoch becomes "leader epoch". Names of

@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/words"
 )
 
 // stepLines shows a step in full, and its result.
@@ -50,7 +51,7 @@ func batchLines(s *model.OpenBatch) (out []line) {
 		if more := g.Total - len(names); more > 0 {
 			names = append(names, "and "+itoa(more)+" more")
 		}
-		out = append(out, line{{strong, g.Name + " (" + itoa(g.Total) + ")"}}, line{{plain, "  "}, {plain, orNone(strings.Join(names, ", "))}})
+		out = append(out, line{{strong, g.Name + " (" + itoa(g.Total) + ")"}}, line{{plain, "  "}, {plain, words.OrNone(strings.Join(names, ", "))}})
 	}
 	return out
 }
@@ -71,7 +72,7 @@ func withOrigin(lines []line, o *model.Origin) []line {
 func eventLines(e *model.QueuedEvent) []line {
 	out := []line{
 		{{faint, canvas.Pad("event", factWidth)}, {plain, "#" + itoa(e.Seq)}},
-		{{faint, canvas.Pad("caused by", factWidth)}, {plain, orNone(e.Cause)}},
+		{{faint, canvas.Pad("caused by", factWidth)}, {plain, words.OrNone(e.Cause)}},
 	}
 	return append(out, fieldLines(e.Event)...)
 }
@@ -126,7 +127,7 @@ func resultLines(op *model.Op, r *model.OpResult, p *payloads) []line {
 	case model.OpGet:
 		out = append(out, canvas.Indented("    ", p.ofZnode(op.Path, r.Data))...)
 	case model.OpChildren:
-		out = append(out, line{{plain, "    " + orNone(strings.Join(r.Children, ", "))}})
+		out = append(out, line{{plain, "    " + words.OrNone(strings.Join(r.Children, ", "))}})
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // replicaSign is how a replica is doing, as a symbol and in a word.
@@ -152,7 +153,7 @@ func (g *replicaGrid) drawHeader(a area) {
 func (g *replicaGrid) drawRow(a area, y int, f *model.Frame, p gridRow) {
 	name := "partition " + itoa(p.Name.Partition)
 	if !g.numbered {
-		name = shortPartition(f.Cluster(), p.Name, g.names-1)
+		name = words.ShortPartition(f.Cluster(), p.Name, g.names-1)
 	}
 	a.Put(1, y, partitionStyle(p.Partition), name)
 	for i := range g.brokers {

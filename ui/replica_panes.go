@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 const gridTitle = "By broker"
@@ -36,7 +37,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	}
 	n := min(len(rows), a.H)
 	if n < total && a.H < leastGrid-1 && rest == nil && g.hasWords { // the count would take half of the rows
-		header.Sub(0, 0, len(gridTitle)+frameWidth, 1).Title(itoa(n)+" of "+rounded(total), false, "")
+		header.Sub(0, 0, len(gridTitle)+frameWidth, 1).Title(itoa(n)+" of "+words.Rounded(total), false, "")
 	} else if n < total || rest != nil || (!g.hasWords && a.H > 1) {
 		n = max(0, min(n, a.H-1))
 	}
@@ -92,7 +93,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 		}
 	}
 	brokers := slices.DeleteFunc(slices.Clone(f.Brokers), func(b model.BrokerStatus) bool { return !hosts[b.ID] && searched == t.PartitionCount() })
-	drawGridPane(a, f, rows, t.PartitionCount(), brokers, canvas.Width(t.Name) > leastName)
+	drawGridPane(a, f, rows, t.PartitionCount(), brokers, canvas.Width(t.Name) > words.LeastName)
 }
 
 // drawWorstPartitions shows those of the worst findings, and then the first ones. In a larger
@@ -147,7 +148,7 @@ func drawTroubledTopics(a area, f *model.Frame) {
 	names := worstFirst(f).troubled()
 	const noteWidth = len(" 100 under-replicated")
 	rows := 1
-	if a.W < 2*noteWidth+leastName/2 {
+	if a.W < 2*noteWidth+words.LeastName/2 {
 		rows = 2
 	}
 	info := itoa(len(names))
@@ -168,8 +169,8 @@ func drawTroubledTopics(a area, f *model.Frame) {
 		} else {
 			row.Put(3, 1, t.style(), worst)
 		}
-		row.Put(1, 0, plain, shortName(f.View, name, room))
-		row.Place(topicSubject(name))
+		row.Put(1, 0, plain, words.ShortName(f.View, name, room))
+		row.Place(words.TopicSubject(name))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // ErrHangup means that the terminal was closed.
@@ -167,7 +168,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 	p.motion.on = !o.NoMotion
 	p.canvas.Theme = canvas.NewTheme(o.Palette, o.Background == "light")
 	p.notices.neverExpire = term.Scripted
-	p.flags = clusterFlags(o.ClusterFlags)
+	p.flags = words.ClusterFlags(o.ClusterFlags)
 	return p
 }
 

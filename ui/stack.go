@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // strategyClasses are Kafka's names, without their common ending.
@@ -50,7 +51,7 @@ func drawStack(a area, s *shownStep) {
 		}
 		return
 	}
-	a = a.Title(stackTitle, false, marked(s.source.when.of("last step", "next step"), s.Inferred))
+	a = a.Title(stackTitle, false, words.Marked(s.source.when.of("last step", "next step"), s.Inferred))
 	methods := withoutEventLoop(*s.Origin)
 	lines := stackLines(methods, s.strategy, a.W)
 	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {

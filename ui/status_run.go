@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // drawRunStatus draws the last but one row: whether the controller runs, what must not be forgotten, a
@@ -151,7 +152,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 			return a.Put(x, 0, bad, loss)
 		}
 		next := d.narrator().nextSentence(when, a.W-x)
-		return a.Put(x, 0, next.Style, fitNames(f.Cluster(), line{next}, a.W-x).Text())
+		return a.Put(x, 0, next.Style, words.FitNames(f.Cluster(), line{next}, a.W-x).Text())
 	case f.Past != nil:
 		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).Text)
 	default:

@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file says a phase without members: what its write changes, or what its requests tell the brokers.
@@ -21,7 +22,7 @@ func effectSentence(p *story.Phase, when tense) string {
 	case *model.Send:
 		return requestsSentence(effect, p, when)
 	case *model.Begin: // all of an abandonment is one phase
-		return capitalized(eventTitle(&model.Episode{Event: effect.Event.Event}))
+		return words.Capitalized(eventTitle(&model.Episode{Event: effect.Event.Event}))
 	case *model.Call:
 		switch {
 		case when == doIt || p.Failure == "":
@@ -81,13 +82,13 @@ func assignmentSentence(x *model.Intent, when tense) string {
 	added, removed := model.Without(x.Is.Replicas, x.Was.Replicas), model.Without(x.Was.Replicas, x.Is.Replicas)
 	switch {
 	case len(added) > 0 && len(x.Is.Removing) > 0:
-		return when.of("Added ", "Add ") + brokersText(added) + " to " + name + ", to replace " + brokersText(x.Is.Removing)
+		return when.of("Added ", "Add ") + words.BrokersText(added) + " to " + name + ", to replace " + words.BrokersText(x.Is.Removing)
 	case len(added) > 0:
-		return when.of("Added ", "Add ") + brokersText(added) + " to " + name
+		return when.of("Added ", "Add ") + words.BrokersText(added) + " to " + name
 	case len(removed) > 0:
-		return when.of("Removed ", "Remove ") + brokersText(removed) + " from " + name + ": its replicas are " + target
+		return when.of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + name + ": its replicas are " + target
 	case len(x.Is.Removing) > 0:
-		return when.of("Marked ", "Mark ") + brokersText(x.Is.Removing) + " for removal from " + name
+		return when.of("Marked ", "Mark ") + words.BrokersText(x.Is.Removing) + " for removal from " + name
 	case !slices.Equal(x.Was.Replicas, x.Is.Replicas):
 		return when.of("Put", "Put") + " broker " + itoa(x.Is.Replicas[0]) + " first for " + name + ": replicas " + model.JoinIDs(x.Was.Replicas) + " → " + target
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file says an election in sentences.
@@ -126,7 +127,7 @@ func electionLoss(f *model.Frame, e *story.Election, told string) string {
 	if e.Count() > 1 {
 		text += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")
 	} else if loss := previewedLoss(f, e.Selected); loss != "" {
-		return capitalized(loss)
+		return words.Capitalized(loss)
 	}
 	if told != "" {
 		text += "; " + told

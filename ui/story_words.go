@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // tense says whether something has happened, or is what the controller does next.
@@ -102,20 +103,20 @@ func membersText(p *story.Phase) string {
 func phaseSentence(p *story.Phase, when tense) string {
 	switch e := p.Election; {
 	case e != nil && !p.Rest:
-		return marked(electionSentence(e, when), e.Inferred)
+		return words.Marked(electionSentence(e, when), e.Inferred)
 	case p.Count == 0:
-		return marked(effectSentence(p, when), p.Inferred)
+		return words.Marked(effectSentence(p, when), p.Inferred)
 	case e != nil:
-		return marked(restOfElection(e), e.Inferred)
+		return words.Marked(restOfElection(e), e.Inferred)
 	}
 	brokers, on := "the brokers", ""
 	if p.Brokers != nil {
-		brokers = brokersText(p.Brokers)
+		brokers = words.BrokersText(p.Brokers)
 		on = " on " + brokers
 	}
 	says := wordsOf(p)[when]
 	if strings.HasPrefix(says, "BROKERS") {
-		brokers = capitalized(brokers)
+		brokers = words.Capitalized(brokers)
 	}
 	text := strings.NewReplacer("WHO", membersText(p), "ON", on, "BROKERS", brokers).Replace(says)
 	if t := p.Member; t.Refused && t.Reason != "" {
@@ -124,7 +125,7 @@ func phaseSentence(p *story.Phase, when tense) string {
 	if p.Others > 0 && p.Moves() {
 		text += ", and " + itoa(p.Others) + " of other topics"
 	}
-	return marked(text, p.Inferred)
+	return words.Marked(text, p.Inferred)
 }
 
 func lowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
@@ -172,7 +173,7 @@ func stepSentence(s model.Step, when tense) string {
 	case *model.Log:
 		return verb("Logged: ", "Log: ") + s.Text
 	}
-	return capitalized(s.String())
+	return words.Capitalized(s.String())
 }
 
 func shutdownAnswer(r *model.ControlledShutdownResponse) string {
@@ -211,12 +212,12 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 func phaseBrief(p *story.Phase, when tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {
-		return withoutTopic(line{told(p, when)}, topic, w).Text()
+		return words.WithoutTopic(line{told(p, when)}, topic, w).Text()
 	}
 	text := model.Plural(p.Count, t.To.Noun()) + " → " + t.To.Short()
-	text = marked(text, p.Inferred)
+	text = words.Marked(text, p.Inferred)
 	for _, short := range []string{text, strings.Replace(text, "Deletion", "", 1)} {
-		if on := ", " + brokersText(p.Brokers); p.Brokers != nil && canvas.Width(short+on) <= w {
+		if on := ", " + words.BrokersText(p.Brokers); p.Brokers != nil && canvas.Width(short+on) <= w {
 			return short + on
 		}
 	}

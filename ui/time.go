@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // returnsToNow tells that the past is the last thing that esc can leave.
@@ -72,7 +73,7 @@ func (d *dashboard) pastText() string {
 	if f.Mode.Replays() {
 		return at.Format(" 2006-01-02 15:04:05.000 ")
 	}
-	return at.Format(" 15:04:05, ") + duration(f.Present().Now-f.Now) + " ago "
+	return at.Format(" 15:04:05, ") + words.Duration(f.Present().Now-f.Now) + " ago "
 }
 
 // atReplayEnd tells that the screen shows the last moment of a replay.

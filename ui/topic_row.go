@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 type topicRow struct {
@@ -70,7 +71,7 @@ func (t topicRow) factorText() string {
 	if least < greatest {
 		return itoa(least) + "-" + itoa(greatest)
 	}
-	return numberIf(least > 0, int32(least))
+	return words.NumberIf(least > 0, int32(least))
 }
 
 // minISR is 0 if it is not known. Unless the topic has a value of its own, each leader's applies.
@@ -117,7 +118,7 @@ func (t topicRow) notes() string {
 	unreadable := t.unreadable()
 	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
 	notes = append(notes, serviceNotes(t.service)...)
-	waits := blockersText(story.FoundAbout(t.found, t.Name).Waits)
+	waits := words.BlockersText(story.FoundAbout(t.found, t.Name).Waits)
 	add(t.deleting() && waits != "", "deletion waits for "+waits)
 	add(t.deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+itoa(t.Reassigning))

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // brokerList is the view of brokers.
@@ -19,11 +20,11 @@ var brokerRows = &rowKind[int32, *brokerRow]{
 		{Name: "down", About: "it is not running", Flag: func(b *brokerRow) bool { return brokerStyle(b.State) == bad }},
 		{Name: "broker", About: "its id", Number: func(b *brokerRow) int { return int(b.ID) }},
 		{Name: "state", About: "up, drained, shutting down or down; in the lab also killed", Text: (*brokerRow).state},
-		{Name: "rack", About: "its rack; - if it has none, or that is not known", Text: func(b *brokerRow) string { return cmp.Or(b.rack, notKnown) }},
+		{Name: "rack", About: "its rack; - if it has none, or that is not known", Text: func(b *brokerRow) string { return cmp.Or(b.rack, words.NotKnown) }},
 		{Name: "epoch", About: "its broker epoch", Number: func(b *brokerRow) int { return int(b.Epoch) }},
 		{Name: "leads", About: "how many partitions it leads", Number: func(b *brokerRow) int { return b.Leads }},
 		{Name: "replicas", About: "how many replicas it has", Number: func(b *brokerRow) int { return b.Replicas }},
-		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if it was not asked", Text: func(b *brokerRow) string { return cmp.Or(b.said.Answers, notKnown) }},
+		{Name: "answers", About: "yes, stale, silent, unreachable, ...; - if it was not asked", Text: func(b *brokerRow) string { return cmp.Or(b.said.Answers, words.NotKnown) }},
 		{Name: "disks", About: "how full each log directory's disk is, or failed", Text: disks},
 		{Name: "endpoints", About: "its addresses; of one that is down, the last ones", Text: endpoints},
 	},
@@ -68,7 +69,7 @@ func (l *brokerList) keys() []binding { return nil }
 
 func (l *brokerList) chosen(f *model.Frame) model.Subject {
 	if b, ok := l.current(f); ok {
-		return brokerSubject(b.ID)
+		return words.BrokerSubject(b.ID)
 	}
 	return model.Subject{}
 }

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // deletionList is the deletion queue, with one row for each topic. The Step view follows the selected one.
@@ -76,7 +77,7 @@ func (d *dashboard) howToStep() string {
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
 	if r, ok := l.current(f); ok {
-		return topicSubject(r.topic)
+		return words.TopicSubject(r.topic)
 	}
 	return model.Subject{}
 }

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // stageWords name each stage while it is under way, and after it.
@@ -62,14 +63,14 @@ func countText(x *story.Deletion) string {
 	if !x.Census.Known || x.Stage == story.Inherited {
 		return fmt.Sprintf("? of %d", all)
 	}
-	return marked(fmt.Sprintf("%d of %d", deleted, all), x.Inferred)
+	return words.Marked(fmt.Sprintf("%d of %d", deleted, all), x.Inferred)
 }
 
 func waitsText(x *story.Deletion) string {
 	if x.Waits == nil {
 		return x.Remark
 	}
-	return "waits for " + blockersText(x.Waits)
+	return "waits for " + words.BlockersText(x.Waits)
 }
 
 func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
@@ -84,7 +85,7 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 		a.Put(at, 0, heading, "►")
 	}
 	at += keyGap
-	put(c.topic, strong, shortName(f.Cluster(), x.Topic, c.topic))
+	put(c.topic, strong, words.ShortName(f.Cluster(), x.Topic, c.topic))
 	if deleted, all := x.Progress(); c.bar > 0 {
 		a.Fill(at, 0, c.bar, faint, "▱")
 		if x.Census.Known {
@@ -140,7 +141,7 @@ func deletionAge(f *model.Frame, x *story.Deletion) string {
 	if x.Since == 0 {
 		return ""
 	}
-	return ageText(f.Now - x.Since)
+	return words.AgeText(f.Now - x.Since)
 }
 
 // fixLine does not say "no data loss": that is about the other topics.

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // episodeList is the folded log: a line for each cause, with its outcome.
@@ -152,7 +153,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		}
 		if a.W < narrowPane { // beside other panes
 			const mostRows = 3
-			text := fitNames(f.Cluster(), e.summary(), a.W)
+			text := words.FitNames(f.Cluster(), e.summary(), a.W)
 			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), mostRows)
 		}
 		if a.H < effectsHeight {

@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/words"
 )
 
 // outcomesOf says what an episode has changed: for partitions, then for topics, then for replicas. How the
@@ -28,7 +29,7 @@ type outcomes struct {
 // add leaves out what has happened to nobody.
 func (o *outcomes) add(x model.Effect, st style, what string) {
 	if x.Count > 0 {
-		o.list = append(o.list, span{st, marked(what, x.Inferred && !o.Assumed)})
+		o.list = append(o.list, span{st, words.Marked(what, x.Inferred && !o.Assumed)})
 	}
 }
 
@@ -139,7 +140,7 @@ func (o *outcomes) addReplicas() {
 		x, _ := sumOf(o.Episode, wanted)
 		who := model.Plural(x.Count, "replica")
 		if _, named := o.Event.(*model.BrokerChange); !named {
-			who += " on " + brokersText(x.Brokers)
+			who += " on " + words.BrokersText(x.Brokers)
 		}
 		o.add(x, plain, who+what)
 	}

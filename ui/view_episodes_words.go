@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // episodeTitle says what has caused an episode.
@@ -28,11 +29,11 @@ func episodeTitle(e *model.Episode) string {
 	if e.Resigned && !isControllerChange(e.Event) {
 		text += ", then the controller resigned"
 	}
-	text = marked(text, e.Assumed)
+	text = words.Marked(text, e.Assumed)
 	_, namesBrokers := e.Event.(*model.BrokerChange)
 	_, fromLog := e.Input.(*model.Written) // its text names them
 	if len(e.Gone) > 0 && !namesBrokers && (e.Event != nil || !fromLog) {
-		return brokersText(slices.Sorted(slices.Values(e.Gone))) + " went down; " + text
+		return words.BrokersText(slices.Sorted(slices.Values(e.Gone))) + " went down; " + text
 	}
 	return text
 }
@@ -168,7 +169,7 @@ func brokerChange(e *model.Episode) string {
 	var parts []string
 	for _, x := range e.Effects {
 		if link, ok := x.Step.(*model.Link); ok {
-			parts = append(parts, brokersText(x.Brokers)+map[bool]string{true: " came up", false: " went down"}[link.Up])
+			parts = append(parts, words.BrokersText(x.Brokers)+map[bool]string{true: " came up", false: " went down"}[link.Up])
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "the list of brokers changed") + newAddresses(e)

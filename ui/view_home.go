@@ -7,6 +7,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // home is the view of what needs attention. The cursor stays on the worst until the operator moves it.
@@ -148,7 +149,7 @@ func openConcern(d *dashboard) {
 		d.followTopic()
 	case len(c.Partitions) > 1:
 		if cause := causeOf(d.frame.Attention, c); cause != c {
-			name += ", because of " + subjectName(cause.About)
+			name += ", because of " + words.SubjectName(cause.About)
 		}
 		d.listConcerned(name, func(x *model.Concern) bool { return x.Key == c.Key })
 	case len(c.Topics) > 1:

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // concernBlock makes the lines of a concern.
@@ -34,7 +35,7 @@ func (b *concernBlock) head() []line {
 	if isStale(b.frame) {
 		millis = b.frame.Connection.Since - b.Since
 	}
-	age := ageText(millis)
+	age := words.AgeText(millis)
 	if b.Earlier && millis < time.Minute.Milliseconds() { // that would mostly count the seconds since kstate began to look
 		age = ""
 	} else if b.Earlier {
@@ -51,9 +52,9 @@ func (b *concernBlock) head() []line {
 	switch room := w - canvas.Width(sign.Text); {
 	case b.whole:
 	case b.selected:
-		text = fitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
+		text = words.FitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
 	default:
-		text = fitNames(b.frame.Cluster(), line{{plain, text}}, room).Text()
+		text = words.FitNames(b.frame.Cluster(), line{{plain, text}}, room).Text()
 		if canvas.Width(text) > room {
 			text = canvas.CutRight(text, room-1) + canvas.Ellipsis
 		}
@@ -101,7 +102,7 @@ func (b *concernBlock) note(text string) []line {
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
 func (b *concernBlock) lastSeen() string {
-	if seen := lastSeen(b.frame, brokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
+	if seen := lastSeen(b.frame, words.BrokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
 		return "it " + seen
 	}
 	return ""

@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // inspector is the view that compares what the controller remembers of something with its
@@ -16,7 +17,7 @@ type inspector struct {
 	decoded  decoded
 	seen     seenZnodes
 	pace     *pace
-	flags    *clusterFlags
+	flags    *words.ClusterFlags
 
 	lineWidth int // width of a column
 	stepWidth int // width of the next step

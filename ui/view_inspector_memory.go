@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // facts collects lines about what the controller remembers.
@@ -157,7 +158,7 @@ func topicFacts(fs *facts, f *model.Frame, d *decoded, topic string) {
 	if d.topic != nil {
 		id, parts = d.topic.ID, len(d.topic.Partitions)
 	}
-	fs.fact("topic id", idText(t.ID), idText(id), d.topicRead)
+	fs.fact("topic id", words.IDText(t.ID), words.IDText(id), d.topicRead)
 	fs.fact("partitions", itoa(t.PartitionCount()), itoa(parts), d.topicRead)
 	for _, s := range model.PartitionStates {
 		if n := t.PartitionCounts[s]; n > 0 {
@@ -220,7 +221,7 @@ func compareAssignments(fs *facts, t *model.Topic, d *decoded) {
 			z, _ = d.topic.Assignment(n)
 		}
 		if !p.Assignment.Equal(z) {
-			fs.fact(fmt.Sprintf("partition %d", n), assignmentText(*p.Assignment), assignmentText(z), true)
+			fs.fact(fmt.Sprintf("partition %d", n), words.AssignmentText(*p.Assignment), words.AssignmentText(z), true)
 		}
 	}
 }
@@ -327,14 +328,14 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 		if f.Original != nil && d.broker != nil { // a copy reaches the stand-in, whatever it remembers
 			b = &model.Broker{Endpoints: endpoints, Rack: b.Rack}
 		}
-		fs.fact("endpoints", endpointText(b.Endpoints), endpointText(endpoints), d.broker != nil)
-		fs.fact("rack", orNone(b.Rack), orNone(rack), d.broker != nil)
+		fs.fact("endpoints", words.EndpointText(b.Endpoints), words.EndpointText(endpoints), d.broker != nil)
+		fs.fact("rack", words.OrNone(b.Rack), words.OrNone(rack), d.broker != nil)
 	}
 	if s := brokerOf(f, id); s != nil {
 		fs.plainFact("process", s.State.Text())
 		if gone, seen := departureOf(f, id); seen {
 			fs.plainFact("went down", gone.At.Format(time.DateTime))
-			fs.plainFact("last endpoints", endpointText(gone.Broker.Endpoints))
+			fs.plainFact("last endpoints", words.EndpointText(gone.Broker.Endpoints))
 		}
 		if s.Behavior != "" {
 			fs.plainFact("behavior", s.Behavior)
@@ -345,9 +346,9 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 	for i := range f.Channels {
 		if c := &f.Channels[i]; c.Broker == id {
 			fs.plainFact("requests queued", itoa(c.Depth))
-			fs.plainFact("in flight", orNone(c.Head))
+			fs.plainFact("in flight", words.OrNone(c.Head))
 			if c.Depth > 0 {
-				fs.plainFact("waited in queue", duration(c.Waited))
+				fs.plainFact("waited in queue", words.Duration(c.Waited))
 			}
 		}
 	}

@@ -3,13 +3,14 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // causesShown is the most causes of an explanation on the screen.
 const causesShown = 200
 
 func (in *inspector) title(a area, f *model.Frame, focused bool) area {
-	name := fitNames(f.Cluster(), line{{plain, subjectName(in.subject)}}, a.W-canvas.Width("─ Inspector ─  ─")).Text()
+	name := words.FitNames(f.Cluster(), line{{plain, words.SubjectName(in.subject)}}, a.W-canvas.Width("─ Inspector ─  ─")).Text()
 	if !in.why {
 		return a.Title("Inspector", focused, name)
 	}
@@ -48,8 +49,8 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 			continue
 		}
 		out = append(out, canvas.WrapText(st, withAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
-		if seen := lastSeen(f, brokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
-			out = append(out, canvas.WrapText(plain, sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
+		if seen := lastSeen(f, words.BrokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
+			out = append(out, canvas.WrapText(plain, words.Sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
 		}
 	}
 	return out
@@ -137,6 +138,6 @@ func (d *dashboard) explainSubject(s model.Subject) {
 // withFlags names the cluster in the commands of an explanation.
 func (in *inspector) withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
 	named := *e
-	named.Flags = in.flags.of(f)
+	named.Flags = in.flags.Of(f)
 	return &named
 }

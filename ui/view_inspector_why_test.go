@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // blocked explains a topic whose deletion waits for a broker.
@@ -58,7 +59,7 @@ func TestWhyPane(t *testing.T) {
 			g.Explanation = e
 			s.setFrame(g)
 			rows := strings.Split(s.text(), "\n")
-			fmt.Fprintf(&b, "%s\n%s\n", subjectName(subject), strings.Join(rows[:size.h-1], "\n")) // but for the footer
+			fmt.Fprintf(&b, "%s\n%s\n", words.SubjectName(subject), strings.Join(rows[:size.h-1], "\n")) // but for the footer
 		}
 		golden(t, fmt.Sprintf("why_%dx%d", size.w, size.h), b.String())
 	}

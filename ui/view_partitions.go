@@ -7,6 +7,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // partitionList is the view of partitions. Left and right also select a replica of the
@@ -24,10 +25,10 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only in the dashboard", Text: serves},
 		{Name: "notes", About: "the last column; only in the dashboard", Text: partitionNotes}}),
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
-		{"LEADER", "leader", func(p query.Partition) string { return numberIf(p.Leadership != nil, p.Leader()) }},
+		{"LEADER", "leader", func(p query.Partition) string { return words.NumberIf(p.Leadership != nil, p.Leader()) }},
 		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
 	spare: []string{"epoch", "state", "notes"},
-	short: shortPartition,
+	short: words.ShortPartition,
 	rank: func(k *rowKind[model.TopicPartition, query.Partition], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster(), by} }
 		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] { return allPartitions(f, by) }

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // recordList is the view of the event queue and of every record. The cursor follows the
@@ -140,7 +141,7 @@ func (h *recordList) drawPastQueue(a area, x int, f *model.Frame) area {
 }
 
 func eventOrigin(e *model.QueuedEvent, now int64) string {
-	s := fmt.Sprintf("#%d, queued %s ago", e.Seq, duration(now-e.EnqueuedAt))
+	s := fmt.Sprintf("#%d, queued %s ago", e.Seq, words.Duration(now-e.EnqueuedAt))
 	if e.Cause != "" {
 		s += ", by " + e.Cause
 	}

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // requests is the view of what goes to the brokers: the queue of each, and the request
@@ -84,7 +85,7 @@ func (r *requests) keys() []binding { return nil }
 
 func (r *requests) chosen(f *model.Frame) model.Subject {
 	if row, ok := r.current(f); ok && row.broker() >= 0 {
-		return brokerSubject(int32(row.broker()))
+		return words.BrokerSubject(int32(row.broker()))
 	}
 	return model.Subject{}
 }
@@ -127,7 +128,7 @@ func drawChannel(a area, c *model.Channel, now int64) {
 		st, link = bad, "down"
 	}
 	if c.Depth > 0 && c.HeadSince > 0 {
-		age = duration(now - c.HeadSince)
+		age = words.Duration(now - c.HeadSince)
 	}
 	channelTable.Row(a, 0, st, itoa(c.Broker), link, itoa(c.Depth), age, itoa(c.Sent), c.Head)
 }

@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // graphs is the view of both state graphs, which has the keyboard in the Step view. layout_step.go has
@@ -73,7 +74,7 @@ func (g *graphs) chosen(f *model.Frame) model.Subject {
 	if !f.Cluster().KnowsTopic(g.Topic()) {
 		return model.Subject{}
 	}
-	return topicSubject(g.Topic())
+	return words.TopicSubject(g.Topic())
 }
 
 // draw lets the mouse select a state or an edge at the first click, and list its members at the second.
@@ -154,7 +155,7 @@ func newChoices(d *dashboard) dialog {
 		m.head(heading)
 		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
 		for _, c := range list {
-			m.items = append(m.items, menuItem{text: shortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
+			m.items = append(m.items, menuItem{text: words.ShortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
 				do: outcome{close: d.dialogs.len() + 1, then: func(*dashboard) { e.Selected = c }}})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file is the part of the Step view that follows an election.
@@ -17,7 +18,7 @@ const leastElection = 5
 // drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
 func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
-	title := marked("Election of "+electorateText(e, e.Count()), e.Inferred)
+	title := words.Marked("Election of "+electorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
 	stages[0].Text = " "
 	switch {
@@ -34,7 +35,7 @@ func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	} else if stages == nil {
 		title += strategyText(e)
 	}
-	title = fitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-canvas.Width(stages.Text()))).Text()
+	title = words.FitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-canvas.Width(stages.Text()))).Text()
 	a.Title(title, false, "").PutLines(electionLines(f, e, a.W, a.H-1))
 	a.Sub(canvas.Width(title)+frameWidth, 0, a.W, 1).PutLine(0, stages)
 }
@@ -76,10 +77,10 @@ func electionStages(f *model.Frame, e *story.Election, write string) line {
 		written = done(write)
 	}
 	if stage == story.Told {
-		told = done(marked("brokers told", f.Mode.Beside()))
+		told = done(words.Marked("brokers told", f.Mode.Beside()))
 	}
 	if ids := unreached(f); stage == story.Told && ids != nil {
-		told = line{{warn, "● no answer from " + brokersText(ids)}}
+		told = line{{warn, "● no answer from " + words.BrokersText(ids)}}
 	}
 	if written[0].Style == told[0].Style && (told[0].Style == faint || told[0].Style == good) { // one key does both
 		last := told[len(told)-1]
@@ -150,7 +151,7 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 	if code := e.Failure(c); code != model.CodeOK && e.Stage(f) >= story.Written {
 		change = span{bad, "not written: ZooKeeper answered " + code.String()}
 	}
-	return fitNames(f.Cluster(), line{{plain, "   "}, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
+	return words.FitNames(f.Cluster(), line{{plain, "   "}, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
 }
 
 // listedOutcomes has the outcomes that need the operator first.

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file has the panes of the requests and of the event queue.
@@ -35,12 +36,12 @@ func drawSends(a area, f *model.Frame, s *shownStep) {
 	for i := range s.Sends {
 		x := &s.Sends[i]
 		name := requestName(x)
-		name.Text = " " + marked(name.Text, x.Inferred && s.source.when == didIt)
+		name.Text = " " + words.Marked(name.Text, x.Inferred && s.source.when == didIt)
 		a.Take(1).PutLine(0, line{name, {plain, receivers(x.Brokers)}})
 		contents := requestContents(x, spare/(len(s.Sends)-i))
 		spare -= len(contents)
 		for _, l := range contents {
-			a.Take(1).PutLine(0, fitNames(f.Cluster(), l, a.W))
+			a.Take(1).PutLine(0, words.FitNames(f.Cluster(), l, a.W))
 		}
 	}
 	a.PutLines(note)
@@ -144,7 +145,7 @@ func engineLine(f *model.Frame, s *shownStep, w int) line {
 	}
 	class, method, _ := strings.Cut(decidingMethod(*s.Origin), ".")
 	build := func(name string, withReceivers bool) line {
-		l := line{{jsonName, marked(name, s.Inferred)}, {plain, ": "}}
+		l := line{{jsonName, words.Marked(name, s.Inferred)}, {plain, ": "}}
 		switch {
 		case s.Writes != nil:
 			l = append(l, span{plain, s.writeVerb() + s.writeCount() + "; "})

@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // timesWidth is the width from which the steps have their time.
@@ -83,7 +84,7 @@ func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
 	}
 	margin := canvas.Width(l.Text())
 	text := line{{st, phaseBrief(p, when, d.following.Topic(), w-margin)}}
-	rows := canvas.Wrap(append(l, fitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
+	rows := canvas.Wrap(append(l, words.FitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
 	if len(rows) > mostRows {
 		return []line{rows[0], append(rows[1], span{st, canvas.Ellipsis})}
 	}

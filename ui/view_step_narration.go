@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // narrator describes the steps around the moment on the screen.
@@ -42,9 +43,9 @@ func (d *dashboard) deletionOutcome() line {
 	case x.Waits == nil:
 		return nil
 	}
-	text := name + " waits for " + blockersText(x.Waits)
+	text := name + " waits for " + words.BlockersText(x.Waits)
 	if d.narrator().goesOn() {
-		text = name + " will wait for " + blockersText(x.Waits)
+		text = name + " will wait for " + words.BlockersText(x.Waits)
 	}
 	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
 	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
@@ -88,7 +89,7 @@ func (d *dashboard) drawNarration(a area) {
 	row := func(y int, st style, label string, l line) {
 		a.Put(1, y, st, label)
 		rest := a.Sub(margin, y, a.W, 1)
-		rest.PutLine(0, fitNames(d.frame.Cluster(), withoutTopic(l, d.following.Topic(), rest.W), rest.W))
+		rest.PutLine(0, words.FitNames(d.frame.Cluster(), words.WithoutTopic(l, d.following.Topic(), rest.W), rest.W))
 	}
 	sentence := func(s span, otherwise string) line {
 		if s.Text == "" {

@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file is the part of the Step view that follows a request: its head, its partitions, and the leaders.
@@ -65,7 +66,7 @@ func drawRequest(a area, f *model.Frame, following *story.Following, r *story.Re
 	if p := f.Batches; r.What != "" && f.Past == nil && p != nil && !p.Over && p.Of > 1 {
 		info += ", batch " + itoa(p.Batch+1) + " of " + itoa(p.Of)
 	}
-	title := fitNames(f.Cluster(), line{{plain, capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
+	title := words.FitNames(f.Cluster(), line{{plain, words.Capitalized(requestTitle(f, r, e))}}, a.W-frameWidth-canvas.Width(info)-keyGap)
 	a = a.Title(title.Text(), true, info)
 	if f.Event != nil {
 		text := "in the event " + f.Event.Event.String()
@@ -111,9 +112,9 @@ func requestStages(f *model.Frame, r *story.Request, at int, e *story.Election) 
 func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	brokers := func(one, several string) string {
 		if len(r.Brokers) == 1 {
-			return brokersText(r.Brokers) + " " + one
+			return words.BrokersText(r.Brokers) + " " + one
 		}
-		return brokersText(r.Brokers) + " " + several
+		return words.BrokersText(r.Brokers) + " " + several
 	}
 	switch {
 	case r.What != "":
@@ -164,7 +165,7 @@ func reassignmentTitle(r *story.Request) string {
 	case r.Partitions[0].Target == nil:
 		return "reassignment of " + r.Partitions[0].TopicPartition.String()
 	}
-	return "move " + r.Partitions[0].TopicPartition.String() + " to " + brokersText(r.Partitions[0].Target)
+	return "move " + r.Partitions[0].TopicPartition.String() + " to " + words.BrokersText(r.Partitions[0].Target)
 }
 
 // drawRequestGrid shows the replicas of the partitions of a request, with their old and next leaders. The partition that

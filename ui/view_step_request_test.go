@@ -10,6 +10,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/ui/internal/words"
 	"kstate/zkwatch"
 )
 
@@ -112,7 +113,7 @@ func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
 	o, _ := openScenario(t, "unclean", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n"+
 		" expect eventually isr orders-0 1\n kill broker 1\n wait idle\n expect eventually leader orders-0 none\n start broker 2\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
-	o.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true, Scope: model.Scope{Subject: topicSubject("orders")}})
+	o.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject("orders")}})
 	o.play("~Next ═  Handle|right|~Next ═  Put broker 2 first|right|~Last ━  Put broker 2 first.*Next ═  Elect broker 2.*NO WAY BACK")
 	if text := o.text(); strings.Contains(text, "✗ no") || phaseStyle(new(o.narrator().lastPhase(o.following.Story()))) == bad {
 		t.Errorf("it looks like a failure:\n%s", text)

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/lab"
 	"kstate/model"
+	"kstate/ui/internal/words"
 	"kstate/zkwatch"
 )
 
@@ -181,7 +182,7 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 	seen := 0
 	s.deleteTopic("logs").run(func() {
 		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
-			brokers := brokersText([]int32{1, 2, 3}[seen:])
+			brokers := words.BrokersText([]int32{1, 2, 3}[seen:])
 			next := fmt.Sprintf("Next ═  Take %d replicas on %s offline (already written to ZooKeeper", 1800-600*seen, brokers)
 			holds(t, "the next step", newScreen(s.frame(), 120, 36).typed("4").text(), next)
 			seen++

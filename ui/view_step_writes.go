@@ -10,6 +10,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // writeDetail is how much the pane Writes shows of each znode.
@@ -35,7 +36,7 @@ func drawWrites(a area, s *shownStep) {
 	}
 	info := s.writeCount()
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Inferred }) {
-		info = s.source.when.of(marked(info, true), info+", expected")
+		info = s.source.when.of(words.Marked(info, true), info+", expected")
 	}
 	a = a.Title(title, false, info)
 	if size := [2]int{a.W, a.H}; s.writeRows == nil || s.writeSize != size {
@@ -143,7 +144,7 @@ func fieldChanges(before, after []byte) (changes []line) {
 		}
 		change := line{{jsonName, name + " "}}
 		if len(before) > 0 {
-			change = append(change, span{faint, orNone(was[name]) + " → "})
+			change = append(change, span{faint, words.OrNone(was[name]) + " → "})
 		}
 		if is[name] == "" {
 			change = append(change, span{plain, "none"})

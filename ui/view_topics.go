@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
 // topicList is the view of topics.
@@ -34,7 +35,7 @@ var topicRows = &rowKind[string, topicRow]{
 	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
 		{"RF", "rf", topicRow.factorText}, {"MIN ISR", "min-isr", topicRow.minISRText}, {"NOTES", "notes", nil}},
 	spare: []string{"leaderless", "partitions"},
-	short: shortName,
+	short: words.ShortName,
 	rank: func(k *rowKind[string, topicRow], _ *model.Frame, by *model.Services) {
 		k.source = func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster(), by} }
 	},
@@ -49,7 +50,7 @@ func (l *topicList) keys() []binding {
 
 func (l *topicList) chosen(f *model.Frame) model.Subject {
 	if t, ok := l.current(f); ok {
-		return topicSubject(t.Name)
+		return words.TopicSubject(t.Name)
 	}
 	return model.Subject{}
 }

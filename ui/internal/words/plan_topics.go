@@ -1,4 +1,4 @@
-package ui
+package words
 
 import (
 	"cmp"
@@ -12,9 +12,9 @@ import (
 // A plan lists up to maxPlanPartitions changes of leaders one by one, and otherwise up to maxPlanTopics topics.
 const maxPlanPartitions, maxPlanTopics = 10, 1000
 
-// expectedByTopic is Plan.Expect with a line for each topic in place of its partitions. It is nil if these are few,
+// ExpectedByTopic is Plan.Expect with a line for each topic in place of its partitions. It is nil if these are few,
 // or may lose records.
-func expectedByTopic(p *model.Plan) []string {
+func ExpectedByTopic(p *model.Plan) []string {
 	if p.Leaders == nil || len(p.Leaders.Changes) <= maxPlanPartitions || p.Risk == model.MayLoseData {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package ui
+package words
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-func assignmentText(a model.ReplicaAssignment) string {
+func AssignmentText(a model.ReplicaAssignment) string {
 	s := model.IDsOrNone(a.Replicas)
 	if len(a.Adding) > 0 {
 		s += " +" + model.JoinIDs(a.Adding)
@@ -19,30 +19,30 @@ func assignmentText(a model.ReplicaAssignment) string {
 	return s
 }
 
-func endpointText(list []model.Endpoint) string {
+func EndpointText(list []model.Endpoint) string {
 	var parts []string
 	for _, e := range list {
 		parts = append(parts, e.String())
 	}
-	return orNone(strings.Join(parts, " "))
+	return OrNone(strings.Join(parts, " "))
 }
 
-func orNone(s string) string {
+func OrNone(s string) string {
 	if s == "" {
 		return "none"
 	}
 	return s
 }
 
-func idText(id model.Uuid) string {
+func IDText(id model.Uuid) string {
 	if id.IsZero() {
 		return "none"
 	}
 	return id.String()
 }
 
-// recordText is a leadership record in words.
-func recordText(l *model.LeaderIsrAndControllerEpoch) string {
+// RecordText is a leadership record in words.
+func RecordText(l *model.LeaderIsrAndControllerEpoch) string {
 	s := fmt.Sprintf("leader %s, ISR %s, leader epoch %d, partition epoch %d, controller epoch %d",
 		model.LeaderName(l.Leader), model.IDsOrNone(l.ISR), l.LeaderEpoch, l.PartitionEpoch, l.ControllerEpoch)
 	if l.Recovery != model.Recovered {
@@ -51,8 +51,8 @@ func recordText(l *model.LeaderIsrAndControllerEpoch) string {
 	return s
 }
 
-// duration is short for narrow columns: 12ms, 3.4s, 5m, 2h.
-func duration(ms int64) string {
+// Duration is short for narrow columns: 12ms, 3.4s, 5m, 2h.
+func Duration(ms int64) string {
 	switch {
 	case ms < 0:
 		return "0ms"
@@ -66,16 +66,16 @@ func duration(ms int64) string {
 	return fmt.Sprintf("%dh", ms/3_600_000)
 }
 
-// numberIf is a number, or a dash if there is none.
-func numberIf[N int32 | int64](known bool, n N) string {
+// NumberIf is a number, or a dash if there is none.
+func NumberIf[N int32 | int64](known bool, n N) string {
 	if !known {
 		return "-"
 	}
 	return itoa(n)
 }
 
-// rounded is a count in at most four characters.
-func rounded(n int) string {
+// Rounded is a count in at most four characters.
+func Rounded(n int) string {
 	switch {
 	case n < 10_000:
 		return itoa(n)
@@ -85,21 +85,21 @@ func rounded(n int) string {
 	return itoa(n/1_000_000) + "M"
 }
 
-// bar is n of most in up to w cells. Whatever is not nothing has one.
-func bar(cell string, n, most, w int) string {
+// Bar is n of most in up to w cells. Whatever is not nothing has one.
+func Bar(cell string, n, most, w int) string {
 	return strings.Repeat(cell, max(0, (n*w+most-1)/max(most, 1)))
 }
 
-// marked marks what was inferred.
-func marked(text string, inferred bool) string {
+// Marked marks what was inferred.
+func Marked(text string, inferred bool) string {
 	if inferred {
 		return "~ " + text
 	}
 	return text
 }
 
-// brokersText is "broker 1" or "brokers 1, 2 and 3". Many are only counted.
-func brokersText(ids []int32) string {
+// BrokersText is "broker 1" or "brokers 1, 2 and 3". Many are only counted.
+func BrokersText(ids []int32) string {
 	const named = 6
 	switch last := len(ids) - 1; {
 	case last == 0:
@@ -111,8 +111,8 @@ func brokersText(ids []int32) string {
 	}
 }
 
-// ageText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
-func ageText(ms int64) string {
+// AgeText is 12s, 2m, 5h03m or 12d. After the first minute, the screen can rest.
+func AgeText(ms int64) string {
 	switch s := max(ms, 0) / 1000; {
 	case s < 60:
 		return itoa(s) + "s"
@@ -125,31 +125,31 @@ func ageText(ms int64) string {
 	}
 }
 
-// capitalized begins a phrase of ours with a capital letter.
-func capitalized(s string) string {
+// Capitalized begins a phrase of ours with a capital letter.
+func Capitalized(s string) string {
 	_, first := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:first]) + s[first:]
 }
 
-// sentence makes one of a phrase.
-func sentence(phrase string) string {
+// Sentence makes one of a phrase.
+func Sentence(phrase string) string {
 	if phrase == "" {
 		return ""
 	}
-	return capitalized(strings.TrimSuffix(phrase, ".")) + "."
+	return Capitalized(strings.TrimSuffix(phrase, ".")) + "."
 }
 
-// notKnown replaces a count before anything was read. Zero would be a guess.
-const notKnown = "-"
+// NotKnown replaces a count before anything was read. Zero would be a guess.
+const NotKnown = "-"
 
-func blockersText(b *model.Blockers) string {
+func BlockersText(b *model.Blockers) string {
 	switch {
 	case b == nil:
 		return ""
 	case b.Brokers == nil:
 		return b.Other
 	case b.Other == "":
-		return brokersText(b.Brokers)
+		return BrokersText(b.Brokers)
 	}
-	return brokersText(b.Brokers) + ", and " + b.Other
+	return BrokersText(b.Brokers) + ", and " + b.Other
 }

@@ -1,4 +1,4 @@
-package ui
+package words
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// shortName fits the name of a topic into w columns, with one ellipsis. That goes where the rest still tells the
+// ShortName fits the name of a topic into w columns, with one ellipsis. That goes where the rest still tells the
 // topic from similar ones, and otherwise after a third: the end of a name says most about a topic.
-func shortName(v *model.View, name string, w int) string {
+func ShortName(v *model.View, name string, w int) string {
 	const leastTail = len(".v1")
 	kept := w - 1
 	if canvas.Width(name) <= w || canvas.Width(name) != len(name) || kept <= leastTail {
@@ -37,10 +37,10 @@ func shortName(v *model.View, name string, w int) string {
 	return name[:best] + canvas.Ellipsis + name[len(name)-kept+best:]
 }
 
-// shortPartition is shortName with the number of a partition.
-func shortPartition(v *model.View, tp model.TopicPartition, w int) string {
+// ShortPartition is shortName with the number of a partition.
+func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
 	number := "-" + itoa(tp.Partition)
-	return shortName(v, tp.Topic, max(1, w-len(number))) + number
+	return ShortName(v, tp.Topic, max(1, w-len(number))) + number
 }
 
 // similarNames are a few topics that a cut name could be taken for: for each place at which other topics begin to
@@ -83,13 +83,13 @@ func wordEnds(name string, from int) (ends []int) {
 	return ends
 }
 
-// leastName is the width up to which a name counts as short.
-const leastName = 28
+// LeastName is the width up to which a name counts as short.
+const LeastName = 28
 
-var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, leastName))
+var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, LeastName))
 
-// fitNames cuts the long names of a line, but only as far as it is wider than w.
-func fitNames(v *model.View, l line, w int) line {
+// FitNames cuts the long names of a line, but only as far as it is wider than w.
+func FitNames(v *model.View, l line, w int) line {
 	over := canvas.Width(l.Text()) - w
 	if over <= 0 {
 		return l
@@ -103,8 +103,8 @@ func fitNames(v *model.View, l line, w int) line {
 			if !model.IsSecretBrokerSetting(name) { // it is the name of one of Kafka's settings
 				return name
 			}
-			suffix := partitionSuffix.FindString(name)
-			short := shortName(v, strings.TrimSuffix(name, suffix), max(1, max(leastName*2/3, len(name)-over)-len(suffix))) + suffix
+			suffix := PartitionSuffix.FindString(name)
+			short := ShortName(v, strings.TrimSuffix(name, suffix), max(1, max(LeastName*2/3, len(name)-over)-len(suffix))) + suffix
 			over -= len(name) - canvas.Width(short)
 			return short
 		})
@@ -112,9 +112,9 @@ func fitNames(v *model.View, l line, w int) line {
 	return l
 }
 
-// withoutTopic fits a line into w columns by not repeating the long name that the title has.
-func withoutTopic(l line, topic string, w int) line {
-	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= leastName {
+// WithoutTopic fits a line into w columns by not repeating the long name that the title has.
+func WithoutTopic(l line, topic string, w int) line {
+	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
 		return l
 	}
 	l = slices.Clone(l)
@@ -133,4 +133,4 @@ func withoutTopic(l line, topic string, w int) line {
 	return l
 }
 
-var partitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
+var PartitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
