@@ -131,7 +131,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 		same(name, h, byTopic[name])
 		level := slices.Index([]bool{h[0] > 0, h[1] > 0, true}, true)
 		same(name+" comes after a better topic", level < worst, false)
-		same(name+" is red", topicRows.row(s.frame, name).style() == bad, level < 2)
+		same(name+" is red", topicRows.row(s.frame, name).Style() == bad, level < 2)
 		worst = level
 	}
 	same("Partitions", strings.Count(s.typed("2").text(), " no acks=all "), total[1])
@@ -141,8 +141,8 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 	for tp := range s.partitions.kind.each(s.frame) {
 		searched = append(searched, tp)
 	}
-	for tp, ok := source.last(); ok; tp, ok = source.before(tp) {
+	for tp, ok := source.Last(); ok; tp, ok = source.Before(tp) {
 		backwards = slices.Insert(backwards, 0, tp)
 	}
-	same("one order of partitions", slices.Equal(searched, s.partitions.visible) && slices.Equal(searched, backwards) && slices.IsSortedFunc(searched, source.compare), true)
+	same("one order of partitions", slices.Equal(searched, s.partitions.visible) && slices.Equal(searched, backwards) && slices.IsSortedFunc(searched, source.Compare), true)
 }

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -119,7 +120,7 @@ func (s *randomStepper) execute(c model.Command) { _, _ = s.lab.Session().Execut
 // hasNextStep waits for the answers of the brokers that are up.
 func (s *randomStepper) hasNextStep() bool {
 	awaited := func(c model.Channel) bool {
-		b := brokerOf(s.frame, c.Broker)
+		b := facts.BrokerOf(s.frame, c.Broker)
 		return c.Depth > 0 && c.Connected && b != nil && b.State == model.BrokerLive
 	}
 	s.until("a pause", func() bool {

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab/broker"
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/zkwatch"
 )
 
@@ -87,9 +88,9 @@ func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	o.play("~Nothing is wrong")
 	for range 3 {
 		o.play("K|ctrl+u|'1|y|~1 broker down")
-		o.until("that the lab has killed it", func() bool { return !isUp(brokerOf(o.frame, 1)) })
+		o.until("that the lab has killed it", func() bool { return !facts.IsUp(facts.BrokerOf(o.frame, 1)) })
 		o.play("S|ctrl+u|'1|y|~0 under-replicated")
-		o.until("that the lab runs it", func() bool { return isUp(brokerOf(o.frame, 1)) })
+		o.until("that the lab runs it", func() bool { return facts.IsUp(facts.BrokerOf(o.frame, 1)) })
 	}
 	const objection = `.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)

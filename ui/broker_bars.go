@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -33,9 +34,9 @@ func drawBrokerBars(a area, f *model.Frame) {
 	for _, b := range f.Brokers {
 		most, ids = max(most, b.Leads), max(ids, len(itoa(b.ID)))
 	}
-	for i, b := range worstBrokers(f, f.Brokers, n) {
-		row, broker := a.Sub(i/a.H*w, i%a.H, w, 1), newBrokerRow(f, &b)
-		st := broker.style()
+	for i, b := range facts.WorstBrokers(f, f.Brokers, n) {
+		row, broker := a.Sub(i/a.H*w, i%a.H, w, 1), facts.NewBrokerRow(f, &b)
+		st := broker.Style()
 		x := row.Put(1, 0, st, "broker "+canvas.Pad(itoa(b.ID), ids+1))
 		if st != plain || b.Behavior != "" {
 			row.Put(x, 0, st, brokerTrouble(broker))
@@ -49,13 +50,13 @@ func drawBrokerBars(a area, f *model.Frame) {
 }
 
 // brokerTrouble takes the place of a broker's bar.
-func brokerTrouble(b *brokerRow) string {
-	text := b.state()
+func brokerTrouble(b *facts.BrokerRow) string {
+	text := b.StateText()
 	switch {
 	case text != model.BrokerLive.Text():
-	case b.said.Unfit != "":
-		text = b.said.Answers
-	case b.reportsTrouble():
+	case b.Said.Unfit != "":
+		text = b.Said.Answers
+	case b.ReportsTrouble():
 		text = "disk failed"
 	}
 	if b.Leads > 0 {
@@ -105,7 +106,7 @@ func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) 
 	digits := len(itoa(most))
 	for y, c := range shown {
 		x := a.Put(1, y, plain, fmt.Sprintf("broker %-*d  ", ids, c.Broker))
-		if b := brokerOf(f, c.Broker); b != nil && !isUp(b) && b.State != model.BrokerUnknown && c.Before+c.After() == 0 {
+		if b := facts.BrokerOf(f, c.Broker); b != nil && !facts.IsUp(b) && b.State != model.BrokerUnknown && c.Before+c.After() == 0 {
 			a.Put(x, y, bad, "down")
 			continue
 		}

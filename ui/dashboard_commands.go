@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // This file sends commands, and puts a confirmation before those that change a cluster. A command is a request to
@@ -22,7 +23,7 @@ func (d *dashboard) sendCommand(c model.Command) {
 		d.keyRhythm.ignore()
 		return
 	}
-	if letsRun(c) && mustDrop(d.frame) {
+	if facts.LetsRun(c) && facts.MustDrop(d.frame) {
 		d.dropOutdated()
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 )
 
@@ -144,13 +145,13 @@ func hasRestarted(f *model.Frame, run *demoRun) bool {
 
 // isRecovering reports whether the operator has started the broker that productionDemo has killed.
 func isRecovering(f *model.Frame) bool {
-	isDown := func(b model.BrokerStatus) bool { return !isUp(&b) }
+	isDown := func(b model.BrokerStatus) bool { return !facts.IsUp(&b) }
 	return f.Scenario != nil && f.Scenario.Ready && !slices.ContainsFunc(f.Brokers, isDown)
 }
 
 // isInSync tells that no partition is under-replicated, and that the findings know it: V begins on what they call for.
 func isInSync(f *model.Frame) bool {
-	for _, p := range allPartitions(f, nil) {
+	for _, p := range facts.AllPartitions(f, nil) {
 		if p.IsUnderReplicated() {
 			return false
 		}
@@ -241,7 +242,7 @@ func (d *dashboard) demoHint() line {
 func (d *dashboard) askDemoDeletion() {
 	var largest *model.Topic
 	for t := range d.frame.Cluster().Topics() {
-		if n := replicaCount(t); n <= mostDots && (largest == nil || n > replicaCount(largest)) {
+		if n := facts.ReplicaCount(t); n <= mostDots && (largest == nil || n > facts.ReplicaCount(largest)) {
 			largest = t
 		}
 	}

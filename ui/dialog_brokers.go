@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -31,7 +32,7 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 		if err != nil {
 			return nil, fmt.Errorf("%q is not a broker id", v[0])
 		}
-		b := brokerOf(d.frame, int32(id))
+		b := facts.BrokerOf(d.frame, int32(id))
 		switch {
 		case b == nil:
 			return nil, fmt.Errorf("there is no broker %d", id)
@@ -46,19 +47,19 @@ func brokerForm(d *dashboard, f form, none string, fits func(*model.BrokerStatus
 func newKill(d *dashboard) dialog {
 	return brokerForm(d, form{name: "Kill a broker", yes: "kill",
 		about: []string{"Like kill -9. Its znode disappears when its session expires."}},
-		"no broker is running", isUp, func(id int32) model.Command { return model.KillBroker{Broker: id} })
+		"no broker is running", facts.IsUp, func(id int32) model.Command { return model.KillBroker{Broker: id} })
 }
 
 func newShutDown(d *dashboard) dialog {
 	return brokerForm(d, form{name: "Shut a broker down", yes: "shut down",
 		about: []string{"The broker hands over its leaders, then stops."}},
-		"no broker is running", isUp, func(id int32) model.Command { return model.ShutDownBroker{Broker: id} })
+		"no broker is running", facts.IsUp, func(id int32) model.Command { return model.ShutDownBroker{Broker: id} })
 }
 
 func newStart(d *dashboard) dialog {
 	f := brokerForm(d, form{name: "Start a broker", yes: "start",
 		about: []string{"The broker starts with the data that it had.", `Enter "new" to add a broker.`}},
-		"none is down", func(b *model.BrokerStatus) bool { return !isUp(b) }, func(id int32) model.Command { return model.StartBroker{Broker: id} })
+		"none is down", func(b *model.BrokerStatus) bool { return !facts.IsUp(b) }, func(id int32) model.Command { return model.StartBroker{Broker: id} })
 	byID := f.build
 	f.fields[0].hint += ", or new"
 	if f.fields[0].input.value() == "" {
@@ -75,7 +76,7 @@ func newStart(d *dashboard) dialog {
 
 func firstDown(d *dashboard) string {
 	for i := range d.frame.Brokers {
-		if b := &d.frame.Brokers[i]; !isUp(b) {
+		if b := &d.frame.Brokers[i]; !facts.IsUp(b) {
 			return itoa(b.ID)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -363,7 +364,7 @@ func (e *election) list(group int) { e.group, e.rows = group, list[int]{} }
 // startable is the first broker of a lab that is in the way because it is down, or NoBroker.
 func (e *election) startable(d *dashboard) int32 {
 	for _, g := range e.forecast.groups {
-		if b := brokerOf(d.frame, g.waitsFor); b != nil && !isUp(b) && labOnly(d) == "" {
+		if b := facts.BrokerOf(d.frame, g.waitsFor); b != nil && !facts.IsUp(b) && labOnly(d) == "" {
 			return b.ID
 		}
 	}
@@ -402,7 +403,7 @@ func (e *election) scopeForm() dialog {
 				e.choose(model.Scope{})
 			case s.Kind != model.NoSubject:
 				e.choose(scopesOf(s)[0])
-			case isID && brokerOf(d.frame, id) != nil:
+			case isID && facts.BrokerOf(d.frame, id) != nil:
 				e.choose(model.Scope{Subject: words.BrokerSubject(id)})
 			default:
 				return nil, fmt.Errorf("there is no topic, partition or broker %s", v[0])

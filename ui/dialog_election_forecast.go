@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -158,7 +159,7 @@ func (c *forecast) judge(f *model.Frame) {
 		add(model.LossText([]model.TopicPartition{g.row(f, 0).TopicPartition}, g.count))
 	}
 	for _, b := range c.leaders {
-		if why := reportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {
+		if why := facts.ReportOf(f, b.Broker).Unfit; why != "" && b.Gains > 0 {
 			add("Not advised: nobody could write to " + model.Plural(b.Gains, "partition") + " afterwards, because " + why + ".")
 		}
 	}
@@ -211,12 +212,12 @@ func resultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 
 // objectionTo says why a replica must not be made the leader; empty if nothing speaks against it.
 func objectionTo(f *model.Frame, tp model.TopicPartition, broker int32) string {
-	return cmp.Or(objectionToReplica(f, tp, broker), reportOf(f, broker).Unfit)
+	return cmp.Or(objectionToReplica(f, tp, broker), facts.ReportOf(f, broker).Unfit)
 }
 
 // objectionToReplica is objectionTo without what keeps a whole broker from serving.
 func objectionToReplica(f *model.Frame, tp model.TopicPartition, broker int32) string {
-	why := reportOf(f, broker).UnfitFor[tp]
+	why := facts.ReportOf(f, broker).UnfitFor[tp]
 	if why == "" && f.Attention != nil && f.Attention.Flapping[model.Replica{TopicPartition: tp, Broker: broker}] {
 		return "broker " + itoa(broker) + " is flapping"
 	}
@@ -244,7 +245,7 @@ func askedCandidates(f *model.Frame, tp model.TopicPartition, v *model.Verdict, 
 		}
 	}
 	if logs.Loss != "" {
-		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, askedAgo(f)}})
+		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, facts.AskedAgo(f)}})
 	}
 	return lines
 }

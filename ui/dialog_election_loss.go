@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -82,7 +83,7 @@ func (e *election) electBetter() {
 // rescues are what f offers for the partitions at risk, if its first remedy loses nothing.
 func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
 	for _, tp := range c.atRisk {
-		found := fixesFor(f.Attention, model.PartitionAsSubject(tp))
+		found := facts.FixesFor(f.Attention, model.PartitionAsSubject(tp))
 		if found == nil {
 			continue
 		}
@@ -98,7 +99,7 @@ func (c *forecast) rescues(f *model.Frame) (list []*model.Concern) {
 // rescueLines come before all else.
 func (c *forecast) rescueLines(f *model.Frame, w int) (lines []line) {
 	for _, x := range c.rescues(f) {
-		lines = append(lines, canvas.WrapText(good, "To lose nothing, "+fixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
+		lines = append(lines, canvas.WrapText(good, "To lose nothing, "+facts.FixTitle(&x.Fix[0].Remedy)+".", w, 0)...)
 	}
 	return lines
 }

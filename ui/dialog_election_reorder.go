@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -72,7 +73,7 @@ func (e *election) takePlan(f *model.Frame) {
 // targetForm asks whom to drain, or whom to elect.
 func (e *election) targetForm() dialog {
 	if e.chosen().goal == model.NamedLeader {
-		return &form{name: "Elect a named leader", yes: "preview", ofBroker: true, fields: []formField{newField("broker", "", "it must have a replica").picking(offerBrokers(isUp))},
+		return &form{name: "Elect a named leader", yes: "preview", ofBroker: true, fields: []formField{newField("broker", "", "it must have a replica").picking(offerBrokers(facts.IsUp))},
 			build: func(d *dashboard, v []string) (model.Command, error) {
 				id, ok := model.ParseID(v[0])
 				if !ok {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -11,7 +12,7 @@ import (
 func brokerFailures(d *dashboard) *menu {
 	m := &menu{yes: "apply", empty: "the lab has no broker"}
 	chosen := words.BrokerIn(d.chosen())
-	if b := brokerOf(d.frame, chosen); b != nil {
+	if b := facts.BrokerOf(d.frame, chosen); b != nil {
 		addBroker(m, b)
 	}
 	for i := range d.frame.Brokers {
@@ -28,11 +29,11 @@ func addBroker(m *menu, b *model.BrokerStatus) {
 	behave := func(format, note string, how model.Behavior) {
 		add(format, note, model.SetBehavior{Broker: id, Behavior: how})
 	}
-	m.head(fmt.Sprintf("broker %d: %s", id, brokerState(b)))
+	m.head(fmt.Sprintf("broker %d: %s", id, facts.BrokerState(b)))
 	if b.Behavior != "" {
 		add("bring broker %d back to normal", "reachable and answering again", model.HealBroker{Broker: id})
 	}
-	if isUp(b) {
+	if facts.IsUp(b) {
 		add("shut down broker %d", "it hands over its leaders first", model.ShutDownBroker{Broker: id})
 		add("restart broker %d", "it shuts down and starts again", model.RestartBroker{Broker: id})
 		add("kill broker %d", "as kill -9 does", model.KillBroker{Broker: id})

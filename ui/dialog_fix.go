@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -25,9 +26,9 @@ func (d *dashboard) fixable() *model.Concern {
 		if c == nil || len(c.Fix) > 0 {
 			return c
 		}
-		return ownFixes(f.Attention, c, c.About)
+		return facts.OwnFixes(f.Attention, c, c.About)
 	}
-	return fixesFor(f.Attention, s)
+	return facts.FixesFor(f.Attention, s)
 }
 
 // advised has the remedies of an explanation that were tried.
@@ -45,7 +46,7 @@ func advised(e *model.Explanation) *model.Concern {
 }
 
 func noFix(d *dashboard) string {
-	if d.frame.Past == nil && isStale(d.frame) {
+	if d.frame.Past == nil && facts.IsStale(d.frame) {
 		return staleReason
 	}
 	if d.fixable() != nil {
@@ -57,7 +58,7 @@ func noFix(d *dashboard) string {
 	}
 	for c := range a.All {
 		switch {
-		case s.Kind != model.NoSubject && !isAbout(c, s):
+		case s.Kind != model.NoSubject && !facts.IsAbout(c, s):
 		case a.Trying:
 			return "kstate is still testing fixes"
 		default:
@@ -90,10 +91,10 @@ func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.inspector.unfolded = mayFold(&x.Remedy)
 	if d.frame.Past != nil {
 		d.notify(model.Info, inPast(d))
-	} else if beginsByAbandoning(&x.Remedy) {
+	} else if facts.BeginsByAbandoning(&x.Remedy) {
 		d.notify(model.Info, "press Q to abandon; do the rest outside kstate")
 	} else {
-		d.notify(model.Info, "do this outside kstate: "+fixTitle(&x.Remedy))
+		d.notify(model.Info, "do this outside kstate: "+facts.FixTitle(&x.Remedy))
 	}
 }
 
@@ -103,8 +104,8 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 	m := &menu{name: "Fix", yes: "apply", about: canvas.WrapText(strong, c.Text, min(menuWidth, d.w-frameWidth), 0)}
 	for i := range c.Fix {
 		x := &c.Fix[i]
-		cost := fixCost(x, c)
-		item := menuItem{text: fixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
+		cost := facts.FixCost(x, c)
+		item := menuItem{text: facts.FixTitle(&x.Remedy), note: cost.Text, noteStyle: cost.Style}
 		repeats := i > 0 && isLike(&x.Remedy, &c.Fix[i-1].Remedy)
 		if x.Worst() == model.HarmsWrites { // the next line names the side effect
 			item.note = ""
@@ -162,9 +163,9 @@ func cannotAct(d *dashboard, act []model.Command) string {
 	switch {
 	case f.Past != nil:
 		return "The history is read-only: to try it in a lab, press esc and L."
-	case len(act) > 0 && f.Mode == model.LabMode, endsPause(act):
+	case len(act) > 0 && f.Mode == model.LabMode, facts.EndsPause(act):
 		return ""
-	case len(act) > 1 && endsPause(act[:1]):
+	case len(act) > 1 && facts.EndsPause(act[:1]):
 		return "Press esc and Q to abandon it; then do the rest."
 	case len(act) != 1 || !model.IsPlanned(act[0]) || f.Mode == model.ControlMode && act[0] == model.Command(model.MoveController{}):
 		return "kstate can't do this for you."

@@ -11,6 +11,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -148,7 +149,7 @@ func ranked(items []menuItem, text string) []menuItem {
 // contain the text in one piece come first.
 func (p *palette) topics(text string) (names []string, more int) {
 	var scattered []string
-	for t := range (topicSource{v: p.view}).all {
+	for t := range (facts.TopicSource{V: p.view}).All {
 		name, rest := strings.ToLower(t.Name), text
 		for i := 0; i < len(name) && rest != ""; i++ {
 			if name[i] == rest[0] {

@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -131,13 +132,13 @@ func hasWords(text, typed string) bool {
 func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
 	of := func(name string) choice {
 		t := topicRows.row(f, name)
-		return choice{name, span{cmp.Or(t.style(), faint), cmp.Or(t.notes(), model.Plural(t.PartitionCount(), "partition"))}}
+		return choice{name, span{cmp.Or(t.Style(), faint), cmp.Or(t.Notes(), model.Plural(t.PartitionCount(), "partition"))}}
 	}
 	return func(yield func(choice) bool) {
 		if f.Cluster().KnowsTopic(typed) && !yield(of(typed)) {
 			return
 		}
-		for t := range worstFirst(f).all {
+		for t := range facts.WorstFirst(f).All {
 			if t.Name != typed && hasWords(t.Name, typed) && !yield(of(t.Name)) {
 				return
 			}
@@ -174,13 +175,13 @@ func offerBrokers(fits func(*model.BrokerStatus) bool) offer {
 		_, isID := model.ParseID(typed)
 		return func(yield func(choice) bool) {
 			for i := range f.Brokers {
-				b := newBrokerRow(f, &f.Brokers[i])
-				_, hosts, _ := strings.Cut(endpoints(b), "://")
-				place := strings.TrimSpace(b.rack + "  " + endpoints(b))
-				if !fits(b.BrokerStatus) || !strings.HasPrefix(itoa(b.ID), typed) && (isID || !hasWords(b.rack+" "+hosts, typed)) {
+				b := facts.NewBrokerRow(f, &f.Brokers[i])
+				_, hosts, _ := strings.Cut(facts.Endpoints(b), "://")
+				place := strings.TrimSpace(b.Rack + "  " + facts.Endpoints(b))
+				if !fits(b.BrokerStatus) || !strings.HasPrefix(itoa(b.ID), typed) && (isID || !hasWords(b.Rack+" "+hosts, typed)) {
 					continue
 				}
-				note := span{cmp.Or(b.style(), faint), b.state() + ", leads " + itoa(b.Leads) + "  " + place}
+				note := span{cmp.Or(b.Style(), faint), b.StateText() + ", leads " + itoa(b.Leads) + "  " + place}
 				if f.Unaware() && b.State == model.BrokerRunning { // only the controller knows more
 					note = span{faint, "running  " + place}
 				}

@@ -11,6 +11,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -59,7 +60,7 @@ const payloadLimit = 4000
 // follow shows a newer frame. Once a deletion is written, the deletion queue shows the rest.
 func (c *consent) follow(d *dashboard) {
 	c.takePlan(d.frame)
-	o := outcomeOf(d.frame, c.plan)
+	o := facts.OutcomeOf(d.frame, c.plan)
 	if o == nil {
 		return
 	}
@@ -299,7 +300,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 	if c.needsName() {
 		c.typed.draw(a.Take(1), true)
 	}
-	if _, drops := c.command.(model.DropStep); !drops && isStale(d.frame) {
+	if _, drops := c.command.(model.DropStep); !drops && facts.IsStale(d.frame) {
 		a.Put(0, 0, bad, "Nothing can be written: "+staleReason+".")
 		return
 	}
@@ -308,7 +309,7 @@ func (c *consent) drawFoot(a area, d *dashboard) {
 
 // outcomeLines returns the last lines about the change, as many as fit.
 func (c *consent) outcomeLines(d *dashboard, w, h int) []line {
-	p := outcomeOf(d.frame, c.plan)
+	p := facts.OutcomeOf(d.frame, c.plan)
 	if p == nil {
 		text := d.lastNoticeAfter(c.seen, model.Warn)
 		if text == "" {
@@ -396,7 +397,7 @@ func (c *consent) agree(d *dashboard, how answer) outcome {
 	if _, drops := c.command.(model.DropStep); drops {
 		return outcome{close: 1, command: c.command, confirmed: true}
 	}
-	if isStale(d.frame) {
+	if facts.IsStale(d.frame) {
 		return outcome{}
 	}
 	c.given = true

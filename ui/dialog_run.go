@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 func newReset(d *dashboard) dialog {
@@ -56,7 +57,7 @@ var forkKey = binding{Binding: bind("lab copy", "L"), does: "try it on a copy / 
 		switch f := d.frame; {
 		case f.Progress != nil:
 			return "kstate is still reading the cluster"
-		case isStale(f):
+		case facts.IsStale(f):
 			return "the connection is lost, so a copy would be out of date"
 		case f.Original == nil && f.Past != nil && f.Past.NoZnodes && f.Mode.Beside(): // our own controller is about to read them
 			return "there are no znodes to copy at this moment"

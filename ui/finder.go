@@ -11,6 +11,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 )
 
 // rowKind describes the rows of a list. K is the key of a row, which stays the same from frame to
@@ -41,8 +42,8 @@ func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
 	}
 	return func(yield func(K, R) bool) {
 		s := k.source(f)
-		for key, ok := s.first(); ok && yield(key, k.row(f, key)); {
-			key, ok = s.after(key)
+		for key, ok := s.First(); ok && yield(key, k.row(f, key)); {
+			key, ok = s.After(key)
 		}
 	}
 }
@@ -120,7 +121,7 @@ func (l *finder[K, R]) shown(f *model.Frame) (rowSource[K], *model.Frame) {
 		}
 	}
 	if l.found == nil {
-		return few[K]{order: l.kind.source(f).compare}, f
+		return few[K]{order: l.kind.source(f).Compare}, f
 	}
 	return l.found.few, l.found.frame
 }
@@ -207,7 +208,7 @@ func (s *search[K, R]) run(kind *rowKind[K, R]) {
 			s.rows = append(s.rows, key)
 		}
 	}
-	s.order = kind.source(s.frame).compare
+	s.order = kind.source(s.frame).Compare
 	if s.by != nil {
 		s.sort(kind)
 	}
@@ -218,21 +219,21 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 	all := kind.source(s.frame)
 	of := func(key K) sortable[K] {
 		x := sortable[K]{key: key}
-		if kind.unsorted != nil && all.has(key) && kind.unsorted(kind.row(s.frame, key)) {
+		if kind.unsorted != nil && all.Has(key) && kind.unsorted(kind.row(s.frame, key)) {
 			x.unsorted = 1
-		} else if s.by != &kind.fields[0] && all.has(key) { // the source is sorted by name, with 9 before 10
+		} else if s.by != &kind.fields[0] && all.Has(key) { // the source is sorted by name, with 9 before 10
 			x.number, x.text = s.by.Key(kind.row(s.frame, key))
 		}
 		return x
 	}
 	order := func(a, b sortable[K]) int {
 		if a.unsorted+b.unsorted > 0 {
-			return cmp.Or(a.unsorted-b.unsorted, all.compare(a.key, b.key))
+			return cmp.Or(a.unsorted-b.unsorted, all.Compare(a.key, b.key))
 		}
 		if s.reversed {
 			a, b = b, a
 		}
-		return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.text, b.text), all.compare(a.key, b.key))
+		return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.text, b.text), all.Compare(a.key, b.key))
 	}
 	list := make([]sortable[K], len(s.rows))
 	for i, key := range s.rows {
@@ -342,7 +343,7 @@ func (l *finder[K, R]) nextBad(f *model.Frame) bool {
 		if !l.kind.bad(r) {
 			continue
 		}
-		later := s.compare(key, from) > 0
+		later := s.Compare(key, from) > 0
 		if later || !any {
 			l.choose(key)
 		}
@@ -398,7 +399,7 @@ func (l *finder[K, R]) rank(f *model.Frame) {
 	if l.kind.rank == nil || l.ranked && l.moved {
 		return
 	}
-	by := servicesOf(f)
+	by := facts.ServicesOf(f)
 	if l.by != nil {
 		by = nil
 	}
@@ -413,10 +414,10 @@ func (l *finder[K, R]) rankAgain() { l.ranked = false }
 
 // rankInfo is the end of the list's title.
 func (l *finder[K, R]) rankInfo(f *model.Frame) string {
-	switch now := worstFirst(f).troubled(); {
+	switch now := facts.WorstFirst(f).Troubled(); {
 	case l.kind.rank == nil || l.by != nil || now == nil:
 		return ""
-	case l.ranking != servicesOf(f) && !slices.Equal(now, topicSource{by: l.ranking}.troubled()):
+	case l.ranking != facts.ServicesOf(f) && !slices.Equal(now, facts.TopicSource{By: l.ranking}.Troubled()):
 		return "; g puts the worst first"
 	}
 	return ", worst first"

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -33,7 +34,7 @@ var chartSeries = [...]struct {
 // chartCounts are in the order of chartSeries.
 func chartCounts(f *model.Frame) (counts [len(chartSeries)]int, known bool) {
 	a := f.Attention
-	if a == nil || a.Unknown != "" || isStale(f) {
+	if a == nil || a.Unknown != "" || facts.IsStale(f) {
 		return counts, false
 	}
 	return [...]int{a.Offline, a.UnderReplicated}, true

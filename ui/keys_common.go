@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // keyTable lists the keys that work in every view, in the order of docs/keys.md.
@@ -59,7 +60,7 @@ func holdLabel(d *dashboard) string {
 	if d.frame.Run == model.Paused && d.frame.Past != nil {
 		return "play"
 	}
-	if mustDrop(d.frame) {
+	if facts.MustDrop(d.frame) {
 		return "drop"
 	}
 	if d.frame.Run == model.Paused && d.frame.Stepped != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // The reasons for which keys do nothing.
@@ -48,7 +49,7 @@ func cannotWrite(d *dashboard) string {
 // cannotChange is cannotWrite for the keys that would open a question.
 func cannotChange(d *dashboard) string {
 	why := cannotWrite(d)
-	if d.frame.ReadOnly && d.frame.Past == nil && !isStale(d.frame) {
+	if d.frame.ReadOnly && d.frame.Past == nil && !facts.IsStale(d.frame) {
 		return why + "; to try it or step through it, press L for a copy"
 	}
 	return why
@@ -58,7 +59,7 @@ func cannotKnow(d *dashboard) string {
 	if d.frame.OnStandby() {
 		return standbyText(d.frame) + ", or run kstate admin"
 	}
-	if d.frame.Past == nil && isStale(d.frame) {
+	if d.frame.Past == nil && facts.IsStale(d.frame) {
 		return staleReason
 	}
 	return inPast(d)

@@ -141,7 +141,7 @@ func (d *dashboard) drawTopics(a area) {
 		a, grid = a.Split(a.W - wideSide)
 	}
 	d.drawView(a, &d.topics)
-	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.view == d.frame.View {
+	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.View == d.frame.View {
 		drawTopicGrid(grid, d.frame, t.Topic, false)
 	}
 }

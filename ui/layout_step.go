@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
@@ -210,7 +211,7 @@ func (d *dashboard) drawStepGrid(a area) {
 	case a.H < listChrome:
 	case f.Unaware():
 		a.Title(gridTitle, false, "not known")
-	case t != nil && replicaCount(t) > 0:
+	case t != nil && facts.ReplicaCount(t) > 0:
 		drawTopicGrid(a, f, t, inferred)
 	case topic != "":
 		a = a.Title(gridTitle, false, "")

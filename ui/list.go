@@ -9,12 +9,12 @@ import (
 // rowSource is the rows of a list, in order. There may be very many, so a list asks only
 // for neighbours, which must be quick to find.
 type rowSource[K any] interface {
-	compare(a, b K) int
-	has(k K) bool
-	first() (K, bool)
-	last() (K, bool)
-	after(k K) (K, bool)
-	before(k K) (K, bool)
+	Compare(a, b K) int
+	Has(k K) bool
+	First() (K, bool)
+	Last() (K, bool)
+	After(k K) (K, bool)
+	Before(k K) (K, bool)
 }
 
 // few is a source with few rows, sorted by order.
@@ -23,7 +23,7 @@ type few[K any] struct {
 	order func(a, b K) int
 }
 
-func (s few[K]) compare(a, b K) int { return s.order(a, b) }
+func (s few[K]) Compare(a, b K) int { return s.order(a, b) }
 
 func (s few[K]) find(k K) (int, bool) { return slices.BinarySearchFunc(s.rows, k, s.order) }
 
@@ -34,16 +34,16 @@ func (s few[K]) at(i int) (k K, ok bool) {
 	return s.rows[i], true
 }
 
-func (s few[K]) has(k K) bool {
+func (s few[K]) Has(k K) bool {
 	_, ok := s.find(k)
 	return ok
 }
 
-func (s few[K]) first() (K, bool) { return s.at(0) }
+func (s few[K]) First() (K, bool) { return s.at(0) }
 
-func (s few[K]) last() (K, bool) { return s.at(len(s.rows) - 1) }
+func (s few[K]) Last() (K, bool) { return s.at(len(s.rows) - 1) }
 
-func (s few[K]) after(k K) (K, bool) {
+func (s few[K]) After(k K) (K, bool) {
 	i, ok := s.find(k)
 	if ok {
 		i++
@@ -51,7 +51,7 @@ func (s few[K]) after(k K) (K, bool) {
 	return s.at(i)
 }
 
-func (s few[K]) before(k K) (K, bool) {
+func (s few[K]) Before(k K) (K, bool) {
 	i, _ := s.find(k)
 	return s.at(i - 1)
 }
@@ -69,17 +69,17 @@ type list[K any] struct {
 
 // settle puts the cursor on a row that exists. It is false if there is none.
 func (l *list[K]) settle(s rowSource[K]) bool {
-	if last, ok := s.last(); ok && l.follows && (!l.moved || !l.set) {
+	if last, ok := s.Last(); ok && l.follows && (!l.moved || !l.set) {
 		l.cursor, l.top, l.set, l.moved = last, last, true, false
 	}
-	if l.set && s.has(l.cursor) {
+	if l.set && s.Has(l.cursor) {
 		return true
 	}
-	k, ok := s.first()
+	k, ok := s.First()
 	if l.set {
-		if next, found := s.after(l.cursor); found {
+		if next, found := s.After(l.cursor); found {
 			k, ok = next, true
-		} else if prev, found := s.before(l.cursor); found {
+		} else if prev, found := s.Before(l.cursor); found {
 			k, ok = prev, true
 		}
 	}
@@ -101,7 +101,7 @@ func (l *list[K]) rows(s rowSource[K], h int) []K {
 	if h <= 0 || !l.settle(s) {
 		return nil
 	}
-	if s.compare(l.cursor, l.top) < 0 {
+	if s.Compare(l.cursor, l.top) < 0 {
 		l.top = l.cursor
 	}
 	if !l.walk(s, h) {
@@ -109,7 +109,7 @@ func (l *list[K]) rows(s rowSource[K], h int) []K {
 		l.walk(s, h)
 	}
 	if missing := h - len(l.visible); missing > 0 {
-		if top := l.stepBack(s, l.visible[0], missing); s.compare(top, l.top) != 0 {
+		if top := l.stepBack(s, l.visible[0], missing); s.Compare(top, l.top) != 0 {
 			l.top = top
 			l.walk(s, h)
 		}
@@ -121,7 +121,7 @@ func (l *list[K]) rows(s rowSource[K], h int) []K {
 func (l *list[K]) drawRows(a area, s rowSource[K], focused bool, row func(y int, k K)) {
 	for y, k := range l.rows(s, a.H) {
 		row(y, k)
-		l.offer(a.Sub(0, y, a.W, 1), k, focused && s.compare(k, l.cursor) == 0)
+		l.offer(a.Sub(0, y, a.W, 1), k, focused && s.Compare(k, l.cursor) == 0)
 	}
 }
 
@@ -143,7 +143,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 	blocks := [][]line{block(l.cursor)}
 	room := a.H - len(blocks[0])
 	above := func(wanted func(k K, h int) bool) {
-		for k, ok := s.before(l.visible[0]); ok && room > 0; k, ok = s.before(k) {
+		for k, ok := s.Before(l.visible[0]); ok && room > 0; k, ok = s.Before(k) {
 			b := block(k)
 			if !wanted(k, len(b)) {
 				return
@@ -152,8 +152,8 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 			l.visible, blocks, room = slices.Insert(l.visible, 0, k), slices.Insert(blocks, 0, b), room-len(b)
 		}
 	}
-	above(func(k K, h int) bool { return s.compare(k, l.top) >= 0 && h <= room })
-	for k, ok := s.after(l.cursor); ok && room > 0; k, ok = s.after(k) {
+	above(func(k K, h int) bool { return s.Compare(k, l.top) >= 0 && h <= room })
+	for k, ok := s.After(l.cursor); ok && room > 0; k, ok = s.After(k) {
 		b := block(k)
 		l.visible, blocks, room = append(l.visible, k), append(blocks, b), room-len(b)
 	}
@@ -162,7 +162,7 @@ func (l *list[K]) drawBlocks(a area, s rowSource[K], focused bool, block func(K)
 	for i, k := range l.visible {
 		part := a.Sub(0, 0, a.W, len(blocks[i]))
 		part.PutLines(blocks[i])
-		l.offer(part, k, focused && s.compare(k, l.cursor) == 0)
+		l.offer(part, k, focused && s.Compare(k, l.cursor) == 0)
 		a = a.Below(len(blocks[i]))
 	}
 }
@@ -172,16 +172,16 @@ func (l *list[K]) walk(s rowSource[K], h int) bool {
 	l.visible = l.visible[:0]
 	k, ok := l.top, false
 	// The row may have changed since it was put there: take it from the source again.
-	if prev, found := s.before(k); found {
-		k, ok = s.after(prev)
+	if prev, found := s.Before(k); found {
+		k, ok = s.After(prev)
 	} else {
-		k, ok = s.first()
+		k, ok = s.First()
 	}
 	seen := false
 	for ok && len(l.visible) < h {
 		l.visible = append(l.visible, k)
-		seen = seen || s.compare(k, l.cursor) == 0
-		k, ok = s.after(k)
+		seen = seen || s.Compare(k, l.cursor) == 0
+		k, ok = s.After(k)
 	}
 	if len(l.visible) > 0 {
 		l.top = l.visible[0]
@@ -191,7 +191,7 @@ func (l *list[K]) walk(s rowSource[K], h int) bool {
 
 func (l *list[K]) stepBack(s rowSource[K], k K, n int) K {
 	for range n {
-		prev, ok := s.before(k)
+		prev, ok := s.Before(k)
 		if !ok {
 			break
 		}
@@ -206,23 +206,23 @@ func (l *list[K]) move(s rowSource[K], m canvas.Movement) {
 		return
 	}
 	defer func() {
-		_, more := s.after(l.cursor)
+		_, more := s.After(l.cursor)
 		l.moved = more || !l.follows
 	}()
-	step, n := s.after, 1
+	step, n := s.After, 1
 	switch m {
 	case canvas.MoveUp:
-		step = s.before
+		step = s.Before
 	case canvas.MoveDown:
 	case canvas.MovePageUp:
-		step, n = s.before, l.page
+		step, n = s.Before, l.page
 	case canvas.MovePageDown:
 		n = l.page
 	case canvas.MoveHome:
-		l.cursor, _ = s.first()
+		l.cursor, _ = s.First()
 		return
 	case canvas.MoveEnd:
-		l.cursor, _ = s.last()
+		l.cursor, _ = s.Last()
 		return
 	}
 	for range n {
@@ -253,10 +253,10 @@ func (l *list[K]) scrolledBack() string {
 // numbers is a source with the numbers from one up to before another.
 type numbers struct{ from, to int }
 
-func (s numbers) compare(a, b int) int     { return a - b }
-func (s numbers) has(k int) bool           { return k >= s.from && k < s.to }
-func (s numbers) at(k int) (int, bool)     { return k, s.has(k) }
-func (s numbers) first() (int, bool)       { return s.at(s.from) }
-func (s numbers) last() (int, bool)        { return s.at(s.to - 1) }
-func (s numbers) after(k int) (int, bool)  { return s.at(max(k+1, s.from)) }
-func (s numbers) before(k int) (int, bool) { return s.at(min(k, s.to) - 1) }
+func (s numbers) Compare(a, b int) int     { return a - b }
+func (s numbers) Has(k int) bool           { return k >= s.from && k < s.to }
+func (s numbers) at(k int) (int, bool)     { return k, s.Has(k) }
+func (s numbers) First() (int, bool)       { return s.at(s.from) }
+func (s numbers) Last() (int, bool)        { return s.at(s.to - 1) }
+func (s numbers) After(k int) (int, bool)  { return s.at(max(k+1, s.from)) }
+func (s numbers) Before(k int) (int, bool) { return s.at(min(k, s.to) - 1) }

@@ -7,12 +7,13 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 )
 
 // shown returns the partitions in a window of h rows.
 func shown(l *partitionList, v *model.View, h int) []string {
 	var out []string
-	for _, tp := range l.rows(partitionSource{v: v}, h) {
+	for _, tp := range l.rows(facts.PartitionSource{V: v}, h) {
 		out = append(out, tp.String())
 	}
 	return out
@@ -24,16 +25,16 @@ func TestPartitionWindow(t *testing.T) {
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-00000-0", "topic-00000-1", "topic-00000-2"}) {
 		t.Errorf("the first rows are %v", got)
 	}
-	l.list.move(partitionSource{v: v}, canvas.MoveEnd)
+	l.list.move(facts.PartitionSource{V: v}, canvas.MoveEnd)
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-01999-97", "topic-01999-98", "topic-01999-99"}) {
 		t.Errorf("the last rows are %v", got)
 	}
-	l.list.move(partitionSource{v: v}, canvas.MovePageUp)
+	l.list.move(facts.PartitionSource{V: v}, canvas.MovePageUp)
 	if got := shown(l, v, 3); l.cursor != model.TP("topic-01999", 96) || got[0] != "topic-01999-96" {
 		t.Errorf("a page up: cursor %s, rows %v", l.cursor, got)
 	}
 	l.choose(model.TP("topic-01000", 99))
-	l.list.move(partitionSource{v: v}, canvas.MoveDown)
+	l.list.move(facts.PartitionSource{V: v}, canvas.MoveDown)
 	if got := shown(l, v, 2); l.cursor != model.TP("topic-01001", 0) || !slices.Equal(got, []string{"topic-01001-0", "topic-01001-1"}) {
 		t.Errorf("down over the end of a topic: cursor %s, rows %v", l.cursor, got)
 	}
@@ -45,24 +46,24 @@ func TestCursorStaysWhereItIs(t *testing.T) {
 	c := labCluster()
 	l := &topicList{}
 	v := c.Freeze()
-	l.list.move(topicSource{v: v}, canvas.MoveDown)
-	l.rows(topicSource{v: v}, 2)
+	l.list.move(facts.TopicSource{V: v}, canvas.MoveDown)
+	l.rows(facts.TopicSource{V: v}, 2)
 	addTopic(c, "aaa", []int32{1})
 	c.DropTopic("orders")
 	v = c.Freeze()
-	rows := slices.Clone(l.rows(topicSource{v: v}, 2))
+	rows := slices.Clone(l.rows(facts.TopicSource{V: v}, 2))
 	if l.cursor != "unclean" || !slices.Equal(rows, []string{"clicks", "unclean"}) {
 		t.Errorf("cursor %s, rows %v", l.cursor, rows)
 	}
 	c.DropTopic("unclean")
 	v = c.Freeze()
-	if rows := l.rows(topicSource{v: v}, 2); l.cursor != "clicks" || len(rows) != 2 {
+	if rows := l.rows(facts.TopicSource{V: v}, 2); l.cursor != "clicks" || len(rows) != 2 {
 		t.Errorf("after the last one went: cursor %s, rows %v", l.cursor, rows)
 	}
 	for _, name := range []string{"aaa", "clicks"} {
 		c.DropTopic(name)
 	}
-	if rows := l.rows(topicSource{v: c.Freeze()}, 2); len(rows) != 0 {
+	if rows := l.rows(facts.TopicSource{V: c.Freeze()}, 2); len(rows) != 0 {
 		t.Errorf("an empty cluster shows %v", rows)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -19,7 +20,7 @@ func subjectNamed(v *model.View, name string) model.Subject {
 		return words.TopicSubject(name)
 	}
 	for _, kind := range []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject} {
-		if s, err := model.ParseSubject(kind, name); err == nil && (partitionSource{v: v}).has(model.TP(s.Topic, s.Partition)) {
+		if s, err := model.ParseSubject(kind, name); err == nil && (facts.PartitionSource{V: v}).Has(model.TP(s.Topic, s.Partition)) {
 			return s
 		}
 	}
@@ -79,7 +80,7 @@ func mentions(a area, f *model.Frame) (out []mention) {
 			}
 			from, list := m[0], row[m[2]:m[3]]
 			for _, n := range aNumber.FindAllIndex(list, -1) {
-				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && brokerOf(f, id) != nil {
+				if id, ok := model.ParseID(string(list[n[0]:n[1]])); ok && facts.BrokerOf(f, id) != nil {
 					out = append(out, mention{a.Sub(from, y, m[2]+n[1]-from, 1), words.BrokerSubject(id)})
 				}
 				from = m[2] + n[1] + 1

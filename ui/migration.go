@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -36,7 +37,7 @@ func newMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
 	if canvas.Width(m.Text) <= w && isTall { // otherwise the title has its name
 		p.phase = []line{{{strong, m.Text}}}
 	}
-	if isStale(f) {
+	if facts.IsStale(f) {
 		p.info += ", when the connection was lost"
 	} else if m.Since > 0 && p.info == "waiting" {
 		p.info += " for " + words.AgeText(f.Now-m.Since)

@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -191,7 +192,7 @@ func (n *narrator) nextPhaseOf(followed *story.Story) story.Phase {
 
 // nextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
 func (n *narrator) nextSentence(when tense, w int) span {
-	if mustDrop(n.frame) {
+	if facts.MustDrop(n.frame) {
 		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
 	}
 	p := n.nextPhase()

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -12,7 +13,7 @@ import (
 // consequence says what the next step writes and sends; empty if its sentence says all, or if that is not known.
 func (n *narrator) consequence() string {
 	f := n.frame
-	if mustDrop(f) {
+	if facts.MustDrop(f) {
 		return "Nothing of the step is written or sent, and kstate pauses again"
 	}
 	step := n.nextStep()

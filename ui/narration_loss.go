@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 )
 
@@ -16,7 +17,7 @@ const noReturn = " NO WAY BACK "
 // loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
 // stands alone.
 func (n *narrator) loss() string {
-	if mustDrop(n.frame) {
+	if facts.MustDrop(n.frame) {
 		return ""
 	}
 	step := n.nextStep()
@@ -92,7 +93,7 @@ func eventDeletes(f *model.Frame) bool {
 	if begin, ok := f.At.(*model.Begin); ok {
 		event = &begin.Event
 	}
-	if event == nil || deletionOff(f) || f.Mode == model.ControlMode { // there, every step stops before it erases
+	if event == nil || facts.DeletionOff(f) || f.Mode == model.ControlMode { // there, every step stops before it erases
 		return false
 	}
 	_, deletion := event.Event.(*model.TopicDeletion)

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -139,7 +140,7 @@ func (g *replicaGrid) drawHeader(a area) {
 	}
 	for i := range g.brokers {
 		b, x := &g.brokers[i], g.names+g.cell*i
-		switch st := brokerStyle(b.State); {
+		switch st := facts.BrokerStyle(b.State); {
 		case !g.hasWords:
 			a.PutRight(x+g.cell, 0, st, itoa(b.ID))
 		case st == bad:
@@ -155,7 +156,7 @@ func (g *replicaGrid) drawRow(a area, y int, f *model.Frame, p gridRow) {
 	if !g.numbered {
 		name = words.ShortPartition(f.Cluster(), p.Name, g.names-1)
 	}
-	a.Put(1, y, partitionStyle(p.Partition), name)
+	a.Put(1, y, facts.PartitionStyle(p.Partition), name)
 	for i := range g.brokers {
 		s, x := p.sign(f, g.brokers[i].ID), g.names+g.cell*i
 		switch {

@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -25,7 +26,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 	g := fitGrid(a.W, names, brokers)
 	g.numbered = numbered
 	if len(g.brokers) < len(brokers) {
-		g.brokers = worstBrokers(f, brokers, len(g.brokers))
+		g.brokers = facts.WorstBrokers(f, brokers, len(g.brokers))
 		slices.SortFunc(g.brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	}
 	a.Title(gridTitle, false, "")
@@ -62,7 +63,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	v := f.Cluster()
 	row := func(n int32) gridRow {
-		p := partitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
+		p := facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
 		return gridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !inferred}
 	}
 	var blocked, others []model.TopicPartition
@@ -82,7 +83,7 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 			*list = append(*list, model.TP(t.Name, n))
 		}
 		searched++
-		if searched == partitionsSearched {
+		if searched == facts.PartitionsSearched {
 			break
 		}
 	}
@@ -103,18 +104,18 @@ func drawWorstPartitions(a area, f *model.Frame) {
 		drawTroubledTopics(a, f)
 		return
 	}
-	all := partitionSource(worstFirst(f))
+	all := facts.PartitionSource(facts.WorstFirst(f))
 	var first []model.TopicPartition
-	for tp, ok := all.first(); ok && len(first) < a.H; tp, ok = all.after(tp) {
+	for tp, ok := all.First(); ok && len(first) < a.H; tp, ok = all.After(tp) {
 		first = append(first, tp)
 	}
 	var rows []gridRow
 	for _, tp := range firstDistinct(a.H, troubled(f.Attention, "", a.H), first) {
-		if all.has(tp) {
-			rows = append(rows, gridRowOf(f, partitionRowOf(f, tp)))
+		if all.Has(tp) {
+			rows = append(rows, gridRowOf(f, facts.PartitionRowOf(f, tp)))
 		}
 	}
-	drawGridPane(a, f, rows, all.v.PartitionCount(), f.Brokers, false)
+	drawGridPane(a, f, rows, all.V.PartitionCount(), f.Brokers, false)
 }
 
 // troubled are the partitions of the errors, and then of the warnings: up to n of each concern, and only
@@ -145,7 +146,7 @@ func firstDistinct(n int, lists ...[]model.TopicPartition) (out []model.TopicPar
 
 // drawTroubledTopics lists the worst topics in a pane that has no keys.
 func drawTroubledTopics(a area, f *model.Frame) {
-	names := worstFirst(f).troubled()
+	names := facts.WorstFirst(f).Troubled()
 	const noteWidth = len(" 100 under-replicated")
 	rows := 1
 	if a.W < 2*noteWidth+words.LeastName/2 {
@@ -160,14 +161,14 @@ func drawTroubledTopics(a area, f *model.Frame) {
 		if !f.View.KnowsTopic(name) {
 			continue
 		}
-		t, row := topicRowOf(f, name), a.Take(rows)
-		worst, _, _ := strings.Cut(t.notes(), ", ")
+		t, row := facts.TopicRowOf(f, name), a.Take(rows)
+		worst, _, _ := strings.Cut(t.Notes(), ", ")
 		room := a.W - 1
 		if rows == 1 {
 			room -= max(noteWidth, a.W/3)
-			row.Put(room+2, 0, t.style(), worst)
+			row.Put(room+2, 0, t.Style(), worst)
 		} else {
-			row.Put(3, 1, t.style(), worst)
+			row.Put(3, 1, t.Style(), worst)
 		}
 		row.Put(1, 0, plain, words.ShortName(f.View, name, room))
 		row.Place(words.TopicSubject(name))

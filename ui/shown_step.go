@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 )
 
@@ -75,7 +76,7 @@ func (n *narrator) nextStep() *shownStep {
 		return s
 	case f.Past != nil:
 		source.first = f.Moment()
-	case mustDrop(f):
+	case facts.MustDrop(f):
 		*s = shownStep{source: stepSource{when: doIt, first: model.Now}, unknown: "the step is dropped, and a new epoch begins"}
 		s.Origin = f.Origin
 		return s

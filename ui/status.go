@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 )
 
 // drawStatus draws the second row: the mode, the source, the controller and the
@@ -34,7 +35,7 @@ func (d *dashboard) drawStatus(a area) {
 	if f.Doubts > 0 {
 		x = a.Put(x, 0, alarm, " INCOMPLETE ")
 	}
-	if deletionOff(f) {
+	if facts.DeletionOff(f) {
 		x = a.Put(x+1, 0, warn, "delete off")
 	}
 	link, st := d.linkText(false)

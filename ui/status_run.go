@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -58,7 +59,7 @@ func (d *dashboard) runBadge() span {
 		return span{st, " PAST "}
 	case f.Past != nil:
 		run = "PLAYING"
-	case f.Mode.Beside() && isStale(f) && f.Progress == nil:
+	case f.Mode.Beside() && facts.IsStale(f) && f.Progress == nil:
 		return span{alarm, " STALE "}
 	case f.Mode.Beside(): // the controller is the cluster's own
 		run = "LIVE"

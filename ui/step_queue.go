@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // stepQueue tracks the step keys whose results are not on the screen yet.
@@ -80,7 +81,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return keepWaiting, 0
 	}
 	q.inFlight = 0
-	q.fastForwarding = q.fastForwarding && !nextRecord(f).IsEffect() && !mustDrop(f)
+	q.fastForwarding = q.fastForwarding && !nextRecord(f).IsEffect() && !facts.MustDrop(f)
 	hasWork := f.At != nil
 	switch {
 	case q.fastForwarding && hasWork:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // noWayBackFrame is control mode before it deletes the logs of a stepped deletion.
@@ -57,7 +58,7 @@ func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 			s := newScreen(f, 80, 24).typed(place...)
 			inStep := s.showsSteps()
 			s.press(keyPress(key))
-			advances := slices.ContainsFunc(s.commands, letsRun)
+			advances := slices.ContainsFunc(s.commands, facts.LetsRun)
 			isListed := slices.Contains(advancingKeys(), shownKey(key))
 			if (advances && !isListed) || (inStep && isListed && !advances) {
 				t.Errorf("%s after %v sends %#v", key, place, s.commands)
@@ -86,11 +87,11 @@ func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 			s.typed(key)
 		}
 		holds(t, "held down", s.text(), "key ignored")
-		if slices.ContainsFunc(s.commands, letsRun) {
+		if slices.ContainsFunc(s.commands, facts.LetsRun) {
 			t.Errorf("it sends %#v", s.commands)
 		}
 		time.Sleep(deliberateGap)
-		if !slices.ContainsFunc(s.typed("n").commands, letsRun) {
+		if !slices.ContainsFunc(s.typed("n").commands, facts.LetsRun) {
 			t.Error("a deliberate key does not count")
 		}
 	})

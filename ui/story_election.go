@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -137,7 +138,7 @@ func electionLoss(f *model.Frame, e *story.Election, told string) string {
 
 // previewedLoss is what the plan or the preview of an unclean election knew of its loss; empty if they knew nothing.
 func previewedLoss(f *model.Frame, c story.Choice) string {
-	if o := outcomeOf(f, f.Plan); o != nil && !o.Done && f.Plan.Leaders != nil {
+	if o := facts.OutcomeOf(f, f.Plan); o != nil && !o.Done && f.Plan.Leaders != nil {
 		changes := f.Plan.Leaders.Changes
 		i, found := slices.BinarySearchFunc(changes, c.TopicPartition, func(x model.LeaderChange, tp model.TopicPartition) int { return x.Compare(tp) })
 		if found && changes[i].Leader == c.Verdict.Leader && changes[i].Loss != "" {

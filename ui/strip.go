@@ -6,6 +6,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 )
 
@@ -42,7 +43,7 @@ func (d *dashboard) healthCounts() []healthCount {
 	calm := a.Offline+services.Refusing()+a.UnderReplicated+a.BrokersDown+a.DeletionsWaiting == 0
 	return slices.DeleteFunc([]healthCount{
 		{n: a.Offline, st: bad, text: "offline", short: "offline", counts: with(model.ServiceOffline), reassures: calm},
-		{n: services.Refusing(), st: bad, text: refusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
+		{n: services.Refusing(), st: bad, text: facts.RefusingText(services), short: "no acks=all", counts: with(model.ServiceNoAcksAll, model.ServiceRefused)},
 		{n: a.UnderReplicated, st: warn, text: "under-replicated", short: "under-repl.", counts: query.Partitions.Find("under-replicated").Flag, reassures: calm},
 		{n: a.BrokersDown, st: warn, text: brokers, short: "down", view: &d.brokers},
 		{n: a.DeletionsWaiting, st: warn, text: deletions, short: "to delete", view: &d.deletion},
@@ -112,7 +113,7 @@ func (d *dashboard) drawStrip(a area) {
 	switch {
 	case f.Attention == nil:
 		x = a.Put(x, 0, faint, "health: not known yet")
-	case isStale(f):
+	case facts.IsStale(f):
 		x, counts = a.Put(x, 0, warn, "health not known: this is how it was at "+d.clock(f.Connection.Since)), nil
 	case f.Attention.Unknown != "":
 		x, counts = a.Put(x, 0, warn, "health not known: "+f.Attention.Unknown), nil

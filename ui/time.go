@@ -55,7 +55,7 @@ func (d *dashboard) syncLogCursors(f *model.Frame) {
 	if n == record(d.frame) {
 		return
 	}
-	episode, _ := episodeSource{f.History.Episodes}.before(n)
+	episode, _ := episodeSource{f.History.Episodes}.Before(n)
 	if d.drivingLog != &d.records {
 		d.records.choose(min(n, f.History.End()))
 		d.records.moved = f.Past != nil

@@ -11,6 +11,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // transcript plays the demos on a dashboard that nobody sees, as an operator would. transcript_text.go prints what
@@ -150,7 +151,7 @@ func hasCurrentFindings(f *model.Frame) bool {
 	if a == nil || a.View == nil || a.Trying {
 		return false
 	}
-	for tp := range allPartitions(f, nil) {
+	for tp := range facts.AllPartitions(f, nil) {
 		judged := a.View.Leadership(tp)
 		current := f.Cluster().Leadership(tp)
 		if judged == nil || current == nil || judged.Leader != current.Leader || !slices.Equal(judged.ISR, current.ISR) {

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 )
@@ -103,7 +104,7 @@ func (t *transcript) printConcern(c *model.Concern) {
 		t.fact("Effect", effect.Headline)
 	}
 	best := &c.Fix[0]
-	t.fact("Fix", fixTitle(&best.Remedy)+" ("+fixCost(best, c).Text+")")
+	t.fact("Fix", facts.FixTitle(&best.Remedy)+" ("+facts.FixCost(best, c).Text+")")
 }
 
 func (d *dashboard) healthText() string {

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -40,12 +41,12 @@ var deletionRows = &rowKind[string, deletionRow]{
 // queueSource is the topics that are to be deleted.
 type queueSource struct{ topics *model.TopicSet }
 
-func (s queueSource) compare(a, b string) int        { return strings.Compare(a, b) }
-func (s queueSource) has(k string) bool              { return s.topics.Has(k) }
-func (s queueSource) first() (string, bool)          { return s.topics.After("") }
-func (s queueSource) last() (string, bool)           { return s.topics.Last() }
-func (s queueSource) after(k string) (string, bool)  { return s.topics.After(k) }
-func (s queueSource) before(k string) (string, bool) { return s.topics.Before(k) }
+func (s queueSource) Compare(a, b string) int        { return strings.Compare(a, b) }
+func (s queueSource) Has(k string) bool              { return s.topics.Has(k) }
+func (s queueSource) First() (string, bool)          { return s.topics.After("") }
+func (s queueSource) Last() (string, bool)           { return s.topics.Last() }
+func (s queueSource) After(k string) (string, bool)  { return s.topics.After(k) }
+func (s queueSource) Before(k string) (string, bool) { return s.topics.Before(k) }
 
 func (l *deletionList) keys() []binding {
 	return append(stepKeys(debuggerKeys...),
@@ -61,7 +62,7 @@ func isBlockedDeletion(f *model.Frame, c *model.Concern) bool {
 func (d *dashboard) howToStep() string {
 	f := d.frame
 	topic := d.following.Topic()
-	fix := bestFix(f, topic)
+	fix := facts.BestFix(f, topic)
 	switch {
 	case f.Past != nil || fix == nil || story.FoundAbout(f.Attention, topic).Waits == nil:
 		return ""
@@ -70,9 +71,9 @@ func (d *dashboard) howToStep() string {
 	case cannotAct(d, fix.Act) == "":
 		return "To step the rest: f, then s."
 	case d.pace.held:
-		return "To step the rest, " + fixTitle(&fix.Remedy) + " now."
+		return "To step the rest, " + facts.FixTitle(&fix.Remedy) + " now."
 	}
-	return "To step the rest, pause with space; then " + fixTitle(&fix.Remedy) + "."
+	return "To step the rest, pause with space; then " + facts.FixTitle(&fix.Remedy) + "."
 }
 
 func (l *deletionList) chosen(f *model.Frame) model.Subject {
@@ -104,7 +105,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	s, f := l.shown(f)
 	n, followed := f.Cluster().TopicsToBeDeleted.Len(), l.following.Topic()
 	rows, hidden := l.following.Departed(now)
-	if s.has(followed) && !focused {
+	if s.Has(followed) && !focused {
 		l.choose(followed)
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -146,15 +147,15 @@ func deletionAge(f *model.Frame, x *story.Deletion) string {
 
 // fixLine does not say "no data loss": that is about the other topics.
 func fixLine(f *model.Frame, topic string) line {
-	x := bestFix(f, topic)
+	x := facts.BestFix(f, topic)
 	if x == nil {
 		return nil
 	}
-	cost := fixCost(x, &model.Concern{})
+	cost := facts.FixCost(x, &model.Concern{})
 	if cost.Style == good {
 		cost = span{faint, "the deletion then finishes"}
 	}
-	return line{{faint, "fix: "}, {strong, fixTitle(&x.Remedy) + "  "}, cost}
+	return line{{faint, "fix: "}, {strong, facts.FixTitle(&x.Remedy) + "  "}, cost}
 }
 
 // deletionLines are the details of a deletion, the most useful first.

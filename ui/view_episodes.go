@@ -55,12 +55,12 @@ func (s episodeSource) at(i int) (int, bool) {
 	return s.At(i).First, true
 }
 
-func (s episodeSource) compare(a, b int) int     { return a - b }
-func (s episodeSource) has(k int) bool           { n, ok := s.at(s.Search(k)); return ok && n == k }
-func (s episodeSource) first() (int, bool)       { return s.at(0) }
-func (s episodeSource) last() (int, bool)        { return s.at(s.Len() - 1) }
-func (s episodeSource) after(k int) (int, bool)  { return s.at(s.Search(k + 1)) }
-func (s episodeSource) before(k int) (int, bool) { return s.at(s.Search(k) - 1) }
+func (s episodeSource) Compare(a, b int) int     { return a - b }
+func (s episodeSource) Has(k int) bool           { n, ok := s.at(s.Search(k)); return ok && n == k }
+func (s episodeSource) First() (int, bool)       { return s.at(0) }
+func (s episodeSource) Last() (int, bool)        { return s.at(s.Len() - 1) }
+func (s episodeSource) After(k int) (int, bool)  { return s.at(s.Search(k + 1)) }
+func (s episodeSource) Before(k int) (int, bool) { return s.at(s.Search(k) - 1) }
 
 func (e episodeRow) bad() bool { return e.Trouble || e.Gone != nil }
 
@@ -120,7 +120,7 @@ func unfold(d *dashboard) {
 	}
 	d.goTo(&d.records, d.records.narrow(&scope[recordRow]{name, func(f *model.Frame) func(recordRow) bool {
 		last := e.Last
-		if episodeRows.source(f).has(e.First) { // it may have gone on
+		if episodeRows.source(f).Has(e.First) { // it may have gone on
 			last = episodeRows.row(f, e.First).Last
 		}
 		return func(r recordRow) bool { return r.Number >= e.First && r.Number <= last }

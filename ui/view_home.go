@@ -7,6 +7,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -148,14 +149,14 @@ func openConcern(d *dashboard) {
 	case isBlockedDeletion(d.frame, c):
 		d.followTopic()
 	case len(c.Partitions) > 1:
-		if cause := causeOf(d.frame.Attention, c); cause != c {
+		if cause := facts.CauseOf(d.frame.Attention, c); cause != c {
 			name += ", because of " + words.SubjectName(cause.About)
 		}
 		d.listConcerned(name, func(x *model.Concern) bool { return x.Key == c.Key })
 	case len(c.Topics) > 1:
-		d.goTo(&d.topics, d.topics.narrow(&scope[topicRow]{name, func(f *model.Frame) func(topicRow) bool {
+		d.goTo(&d.topics, d.topics.narrow(&scope[facts.TopicRow]{name, func(f *model.Frame) func(facts.TopicRow) bool {
 			now := cmp.Or(f.Attention.Find(c.Key), &model.Concern{})
-			return func(t topicRow) bool { _, ok := slices.BinarySearch(now.Topics, t.Name); return ok }
+			return func(t facts.TopicRow) bool { _, ok := slices.BinarySearch(now.Topics, t.Name); return ok }
 		}}))
 	default:
 		d.explainSubject(c.About)

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/term"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -32,7 +33,7 @@ var severitySigns = map[model.Severity]span{
 
 func (b *concernBlock) head() []line {
 	millis := b.frame.Now - b.Since
-	if isStale(b.frame) {
+	if facts.IsStale(b.frame) {
 		millis = b.frame.Connection.Since - b.Since
 	}
 	age := words.AgeText(millis)
@@ -102,7 +103,7 @@ func (b *concernBlock) note(text string) []line {
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
 func (b *concernBlock) lastSeen() string {
-	if seen := lastSeen(b.frame, words.BrokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
+	if seen := facts.LastSeen(b.frame, words.BrokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
 		return "it " + seen
 	}
 	return ""
@@ -118,7 +119,7 @@ func (b *concernBlock) fix() []line {
 			label = span{faint, "fix: "}
 		}
 		best := &b.Fix[0]
-		l = append(l, label, span{strong, fixTitle(&best.Remedy) + "  "}, fixCost(best, b.Concern))
+		l = append(l, label, span{strong, facts.FixTitle(&best.Remedy) + "  "}, facts.FixCost(best, b.Concern))
 	case !b.focused:
 		return nil
 	case b.frame.Attention.Trying:

@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 )
 
 // findingsPane fits the findings into a pane. Each has one row, and the selected one also has its fix. If that is too
@@ -24,7 +25,7 @@ type findingsPane struct {
 func (p *findingsPane) fold() {
 	all := p.frame.Attention
 	spare := p.h - len(all.Concerns) - (len(p.lines(p.selected)) - 1)
-	selected := causeOf(all, p.selected)
+	selected := facts.CauseOf(all, p.selected)
 	p.effects = map[*model.Concern]int{selected: spare}
 	spare -= len(selected.Effects)
 	for i := range all.Concerns {
@@ -50,7 +51,7 @@ func (p *findingsPane) fits() bool {
 // lines are those of a finding; none if it is folded away.
 func (p *findingsPane) lines(c *model.Concern) []line {
 	b := concernBlock{Concern: c, frame: p.frame, w: p.w, whole: p.whole, focused: p.focused, topics: p.topics}
-	cause := causeOf(p.frame.Attention, c)
+	cause := facts.CauseOf(p.frame.Attention, c)
 	if cause != c {
 		b.margin = "  "
 	}
@@ -90,7 +91,7 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	h.drawEmpty(list, "")
 
 	hidden := 0
-	for key, ok := rows.first(); ok; key, ok = rows.after(key) {
+	for key, ok := rows.First(); ok; key, ok = rows.After(key) {
 		if !slices.Contains(h.visible, key) || linesOf(key) == nil {
 			hidden++
 		}

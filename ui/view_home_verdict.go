@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/ui/internal/facts"
 )
 
 // allClear says why there are no findings.
@@ -14,7 +15,7 @@ func allClear(f *model.Frame) (style, string) {
 		return faint, "Looking at the cluster …"
 	case f.Attention.Unknown != "":
 		return warn, "Not known: " + f.Attention.Unknown + "."
-	case isStale(f):
+	case facts.IsStale(f):
 		return warn, "Nothing was wrong when the connection was lost."
 	}
 	st, text := verdict(f)

@@ -9,7 +9,7 @@ import (
 // controllerFacts is what the inspector shows if nothing is selected: the settings and
 // watches of the controller, and how much it remembers.
 func (in *inspector) controllerFacts(f *model.Frame) []line {
-	fs := &facts{w: in.stepWidth}
+	fs := &factSheet{w: in.stepWidth}
 	fs.note(faint, "the controller: to inspect something else, select it and press enter")
 	if f.OnStandby() {
 		fs.note(warn, standbyText(f))
@@ -30,7 +30,7 @@ func (in *inspector) controllerFacts(f *model.Frame) []line {
 }
 
 // memory is how much the controller remembers.
-func (fs *facts) memory(v *model.View) {
+func (fs *factSheet) memory(v *model.View) {
 	fs.plainFact("epoch", itoa(v.Epoch))
 	fs.plainFact("fence", fmt.Sprintf("%s at version %d", model.ControllerEpochPath, v.EpochZkVersion))
 	fs.plainFact("brokers", fmt.Sprintf("%d up, %d of them shutting down", len(v.Brokers()), len(v.ShuttingDown())))

@@ -8,18 +8,19 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
-// facts collects lines about what the controller remembers.
-type facts struct {
+// factSheet collects lines about what the controller remembers.
+type factSheet struct {
 	w       int // width of the lines
 	lines   []line
 	differs int
 }
 
 // plainFact adds a value that no znode has.
-func (fs *facts) plainFact(name, value string) {
+func (fs *factSheet) plainFact(name, value string) {
 	fs.lines = append(fs.lines, line{{faint, canvas.Pad(name, factWidth)}, {plain, value}})
 }
 
@@ -27,12 +28,12 @@ func (fs *facts) plainFact(name, value string) {
 const countIndent = 10
 
 // count adds how many partitions or replicas are in a state.
-func (fs *facts) count(state string, n int) {
+func (fs *factSheet) count(state string, n int) {
 	fs.note(plain, strings.Repeat(" ", countIndent)+state+" "+itoa(n))
 }
 
 // fact adds a value and compares it with the znode, if that was read.
-func (fs *facts) fact(name, value, znode string, known bool) {
+func (fs *factSheet) fact(name, value, znode string, known bool) {
 	l := line{{faint, canvas.Pad(name, factWidth)}, {plain, value}}
 	switch {
 	case !known:
@@ -48,7 +49,7 @@ func (fs *facts) fact(name, value, znode string, known bool) {
 }
 
 // differ adds a line and what the znode says instead.
-func (fs *facts) differ(l line, difference string) {
+func (fs *factSheet) differ(l line, difference string) {
 	fs.differs++
 	if canvas.Width(l.Text())+1+canvas.Width(difference) > fs.w {
 		if strings.TrimSpace(l.Text()) != "" {
@@ -61,7 +62,7 @@ func (fs *facts) differ(l line, difference string) {
 }
 
 // derived adds a state and compares it with the one that follows from the znodes.
-func (fs *facts) derived(name, value, tree string) {
+func (fs *factSheet) derived(name, value, tree string) {
 	l := line{{faint, canvas.Pad(name, factWidth)}, {strong, value}}
 	if tree != "" && value != tree {
 		fs.differ(l, "≠ znodes "+tree)
@@ -71,7 +72,7 @@ func (fs *facts) derived(name, value, tree string) {
 }
 
 // member adds whether the topic is in a set.
-func (fs *facts) member(in bool, set, why string) {
+func (fs *factSheet) member(in bool, set, why string) {
 	if !in {
 		fs.lines = append(fs.lines, line{{faint, "  not in " + set}})
 		return
@@ -88,7 +89,7 @@ func (fs *facts) member(in bool, set, why string) {
 	}
 }
 
-func (fs *facts) note(st style, text string) { fs.lines = append(fs.lines, line{{st, text}}) }
+func (fs *factSheet) note(st style, text string) { fs.lines = append(fs.lines, line{{st, text}}) }
 
 // memory shows what the controller remembers of the subject.
 func (in *inspector) memory(f *model.Frame) []line {
@@ -96,7 +97,7 @@ func (in *inspector) memory(f *model.Frame) []line {
 		in.decoded = decode(r)
 	}
 	d, s := &in.decoded, in.subject
-	fs := &facts{w: in.lineWidth}
+	fs := &factSheet{w: in.lineWidth}
 	whose := "controller"
 	if f.Mode.Beside() {
 		whose = "inferred"
@@ -121,7 +122,7 @@ func (in *inspector) memory(f *model.Frame) []line {
 	return fs.lines
 }
 
-func deletionFacts(fs *facts, v *model.View, d *decoded, topic string) {
+func deletionFacts(fs *factSheet, v *model.View, d *decoded, topic string) {
 	queued := v.IsQueued(topic)
 	fs.member(queued, model.ToBeDeleted.String(), "")
 	if d.marker == yes && !queued {
@@ -139,7 +140,7 @@ func deletionFacts(fs *facts, v *model.View, d *decoded, topic string) {
 // comparedPartitions is the most assignments to compare for one frame.
 const comparedPartitions = 1000
 
-func topicFacts(fs *facts, f *model.Frame, d *decoded, topic string) {
+func topicFacts(fs *factSheet, f *model.Frame, d *decoded, topic string) {
 	v := f.Cluster()
 	t := v.Topic(topic)
 	if t == nil {
@@ -165,7 +166,7 @@ func topicFacts(fs *facts, f *model.Frame, d *decoded, topic string) {
 			fs.count(s.String(), n)
 		}
 	}
-	fs.plainFact("replicas", itoa(replicaCount(t)))
+	fs.plainFact("replicas", itoa(facts.ReplicaCount(t)))
 	for _, s := range model.ReplicaStates {
 		if n := t.ReplicaCounts[s]; n > 0 {
 			fs.count(s.String(), n)
@@ -178,7 +179,7 @@ func topicFacts(fs *facts, f *model.Frame, d *decoded, topic string) {
 }
 
 // compareReplicaStates adds the states that follow from the znodes, if they are different.
-func compareReplicaStates(fs *facts, f *model.Frame, t *model.Topic) {
+func compareReplicaStates(fs *factSheet, f *model.Frame, t *model.Topic) {
 	if len(f.Brokers) == 0 || t.PartitionCount() > comparedPartitions {
 		return
 	}
@@ -205,7 +206,7 @@ func compareReplicaStates(fs *facts, f *model.Frame, t *model.Topic) {
 	}
 }
 
-func compareAssignments(fs *facts, t *model.Topic, d *decoded) {
+func compareAssignments(fs *factSheet, t *model.Topic, d *decoded) {
 	if !d.topicRead {
 		return
 	}
@@ -226,7 +227,7 @@ func compareAssignments(fs *facts, t *model.Topic, d *decoded) {
 	}
 }
 
-func partitionFacts(fs *facts, f *model.Frame, d *decoded, tp model.TopicPartition) {
+func partitionFacts(fs *factSheet, f *model.Frame, d *decoded, tp model.TopicPartition) {
 	v := f.Cluster()
 	p := v.Partition(tp)
 	if p == nil {
@@ -247,7 +248,7 @@ func partitionFacts(fs *facts, f *model.Frame, d *decoded, tp model.TopicPartiti
 	deletionFacts(fs, v, d, tp.Topic)
 }
 
-func leadershipFacts(fs *facts, p *model.Partition, d *decoded) {
+func leadershipFacts(fs *factSheet, p *model.Partition, d *decoded) {
 	l, z := p.Leadership, d.leadership
 	if l == nil && z == nil {
 		fs.fact("leadership", "none", "none", d.stateRead)
@@ -274,7 +275,7 @@ func leadershipFacts(fs *facts, p *model.Partition, d *decoded) {
 	}
 }
 
-func assignmentFacts(fs *facts, p *model.Partition, d *decoded, n int32) {
+func assignmentFacts(fs *factSheet, p *model.Partition, d *decoded, n int32) {
 	var mem, z model.ReplicaAssignment
 	if p.Assignment != nil {
 		mem = *p.Assignment
@@ -289,7 +290,7 @@ func assignmentFacts(fs *facts, p *model.Partition, d *decoded, n int32) {
 	}
 }
 
-func replicaFacts(fs *facts, f *model.Frame, d *decoded, r model.Replica) {
+func replicaFacts(fs *factSheet, f *model.Frame, d *decoded, r model.Replica) {
 	v := f.Cluster()
 	p := v.Partition(r.TopicPartition)
 	if p == nil {
@@ -312,7 +313,7 @@ func replicaFacts(fs *facts, f *model.Frame, d *decoded, r model.Replica) {
 	deletionFacts(fs, v, d, r.Topic)
 }
 
-func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
+func brokerFacts(fs *factSheet, f *model.Frame, d *decoded, id int32) {
 	v := f.Cluster()
 	b := v.Broker(id)
 	fs.fact("registered", model.YesNo(b != nil), model.YesNo(d.broker != nil), d.brokerRead)
@@ -331,9 +332,9 @@ func brokerFacts(fs *facts, f *model.Frame, d *decoded, id int32) {
 		fs.fact("endpoints", words.EndpointText(b.Endpoints), words.EndpointText(endpoints), d.broker != nil)
 		fs.fact("rack", words.OrNone(b.Rack), words.OrNone(rack), d.broker != nil)
 	}
-	if s := brokerOf(f, id); s != nil {
+	if s := facts.BrokerOf(f, id); s != nil {
 		fs.plainFact("process", s.State.Text())
-		if gone, seen := departureOf(f, id); seen {
+		if gone, seen := facts.DepartureOf(f, id); seen {
 			fs.plainFact("went down", gone.At.Format(time.DateTime))
 			fs.plainFact("last endpoints", words.EndpointText(gone.Broker.Endpoints))
 		}
@@ -384,7 +385,7 @@ func withDir(s string, failed bool) string {
 
 // registered tells whether a broker has a znode.
 func registered(f *model.Frame, id int32) bool {
-	b := brokerOf(f, id)
+	b := facts.BrokerOf(f, id)
 	return b != nil && b.Epoch != 0
 }
 

@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -49,7 +50,7 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 			continue
 		}
 		out = append(out, canvas.WrapText(st, withAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
-		if seen := lastSeen(f, words.BrokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
+		if seen := facts.LastSeen(f, words.BrokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
 			out = append(out, canvas.WrapText(plain, words.Sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
 		}
 	}

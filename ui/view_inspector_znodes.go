@@ -129,7 +129,7 @@ func (in *inspector) appendZnode(out []line, z *model.Znode) []line {
 		about += fmt.Sprintf("  ephemeral, session 0x%x", z.Stat.EphemeralOwner)
 	}
 	out = append(out, line{{faint, about}})
-	if was, ok := in.seen.before(z); ok {
+	if was, ok := in.seen.Before(z); ok {
 		out = append(out, line{{faint, "changed since version " + itoa(was.Stat.Version)}})
 		return append(out, in.payloads.changed(z.Path, was.Data, z.Data)...)
 	}
@@ -140,7 +140,7 @@ func (in *inspector) appendZnode(out []line, z *model.Znode) []line {
 type seenZnodes map[string]struct{ old, now model.Znode }
 
 // before notes a znode, and returns the version that was shown before it, if that is an older one.
-func (s *seenZnodes) before(z *model.Znode) (model.Znode, bool) {
+func (s *seenZnodes) Before(z *model.Znode) (model.Znode, bool) {
 	if *s == nil {
 		*s = seenZnodes{}
 	}

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
@@ -22,19 +23,21 @@ const replicasColumn = 6
 var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	noun: "partition",
 	fields: slices.Concat(query.Partitions, query.Fields[query.Partition]{
-		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only in the dashboard", Text: serves},
-		{Name: "notes", About: "the last column; only in the dashboard", Text: partitionNotes}}),
+		{Name: "serves", About: "yes, no, no acks=all or refuses, with ? if that is not known; only in the dashboard", Text: facts.Serves},
+		{Name: "notes", About: "the last column; only in the dashboard", Text: facts.PartitionNotes}}),
 	columns: []gridColumn[query.Partition]{{"PARTITION", "name", nil}, {"STATE", "state", nil}, {"SERVES", "serves", nil},
 		{"LEADER", "leader", func(p query.Partition) string { return words.NumberIf(p.Leadership != nil, p.Leader()) }},
-		{"EPOCH", "epoch", leaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
+		{"EPOCH", "epoch", facts.LeaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
 	spare: []string{"epoch", "state", "notes"},
 	short: words.ShortPartition,
 	rank: func(k *rowKind[model.TopicPartition, query.Partition], _ *model.Frame, by *model.Services) {
-		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return partitionSource{f.Cluster(), by} }
-		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] { return allPartitions(f, by) }
+		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return facts.PartitionSource{f.Cluster(), by} }
+		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
+			return facts.AllPartitions(f, by)
+		}
 	},
-	row: partitionRowOf,
-	bad: func(p query.Partition) bool { return partitionStyle(p) != plain },
+	row: facts.PartitionRowOf,
+	bad: func(p query.Partition) bool { return facts.PartitionStyle(p) != plain },
 }
 
 func (l *partitionList) keys() []binding {
@@ -91,6 +94,6 @@ func (l *partitionList) draw(a area, f *model.Frame, focused bool) {
 		if l.replicaOf(p) >= 0 {
 			cells[replicasColumn] = "replica " + itoa(l.replica.Broker)
 		}
-		return partitionStyle(p)
+		return facts.PartitionStyle(p)
 	})
 }

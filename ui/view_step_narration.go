@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -56,7 +57,7 @@ func (d *dashboard) deletionOutcome() line {
 
 // fixHint says what f offers for a topic.
 func fixHint(d *dashboard, topic string) line {
-	x := bestFix(d.frame, topic)
+	x := facts.BestFix(d.frame, topic)
 	if x == nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -197,7 +198,7 @@ func existingRow(f *model.Frame, tp model.TopicPartition) (gridRow, bool) {
 	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
 		return gridRow{}, false
 	}
-	return gridRowOf(f, partitionRowOf(f, tp)), true
+	return gridRowOf(f, facts.PartitionRowOf(f, tp)), true
 }
 
 // drawLeaderBars shows what the election on the screen does to the leaders of each broker, or else only how many it has.

@@ -3,44 +3,45 @@ package ui
 import (
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
 
 // topicList is the view of topics.
-type topicList struct{ finder[string, topicRow] }
+type topicList struct{ finder[string, facts.TopicRow] }
 
-var topicRows = &rowKind[string, topicRow]{
+var topicRows = &rowKind[string, facts.TopicRow]{
 	noun: "topic",
-	fields: query.Fields[topicRow]{
-		{Name: "topic", About: "its name", Text: func(t topicRow) string { return t.Name }},
-		{Name: "offline", About: "one of its partitions is", Flag: topicRow.offline},
-		{Name: "refusing", About: "one of its partitions has a leader, and takes no write with acks=all", Flag: topicRow.refusing},
-		{Name: "under-replicated", About: "one of its partitions is", Flag: topicRow.underReplicated},
-		{Name: "reassigning", About: "one of its partitions is being reassigned", Flag: func(t topicRow) bool { return t.Reassigning > 0 }},
-		{Name: "deleting", About: "it is being deleted", Flag: topicRow.deleting},
-		{Name: "partitions", About: "how many it has", Number: topicRow.PartitionCount},
-		{Name: "rf", About: "its replication factor; the least, if its partitions differ", Number: topicRow.leastFactor},
-		{Name: "min-isr", About: "the min.insync.replicas in effect; 0 if that is not known", Number: topicRow.minISR},
-		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t topicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
-		{Name: "replicas", About: "how many it has", Number: func(t topicRow) int { return replicaCount(t.Topic) }},
-		{Name: "down", About: "how many are in OfflineReplica", Number: func(t topicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
-		{Name: "notes", About: "the last column", Text: topicRow.notes},
-		{Name: "broker", About: "a broker with one of its replicas", One: true, Brokers: func(t topicRow) (ids []int32) {
+	fields: query.Fields[facts.TopicRow]{
+		{Name: "topic", About: "its name", Text: func(t facts.TopicRow) string { return t.Name }},
+		{Name: "offline", About: "one of its partitions is", Flag: facts.TopicRow.Offline},
+		{Name: "refusing", About: "one of its partitions has a leader, and takes no write with acks=all", Flag: facts.TopicRow.Refusing},
+		{Name: "under-replicated", About: "one of its partitions is", Flag: facts.TopicRow.UnderReplicated},
+		{Name: "reassigning", About: "one of its partitions is being reassigned", Flag: func(t facts.TopicRow) bool { return t.Reassigning > 0 }},
+		{Name: "deleting", About: "it is being deleted", Flag: facts.TopicRow.Deleting},
+		{Name: "partitions", About: "how many it has", Number: facts.TopicRow.PartitionCount},
+		{Name: "rf", About: "its replication factor; the least, if its partitions differ", Number: facts.TopicRow.LeastFactor},
+		{Name: "min-isr", About: "the min.insync.replicas in effect; 0 if that is not known", Number: facts.TopicRow.MinISR},
+		{Name: "leaderless", About: "how many are in OfflinePartition", Number: func(t facts.TopicRow) int { return t.PartitionCounts[model.OfflinePartition] }},
+		{Name: "replicas", About: "how many it has", Number: func(t facts.TopicRow) int { return facts.ReplicaCount(t.Topic) }},
+		{Name: "down", About: "how many are in OfflineReplica", Number: func(t facts.TopicRow) int { return t.ReplicaCounts[model.OfflineReplica] }},
+		{Name: "notes", About: "the last column", Text: facts.TopicRow.Notes},
+		{Name: "broker", About: "a broker with one of its replicas", One: true, Brokers: func(t facts.TopicRow) (ids []int32) {
 			for _, p := range t.Partitions() {
 				ids = append(ids, p.Assignment.Replicas...)
 			}
 			return ids
 		}},
 	},
-	columns: []gridColumn[topicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
-		{"RF", "rf", topicRow.factorText}, {"MIN ISR", "min-isr", topicRow.minISRText}, {"NOTES", "notes", nil}},
+	columns: []gridColumn[facts.TopicRow]{{"TOPIC", "topic", nil}, {"PARTITIONS", "partitions", nil}, {"LEADERLESS", "leaderless", nil},
+		{"RF", "rf", facts.TopicRow.FactorText}, {"MIN ISR", "min-isr", facts.TopicRow.MinISRText}, {"NOTES", "notes", nil}},
 	spare: []string{"leaderless", "partitions"},
 	short: words.ShortName,
-	rank: func(k *rowKind[string, topicRow], _ *model.Frame, by *model.Services) {
-		k.source = func(f *model.Frame) rowSource[string] { return topicSource{f.Cluster(), by} }
+	rank: func(k *rowKind[string, facts.TopicRow], _ *model.Frame, by *model.Services) {
+		k.source = func(f *model.Frame) rowSource[string] { return facts.TopicSource{f.Cluster(), by} }
 	},
-	row: topicRowOf,
-	bad: func(t topicRow) bool { return t.style() != plain },
+	row: facts.TopicRowOf,
+	bad: func(t facts.TopicRow) bool { return t.Style() != plain },
 }
 
 func (l *topicList) keys() []binding {
@@ -68,5 +69,5 @@ func showPartitions(d *dashboard) {
 }
 
 func (l *topicList) draw(a area, f *model.Frame, focused bool) {
-	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t topicRow, _ []string) style { return t.style() })
+	l.drawGrid(a, f, focused, "Topics", f.Cluster().TopicCount, func(t facts.TopicRow, _ []string) style { return t.Style() })
 }

@@ -23,7 +23,7 @@ func TestTopicsShowWhatExplainsTheirHealth(t *testing.T) {
 	f := s.run(nil)
 	for topic, want := range map[string][2]string{"orders": {"3", "2"}, "mixed": {"2-3", "2"}} {
 		row := topicRows.row(f, topic)
-		if got := [2]string{row.factorText(), row.minISRText()}; got != want {
+		if got := [2]string{row.FactorText(), row.MinISRText()}; got != want {
 			t.Errorf("%s has RF and min ISR %v, want %v", topic, got, want)
 		}
 	}

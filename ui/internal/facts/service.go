@@ -1,11 +1,11 @@
-package ui
+package facts
 
 import (
 	"kstate/model"
 )
 
-// servicesOf is the verdict that all panels show; nil until there is one.
-func servicesOf(f *model.Frame) *model.Services {
+// ServicesOf is the verdict that all panels show; nil until there is one.
+func ServicesOf(f *model.Frame) *model.Services {
 	if f.Attention == nil {
 		return nil
 	}
@@ -16,8 +16,8 @@ func servicesOf(f *model.Frame) *model.Services {
 var servesWords = [...]string{model.ServiceOK: "yes", model.ServiceAssumed: "acks=all?", model.ServiceUnknown: "?",
 	model.ServiceNoAcksAll: "no acks=all", model.ServiceRefused: "refuses", model.ServiceOffline: "no"}
 
-// refusingText follows the number of the partitions that have a leader and take no writes.
-func refusingText(c model.ServiceCounts) string {
+// RefusingText follows the number of the partitions that have a leader and take no writes.
+func RefusingText(c model.ServiceCounts) string {
 	verb := "refuse"
 	if c.Refusing() == 1 {
 		verb = "refuses"
@@ -36,7 +36,7 @@ func serviceNotes(s model.TopicService) (notes []string) {
 		}
 	}
 	add(s.Counts[model.ServiceOffline], "offline")
-	add(s.Counts.Refusing(), refusingText(s.Counts))
+	add(s.Counts.Refusing(), RefusingText(s.Counts))
 	add(s.Counts[model.ServiceUnknown], "not known")
 	if s.FewestInSync == 1 && s.Counts[model.ServiceAssumed] > 0 { // any other value than the default is too much
 		notes = append(notes, "may refuse acks=all")

@@ -1,4 +1,4 @@
-package ui
+package facts
 
 import (
 	"cmp"
@@ -9,9 +9,9 @@ import (
 	"kstate/model"
 )
 
-// partitionSource is all partitions, in the order of their topics. Within a topic, those that take no writes
+// PartitionSource is all partitions, in the order of their topics. Within a topic, those that take no writes
 // come first.
-type partitionSource topicSource
+type PartitionSource TopicSource
 
 const maxPartition = 1<<31 - 1
 
@@ -21,11 +21,11 @@ const (
 	servingHalf
 )
 
-func (s partitionSource) topics() topicSource { return topicSource(s) }
+func (s PartitionSource) topics() TopicSource { return TopicSource(s) }
 
 // verdicts are those of a topic, if any of its partitions takes no writes.
-func (s partitionSource) verdicts(topic string) []model.PartitionService {
-	if t := s.by.Topic(topic); t.Counts[model.ServiceOffline]+t.Counts.Refusing() > 0 {
+func (s PartitionSource) verdicts(topic string) []model.PartitionService {
+	if t := s.By.Topic(topic); t.Counts[model.ServiceOffline]+t.Counts.Refusing() > 0 {
 		return t.Partitions
 	}
 	return nil
@@ -42,46 +42,46 @@ func halfOf(verdicts []model.PartitionService, n int32) int {
 	return servingHalf
 }
 
-func (s partitionSource) half(k model.TopicPartition) int {
+func (s PartitionSource) half(k model.TopicPartition) int {
 	return halfOf(s.verdicts(k.Topic), k.Partition)
 }
 
-func (s partitionSource) compare(a, b model.TopicPartition) int {
+func (s PartitionSource) Compare(a, b model.TopicPartition) int {
 	if a.Topic != b.Topic {
-		return s.topics().compare(a.Topic, b.Topic)
+		return s.topics().Compare(a.Topic, b.Topic)
 	}
 	return cmp.Or(s.half(a)-s.half(b), cmp.Compare(a.Partition, b.Partition))
 }
 
-func (s partitionSource) has(k model.TopicPartition) bool {
-	p := s.v.Partition(k)
-	return p != nil && p.Assignment != nil && s.v.KnowsTopic(k.Topic)
+func (s PartitionSource) Has(k model.TopicPartition) bool {
+	p := s.V.Partition(k)
+	return p != nil && p.Assignment != nil && s.V.KnowsTopic(k.Topic)
 }
 
-func (s partitionSource) first() (model.TopicPartition, bool) {
-	topic, _ := s.topics().first()
+func (s PartitionSource) First() (model.TopicPartition, bool) {
+	topic, _ := s.topics().First()
 	return s.firstOf(topic)
 }
 
-func (s partitionSource) firstOf(topic string) (model.TopicPartition, bool) {
+func (s PartitionSource) firstOf(topic string) (model.TopicPartition, bool) {
 	return s.next(model.TP(topic, -1), failingHalf, +1)
 }
 
-func (s partitionSource) last() (model.TopicPartition, bool) {
-	topic, _ := s.topics().last()
+func (s PartitionSource) Last() (model.TopicPartition, bool) {
+	topic, _ := s.topics().Last()
 	return s.next(model.TP(topic, maxPartition), servingHalf, -1)
 }
 
-func (s partitionSource) after(k model.TopicPartition) (model.TopicPartition, bool) {
+func (s PartitionSource) After(k model.TopicPartition) (model.TopicPartition, bool) {
 	return s.next(k, s.half(k), +1)
 }
 
-func (s partitionSource) before(k model.TopicPartition) (model.TopicPartition, bool) {
+func (s PartitionSource) Before(k model.TopicPartition) (model.TopicPartition, bool) {
 	return s.next(k, s.half(k), -1)
 }
 
 // next searches past a partition in one half of its topic, and then on in that direction.
-func (s partitionSource) next(k model.TopicPartition, half, direction int) (model.TopicPartition, bool) {
+func (s PartitionSource) next(k model.TopicPartition, half, direction int) (model.TopicPartition, bool) {
 	edge, firstHalf := int32(-1), failingHalf
 	if direction < 0 {
 		edge, firstHalf = maxPartition, servingHalf
@@ -102,23 +102,23 @@ func (s partitionSource) next(k model.TopicPartition, half, direction int) (mode
 	return model.TopicPartition{}, false
 }
 
-func (s partitionSource) nextFailing(k model.TopicPartition, direction int) (int32, bool) {
+func (s PartitionSource) nextFailing(k model.TopicPartition, direction int) (int32, bool) {
 	list := s.verdicts(k.Topic)
 	i, found := findVerdict(list, k.Partition)
 	if found || direction < 0 {
 		i += direction
 	}
 	for ; i >= 0 && i < len(list); i += direction {
-		if p := list[i]; p.Service >= model.ServiceNoAcksAll && s.has(model.TP(k.Topic, p.Partition)) {
+		if p := list[i]; p.Service >= model.ServiceNoAcksAll && s.Has(model.TP(k.Topic, p.Partition)) {
 			return p.Partition, true
 		}
 	}
 	return 0, false
 }
 
-func (s partitionSource) nextServing(k model.TopicPartition, direction int) (int32, bool) {
-	t, verdicts, counts := s.v.Topic(k.Topic), s.verdicts(k.Topic), s.by.Topic(k.Topic).Counts
-	if !s.v.KnowsTopic(k.Topic) || counts[model.ServiceOffline]+counts.Refusing() == t.PartitionCount() || direction > 0 && k.Partition == maxPartition {
+func (s PartitionSource) nextServing(k model.TopicPartition, direction int) (int32, bool) {
+	t, verdicts, counts := s.V.Topic(k.Topic), s.verdicts(k.Topic), s.By.Topic(k.Topic).Counts
+	if !s.V.KnowsTopic(k.Topic) || counts[model.ServiceOffline]+counts.Refusing() == t.PartitionCount() || direction > 0 && k.Partition == maxPartition {
 		return 0, false
 	}
 	step := t.PartitionAfter
@@ -132,11 +132,11 @@ func (s partitionSource) nextServing(k model.TopicPartition, direction int) (int
 	return n, p != nil
 }
 
-// allPartitions is quicker than walking the partitionSource.
-func allPartitions(f *model.Frame, by *model.Services) iter.Seq2[model.TopicPartition, query.Partition] {
-	s := partitionSource{f.Cluster(), by}
+// AllPartitions is quicker than walking the partitionSource.
+func AllPartitions(f *model.Frame, by *model.Services) iter.Seq2[model.TopicPartition, query.Partition] {
+	s := PartitionSource{f.Cluster(), by}
 	return func(yield func(model.TopicPartition, query.Partition) bool) {
-		for t := range s.topics().all {
+		for t := range s.topics().All {
 			deleting, verdicts := f.View.IsQueued(t.Name), s.verdicts(t.Name)
 			half := servingHalf
 			if verdicts != nil {
@@ -144,7 +144,7 @@ func allPartitions(f *model.Frame, by *model.Services) iter.Seq2[model.TopicPart
 			}
 			for ; half <= servingHalf; half++ {
 				for n, p := range t.Partitions() {
-					if tp := model.TP(t.Name, n); halfOf(verdicts, n) == half && !yield(tp, partitionRow(f, tp, p, deleting)) {
+					if tp := model.TP(t.Name, n); halfOf(verdicts, n) == half && !yield(tp, PartitionRow(f, tp, p, deleting)) {
 						return
 					}
 				}

@@ -1,4 +1,4 @@
-package ui
+package facts
 
 import (
 	"cmp"
@@ -11,45 +11,45 @@ import (
 	"kstate/ui/internal/words"
 )
 
-type brokerRow struct {
+type BrokerRow struct {
 	*model.BrokerStatus
-	said  model.BrokerReport // zero if it was not asked
-	rack  string
+	Said  model.BrokerReport // zero if it was not asked
+	Rack  string
 	gone  model.Departure // zero unless kstate saw it go down
 	drain model.Drain     // zero unless it is drained
 
 	controller bool
 }
 
-func brokerRowOf(f *model.Frame, id int32) *brokerRow {
-	if b := brokerOf(f, id); b != nil {
-		return newBrokerRow(f, b)
+func BrokerRowOf(f *model.Frame, id int32) *BrokerRow {
+	if b := BrokerOf(f, id); b != nil {
+		return NewBrokerRow(f, b)
 	}
 	return nil
 }
 
-func newBrokerRow(f *model.Frame, b *model.BrokerStatus) *brokerRow {
-	row := &brokerRow{BrokerStatus: b, said: reportOf(f, b.ID)}
+func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
+	row := &BrokerRow{BrokerStatus: b, Said: ReportOf(f, b.ID)}
 	row.controller = f.Controller.ID == b.ID && f.Controller.Status == model.ControllerActive
-	row.gone, _ = departureOf(f, b.ID)
-	row.rack = cmp.Or(rackOf(f, b.ID), row.gone.Broker.Rack)
+	row.gone, _ = DepartureOf(f, b.ID)
+	row.Rack = cmp.Or(rackOf(f, b.ID), row.gone.Broker.Rack)
 	if f.Attention != nil {
 		row.drain = f.Attention.Drained[b.ID]
 	}
 	return row
 }
 
-// departureOf is false unless a broker is down, and kstate saw it go.
-func departureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
+// DepartureOf is false unless a broker is down, and kstate saw it go.
+func DepartureOf(f *model.Frame, id int32) (gone model.Departure, seen bool) {
 	if f.Attention != nil && f.Cluster().Broker(id) == nil {
 		gone, seen = f.Attention.Departed[id]
 	}
 	return gone, seen
 }
 
-// lastSeen can follow the name of a broker. It is empty unless kstate saw it go down.
-func lastSeen(f *model.Frame, id int32) string {
-	gone, seen := departureOf(f, id)
+// LastSeen can follow the name of a broker. It is empty unless kstate saw it go down.
+func LastSeen(f *model.Frame, id int32) string {
+	gone, seen := DepartureOf(f, id)
 	if !seen {
 		return ""
 	}
@@ -64,21 +64,21 @@ func rackOf(f *model.Frame, id int32) string {
 	return ""
 }
 
-// reportOf is what a broker has said; zero if it was not asked.
-func reportOf(f *model.Frame, id int32) model.BrokerReport {
+// ReportOf is what a broker has said; zero if it was not asked.
+func ReportOf(f *model.Frame, id int32) model.BrokerReport {
 	if f.Attention == nil {
 		return model.BrokerReport{}
 	}
 	return f.Attention.Brokers[id]
 }
 
-func (b *brokerRow) reportsTrouble() bool {
-	return b.said.Unfit != "" || slices.ContainsFunc(b.said.Disks, func(d model.Disk) bool { return d.Failed })
+func (b *BrokerRow) ReportsTrouble() bool {
+	return b.Said.Unfit != "" || slices.ContainsFunc(b.Said.Disks, func(d model.Disk) bool { return d.Failed })
 }
 
-func disks(b *brokerRow) string {
+func Disks(b *BrokerRow) string {
 	var parts []string
-	for _, d := range b.said.Disks {
+	for _, d := range b.Said.Disks {
 		switch {
 		case d.Failed:
 			parts = append(parts, "failed")
@@ -91,8 +91,8 @@ func disks(b *brokerRow) string {
 	return cmp.Or(strings.Join(parts, " "), words.NotKnown)
 }
 
-// askedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
-func askedAgo(f *model.Frame) string {
+// AskedAgo says how old the brokers' answers are; empty if there are none, or they are fresh.
+func AskedAgo(f *model.Frame) string {
 	const fresh = 10_000 // ms
 	if f.Asking == nil || f.Asking.At == 0 || f.Now-f.Asking.At < fresh {
 		return ""
@@ -100,18 +100,18 @@ func askedAgo(f *model.Frame) string {
 	return " (asked " + words.AgeText(f.Now-f.Asking.At) + " ago)"
 }
 
-func brokerState(b *model.BrokerStatus) string {
+func BrokerState(b *model.BrokerStatus) string {
 	return strings.TrimSuffix(b.State.Text()+", "+b.Behavior, ", ")
 }
 
-func (b *brokerRow) drained() bool { return !b.drain.Since.IsZero() }
+func (b *BrokerRow) drained() bool { return !b.drain.Since.IsZero() }
 
-// state has the time since which it is so, if kstate knows that.
-func (b *brokerRow) state() string {
-	switch text := brokerState(b.BrokerStatus); {
+// StateText has the time since which it is so, if kstate knows that.
+func (b *BrokerRow) StateText() string {
+	switch text := BrokerState(b.BrokerStatus); {
 	case !b.gone.At.IsZero():
 		return text + " since " + b.gone.At.Format(time.TimeOnly)
-	case b.said.Stopped && b.State == model.BrokerLive && b.Behavior == "":
+	case b.Said.Stopped && b.State == model.BrokerLive && b.Behavior == "":
 		return "probably dead"
 	case b.drained() && b.State == model.BrokerLive:
 		return text + ", drained"
@@ -120,35 +120,35 @@ func (b *brokerRow) state() string {
 	}
 }
 
-func (b *brokerRow) stateAndRole() string {
+func (b *BrokerRow) StateAndRole() string {
 	if b.controller {
-		return b.state() + ", controller"
+		return b.StateText() + ", controller"
 	}
-	return b.state()
+	return b.StateText()
 }
 
-func endpoints(b *brokerRow) string {
+func Endpoints(b *BrokerRow) string {
 	if b.Endpoints == nil && !b.gone.At.IsZero() {
 		return words.EndpointText(b.gone.Broker.Endpoints)
 	}
 	return strings.Join(b.Endpoints, " ")
 }
 
-func (b *brokerRow) style() style {
-	if b.reportsTrouble() {
+func (b *BrokerRow) Style() style {
+	if b.ReportsTrouble() {
 		return bad
 	}
 	if b.drained() {
 		return warn
 	}
-	return brokerStyle(b.State)
+	return BrokerStyle(b.State)
 }
 
-// worstBrokers are n of some brokers, those in trouble first.
-func worstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
+// WorstBrokers are n of some brokers, those in trouble first.
+func WorstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
 	var troubled, others []model.BrokerStatus
 	for i := range brokers {
-		if b := &brokers[i]; newBrokerRow(f, b).isBad() {
+		if b := &brokers[i]; NewBrokerRow(f, b).IsBad() {
 			troubled = append(troubled, *b)
 		} else {
 			others = append(others, *b)
@@ -157,8 +157,8 @@ func worstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.B
 	return append(troubled, others...)[:n]
 }
 
-// brokerOf finds a broker by its id. It is nil if there is none.
-func brokerOf(f *model.Frame, id int32) *model.BrokerStatus {
+// BrokerOf finds a broker by its id. It is nil if there is none.
+func BrokerOf(f *model.Frame, id int32) *model.BrokerStatus {
 	for i := range f.Brokers {
 		if f.Brokers[i].ID == id {
 			return &f.Brokers[i]
@@ -167,7 +167,7 @@ func brokerOf(f *model.Frame, id int32) *model.BrokerStatus {
 	return nil
 }
 
-func brokerStyle(state model.BrokerState) style {
+func BrokerStyle(state model.BrokerState) style {
 	switch state {
 	case model.BrokerLive:
 		return plain
@@ -179,11 +179,11 @@ func brokerStyle(state model.BrokerState) style {
 	return bad
 }
 
-func (b *brokerRow) isBad() bool {
-	return b.State != model.BrokerLive || b.Behavior != "" || b.reportsTrouble() || b.drained()
+func (b *BrokerRow) IsBad() bool {
+	return b.State != model.BrokerLive || b.Behavior != "" || b.ReportsTrouble() || b.drained()
 }
 
-// isUp tells that the process of a broker runs.
-func isUp(b *model.BrokerStatus) bool {
+// IsUp tells that the process of a broker runs.
+func IsUp(b *model.BrokerStatus) bool {
 	return b.State == model.BrokerLive || b.State == model.BrokerShuttingDown || b.State == model.BrokerRunning
 }

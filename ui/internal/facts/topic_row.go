@@ -1,4 +1,4 @@
-package ui
+package facts
 
 import (
 	"strings"
@@ -8,20 +8,20 @@ import (
 	"kstate/ui/internal/words"
 )
 
-type topicRow struct {
+type TopicRow struct {
 	*model.Topic
-	view    *model.View
+	View    *model.View
 	found   *model.Attention // may be nil
 	service model.TopicService
 }
 
-func topicRowOf(f *model.Frame, name string) topicRow {
-	return topicRow{f.View.Topic(name), f.View, f.Attention, servicesOf(f).Topic(name)}
+func TopicRowOf(f *model.Frame, name string) TopicRow {
+	return TopicRow{f.View.Topic(name), f.View, f.Attention, ServicesOf(f).Topic(name)}
 }
 
 // unreadable counts the partitions whose state znodes cannot be read.
-func (t topicRow) unreadable() (n int) {
-	if _, anywhere := t.view.UnreadableCounts(); anywhere == 0 {
+func (t TopicRow) unreadable() (n int) {
+	if _, anywhere := t.View.UnreadableCounts(); anywhere == 0 {
 		return 0
 	}
 	for _, p := range t.Partitions() {
@@ -32,16 +32,16 @@ func (t topicRow) unreadable() (n int) {
 	return n
 }
 
-func (t topicRow) deleting() bool { return t.view.IsQueued(t.Name) }
+func (t TopicRow) Deleting() bool { return t.View.IsQueued(t.Name) }
 
-func (t topicRow) offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
+func (t TopicRow) Offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
 
-func (t topicRow) refusing() bool { return t.service.Counts.Refusing() > 0 }
+func (t TopicRow) Refusing() bool { return t.service.Counts.Refusing() > 0 }
 
-func (t topicRow) underReplicated() bool { return t.service.UnderReplicated > 0 }
+func (t TopicRow) UnderReplicated() bool { return t.service.UnderReplicated > 0 }
 
 // replicationFactor is the least and the greatest of its partitions, without the replicas that are being removed.
-func (t topicRow) replicationFactor() (least, greatest int) {
+func (t TopicRow) replicationFactor() (least, greatest int) {
 	searched := 0
 	for _, p := range t.Partitions() {
 		n := len(p.Assignment.Target())
@@ -51,7 +51,7 @@ func (t topicRow) replicationFactor() (least, greatest int) {
 		least = min(least, n)
 		greatest = max(greatest, n)
 		searched++
-		if searched == partitionsSearched || searched >= partitionsSampled && n*t.PartitionCount() == replicaCount(t.Topic) {
+		if searched == PartitionsSearched || searched >= partitionsSampled && n*t.PartitionCount() == ReplicaCount(t.Topic) {
 			break
 		}
 	}
@@ -61,12 +61,12 @@ func (t topicRow) replicationFactor() (least, greatest int) {
 // partitionsSampled is how many partitions stand for a topic that looks uniform, so that a frame stays cheap.
 const partitionsSampled = 16
 
-func (t topicRow) leastFactor() int {
+func (t TopicRow) LeastFactor() int {
 	least, _ := t.replicationFactor()
 	return least
 }
 
-func (t topicRow) factorText() string {
+func (t TopicRow) FactorText() string {
 	least, greatest := t.replicationFactor()
 	if least < greatest {
 		return itoa(least) + "-" + itoa(greatest)
@@ -74,8 +74,8 @@ func (t topicRow) factorText() string {
 	return words.NumberIf(least > 0, int32(least))
 }
 
-// minISR is 0 if it is not known. Unless the topic has a value of its own, each leader's applies.
-func (t topicRow) minISR() (n int) {
+// MinISR is 0 if it is not known. Unless the topic has a value of its own, each leader's applies.
+func (t TopicRow) MinISR() (n int) {
 	searched := 0
 	for _, p := range t.Partitions() {
 		if t.found == nil || searched == partitionsSampled {
@@ -87,27 +87,27 @@ func (t topicRow) minISR() (n int) {
 	return n
 }
 
-func (t topicRow) minISRText() string {
-	if n := t.minISR(); n > 0 {
+func (t TopicRow) MinISRText() string {
+	if n := t.MinISR(); n > 0 {
 		return itoa(n)
 	}
 	return "unknown"
 }
 
-func (t topicRow) style() style {
+func (t TopicRow) Style() style {
 	switch {
-	case t.Unreadable != "" || t.unreadable() > 0 || t.offline() || t.refusing():
+	case t.Unreadable != "" || t.unreadable() > 0 || t.Offline() || t.Refusing():
 		return bad
-	case t.PartitionCounts[model.OfflinePartition] > 0 && !t.deleting(): // as in the graphs; a replay of logs has no verdict
+	case t.PartitionCounts[model.OfflinePartition] > 0 && !t.Deleting(): // as in the graphs; a replay of logs has no verdict
 		return bad
-	case t.underReplicated() || t.view.TopicsIneligibleForDeletion.Has(t.Name) || story.FoundAbout(t.found, t.Name).Waits != nil:
+	case t.UnderReplicated() || t.View.TopicsIneligibleForDeletion.Has(t.Name) || story.FoundAbout(t.found, t.Name).Waits != nil:
 		return warn
 	}
 	return plain
 }
 
-// notes says what happens to a topic, the most urgent first.
-func (t topicRow) notes() string {
+// Notes says what happens to a topic, the most urgent first.
+func (t TopicRow) Notes() string {
 	var notes []string
 	add := func(on bool, note string) {
 		if on {
@@ -119,13 +119,13 @@ func (t topicRow) notes() string {
 	add(unreadable > 0, model.Plural(unreadable, "partition")+" unreadable")
 	notes = append(notes, serviceNotes(t.service)...)
 	waits := words.BlockersText(story.FoundAbout(t.found, t.Name).Waits)
-	add(t.deleting() && waits != "", "deletion waits for "+waits)
-	add(t.deleting() && waits == "", "being deleted")
+	add(t.Deleting() && waits != "", "deletion waits for "+waits)
+	add(t.Deleting() && waits == "", "being deleted")
 	add(t.Reassigning > 0, "reassigning "+itoa(t.Reassigning))
 	return strings.Join(notes, ", ")
 }
 
-func replicaCount(t *model.Topic) int {
+func ReplicaCount(t *model.Topic) int {
 	n := 0
 	for _, c := range t.ReplicaCounts {
 		n += c
@@ -133,5 +133,5 @@ func replicaCount(t *model.Topic) int {
 	return n
 }
 
-// partitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.
-const partitionsSearched = 1000
+// PartitionsSearched is how far a frame looks for trouble by itself. Beyond, only the findings lead there.
+const PartitionsSearched = 1000

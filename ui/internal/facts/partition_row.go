@@ -1,4 +1,4 @@
-package ui
+package facts
 
 import (
 	"strings"
@@ -7,11 +7,11 @@ import (
 	"kstate/model"
 )
 
-func partitionRowOf(f *model.Frame, tp model.TopicPartition) query.Partition {
-	return partitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
+func PartitionRowOf(f *model.Frame, tp model.TopicPartition) query.Partition {
+	return PartitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
 }
 
-func partitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
+func PartitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
 	row := query.Partition{Partition: p, Name: tp, Deleting: deleting, Found: f.Attention}
 	if f.Attention != nil {
 		row.MinISR = f.Attention.MinISR
@@ -19,7 +19,7 @@ func partitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, d
 	return row
 }
 
-func serves(p query.Partition) string {
+func Serves(p query.Partition) string {
 	service := p.Found.Service(p.Name)
 	if service == model.ServiceUnknown && p.IsOffline() { // it is being deleted, or only the controller's log shows it
 		service = model.ServiceOffline
@@ -27,14 +27,14 @@ func serves(p query.Partition) string {
 	return servesWords[service]
 }
 
-func leaderEpoch(p query.Partition) string {
+func LeaderEpoch(p query.Partition) string {
 	if p.Leadership == nil {
 		return "-"
 	}
 	return itoa(p.Leadership.LeaderEpoch)
 }
 
-func partitionStyle(p query.Partition) style {
+func PartitionStyle(p query.Partition) style {
 	switch {
 	case p.Deleting:
 	case p.IsOffline() || p.Found.Service(p.Name) >= model.ServiceNoAcksAll:
@@ -45,7 +45,7 @@ func partitionStyle(p query.Partition) style {
 	return plain
 }
 
-func partitionNotes(p query.Partition) string {
+func PartitionNotes(p query.Partition) string {
 	var notes []string
 	if p.Reassigning {
 		notes = append(notes, "reassigning")

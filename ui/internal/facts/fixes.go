@@ -1,4 +1,4 @@
-package ui
+package facts
 
 import (
 	"fmt"
@@ -9,22 +9,22 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// fixesFor is the worst concern of a subject that has remedies for it, or nil.
-func fixesFor(a *model.Attention, s model.Subject) *model.Concern {
+// FixesFor is the worst concern of a subject that has remedies for it, or nil.
+func FixesFor(a *model.Attention, s model.Subject) *model.Concern {
 	for c := range a.All {
-		if !isAbout(c, s) {
+		if !IsAbout(c, s) {
 			continue
 		}
-		if own := ownFixes(a, c, s); own != nil {
+		if own := OwnFixes(a, c, s); own != nil {
 			return own
 		}
 	}
 	return nil
 }
 
-// ownFixes is a concern with only those remedies that help one subject, or else its cause with those
+// OwnFixes is a concern with only those remedies that help one subject, or else its cause with those
 // that help that. It is nil if there are none.
-func ownFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
+func OwnFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Concern {
 	if s.Kind == model.ReplicaSubject {
 		s.Kind, s.Broker = model.PartitionSubject, 0
 	}
@@ -38,13 +38,13 @@ func ownFixes(a *model.Attention, c *model.Concern, s model.Subject) *model.Conc
 	if own.Fix != nil {
 		return &own
 	}
-	if cause := causeOf(a, c); cause != c {
-		return ownFixes(a, cause, cause.About)
+	if cause := CauseOf(a, c); cause != c {
+		return OwnFixes(a, cause, cause.About)
 	}
 	return nil
 }
 
-func isAbout(c *model.Concern, s model.Subject) bool {
+func IsAbout(c *model.Concern, s model.Subject) bool {
 	switch s.Kind {
 	case model.PartitionSubject, model.ReplicaSubject:
 		return c.Has(model.TP(s.Topic, s.Partition))
@@ -56,12 +56,12 @@ func isAbout(c *model.Concern, s model.Subject) bool {
 	return c.About == s
 }
 
-// fixTitle cuts a long remedy after its first step. The dialog has them all.
-func fixTitle(r *model.Remedy) string {
+// FixTitle cuts a long remedy after its first step. The dialog has them all.
+func FixTitle(r *model.Remedy) string {
 	const long = 120
 	const then = ", then "
 	steps, shown := strings.Split(r.Do, then), 1
-	if beginsByAbandoning(r) { // all remedies begin with that
+	if BeginsByAbandoning(r) { // all remedies begin with that
 		shown++
 	}
 	if len(steps) > shown && len(r.Do) > long {
@@ -70,12 +70,12 @@ func fixTitle(r *model.Remedy) string {
 	return r.Do
 }
 
-func beginsByAbandoning(r *model.Remedy) bool {
+func BeginsByAbandoning(r *model.Remedy) bool {
 	return len(r.Order) > 0 && r.Order[0].Abandons
 }
 
-// fixCost says what a remedy loses, and how far it helps.
-func fixCost(x *model.Fix, c *model.Concern) span {
+// FixCost says what a remedy loses, and how far it helps.
+func FixCost(x *model.Fix, c *model.Concern) span {
 	switch {
 	case len(x.Loses) > 0:
 		text := "loses records of " + x.Loses[0]
@@ -87,7 +87,7 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 		return span{bad, "loses records"}
 	case x.Harm != model.Harmless:
 		return span{warn, "has a side effect"}
-	case endsPause(x.Act): // there is nothing to test
+	case EndsPause(x.Act): // there is nothing to test
 		return span{}
 	case !x.Tried:
 		return span{warn, "not tested"}
@@ -101,25 +101,25 @@ func fixCost(x *model.Fix, c *model.Concern) span {
 	return span{good, "tested on a copy: no data loss"}
 }
 
-// bestFix is the first remedy for a topic, or nil.
-func bestFix(f *model.Frame, topic string) *model.Fix {
-	if c := fixesFor(f.Attention, words.TopicSubject(topic)); c != nil {
+// BestFix is the first remedy for a topic, or nil.
+func BestFix(f *model.Frame, topic string) *model.Fix {
+	if c := FixesFor(f.Attention, words.TopicSubject(topic)); c != nil {
 		return &c.Fix[0]
 	}
 	return nil
 }
 
-// endsPause reports whether all that a remedy does is to take or drop a held step.
-func endsPause(act []model.Command) bool {
+// EndsPause reports whether all that a remedy does is to take or drop a held step.
+func EndsPause(act []model.Command) bool {
 	if len(act) != 1 {
 		return false
 	}
 	_, drops := act[0].(model.DropStep)
-	return drops || letsRun(act[0])
+	return drops || LetsRun(act[0])
 }
 
-// causeOf is the concern that c follows from, or else c itself.
-func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
+// CauseOf is the concern that c follows from, or else c itself.
+func CauseOf(a *model.Attention, c *model.Concern) *model.Concern {
 	for i := range a.Concerns {
 		for j := range a.Concerns[i].Effects {
 			if a.Concerns[i].Effects[j].Key == c.Key {
@@ -130,8 +130,8 @@ func causeOf(a *model.Attention, c *model.Concern) *model.Concern {
 	return c
 }
 
-// letsRun reports whether a command lets a paused controller take steps.
-func letsRun(c model.Command) bool {
+// LetsRun reports whether a command lets a paused controller take steps.
+func LetsRun(c model.Command) bool {
 	switch c.(type) {
 	case model.Continue, model.StepBy, model.RunUntil:
 		return true

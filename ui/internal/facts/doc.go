@@ -1,0 +1,3 @@
+// Package facts looks up what a frame says about a broker, a topic or a partition, and orders them worst first. The
+// lists and the panes share it, so that they agree.
+package facts
