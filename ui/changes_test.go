@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/dump"
 )
 
 func textOfLines(lines []line) string {
@@ -16,8 +17,8 @@ func textOfLines(lines []line) string {
 }
 
 func TestOldAndNewContent(t *testing.T) {
-	var p payloads
-	got := textOfLines(p.changed("/x", []byte(`{"leader":1,"isr":[1,2],"gone":1}`), []byte(`{"leader":2,"isr":[1,2]}`)))
+	var p dump.Payloads
+	got := textOfLines(p.Changed("/x", []byte(`{"leader":1,"isr":[1,2],"gone":1}`), []byte(`{"leader":2,"isr":[1,2]}`)))
 	if want := " {\n-  \"leader\": 1,\n+  \"leader\": 2,\n   \"isr\": [1, 2]\n-  \"gone\": 1\n }\n"; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}

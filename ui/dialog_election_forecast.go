@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -230,12 +231,12 @@ func settingOf(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult)
 	if f.Mode.Beside() && p.ByDefault[r.Topic] { // ZooKeeper does not show that file
 		setting = model.UncleanSetting + "=false, unless server.properties has it"
 	}
-	return cmp.Or(noUncleanNeeded(&r.Verdict), setting)
+	return cmp.Or(dump.NoUncleanNeeded(&r.Verdict), setting)
 }
 
 // askedCandidates lists the candidates, with what their brokers have said.
 func askedCandidates(f *model.Frame, tp model.TopicPartition, v *model.Verdict, logs model.LogEnds) []line {
-	lines := candidateLines(v)
+	lines := dump.CandidateLines(v)
 	for i, c := range v.Candidates {
 		if end, known := logs.ByBroker[c.Broker]; known {
 			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -85,11 +86,11 @@ func newHelp(d *dashboard) dialog {
 	if v, ok := d.view.(searchable); ok {
 		lines := []line{{{faint, "Press / and type: word  field:value  field<3  field~regex  not  or  ( )"}}, nil}
 		for _, f := range v.fieldHelp() {
-			lines = append(lines, line{{keyName, canvas.Pad(f[0], factWidth)}, {plain, f[1]}})
+			lines = append(lines, line{{keyName, canvas.Pad(f[0], dump.FactWidth)}, {plain, f[1]}})
 		}
-		add("Filters", factWidth, lines)
+		add("Filters", dump.FactWidth, lines)
 	}
-	add("Symbols", factWidth, symbolLines())
+	add("Symbols", dump.FactWidth, symbolLines())
 	return h
 }
 
@@ -122,7 +123,7 @@ func keyLines(d *dashboard) []line {
 
 func symbolLines() (lines []line) {
 	explain := func(st style, sign, means string) {
-		lines = append(lines, line{{st, canvas.Pad(sign, factWidth)}, {plain, means}})
+		lines = append(lines, line{{st, canvas.Pad(sign, dump.FactWidth)}, {plain, means}})
 	}
 	explain(plain, "✗ ! ·", "an error, a warning, worth knowing")
 	explain(plain, ">5m00s", "for at least that long; it began before kstate looked")

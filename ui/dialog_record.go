@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 )
 
 const detailWidth = 110
@@ -28,7 +29,7 @@ func newRecordDetail(d *dashboard) dialog {
 	case nil:
 		if r.Input != nil {
 			p.lines = append(p.lines, line{{good, "» "}, {good, r.Input.String()}}, nil)
-			p.lines = append(p.lines, fieldLines(r.Input)...)
+			p.lines = append(p.lines, dump.FieldLines(r.Input)...)
 		}
 		return p
 	case *model.Call:
@@ -36,6 +37,6 @@ func newRecordDetail(d *dashboard) dialog {
 			p.lines = append(p.lines, line{{warn, "no response yet"}})
 		}
 	}
-	p.lines = append(p.lines, withOrigin(stepLines(r.Step, r.Result, &d.inspector.payloads), r.Origin)...)
+	p.lines = append(p.lines, dump.WithOrigin(dump.StepLines(r.Step, r.Result, &d.inspector.payloads), r.Origin)...)
 	return p
 }

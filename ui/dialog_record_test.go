@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 )
 
 // recordsFrame has one record of each kind that has details.
@@ -86,11 +87,11 @@ func dialogText(s *screen) string {
 // A long list is cut, and the rest is counted.
 func TestRecordDetailIsBounded(t *testing.T) {
 	r := &model.StopReplicaRequest{}
-	for i := range 2 * fieldsShown {
+	for i := range 2 * dump.FieldsShown {
 		r.Entries = append(r.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", int32(i))})
 	}
-	lines := fieldLines(r)
-	if n := len(lines); n > fieldsShown+20 {
+	lines := dump.FieldLines(r)
+	if n := len(lines); n > dump.FieldsShown+20 {
 		t.Errorf("%d lines", n)
 	}
 	found := false
@@ -106,7 +107,7 @@ func TestRecordDetailIsBounded(t *testing.T) {
 func TestListsWithinAnEntry(t *testing.T) {
 	r := &model.UpdateMetadataRequest{LiveBrokers: []model.Broker{{ID: 2, Epoch: 71, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Host: "b", Port: 9092}, {Listener: "SSL", Host: "::1", Port: 9093}}}, {ID: 3}}}
 	var b strings.Builder
-	for _, l := range fieldLines(r) {
+	for _, l := range dump.FieldLines(r) {
 		b.WriteString(l.Text() + "\n")
 	}
 	holds(t, "live brokers", b.String(), "  ID 2  epoch 71  endpoints PLAINTEXT://b:9092, SSL://[::1]:9093  rack none", "  ID 3  epoch 0  endpoints none  rack none")
@@ -149,7 +150,7 @@ func TestStepDetail(t *testing.T) {
 
 func TestFieldName(t *testing.T) {
 	for in, want := range map[string]string{"LeaderEpoch": "leader epoch", "ISR": "ISR", "TopicID": "topic ID", "IsNew": "is new", "RequestID": "request ID", "On": "on", "LeaderAndIsr": "LeaderAndIsr"} {
-		if got := fieldName(in); got != want {
+		if got := dump.FieldName(in); got != want {
 			t.Errorf("%s: %q, want %q", in, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 )
 
 // stepDetail shows in full what the engine's panes sum up. The keys that step the controller work here too.
@@ -41,7 +42,7 @@ func (s *stepDetail) follow(d *dashboard) {
 		s.lines = append(s.lines, line{{alarm, noReturn}, {bad, " " + loss + "."}})
 	}
 	if step.Total > 0 && (!narrator.stepsWholePhases() || !step.Records[0].IsEffect()) {
-		s.section("It begins with", stepLines(step.Records[0].Step, nil, &d.inspector.payloads))
+		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.inspector.payloads))
 	}
 	if step.Origin != nil {
 		s.section(stackTitle, stackLines(*step.Origin, step.strategy, detailWidth))
@@ -86,7 +87,7 @@ func requestLines(step *shownStep) (lines []line) {
 	return lines
 }
 
-func znodeChangeLines(step *shownStep, p *payloads) (lines []line) {
+func znodeChangeLines(step *shownStep, p *dump.Payloads) (lines []line) {
 	for _, write := range step.Writes {
 		block := changeLines([]model.ZnodeChange{write.ZnodeChange}, p)
 		if write.Failure != model.CodeOK {
@@ -108,7 +109,7 @@ func znodeChangeLines(step *shownStep, p *payloads) (lines []line) {
 
 func orderLines(step *shownStep) (lines []line) {
 	for _, r := range step.Records {
-		lines = append(lines, line{{stepStyle(r.Step), " " + r.Step.String()}})
+		lines = append(lines, line{{dump.StepStyle(r.Step), " " + r.Step.String()}})
 	}
 	if step.Total > len(step.Records) {
 		lines = append(lines, line{{faint, " and more; the log (v) has all once they are taken"}})

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/ui/internal/dump"
 	"kstate/zkwatch"
 )
 
@@ -83,7 +84,7 @@ func (o *operator) play(steps string) (keys int) {
 			badge, pattern, _ := strings.Cut(text, " ")
 			wanted := regexp.MustCompile(pattern)
 			o.until(step, func() bool {
-				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(recordLine(nextRecord(o.frame)).Text)
+				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(dump.RecordLine(nextRecord(o.frame)).Text)
 			})
 			continue
 		}

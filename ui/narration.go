@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -265,7 +266,7 @@ func (n *narrator) recordSentence(r *model.Record, when tense) span {
 	case r.Step != nil:
 		return span{plain, words.Marked(stepSentence(r.Step, when), r.Inferred)}
 	}
-	return recordLine(r)
+	return dump.RecordLine(r)
 }
 
 // goesOn tells that there is a next step, and that it is not about another topic than the followed one.

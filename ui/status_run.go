@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -155,7 +156,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		next := d.narrator().nextSentence(when, a.W-x)
 		return a.Put(x, 0, next.Style, words.FitNames(f.Cluster(), line{next}, a.W-x).Text())
 	case f.Past != nil:
-		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, recordLine(nextRecord(f)).Text)
+		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, dump.RecordLine(nextRecord(f)).Text)
 	default:
 		idle := idleText(f)
 		if idle.Text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {

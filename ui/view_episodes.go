@@ -8,6 +8,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/words"
 )
 
@@ -94,7 +95,7 @@ func (e episodeRow) searched() string {
 	var b strings.Builder
 	b.WriteString(e.summary().Text())
 	for i := max(e.First, e.history.First); i <= e.Last; i++ {
-		b.WriteString("\n" + recordLine(e.history.At(i-e.history.First)).Text)
+		b.WriteString("\n" + dump.RecordLine(e.history.At(i-e.history.First)).Text)
 	}
 	return b.String()
 }

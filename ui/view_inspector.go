@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/words"
 )
 
@@ -13,7 +14,7 @@ type inspector struct {
 	subject  model.Subject
 	why      bool // explains the subject instead
 	unfolded bool // shows the steps of the explanation's long remedies
-	payloads payloads
+	payloads dump.Payloads
 	decoded  decoded
 	seen     seenZnodes
 	pace     *pace

@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -21,7 +22,7 @@ type factSheet struct {
 
 // plainFact adds a value that no znode has.
 func (fs *factSheet) plainFact(name, value string) {
-	fs.lines = append(fs.lines, line{{faint, canvas.Pad(name, factWidth)}, {plain, value}})
+	fs.lines = append(fs.lines, line{{faint, canvas.Pad(name, dump.FactWidth)}, {plain, value}})
 }
 
 // countIndent leaves room for the longest name of a state.
@@ -34,11 +35,11 @@ func (fs *factSheet) count(state string, n int) {
 
 // fact adds a value and compares it with the znode, if that was read.
 func (fs *factSheet) fact(name, value, znode string, known bool) {
-	l := line{{faint, canvas.Pad(name, factWidth)}, {plain, value}}
+	l := line{{faint, canvas.Pad(name, dump.FactWidth)}, {plain, value}}
 	switch {
 	case !known:
 	case value == znode && canvas.Width(l.Text())+2 > fs.w:
-		l[0].Text = canvas.Pad(name, factWidth-2) + "= " // no room after the value
+		l[0].Text = canvas.Pad(name, dump.FactWidth-2) + "= " // no room after the value
 	case value == znode:
 		l = append(l, span{faint, " ="})
 	default:
@@ -63,7 +64,7 @@ func (fs *factSheet) differ(l line, difference string) {
 
 // derived adds a state and compares it with the one that follows from the znodes.
 func (fs *factSheet) derived(name, value, tree string) {
-	l := line{{faint, canvas.Pad(name, factWidth)}, {strong, value}}
+	l := line{{faint, canvas.Pad(name, dump.FactWidth)}, {strong, value}}
 	if tree != "" && value != tree {
 		fs.differ(l, "≠ znodes "+tree)
 		return
@@ -201,7 +202,7 @@ func compareReplicaStates(fs *factSheet, f *model.Frame, t *model.Topic) {
 		n int
 	}{{model.OnlineReplica, online}, {model.OfflineReplica, offline}} {
 		if x.n > 0 {
-			fs.differ(line{{faint, strings.Repeat(" ", factWidth-1)}}, fmt.Sprintf("≠ znodes %s %d", x.s, x.n))
+			fs.differ(line{{faint, strings.Repeat(" ", dump.FactWidth-1)}}, fmt.Sprintf("≠ znodes %s %d", x.s, x.n))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/story"
 )
 
@@ -22,7 +23,7 @@ func (in *inspector) stepColumns(f *model.Frame) canvas.Columns {
 		return canvas.Columns{Left: changeLines(z.Changes, &in.payloads)}
 	}
 	var c canvas.Columns
-	for _, l := range stepLines(f.At, nil, &in.payloads) {
+	for _, l := range dump.StepLines(f.At, nil, &in.payloads) {
 		c.Left = append(c.Left, canvas.Wrap(l, in.stepWidth, canvas.OwnIndent)...)
 	}
 	return c
@@ -31,7 +32,7 @@ func (in *inspector) stepColumns(f *model.Frame) canvas.Columns {
 const changesShown = 40
 
 // changeLines shows each znode with its old and its new content.
-func changeLines(changes []model.ZnodeChange, p *payloads) (out []line) {
+func changeLines(changes []model.ZnodeChange, p *dump.Payloads) (out []line) {
 	for i := range changes {
 		if i == changesShown {
 			return append(out, line{{faint, fmt.Sprintf("and %d more writes", len(changes)-i)}})
@@ -44,12 +45,12 @@ func changeLines(changes []model.ZnodeChange, p *payloads) (out []line) {
 		case was.Missing:
 			about = "did not exist"
 		case op.Kind == model.OpDelete:
-			content = p.signed(op.Path, was.Data, span{removed, "-"})
+			content = p.Signed(op.Path, was.Data, span{removed, "-"})
 		default:
-			content = p.changed(op.Path, was.Data, op.Data)
+			content = p.Changed(op.Path, was.Data, op.Data)
 		}
 		if content == nil && op.Kind != model.OpDelete {
-			content = p.signed(op.Path, op.Data, span{added, "+"})
+			content = p.Signed(op.Path, op.Data, span{added, "+"})
 		}
 		if i > 0 {
 			out = append(out, nil)
@@ -82,7 +83,7 @@ func recordChanges(h model.HistoryView, n int) (changes []model.ZnodeChange) {
 }
 
 // oldAndNew is the part of a record's details that shows what it has changed.
-func oldAndNew(h model.HistoryView, n int, p *payloads) []line {
+func oldAndNew(h model.HistoryView, n int, p *dump.Payloads) []line {
 	changes := recordChanges(h, n)
 	if len(changes) == 0 {
 		return nil

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/dump"
 )
 
 // The inspector compares memory and znodes, also if these are missing or unreadable.
@@ -87,29 +88,29 @@ func TestPayloads(t *testing.T) {
 		{``, "empty"},
 		{"\x00\xff", "00000000  00 ff                                             |..|"},
 	} {
-		var p payloads
+		var p dump.Payloads
 		var rows []string
-		for _, l := range p.lines([]byte(c.data)) {
+		for _, l := range p.Lines([]byte(c.data)) {
 			rows = append(rows, l.Text())
 		}
 		if got := strings.Join(rows, "\n"); got != c.want {
 			t.Errorf("%q is shown as\n%s\nwant\n%s", c.data, got, c.want)
 		}
 	}
-	var p payloads
-	if got := p.lines(nil)[0].Text(); got != "null" {
+	var p dump.Payloads
+	if got := p.Lines(nil)[0].Text(); got != "null" {
 		t.Errorf("null data is shown as %q", got)
 	}
-	if st := p.lines([]byte(`{"a":1}`))[1][1]; st.Style != jsonName || st.Text != `"a"` {
+	if st := p.Lines([]byte(`{"a":1}`))[1][1]; st.Style != jsonName || st.Text != `"a"` {
 		t.Errorf("a name is not coloured: %+v", st)
 	}
 }
 
 // A payload that is too large for colours is still shown.
 func TestLargePayload(t *testing.T) {
-	var p payloads
-	data := []byte(`{"partitions":{"0":[1]` + strings.Repeat(`,"1":[1,2,3]`, highlightLimit/10) + `}}`)
-	if n := len(p.lines(data)); n < highlightLimit/10 {
+	var p dump.Payloads
+	data := []byte(`{"partitions":{"0":[1]` + strings.Repeat(`,"1":[1,2,3]`, dump.HighlightLimit/10) + `}}`)
+	if n := len(p.Lines(data)); n < dump.HighlightLimit/10 {
 		t.Errorf("%d lines", n)
 	}
 }
@@ -120,8 +121,8 @@ func FuzzPayload(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		var p payloads
-		p.lines(data)
+		var p dump.Payloads
+		p.Lines(data)
 	})
 }
 
@@ -133,8 +134,8 @@ func TestSecretsAreNotShown(t *testing.T) {
 	for _, l := range in.appendZnode(nil, &model.Znode{Path: path, Data: data}) {
 		texts = append(texts, l.Text())
 	}
-	var p payloads
-	for _, l := range callLines(&model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: data}, {Kind: model.OpGet, Path: path}}},
+	var p dump.Payloads
+	for _, l := range dump.CallLines(&model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: data}, {Kind: model.OpGet, Path: path}}},
 		&model.Result{Ops: []model.OpResult{{}, {Data: data}}}, &p) {
 		texts = append(texts, l.Text())
 	}

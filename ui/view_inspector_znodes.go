@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 )
 
 // decoded is the content of the znodes that were inspected.
@@ -48,7 +49,7 @@ func decode(r *model.Inspection) decoded {
 }
 
 func (d *decoded) decodeZnode(z *model.Znode) error {
-	path := kafkaPath(z.Path)
+	path := dump.KafkaPath(z.Path)
 	switch model.ParsePath(path).Kind {
 	case model.DeleteTopicZnode:
 		d.marker = yes
@@ -131,9 +132,9 @@ func (in *inspector) appendZnode(out []line, z *model.Znode) []line {
 	out = append(out, line{{faint, about}})
 	if was, ok := in.seen.Before(z); ok {
 		out = append(out, line{{faint, "changed since version " + itoa(was.Stat.Version)}})
-		return append(out, in.payloads.changed(z.Path, was.Data, z.Data)...)
+		return append(out, in.payloads.Changed(z.Path, was.Data, z.Data)...)
 	}
-	return append(out, in.payloads.ofZnode(z.Path, z.Data)...)
+	return append(out, in.payloads.OfZnode(z.Path, z.Data)...)
 }
 
 // seenZnodes has the last two versions of each znode that the inspector has shown of its subject.

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/words"
 )
 
@@ -82,7 +83,7 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 		longest := 0
 		for _, n := range h.rows(s, a.H) {
 			r := h.kind.row(of, n)
-			longest = max(longest, canvas.Width(recordLine(r.Record).Text)+1+canvas.Width(h.outcome(r.Result)))
+			longest = max(longest, canvas.Width(dump.RecordLine(r.Record).Text)+1+canvas.Width(h.outcome(r.Result)))
 		}
 		h.x = max(0, min(h.x, longest-(a.W-recordMargin)))
 	}
@@ -158,7 +159,7 @@ func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	if r.Step != nil {
 		mark = stepMark(r)
 	}
-	l := recordLine(r)
+	l := dump.RecordLine(r)
 	if r.Inferred {
 		mark = "~"
 	}

@@ -9,6 +9,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -102,11 +103,11 @@ func znodeLines(c *story.Write, detail writeDetail, w int) []line {
 		return append(rows, line{{bad, "   refused: " + c.Failure.String()}})
 	case c.Op.Kind == model.OpDelete || len(c.Op.Data) == 0:
 		return rows
-	case len(c.Op.Data)+len(c.Before.Data) > highlightLimit:
+	case len(c.Op.Data)+len(c.Before.Data) > dump.HighlightLimit:
 		return append(rows, line{{faint, "   " + itoa(len(c.Op.Data)) + " bytes"}})
 	}
-	before := model.MaskedData(kafkaPath(c.Op.Path), c.Before.Data)
-	after := model.MaskedData(kafkaPath(c.Op.Path), c.Op.Data)
+	before := model.MaskedData(dump.KafkaPath(c.Op.Path), c.Before.Data)
+	after := model.MaskedData(dump.KafkaPath(c.Op.Path), c.Op.Data)
 	if c.Before.Err != "" {
 		rows = append(rows, line{{faint, "   from an unknown content to"}})
 	}
@@ -119,7 +120,7 @@ func znodeLines(c *story.Write, detail writeDetail, w int) []line {
 	return rows
 }
 
-func highlighted(text string) line { return slices.Concat(colour(jsonLexer, text)...) }
+func highlighted(text string) line { return slices.Concat(dump.Colour(dump.JSONLexer, text)...) }
 
 func jsonRows(sign span, data []byte, w int) []line {
 	if len(data) == 0 {

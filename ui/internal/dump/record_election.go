@@ -1,4 +1,4 @@
-package ui
+package dump
 
 import (
 	"cmp"
@@ -21,10 +21,10 @@ func electLines(s *model.Elect) []line {
 		{{strong, "elect " + s.TopicPartition.String()}, {faint, " by strategy "}, {plain, v.Strategy.String()}},
 		{{st, outcome}},
 	}
-	if text := cmp.Or(s.Setting, noUncleanNeeded(v)); text != "" {
+	if text := cmp.Or(s.Setting, NoUncleanNeeded(v)); text != "" {
 		out = append(out, line{{faint, text}})
 	}
-	out = append(out, candidateLines(v)...)
+	out = append(out, CandidateLines(v)...)
 	if v.New != nil {
 		out = append(out, line{{faint, "writes "}, {plain, "leader " + model.LeaderName(v.New.Leader) + "  ISR " + model.IDsOrNone(v.New.ISR) + "  leader epoch " + itoa(v.New.LeaderEpoch)}})
 	}
@@ -34,8 +34,8 @@ func electLines(s *model.Elect) []line {
 	return out
 }
 
-// candidateLines shows who was considered, in order, and what was in the way.
-func candidateLines(v *model.Verdict) []line {
+// CandidateLines shows who was considered, in order, and what was in the way.
+func CandidateLines(v *model.Verdict) []line {
 	var out []line
 	for i := range v.Candidates {
 		c := &v.Candidates[i]
@@ -53,8 +53,8 @@ func candidateLines(v *model.Verdict) []line {
 	return out
 }
 
-// noUncleanNeeded says so if an election that could be unclean has not looked at the setting.
-func noUncleanNeeded(v *model.Verdict) string {
+// NoUncleanNeeded says so if an election that could be unclean has not looked at the setting.
+func NoUncleanNeeded(v *model.Verdict) string {
 	if v.Strategy == model.OfflineStrategy && v.New != nil && !v.Unclean {
 		return "its ISR has an online replica, so the unclean election config is not read"
 	}

@@ -1,11 +1,11 @@
-package ui
+package dump
 
 import "github.com/alecthomas/chroma/v2"
 
 // chroma has lexers for both, but importing one reads the heads of all its 300, at the start of every
 // command. These are compiled when they are first used.
 var (
-	jsonLexer = chroma.MustNewLexer(&chroma.Config{Name: "JSON"}, jsonRules)
+	JSONLexer = chroma.MustNewLexer(&chroma.Config{Name: "JSON"}, jsonRules)
 	hexLexer  = chroma.MustNewLexer(&chroma.Config{Name: "Hexdump"}, hexRules)
 )
 

@@ -1,4 +1,4 @@
-package ui
+package dump
 
 import (
 	"bytes"
@@ -12,18 +12,18 @@ import (
 	"kstate/model"
 )
 
-// highlightLimit is the most bytes of a payload that get colours.
-const highlightLimit = 64 << 10
+// HighlightLimit is the most bytes of a payload that get colours.
+const HighlightLimit = 64 << 10
 
-// payloads remembers how payloads look, so that it is worked out only once.
-type payloads struct {
+// Payloads remembers how payloads look, so that it is worked out only once.
+type Payloads struct {
 	known map[string][]line
 }
 
 const payloadsKept = 64
 
-// lines shows a payload: JSON indented, text as it is, anything else in hexadecimal.
-func (p *payloads) lines(data []byte) []line {
+// Lines shows a payload: JSON indented, text as it is, anything else in hexadecimal.
+func (p *Payloads) Lines(data []byte) []line {
 	if data == nil {
 		return []line{{{faint, "null"}}}
 	}
@@ -38,14 +38,14 @@ func (p *payloads) lines(data []byte) []line {
 	return out
 }
 
-// ofZnode shows the payload of a znode without its secrets.
-func (p *payloads) ofZnode(path string, data []byte) []line {
-	return p.lines(model.MaskedData(kafkaPath(path), data))
+// OfZnode shows the payload of a znode without its secrets.
+func (p *Payloads) OfZnode(path string, data []byte) []line {
+	return p.Lines(model.MaskedData(KafkaPath(path), data))
 }
 
-// changed shows a payload with what has changed in it: - for a line that is gone, + for a new one.
-func (p *payloads) changed(path string, old, new []byte) (out []line) {
-	before, after := p.ofZnode(path, old), p.ofZnode(path, new)
+// Changed shows a payload with what has changed in it: - for a line that is gone, + for a new one.
+func (p *Payloads) Changed(path string, old, new []byte) (out []line) {
+	before, after := p.OfZnode(path, old), p.OfZnode(path, new)
 	key := func(l line) string { return strings.TrimSuffix(l.Text(), ",") } // the last field has no comma
 	ahead := map[string]int{}                                               // the lines of after that are still to come
 	for _, l := range after {
@@ -67,9 +67,9 @@ func (p *payloads) changed(path string, old, new []byte) (out []line) {
 	return out
 }
 
-// signed shows a whole payload as new or as gone.
-func (p *payloads) signed(path string, data []byte, sign span) (out []line) {
-	for _, l := range p.ofZnode(path, data) {
+// Signed shows a whole payload as new or as gone.
+func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
+	for _, l := range p.OfZnode(path, data) {
 		out = append(out, line{sign, {sign.Style, l.Text()}})
 	}
 	return out
@@ -80,11 +80,11 @@ func layOut(data []byte) []line {
 	case len(data) == 0:
 		return []line{{{faint, "empty"}}}
 	case json.Valid(data):
-		return colour(jsonLexer, indentJSON(data))
+		return Colour(JSONLexer, indentJSON(data))
 	case isText(data):
-		return colour(jsonLexer, string(data))
+		return Colour(JSONLexer, string(data))
 	}
-	return colour(hexLexer, hex.Dump(data))
+	return Colour(hexLexer, hex.Dump(data))
 }
 
 func isText(data []byte) bool {
@@ -116,9 +116,9 @@ func indentJSON(data []byte) string {
 	return strings.Join(out, "\n")
 }
 
-// colour highlights a text.
-func colour(lexer chroma.Lexer, text string) []line {
-	if len(text) > highlightLimit {
+// Colour highlights a text.
+func Colour(lexer chroma.Lexer, text string) []line {
+	if len(text) > HighlightLimit {
 		return plainLines(text)
 	}
 	tokens, err := lexer.Tokenise(nil, text)
@@ -170,8 +170,8 @@ func tokenStyle(t chroma.TokenType) style {
 	return plain
 }
 
-// kafkaPath removes a chroot from a path, as far as it can be recognized.
-func kafkaPath(path string) string {
+// KafkaPath removes a chroot from a path, as far as it can be recognized.
+func KafkaPath(path string) string {
 	if model.ParsePath(path).Kind != model.UnknownZnode {
 		return path
 	}

@@ -1,4 +1,4 @@
-package ui
+package dump
 
 import (
 	"fmt"
@@ -13,12 +13,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// fieldsShown is the most lines of one list. A request may have 100,000 partitions.
-const fieldsShown = 500
+// FieldsShown is the most lines of one list. A request may have 100,000 partitions.
+const FieldsShown = 500
 
-// fieldLines shows the fields of a request, an event or a response, and the entries of its
+// FieldLines shows the fields of a request, an event or a response, and the entries of its
 // lists, a line each.
-func fieldLines(v any) []line { return appendFields(nil, reflect.ValueOf(v), "") }
+func FieldLines(v any) []line { return appendFields(nil, reflect.ValueOf(v), "") }
 
 func appendFields(out []line, v reflect.Value, margin string) []line {
 	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
@@ -33,12 +33,12 @@ func appendFields(out []line, v reflect.Value, margin string) []line {
 	t := v.Type()
 	for i := range v.NumField() {
 		f := v.Field(i)
-		name := fieldName(t.Field(i).Name)
+		name := FieldName(t.Field(i).Name)
 		text, plainValue := valueText(f)
 		switch {
 		case f.Kind() == reflect.Pointer && f.IsNil(): // not set
 		case plainValue:
-			out = append(out, line{{plain, margin}, {faint, canvas.Pad(name, factWidth)}, {plain, text}})
+			out = append(out, line{{plain, margin}, {faint, canvas.Pad(name, FactWidth)}, {plain, text}})
 		case t.Field(i).Anonymous:
 			out = appendFields(out, f, margin)
 		case f.Kind() == reflect.Slice:
@@ -54,7 +54,7 @@ func appendFields(out []line, v reflect.Value, margin string) []line {
 
 func appendEntries(out []line, list reflect.Value, margin string) []line {
 	for i := range list.Len() {
-		if i == fieldsShown {
+		if i == FieldsShown {
 			return append(out, line{{plain, margin}, {faint, fmt.Sprintf("and %d more", list.Len()-i)}})
 		}
 		out = append(out, append(line{{plain, margin}}, entrySpans(nil, list.Index(i))...))
@@ -92,7 +92,7 @@ func entrySpans(out line, v reflect.Value) line {
 			if !ok {
 				text = listText(v.Field(i))
 			}
-			out = append(out, span{faint, gap + fieldName(f.Name) + " "}, span{plain, text})
+			out = append(out, span{faint, gap + FieldName(f.Name) + " "}, span{plain, text})
 		default:
 			out = entrySpans(out, v.Field(i))
 		}
@@ -175,9 +175,9 @@ func mapText(v reflect.Value) string {
 	return words.OrNone(strings.Join(out, " "))
 }
 
-// fieldName is the name of a field in words: LeaderEpoch becomes "leader epoch". Names of
+// FieldName is the name of a field in words: LeaderEpoch becomes "leader epoch". Names of
 // requests stay as they are.
-func fieldName(s string) string {
+func FieldName(s string) string {
 	switch s {
 	case "TopicPartition":
 		return "partition"
@@ -199,4 +199,4 @@ func fieldName(s string) string {
 	return strings.Join(words, " ")
 }
 
-const factWidth = 17
+const FactWidth = 17

@@ -1,4 +1,4 @@
-package ui
+package dump
 
 import (
 	"fmt"
@@ -11,19 +11,19 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// stepLines shows a step in full, and its result.
-func stepLines(s model.Step, r *model.Result, p *payloads) []line {
-	out := []line{{{stepStyle(s), s.String()}}, nil}
+// StepLines shows a step in full, and its result.
+func StepLines(s model.Step, r *model.Result, p *Payloads) []line {
+	out := []line{{{StepStyle(s), s.String()}}, nil}
 	switch s := s.(type) {
 	case *model.Elect:
 		return append(out[:0], electLines(s)...)
 	case *model.Call:
 		out[0] = line{{strong, callTitle(s)}}
-		return append(out, callLines(s, r, p)...)
+		return append(out, CallLines(s, r, p)...)
 	case *model.OpenBatch:
 		return append(out, batchLines(s)...)
 	case *model.Send:
-		return append(out, fieldLines(s.Request)...)
+		return append(out, FieldLines(s.Request)...)
 	case *model.Begin:
 		return append(out, eventLines(&s.Event)...)
 	case *model.End:
@@ -32,11 +32,11 @@ func stepLines(s model.Step, r *model.Result, p *payloads) []line {
 		}
 		return append(out, eventLines(&s.Event)...)
 	case *model.Reply:
-		return append(out, fieldLines(s.Response)...)
+		return append(out, FieldLines(s.Response)...)
 	case *model.Log, *model.Watch:
 		return out[:1]
 	}
-	return append(out, fieldLines(s)...)
+	return append(out, FieldLines(s)...)
 }
 
 func batchLines(s *model.OpenBatch) (out []line) {
@@ -56,8 +56,8 @@ func batchLines(s *model.OpenBatch) (out []line) {
 	return out
 }
 
-// withOrigin adds to the lines of a step Kafka's function above them, and its callers below.
-func withOrigin(lines []line, o *model.Origin) []line {
+// WithOrigin adds to the lines of a step Kafka's function above them, and its callers below.
+func WithOrigin(lines []line, o *model.Origin) []line {
 	if o == nil || len(*o) == 0 {
 		return lines
 	}
@@ -71,10 +71,10 @@ func withOrigin(lines []line, o *model.Origin) []line {
 
 func eventLines(e *model.QueuedEvent) []line {
 	out := []line{
-		{{faint, canvas.Pad("event", factWidth)}, {plain, "#" + itoa(e.Seq)}},
-		{{faint, canvas.Pad("caused by", factWidth)}, {plain, words.OrNone(e.Cause)}},
+		{{faint, canvas.Pad("event", FactWidth)}, {plain, "#" + itoa(e.Seq)}},
+		{{faint, canvas.Pad("caused by", FactWidth)}, {plain, words.OrNone(e.Cause)}},
 	}
-	return append(out, fieldLines(e.Event)...)
+	return append(out, FieldLines(e.Event)...)
 }
 
 func callTitle(s *model.Call) string {
@@ -92,20 +92,20 @@ func callTitle(s *model.Call) string {
 	return title
 }
 
-// callLines shows each operation with its data, and below it the result.
-func callLines(s *model.Call, r *model.Result, p *payloads) []line {
+// CallLines shows each operation with its data, and below it the result.
+func CallLines(s *model.Call, r *model.Result, p *Payloads) []line {
 	var out []line
 	if r != nil && r.Code != model.CodeOK {
 		out = append(out, line{{bad, "no response: " + r.Code.String()}})
 	}
 	for i := range s.Ops {
-		if i == fieldsShown {
+		if i == FieldsShown {
 			return append(out, line{{faint, fmt.Sprintf("and %d more operations", len(s.Ops)-i)}})
 		}
 		op := &s.Ops[i]
 		out = append(out, line{{faint, itoa(i+1) + " "}, {strong, op.Kind.String() + " " + op.Path}, {faint, versionText(op)}})
 		if op.Kind.Writes() && op.Kind != model.OpDelete {
-			out = append(out, canvas.Indented("    ", p.ofZnode(op.Path, op.Data))...)
+			out = append(out, canvas.Indented("    ", p.OfZnode(op.Path, op.Data))...)
 		}
 		if r != nil && i < len(r.Ops) {
 			out = append(out, resultLines(op, &r.Ops[i], p)...)
@@ -115,7 +115,7 @@ func callLines(s *model.Call, r *model.Result, p *payloads) []line {
 }
 
 // resultLines shows the result of one operation.
-func resultLines(op *model.Op, r *model.OpResult, p *payloads) []line {
+func resultLines(op *model.Op, r *model.OpResult, p *Payloads) []line {
 	switch {
 	case r.Check != model.CodeOK:
 		return []line{{{bad, "  → not done, because /controller_epoch has changed: " + r.Check.String()}}}
@@ -125,7 +125,7 @@ func resultLines(op *model.Op, r *model.OpResult, p *payloads) []line {
 	out := []line{{{good, "  → OK"}, {faint, resultStat(op, r)}}}
 	switch op.Kind {
 	case model.OpGet:
-		out = append(out, canvas.Indented("    ", p.ofZnode(op.Path, r.Data))...)
+		out = append(out, canvas.Indented("    ", p.OfZnode(op.Path, r.Data))...)
 	case model.OpChildren:
 		out = append(out, line{{plain, "    " + words.OrNone(strings.Join(r.Children, ", "))}})
 	}
@@ -142,8 +142,8 @@ func resultStat(op *model.Op, r *model.OpResult) string {
 	return fmt.Sprintf("  version %d  czxid %d  mzxid %d", r.Stat.Version, r.Stat.Czxid, r.Stat.Mzxid)
 }
 
-// stepStyle makes transitions, errors and reads look different.
-func stepStyle(s model.Step) style {
+// StepStyle makes transitions, errors and reads look different.
+func StepStyle(s model.Step) style {
 	switch s := s.(type) {
 	case *model.Begin, *model.End:
 		return heading
@@ -187,10 +187,10 @@ func versionText(o *model.Op) string {
 	return fmt.Sprintf(" if version %d", o.Version)
 }
 
-func recordLine(r *model.Record) span {
+func RecordLine(r *model.Record) span {
 	switch {
 	case r.Step != nil:
-		return span{stepStyle(r.Step), r.Step.String()}
+		return span{StepStyle(r.Step), r.Step.String()}
 	case r.Input != nil:
 		return span{good, r.Input.String()}
 	}
