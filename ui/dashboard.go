@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -26,11 +27,11 @@ type dashboard struct {
 	commonKeys []binding // the keys that work in every view
 
 	// The newest frame, and what has been derived from the frames so far.
-	frame              *model.Frame    // noFrame until the first one arrives
-	pace               pace            // whether the controller is paused or slow enough to show single steps
-	motion             motion          // of the marks in the graphs
-	following          story.Following // the topic or election whose progress the Step tab shows
-	shown              shownSteps      // see step
+	frame              *model.Frame         // noFrame until the first one arrives
+	pace               narration.Pace       // whether the controller is paused or slow enough to show single steps
+	motion             motion               // of the marks in the graphs
+	following          story.Following      // the topic or election whose progress the Step tab shows
+	shown              narration.ShownSteps // see step
 	chart, chartOfCopy healthChart
 
 	refusedForecast *model.Forecast // the last one that had the wrong step size
@@ -137,7 +138,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.syncLogCursors(f)
 	d.noteHealth(d.frame, f)
 	d.frame, d.dirty = f, true
-	d.pace.note(f)
+	d.pace.Note(f)
 	d.following.Update(f)
 	d.noteMotion()
 	d.notices.receive(f)
@@ -154,7 +155,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 
 // noteMotion is called for each new frame, and when another view is shown.
 func (d *dashboard) noteMotion() {
-	d.motion.note(d.frame, &d.following, d.shownStory(), d.pace.isStill(d.frame))
+	d.motion.note(d.frame, &d.following, d.shownStory(), d.pace.IsStill(d.frame))
 }
 
 // resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a copy and its
@@ -167,7 +168,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.episodes.moved = false // its cursor returns to the newest row
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
-	d.shown = shownSteps{}
+	d.shown = narration.ShownSteps{}
 	d.chartOfCopy = healthChart{}
 	d.steps = stepQueue{}
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it

@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 )
 
@@ -204,7 +205,7 @@ func (d *dashboard) demoHint() line {
 	broker := "broker " + itoa(run.broker)
 	switch stepped := run.demo != productionDemo && !run.over; {
 	case d.offersNextDemo():
-		return press("enter", "for the next demo: "+lowerFirst(demoMenu(f)[run.demo+1].name))
+		return press("enter", "for the next demo: "+narration.LowerFirst(demoMenu(f)[run.demo+1].name))
 	case !run.begun:
 		return line{title, {faint, "starting a new lab …"}}
 	case d.demoWaitsForS():
@@ -229,7 +230,7 @@ func (d *dashboard) demoHint() line {
 		return line{{heading, "That was the last demo. "}, {plain, "Try "}, {strong, ownCluster}}
 	}
 	switch {
-	case run.repaired && d.pace.held:
+	case run.repaired && d.pace.Held:
 		return press("→", "for each step, or space for the rest")
 	case run.repaired:
 		return line{title, {strong, "the cluster recovers …"}}

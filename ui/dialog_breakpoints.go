@@ -27,7 +27,7 @@ func newBreakpoints(d *dashboard) dialog {
 	b := &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
 	isHeld := d.frame.Run == model.Paused && d.frame.Past == nil
 	if d.showsSteps() || isHeld {
-		b.methods = shownMethods(d.narrator().step())
+		b.methods = shownMethods(d.narrator().Step())
 	}
 	return b
 }

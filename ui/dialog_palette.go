@@ -12,6 +12,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
 
@@ -69,7 +70,7 @@ func newPalette(d *dashboard) dialog {
 	}
 	for x := demo(0); x < moreExercises && noScenarios(d) == ""; x++ {
 		item := demoItem(d.frame, x)
-		item.text, item.note = "demo "+itoa(int(x)+1), canvas.Pad("x", helpKey)+lowerFirst(item.text)
+		item.text, item.note = "demo "+itoa(int(x)+1), canvas.Pad("x", helpKey)+narration.LowerFirst(item.text)
 		p.all = append(p.all, item)
 	}
 	for _, c := range d.healthCounts() {

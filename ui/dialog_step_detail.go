@@ -10,6 +10,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
+	"kstate/ui/internal/narration"
 )
 
 // stepDetail shows in full what the engine's panes sum up. The keys that step the controller work here too.
@@ -27,27 +28,27 @@ func newStepDetail(*dashboard) dialog {
 func (s *stepDetail) follow(d *dashboard) {
 	narrator := d.narrator()
 	f := d.frame
-	step := narrator.step()
+	step := narrator.Step()
 	if s.position != f.Position {
 		s.scroll.Y = 0
 	}
 	s.position = f.Position
-	s.name = step.source.when.of("Last step", "Next step")
+	s.name = step.Source.When.Of("Last step", "Next step")
 	s.rows = nil
-	s.lines = []line{{cmp.Or(narrator.lastSentence(), span{faint, "None: the controller is between events."})}}
-	if step.source.when == doIt {
-		s.lines = []line{{narrator.nextSentence(doIt, detailWidth)}, {{faint, heldText(f) + "."}}}
+	s.lines = []line{{cmp.Or(narrator.LastSentence(), span{faint, "None: the controller is between events."})}}
+	if step.Source.When == narration.DoIt {
+		s.lines = []line{{narrator.NextSentence(narration.DoIt, detailWidth)}, {{faint, heldText(f) + "."}}}
 	}
-	if loss := narrator.loss(); loss != "" && step.source.when == doIt {
-		s.lines = append(s.lines, line{{alarm, noReturn}, {bad, " " + loss + "."}})
+	if loss := narrator.Loss(); loss != "" && step.Source.When == narration.DoIt {
+		s.lines = append(s.lines, line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
 	}
-	if step.Total > 0 && (!narrator.stepsWholePhases() || !step.Records[0].IsEffect()) {
+	if step.Total > 0 && (!narrator.StepsWholePhases() || !step.Records[0].IsEffect()) {
 		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.inspector.payloads))
 	}
 	if step.Origin != nil {
-		s.section(stackTitle, stackLines(*step.Origin, step.strategy, detailWidth))
+		s.section(stackTitle, stackLines(*step.Origin, step.Strategy, detailWidth))
 	}
-	s.section("Requests", slices.Concat(requestLines(step), senderLines(step, detailWidth), noteLines(step.sendsNote(f), detailWidth)))
+	s.section("Requests", slices.Concat(requestLines(step), senderLines(step, detailWidth), noteLines(step.SendsNote(f), detailWidth)))
 	s.section("Znodes, before and after", znodeChangeLines(step, &d.inspector.payloads))
 	s.section("In order", orderLines(step))
 }
@@ -68,11 +69,11 @@ func heldText(f *model.Frame) string {
 	return "Not taken yet"
 }
 
-func requestLines(step *shownStep) (lines []line) {
+func requestLines(step *narration.ShownStep) (lines []line) {
 	const entries = 20 // of each request
 	for i := range step.Sends {
 		x := &step.Sends[i]
-		lines = append(lines, line{{plain, " "}, requestName(x), {plain, " to " + model.JoinIDs(x.Brokers)}})
+		lines = append(lines, line{{plain, " "}, narration.RequestName(x), {plain, " to " + model.JoinIDs(x.Brokers)}})
 		for _, send := range x.Requests {
 			l := line{{faint, "   broker " + itoa(send.Broker) + ", " + model.Plural(send.Request.Size(), "partition") + ":"}}
 			for n := range min(entries, send.Request.Size()) {
@@ -87,7 +88,7 @@ func requestLines(step *shownStep) (lines []line) {
 	return lines
 }
 
-func znodeChangeLines(step *shownStep, p *dump.Payloads) (lines []line) {
+func znodeChangeLines(step *narration.ShownStep, p *dump.Payloads) (lines []line) {
 	for _, write := range step.Writes {
 		block := changeLines([]model.ZnodeChange{write.ZnodeChange}, p)
 		if write.Failure != model.CodeOK {
@@ -97,7 +98,7 @@ func znodeChangeLines(step *shownStep, p *dump.Payloads) (lines []line) {
 			block[0] = append(block[0], span{faint, "; " + itoa(write.Times) + " writes"})
 		}
 		if write.Inferred {
-			block[0] = append(block[0], span{faint, step.source.when.of("; inferred", "; expected")})
+			block[0] = append(block[0], span{faint, step.Source.When.Of("; inferred", "; expected")})
 		}
 		lines = append(lines, canvas.Indented(" ", block)...)
 	}
@@ -107,7 +108,7 @@ func znodeChangeLines(step *shownStep, p *dump.Payloads) (lines []line) {
 	return lines
 }
 
-func orderLines(step *shownStep) (lines []line) {
+func orderLines(step *narration.ShownStep) (lines []line) {
 	for _, r := range step.Records {
 		lines = append(lines, line{{dump.StepStyle(r.Step), " " + r.Step.String()}})
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/narration"
 )
 
 // In each view the footer shows the keys that matter there, and always the way to all others.
@@ -85,9 +86,9 @@ func TestWaiting(t *testing.T) {
 	}
 	s.setFrame(waits(500, testNow+100))
 	says("RUNNING")
-	s.setFrame(waits(501, testNow+100+slowMillis))
+	s.setFrame(waits(501, testNow+100+narration.SlowMillis))
 	says("RUNNING")
-	s.setFrame(waits(501, testNow+100+2*slowMillis))
+	s.setFrame(waits(501, testNow+100+2*narration.SlowMillis))
 	says("WAITING")
 	s.setFrame(labFrame())
 	says("RUNNING")

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/ui/internal/dump"
+	"kstate/ui/internal/narration"
 	"kstate/zkwatch"
 )
 
@@ -84,7 +85,7 @@ func (o *operator) play(steps string) (keys int) {
 			badge, pattern, _ := strings.Cut(text, " ")
 			wanted := regexp.MustCompile(pattern)
 			o.until(step, func() bool {
-				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(dump.RecordLine(nextRecord(o.frame)).Text)
+				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(dump.RecordLine(narration.NextRecord(o.frame)).Text)
 			})
 			continue
 		}

@@ -87,7 +87,7 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 	if noStep(d) == "" {
 		onClick(a, open(newStepDetail))
 	}
-	step := d.narrator().step()
+	step := d.narrator().Step()
 	const mostStack = 15
 	stack := min(mostStack, h*4/9)
 	drawStack(a.Take(stack), step)
@@ -127,7 +127,7 @@ func (d *dashboard) drawGraphsColumn(a area, h int) {
 // graphs hold still from its first step to its last.
 func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	if a.H > requestHeight+countsHeight+leastElection {
-		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.narrator().step(), a.W-1))
+		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.narrator().Step(), a.W-1))
 	}
 	head := requestHeight
 	need := graphsFor(d.request())
@@ -217,7 +217,7 @@ func (d *dashboard) drawStepGrid(a area) {
 		a = a.Title(gridTitle, false, "")
 		text := "The topic has no replicas."
 		if d.w < sideBySide { // there is no pane for the writes
-			text += d.narrator().step().deletedZnodes()
+			text += d.narrator().Step().DeletedZnodes()
 		}
 		a.PutLines(canvas.CutLines(noteLines(text, a.W), a.H))
 	case r != nil && len(r.Partitions) > 0:

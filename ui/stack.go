@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
 
@@ -41,7 +42,7 @@ var electionMethods = map[model.Strategy]string{
 const stackTitle = "Call stack"
 
 // drawStack shows Kafka's methods, the outermost first, as far as there is room.
-func drawStack(a area, s *shownStep) {
+func drawStack(a area, s *narration.ShownStep) {
 	if s.Origin == nil {
 		a = a.Title(stackTitle, false, "")
 		if s.Total > 0 {
@@ -51,13 +52,13 @@ func drawStack(a area, s *shownStep) {
 		}
 		return
 	}
-	a = a.Title(stackTitle, false, words.Marked(s.source.when.of("last step", "next step"), s.Inferred))
+	a = a.Title(stackTitle, false, words.Marked(s.Source.When.Of("last step", "next step"), s.Inferred))
 	methods := withoutEventLoop(*s.Origin)
-	lines := stackLines(methods, s.strategy, a.W)
+	lines := stackLines(methods, s.Strategy, a.W)
 	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {
 		drop := leastImportant(methods)
 		methods = slices.Delete(methods, drop, drop+1)
-		lines = stackLines(methods, s.strategy, a.W)
+		lines = stackLines(methods, s.Strategy, a.W)
 		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
 	}
 	a.PutLines(lines)
@@ -87,13 +88,13 @@ func leastImportant(methods model.Origin) int {
 }
 
 // shownMethods returns the methods that the pane names if it has room, the outermost first.
-func shownMethods(s *shownStep) []string {
+func shownMethods(s *narration.ShownStep) []string {
 	if s.Origin == nil {
 		return nil
 	}
 	methods := withoutEventLoop(*s.Origin)
 	slices.Reverse(methods)
-	if chooser := electionMethods[s.strategy]; chooser != "" {
+	if chooser := electionMethods[s.Strategy]; chooser != "" {
 		methods = append(methods, chooser)
 	}
 	return slices.Compact(methods)

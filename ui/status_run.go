@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
 
@@ -49,7 +50,7 @@ func (d *dashboard) drawRunStatus(a area) {
 func (d *dashboard) runBadge() span {
 	f := d.frame
 	run, st := strings.ToUpper(f.Run.String()), alarm
-	if f.Run == model.Running || f.Run == model.Waiting && !d.pace.slow(f) {
+	if f.Run == model.Running || f.Run == model.Waiting && !d.pace.Slow(f) {
 		run, st = "RUNNING", badge
 	}
 	if f.OnStandby() && f.Run == model.Running && f.At == nil {
@@ -143,20 +144,20 @@ func (d *dashboard) drawActivity(a area, x int) int {
 	case d.showsSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
 		return d.drawSizes(a, x)
 	case f.At != nil:
-		when := doIt
+		when := narration.DoIt
 		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already
-			x, when = a.Put(x, 0, faint, "it did: "), didIt
+			x, when = a.Put(x, 0, faint, "it did: "), narration.DidIt
 		} else if f.Run == model.Paused {
 			x = a.Put(x, 0, faint, "next: ")
 		}
-		if loss := d.narrator().loss(); loss != "" && when == doIt && f.Run == model.Paused {
-			x = a.Put(x, 0, alarm, noReturn) + 1
+		if loss := d.narrator().Loss(); loss != "" && when == narration.DoIt && f.Run == model.Paused {
+			x = a.Put(x, 0, alarm, narration.NoReturn) + 1
 			return a.Put(x, 0, bad, loss)
 		}
-		next := d.narrator().nextSentence(when, a.W-x)
+		next := d.narrator().NextSentence(when, a.W-x)
 		return a.Put(x, 0, next.Style, words.FitNames(f.Cluster(), line{next}, a.W-x).Text())
 	case f.Past != nil:
-		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, dump.RecordLine(nextRecord(f)).Text)
+		return a.Put(a.Put(x, 0, faint, "next: "), 0, good, dump.RecordLine(narration.NextRecord(f)).Text)
 	default:
 		idle := idleText(f)
 		if idle.Text == "" && f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records) {

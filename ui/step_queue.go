@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 )
 
 // stepQueue tracks the step keys whose results are not on the screen yet.
@@ -81,7 +82,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 		return keepWaiting, 0
 	}
 	q.inFlight = 0
-	q.fastForwarding = q.fastForwarding && !nextRecord(f).IsEffect() && !facts.MustDrop(f)
+	q.fastForwarding = q.fastForwarding && !narration.NextRecord(f).IsEffect() && !facts.MustDrop(f)
 	hasWork := f.At != nil
 	switch {
 	case q.fastForwarding && hasWork:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/ui/internal/narration"
 )
 
 // This file has the keys that step kstate's own Kafka controller, as a debugger steps a program. A step forward in
@@ -41,7 +42,7 @@ var (
 func stepKeys(alsoForward ...string) []binding {
 	return []binding{
 		{Binding: bind("step", slices.Concat(forwardKeys, alsoForward)...), does: "take the next step", shownAs: "← →", steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward,
-			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.isStill(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
+			idle: func(d *dashboard) bool { return !d.showsSteps() && !d.pace.IsStill(d.frame) }, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
 		{Binding: bind("step back", "left", "h"), does: "step back through the history; the cluster is not affected", shownAs: "←", steps: true, group: runGroup, footer: stepping,
 			idle: func(d *dashboard) bool { return !d.showsSteps() || cannotStepForward(d) == "" },
 			run:  func(d *dashboard) { d.stepBack(d.stepSize) }},
@@ -133,7 +134,7 @@ func (d *dashboard) stepForward(g model.Grain) {
 		q.enqueue(f, g)
 	case f.Mode != model.LabMode: // the position makes sure that only the step on the screen is taken
 		d.sendCommand(model.StepBy{Grain: g, Position: f.Position})
-	case q.hasInFlight() || f.Run == model.Waiting && d.pace.held: // paused, but the previous step has not finished
+	case q.hasInFlight() || f.Run == model.Waiting && d.pace.Held: // paused, but the previous step has not finished
 		q.enqueue(f, g)
 	case f.Run != model.Paused: // in slow motion, the position would be out of date when the command arrives
 		d.sendCommand(model.Pause{})
@@ -157,7 +158,7 @@ func (d *dashboard) expectsStep() bool {
 func (d *dashboard) adoptStepSize(g model.Grain) {
 	if slices.Contains(stepSizes, g) && g != d.stepSize {
 		d.stepSize = g
-		d.shown = shownSteps{}
+		d.shown = narration.ShownSteps{}
 		d.refusedForecast = nil
 		d.requestForecast()
 	}

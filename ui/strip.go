@@ -103,7 +103,7 @@ func (d *dashboard) midEvent() bool {
 	case nil, *model.End:
 		return false
 	}
-	return d.pace.isStill(d.frame) && !d.frame.Mode.Beside()
+	return d.pace.IsStill(d.frame) && !d.frame.Mode.Beside()
 }
 
 // drawStrip says in one row how the cluster is.

@@ -44,7 +44,7 @@ func (o *operator) followTour(press, see string) {
 		switch {
 		case key[1] != "":
 			o.typed("'" + key[2])
-		case key[2] == "space" && !o.pace.held: // a reader is slower than the brokers
+		case key[2] == "space" && !o.pace.Held: // a reader is slower than the brokers
 			o.play("idle|space")
 		default:
 			o.typed(arrows.Replace(key[2]))

@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 )
 
@@ -44,27 +45,27 @@ func (t *transcript) detail(label string, rows ...string) {
 func (t *transcript) printStep(number int) {
 	d := t.d
 	narrator := d.narrator()
-	step := narrator.step()
-	t.print(fmt.Sprintf("  %d. ", number), narrator.nextSentence(doIt, transcriptWidth).Text+".")
-	if loss := narrator.loss(); loss != "" {
-		t.detail(strings.TrimSpace(noReturn), loss+".")
+	step := narrator.Step()
+	t.print(fmt.Sprintf("  %d. ", number), narrator.NextSentence(narration.DoIt, transcriptWidth).Text+".")
+	if loss := narrator.Loss(); loss != "" {
+		t.detail(strings.TrimSpace(narration.NoReturn), loss+".")
 	}
 	if step.Origin != nil {
 		t.detail("Method", decidingMethod(*step.Origin))
 	}
-	if class := strategyClass(step.strategy); class != "" {
+	if class := strategyClass(step.Strategy); class != "" {
 		t.detail("Strategy", class)
-		t.detail("Chosen by", electionMethods[step.strategy])
+		t.detail("Chosen by", electionMethods[step.Strategy])
 	}
 	t.detail("Transitions", transitionTexts(step)...)
 	t.detail("Writes", writeTexts(step)...)
 	t.detail("Requests", requestTexts(step)...)
-	if step.unknown != "" {
-		t.detail("", step.sendsNote(d.frame))
+	if step.Unknown != "" {
+		t.detail("", step.SendsNote(d.frame))
 	}
 }
 
-func transitionTexts(s *shownStep) (texts []string) {
+func transitionTexts(s *narration.ShownStep) (texts []string) {
 	var all story.Phase
 	for _, r := range s.Records {
 		if moved, ok := graph.TransitionOf(r.Step); ok && !moved.Refused {
@@ -77,20 +78,20 @@ func transitionTexts(s *shownStep) (texts []string) {
 	return texts
 }
 
-func writeTexts(s *shownStep) (texts []string) {
+func writeTexts(s *narration.ShownStep) (texts []string) {
 	rows, complete := writeLines(&s.Effects, foldedTopics, writesWidth, writesRows)
 	for _, row := range rows {
 		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
 	}
 	if !complete {
-		texts = append(texts, s.writeCount()+" in all")
+		texts = append(texts, s.WriteCount()+" in all")
 	}
 	return texts
 }
 
-func requestTexts(s *shownStep) (texts []string) {
+func requestTexts(s *narration.ShownStep) (texts []string) {
 	for _, sends := range s.Sends {
-		texts = append(texts, requestName(&sends).Text+receivers(sends.Brokers))
+		texts = append(texts, narration.RequestName(&sends).Text+receivers(sends.Brokers))
 	}
 	return texts
 }

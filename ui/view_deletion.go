@@ -70,7 +70,7 @@ func (d *dashboard) howToStep() string {
 		return "To step the rest on a copy: L, then f and s."
 	case cannotAct(d, fix.Act) == "":
 		return "To step the rest: f, then s."
-	case d.pace.held:
+	case d.pace.Held:
 		return "To step the rest, " + facts.FixTitle(&fix.Remedy) + " now."
 	}
 	return "To step the rest, pause with space; then " + facts.FixTitle(&fix.Remedy) + "."

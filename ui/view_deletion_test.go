@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/narration"
 )
 
 // A deletion takes two edges of the partitions' graph, and four of the replicas'.
@@ -13,7 +14,7 @@ func TestLiveDeletionLightsItsWholePath(t *testing.T) {
 		s := newStage()
 		defer s.engine.Close()
 		screen := newScreen(s.frame(), 120, 36)
-		s.deleteTopic("orders").takeUntil(isEnd)
+		s.deleteTopic("orders").takeUntil(narration.IsEnd)
 		s.Now += answersAfter
 		screen.setFrame(s.run(nil))
 		for _, tab := range []string{"1", "4"} {

@@ -9,6 +9,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
 
@@ -67,11 +68,11 @@ func (e episodeRow) bad() bool { return e.Trouble || e.Gone != nil }
 
 // summary is the cause and its outcomes in one line.
 func (e episodeRow) summary() line {
-	cause := span{plain, episodeTitle(e.Episode)}
+	cause := span{plain, narration.EpisodeTitle(e.Episode)}
 	if e.bad() {
 		cause.Style = strong
 	}
-	l := append(line{cause}, outcomesOf(e.Episode)...)
+	l := append(line{cause}, narration.OutcomesOf(e.Episode)...)
 	separator := ": "
 	for i := range len(l) - 1 {
 		l[i].Text += separator
@@ -115,7 +116,7 @@ func (l *episodeList) keys() []binding {
 
 func unfold(d *dashboard) {
 	e, _ := d.episodes.current(d.frame)
-	name := episodeTitle(e.Episode)
+	name := narration.EpisodeTitle(e.Episode)
 	if e.First < d.frame.History.First {
 		name += " (entries were dropped)"
 	}
@@ -150,7 +151,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 		e := l.kind.row(f, first)
 		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
 		if ahead(shown, first) {
-			return []line{{clock, {faint, "later: " + episodeTitle(e.Episode)}}}
+			return []line{{clock, {faint, "later: " + narration.EpisodeTitle(e.Episode)}}}
 		}
 		if a.W < narrowPane { // beside other panes
 			const mostRows = 3

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 )
 
@@ -13,7 +14,7 @@ import (
 // controller runs. It is nil if there is none, or if the graphs show single steps.
 func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
 	f := d.frame
-	if d.showsSteps() || d.pace.isStill(f) || f.Past != nil {
+	if d.showsSteps() || d.pace.IsStill(f) || f.Past != nil {
 		return nil, moves
 	}
 	return story.LastMoves(f.History.Episodes)
@@ -22,7 +23,7 @@ func (d *dashboard) litEvent() (e *model.Episode, moves story.Phase) {
 // litEventText says whose counts are on the edges.
 func (d *dashboard) litEventText() string {
 	if e, _ := d.litEvent(); e != nil {
-		return "━ " + d.clock(e.At) + " " + episodeTitle(e)
+		return "━ " + d.clock(e.At) + " " + narration.EpisodeTitle(e)
 	}
 	return ""
 }
@@ -46,7 +47,7 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	if s.Topic == "" {
 		out.remark = partitionRemark(f.Cluster())
 	}
-	still := d.pace.isStill(f)
+	still := d.pace.IsStill(f)
 	atFullSpeed := !still && f.Past == nil && f.Pace == 0
 	event, moves := d.litEvent()
 	switch running := d.motion.current(); {
@@ -57,15 +58,15 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	case running != nil && !still:
 		out.light(&running.Phase, lastEdge)
 	case still || d.showsSteps() || f.Past != nil:
-		out.light(new(d.narrator().lastPhase(s)), lastEdge)
+		out.light(new(d.narrator().LastPhase(s)), lastEdge)
 	}
 	switch {
 	case still && s.Topic == "":
-		out.light(&d.narrator().nextStep().Moves, nextEdge)
+		out.light(&d.narrator().NextStep().Moves, nextEdge)
 	case still:
-		out.light(&d.narrator().nextStep().TopicMoves, nextEdge)
+		out.light(&d.narrator().NextStep().TopicMoves, nextEdge)
 	case f.Pace > 0:
-		out.light(new(d.narrator().nextPhaseOf(s)), nextEdge)
+		out.light(new(d.narrator().NextPhaseOf(s)), nextEdge)
 	}
 	d.motion.apply(out)
 	d.graphs.scene, d.graphs.pair = out, pair

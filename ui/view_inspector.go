@@ -4,6 +4,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
 
@@ -17,7 +18,7 @@ type inspector struct {
 	payloads dump.Payloads
 	decoded  decoded
 	seen     seenZnodes
-	pace     *pace
+	pace     *narration.Pace
 	flags    *words.ClusterFlags
 
 	lineWidth int // width of a column

@@ -13,10 +13,10 @@ import (
 // stepColumns shows the next step: what it writes, before and after, or else its fields. It
 // is empty while the controller runs, because nobody could read it.
 func (in *inspector) stepColumns(f *model.Frame) canvas.Columns {
-	if !in.pace.held {
+	if !in.pace.Held {
 		in.stepRows = 0
 	}
-	if f.At == nil || !in.pace.held {
+	if f.At == nil || !in.pace.Held {
 		return canvas.Columns{}
 	}
 	if z := f.StepZnodes; z != nil && z.Position == f.Position {

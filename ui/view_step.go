@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -59,7 +60,7 @@ func (d *dashboard) listsElection() bool {
 }
 
 func noStep(d *dashboard) string {
-	if d.frame.At == nil && d.narrator().step().Total == 0 && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
+	if d.frame.At == nil && d.narrator().Step().Total == 0 && !d.graphs.hasSelection() && !d.offersNextDemo() && !d.listsElection() {
 		return "there is no next step: the controller is idle"
 	}
 	return ""
@@ -155,7 +156,7 @@ func newChoices(d *dashboard) dialog {
 		m.head(heading)
 		slices.SortStableFunc(list, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
 		for _, c := range list {
-			m.items = append(m.items, menuItem{text: words.ShortPartition(d.frame.Cluster(), c.TopicPartition, names), note: leaderChange(c),
+			m.items = append(m.items, menuItem{text: words.ShortPartition(d.frame.Cluster(), c.TopicPartition, names), note: narration.LeaderChange(c),
 				do: outcome{close: d.dialogs.len() + 1, then: func(*dashboard) { e.Selected = c }}})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -18,7 +19,7 @@ const leastElection = 5
 // drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
 func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
-	title := words.Marked("Election of "+electorateText(e, e.Count()), e.Inferred)
+	title := words.Marked("Election of "+narration.ElectorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
 	stages[0].Text = " "
 	switch {
@@ -33,7 +34,7 @@ func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	if stages == nil && class != "" && canvas.Width(title+class)+2*frameWidth <= a.W {
 		stages = line{{jsonWord, " " + class + " "}}
 	} else if stages == nil {
-		title += strategyText(e)
+		title += narration.StrategyText(e)
 	}
 	title = words.FitNames(f.Cluster(), line{{plain, title}}, max(a.W/2, a.W-frameWidth-canvas.Width(stages.Text()))).Text()
 	a.Title(title, false, "").PutLines(electionLines(f, e, a.W, a.H-1))
@@ -147,7 +148,7 @@ func outcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 
 // choiceLine says what the election does to one partition.
 func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
-	change := span{plain, changeText(c)}
+	change := span{plain, narration.ChangeText(c)}
 	if code := e.Failure(c); code != model.CodeOK && e.Stage(f) >= story.Written {
 		change = span{bad, "not written: ZooKeeper answered " + code.String()}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -22,21 +23,21 @@ func receivers(ids []int32) string {
 }
 
 // drawSends names each kind of request with its receivers, and shares the other rows out among their contents.
-func drawSends(a area, f *model.Frame, s *shownStep) {
+func drawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	info := ""
-	if s.source.when == doIt && slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Inferred }) {
+	if s.Source.When == narration.DoIt && slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Inferred }) {
 		info = "expected"
 	}
-	a = a.Title(s.source.when.of("Sent", "Sends"), false, info)
-	note := noteLines(s.sendsNote(f), a.W)
+	a = a.Title(s.Source.When.Of("Sent", "Sends"), false, info)
+	note := noteLines(s.SendsNote(f), a.W)
 	if sender := senderLines(s, a.W); len(sender)+len(note)+2*len(s.Sends)-1 <= a.H {
 		note = append(sender, note...)
 	}
 	spare := a.H - len(s.Sends) - len(note)
 	for i := range s.Sends {
 		x := &s.Sends[i]
-		name := requestName(x)
-		name.Text = " " + words.Marked(name.Text, x.Inferred && s.source.when == didIt)
+		name := narration.RequestName(x)
+		name.Text = " " + words.Marked(name.Text, x.Inferred && s.Source.When == narration.DidIt)
 		a.Take(1).PutLine(0, line{name, {plain, receivers(x.Brokers)}})
 		contents := requestContents(x, spare/(len(s.Sends)-i))
 		spare -= len(contents)
@@ -48,7 +49,7 @@ func drawSends(a area, f *model.Frame, s *shownStep) {
 }
 
 // senderLines name the method that sends the first requests of a step. The stack shows only where the step begins.
-func senderLines(s *shownStep, w int) []line {
+func senderLines(s *narration.ShownStep, w int) []line {
 	if s.Sends == nil || s.Sends[0].Origin == nil {
 		return nil
 	}
@@ -139,7 +140,7 @@ func drawEventQueue(a area, f *model.Frame) {
 
 // engineLine takes the place of the three panes on a small screen. It leaves out the class, and then the receivers, to fit
 // into w columns.
-func engineLine(f *model.Frame, s *shownStep, w int) line {
+func engineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 	if s.Origin == nil || len(*s.Origin) == 0 {
 		return nil
 	}
@@ -148,22 +149,22 @@ func engineLine(f *model.Frame, s *shownStep, w int) line {
 		l := line{{jsonName, words.Marked(name, s.Inferred)}, {plain, ": "}}
 		switch {
 		case s.Writes != nil:
-			l = append(l, span{plain, s.writeVerb() + s.writeCount() + "; "})
-		case s.unknown == "":
+			l = append(l, span{plain, s.WriteVerb() + s.WriteCount() + "; "})
+		case s.Unknown == "":
 			l = append(l, span{faint, "no write; "})
 		}
 		for i := range s.Sends {
 			if i > 0 {
 				l = append(l, span{plain, ", "})
 			}
-			l = append(l, requestName(&s.Sends[i]))
+			l = append(l, narration.RequestName(&s.Sends[i]))
 			if withReceivers {
 				l = append(l, span{plain, receivers(s.Sends[i].Brokers)})
 			}
 		}
 		switch {
 		case s.Sends != nil:
-		case s.unknown != "" || f.Mode.Beside():
+		case s.Unknown != "" || f.Mode.Beside():
 			l = append(l, span{faint, "requests not known"})
 		default:
 			l = append(l, span{faint, "no request"})

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/ui/internal/narration"
 	"kstate/zkwatch"
 )
 
@@ -117,5 +118,5 @@ func TestEventsNameTheControllersBroker(t *testing.T) {
 	for _, step := range []model.Step{&model.Begin{Event: event}, &model.Link{Broker: model.Broker{ID: 1}, Up: true}, &model.End{Event: event}} {
 		h.Append(model.Record{At: testNow, EventSeq: 1, Step: step})
 	}
-	holds(t, "the title", episodeTitle(h.Snapshot().Episodes.At(0)), "broker 2 went down; controller elected")
+	holds(t, "the title", narration.EpisodeTitle(h.Snapshot().Episodes.At(0)), "broker 2 went down; controller elected")
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -28,7 +29,7 @@ func (d *dashboard) drawSteps(a area) {
 	a = a.Title("Steps", false, of)
 	done, n := s.Done(f), len(s.Phases)
 	var upcoming story.Phase
-	if f.Past == nil && done == n && (d.pace.held || f.Pace > 0) {
+	if f.Past == nil && done == n && (d.pace.Held || f.Pace > 0) {
 		upcoming = s.Upcoming(f)
 	}
 	if upcoming.Exists() {
@@ -69,21 +70,21 @@ func (d *dashboard) drawSteps(a area) {
 // stepEntry is a phase in at most two rows. ahead is 0 for the next one, and -1 for the last.
 func (d *dashboard) stepEntry(p *story.Phase, ahead, w int) []line {
 	const mostRows = 2
-	st, when, sign := phaseStyle(p), didIt, " "
+	st, when, sign := narration.PhaseStyle(p), narration.DidIt, " "
 	switch {
 	case ahead == -1:
 		st, sign = lastEdge, "━"
 	case ahead == 0:
-		st, when, sign = nextEdge, doIt, "═"
+		st, when, sign = nextEdge, narration.DoIt, "═"
 	case ahead > 0:
-		st, when = faint, doIt
+		st, when = faint, narration.DoIt
 	}
 	l := line{{st, " " + sign + " "}}
 	if w >= timesWidth {
 		l = append(l, span{faint, d.clock(cmp.Or(p.At, d.frame.Now)) + " "})
 	}
 	margin := canvas.Width(l.Text())
-	text := line{{st, phaseBrief(p, when, d.following.Topic(), w-margin)}}
+	text := line{{st, narration.PhaseBrief(p, when, d.following.Topic(), w-margin)}}
 	rows := canvas.Wrap(append(l, words.FitNames(d.frame.Cluster(), text, mostRows*(w-margin))...), w, margin+1)
 	if len(rows) > mostRows {
 		return []line{rows[0], append(rows[1], span{st, canvas.Ellipsis})}

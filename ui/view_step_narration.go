@@ -7,20 +7,21 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
 
 // narrator describes the steps around the moment on the screen.
-func (d *dashboard) narrator() *narrator {
-	return &narrator{
-		frame:      d.frame,
-		following:  &d.following,
-		pace:       &d.pace,
-		stepSize:   d.stepSize,
-		showsSteps: d.showsSteps(),
-		request:    d.request(),
-		shown:      &d.shown,
+func (d *dashboard) narrator() *narration.Narrator {
+	return &narration.Narrator{
+		Frame:      d.frame,
+		Following:  &d.following,
+		Pace:       &d.pace,
+		StepSize:   d.stepSize,
+		ShowsSteps: d.showsSteps(),
+		Request:    d.request(),
+		Shown:      &d.shown,
 	}
 }
 
@@ -45,7 +46,7 @@ func (d *dashboard) deletionOutcome() line {
 		return nil
 	}
 	text := name + " waits for " + words.BlockersText(x.Waits)
-	if d.narrator().goesOn() {
+	if d.narrator().GoesOn() {
 		text = name + " will wait for " + words.BlockersText(x.Waits)
 	}
 	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
@@ -77,7 +78,7 @@ func fixHint(d *dashboard, topic string) line {
 
 // wayBack says where to see what Kafka's own controller did. Its steps are not inferred for a change of leaders.
 func (d *dashboard) wayBack() string {
-	if last := d.narrator().lastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
+	if last := d.narrator().LastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
 		return "5 lists what has happened"
 	}
 	return d.canvas.KeyNames("←") + " goes back through what the controller did"
@@ -98,7 +99,7 @@ func (d *dashboard) drawNarration(a area) {
 		}
 		return line{s, {s.Style, "."}}
 	}
-	next, then, loss := narrator.nextSentence(doIt, a.W-margin), narrator.consequence(), narrator.loss()
+	next, then, loss := narrator.NextSentence(narration.DoIt, a.W-margin), narrator.Consequence(), narrator.Loss()
 	idle := "Nothing: the controller is idle."
 	switch f := d.frame; {
 	case d.howToStep() != "":
@@ -107,17 +108,17 @@ func (d *dashboard) drawNarration(a area) {
 		idle = "Not known yet. " + d.wayBack() + "."
 	case f.OnStandby():
 		idle = standbyText(f) + "."
-	case narrator.awaitedText() != "":
-		idle = "Nothing yet: the controller waits " + narrator.awaitedText() + "."
+	case narrator.AwaitedText() != "":
+		idle = "Nothing yet: the controller waits " + narrator.AwaitedText() + "."
 	}
-	row(0, lastEdge, "Last ━", sentence(narrator.lastSentence(), "No step yet."))
+	row(0, lastEdge, "Last ━", sentence(narrator.LastSentence(), "No step yet."))
 	row(1, nextEdge, "Next ═", sentence(next, idle))
 	switch ending := d.deletionOutcome(); {
 	case loss != "":
-		if margin+canvas.Width(noReturn+" "+loss+".") > a.W {
+		if margin+canvas.Width(narration.NoReturn+" "+loss+".") > a.W {
 			loss = loss[:strings.IndexAny(loss+":", ":;")]
 		}
-		row(2, strong, "Effect", line{{alarm, noReturn}, {bad, " " + loss + "."}})
+		row(2, strong, "Effect", line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		if ending != nil && next.Text == "" { // that says more than "idle"
 			a.Sub(0, 1, a.W, 1).Clear()
@@ -126,7 +127,7 @@ func (d *dashboard) drawNarration(a area) {
 		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.meaning())
 	case then != "":
 		row(2, strong, "Effect", line{{plain, then + "."}})
-	case ending != nil && !narrator.goesOn():
+	case ending != nil && !narrator.GoesOn():
 		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case ending != nil:
 		row(2, strong, "Later", append(ending, span{plain, "."}))

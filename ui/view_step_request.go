@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -138,15 +139,15 @@ func requestTitle(f *model.Frame, r *story.Request, e *story.Election) string {
 	case r.Kind == story.ChangesISRs:
 		return brokers("catches up", "catch up")
 	}
-	return eventTitle(episodeAt(f, r.First, r.Cause))
+	return narration.EventTitle(narration.EpisodeAt(f, r.First, r.Cause))
 }
 
 func electionRequestTitle(r *story.Request, e *story.Election) string {
 	strategy := "leader"
 	if asked, ok := r.Cause.(*model.OperatorElection); ok {
-		strategy = strategyWords[asked.Strategy]
+		strategy = narration.StrategyWords[asked.Strategy]
 	} else if e != nil && e.Strategy != 0 {
-		strategy = strategyWords[e.Strategy]
+		strategy = narration.StrategyWords[e.Strategy]
 	}
 	switch r.Cause.State() {
 	case model.StateAutoLeaderBalance:

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 	"kstate/zkwatch"
 )
@@ -115,7 +116,7 @@ func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject("orders")}})
 	o.play("~Next ═  Handle|right|~Next ═  Put broker 2 first|right|~Last ━  Put broker 2 first.*Next ═  Elect broker 2.*NO WAY BACK")
-	if text := o.text(); strings.Contains(text, "✗ no") || phaseStyle(new(o.narrator().lastPhase(o.following.Story()))) == bad {
+	if text := o.text(); strings.Contains(text, "✗ no") || narration.PhaseStyle(new(o.narrator().LastPhase(o.following.Story()))) == bad {
 		t.Errorf("it looks like a failure:\n%s", text)
 	}
 }

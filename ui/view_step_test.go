@@ -260,7 +260,7 @@ func TestTheEdgesCountWhatTheSentenceCounts(t *testing.T) {
 		for _, key := range []string{"4", "u"} {
 			if m := onEdge.FindStringSubmatch(screen.typed(key).text()); m != nil {
 				compared++
-				if m[1] != itoa(screen.narrator().nextPhase().Count) {
+				if m[1] != itoa(screen.narrator().NextPhase().Count) {
 					t.Fatalf("the edge has %s:\n%s", m[1], screen.text())
 				}
 			}

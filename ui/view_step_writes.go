@@ -10,6 +10,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
+	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -24,27 +25,27 @@ const (
 )
 
 // drawWrites shows the znodes of a step in the most detail that fits.
-func drawWrites(a area, s *shownStep) {
-	title := s.source.when.of("Wrote", "Writes")
+func drawWrites(a area, s *narration.ShownStep) {
+	title := s.Source.When.Of("Wrote", "Writes")
 	if s.Writes == nil {
 		a = a.Title(title, false, "")
-		if s.unknown != "" {
+		if s.Unknown != "" {
 			a.Put(1, 0, faint, "not known")
 		} else if s.Total > 0 {
 			a.Put(1, 0, faint, "nothing")
 		}
 		return
 	}
-	info := s.writeCount()
+	info := s.WriteCount()
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Inferred }) {
-		info = s.source.when.of(words.Marked(info, true), info+", expected")
+		info = s.Source.When.Of(words.Marked(info, true), info+", expected")
 	}
 	a = a.Title(title, false, info)
-	if size := [2]int{a.W, a.H}; s.writeRows == nil || s.writeSize != size {
-		s.writeSize = size
-		s.writeRows = fitWrites(&s.Effects, a.W, a.H)
+	if size := [2]int{a.W, a.H}; s.WriteRows == nil || s.WriteSize != size {
+		s.WriteSize = size
+		s.WriteRows = fitWrites(&s.Effects, a.W, a.H)
 	}
-	a.PutLines(s.writeRows)
+	a.PutLines(s.WriteRows)
 }
 
 func fitWrites(x *story.Effects, w, h int) (rows []line) {

@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"kstate/model"
@@ -9,39 +9,39 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// narrator says what the last step has done, and what the next one will do. It is good for one frame.
-type narrator struct {
-	frame      *model.Frame
-	following  *story.Following
-	pace       *pace
-	stepSize   model.Grain
-	showsSteps bool           // the Step view is open
-	request    *story.Request // the one that heads the Step view; may be nil
-	shown      *shownSteps    // must be kept from one frame to the next, and reset when stepSize changes
+// Narrator says what the last step has done, and what the next one will do. It is good for one frame.
+type Narrator struct {
+	Frame      *model.Frame
+	Following  *story.Following
+	Pace       *Pace
+	StepSize   model.Grain
+	ShowsSteps bool           // the Step view is open
+	Request    *story.Request // the one that heads the Step view; may be nil
+	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }
 
-func told(p *story.Phase, when tense) span { return span{phaseStyle(p), phaseSentence(p, when)} }
+func told(p *story.Phase, when tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
 
-// lastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
+// LastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
 // light.
-func (n *narrator) lastPhase(s *story.Story) story.Phase {
-	f := n.frame
+func (n *Narrator) LastPhase(s *story.Story) story.Phase {
+	f := n.Frame
 	last, _ := s.Around(f)
-	if other, _ := n.following.Cluster.Around(f); f.Past == nil && n.pace.held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
-		s, last = &n.following.Cluster, other
+	if other, _ := n.Following.Cluster.Around(f); f.Past == nil && n.Pace.Held && other.First > last.Last && other.First >= s.From && s.Topic != "" { // the last key took this
+		s, last = &n.Following.Cluster, other
 		last.Aside = true
 	}
-	all := &n.following.Cluster
+	all := &n.Following.Cluster
 	byLastKey := all.WasPaused(last.First) && !all.WasPaused(last.Last+1)
-	switch r := n.request; {
-	case !n.showsSteps && !n.pace.isStill(f):
-	case n.stepSize == model.IOGrain:
+	switch r := n.Request; {
+	case !n.ShowsSteps && !n.Pace.IsStill(f):
+	case n.StepSize == model.IOGrain:
 		return s.Single(lastRecord(f))
-	case n.stepSize == model.EventGrain:
+	case n.StepSize == model.EventGrain:
 		return n.lastEventPhase(s, last)
 	case s.Topic == "" && !byLastKey && (wasOverBefore(&last, r) || n.hasOnlyRead(&last)):
 		return story.Phase{}
-	case n.stepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
+	case n.StepSize == model.TransitionGrain && s.LastMember(f, &last) != nil:
 		single := s.Single(s.LastMember(f, &last))
 		single.Aside = last.Aside
 		return single
@@ -50,11 +50,11 @@ func (n *narrator) lastPhase(s *story.Story) story.Phase {
 }
 
 // hasOnlyRead reports whether the last key has begun an event after a phase, and stopped before its first effect.
-func (n *narrator) hasOnlyRead(last *story.Phase) bool {
-	f := n.frame
+func (n *Narrator) hasOnlyRead(last *story.Phase) bool {
+	f := n.Frame
 	event, runs := lastEvent(f)
 	isLater := last.Last >= f.History.First && last.Exists() && f.History.Record(last.Last).EventSeq != event.Seq
-	return f.Past == nil && n.pace.held && runs && isLater && n.following.Cluster.WasPaused(last.Last+1)
+	return f.Past == nil && n.Pace.Held && runs && isLater && n.Following.Cluster.WasPaused(last.Last+1)
 }
 
 // wasOverBefore reports whether a phase was over before a request came, which may be nil.
@@ -63,10 +63,10 @@ func wasOverBefore(p *story.Phase, r *story.Request) bool {
 }
 
 // lastEventPhase has the edges of the event that lastEvent names, up to the last phase.
-func (n *narrator) lastEventPhase(s *story.Story, last story.Phase) (all story.Phase) {
-	h := n.frame.History
-	event, _ := lastEvent(n.frame)
-	for _, p := range s.Between(&story.Phase{First: episodeOf(n.frame, event).First}, &last) {
+func (n *Narrator) lastEventPhase(s *story.Story, last story.Phase) (all story.Phase) {
+	h := n.Frame.History
+	event, _ := lastEvent(n.Frame)
+	for _, p := range s.Between(&story.Phase{First: episodeOf(n.Frame, event).First}, &last) {
 		if p.First >= h.First && h.Record(p.First).EventSeq == event.Seq {
 			all.AddEdges(p.Edges, 1)
 		}
@@ -84,30 +84,30 @@ func lastRecord(f *model.Frame) *model.Record {
 	return &model.Record{}
 }
 
-// lastSentence says what the last step has done, or is empty.
-func (n *narrator) lastSentence() span {
-	f := n.frame
+// LastSentence says what the last step has done, or is empty.
+func (n *Narrator) LastSentence() span {
+	f := n.Frame
 	switch record := lastRecord(f); {
-	case n.stepSize == model.IOGrain && record.Step == nil && record.Input == nil:
+	case n.StepSize == model.IOGrain && record.Step == nil && record.Input == nil:
 		return span{}
-	case n.stepSize == model.IOGrain:
-		return n.recordSentence(record, didIt)
-	case n.stepSize == model.EventGrain:
+	case n.StepSize == model.IOGrain:
+		return n.recordSentence(record, DidIt)
+	case n.StepSize == model.EventGrain:
 		return lastEventSentence(f)
 	}
-	if last := n.lastPhase(n.following.Story()); last.Exists() {
-		return told(&last, didIt)
+	if last := n.LastPhase(n.Following.Story()); last.Exists() {
+		return told(&last, DidIt)
 	}
-	if e := n.following.Election(f); e != nil && e.Stage(f) == story.Chosen {
-		return span{plain, words.Marked("Read the state of "+electorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
+	if e := n.Following.Election(f); e != nil && e.Stage(f) == story.Chosen {
+		return span{plain, words.Marked("Read the state of "+ElectorateText(e, e.Count())+", and looked for a leader", e.Inferred)}
 	}
-	if r := n.request; r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
-		return span{plain, words.Capitalized(episodeTitle(episodeAt(f, r.First, nil)))}
+	if r := n.Request; r != nil && r.What != "" && f.Mode.Beside() && f.Past == nil { // an observer can't follow its steps
+		return span{plain, words.Capitalized(EpisodeTitle(EpisodeAt(f, r.First, nil)))}
 	}
 	if event, runs := lastEvent(f); runs {
-		return span{plain, "Handling the event: " + eventTitle(episodeOf(f, event))}
+		return span{plain, "Handling the event: " + EventTitle(episodeOf(f, event))}
 	}
-	if n.following.Cluster.WasPaused(0) {
+	if n.Following.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
 	}
 	return span{}
@@ -132,27 +132,27 @@ func lastEventSentence(f *model.Frame) span {
 	switch event, runs := lastEvent(f); {
 	case event.Event == nil:
 		return span{}
-	case runs && !isEnd(f.At):
-		return span{plain, "Handling the event: " + eventTitle(episodeOf(f, event))}
+	case runs && !IsEnd(f.At):
+		return span{plain, "Handling the event: " + EventTitle(episodeOf(f, event))}
 	case runs:
-		return span{plain, "Handled the event: " + eventTitle(episodeOf(f, event))}
+		return span{plain, "Handled the event: " + EventTitle(episodeOf(f, event))}
 	default:
-		return span{plain, "Finished the event: " + eventTitle(episodeOf(f, event))}
+		return span{plain, "Finished the event: " + EventTitle(episodeOf(f, event))}
 	}
 }
 
-func isEnd(s model.Step) bool {
+func IsEnd(s model.Step) bool {
 	_, ends := s.(*model.End)
 	return ends
 }
 
 // episodeOf is that of the last event before the moment of a frame, or one without effects.
 func episodeOf(f *model.Frame, ev model.QueuedEvent) *model.Episode {
-	return episodeAt(f, f.Moment()-1, ev.Event)
+	return EpisodeAt(f, f.Moment()-1, ev.Event)
 }
 
-// episodeAt is that of the event that has a record, or one without effects.
-func episodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
+// EpisodeAt is that of the event that has a record, or one without effects.
+func EpisodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	all := f.History.Episodes
 	if i := all.Search(record+1) - 1; i >= 0 && all.At(i).Event == ev {
 		return all.At(i)
@@ -160,44 +160,44 @@ func episodeAt(f *model.Frame, record int, ev model.Event) *model.Episode {
 	return &model.Episode{Event: ev}
 }
 
-// nextRecord is the one that the screen is before. In the present it has only the step, if there is one.
-func nextRecord(f *model.Frame) *model.Record {
+// NextRecord is the one that the screen is before. In the present it has only the step, if there is one.
+func NextRecord(f *model.Frame) *model.Record {
 	if f.Past != nil {
 		return f.History.Record(f.Past.Record)
 	}
 	return &model.Record{Step: f.At}
 }
 
-// nextPhase is what → would do, by the size of a step. It does not exist if the next record is in no phase.
-func (n *narrator) nextPhase() story.Phase { return n.nextPhaseOf(n.following.Story()) }
+// NextPhase is what → would do, by the size of a step. It does not exist if the next record is in no phase.
+func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Following.Story()) }
 
-func (n *narrator) nextPhaseOf(followed *story.Story) story.Phase {
-	r := nextRecord(n.frame)
+func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
+	r := NextRecord(n.Frame)
 	if !story.InPhase(r) {
 		return story.Phase{}
 	}
 	next := func(s *story.Story) story.Phase {
-		_, p := s.Around(n.frame)
-		if n.stepsWholePhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
+		_, p := s.Around(n.Frame)
+		if n.StepsWholePhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
 			return p
 		}
 		return s.Single(r)
 	}
 	p := next(followed)
-	if !p.Exists() || p.First > n.frame.Moment() {
-		p = next(&n.following.Cluster)
+	if !p.Exists() || p.First > n.Frame.Moment() {
+		p = next(&n.Following.Cluster)
 		p.Aside = followed.Topic != ""
 	}
 	return p
 }
 
-// nextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
-func (n *narrator) nextSentence(when tense, w int) span {
-	if facts.MustDrop(n.frame) {
+// NextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
+func (n *Narrator) NextSentence(when tense, w int) span {
+	if facts.MustDrop(n.Frame) {
 		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
 	}
-	p := n.nextPhase()
-	next := n.recordSentence(nextRecord(n.frame), when)
+	p := n.NextPhase()
+	next := n.recordSentence(NextRecord(n.Frame), when)
 	if p.Exists() {
 		next = told(&p, when)
 	} else if n.beginsReorder() {
@@ -209,15 +209,15 @@ func (n *narrator) nextSentence(when tense, w int) span {
 		}
 		next.Text += short
 	}
-	step := n.nextStep()
-	_, beginsEvent := n.frame.At.(*model.Begin)
+	step := n.NextStep()
+	_, beginsEvent := n.Frame.At.(*model.Begin)
 	hasOtherPhases := step.Phases > 1 || (step.Phases == 1 && !p.Exists())
-	goesFurther := n.stepSize == model.EventGrain && !beginsEvent && hasOtherPhases
-	if when == doIt && goesFurther {
+	goesFurther := n.StepSize == model.EventGrain && !beginsEvent && hasOtherPhases
+	if when == DoIt && goesFurther {
 		next.Text += ", and finish the event"
 	}
-	switch written := when == doIt && n.following.Cluster.Written(n.frame); {
-	case when == doIt && (step.ErasesOffsets || erasesOffsets(n.frame)):
+	switch written := when == DoIt && n.Following.Cluster.Written(n.Frame); {
+	case when == DoIt && (step.ErasesOffsets || erasesOffsets(n.Frame)):
 		next.Style = bad
 		ending(": this erases the consumers' committed offsets", ": erases committed offsets")
 	case goesFurther:
@@ -229,20 +229,20 @@ func (n *narrator) nextSentence(when tense, w int) span {
 	case p.Election != nil && !p.Rest:
 		ending(electionDetail(p.Election), "")
 	case p.Count == 0 && !p.Exists():
-		ending(stateDetail(nextRecord(n.frame).Step), "")
-	case p.Moves() && !p.Member.Refused && n.request != nil:
-		ending(whyWords[n.request.Kind][p.Member.To], "")
+		ending(stateDetail(NextRecord(n.Frame).Step), "")
+	case p.Moves() && !p.Member.Refused && n.Request != nil:
+		ending(whyWords[n.Request.Kind][p.Member.To], "")
 	}
-	if step.unknown != "" && n.frame.Past == nil {
+	if step.Unknown != "" && n.Frame.Past == nil {
 		ending("; the rest of the step is not known", "; rest unknown")
 	}
 	return next
 }
 
 // beginsReorder tells that the next step begins a reassignment with which a change of leaders only reorders replicas.
-func (n *narrator) beginsReorder() bool {
-	begin, ok := nextRecord(n.frame).Step.(*model.Begin)
-	r := n.following.Request(n.frame)
+func (n *Narrator) beginsReorder() bool {
+	begin, ok := NextRecord(n.Frame).Step.(*model.Begin)
+	r := n.Following.Request(n.Frame)
 	return ok && begin.Event.Event.State() == model.StateAlterPartitionReassignment && r != nil && r.Kind == story.MovesLeaders
 }
 
@@ -259,8 +259,8 @@ func stateDetail(s model.Step) string {
 	return ": leader " + model.LeaderName(l.Leader) + ", ISR " + model.IDsOrNone(l.ISR) + ", leader epoch " + itoa(l.LeaderEpoch)
 }
 
-func (n *narrator) recordSentence(r *model.Record, when tense) span {
-	switch p := n.following.Cluster.Single(r); {
+func (n *Narrator) recordSentence(r *model.Record, when tense) span {
+	switch p := n.Following.Cluster.Single(r); {
 	case p.Count > 0:
 		return told(&p, when)
 	case r.Step != nil:
@@ -269,16 +269,16 @@ func (n *narrator) recordSentence(r *model.Record, when tense) span {
 	return dump.RecordLine(r)
 }
 
-// goesOn tells that there is a next step, and that it is not about another topic than the followed one.
-func (n *narrator) goesOn() bool { return n.frame.At != nil && !n.nextPhase().Aside }
+// GoesOn tells that there is a next step, and that it is not about another topic than the followed one.
+func (n *Narrator) GoesOn() bool { return n.Frame.At != nil && !n.NextPhase().Aside }
 
-// awaitedText says what the request on the screen needs to go on; empty if nothing.
-func (n *narrator) awaitedText() string {
-	r := n.request
+// AwaitedText says what the request on the screen needs to go on; empty if nothing.
+func (n *Narrator) AwaitedText() string {
+	r := n.Request
 	if r == nil {
 		return ""
 	}
-	switch r.Awaited(n.frame) {
+	switch r.Awaited(n.Frame) {
 	case story.Copies:
 		return "for the new replicas to catch up"
 	case story.AwaitsExit:
@@ -289,7 +289,7 @@ func (n *narrator) awaitedText() string {
 	return ""
 }
 
-// stepsWholePhases reports whether the step size is a phase or larger.
-func (n *narrator) stepsWholePhases() bool {
-	return n.stepSize == model.EffectGrain || n.stepSize == model.EventGrain
+// StepsWholePhases reports whether the step size is a phase or larger.
+func (n *Narrator) StepsWholePhases() bool {
+	return n.StepSize == model.EffectGrain || n.StepSize == model.EventGrain
 }

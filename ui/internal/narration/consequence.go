@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"slices"
@@ -10,18 +10,18 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// consequence says what the next step writes and sends; empty if its sentence says all, or if that is not known.
-func (n *narrator) consequence() string {
-	f := n.frame
+// Consequence says what the next step writes and sends; empty if its sentence says all, or if that is not known.
+func (n *Narrator) Consequence() string {
+	f := n.Frame
 	if facts.MustDrop(f) {
 		return "Nothing of the step is written or sent, and kstate pauses again"
 	}
-	step := n.nextStep()
+	step := n.NextStep()
 	var p story.Phase
 	if step.Phases <= 1 {
-		p = n.nextPhase()
+		p = n.NextPhase()
 	}
-	isComplete := step.unknown == "" && !f.Mode.Beside() // not all that another controller does is seen
+	isComplete := step.Unknown == "" && !f.Mode.Beside() // not all that another controller does is seen
 	switch {
 	case step.Total == 0:
 		return ""
@@ -46,12 +46,12 @@ func (n *narrator) consequence() string {
 }
 
 // writtenText says what the step writes. p is its only phase, or zero.
-func (s *shownStep) writtenText(p *story.Phase) string {
+func (s *ShownStep) writtenText(p *story.Phase) string {
 	switch {
 	case p.Kind.Deleted:
 		return "The deletion is complete"
 	case !p.Writes:
-		return words.Capitalized(s.writeVerb()) + s.writeCount()
+		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:
 		return "That is written to ZooKeeper"
 	case s.changesLeader():
@@ -62,16 +62,16 @@ func (s *shownStep) writtenText(p *story.Phase) string {
 	return "The ISR changes in ZooKeeper"
 }
 
-// writeVerb goes before writeCount.
-func (s *shownStep) writeVerb() string {
+// WriteVerb goes before writeCount.
+func (s *ShownStep) WriteVerb() string {
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete }) {
-		return s.source.when.of("wrote ", "writes ")
+		return s.Source.When.Of("wrote ", "writes ")
 	}
-	return s.source.when.of("deleted ", "deletes ")
+	return s.Source.When.Of("deleted ", "deletes ")
 }
 
 // changesLeader reports whether one of the listed writes is known to change a partition's leader.
-func (s *shownStep) changesLeader() bool {
+func (s *ShownStep) changesLeader() bool {
 	if s.leaderChanges == nil {
 		s.leaderChanges = new(slices.ContainsFunc(s.Writes, func(w story.Write) bool {
 			was, known, _ := model.DecodePartitionState(w.Op.Path, w.Before.Data)
@@ -83,7 +83,7 @@ func (s *shownStep) changesLeader() bool {
 }
 
 // sentText says the gravest of what the step's requests ask for.
-func (s *shownStep) sentText() string {
+func (s *ShownStep) sentText() string {
 	switch {
 	case slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Deletes }):
 		return "the brokers delete logs"
@@ -94,7 +94,7 @@ func (s *shownStep) sentText() string {
 }
 
 // toldText names the brokers that get a request in the step; empty if there are none.
-func (s *shownStep) toldText() string {
+func (s *ShownStep) toldText() string {
 	var ids []int32
 	for i := range s.Sends {
 		ids = append(ids, s.Sends[i].Brokers...)
@@ -110,16 +110,16 @@ func (s *shownStep) toldText() string {
 	return words.BrokersText(ids) + " are told"
 }
 
-func (s *shownStep) requestKinds() string {
+func (s *ShownStep) requestKinds() string {
 	var names []string
 	for i := range s.Sends {
-		names = append(names, requestName(&s.Sends[i]).Text)
+		names = append(names, RequestName(&s.Sends[i]).Text)
 	}
 	return model.FirstOf(names, len(names), " and ")
 }
 
-// requestName has the flag that tells the two uses of StopReplica apart.
-func requestName(s *story.Sends) span {
+// RequestName has the flag that tells the two uses of StopReplica apart.
+func RequestName(s *story.Sends) span {
 	switch {
 	case s.Deletes:
 		return span{bad, "StopReplica delete=true"}
@@ -129,10 +129,10 @@ func requestName(s *story.Sends) span {
 	return span{strong, s.Kind.String()}
 }
 
-func (s *shownStep) sendsNote(f *model.Frame) string {
+func (s *ShownStep) SendsNote(f *model.Frame) string {
 	switch {
-	case s.unknown != "":
-		return "The rest is not known: " + s.unknown
+	case s.Unknown != "":
+		return "The rest is not known: " + s.Unknown
 	case s.Total == 0:
 	case f.Mode.Beside():
 		return "Only StopReplica is inferred for another controller"
@@ -144,8 +144,8 @@ func (s *shownStep) sendsNote(f *model.Frame) string {
 	return ""
 }
 
-// writeCount counts the znodes, or the writes if there are too many to tell their znodes apart.
-func (s *shownStep) writeCount() string {
+// WriteCount counts the znodes, or the writes if there are too many to tell their znodes apart.
+func (s *ShownStep) WriteCount() string {
 	if s.Unlisted == 0 {
 		return model.Plural(len(s.Writes), "znode")
 	}
@@ -156,8 +156,8 @@ func (s *shownStep) writeCount() string {
 	return model.Plural(n, "change")
 }
 
-// deletedZnodes is a sentence, after a space, with the znodes that the step deletes, except those below a topic; or "".
-func (s *shownStep) deletedZnodes() string {
+// DeletedZnodes is a sentence, after a space, with the znodes that the step deletes, except those below a topic; or "".
+func (s *ShownStep) DeletedZnodes() string {
 	var paths []string
 	for _, w := range s.Writes {
 		if w.Op.Kind == model.OpDelete && w.Failure == model.CodeOK && !story.IsBelowTopic(w.Op.Path) {
@@ -167,5 +167,5 @@ func (s *shownStep) deletedZnodes() string {
 	if paths == nil {
 		return ""
 	}
-	return s.source.when.of(" The last step deleted ", " The next step deletes ") + strings.Join(paths, ", ")
+	return s.Source.When.Of(" The last step deleted ", " The next step deletes ") + strings.Join(paths, ", ")
 }

@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"fmt"
@@ -12,7 +12,7 @@ import (
 
 // This file says an election in sentences.
 
-var strategyWords = [...]string{
+var StrategyWords = [...]string{
 	model.OfflineStrategy:            "offline",
 	model.OfflineUncleanStrategy:     "unclean",
 	model.ReassignStrategy:           "reassignment",
@@ -20,9 +20,9 @@ var strategyWords = [...]string{
 	model.ControlledShutdownStrategy: "controlled shutdown",
 }
 
-// strategyText is " (strategy: offline)", or empty if that is not known. An election is called unclean by its
+// StrategyText is " (strategy: offline)", or empty if that is not known. An election is called unclean by its
 // outcome: the offline strategy can be, and the unclean one need not be.
-func strategyText(e *story.Election) string {
+func StrategyText(e *story.Election) string {
 	strategy := e.Strategy
 	switch unclean := e.Tally[model.ChangesUncleanly]; {
 	case strategy == 0:
@@ -32,11 +32,11 @@ func strategyText(e *story.Election) string {
 	case strategy == model.OfflineUncleanStrategy && e.Elected() > 0:
 		strategy = model.OfflineStrategy
 	}
-	return " (strategy: " + strategyWords[strategy] + ")"
+	return " (strategy: " + StrategyWords[strategy] + ")"
 }
 
-// electorateText names the partition of an election, or counts them.
-func electorateText(e *story.Election, n int) string {
+// ElectorateText names the partition of an election, or counts them.
+func ElectorateText(e *story.Election, n int) string {
 	switch {
 	case e.Partial:
 		return "at least " + model.Plural(n, "partition")
@@ -48,27 +48,27 @@ func electorateText(e *story.Election, n int) string {
 
 // electionSentence says what a whole election does, without a full stop.
 func electionSentence(e *story.Election, when tense) string {
-	verb, elected, written := when.of("Elected", "Elect"), e.Elected(), e.Elected()
-	if when == didIt {
+	verb, elected, written := when.Of("Elected", "Elect"), e.Elected(), e.Elected()
+	if when == DidIt {
 		written -= e.Unwritten
 	}
 	var text string
 	switch {
 	case elected == 0:
-		return when.of("Found", "Find") + " no eligible leader for " + electorateText(e, e.Count()) + strategyText(e)
+		return when.Of("Found", "Find") + " no eligible leader for " + ElectorateText(e, e.Count()) + StrategyText(e)
 	case written == 0 && e.Conflicts == elected:
 		return "Could not write " + leadersText(e) + ": the state has changed since it was read"
 	case written == 0:
 		return "Could not write " + leadersText(e) + ": ZooKeeper answered " + e.Failure(e.Selected).String()
 	case e.Count() == 1 && !e.Partial:
-		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + electorateText(e, 1)
+		text = verb + " broker " + itoa(e.Selected.Verdict.Leader) + " for " + ElectorateText(e, 1)
 	case written == 1:
 		text = verb + " a leader for 1 partition"
 	default:
-		text = verb + " leaders for " + electorateText(e, written)
+		text = verb + " leaders for " + ElectorateText(e, written)
 	}
 	if e.Tally[model.CannotChange] == 0 { // otherwise 80 columns are too few for both
-		text += strategyText(e)
+		text += StrategyText(e)
 	}
 	if e.Retry {
 		text += ", in a retry"
@@ -87,7 +87,7 @@ func electionSentence(e *story.Election, when tense) string {
 
 func leadersText(e *story.Election) string {
 	if e.Count() == 1 {
-		return "the leader of " + electorateText(e, 1)
+		return "the leader of " + ElectorateText(e, 1)
 	}
 	return model.Plural(e.Elected(), "leader")
 }
@@ -108,7 +108,7 @@ func leaderEpochText(written *model.LeaderAndIsr) string {
 
 // restOfElection says the transitions that follow the write.
 func restOfElection(e *story.Election) string {
-	return "Finish the election of " + electorateText(e, e.Count())
+	return "Finish the election of " + ElectorateText(e, e.Count())
 }
 
 // withoutLeaderText says what it means that an election has found nobody.
@@ -158,8 +158,8 @@ func sameElection(a, b *model.Verdict) bool {
 	return a.New != nil && b.New != nil && a.Leader == b.Leader && a.New.LeaderEpoch == b.New.LeaderEpoch
 }
 
-// changeText says what an election writes for one partition, or why it writes nothing.
-func changeText(c story.Choice) string {
+// ChangeText says what an election writes for one partition, or why it writes nothing.
+func ChangeText(c story.Choice) string {
 	written := c.Verdict.New
 	if written == nil {
 		return "no eligible leader, so nothing is written"
@@ -168,11 +168,11 @@ func changeText(c story.Choice) string {
 	if c.Was != nil {
 		isr = fromTo(model.IDsOrNone(c.Was.ISR), isr)
 	}
-	return leaderChange(c) + ", ISR " + isr + ", " + leaderEpochText(written)
+	return LeaderChange(c) + ", ISR " + isr + ", " + leaderEpochText(written)
 }
 
-// leaderChange is "leader 3 → 1", or empty if there is no candidate.
-func leaderChange(c story.Choice) string {
+// LeaderChange is "leader 3 → 1", or empty if there is no candidate.
+func LeaderChange(c story.Choice) string {
 	switch {
 	case c.Verdict.New == nil:
 		return ""

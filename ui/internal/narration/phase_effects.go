@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"slices"
@@ -15,22 +15,22 @@ func effectSentence(p *story.Phase, when tense) string {
 	switch replicas := "the replicas of " + model.Plural(p.Reorders, "partition"); {
 	case p.Reorders > 0 && p.Rest:
 		return "Finish reordering " + replicas
-	case p.Reorders > 1 && (when == doIt || p.Failure == ""):
-		return when.of("Reordered ", "Reorder ") + replicas
+	case p.Reorders > 1 && (when == DoIt || p.Failure == ""):
+		return when.Of("Reordered ", "Reorder ") + replicas
 	}
 	switch effect := p.Effect.(type) {
 	case *model.Send:
 		return requestsSentence(effect, p, when)
 	case *model.Begin: // all of an abandonment is one phase
-		return words.Capitalized(eventTitle(&model.Episode{Event: effect.Event.Event}))
+		return words.Capitalized(EventTitle(&model.Episode{Event: effect.Event.Event}))
 	case *model.Call:
 		switch {
-		case when == doIt || p.Failure == "":
+		case when == DoIt || p.Failure == "":
 			return writeSentence(effect, when)
 		case deletesNothing(p):
 			return "Finished taking over as the controller"
 		}
-		return "Tried to " + lowerFirst(writeSentence(effect, doIt)) + ": " + p.Failure
+		return "Tried to " + LowerFirst(writeSentence(effect, DoIt)) + ": " + p.Failure
 	}
 	return stepSentence(p.Effect, when)
 }
@@ -59,18 +59,18 @@ func writeSentence(call *model.Call, when tense) string {
 	kind := model.ParsePath(op.Path).Kind
 	switch x := call.Intent; {
 	case kind == model.ControllerZnode && call.Atomic: // an election, or a takeover
-		return when.of("Became", "Become") + " the controller, with a new epoch"
+		return when.Of("Became", "Become") + " the controller, with a new epoch"
 	case znodeWords[kind] != [2]string{}:
 		return znodeWords[kind][when]
 	case x == nil:
 	case x.Is != nil:
 		return assignmentSentence(x, when)
 	case x.RaisesEpoch:
-		return when.of("Raised", "Raise") + " the leader epoch of " + x.First.String() + ", to announce its replicas"
+		return when.Of("Raised", "Raise") + " the leader epoch of " + x.First.String() + ", to announce its replicas"
 	case x.ISRs != nil:
 		return isrSentence(x, len(call.Ops), when)
 	}
-	return callSentence(call, when.of)
+	return callSentence(call, when.Of)
 }
 
 func firstWrite(call *model.Call) *model.Op {
@@ -82,17 +82,17 @@ func assignmentSentence(x *model.Intent, when tense) string {
 	added, removed := model.Without(x.Is.Replicas, x.Was.Replicas), model.Without(x.Was.Replicas, x.Is.Replicas)
 	switch {
 	case len(added) > 0 && len(x.Is.Removing) > 0:
-		return when.of("Added ", "Add ") + words.BrokersText(added) + " to " + name + ", to replace " + words.BrokersText(x.Is.Removing)
+		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name + ", to replace " + words.BrokersText(x.Is.Removing)
 	case len(added) > 0:
-		return when.of("Added ", "Add ") + words.BrokersText(added) + " to " + name
+		return when.Of("Added ", "Add ") + words.BrokersText(added) + " to " + name
 	case len(removed) > 0:
-		return when.of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + name + ": its replicas are " + target
+		return when.Of("Removed ", "Remove ") + words.BrokersText(removed) + " from " + name + ": its replicas are " + target
 	case len(x.Is.Removing) > 0:
-		return when.of("Marked ", "Mark ") + words.BrokersText(x.Is.Removing) + " for removal from " + name
+		return when.Of("Marked ", "Mark ") + words.BrokersText(x.Is.Removing) + " for removal from " + name
 	case !slices.Equal(x.Was.Replicas, x.Is.Replicas):
-		return when.of("Put", "Put") + " broker " + itoa(x.Is.Replicas[0]) + " first for " + name + ": replicas " + model.JoinIDs(x.Was.Replicas) + " → " + target
+		return when.Of("Put", "Put") + " broker " + itoa(x.Is.Replicas[0]) + " first for " + name + ": replicas " + model.JoinIDs(x.Was.Replicas) + " → " + target
 	}
-	return when.of("Recorded", "Record") + " the replicas " + target + " of " + name + " as final"
+	return when.Of("Recorded", "Record") + " the replicas " + target + " of " + name + " as final"
 }
 
 // isrSentence says the first change of a write of the ISRs of some partitions.
@@ -104,9 +104,9 @@ func isrSentence(x *model.Intent, partitions int, when tense) string {
 	} else if partitions == c.Count { // several leaders may report as many, one after the other
 		isrs = "the ISRs of " + x.First.String() + " and " + itoa(partitions-1) + " more"
 	}
-	text := when.of("Expanded ", "Expand ") + isrs + ": broker " + itoa(c.Broker) + " has caught up"
+	text := when.Of("Expanded ", "Expand ") + isrs + ": broker " + itoa(c.Broker) + " has caught up"
 	if c.Left {
-		text = when.of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(c.Broker) + " has fallen behind"
+		text = when.Of("Shrank ", "Shrink ") + isrs + ": broker " + itoa(c.Broker) + " has fallen behind"
 	}
 	if len(x.ISRs) > 1 {
 		text += "; " + isrText(x.ISRs[1:])
@@ -116,9 +116,9 @@ func isrSentence(x *model.Intent, partitions int, when tense) string {
 
 // requestsSentence says what the first request of a phase tells.
 func requestsSentence(first *model.Send, p *story.Phase, when tense) string {
-	text := when.of("Told ", "Tell ") + "broker " + itoa(first.Broker)
+	text := when.Of("Told ", "Tell ") + "broker " + itoa(first.Broker)
 	if n := slices.Max(p.Requests[:]); n > 1 {
-		text = when.of("Told ", "Tell ") + model.Plural(n, "broker")
+		text = when.Of("Told ", "Tell ") + model.Plural(n, "broker")
 	}
 	switch r := first.Request.(type) {
 	case *model.StopReplicaRequest:

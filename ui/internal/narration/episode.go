@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"cmp"
@@ -10,12 +10,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// episodeTitle says what has caused an episode.
-func episodeTitle(e *model.Episode) string {
+// EpisodeTitle says what has caused an episode.
+func EpisodeTitle(e *model.Episode) string {
 	text := "changes"
 	switch {
 	case e.Event != nil:
-		text = eventTitle(e)
+		text = EventTitle(e)
 	case e.ISRChanges != nil && e.Seen > 1:
 		text = isrChanges(e)
 	case e.Input != nil:
@@ -83,7 +83,7 @@ func controllerChange(e *model.Episode) string {
 	return "controller election"
 }
 
-func eventTitle(e *model.Episode) string {
+func EventTitle(e *model.Episode) string {
 	switch ev := e.Event.(type) {
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange:
 		return controllerChange(e)

@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"slices"
@@ -11,23 +11,23 @@ import (
 // This file has the warnings of a loss. They must not wait for the forecast, which may be late or fail, so they also
 // judge the held step by itself. A forecast only adds to them.
 
-// noReturn marks the step after which records are gone.
-const noReturn = " NO WAY BACK "
+// NoReturn marks the step after which records are gone.
+const NoReturn = " NO WAY BACK "
 
-// loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
+// Loss says which records the next step, at the chosen size, gives up; empty if none. Its first clause
 // stands alone.
-func (n *narrator) loss() string {
-	if facts.MustDrop(n.frame) {
+func (n *Narrator) Loss() string {
+	if facts.MustDrop(n.Frame) {
 		return ""
 	}
-	step := n.nextStep()
+	step := n.NextStep()
 	if step.DeletesTopic || n.destroysData() {
 		return "All records are lost: the brokers delete the logs"
 	}
-	if p := n.nextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
-		return electionLoss(n.frame, p.Election, step.toldText())
+	if p := n.NextPhase(); p.Election != nil && !p.Rest && p.Election.Tally[model.ChangesUncleanly] > 0 {
+		return electionLoss(n.Frame, p.Election, step.toldText())
 	}
-	if step.ElectsUncleanly || (n.stepSize == model.EventGrain && beginsUncleanElection(n.frame.At)) {
+	if step.ElectsUncleanly || (n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.At)) {
 		return "Records that the new leaders lack are lost"
 	}
 	return ""
@@ -49,8 +49,8 @@ func beginsUncleanElection(s model.Step) bool {
 
 // destroysData reports whether the held step alone shows that the next key can make a broker delete a log of a topic
 // that is being deleted.
-func (n *narrator) destroysData() bool {
-	f := n.frame
+func (n *Narrator) destroysData() bool {
+	f := n.Frame
 	v := f.Cluster()
 	switch at := f.At.(type) {
 	case nil, *model.End:
@@ -62,15 +62,15 @@ func (n *narrator) destroysData() bool {
 		}
 	case *model.MoveReplica:
 		if at.To == model.ReplicaDeletionStarted && v.IsQueued(at.Topic) {
-			return n.stepSize != model.IOGrain
+			return n.StepSize != model.IOGrain
 		}
 	}
-	if n.stepSize == model.IOGrain {
+	if n.StepSize == model.IOGrain {
 		return false
 	}
 	last := f.Edges.LastReplica
 	unsent := f.Open != nil && mayEndDeletionBatch(f.At) && last != nil && last.To == model.ReplicaDeletionStarted && v.IsQueued(last.Subject.Topic)
-	return unsent || (n.stepSize == model.EventGrain && eventDeletes(f))
+	return unsent || (n.StepSize == model.EventGrain && eventDeletes(f))
 }
 
 // mayEndDeletionBatch is false for a step that the batch which starts deletions never has. The last transition is
@@ -105,7 +105,7 @@ func eventDeletes(f *model.Frame) bool {
 // erasesOffsets reports whether the held step is a part of the phase that tells the brokers to forget a topic.
 // Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
 func erasesOffsets(f *model.Frame) bool {
-	if t, moves := graph.TransitionOf(nextRecord(f).Step); moves && t.To.Partition == model.NonExistentPartition {
+	if t, moves := graph.TransitionOf(NextRecord(f).Step); moves && t.To.Partition == model.NonExistentPartition {
 		return true
 	}
 	r := f.Request

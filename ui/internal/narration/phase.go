@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"cmp"
@@ -15,12 +15,12 @@ import (
 type tense uint8
 
 const (
-	didIt tense = iota
-	doIt
+	DidIt tense = iota
+	DoIt
 )
 
-// of chooses the form of a verb.
-func (t tense) of(did, do string) string { return [...]string{didIt: did, doIt: do}[t] }
+// Of chooses the form of a verb.
+func (t tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
 
 // phaseWords are the sentences of a phase, by tense. WHO stands for its members, ON for " on" their brokers, and BROKERS
 // for these alone.
@@ -128,9 +128,9 @@ func phaseSentence(p *story.Phase, when tense) string {
 	return words.Marked(text, p.Inferred)
 }
 
-func lowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
+func LowerFirst(s string) string { return strings.ToLower(s[:1]) + s[1:] }
 
-func phaseStyle(p *story.Phase) style {
+func PhaseStyle(p *story.Phase) style {
 	switch e := p.Election; {
 	case e != nil && (e.Tally[model.ChangesUncleanly] > 0 || e.Elected() == 0):
 		return bad
@@ -142,12 +142,12 @@ func phaseStyle(p *story.Phase) style {
 
 // stepSentence says a step that is part of no phase.
 func stepSentence(s model.Step, when tense) string {
-	verb := when.of
+	verb := when.Of
 	switch s := s.(type) {
 	case *model.Begin:
-		return verb("Handling", "Handle") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
+		return verb("Handling", "Handle") + " the event: " + EventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.End:
-		return verb("Finished", "Finish") + " the event: " + eventTitle(&model.Episode{Event: s.Event.Event})
+		return verb("Finished", "Finish") + " the event: " + EventTitle(&model.Episode{Event: s.Event.Event})
 	case *model.OpenBatch:
 		return verb("Began", "Begin") + " to collect requests for the brokers"
 	case *model.CloseBatch:
@@ -208,8 +208,8 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 	return does + op.Path
 }
 
-// phaseBrief is a phase in the list of a topic, or of all. It names the brokers if w columns have room for them.
-func phaseBrief(p *story.Phase, when tense, topic string, w int) string {
+// PhaseBrief is a phase in the list of a topic, or of all. It names the brokers if w columns have room for them.
+func PhaseBrief(p *story.Phase, when tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {
 		return words.WithoutTopic(line{told(p, when)}, topic, w).Text()

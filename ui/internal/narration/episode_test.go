@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"testing"
@@ -16,7 +16,7 @@ func TestOldReplicasAreCountedOnceAtTheEndOfAMove(t *testing.T) {
 			{Broker: 2, Left: true, Count: 1},
 		},
 	}
-	if got, want := episodeTitle(e), "broker 3 joined 26 ISRs, broker 2 left 1 ISR"; got != want {
+	if got, want := EpisodeTitle(e), "broker 3 joined 26 ISRs, broker 2 left 1 ISR"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -28,7 +28,7 @@ func TestANewAddressOfABrokerIsNamed(t *testing.T) {
 		Effects:   []model.Effect{{Step: &model.Link{Broker: b, Up: true}, Count: 1, Brokers: []int32{1}}},
 		Relocated: []model.Broker{b},
 	}
-	if got, want := episodeTitle(e), "broker 1 came up; broker 1 has a new address, spare:9092"; got != want {
+	if got, want := EpisodeTitle(e), "broker 1 came up; broker 1 has a new address, spare:9092"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

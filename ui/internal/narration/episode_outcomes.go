@@ -1,4 +1,4 @@
-package ui
+package narration
 
 import (
 	"slices"
@@ -8,9 +8,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// outcomesOf says what an episode has changed: for partitions, then for topics, then for replicas. How the
+// OutcomesOf says what an episode has changed: for partitions, then for topics, then for replicas. How the
 // controller got there is in its records.
-func outcomesOf(e *model.Episode) []span {
+func OutcomesOf(e *model.Episode) []span {
 	o := &outcomes{Episode: e}
 	o.addLeaders()
 	o.addTopics()
