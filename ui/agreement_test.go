@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/panes"
 )
 
 // harms counts the partitions that are offline, refuse acks=all, and are under-replicated.
@@ -114,7 +115,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 	cluster := s.following.Census(s.frame, "")
 	offline, _ := cluster.Count(graph.OfPartitions(model.OfflinePartition))
 	same("the graph", offline, total[0])
-	for _, item := range graphItems[1:] {
+	for _, item := range panes.GraphItems[1:] {
 		left, _ := cluster.Count(item.From)
 		for topic := range s.frame.View.Topics() {
 			step := s.following.Census(s.frame, topic.Name)

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/zkwatch"
 )
 
@@ -77,7 +78,7 @@ func TestVerdictsSayWhatWasLookedAt(t *testing.T) {
 		f := labFrame()
 		f.Attention = &model.Attention{View: f.View}
 		change(f)
-		_, text := allClear(f)
+		_, text := panes.AllClear(f)
 		holds(t, "the verdict", text, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -32,7 +33,7 @@ type dashboard struct {
 	motion             motion               // of the marks in the graphs
 	following          story.Following      // the topic or election whose progress the Step tab shows
 	shown              narration.ShownSteps // see step
-	chart, chartOfCopy healthChart
+	chart, chartOfCopy panes.HealthChart
 
 	refusedForecast *model.Forecast // the last one that had the wrong step size
 
@@ -169,7 +170,7 @@ func (d *dashboard) resetForNewCluster() {
 	d.records.narrow(nil)    // show all records
 	d.following.Restart()
 	d.shown = narration.ShownSteps{}
-	d.chartOfCopy = healthChart{}
+	d.chartOfCopy = panes.HealthChart{}
 	d.steps = stepQueue{}
 	if !d.demoIsStarting() { // a demo that is starting has asked for this reset, and must survive it
 		d.demo = nil

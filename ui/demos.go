@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
 
@@ -75,7 +76,7 @@ func (d *dashboard) offersNextDemo() bool {
 // reset is the command that gives a demo its new lab.
 func (x demo) reset() model.Command {
 	if x == productionDemo {
-		return model.ResetLab{Scenario: productionScenario}
+		return model.ResetLab{Scenario: panes.ProductionScenario}
 	}
 	return model.ResetLab{Plain: true}
 }
@@ -97,7 +98,7 @@ func (d *dashboard) awaitDemo(x demo) {
 	d.steps = stepQueue{}
 	d.stepSize = model.EffectGrain
 	d.following.Follow(d.frame, "", false)
-	d.graphs.selected = graphItem{}
+	d.graphs.selected = panes.GraphItem{}
 	if x == productionDemo {
 		d.show(&d.home)
 	} else {
@@ -243,7 +244,7 @@ func (d *dashboard) demoHint() line {
 func (d *dashboard) askDemoDeletion() {
 	var largest *model.Topic
 	for t := range d.frame.Cluster().Topics() {
-		if n := facts.ReplicaCount(t); n <= mostDots && (largest == nil || n > facts.ReplicaCount(largest)) {
+		if n := facts.ReplicaCount(t); n <= panes.MostDots && (largest == nil || n > facts.ReplicaCount(largest)) {
 			largest = t
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/ui/internal/panes"
 )
 
 // breakpoints offers breakpoints on what is selected, and lists those that there are.
@@ -27,7 +28,7 @@ func newBreakpoints(d *dashboard) dialog {
 	b := &breakpoints{menu: menu{name: "Breakpoints"}, offers: d.conditions()}
 	isHeld := d.frame.Run == model.Paused && d.frame.Past == nil
 	if d.showsSteps() || isHeld {
-		b.methods = shownMethods(d.narrator().Step())
+		b.methods = panes.ShownMethods(d.narrator().Step())
 	}
 	return b
 }
@@ -56,7 +57,7 @@ func (d *dashboard) conditions() (out []string) {
 	switch d.view {
 	case &d.graphs:
 		if d.graphs.hasSelection() {
-			out = append(out, d.graphs.selected.condition())
+			out = append(out, d.graphs.selected.Condition())
 		}
 	case &d.home:
 		add("finding", cmp.Or(d.home.concern(d.frame), &model.Concern{}).Kind, "")

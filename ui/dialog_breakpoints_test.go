@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/ui/internal/panes"
 )
 
 func TestBreakpointFormTakesABareMethod(t *testing.T) {
@@ -33,8 +34,8 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 
 func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
 	for _, strategy := range model.Strategies {
-		if !slices.Contains(engine.Methods(), electionMethods[strategy]) {
-			t.Errorf("%s: the engine has no method %q", strategy, electionMethods[strategy])
+		if !slices.Contains(engine.Methods(), panes.ElectionMethods[strategy]) {
+			t.Errorf("%s: the engine has no method %q", strategy, panes.ElectionMethods[strategy])
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/panes"
 )
 
 func TestStrategyLeadsToItsElection(t *testing.T) {
@@ -22,7 +23,7 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 				return state.Leader
 			}
 			o.play("V|" + keys)
-			for o.awaitStop(); !strings.Contains(o.text(), class+strategyEnding); o.awaitStop() {
+			for o.awaitStop(); !strings.Contains(o.text(), class+panes.StrategyEnding); o.awaitStop() {
 				o.typed("right")
 			}
 			before := leader()

@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -28,13 +29,13 @@ func (e *election) draw(a area, d *dashboard) {
 			lines = append(lines, line{e.remark(d)})
 		}
 		a.PutLines(lines)
-		drawBrokerBars(body(len(lines)+1), d.frame)
+		panes.DrawBrokerBars(body(len(lines)+1), d.frame)
 		return
 	case e.asked == nil && c == nil && !e.lacksTarget(): // the cause has gone while its dialog is open
 		return
 	case e.lacksTarget():
 		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
-		drawLeaders(body(2), d.frame, nowAndAfter, leadersNow(d.frame))
+		panes.DrawLeaders(body(2), d.frame, panes.NowAndAfter, panes.LeadersNow(d.frame))
 		return
 	case c == nil:
 		d.drawAwaited(a, "computing the preview …", e.asked.notice)
@@ -124,7 +125,7 @@ func (e *election) drawMethods(a area) area {
 	a = drawChoices(a, names[goals:], e.method-goals, numbers[goals:])
 	if e.method != undecided {
 		x := a.Put(0, 0, faint, e.chosen().means) + keyGap
-		if class := strategyClass(e.chosen().strategy); x+len(class) <= a.W {
+		if class := panes.StrategyClass(e.chosen().strategy); x+len(class) <= a.W {
 			a.Put(x, 0, jsonWord, class)
 		}
 	}
@@ -138,10 +139,10 @@ func (e *election) drawMethods(a area) area {
 func (e *election) drawForecast(a area, d *dashboard) {
 	c := e.forecast
 	if c.leaders == nil {
-		c.leaders = leadersNow(d.frame)
+		c.leaders = panes.LeadersNow(d.frame)
 	}
 	if len(c.groups) == 0 {
-		drawLeaders(a, d.frame, nowAndAfter, c.leaders)
+		panes.DrawLeaders(a, d.frame, panes.NowAndAfter, c.leaders)
 		return
 	}
 	e.group = min(e.group, len(c.groups)-1)
@@ -153,17 +154,17 @@ func (e *election) drawForecast(a area, d *dashboard) {
 		var side area
 		a, side = a.Split(a.W * 11 / 20)
 		brokers = min(brokers, side.H-reasonsRows)
-		drawLeaders(side.Sub(0, 0, side.W, brokers-1), d.frame, nowAndAfter, c.leaders)
+		panes.DrawLeaders(side.Sub(0, 0, side.W, brokers-1), d.frame, panes.NowAndAfter, c.leaders)
 		drawReasons(side.Below(brokers), &row)
 	case e.explains:
 		h := min(reasonsRows, len(row.why)+2, a.H*3/5)
 		drawReasons(a.Sub(0, 0, a.W, h), &row)
 		a = a.Below(h)
 	default:
-		if brokers > min(reasonsRows, a.H-leastGrid) { // a few are shown in full
+		if brokers > min(reasonsRows, a.H-panes.LeastGrid) { // a few are shown in full
 			brokers = min(brokers, a.H*2/5)
 		}
-		drawLeaders(a.Sub(0, 0, a.W, brokers-1), d.frame, nowAndAfter, c.leaders)
+		panes.DrawLeaders(a.Sub(0, 0, a.W, brokers-1), d.frame, panes.NowAndAfter, c.leaders)
 		a = a.Below(brokers)
 	}
 	e.drawGroups(a, d)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -47,7 +48,7 @@ func leadersAfter(f *model.Frame, p *model.LeaderPlan) []model.LeaderCount {
 			loses[c.OldLeader]++
 		}
 	}
-	counts := leadersNow(f)
+	counts := panes.LeadersNow(f)
 	for i := range counts {
 		c := &counts[i]
 		c.Gains, c.Loses = gains[c.Broker], loses[c.Broker]
@@ -87,7 +88,7 @@ func (e *election) verdict(d *dashboard) (risk line, warnings []string) {
 		if strings.HasPrefix(text, unknownLogs) && knowsLosses(p.Leaders) { // a plan always asks the brokers
 			continue
 		}
-		if text = withAskKey(d.frame, text, closeAndAsk); !slices.Contains(warnings, text) {
+		if text = panes.WithAskKey(d.frame, text, panes.CloseAndAsk); !slices.Contains(warnings, text) {
 			warnings = append(warnings, text)
 		}
 	}

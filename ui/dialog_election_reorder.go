@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -114,7 +115,7 @@ func forecastOfPlan(f *model.Frame, p *model.LeaderPlan) *forecast {
 		return c
 	}
 	for _, b := range p.Brokers {
-		c.leaders = append(c.leaders, leaderCount(b.Broker, b.Before, b.After))
+		c.leaders = append(c.leaders, panes.LeaderCount(b.Broker, b.Before, b.After))
 	}
 	for i := range p.Changes {
 		switch x := &p.Changes[i]; {

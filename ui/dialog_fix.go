@@ -9,6 +9,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -112,7 +113,7 @@ func newFix(d *dashboard, c *model.Concern) dialog {
 		}
 		more := func(st style, text string) {
 			if text != "" {
-				item.more = append(item.more, line{{st, withAskKey(d.frame, text, closeAndAsk)}})
+				item.more = append(item.more, line{{st, panes.WithAskKey(d.frame, text, panes.CloseAndAsk)}})
 			}
 		}
 		for _, l := range (&model.RemedyWriter{Flags: flags}).Details(&x.Remedy) {

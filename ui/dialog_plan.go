@@ -12,6 +12,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -120,7 +121,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	for _, text := range p.Warnings {
 		if setting := p.UnknownSettings[text]; setting != "" {
 			unknown = append(unknown, setting)
-			details = append(details, model.PlanText{Kind: model.PlanWarning, Text: withAskKey(f, text, closeAndAsk)})
+			details = append(details, model.PlanText{Kind: model.PlanWarning, Text: panes.WithAskKey(f, text, panes.CloseAndAsk)})
 		} else {
 			short.Warnings = append(short.Warnings, text)
 		}
@@ -137,7 +138,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	}
 	summary = short.Summary()
 	for i := range summary { // the details stay exact
-		summary[i].Text = withAskKey(f, strings.ReplaceAll(summary[i].Text, " -> ", " → "), closeAndAsk)
+		summary[i].Text = panes.WithAskKey(f, strings.ReplaceAll(summary[i].Text, " -> ", " → "), panes.CloseAndAsk)
 	}
 	return summary, append(p.Details(payloadLimit), details...)
 }

@@ -7,6 +7,7 @@ import (
 	"charm.land/bubbles/v2/key"
 
 	"kstate/model"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -106,7 +107,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 		d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
 	}
 	d.show(&d.graphs)
-	d.graphs.selected = graphItem{}
+	d.graphs.selected = panes.GraphItem{}
 	d.steps = newFastForwardQueue()
 	if d.inAct(brokerIsBack) {
 		d.demo.act = brokerIsElected

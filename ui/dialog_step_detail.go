@@ -11,6 +11,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 )
 
 // stepDetail shows in full what the engine's panes sum up. The keys that step the controller work here too.
@@ -46,9 +47,9 @@ func (s *stepDetail) follow(d *dashboard) {
 		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.inspector.payloads))
 	}
 	if step.Origin != nil {
-		s.section(stackTitle, stackLines(*step.Origin, step.Strategy, detailWidth))
+		s.section(panes.StackTitle, panes.StackLines(*step.Origin, step.Strategy, detailWidth))
 	}
-	s.section("Requests", slices.Concat(requestLines(step), senderLines(step, detailWidth), noteLines(step.SendsNote(f), detailWidth)))
+	s.section("Requests", slices.Concat(requestLines(step), panes.SenderLines(step, detailWidth), panes.NoteLines(step.SendsNote(f), detailWidth)))
 	s.section("Znodes, before and after", znodeChangeLines(step, &d.inspector.payloads))
 	s.section("In order", orderLines(step))
 }
@@ -77,7 +78,7 @@ func requestLines(step *narration.ShownStep) (lines []line) {
 		for _, send := range x.Requests {
 			l := line{{faint, "   broker " + itoa(send.Broker) + ", " + model.Plural(send.Request.Size(), "partition") + ":"}}
 			for n := range min(entries, send.Request.Size()) {
-				l = append(l, span{plain, "  " + entryText(send.Request, n)})
+				l = append(l, span{plain, "  " + panes.EntryText(send.Request, n)})
 			}
 			if send.Request.Size() > entries {
 				l = append(l, span{faint, "  " + canvas.Ellipsis})

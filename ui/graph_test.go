@@ -12,6 +12,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/panes"
 )
 
 // These tests read the screen as a person does: they find a box by its name and follow each
@@ -292,7 +293,7 @@ func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
 			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
 				c := canvas.Canvas{}
 				c.Reset(pair.Width(), pair.Height())
-				(&scene{traffic: []traffic{{x.Edge, n, lastEdge}}}).draw(c.All(), pair, func(graphItem, []area) {})
+				(&panes.Scene{Traffic: []panes.Traffic{{x.Edge, n, lastEdge}}}).Draw(c.All(), pair, func(panes.GraphItem, []area) {})
 				if text := c.Text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
 					t.Errorf("%d take %v:\n%s", n, x.Edge, text)
 				}
@@ -307,7 +308,7 @@ func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
 	edge := graph.Edge{From: graph.OfPartitions(model.NewPartition), To: graph.OfPartitions(model.OnlinePartition)}
 	c := canvas.Canvas{}
 	c.Reset(pair.Width(), pair.Height())
-	(&scene{traffic: []traffic{{edge, 7, lastEdge}}}).draw(c.All(), pair, func(graphItem, []area) {})
+	(&panes.Scene{Traffic: []panes.Traffic{{edge, 7, lastEdge}}}).Draw(c.All(), pair, func(panes.GraphItem, []area) {})
 	if text := c.Text(); strings.Contains(text, "7") {
 		t.Errorf("another edge has its number:\n%s", text)
 	}
@@ -349,7 +350,7 @@ func checkMembers(t *testing.T, g grid, state string, want int) {
 		}
 		got := strings.TrimSpace(string(g[b.y1-1][b.x0+1 : b.x1]))
 		number, symbols, _ := strings.Cut(got, " ")
-		few := want <= mostDots && len([]rune(symbols)) == want || want > mostDots && strings.HasPrefix(symbols, "▇")
+		few := want <= panes.MostDots && len([]rune(symbols)) == want || want > panes.MostDots && strings.HasPrefix(symbols, "▇")
 		if cmp.Or(number, "0") != fmt.Sprint(want) || !few {
 			t.Errorf("%s shows %q, want %d", state, got, want)
 		}
@@ -367,10 +368,10 @@ func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 // Each state and edge can be selected, and says in one row of 80 columns what it means.
 func TestEveryItemSaysWhatItMeans(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).typed("4")
-	for _, item := range graphItems[1:] {
-		if s.typed("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.isState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
+	for _, item := range panes.GraphItems[1:] {
+		if s.typed("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
-		holds(t, "its meaning", s.text(), item.meaning().Text())
+		holds(t, "its meaning", s.text(), item.Meaning().Text())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/panes"
 )
 
 func TestHealthChart(t *testing.T) {
@@ -17,7 +18,7 @@ func TestHealthChart(t *testing.T) {
 			f.Attention.Offline = offline
 			f.Connection = model.Connection{Connected: connected}
 			s.setFrame(f)
-			now += intervalMillis
+			now += panes.IntervalMillis
 		}
 	}
 	pass(2, 0, true)
@@ -27,19 +28,19 @@ func TestHealthChart(t *testing.T) {
 	pass(1, 25, true)
 	pass(1, 0, true)
 	holds(t, "afterwards", s.text(), "··▁▁██   ▄▁ ", "max 100")
-	pass(chartIntervals, 7, true)
+	pass(panes.ChartIntervals, 7, true)
 	holds(t, "much later", s.text(), "max 7 ")
 }
 
 func TestHealthChartSkipsNewPartitionsOnlyAtTheStartOfALab(t *testing.T) {
-	var chart healthChart
+	var chart panes.HealthChart
 	for i, state := range []model.PartitionState{model.NewPartition, model.OnlinePartition, model.NewPartition} {
 		f := labFrame()
-		f.Now += int64(i) * intervalMillis
+		f.Now += int64(i) * panes.IntervalMillis
 		f.Attention = &model.Attention{View: &model.View{}}
 		f.Attention.View.PartitionCounts[state] = 1
-		chart.note(f)
-		if noted := chart.intervals[f.Now/intervalMillis%chartIntervals].number != 0; noted != (i > 0) {
+		chart.Note(f)
+		if noted := chart.Intervals[f.Now/panes.IntervalMillis%panes.ChartIntervals].Number != 0; noted != (i > 0) {
 			t.Errorf("frame %d is in the chart: %t", i, noted)
 		}
 	}

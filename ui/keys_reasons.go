@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 )
 
 // The reasons for which keys do nothing.
@@ -120,7 +121,7 @@ func nothingChosen(d *dashboard) string {
 }
 
 func noFilter(d *dashboard) string {
-	if _, ok := d.view.(searchable); !ok || d.view == &d.home && showsSummary(d.frame) {
+	if _, ok := d.view.(searchable); !ok || d.view == &d.home && panes.ShowsSummary(d.frame) {
 		return "this view is not a list"
 	}
 	return ""

@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/panes"
 )
 
 const (
@@ -66,7 +67,7 @@ func (d *dashboard) drawFrame(a area) {
 	header := a.Take(1)
 	d.drawStatus(header)
 	if d.frame.Scenario != nil {
-		drawBanner(&a, d.frame)
+		panes.DrawBanner(&a, d.frame)
 	}
 	if hint := d.demoHint(); hint != nil && d.hintCoversAddress() {
 		row := header.Sub(len(" LAB  "), 0, a.W, 1)
@@ -86,7 +87,7 @@ func (d *dashboard) drawFrame(a area) {
 		d.drawBody(a)
 	case d.showsSteps():
 		d.drawStepView(d.drawMigration(a), d.heldStepLines(a.W))
-	case d.view == &d.home && !showsSummary(d.frame):
+	case d.view == &d.home && !panes.ShowsSummary(d.frame):
 		d.drawHome(a)
 	default:
 		d.drawBody(a)
@@ -101,7 +102,7 @@ func (d *dashboard) hintCoversAddress() bool {
 
 // remarks are the rows that come and go: about the held step, and what the counts of the health strip rest on.
 func (d *dashboard) remarks(w int) []line {
-	return slices.Concat(d.heldStepLines(w), noKafkaLines(d.frame, w), assumptionLines(d.frame, w))
+	return slices.Concat(d.heldStepLines(w), panes.NoKafkaLines(d.frame, w), panes.AssumptionLines(d.frame, w))
 }
 
 // drawBody shows the remarks, the view, and others around it as far as there is room.
@@ -113,7 +114,7 @@ func (d *dashboard) drawBody(a area) {
 	}
 	a = d.drawMigration(a)
 	if d.view == &d.brokers && !d.zoomed {
-		a = drawEnsemble(a, d.frame.Connection.Ensemble)
+		a = panes.DrawEnsemble(a, d.frame.Connection.Ensemble)
 	}
 	switch {
 	case d.zoomed && d.view == &d.graphs:
@@ -135,14 +136,14 @@ func (d *dashboard) drawBody(a area) {
 // drawTopics shows the replicas of the selected topic below a short list, or beside a long one.
 func (d *dashboard) drawTopics(a area) {
 	var grid area
-	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+leastGrid <= a.H {
+	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+panes.LeastGrid <= a.H {
 		grid = a.TakeLast(a.H - n)
 	} else if a.W >= roomy+wideSide {
 		a, grid = a.Split(a.W - wideSide)
 	}
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.View == d.frame.View {
-		drawTopicGrid(grid, d.frame, t.Topic, false)
+		panes.DrawTopicGrid(grid, d.frame, t.Topic, false)
 	}
 }
 
@@ -167,8 +168,8 @@ func (d *dashboard) drawView(a area, v view) {
 // drawMigration shows a migration above the brokers or the graphs, and returns the rest of the area.
 func (d *dashboard) drawMigration(a area) area {
 	least, belongs := map[view]int{&d.brokers: logHeight, &d.graphs: graph.Flat().Height() + narrationHeight}[d.view]
-	if p := newMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight); belongs && !d.zoomed && a.H-p.height() >= least {
-		p.draw(a.Take(p.height()))
+	if p := panes.NewMigrationPane(d.frame, a.W, a.H, d.h >= usualHeight); belongs && !d.zoomed && a.H-p.Height() >= least {
+		p.Draw(a.Take(p.Height()))
 	}
 	return a
 }

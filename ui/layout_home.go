@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/panes"
 )
 
 // homeLayout is where the panes of Home are. It follows from the size of the screen alone: what happens in the cluster
@@ -33,13 +34,13 @@ func layOutHome(a area, withChart bool) (l homeLayout) {
 		lists = a
 		a = lists.TakeLeft(graphsColumn + (a.W-sideBySide)/8*3).Stack()
 		lists = lists.Stack()
-		if withChart && lists.H >= 3*chartHeight {
-			l.chart = lists.Take(chartHeight)
+		if withChart && lists.H >= 3*panes.ChartHeight {
+			l.chart = lists.Take(panes.ChartHeight)
 		}
 	}
 	preferred := graph.AllStates.Fitting(a.W, a.H-usualFindings-leastQueue-1)
 	l.drawings = cmp.Or(preferred, graph.AllStates.Fitting(a.W, a.H-leastFindings-leastQueue))
-	graphs := countsHeight
+	graphs := panes.CountsHeight
 	if l.drawings != nil {
 		graphs = l.drawings.Height()
 	}
@@ -51,7 +52,7 @@ func layOutHome(a area, withChart bool) (l homeLayout) {
 	if lists.W == 0 {
 		findings = max(findings/2, min(findings-leastQueue, usualFindings))
 	}
-	if findings > mostFindings+leastGrid {
+	if findings > mostFindings+panes.LeastGrid {
 		findings = mostFindings
 	}
 	l.findings = a.Take(findings)
@@ -83,48 +84,48 @@ func (d *dashboard) drawHome(a area) {
 	}
 	remarks := canvas.CutLines(d.remarks(l.findings.W), l.findings.H-leastFindings)
 	l.findings.TakeLast(len(remarks)).PutLines(remarks)
-	if migration := newMigrationPane(d.frame, l.findings.W, a.H, d.h >= usualHeight); migration.height() <= l.findings.H-leastFindings {
-		migration.draw(l.findings.TakeLast(migration.height()))
+	if migration := panes.NewMigrationPane(d.frame, l.findings.W, a.H, d.h >= usualHeight); migration.Height() <= l.findings.H-leastFindings {
+		migration.Draw(l.findings.TakeLast(migration.Height()))
 		d.drawGraphsPane(l.graphs, l.drawings, d.litEventText())
 	} else {
-		migration.draw(l.graphs) // a small screen has room for only one of them, and Step has the graphs too
+		migration.Draw(l.graphs) // a small screen has room for only one of them, and Step has the graphs too
 	}
 	d.drawView(l.findings, &d.home)
 	d.drawView(l.queue, &d.deletion)
 	d.drawView(l.events, &d.episodes)
 	f := asObserved(d.frame)
 	if f.Unaware() || f.View == nil {
-		l.leaders.Title(leadersTitle, false, "not known")
+		l.leaders.Title(panes.LeadersTitle, false, "not known")
 		return
 	}
-	drawBrokerBars(l.leaders, f)
+	panes.DrawBrokerBars(l.leaders, f)
 	if l.partitions.H > 0 {
-		drawWorstPartitions(l.partitions, f)
+		panes.DrawWorstPartitions(l.partitions, f)
 	}
 }
 
 // noteHealth goes on with the chart of the original while the screen shows a copy.
 func (d *dashboard) noteHealth(before, f *model.Frame) {
 	if liveFrame(before).Resets != liveFrame(f).Resets {
-		d.chart = healthChart{}
+		d.chart = panes.HealthChart{}
 	}
-	d.chart.note(liveFrame(f).Present())
+	d.chart.Note(liveFrame(f).Present())
 	if f.Original != nil {
-		d.chartOfCopy.note(f.Present())
+		d.chartOfCopy.Note(f.Present())
 	}
 }
 
 func (d *dashboard) drawHealthChart(a area) {
 	if d.frame.Original != nil {
-		d.chartOfCopy.draw(a, d.frame)
+		d.chartOfCopy.Draw(a, d.frame)
 	} else {
-		d.chart.draw(a, d.frame)
+		d.chart.Draw(a, d.frame)
 	}
 }
 
 // drawHomeOfLogs gives the summary all the room that it needs, and the events what is left.
 func (d *dashboard) drawHomeOfLogs(a area) {
-	wanted := 1 + len(summaryLines(d.frame.Summary, a.W))
+	wanted := 1 + len(panes.SummaryLines(d.frame.Summary, a.W))
 	if a.H-wanted < logHeight {
 		d.drawView(a, &d.home)
 		return

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
 )
 
 // landmark is the title of a pane, or the name of a graph or of a state.
@@ -247,7 +248,7 @@ func cutFault(text string, f *model.Frame) string {
 	if queued := f.View.TopicsToBeDeleted.Len(); rows(` [\d?]+ of \d+(  |│|\n)`) < number(`Deletion queue ─ (\d+) of`, queued) {
 		return "the deletion queue lacks a row"
 	}
-	if shown := rows(` broker \d+ +(\d+( |\n)|down|not )`); strings.Contains(text, leadersTitle) && shown < number(leadersTitle+` ─ (\d+) of`, len(f.Brokers)) {
+	if shown := rows(` broker \d+ +(\d+( |\n)|down|not )`); strings.Contains(text, panes.LeadersTitle) && shown < number(panes.LeadersTitle+` ─ (\d+) of`, len(f.Brokers)) {
 		return "a broker's leaders are missing"
 	}
 	return ""

@@ -4,6 +4,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
 
@@ -53,7 +54,7 @@ const leastHead = 3
 // The remarks come and go, so they take their rows from the lowest panes.
 func (d *dashboard) drawStepView(a area, remarks []line) {
 	sentences := a.TakeLast(narrationHeight)
-	if a.W >= sideBySide && a.H > leastHead+graph.Flat().Height()+leastGrid {
+	if a.W >= sideBySide && a.H > leastHead+graph.Flat().Height()+panes.LeastGrid {
 		d.drawStepColumns(a, remarks)
 	} else {
 		d.drawSmallStepView(a, remarks)
@@ -71,15 +72,15 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 		lists := a
 		a = lists.TakeLeft(min(2*graphsColumn, a.W-sideColumn-keyGap))
 		lists = lists.Stack()
-		drawEventQueue(lists.Take(h/4), d.frame)
+		panes.DrawEventQueue(lists.Take(h/4), d.frame)
 		d.drawSteps(lists.Take(h / 2))
-		drawLeaderBars(lists, d.frame, d.election())
+		panes.DrawLeaderBars(lists, d.frame, d.election())
 	case h >= listsBelowFrom:
 		lists := a
 		h = h * 3 / 4
 		a = lists.Take(h + 1)
 		d.drawSteps(lists.TakeLeft(graphsColumn).Stack())
-		drawEventQueue(lists.Stack(), d.frame)
+		panes.DrawEventQueue(lists.Stack(), d.frame)
 	}
 	d.drawGraphsColumn(a.TakeLeft(graphsColumn).Stack(), h)
 
@@ -90,28 +91,28 @@ func (d *dashboard) drawStepColumns(a area, remarks []line) {
 	step := d.narrator().Step()
 	const mostStack = 15
 	stack := min(mostStack, h*4/9)
-	drawStack(a.Take(stack), step)
-	drawWrites(a.Take((h-stack)*2/3), step)
-	drawSends(a, d.frame, step)
+	panes.DrawStack(a.Take(stack), step)
+	panes.DrawWrites(a.Take((h-stack)*2/3), step)
+	panes.DrawSends(a, d.frame, step)
 }
 
 // drawGraphsColumn has h rows if there are no remarks.
 func (d *dashboard) drawGraphsColumn(a area, h int) {
 	head := leastHead
-	if h >= leastHead+deletionDetails+graph.Boxed().Height()+leastGrid+leastElection {
+	if h >= leastHead+deletionDetails+graph.Boxed().Height()+panes.LeastGrid+panes.LeastElection {
 		head += deletionDetails - 1
 	}
 	if d.view == &d.deletion {
 		head = max(head, d.queueHeight(h))
 	}
-	pair, graphs := fittingGraphs(graph.AllStates, a.W, h-head-leastGrid)
-	if pair != nil && h-head-graphs > leastElection { // for a title
+	pair, graphs := fittingGraphs(graph.AllStates, a.W, h-head-panes.LeastGrid)
+	if pair != nil && h-head-graphs > panes.LeastElection { // for a title
 		graphs++
 	}
 	d.drawStepHead(a.Take(head))
 	d.drawGraphsPane(a.Take(graphs), pair, "")
 	rest := h - head - graphs
-	if rest < 2*leastElection {
+	if rest < 2*panes.LeastElection {
 		d.drawElectionOrGrid(a)
 		return
 	}
@@ -126,19 +127,19 @@ func (d *dashboard) drawGraphsColumn(a area, h int) {
 // drawSmallStepView has one row for the engine. It draws only the states that the kind of the request needs, so the
 // graphs hold still from its first step to its last.
 func (d *dashboard) drawSmallStepView(a area, remarks []line) {
-	if a.H > requestHeight+countsHeight+leastElection {
-		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, engineLine(d.frame, d.narrator().Step(), a.W-1))
+	if a.H > panes.RequestHeight+panes.CountsHeight+panes.LeastElection {
+		a.TakeLast(1).Sub(1, 0, a.W, 1).PutLine(0, panes.EngineLine(d.frame, d.narrator().Step(), a.W-1))
 	}
-	head := requestHeight
+	head := panes.RequestHeight
 	need := graphsFor(d.request())
 	election := 0
 	if d.showsQueue() {
 		head = d.queueHeight(a.H)
 	}
 	if need != graph.AllStates {
-		election = leastElection
+		election = panes.LeastElection
 	}
-	pair, graphs := fittingGraphs(need, a.W, a.H-head-election-leastGrid)
+	pair, graphs := fittingGraphs(need, a.W, a.H-head-election-panes.LeastGrid)
 	if pair == nil { // without the grid
 		pair, graphs = fittingGraphs(need, a.W, min(a.H-head-election, need.Smallest().Height()))
 	}
@@ -146,15 +147,15 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	a.TakeLast(len(remarks)).PutLines(remarks)
 	middle := a.Take(graphs)
 	if pair != nil && middle.W >= 2*pair.Width() {
-		drawLeaderBars(middle.Sub(pair.Width()+1, 0, middle.W, middle.H), d.frame, d.election())
+		panes.DrawLeaderBars(middle.Sub(pair.Width()+1, 0, middle.W, middle.H), d.frame, d.election())
 		middle.W = pair.Width()
 	}
 	d.drawGraphs(middle, pair)
 	switch e := d.election(); {
-	case e != nil && a.H >= leastElection+leastGrid-1:
-		d.drawElection(a.TakeLast(max(leastElection, a.H/2)), e, d.request())
+	case e != nil && a.H >= panes.LeastElection+panes.LeastGrid-1:
+		d.drawElection(a.TakeLast(max(panes.LeastElection, a.H/2)), e, d.request())
 		d.drawStepGrid(a)
-	case a.H >= 2*leastElection:
+	case a.H >= 2*panes.LeastElection:
 		d.drawSteps(a.TakeLast(a.H / 2))
 		d.drawStepGrid(a)
 	default:
@@ -167,27 +168,27 @@ func fittingGraphs(need graph.Need, w, h int) (*graph.Pair, int) {
 	if pair := need.Fitting(w, h); pair != nil {
 		return pair, pair.Height()
 	}
-	return nil, countsHeight
+	return nil, panes.CountsHeight
 }
 
 func (d *dashboard) drawStepHead(a area) {
 	if d.showsQueue() {
 		d.drawView(a, &d.deletion)
 	} else {
-		drawRequest(a, d.frame, &d.following, d.request(), d.clock)
+		panes.DrawRequest(a, d.frame, &d.following, d.request(), d.clock)
 	}
 }
 
 // queueHeight is that of the deletion queue, if it shares room rows with the graphs and the grid.
 func (d *dashboard) queueHeight(room int) int {
-	spare := room - leastGrid - graph.Flat().Height()
+	spare := room - panes.LeastGrid - graph.Flat().Height()
 	h := leastHead + max(0, spare/5-1)
 	if d.view == &d.deletion {
 		h = d.deletion.height(d.frame, max(3, room/3), deletionDetails)
 	} else if spare > graph.Boxed().Height() {
 		h += deletionDetails - 1
 	}
-	return min(h, room-countsHeight)
+	return min(h, room-panes.CountsHeight)
 }
 
 // drawElectionOrGrid shows an election until the request has turned to other work.
@@ -210,26 +211,26 @@ func (d *dashboard) drawStepGrid(a area) {
 	switch {
 	case a.H < listChrome:
 	case f.Unaware():
-		a.Title(gridTitle, false, "not known")
+		a.Title(panes.GridTitle, false, "not known")
 	case t != nil && facts.ReplicaCount(t) > 0:
-		drawTopicGrid(a, f, t, inferred)
+		panes.DrawTopicGrid(a, f, t, inferred)
 	case topic != "":
-		a = a.Title(gridTitle, false, "")
+		a = a.Title(panes.GridTitle, false, "")
 		text := "The topic has no replicas."
 		if d.w < sideBySide { // there is no pane for the writes
 			text += d.narrator().Step().DeletedZnodes()
 		}
-		a.PutLines(canvas.CutLines(noteLines(text, a.W), a.H))
+		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
 	case r != nil && len(r.Partitions) > 0:
-		drawRequestGrid(a, f, r, d.election())
+		panes.DrawRequestGrid(a, f, r, d.election())
 	default:
-		drawWorstPartitions(a, f)
+		panes.DrawWorstPartitions(a, f)
 	}
 }
 
 // drawElection lets a click list the election's partitions.
 func (d *dashboard) drawElection(a area, e *story.Election, r *story.Request) {
-	drawElection(a, d.frame, e, r)
+	panes.DrawElection(a, d.frame, e, r)
 	if d.listsElection() {
 		onClick(a, open(newChoices))
 	}

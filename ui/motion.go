@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
 
@@ -161,17 +162,17 @@ func (m *motion) current() *animation {
 }
 
 // apply gives a scene the marks.
-func (m *motion) apply(s *scene) {
+func (m *motion) apply(s *panes.Scene) {
 	x := m.current()
 	if x == nil {
 		return
 	}
-	s.progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began)) / travelShare
-	if s.progress >= 1 {
+	s.Progress = float64(m.now.Sub(m.began)) / float64(m.ends.Sub(m.began)) / travelShare
+	if s.Progress >= 1 {
 		return
 	}
-	s.marks = x.Edges
-	s.back = x.back
+	s.Marks = x.Edges
+	s.Back = x.back
 	if !m.stepped {
 		return
 	}

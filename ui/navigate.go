@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/ui/internal/panes"
+)
 
 // This file moves the focus between views. A view is one page of the screen, such as the list of topics. The
 // inspector is the view that shows the details of one topic, partition or broker, or an explanation of its state.
@@ -50,7 +53,7 @@ func (d *dashboard) back() {
 	case isFiltered(d):
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
-		d.graphs.selected = graphItem{}
+		d.graphs.selected = panes.GraphItem{}
 	case d.zoomed:
 		d.zoomed = false
 	case d.leavesTopic(): // the Step view shows one topic: show all again

@@ -9,6 +9,7 @@ import (
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -35,7 +36,7 @@ func (d *dashboard) drawRunStatus(a area) {
 		return
 	}
 	if !f.Connection.Connected {
-		put(span{bad, "no connection: " + whyNoConnection(f.Connection)})
+		put(span{bad, "no connection: " + panes.WhyNoConnection(f.Connection)})
 	}
 	if f.Progress != nil {
 		put(span{warn, progressText(f.Progress)})

@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/panes"
 )
 
 // healthCount is one number of the health strip.
@@ -152,7 +153,7 @@ func (d *dashboard) drawStrip(a area) {
 	}
 	if counts != nil && !slices.ContainsFunc(counts, func(c healthCount) bool { return c.n > 0 }) {
 		if list := f.Attention.Concerns; len(list) > 0 && list[0].Severity != model.SeverityInfo {
-			x = a.Put(x, 0, severitySigns[list[0].Severity].Style, list[0].Text)
+			x = a.Put(x, 0, panes.SeveritySigns[list[0].Severity].Style, list[0].Text)
 		}
 	}
 	if size := sizeText(f); x+canvas.Width(size) < a.W {

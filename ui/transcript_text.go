@@ -9,6 +9,7 @@ import (
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
 
@@ -51,11 +52,11 @@ func (t *transcript) printStep(number int) {
 		t.detail(strings.TrimSpace(narration.NoReturn), loss+".")
 	}
 	if step.Origin != nil {
-		t.detail("Method", decidingMethod(*step.Origin))
+		t.detail("Method", panes.DecidingMethod(*step.Origin))
 	}
-	if class := strategyClass(step.Strategy); class != "" {
+	if class := panes.StrategyClass(step.Strategy); class != "" {
 		t.detail("Strategy", class)
-		t.detail("Chosen by", electionMethods[step.Strategy])
+		t.detail("Chosen by", panes.ElectionMethods[step.Strategy])
 	}
 	t.detail("Transitions", transitionTexts(step)...)
 	t.detail("Writes", writeTexts(step)...)
@@ -79,7 +80,7 @@ func transitionTexts(s *narration.ShownStep) (texts []string) {
 }
 
 func writeTexts(s *narration.ShownStep) (texts []string) {
-	rows, complete := writeLines(&s.Effects, foldedTopics, writesWidth, writesRows)
+	rows, complete := panes.WriteLines(&s.Effects, panes.FoldedTopics, writesWidth, writesRows)
 	for _, row := range rows {
 		texts = append(texts, strings.TrimPrefix(row.Text(), " "))
 	}
@@ -91,7 +92,7 @@ func writeTexts(s *narration.ShownStep) (texts []string) {
 
 func requestTexts(s *narration.ShownStep) (texts []string) {
 	for _, sends := range s.Sends {
-		texts = append(texts, narration.RequestName(&sends).Text+receivers(sends.Brokers))
+		texts = append(texts, narration.RequestName(&sends).Text+panes.Receivers(sends.Brokers))
 	}
 	return texts
 }

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -130,31 +131,31 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	}
 	const title = "Deletion queue"
 	info := l.titleInfo(f, len(rows), hidden)
-	if x, ok := l.following.Deletion(now, followed); ok && a.W >= narrowPane && len(deletionLines(now, &x)) > details {
+	if x, ok := l.following.Deletion(now, followed); ok && a.W >= narrowPane && len(panes.DeletionLines(now, &x)) > details {
 		isAlone := len(rows)+hidden == 1 && l.query == ""
-		info = withSets(info, x.Sets, isAlone, a.W-canvas.Width("─ "+title+" ─  ─"))
+		info = panes.WithSets(info, x.Sets, isAlone, a.W-canvas.Width("─ "+title+" ─  ─"))
 	}
 	a = a.Title(title, focused, info)
 
-	columns := fitDeletions(now, rows, a.W)
+	columns := panes.FitDeletions(now, rows, a.W)
 	for i := range rows {
 		x := &rows[i]
 		first := a.Take(1)
 		c := columns
-		c.fix = c.fix && (x.Topic != followed || details < 2) // or it has a row of its own
+		c.Fix = c.Fix && (x.Topic != followed || details < 2) // or it has a row of its own
 		if a.W < narrowPane {
-			drawNarrowDeletion(first, a.Take(1), now, x, x.Topic == followed)
+			panes.DrawNarrowDeletion(first, a.Take(1), now, x, x.Topic == followed)
 		} else {
-			c.draw(first, now, x, x.Topic == followed)
+			c.Draw(first, now, x, x.Topic == followed)
 		}
 		if i >= listed {
 			l.offer(first, x.Topic, focused && x.Topic == l.cursor)
 		}
 		if x.Topic == followed {
-			lines := deletionLines(now, x)
+			lines := panes.DeletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
 			if a.W < narrowPane {
-				lines = setLines(x.Sets, a.H-2*len(rows[i+1:]))
+				lines = panes.SetLines(x.Sets, a.H-2*len(rows[i+1:]))
 			}
 			a.Take(len(lines)).PutLines(lines)
 		}

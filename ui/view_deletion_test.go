@@ -20,8 +20,8 @@ func TestLiveDeletionLightsItsWholePath(t *testing.T) {
 		for _, tab := range []string{"1", "4"} {
 			text := screen.typed(tab).text()
 			sum := 0
-			for _, x := range screen.graphs.scene.traffic {
-				sum += x.n
+			for _, x := range screen.graphs.scene.Traffic {
+				sum += x.N
 			}
 			if sum != 2*3+4*9 {
 				t.Errorf("answers %s: the lit edges count %d transitions:\n%s", name, sum, text)

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
 
@@ -43,30 +44,30 @@ func (d *dashboard) shownStory() *story.Story {
 // and Next name.
 func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	f, s := d.frame, d.shownStory()
-	out := &scene{of: s.Topic, view: f.Cluster(), Census: d.following.Census(f, s.Topic)}
+	out := &panes.Scene{Of: s.Topic, View: f.Cluster(), Census: d.following.Census(f, s.Topic)}
 	if s.Topic == "" {
-		out.remark = partitionRemark(f.Cluster())
+		out.Remark = panes.PartitionRemark(f.Cluster())
 	}
 	still := d.pace.IsStill(f)
 	atFullSpeed := !still && f.Past == nil && f.Pace == 0
 	event, moves := d.litEvent()
 	switch running := d.motion.current(); {
 	case event != nil:
-		out.light(&moves, lastEdge)
+		out.Light(&moves, lastEdge)
 	case s.Topic != "" && d.following.FollowsDeletion(f) && atFullSpeed:
-		out.light(new(s.AllMoves()), lastEdge)
+		out.Light(new(s.AllMoves()), lastEdge)
 	case running != nil && !still:
-		out.light(&running.Phase, lastEdge)
+		out.Light(&running.Phase, lastEdge)
 	case still || d.showsSteps() || f.Past != nil:
-		out.light(new(d.narrator().LastPhase(s)), lastEdge)
+		out.Light(new(d.narrator().LastPhase(s)), lastEdge)
 	}
 	switch {
 	case still && s.Topic == "":
-		out.light(&d.narrator().NextStep().Moves, nextEdge)
+		out.Light(&d.narrator().NextStep().Moves, nextEdge)
 	case still:
-		out.light(&d.narrator().NextStep().TopicMoves, nextEdge)
+		out.Light(&d.narrator().NextStep().TopicMoves, nextEdge)
 	case f.Pace > 0:
-		out.light(new(d.narrator().NextPhaseOf(s)), nextEdge)
+		out.Light(new(d.narrator().NextPhaseOf(s)), nextEdge)
 	}
 	d.motion.apply(out)
 	d.graphs.scene, d.graphs.pair = out, pair
@@ -85,16 +86,16 @@ func (d *dashboard) drawGraphsPane(a area, pair *graph.Pair, info string) {
 }
 
 // listMembers lists what is in a state now, or the transitions that have taken an edge: those of one topic, or of all.
-func (d *dashboard) listMembers(x graphItem, topic string) {
+func (d *dashboard) listMembers(x panes.GraphItem, topic string) {
 	name, wanted := x.From.String(), func(t string) bool { return topic == "" || t == topic }
-	if !x.isState() {
+	if !x.IsState() {
 		name = x.From.Noun() + "s " + graph.EdgeText(graph.Edge(x))
 	}
 	if topic != "" {
 		name += ", of " + topic
 	}
 	switch {
-	case !x.isState():
+	case !x.IsState():
 		d.goTo(&d.records, d.records.narrow(scopeOf(name, func(r recordRow) bool {
 			t, _ := graph.TransitionOf(r.Step)
 			return t.Edge == graph.Edge(x) && !t.Refused && wanted(t.Subject.Topic)

@@ -8,6 +8,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -52,7 +53,7 @@ func concernTexts(c *model.Concern) []string {
 }
 
 func (h *home) cells(f *model.Frame) []string {
-	if c, ok := h.current(f); ok && !showsSummary(f) {
+	if c, ok := h.current(f); ok && !panes.ShowsSummary(f) {
 		return []string{c.Text}
 	}
 	return nil
@@ -93,7 +94,7 @@ func homeEnter(d *dashboard) {
 
 func (h *home) move(f *model.Frame, m canvas.Movement) {
 	switch {
-	case showsSummary(f):
+	case panes.ShowsSummary(f):
 		h.summary.Move(m)
 	case !h.inMenu(f):
 		before := h.concern(f)
@@ -113,7 +114,7 @@ func (h *home) move(f *model.Frame, m canvas.Movement) {
 
 // concern is the selected one, or nil.
 func (h *home) concern(f *model.Frame) *model.Concern {
-	if showsSummary(f) {
+	if panes.ShowsSummary(f) {
 		return nil
 	}
 	h.followWorst(f)
@@ -175,7 +176,7 @@ func (d *dashboard) listConcerned(name string, wanted func(*model.Concern) bool)
 
 func (h *home) draw(a area, f *model.Frame, focused bool) {
 	switch {
-	case showsSummary(f):
+	case panes.ShowsSummary(f):
 		h.drawSummary(a, f, focused)
 	case !welcomes(f):
 		h.drawFindings(a, f, focused)

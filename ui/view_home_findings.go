@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 )
 
 // findingsPane fits the findings into a pane. Each has one row, and the selected one also has its fix. If that is too
@@ -18,7 +19,7 @@ type findingsPane struct {
 
 	whole   bool                   // all fit with their whole texts
 	effects map[*model.Concern]int // how many effects of each cause have rows; nil if all have
-	topics  topicsTexts
+	topics  panes.TopicsTexts
 }
 
 // fold decides what is left out. The effects of the selected cause come first, but leave a row for each other cause.
@@ -50,21 +51,21 @@ func (p *findingsPane) fits() bool {
 
 // lines are those of a finding; none if it is folded away.
 func (p *findingsPane) lines(c *model.Concern) []line {
-	b := concernBlock{Concern: c, frame: p.frame, w: p.w, whole: p.whole, focused: p.focused, topics: p.topics}
+	b := panes.ConcernBlock{Concern: c, Frame: p.frame, W: p.w, Whole: p.whole, Focused: p.focused, TopicsTexts: p.topics}
 	cause := facts.CauseOf(p.frame.Attention, c)
 	if cause != c {
-		b.margin = "  "
+		b.Margin = "  "
 	}
 	place := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
 	switch folds := p.effects != nil; {
 	case c == p.selected:
-		return b.selectedLines(p.h)
+		return b.SelectedLines(p.h)
 	case folds && place >= p.effects[cause]:
 		return nil
 	case folds && cause == c:
-		b.folded = p.effects[cause] <= 0
+		b.Folded = p.effects[cause] <= 0
 	}
-	return b.head()
+	return b.Head()
 }
 
 func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
@@ -74,13 +75,13 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	h.settle(rows)
 	total := len(slices.Collect(f.Attention.All))
 	if total == 0 {
-		st, text := allClear(f)
+		st, text := panes.AllClear(f)
 		a.Title(title, focused, "").Sub(1, 0, a.W, a.H).PutText(st, text)
 		return
 	}
 
 	list := a.Title(title, focused, h.info(total)+", worst first")
-	pane := findingsPane{frame: f, w: list.W, h: list.H, focused: focused, selected: f.Attention.Find(h.cursor), whole: true, topics: topicsTexts{}}
+	pane := findingsPane{frame: f, w: list.W, h: list.H, focused: focused, selected: f.Attention.Find(h.cursor), whole: true, topics: panes.TopicsTexts{}}
 	pane.whole = pane.fits()
 	if !pane.fits() && pane.selected != nil && h.query == "" {
 		pane.fold()
@@ -103,5 +104,5 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "of the whole log, the present first")
-	h.summary.Draw(a, canvas.Columns{Left: summaryLines(f.Summary, a.W)})
+	h.summary.Draw(a, canvas.Columns{Left: panes.SummaryLines(f.Summary, a.W)})
 }

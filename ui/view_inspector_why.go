@@ -4,6 +4,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
@@ -49,7 +50,7 @@ func (in *inspector) whyLines(f *model.Frame, w int) []line {
 			out = append(out, line{{st, l.Text}})
 			continue
 		}
-		out = append(out, canvas.WrapText(st, withAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
+		out = append(out, canvas.WrapText(st, panes.WithAskKey(f, l.Text, "press a"), w, min(l.Indent, w/2))...)
 		if seen := facts.LastSeen(f, words.BrokerIn(e.Subject)); seen != "" && l.Kind == model.AnswerLine {
 			out = append(out, canvas.WrapText(plain, words.Sentence("broker "+itoa(e.Subject.Broker)+" "+seen), w, 0)...)
 		}

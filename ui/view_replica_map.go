@@ -6,6 +6,7 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
 )
 
 // replicaMap is the view with a row for each partition and a column for each broker.
@@ -36,23 +37,23 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 	for _, tp := range m.rows(s, body.H) {
 		m.names = max(m.names, canvas.Width(tp.String()))
 	}
-	g, info := fitGrid(a.W, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
-	fit := len(g.brokers)
+	g, info := panes.FitGrid(a.W, m.names, f.Brokers), m.info(v.PartitionCount())+m.rankInfo(f)
+	fit := len(g.Brokers)
 	m.from = max(0, min(m.from, len(f.Brokers)-fit))
-	g.brokers = f.Brokers[m.from : m.from+fit]
+	g.Brokers = f.Brokers[m.from : m.from+fit]
 	if fit < len(f.Brokers) {
 		info += fmt.Sprintf(", %d of %d brokers", fit, len(f.Brokers))
 	}
 	header := a.Title("Replica map", focused, info)
 	header.Put(1, 0, faint, "PARTITION")
-	g.drawHeader(header)
+	g.DrawHeader(header)
 	m.drawRows(body, s, focused, func(y int, tp model.TopicPartition) {
 		p := m.kind.row(f, tp)
-		g.drawRow(body, y, f, gridRowOf(f, p))
-		if x := g.names + g.cell*fit + 2; a.W-x >= len("Offline") {
+		g.DrawRow(body, y, f, panes.GridRowOf(f, p))
+		if x := g.Names + g.Cell*fit + 2; a.W-x >= len("Offline") {
 			body.Put(x, y, faint, p.StateName())
 		}
 	})
 	m.drawEmpty(body, "no partitions")
-	a.PutLine(a.H-1, signsLegend(usualSigns, a.W))
+	a.PutLine(a.H-1, panes.SignsLegend(panes.UsualSigns, a.W))
 }

@@ -8,6 +8,7 @@ import (
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -16,10 +17,10 @@ import (
 // the panes around it.
 type graphs struct {
 	*story.Following
-	selected graphItem
+	selected panes.GraphItem
 
 	// What to draw, see dashboard.drawGraphs.
-	scene *scene
+	scene *panes.Scene
 	pair  *graph.Pair
 }
 
@@ -30,7 +31,7 @@ func (g *graphs) keys() []binding {
 		binding{Binding: bind("states", "down", "j"), does: "select the next state or edge, which says what it means", shownAs: "↑↓", footer: changing, run: move(canvas.MoveDown)})
 }
 
-func (g *graphs) hasSelection() bool { return g.selected != graphItem{} }
+func (g *graphs) hasSelection() bool { return g.selected != panes.GraphItem{} }
 
 func graphsEnterLabel(d *dashboard) string {
 	if d.graphs.hasSelection() {
@@ -66,7 +67,7 @@ func noStep(d *dashboard) string {
 	return ""
 }
 
-func (g *graphs) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.moved(m) }
+func (g *graphs) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }
 
 func (g *graphs) chosen(f *model.Frame) model.Subject {
 	if e := g.Election(f); e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {
@@ -80,8 +81,8 @@ func (g *graphs) chosen(f *model.Frame) model.Subject {
 
 // draw lets the mouse select a state or an edge at the first click, and list its members at the second.
 func (g *graphs) draw(a area, f *model.Frame, focused bool) {
-	topic := g.scene.of
-	g.scene.draw(a, g.pair, func(item graphItem, parts []area) {
+	topic := g.scene.Of
+	g.scene.Draw(a, g.pair, func(item panes.GraphItem, parts []area) {
 		chosen := focused && item == g.selected
 		choose := func() {
 			g.selected = item
@@ -144,12 +145,12 @@ func newChoices(d *dashboard) dialog {
 	const noteWidth = len("  leader 1001 → 1002")
 	e, names := d.election(), min(menuWidth, d.w-frameWidth)-itemIndent-noteWidth
 	m := &menu{name: "Partitions of this election", yes: "explain", looks: true}
-	for _, effect := range listedOutcomes {
+	for _, effect := range panes.ListedOutcomes {
 		list := slices.Clone(e.Choices[effect])
 		if len(list) == 0 {
 			continue
 		}
-		heading := outcomeText(e, effect, e.Tally[effect])
+		heading := panes.OutcomeText(e, effect, e.Tally[effect])
 		if len(list) < e.Tally[effect] {
 			heading += "; these are the first " + itoa(len(list)) + ", and the log (v) has all"
 		}

@@ -124,7 +124,7 @@ func (d *dashboard) drawNarration(a area) {
 			a.Sub(0, 1, a.W, 1).Clear()
 			row(1, strong, "Now", append(ending, span{plain, "."}))
 		}
-		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.meaning())
+		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.Meaning())
 	case then != "":
 		row(2, strong, "Effect", line{{plain, then + "."}})
 	case ending != nil && !narrator.GoesOn():

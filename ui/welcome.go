@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/panes"
 )
 
 // demoEntry is a row of the menu.
@@ -43,7 +44,7 @@ const (
 func (h *home) drawWelcome(a area, f *model.Frame, focused bool) {
 	const title = "A simulated cluster: try anything"
 	list := a.Title(title, focused, "")
-	st, verdict := allClear(f)
+	st, verdict := panes.AllClear(f)
 	if hasConcerns(f) {
 		st = faint
 		verdict = "↓ " + model.Plural(len(f.Attention.Concerns), "note")

@@ -27,7 +27,7 @@ var packages = map[string]rule{
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
 	"zkwatch": {own: []string{"model", "internal/cow", "internal/oserr", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story",
-		"ui/internal/words", "ui/internal/facts", "ui/internal/dump", "ui/internal/narration", "ui/internal/compare"}, modules: []string{
+		"ui/internal/words", "ui/internal/facts", "ui/internal/dump", "ui/internal/narration", "ui/internal/panes", "ui/internal/compare"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
@@ -39,6 +39,7 @@ var packages = map[string]rule{
 	"ui/internal/facts":     {own: []string{"internal/query", "model", "ui/internal/canvas", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/dump":      {own: []string{"model", "ui/internal/canvas", "ui/internal/graph", "ui/internal/words"}, modules: []string{"github.com/alecthomas/chroma/v2"}},
 	"ui/internal/narration": {own: []string{"model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/story", "ui/internal/words"}},
+	"ui/internal/panes":     {own: []string{"internal/query", "internal/term", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/narration", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/compare":   {own: []string{"model"}},
 	"cmd/kstate":            {own: []string{"internal/cli"}},
 	"internal/cli":          {anything: true},

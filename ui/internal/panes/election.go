@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -13,12 +13,12 @@ import (
 
 // This file is the part of the Step view that follows an election.
 
-// leastElection is a title, the choice for a partition, and three replicas.
-const leastElection = 5
+// LeastElection is a title, the choice for a partition, and three replicas.
+const LeastElection = 5
 
-// drawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
+// DrawElection shows why each replica of the selected partition wins or is passed over. Its title has its stages, unless
 // the request, which may be nil, shows stages.
-func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
+func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	title := words.Marked("Election of "+narration.ElectorateText(e, e.Count()), e.Inferred)
 	stages := append(electionStages(f, e, "written"), span{plain, " "})
 	stages[0].Text = " "
@@ -30,7 +30,7 @@ func drawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
 	case r != nil && r.Tasks() != nil:
 		stages = nil
 	}
-	class := strategyClass(e.Strategy)
+	class := StrategyClass(e.Strategy)
 	if stages == nil && class != "" && canvas.Width(title+class)+2*frameWidth <= a.W {
 		stages = line{{jsonWord, " " + class + " "}}
 	} else if stages == nil {
@@ -113,20 +113,20 @@ var outcomeStyles = [...]style{model.ChangesUncleanly: bad, model.ChangesLeader:
 // outcomeCounts counts the partitions by outcome.
 func outcomeCounts(f *model.Frame, e *story.Election) line {
 	l := line{{plain, "   "}}
-	for _, effect := range listedOutcomes {
+	for _, effect := range ListedOutcomes {
 		if n := e.Tally[effect]; n > 0 {
 			st := outcomeStyles[effect]
 			if f.Outdated != nil {
 				st = bad
 			}
-			l = append(l, span{st, outcomeText(e, effect, n)}, span{plain, "   "})
+			l = append(l, span{st, OutcomeText(e, effect, n)}, span{plain, "   "})
 		}
 	}
 	return l
 }
 
-// outcomeText begins with the count, so that nobody takes that for the id of a broker.
-func outcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
+// OutcomeText begins with the count, so that nobody takes that for the id of a broker.
+func OutcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 	verb := func(one, several string) string {
 		if n == 1 {
 			return "1 " + one
@@ -155,5 +155,5 @@ func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
 	return words.FitNames(f.Cluster(), line{{plain, "   "}, {strong, c.TopicPartition.String()}, {plain, ": "}, change}, w)
 }
 
-// listedOutcomes has the outcomes that need the operator first.
-var listedOutcomes = []model.ElectionEffect{model.ChangesUncleanly, model.CannotChange, model.ChangesLeader, model.ElectsAgain}
+// ListedOutcomes has the outcomes that need the operator first.
+var ListedOutcomes = []model.ElectionEffect{model.ChangesUncleanly, model.CannotChange, model.ChangesLeader, model.ElectsAgain}

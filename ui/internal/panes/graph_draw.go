@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"cmp"
@@ -11,29 +11,29 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// scene is what the graphs show: who is in which state, and what has moved or will move.
-type scene struct {
+// Scene is what the graphs show: who is in which state, and what has moved or will move.
+type Scene struct {
 	story.Census
-	of      string // the topic; empty for the whole cluster
-	remark  string // about the partitions
-	traffic []traffic
-	view    *model.View
+	Of      string // the topic; empty for the whole cluster
+	Remark  string // about the partitions
+	Traffic []Traffic
+	View    *model.View
 
 	// The members that are on their way, see motion.
-	marks    []story.EdgeCount
-	back     bool
-	progress float64 // from 0 to 1
+	Marks    []story.EdgeCount
+	Back     bool
+	Progress float64 // from 0 to 1
 }
 
-// traffic is how many have taken an edge, or are about to; 0 if that is not known.
-type traffic struct {
+// Traffic is how many have taken an edge, or are about to; 0 if that is not known.
+type Traffic struct {
 	graph.Edge
-	n  int
-	st style // lastEdge or nextEdge
+	N     int
+	Style style // lastEdge or nextEdge
 }
 
-// partitionRemark counts the partitions that are in no state.
-func partitionRemark(v *model.View) string {
+// PartitionRemark counts the partitions that are in no state.
+func PartitionRemark(v *model.View) string {
 	if _, n := v.UnreadableCounts(); n > 0 {
 		return itoa(n) + " unreadable"
 	}
@@ -43,13 +43,13 @@ func partitionRemark(v *model.View) string {
 	return ""
 }
 
-// light adds the edges of a phase, unless that is about another topic.
-func (s *scene) light(p *story.Phase, st style) {
+// Light adds the edges of a phase, unless that is about another topic.
+func (s *Scene) Light(p *story.Phase, st style) {
 	if p.Aside {
 		return
 	}
 	for _, t := range p.Edges {
-		s.traffic = append(s.traffic, traffic{t.Edge, t.N, st})
+		s.Traffic = append(s.Traffic, Traffic{t.Edge, t.N, st})
 	}
 }
 
@@ -59,8 +59,8 @@ var strokeShapes = map[style]map[string]string{
 	nextEdge: {"─": "═", "│": "║", "╮": "╗", "╯": "╝", "╭": "╔", "╰": "╚", "├": "╞", "┤": "╡", "┬": "╥", "┴": "╨"},
 }
 
-// draw shows a pair of graphs, or with nil only the counts. offer is told where each state and edge is.
-func (s *scene) draw(a area, p *graph.Pair, offer func(graphItem, []area)) {
+// Draw shows a pair of graphs, or with nil only the counts. offer is told where each state and edge is.
+func (s *Scene) Draw(a area, p *graph.Pair, offer func(GraphItem, []area)) {
 	if p == nil {
 		s.drawCounts(a, model.PartitionStateMachine, offer)
 		s.drawCounts(a.Below(1), model.ReplicaStateMachine, offer)
@@ -73,14 +73,14 @@ func (s *scene) draw(a area, p *graph.Pair, offer func(graphItem, []area)) {
 }
 
 // titleOf names a machine, with what else is to be said of its members.
-func (s *scene) titleOf(m model.Machine) (title, remark string) {
+func (s *Scene) titleOf(m model.Machine) (title, remark string) {
 	if m == model.PartitionStateMachine {
-		return "Partitions", s.remark
+		return "Partitions", s.Remark
 	}
 	return "Replicas", ""
 }
 
-func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer func(graphItem, []area)) {
+func (s *Scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer func(GraphItem, []area)) {
 	a = a.Sub(0, 0, p.W, p.H)
 	for y, row := range p.Rows {
 		for x, g := range row {
@@ -97,30 +97,30 @@ func (s *scene) drawPicture(a area, p *graph.Picture, m model.Machine, offer fun
 	for i := range p.Nodes {
 		s.drawNode(a, &p.Nodes[i], widest)
 	}
-	for _, t := range s.traffic {
+	for _, t := range s.Traffic {
 		lightEdge(a, p, t)
 	}
-	for i, t := range s.traffic { // an edge has the number of its mark, or else of the stroke that lies on top
-		marked := slices.ContainsFunc(s.marks, func(x story.EdgeCount) bool { return x.Edge == t.Edge }) && p.Edges[t.Edge] != nil
-		if t.n > 0 && !marked && !slices.ContainsFunc(s.traffic[i+1:], func(x traffic) bool { return x.Edge == t.Edge }) {
+	for i, t := range s.Traffic { // an edge has the number of its mark, or else of the stroke that lies on top
+		marked := slices.ContainsFunc(s.Marks, func(x story.EdgeCount) bool { return x.Edge == t.Edge }) && p.Edges[t.Edge] != nil
+		if t.N > 0 && !marked && !slices.ContainsFunc(s.Traffic[i+1:], func(x Traffic) bool { return x.Edge == t.Edge }) {
 			labelEdge(a, p, t)
 		}
 	}
-	for _, x := range s.marks {
+	for _, x := range s.Marks {
 		s.drawMark(a, p, x)
 	}
 	offerItems(a, p, offer)
 }
 
 // drawTitle fills the upper left corner. It counts the members of the states that the picture leaves out.
-func (s *scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
+func (s *Scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 	title, remark := s.titleOf(m)
 	if free := slices.IndexFunc(p.Rows[0], func(g string) bool { return g != " " }); free >= 0 {
 		a.W = free - 1
 	}
 	x := a.Put(0, 0, heading, title)
 	switch {
-	case s.of != "":
+	case s.Of != "":
 		a.Put(x, 0, plain, " of "+s.topicName(a.W-x-len(" of ")))
 		return
 	case remark != "":
@@ -134,8 +134,8 @@ func (s *scene) drawTitle(a area, p *graph.Picture, m model.Machine) {
 }
 
 // drawMark shows how far the members on an edge have come. Its arrow leads.
-func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
-	at, head, drawn := p.Along(x.Edge, s.progress, s.back)
+func (s *Scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
+	at, head, drawn := p.Along(x.Edge, s.Progress, s.Back)
 	if !drawn {
 		return
 	}
@@ -149,14 +149,14 @@ func (s *scene) drawMark(a area, p *graph.Picture, x story.EdgeCount) {
 	a.Put(max(from, min(at.X, to-canvas.Width(text))), at.Y, moving, text)
 }
 
-func (s *scene) topicName(w int) string {
-	if canvas.Width(s.of) > w && s.Deleting { // the queue above has its name
+func (s *Scene) topicName(w int) string {
+	if canvas.Width(s.Of) > w && s.Deleting { // the queue above has its name
 		return "this topic"
 	}
-	return words.ShortName(s.view, s.of, w)
+	return words.ShortName(s.View, s.Of, w)
 }
 
-func (s *scene) drawNode(a area, n *graph.Node, widest int) {
+func (s *Scene) drawNode(a area, n *graph.Node, widest int) {
 	place := membersPlace(a, n)
 	members := membersOf(&s.Census, n.State, place.W, widest)
 	if members.Style != faint {
@@ -165,30 +165,30 @@ func (s *scene) drawNode(a area, n *graph.Node, widest int) {
 	place.Put(0, 0, members.Style, members.Text)
 }
 
-func lightEdge(a area, p *graph.Picture, t traffic) {
+func lightEdge(a area, p *graph.Picture, t Traffic) {
 	for _, at := range p.Edges[t.Edge] {
 		g := p.At(at)
-		a.Put(at.X, at.Y, t.st, cmp.Or(strokeShapes[t.st][g], g))
+		a.Put(at.X, at.Y, t.Style, cmp.Or(strokeShapes[t.Style][g], g))
 	}
 }
 
 // labelEdge writes the number on an edge. Without room there, it goes into the border of its box.
-func labelEdge(a area, p *graph.Picture, t traffic) {
-	number := words.Rounded(t.n)
+func labelEdge(a area, p *graph.Picture, t Traffic) {
+	number := words.Rounded(t.N)
 	for margin, text := range slices.Backward([]string{number, " " + number + " "}) {
 		if at, ok := p.LabelPlace(t.Edge, len(text), margin); ok {
-			a.Put(at.X, at.Y, t.st, text)
+			a.Put(at.X, at.Y, t.Style, text)
 			return
 		}
 	}
 	if n := p.Node(t.To); t.From == t.To && n != nil && n.H > 1 { // the loop at the side of a box
-		a.Put(n.X+1, n.Y+n.H-1, t.st, number+" again")
+		a.Put(n.X+1, n.Y+n.H-1, t.Style, number+" again")
 	}
 }
 
-func offerItems(a area, p *graph.Picture, offer func(graphItem, []area)) {
+func offerItems(a area, p *graph.Picture, offer func(GraphItem, []area)) {
 	for _, n := range p.Nodes {
-		offer(graphItem{From: n.State}, []area{a.Sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersPlace(a, &n)})
+		offer(GraphItem{From: n.State}, []area{a.Sub(n.Name.X, n.Name.Y, n.NameWidth, 1), membersPlace(a, &n)})
 	}
 	var cells []area
 	for e, path := range p.Edges {
@@ -202,15 +202,15 @@ func offerItems(a area, p *graph.Picture, offer func(graphItem, []area)) {
 				cells = append(cells, cell)
 			}
 		}
-		offer(graphItem(e), cells)
+		offer(GraphItem(e), cells)
 	}
 }
 
-// countsHeight is what the counts of both machines need.
-const countsHeight = 2
+// CountsHeight is what the counts of both machines need.
+const CountsHeight = 2
 
 // drawCounts replaces the graph of a machine by one row, in a small terminal.
-func (s *scene) drawCounts(a area, m model.Machine, offer func(graphItem, []area)) {
+func (s *Scene) drawCounts(a area, m model.Machine, offer func(GraphItem, []area)) {
 	title, remark := s.titleOf(m)
 	x := a.Put(0, 0, heading, canvas.Pad(title, len("Partitions")+1))
 	if !s.Known {
@@ -219,7 +219,7 @@ func (s *scene) drawCounts(a area, m model.Machine, offer func(graphItem, []area
 	for _, state := range graph.States(m) {
 		if n, _ := s.Count(state); n > 0 {
 			end := a.Put(x, 0, lookOf(&s.Census, state).st, itoa(n)+" "+state.Short())
-			offer(graphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
+			offer(GraphItem{From: state}, []area{a.Sub(x, 0, end-x, 1)})
 			x = end + keyGap
 		}
 	}

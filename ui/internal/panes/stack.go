@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"regexp"
@@ -20,18 +20,18 @@ var strategyClasses = map[model.Strategy]string{
 	model.ControlledShutdownStrategy: "ControlledShutdownPartition",
 }
 
-const strategyEnding = "LeaderElectionStrategy"
+const StrategyEnding = "LeaderElectionStrategy"
 
-// strategyClass returns "" if the strategy is not known.
-func strategyClass(s model.Strategy) string {
+// StrategyClass returns "" if the strategy is not known.
+func StrategyClass(s model.Strategy) string {
 	if s == 0 {
 		return ""
 	}
-	return strategyClasses[s] + strategyEnding
+	return strategyClasses[s] + StrategyEnding
 }
 
-// electionMethods choose the leaders. They have returned by the time that their choice is written.
-var electionMethods = map[model.Strategy]string{
+// ElectionMethods choose the leaders. They have returned by the time that their choice is written.
+var ElectionMethods = map[model.Strategy]string{
 	model.OfflineStrategy:            "Election.leaderForOffline",
 	model.OfflineUncleanStrategy:     "Election.leaderForOffline",
 	model.ReassignStrategy:           "Election.leaderForReassign",
@@ -39,12 +39,12 @@ var electionMethods = map[model.Strategy]string{
 	model.ControlledShutdownStrategy: "Election.leaderForControlledShutdown",
 }
 
-const stackTitle = "Call stack"
+const StackTitle = "Call stack"
 
-// drawStack shows Kafka's methods, the outermost first, as far as there is room.
-func drawStack(a area, s *narration.ShownStep) {
+// DrawStack shows Kafka's methods, the outermost first, as far as there is room.
+func DrawStack(a area, s *narration.ShownStep) {
 	if s.Origin == nil {
-		a = a.Title(stackTitle, false, "")
+		a = a.Title(StackTitle, false, "")
 		if s.Total > 0 {
 			a.Put(1, 0, faint, "not known for this step")
 		} else {
@@ -52,13 +52,13 @@ func drawStack(a area, s *narration.ShownStep) {
 		}
 		return
 	}
-	a = a.Title(stackTitle, false, words.Marked(s.Source.When.Of("last step", "next step"), s.Inferred))
+	a = a.Title(StackTitle, false, words.Marked(s.Source.When.Of("last step", "next step"), s.Inferred))
 	methods := withoutEventLoop(*s.Origin)
-	lines := stackLines(methods, s.Strategy, a.W)
+	lines := StackLines(methods, s.Strategy, a.W)
 	for omitted := 1; len(lines) > a.H && len(methods) > 1; omitted++ {
 		drop := leastImportant(methods)
 		methods = slices.Delete(methods, drop, drop+1)
-		lines = stackLines(methods, s.Strategy, a.W)
+		lines = StackLines(methods, s.Strategy, a.W)
 		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
 	}
 	a.PutLines(lines)
@@ -75,7 +75,7 @@ func withoutEventLoop(methods model.Origin) model.Origin {
 // leastImportant returns the index of the call to omit first: one within handleStateChanges, or else the outermost.
 // It is never the deciding one.
 func leastImportant(methods model.Origin) int {
-	deciding := slices.Index(methods, decidingMethod(methods))
+	deciding := slices.Index(methods, DecidingMethod(methods))
 	stateChange := slices.IndexFunc(methods, func(name string) bool { return strings.Contains(name, ".handleStateChanges") })
 	outermost := len(methods) - 1
 	switch {
@@ -87,21 +87,21 @@ func leastImportant(methods model.Origin) int {
 	return outermost
 }
 
-// shownMethods returns the methods that the pane names if it has room, the outermost first.
-func shownMethods(s *narration.ShownStep) []string {
+// ShownMethods returns the methods that the pane names if it has room, the outermost first.
+func ShownMethods(s *narration.ShownStep) []string {
 	if s.Origin == nil {
 		return nil
 	}
 	methods := withoutEventLoop(*s.Origin)
 	slices.Reverse(methods)
-	if chooser := electionMethods[s.Strategy]; chooser != "" {
+	if chooser := ElectionMethods[s.Strategy]; chooser != "" {
 		methods = append(methods, chooser)
 	}
 	return slices.Compact(methods)
 }
 
-// stackLines groups the methods by their classes, and highlights the deciding one.
-func stackLines(methods model.Origin, strategy model.Strategy, w int) (lines []line) {
+// StackLines groups the methods by their classes, and highlights the deciding one.
+func StackLines(methods model.Origin, strategy model.Strategy, w int) (lines []line) {
 	lastClass := ""
 	for _, name := range slices.Backward(methods) {
 		class, method, _ := strings.Cut(name, ".")
@@ -109,12 +109,12 @@ func stackLines(methods model.Origin, strategy model.Strategy, w int) (lines []l
 			lines = append(lines, wrapName(span{plain, " "}, span{jsonName, class}, w)...)
 		}
 		lastClass = class
-		lines = append(lines, listedName(method, name == decidingMethod(methods), w)...)
+		lines = append(lines, listedName(method, name == DecidingMethod(methods), w)...)
 	}
-	if chooser := electionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
+	if chooser := ElectionMethods[strategy]; chooser != "" && !slices.Contains(methods, chooser) {
 		lines = append(lines, wrapName(span{faint, " after "}, span{jsonWord, strings.TrimPrefix(chooser, "Election.")}, w)...)
 	}
-	if class := strategyClass(strategy); class != "" && len(" with "+class) <= w { // the pane of the election has it too
+	if class := StrategyClass(strategy); class != "" && len(" with "+class) <= w { // the pane of the election has it too
 		lines = append(lines, line{{faint, " with "}, {jsonWord, class}})
 	}
 	return lines
@@ -141,8 +141,8 @@ func wrapName(prefix, name span, w int) []line {
 	return canvas.Wrap(l, w, indent)
 }
 
-// decidingMethod returns the innermost method that says why a step is taken. Those below it only carry it out.
-func decidingMethod(methods model.Origin) string {
+// DecidingMethod returns the innermost method that says why a step is taken. Those below it only carry it out.
+func DecidingMethod(methods model.Origin) string {
 	for _, name := range methods {
 		class, method, _ := strings.Cut(name, ".")
 		decides := class == "KafkaController" || class == "TopicDeletionManager" || class == "Election"

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"cmp"
@@ -10,8 +10,8 @@ import (
 // bannerRows is the most that a goal gets.
 const bannerRows = 2
 
-// drawBanner takes the first rows of an area for the goal of the scenario, or for what it is doing.
-func drawBanner(a *area, f *model.Frame) {
+// DrawBanner takes the first rows of an area for the goal of the scenario, or for what it is doing.
+func DrawBanner(a *area, f *model.Frame) {
 	s := f.Scenario
 	more := line{{keyName, "H"}, {faint, " hints"}}
 	goal := line{{heading, "Goal: "}, {strong, s.Goal}}
@@ -24,7 +24,7 @@ func drawBanner(a *area, f *model.Frame) {
 		}
 	case s.Failed != "":
 		l = line{{bad, "Setup failed: "}, {bad, s.Failed}}
-	case s.Doing != "" && s.Name == productionScenario: // a newcomer does not know the language of scenarios
+	case s.Doing != "" && s.Name == ProductionScenario: // a newcomer does not know the language of scenarios
 		l = line{{warn, "Setting up: "}, {plain, s.Title}}
 	case s.Doing != "":
 		l = line{{warn, "Setting up: "}, {plain, s.Doing}}
@@ -42,5 +42,5 @@ func drawBanner(a *area, f *model.Frame) {
 	banner.Sub(w+1, 0, a.W, 1).PutLine(0, more)
 }
 
-// productionScenario is the shipped one that productionDemo starts.
-const productionScenario = "production"
+// ProductionScenario is the shipped one that productionDemo starts.
+const ProductionScenario = "production"

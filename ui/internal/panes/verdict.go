@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -8,8 +8,8 @@ import (
 	"kstate/ui/internal/facts"
 )
 
-// allClear says why there are no findings.
-func allClear(f *model.Frame) (style, string) {
+// AllClear says why there are no findings.
+func AllClear(f *model.Frame) (style, string) {
 	switch {
 	case f.Attention == nil:
 		return faint, "Looking at the cluster …"

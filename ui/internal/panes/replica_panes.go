@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"cmp"
@@ -11,34 +11,34 @@ import (
 	"kstate/ui/internal/words"
 )
 
-const gridTitle = "By broker"
+const GridTitle = "By broker"
 
 // drawGridPane shows the first of some partitions, of which there are total, in a pane that has no keys.
 // Brokers that are down are never the ones that are left out.
 func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []model.BrokerStatus, numbered bool) {
-	names := len(gridTitle) + 3
+	names := len(GridTitle) + 3
 	for _, p := range rows {
 		names = max(names, canvas.Width(p.Name.String()))
 	}
 	if numbered {
 		names = len("partition " + itoa(total))
 	}
-	g := fitGrid(a.W, names, brokers)
+	g := FitGrid(a.W, names, brokers)
 	g.numbered = numbered
-	if len(g.brokers) < len(brokers) {
-		g.brokers = facts.WorstBrokers(f, brokers, len(g.brokers))
-		slices.SortFunc(g.brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
+	if len(g.Brokers) < len(brokers) {
+		g.Brokers = facts.WorstBrokers(f, brokers, len(g.Brokers))
+		slices.SortFunc(g.Brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	}
-	a.Title(gridTitle, false, "")
+	a.Title(GridTitle, false, "")
 	header := a.Take(1)
-	g.drawHeader(header)
+	g.DrawHeader(header)
 	var rest line
-	if len(g.brokers) < len(brokers) {
-		rest = line{{faint, " " + itoa(len(g.brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
+	if len(g.Brokers) < len(brokers) {
+		rest = line{{faint, " " + itoa(len(g.Brokers)) + " of " + itoa(len(brokers)) + " brokers "}}
 	}
 	n := min(len(rows), a.H)
-	if n < total && a.H < leastGrid-1 && rest == nil && g.hasWords { // the count would take half of the rows
-		header.Sub(0, 0, len(gridTitle)+frameWidth, 1).Title(itoa(n)+" of "+words.Rounded(total), false, "")
+	if n < total && a.H < LeastGrid-1 && rest == nil && g.hasWords { // the count would take half of the rows
+		header.Sub(0, 0, len(GridTitle)+frameWidth, 1).Title(itoa(n)+" of "+words.Rounded(total), false, "")
 	} else if n < total || rest != nil || (!g.hasWords && a.H > 1) {
 		n = max(0, min(n, a.H-1))
 	}
@@ -48,19 +48,19 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		rest = append(line{{faint, " and " + itoa(total-n) + " more "}}, rest...)
 	}
 	for y, p := range rows[:n] {
-		g.drawRow(a, y, f, p)
+		g.DrawRow(a, y, f, p)
 		a.Sub(0, y, a.W, 1).Place(model.PartitionAsSubject(p.Name))
 	}
 	if !g.hasWords {
 		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
-		rest = append(rest, signsLegend(g.signs, a.W-canvas.Width(rest.Text()))...)
+		rest = append(rest, SignsLegend(g.signs, a.W-canvas.Width(rest.Text()))...)
 	}
 	a.PutLine(n, rest)
 }
 
-// drawTopicGrid shows the replicas of a topic, the partitions in trouble first. inferred tells that its
+// DrawTopicGrid shows the replicas of a topic, the partitions in trouble first. inferred tells that its
 // states are not just those that the znodes show.
-func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
+func DrawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	v := f.Cluster()
 	row := func(n int32) gridRow {
 		p := facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
@@ -97,10 +97,10 @@ func drawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	drawGridPane(a, f, rows, t.PartitionCount(), brokers, canvas.Width(t.Name) > words.LeastName)
 }
 
-// drawWorstPartitions shows those of the worst findings, and then the first ones. In a larger
+// DrawWorstPartitions shows those of the worst findings, and then the first ones. In a larger
 // cluster these would say nothing about the rest, so it shows topics.
-func drawWorstPartitions(a area, f *model.Frame) {
-	if f.Cluster().PartitionCount() > mostDots {
+func DrawWorstPartitions(a area, f *model.Frame) {
+	if f.Cluster().PartitionCount() > MostDots {
 		drawTroubledTopics(a, f)
 		return
 	}
@@ -112,7 +112,7 @@ func drawWorstPartitions(a area, f *model.Frame) {
 	var rows []gridRow
 	for _, tp := range firstDistinct(a.H, troubled(f.Attention, "", a.H), first) {
 		if all.Has(tp) {
-			rows = append(rows, gridRowOf(f, facts.PartitionRowOf(f, tp)))
+			rows = append(rows, GridRowOf(f, facts.PartitionRowOf(f, tp)))
 		}
 	}
 	drawGridPane(a, f, rows, all.V.PartitionCount(), f.Brokers, false)
@@ -175,5 +175,5 @@ func drawTroubledTopics(a area, f *model.Frame) {
 	}
 }
 
-// leastGrid is a header and three partitions.
-const leastGrid = 4
+// LeastGrid is a header and three partitions.
+const LeastGrid = 4

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"cmp"
@@ -12,19 +12,19 @@ import (
 	"kstate/ui/internal/words"
 )
 
-const leadersTitle = "Leaders by broker"
+const LeadersTitle = "Leaders by broker"
 
 // barColumns is how many brokers have room side by side.
 func barColumns(w int) int { return max(1, w/30) }
 
-// drawBrokerBars shows how many partitions each broker leads, those in trouble first.
-func drawBrokerBars(a area, f *model.Frame) {
+// DrawBrokerBars shows how many partitions each broker leads, those in trouble first.
+func DrawBrokerBars(a area, f *model.Frame) {
 	n := min(len(f.Brokers), max(0, a.H-1)*barColumns(a.W))
 	info := ""
 	if n < len(f.Brokers) {
 		info = itoa(n) + " of " + itoa(len(f.Brokers))
 	}
-	a = a.Title(leadersTitle, false, info)
+	a = a.Title(LeadersTitle, false, info)
 	if n == 0 {
 		return
 	}
@@ -65,28 +65,28 @@ func brokerTrouble(b *facts.BrokerRow) string {
 	return text
 }
 
-// leadersNow counts the leaders where there is no change to show.
-func leadersNow(f *model.Frame) (counts []model.LeaderCount) {
+// LeadersNow counts the leaders where there is no change to show.
+func LeadersNow(f *model.Frame) (counts []model.LeaderCount) {
 	for _, b := range f.Brokers {
 		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
 	}
 	return counts
 }
 
-func leaderCount(broker int32, before, after int) model.LeaderCount {
+func LeaderCount(broker int32, before, after int) model.LeaderCount {
 	return model.LeaderCount{Broker: broker, Before: before, Gains: max(0, after-before), Loses: max(0, before-after)}
 }
 
 func leaderGain(c model.LeaderCount) int { return c.After() - c.Before }
 
 const (
-	nowAndAfter  = "now → after"
+	NowAndAfter  = "now → after"
 	beforeAndNow = "before → now"
 )
 
-// drawLeaders shows how many partitions each broker leads at two times. If not all fit, it shows those that
+// DrawLeaders shows how many partitions each broker leads at two times. If not all fit, it shows those that
 // change most, and sums up the others.
-func drawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
+func DrawLeaders(a area, f *model.Frame, times string, all []model.LeaderCount) {
 	title := "Leaders per broker: " + times
 	if canvas.Width(title)+frameWidth > a.W {
 		title = "Leaders: " + times

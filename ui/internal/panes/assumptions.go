@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -9,8 +9,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// assumptionLines say, below the health strip, what its counts rest on. While nothing is wrong, Home says that.
-func assumptionLines(f *model.Frame, w int) []line {
+// AssumptionLines say, below the health strip, what its counts rest on. While nothing is wrong, Home says that.
+func AssumptionLines(f *model.Frame, w int) []line {
 	a, asking := f.Attention, f.Asking
 	if a == nil || a.Unknown != "" || len(a.Concerns) == 0 {
 		return nil
@@ -40,8 +40,8 @@ func assumptionLines(f *model.Frame, w int) []line {
 	return lines
 }
 
-// noKafkaLines offer the lab on a server without Kafka. kstate would not have started if another chroot had a cluster.
-func noKafkaLines(f *model.Frame, w int) []line {
+// NoKafkaLines offer the lab on a server without Kafka. kstate would not have started if another chroot had a cluster.
+func NoKafkaLines(f *model.Frame, w int) []line {
 	a := f.Attention
 	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
 	if !isLive || a == nil || a.Unknown != "" || a.View == nil || a.View.KRaft || a.View.TopicCount+len(a.View.Brokers()) > 0 {
@@ -52,9 +52,9 @@ func noKafkaLines(f *model.Frame, w int) []line {
 	return append(lines, canvas.WrapText(heading, " kstate lab --zookeeper "+servers, w, 1)...)
 }
 
-// withAskKey names the key where a text, which the command line shares, names the flag that asks the brokers.
+// WithAskKey names the key where a text, which the command line shares, names the flag that asks the brokers.
 // press says how to get to the key. Commands keep their flag.
-func withAskKey(f *model.Frame, text, press string) string {
+func WithAskKey(f *model.Frame, text, press string) string {
 	const flag = "--ask-brokers"
 	if f.Asking == nil || f.Asking.On || !strings.Contains(text, flag) {
 		return text
@@ -64,5 +64,5 @@ func withAskKey(f *model.Frame, text, press string) string {
 		"Give "+flag+" or", words.Capitalized(press)+", or give").Replace(text)
 }
 
-// closeAndAsk is the way to the key from a dialog.
-const closeAndAsk = "close this and press a"
+// CloseAndAsk is the way to the key from a dialog.
+const CloseAndAsk = "close this and press a"

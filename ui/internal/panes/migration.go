@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"cmp"
@@ -22,9 +22,9 @@ type migrationPane struct {
 	phase, next []line
 }
 
-// newMigrationPane is for an area of w columns and h rows, which it shares with a view. The phase gets a row only if
+// NewMigrationPane is for an area of w columns and h rows, which it shares with a view. The phase gets a row only if
 // the screen isTall.
-func newMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
+func NewMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
 	if m == nil || !m.Exists {
 		return migrationPane{}
@@ -45,14 +45,14 @@ func newMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
 	return p
 }
 
-func (p *migrationPane) height() int {
+func (p *migrationPane) Height() int {
 	if p.Migration == nil {
 		return 0
 	}
 	return 1 + len(p.phase) + modeBoxRows + len(p.next)
 }
 
-func (p *migrationPane) draw(a area) {
+func (p *migrationPane) Draw(a area) {
 	if p.Migration == nil {
 		return
 	}

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"bytes"
@@ -21,11 +21,11 @@ type writeDetail uint8
 const (
 	wholeJSON     writeDetail = iota // before and after, and the fields that differ
 	changedFields                    // only those
-	foldedTopics                     // the same, but the znodes below a deleted topic are only counted
+	FoldedTopics                     // the same, but the znodes below a deleted topic are only counted
 )
 
-// drawWrites shows the znodes of a step in the most detail that fits.
-func drawWrites(a area, s *narration.ShownStep) {
+// DrawWrites shows the znodes of a step in the most detail that fits.
+func DrawWrites(a area, s *narration.ShownStep) {
 	title := s.Source.When.Of("Wrote", "Writes")
 	if s.Writes == nil {
 		a = a.Title(title, false, "")
@@ -49,23 +49,23 @@ func drawWrites(a area, s *narration.ShownStep) {
 }
 
 func fitWrites(x *story.Effects, w, h int) (rows []line) {
-	for detail := wholeJSON; detail <= foldedTopics; detail++ {
+	for detail := wholeJSON; detail <= FoldedTopics; detail++ {
 		var complete bool
-		rows, complete = writeLines(x, detail, w, h)
+		rows, complete = WriteLines(x, detail, w, h)
 		if complete {
 			return rows
 		}
 	}
-	rows, _ = writeLines(x, foldedTopics, w, h-1)
+	rows, _ = WriteLines(x, FoldedTopics, w, h-1)
 	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
 }
 
-// writeLines returns the znodes that fit into h rows, and whether those are all.
-func writeLines(x *story.Effects, detail writeDetail, w, h int) (rows []line, complete bool) {
+// WriteLines returns the znodes that fit into h rows, and whether those are all.
+func WriteLines(x *story.Effects, detail writeDetail, w, h int) (rows []line, complete bool) {
 	isTopicDeletion := func(c story.Write) bool {
 		return c.Op.Kind == model.OpDelete && model.ParsePath(c.Op.Path).Kind == model.TopicZnode
 	}
-	folds := detail == foldedTopics && slices.ContainsFunc(x.Writes, isTopicDeletion)
+	folds := detail == FoldedTopics && slices.ContainsFunc(x.Writes, isTopicDeletion)
 	for _, write := range x.Writes {
 		if folds && write.Op.Kind == model.OpDelete && story.IsBelowTopic(write.Op.Path) {
 			continue

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"kstate/model"
@@ -6,22 +6,22 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// healthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
-type healthChart struct {
-	intervals [chartIntervals]healthInterval
+// HealthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
+type HealthChart struct {
+	Intervals [ChartIntervals]healthInterval
 	begun     bool // it has seen a partition online
 }
 
 const (
-	intervalMillis = 10_000
-	chartIntervals = 90
-	chartHeight    = 1 + len(chartSeries)*(1+chartBarRows) // with its title
+	IntervalMillis = 10_000
+	ChartIntervals = 90
+	ChartHeight    = 1 + len(chartSeries)*(1+chartBarRows) // with its title
 	chartBarRows   = 2
 )
 
 // healthInterval is one column of the chart.
 type healthInterval struct {
-	number int64 // counted from 1970; another number means that nothing was seen in this interval
+	Number int64 // counted from 1970; another number means that nothing was seen in this interval
 	worst  [len(chartSeries)]int
 	gap    bool // the connection was lost in it
 }
@@ -40,8 +40,8 @@ func chartCounts(f *model.Frame) (counts [len(chartSeries)]int, known bool) {
 	return [...]int{a.Offline, a.UnderReplicated}, true
 }
 
-// note takes a frame of the present.
-func (c *healthChart) note(f *model.Frame) {
+// Note takes a frame of the present.
+func (c *HealthChart) Note(f *model.Frame) {
 	counts, known := chartCounts(f)
 	isLost := !f.Connection.Connected && f.Attention != nil
 	has := func(s model.PartitionState) bool {
@@ -53,37 +53,37 @@ func (c *healthChart) note(f *model.Frame) {
 		return
 	}
 	c.begun = c.begun || has(model.OnlinePartition)
-	now := c.open(f.Now / intervalMillis)
+	now := c.open(f.Now / IntervalMillis)
 	for i, n := range counts {
 		now.worst[i] = max(now.worst[i], n)
 	}
 	now.gap = now.gap || isLost
 	if heard := f.Connection.Heard; isLost && heard > 0 { // a silent server is noticed only after a timeout
-		for n := max(heard/intervalMillis+1, now.number-chartIntervals+1); n < now.number; n++ {
+		for n := max(heard/IntervalMillis+1, now.Number-ChartIntervals+1); n < now.Number; n++ {
 			c.open(n).gap = true
 		}
 	}
 }
 
 // open returns an interval, which takes the place of the oldest one if it is new.
-func (c *healthChart) open(number int64) *healthInterval {
-	x := &c.intervals[number%chartIntervals]
-	if x.number != number {
-		*x = healthInterval{number: number}
+func (c *HealthChart) open(number int64) *healthInterval {
+	x := &c.Intervals[number%ChartIntervals]
+	if x.Number != number {
+		*x = healthInterval{Number: number}
 	}
 	return x
 }
 
-// draw ends with the time of the frame, on the right. Each series has its own scale.
-func (c *healthChart) draw(a area, f *model.Frame) {
-	const perMinute = 60_000 / intervalMillis
-	columns := min(a.W-2, chartIntervals)
+// Draw ends with the time of the frame, on the right. Each series has its own scale.
+func (c *HealthChart) Draw(a area, f *model.Frame) {
+	const perMinute = 60_000 / IntervalMillis
+	columns := min(a.W-2, ChartIntervals)
 	a = a.Title("Health", false, "partitions, last "+itoa((columns+perMinute/2)/perMinute)+" min").Sub(1, 0, columns, a.H)
 	shown := make([]healthInterval, max(0, columns))
 	for x := range shown {
-		number := f.Now/intervalMillis - int64(columns-1-x)
-		if number > 0 && c.intervals[number%chartIntervals].number == number {
-			shown[x] = c.intervals[number%chartIntervals]
+		number := f.Now/IntervalMillis - int64(columns-1-x)
+		if number > 0 && c.Intervals[number%ChartIntervals].Number == number {
+			shown[x] = c.Intervals[number%ChartIntervals]
 		}
 	}
 	counts, known := chartCounts(f)
@@ -107,7 +107,7 @@ func (c *healthChart) draw(a area, f *model.Frame) {
 		for x, interval := range shown {
 			switch {
 			case interval.gap:
-			case interval.number == 0:
+			case interval.Number == 0:
 				bars.Put(x, bars.H-1, faint, "·")
 			case interval.worst[i] == 0:
 				bars.Put(x, bars.H-1, good, eighths[1])

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"strings"
@@ -37,8 +37,8 @@ func lookOf(c *story.Census, s graph.State) stateLook {
 	return l
 }
 
-// mostDots is up to how many members a graph has a dot for each.
-const mostDots = 24
+// MostDots is up to how many members a graph has a dot for each.
+const MostDots = 24
 
 // membersOf says in w columns how many are in a state: with dots if the widest box of its picture could have
 // one for each member of the machine, and otherwise with a bar.
@@ -55,7 +55,7 @@ func membersOf(c *story.Census, s graph.State, w, widest int) span {
 		text = words.Rounded(n)
 	case room < 1:
 		text = itoa(n)
-	case total <= mostDots && len(itoa(total)+" ")+total <= widest && n <= room:
+	case total <= MostDots && len(itoa(total)+" ")+total <= widest && n <= room:
 		text += strings.Repeat(look.dot, n)
 	default:
 		text += words.Bar("▇", n, total, room)

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -13,28 +13,28 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// concernBlock makes the lines of a concern.
-type concernBlock struct {
+// ConcernBlock makes the lines of a concern.
+type ConcernBlock struct {
 	*model.Concern
-	frame    *model.Frame
-	topics   topicsTexts
-	w        int
-	margin   string
-	whole    bool // it may take several rows
-	selected bool
-	focused  bool // the keys are about it
-	rows     int  // the most that its text may take; 0 for no limit
-	folded   bool // its effects have no rows of their own
+	Frame       *model.Frame
+	TopicsTexts TopicsTexts
+	W           int
+	Margin      string
+	Whole       bool // it may take several rows
+	selected    bool
+	Focused     bool // the keys are about it
+	rows        int  // the most that its text may take; 0 for no limit
+	Folded      bool // its effects have no rows of their own
 }
 
-var severitySigns = map[model.Severity]span{
+var SeveritySigns = map[model.Severity]span{
 	model.SeverityError: {bad, term.Bad.Sign() + " "}, model.SeverityWarning: {warn, term.Warn.Sign() + " "}, model.SeverityInfo: {faint, term.Faint.Sign() + " "},
 }
 
-func (b *concernBlock) head() []line {
-	millis := b.frame.Now - b.Since
-	if facts.IsStale(b.frame) {
-		millis = b.frame.Connection.Since - b.Since
+func (b *ConcernBlock) Head() []line {
+	millis := b.Frame.Now - b.Since
+	if facts.IsStale(b.Frame) {
+		millis = b.Frame.Connection.Since - b.Since
 	}
 	age := words.AgeText(millis)
 	if b.Earlier && millis < time.Minute.Milliseconds() { // that would mostly count the seconds since kstate began to look
@@ -42,20 +42,20 @@ func (b *concernBlock) head() []line {
 	} else if b.Earlier {
 		age = ">" + age
 	}
-	text, sign, w := b.Text, severitySigns[b.Severity], b.w-len(" >47h59m")
-	sign.Text = " " + b.margin + sign.Text
-	if b.folded && b.Effects != nil {
+	text, sign, w := b.Text, SeveritySigns[b.Severity], b.W-len(" >47h59m")
+	sign.Text = " " + b.Margin + sign.Text
+	if b.Folded && b.Effects != nil {
 		text = b.Headline + " ▸ " + b.Effects[0].Headline
 	}
 	if b.Partitions != nil && b.Count > 1 && canvas.Width(text) > w-canvas.Width(sign.Text) && !b.selected {
-		text = b.Headline + b.topics.of(b.Concern)
+		text = b.Headline + b.TopicsTexts.of(b.Concern)
 	}
 	switch room := w - canvas.Width(sign.Text); {
-	case b.whole:
+	case b.Whole:
 	case b.selected:
-		text = words.FitNames(b.frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
+		text = words.FitNames(b.Frame.Cluster(), line{{plain, text}}, 3*room/2).Text()
 	default:
-		text = words.FitNames(b.frame.Cluster(), line{{plain, text}}, room).Text()
+		text = words.FitNames(b.Frame.Cluster(), line{{plain, text}}, room).Text()
 		if canvas.Width(text) > room {
 			text = canvas.CutRight(text, room-1) + canvas.Ellipsis
 		}
@@ -64,25 +64,25 @@ func (b *concernBlock) head() []line {
 	if b.rows > 0 {
 		lines = canvas.CutLines(lines, b.rows)
 	}
-	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.w-canvas.Width(lines[0].Text())-len(age))) + age})
+	lines[0] = append(lines[0], span{faint, strings.Repeat(" ", max(1, b.W-canvas.Width(lines[0].Text())-len(age))) + age})
 	return lines
 }
 
-// selectedLines are the whole text and the fix, with notes as far as the pane has rows for them. The fix is never left
+// SelectedLines are the whole text and the fix, with notes as far as the pane has rows for them. The fix is never left
 // out.
-func (b *concernBlock) selectedLines(paneHeight int) []line {
+func (b *ConcernBlock) SelectedLines(paneHeight int) []line {
 	const mostRows = 4 // unless the pane is tall
 	b.selected = true
 	fix := b.fix()
 	example := b.note(b.First)
 	seen := b.note(b.lastSeen())
-	if b.whole {
-		return slices.Concat(b.head(), example, seen, fix)
+	if b.Whole {
+		return slices.Concat(b.Head(), example, seen, fix)
 	}
 	rows := min(paneHeight, max(mostRows, paneHeight/2))
 	fix = canvas.CutLines(fix, rows-1)
 	b.rows = rows - len(fix)
-	head := b.head()
+	head := b.Head()
 	if len(head)+len(example)+len(fix) <= rows {
 		head = append(head, example...)
 	}
@@ -92,48 +92,48 @@ func (b *concernBlock) selectedLines(paneHeight int) []line {
 	return append(head, fix...)
 }
 
-func (b *concernBlock) indent() span { return span{plain, b.margin + "   "} }
+func (b *ConcernBlock) indent() span { return span{plain, b.Margin + "   "} }
 
-func (b *concernBlock) note(text string) []line {
+func (b *ConcernBlock) note(text string) []line {
 	if text == "" {
 		return nil
 	}
-	return canvas.Wrap(line{b.indent(), {faint, text}}, b.w, len(b.indent().Text))
+	return canvas.Wrap(line{b.indent(), {faint, text}}, b.W, len(b.indent().Text))
 }
 
 // lastSeen says where the broker was that the concern is about; empty if there is none.
-func (b *concernBlock) lastSeen() string {
-	if seen := facts.LastSeen(b.frame, words.BrokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
+func (b *ConcernBlock) lastSeen() string {
+	if seen := facts.LastSeen(b.Frame, words.BrokerIn(b.About)); seen != "" && len(b.Others) <= 1 {
 		return "it " + seen
 	}
 	return ""
 }
 
 // fix is the best remedy, with its key.
-func (b *concernBlock) fix() []line {
+func (b *ConcernBlock) fix() []line {
 	l := line{b.indent()}
 	switch {
 	case len(b.Fix) > 0:
 		label := span{keyName, "f "}
-		if !b.focused {
+		if !b.Focused {
 			label = span{faint, "fix: "}
 		}
 		best := &b.Fix[0]
 		l = append(l, label, span{strong, facts.FixTitle(&best.Remedy) + "  "}, facts.FixCost(best, b.Concern))
-	case !b.focused:
+	case !b.Focused:
 		return nil
-	case b.frame.Attention.Trying:
+	case b.Frame.Attention.Trying:
 		l = append(l, span{faint, "testing fixes …"})
 	default:
 		l = append(l, span{keyName, "w "}, span{faint, "details"})
 	}
-	return canvas.Wrap(l, b.w, len(b.indent().Text)+2)
+	return canvas.Wrap(l, b.W, len(b.indent().Text)+2)
 }
 
-// topicsTexts keeps each topicsText of one picture, because the lines of a concern are made several times.
-type topicsTexts map[*model.Concern]string
+// TopicsTexts keeps each topicsText of one picture, because the lines of a concern are made several times.
+type TopicsTexts map[*model.Concern]string
 
-func (t topicsTexts) of(c *model.Concern) string {
+func (t TopicsTexts) of(c *model.Concern) string {
 	if t[c] == "" {
 		t[c] = topicsText(c.Partitions)
 	}

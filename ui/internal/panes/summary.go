@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"strings"
@@ -7,14 +7,14 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// showsSummary tells whether Home has the conclusion of Kafka's logs. An earlier moment has its own findings and
+// ShowsSummary tells whether Home has the conclusion of Kafka's logs. An earlier moment has its own findings and
 // graphs instead, if the logs name any partition.
-func showsSummary(f *model.Frame) bool {
+func ShowsSummary(f *model.Frame) bool {
 	return f.Summary != nil && (f.Past == nil || f.Past.Record >= f.History.End()-1 || f.Cluster().TopicCount == 0)
 }
 
-// summaryLines are the entries, broken at w columns.
-func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
+// SummaryLines are the entries, broken at w columns.
+func SummaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 	const margin = "   "
 	for _, e := range entries {
 		text := model.Printable(e.Text)
@@ -22,7 +22,7 @@ func summaryLines(entries []model.SummaryEntry, w int) (lines []line) {
 			lines = append(lines, canvas.Wrap(line{{plain, " "}, {strong, text}}, w, 1)...)
 			continue
 		}
-		lines = append(lines, canvas.Wrap(line{{plain, " "}, severitySigns[e.Severity], {plain, text}}, w, len(margin))...)
+		lines = append(lines, canvas.Wrap(line{{plain, " "}, SeveritySigns[e.Severity], {plain, text}}, w, len(margin))...)
 		for _, detail := range e.Details {
 			label, rest, _ := strings.Cut(model.Printable(detail), ": ")
 			lines = append(lines, canvas.Wrap(line{{plain, margin}, {faint, label + ": "}, {plain, rest}}, w, len(margin)+2)...)

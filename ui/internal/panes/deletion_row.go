@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"fmt"
@@ -26,7 +26,7 @@ var stageWords = [...][2]string{
 // deletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
 type deletionColumns struct {
 	topic, bar, count, stage, waits, age, retries int
-	fix                                           bool
+	Fix                                           bool
 }
 
 const (
@@ -34,7 +34,7 @@ const (
 	fixWidth = len("fix: start broker 10")
 )
 
-func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColumns) {
+func FitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColumns) {
 	for i := range rows {
 		x := &rows[i]
 		c.topic, c.count = max(c.topic, canvas.Width(x.Topic)), max(c.count, canvas.Width(countText(x)))
@@ -48,7 +48,7 @@ func fitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColum
 	w -= canvas.Width(" ► ") + c.topic + c.count + c.age + c.retries + 4*keyGap
 	w -= c.waits + keyGap
 	if slices.ContainsFunc(rows, func(x story.Deletion) bool { return x.Waits != nil }) && w >= fixWidth {
-		c.fix, w = true, w-fixWidth
+		c.Fix, w = true, w-fixWidth
 	}
 	if w > barWidth+max(0, c.stage-c.waits) { // the stage can take the place of what it waits for
 		c.bar, w = barWidth, w-barWidth-1
@@ -74,7 +74,7 @@ func waitsText(x *story.Deletion) string {
 	return "waits for " + words.BlockersText(x.Waits)
 }
 
-func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
+func (c deletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
 	at := 1
 	put := func(w int, st style, text string) {
 		if w > 0 {
@@ -107,7 +107,7 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	}
 	put(c.age, faint, deletionAge(f, x))
 	put(c.retries, faint, retriesText(x))
-	if c.fix && x.Waits != nil {
+	if c.Fix && x.Waits != nil {
 		fix := fixLine(f, x.Topic)
 		if last := len(fix) - 1; fix != nil && fix[last].Style == faint && at+canvas.Width(fix.Text()) > a.W {
 			fix = fix[:last] // a warning is never left out
@@ -116,16 +116,16 @@ func (c deletionColumns) draw(a area, f *model.Frame, x *story.Deletion, followe
 	}
 }
 
-// drawNarrowDeletion has the name and the count in one row, and the progress in the next.
-func drawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
+// DrawNarrowDeletion has the name and the count in one row, and the progress in the next.
+func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
 	room := first.W - canvas.Width(" ► ")
 	count := canvas.Width(countText(x))
-	deletionColumns{topic: room - keyGap - count, count: count}.draw(first, f, x, followed)
+	deletionColumns{topic: room - keyGap - count, count: count}.Draw(first, f, x, followed)
 	progress := deletionColumns{bar: barWidth, waits: room - barWidth - 1}
 	if canvas.Width(waitsText(x)) > progress.waits { // what it waits for matters more
 		progress = deletionColumns{waits: room}
 	}
-	progress.draw(second, f, x, false)
+	progress.Draw(second, f, x, false)
 }
 
 func retriesText(x *story.Deletion) string {
@@ -158,8 +158,8 @@ func fixLine(f *model.Frame, topic string) line {
 	return line{{faint, "fix: "}, {strong, facts.FixTitle(&x.Remedy) + "  "}, cost}
 }
 
-// deletionLines are the details of a deletion, the most useful first.
-func deletionLines(f *model.Frame, x *story.Deletion) []line {
+// DeletionLines are the details of a deletion, the most useful first.
+func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 	margin := span{plain, "   "}
 	at := int(x.Stage)
 	if x.Stage == story.Requested {
@@ -185,9 +185,9 @@ func deletionLines(f *model.Frame, x *story.Deletion) []line {
 	return lines
 }
 
-// withSets adds Kafka's sets that have the followed topic to the count in the queue's title, within w columns. They
+// WithSets adds Kafka's sets that have the followed topic to the count in the queue's title, within w columns. They
 // replace the count if the topic isAlone. The last set says most, so the first ones give way.
-func withSets(count string, sets []model.DeletionSet, isAlone bool, w int) string {
+func WithSets(count string, sets []model.DeletionSet, isAlone bool, w int) string {
 	prefix := count + "; ► in "
 	if isAlone {
 		prefix = "in "
@@ -200,8 +200,8 @@ func withSets(count string, sets []model.DeletionSet, isAlone bool, w int) strin
 	return count
 }
 
-// setLines name the last sets that fit into h narrow rows.
-func setLines(sets []model.DeletionSet, h int) (lines []line) {
+// SetLines name the last sets that fit into h narrow rows.
+func SetLines(sets []model.DeletionSet, h int) (lines []line) {
 	for _, set := range sets[max(0, len(sets)-max(0, h)):] {
 		lines = append(lines, line{{faint, "   in " + set.String()}})
 	}

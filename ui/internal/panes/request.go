@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -13,8 +13,8 @@ import (
 
 // This file is the part of the Step view that follows a request: its head, its partitions, and the leaders.
 
-// requestHeight is a title and the stages.
-const requestHeight = 2
+// RequestHeight is a title and the stages.
+const RequestHeight = 2
 
 // taskWords name each stage while it is under way, and after it.
 var taskWords = [...][2]string{
@@ -54,8 +54,8 @@ func joinStages(stages ...line) line {
 	return l
 }
 
-// drawRequest names a request, which may be nil, and shows how far it is.
-func drawRequest(a area, f *model.Frame, following *story.Following, r *story.Request, clock func(millis int64) string) {
+// DrawRequest names a request, which may be nil, and shows how far it is.
+func DrawRequest(a area, f *model.Frame, following *story.Following, r *story.Request, clock func(millis int64) string) {
 	e := following.Election(f)
 	if r == nil {
 		a.Title("The controller's steps", false, "")
@@ -170,9 +170,9 @@ func reassignmentTitle(r *story.Request) string {
 	return "move " + r.Partitions[0].TopicPartition.String() + " to " + words.BrokersText(r.Partitions[0].Target)
 }
 
-// drawRequestGrid shows the replicas of the partitions of a request, with their old and next leaders. The partition that
+// DrawRequestGrid shows the replicas of the partitions of a request, with their old and next leaders. The partition that
 // its election explains is never left out; e may be nil.
-func drawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
+func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
 	var rows []gridRow
 	for _, p := range r.Partitions {
 		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.H {
@@ -199,17 +199,17 @@ func existingRow(f *model.Frame, tp model.TopicPartition) (gridRow, bool) {
 	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
 		return gridRow{}, false
 	}
-	return gridRowOf(f, facts.PartitionRowOf(f, tp)), true
+	return GridRowOf(f, facts.PartitionRowOf(f, tp)), true
 }
 
-// drawLeaderBars shows what the election on the screen does to the leaders of each broker, or else only how many it has.
-func drawLeaderBars(a area, f *model.Frame, e *story.Election) {
+// DrawLeaderBars shows what the election on the screen does to the leaders of each broker, or else only how many it has.
+func DrawLeaderBars(a area, f *model.Frame, e *story.Election) {
 	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
-		drawBrokerBars(a, f)
+		DrawBrokerBars(a, f)
 		return
 	}
 	written := e.Stage(f) >= story.Written
-	counts := leadersNow(f)
+	counts := LeadersNow(f)
 	for i, c := range counts {
 		before := c.Before
 		if written || f.Mode.Beside() { // an observer has seen the write before it has inferred the election
@@ -218,11 +218,11 @@ func drawLeaderBars(a area, f *model.Frame, e *story.Election) {
 		if !f.Cluster().IsLiveOrShuttingDown(c.Broker) { // it loses the others a step later
 			before = max(0, -e.Gains[c.Broker])
 		}
-		counts[i] = leaderCount(c.Broker, before, max(0, before+e.Gains[c.Broker]))
+		counts[i] = LeaderCount(c.Broker, before, max(0, before+e.Gains[c.Broker]))
 	}
 	if written {
-		drawLeaders(a, f, beforeAndNow, counts)
+		DrawLeaders(a, f, beforeAndNow, counts)
 	} else {
-		drawLeaders(a, f, nowAndAfter, counts)
+		DrawLeaders(a, f, NowAndAfter, counts)
 	}
 }

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -33,10 +33,10 @@ var (
 	deadLeaderSign = replicaSign{bad, "◆", "former leader"}
 )
 
-var usualSigns = []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
+var UsualSigns = []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
 
-// signsLegend explains as many of some symbols as fit into w columns.
-func signsLegend(signs []replicaSign, w int) (l line) {
+// SignsLegend explains as many of some symbols as fit into w columns.
+func SignsLegend(signs []replicaSign, w int) (l line) {
 	for _, s := range signs {
 		w -= canvas.Width(" " + s.symbol + " " + s.word + " ")
 		if w >= -1 {
@@ -53,7 +53,7 @@ type gridRow struct {
 	change  *story.LeaderChange // that a request makes; may be nil
 }
 
-func gridRowOf(f *model.Frame, p query.Partition) gridRow {
+func GridRowOf(f *model.Frame, p query.Partition) gridRow {
 	return gridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside()}
 }
 
@@ -110,8 +110,8 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 
 // replicaGrid has a row for each partition and a column for each broker.
 type replicaGrid struct {
-	brokers     []model.BrokerStatus // those that fit
-	names, cell int                  // widths
+	Brokers     []model.BrokerStatus // those that fit
+	Names, Cell int                  // widths
 	hasWords    bool                 // beside the symbols
 	numbered    bool                 // the rows are of one topic, whose long name is not repeated
 	signs       []replicaSign        // that have been drawn
@@ -120,29 +120,29 @@ type replicaGrid struct {
 // wordsWidth is that of a cell with a word, if there is room.
 const wordsWidth = len("broker 1001 (down)") + 1
 
-// fitGrid has as many of the brokers as fit beside names of that width, with words if all do.
-func fitGrid(w, names int, brokers []model.BrokerStatus) replicaGrid {
-	g := replicaGrid{cell: 3}
+// FitGrid has as many of the brokers as fit beside names of that width, with words if all do.
+func FitGrid(w, names int, brokers []model.BrokerStatus) replicaGrid {
+	g := replicaGrid{Cell: 3}
 	for i := range brokers {
-		g.cell = max(g.cell, len(itoa(brokers[i].ID))+1)
+		g.Cell = max(g.Cell, len(itoa(brokers[i].ID))+1)
 	}
-	g.names = max(min(names, max(w/4, w-g.cell*len(brokers)-1)), len("PARTITION")) + 1
-	if cell := (w - g.names - keyGap) / max(len(brokers), 1); cell >= len("broker (down)")+g.cell {
-		g.names, g.cell, g.hasWords = g.names+keyGap, min(cell, wordsWidth), true
+	g.Names = max(min(names, max(w/4, w-g.Cell*len(brokers)-1)), len("PARTITION")) + 1
+	if cell := (w - g.Names - keyGap) / max(len(brokers), 1); cell >= len("broker (down)")+g.Cell {
+		g.Names, g.Cell, g.hasWords = g.Names+keyGap, min(cell, wordsWidth), true
 	}
-	g.brokers = brokers[:max(0, min((w-g.names)/g.cell, len(brokers)))]
+	g.Brokers = brokers[:max(0, min((w-g.Names)/g.Cell, len(brokers)))]
 	return g
 }
 
-func (g *replicaGrid) drawHeader(a area) {
+func (g *replicaGrid) DrawHeader(a area) {
 	if !g.hasWords {
-		a.Fill(g.names, 0, g.cell*len(g.brokers)+1, plain, " ")
+		a.Fill(g.Names, 0, g.Cell*len(g.Brokers)+1, plain, " ")
 	}
-	for i := range g.brokers {
-		b, x := &g.brokers[i], g.names+g.cell*i
+	for i := range g.Brokers {
+		b, x := &g.Brokers[i], g.Names+g.Cell*i
 		switch st := facts.BrokerStyle(b.State); {
 		case !g.hasWords:
-			a.PutRight(x+g.cell, 0, st, itoa(b.ID))
+			a.PutRight(x+g.Cell, 0, st, itoa(b.ID))
 		case st == bad:
 			a.Put(x-1, 0, st, " broker "+itoa(b.ID)+" (down) ")
 		default:
@@ -151,17 +151,17 @@ func (g *replicaGrid) drawHeader(a area) {
 	}
 }
 
-func (g *replicaGrid) drawRow(a area, y int, f *model.Frame, p gridRow) {
+func (g *replicaGrid) DrawRow(a area, y int, f *model.Frame, p gridRow) {
 	name := "partition " + itoa(p.Name.Partition)
 	if !g.numbered {
-		name = words.ShortPartition(f.Cluster(), p.Name, g.names-1)
+		name = words.ShortPartition(f.Cluster(), p.Name, g.Names-1)
 	}
 	a.Put(1, y, facts.PartitionStyle(p.Partition), name)
-	for i := range g.brokers {
-		s, x := p.sign(f, g.brokers[i].ID), g.names+g.cell*i
+	for i := range g.Brokers {
+		s, x := p.sign(f, g.Brokers[i].ID), g.Names+g.Cell*i
 		switch {
 		case !g.hasWords:
-			a.Put(x+g.cell-1, y, s.st, s.symbol)
+			a.Put(x+g.Cell-1, y, s.st, s.symbol)
 		case s == absentSign:
 			a.Put(x, y, s.st, s.symbol)
 		default:

@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"slices"
@@ -13,8 +13,8 @@ import (
 
 // This file has the panes of the requests and of the event queue.
 
-// receivers lists the brokers, or counts them if they are many.
-func receivers(ids []int32) string {
+// Receivers lists the brokers, or counts them if they are many.
+func Receivers(ids []int32) string {
 	const named = 6
 	if len(ids) > named {
 		return " to " + model.Plural(len(ids), "broker")
@@ -22,15 +22,15 @@ func receivers(ids []int32) string {
 	return " to " + model.JoinIDs(ids)
 }
 
-// drawSends names each kind of request with its receivers, and shares the other rows out among their contents.
-func drawSends(a area, f *model.Frame, s *narration.ShownStep) {
+// DrawSends names each kind of request with its receivers, and shares the other rows out among their contents.
+func DrawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	info := ""
 	if s.Source.When == narration.DoIt && slices.ContainsFunc(s.Sends, func(x story.Sends) bool { return x.Inferred }) {
 		info = "expected"
 	}
 	a = a.Title(s.Source.When.Of("Sent", "Sends"), false, info)
-	note := noteLines(s.SendsNote(f), a.W)
-	if sender := senderLines(s, a.W); len(sender)+len(note)+2*len(s.Sends)-1 <= a.H {
+	note := NoteLines(s.SendsNote(f), a.W)
+	if sender := SenderLines(s, a.W); len(sender)+len(note)+2*len(s.Sends)-1 <= a.H {
 		note = append(sender, note...)
 	}
 	spare := a.H - len(s.Sends) - len(note)
@@ -38,7 +38,7 @@ func drawSends(a area, f *model.Frame, s *narration.ShownStep) {
 		x := &s.Sends[i]
 		name := narration.RequestName(x)
 		name.Text = " " + words.Marked(name.Text, x.Inferred && s.Source.When == narration.DidIt)
-		a.Take(1).PutLine(0, line{name, {plain, receivers(x.Brokers)}})
+		a.Take(1).PutLine(0, line{name, {plain, Receivers(x.Brokers)}})
 		contents := requestContents(x, spare/(len(s.Sends)-i))
 		spare -= len(contents)
 		for _, l := range contents {
@@ -48,8 +48,8 @@ func drawSends(a area, f *model.Frame, s *narration.ShownStep) {
 	a.PutLines(note)
 }
 
-// senderLines name the method that sends the first requests of a step. The stack shows only where the step begins.
-func senderLines(s *narration.ShownStep, w int) []line {
+// SenderLines name the method that sends the first requests of a step. The stack shows only where the step begins.
+func SenderLines(s *narration.ShownStep, w int) []line {
 	if s.Sends == nil || s.Sends[0].Origin == nil {
 		return nil
 	}
@@ -62,7 +62,7 @@ func senderLines(s *narration.ShownStep, w int) []line {
 	return nil
 }
 
-func noteLines(text string, w int) []line {
+func NoteLines(text string, w int) []line {
 	if text == "" {
 		return nil
 	}
@@ -74,7 +74,7 @@ func requestContents(x *story.Sends, h int) []line {
 	var texts []string
 	for _, send := range x.Requests {
 		for i := 0; i < min(send.Request.Size(), h+1) && len(texts) <= h; i++ {
-			if text := entryText(send.Request, i); !slices.Contains(texts, text) {
+			if text := EntryText(send.Request, i); !slices.Contains(texts, text) {
 				texts = append(texts, text)
 			}
 		}
@@ -104,7 +104,7 @@ func requestSizes(x *story.Sends) string {
 	}
 }
 
-func entryText(r model.ControlRequest, i int) string {
+func EntryText(r model.ControlRequest, i int) string {
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
 		x := &r.Entries[i]
@@ -120,8 +120,8 @@ func entryText(r model.ControlRequest, i int) string {
 	return ""
 }
 
-// drawEventQueue shows the running event and those that wait, by Kafka's names.
-func drawEventQueue(a area, f *model.Frame) {
+// DrawEventQueue shows the running event and those that wait, by Kafka's names.
+func DrawEventQueue(a area, f *model.Frame) {
 	const title = "Event queue"
 	if f.Mode.Beside() {
 		a.Title(title, false, "").Put(1, 0, faint, "only the controller knows it")
@@ -138,13 +138,13 @@ func drawEventQueue(a area, f *model.Frame) {
 	a.PutLines(lines)
 }
 
-// engineLine takes the place of the three panes on a small screen. It leaves out the class, and then the receivers, to fit
+// EngineLine takes the place of the three panes on a small screen. It leaves out the class, and then the receivers, to fit
 // into w columns.
-func engineLine(f *model.Frame, s *narration.ShownStep, w int) line {
+func EngineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 	if s.Origin == nil || len(*s.Origin) == 0 {
 		return nil
 	}
-	class, method, _ := strings.Cut(decidingMethod(*s.Origin), ".")
+	class, method, _ := strings.Cut(DecidingMethod(*s.Origin), ".")
 	build := func(name string, withReceivers bool) line {
 		l := line{{jsonName, words.Marked(name, s.Inferred)}, {plain, ": "}}
 		switch {
@@ -159,7 +159,7 @@ func engineLine(f *model.Frame, s *narration.ShownStep, w int) line {
 			}
 			l = append(l, narration.RequestName(&s.Sends[i]))
 			if withReceivers {
-				l = append(l, span{plain, receivers(s.Sends[i].Brokers)})
+				l = append(l, span{plain, Receivers(s.Sends[i].Brokers)})
 			}
 		}
 		switch {

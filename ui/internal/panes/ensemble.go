@@ -1,4 +1,4 @@
-package ui
+package panes
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// drawEnsemble lists ZooKeeper's servers at the bottom of an area, and returns the rest. e may be nil.
-func drawEnsemble(a area, e *model.Ensemble) area {
+// DrawEnsemble lists ZooKeeper's servers at the bottom of an area, and returns the rest. e may be nil.
+func DrawEnsemble(a area, e *model.Ensemble) area {
 	if e == nil {
 		return a
 	}
@@ -37,7 +37,7 @@ func drawEnsemble(a area, e *model.Ensemble) area {
 	return a
 }
 
-func whyNoConnection(c model.Connection) string {
+func WhyNoConnection(c model.Connection) string {
 	if c.Ensemble.LacksQuorum() {
 		return "ZooKeeper has no quorum"
 	}
