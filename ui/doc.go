@@ -13,9 +13,12 @@
 // Each list is a finder (finder.go), which filters and sorts it. layout*.go put the views on the
 // screen, and navigate.go moves between them.
 //
-// What has to be worked out from frames before it can be drawn is in ui/internal, which knows nothing
-// of the dashboard: story reads the history for the graphs, the deletion queue and the Step view, graph
-// has the state machines and their drawings, and compare holds a copy against its original.
+// What is a function of frames alone is in ui/internal, which knows nothing of the dashboard:
+//   - story reads the history and the forecast, and narration puts their steps into sentences.
+//   - panes draws the panes of Step and Home, and graph has the state machines and their drawings.
+//   - facts looks up brokers, topics and partitions, and words formats single values.
+//   - dump lays out records and znodes in full.
+//   - compare holds a copy against its original.
 //
 // Everything is drawn into a canvas of cells (ui/internal/canvas, with short names in drawing.go). That is why only the
 // text fields and key bindings are from Bubbles: the rest of it draws text.
