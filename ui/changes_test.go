@@ -36,7 +36,7 @@ func TestOldAndNewContent(t *testing.T) {
 func TestTheInspectorRemembersOnlyOlderVersions(t *testing.T) {
 	seen := seenZnodes{}
 	for i, c := range []struct{ version, old int32 }{{3, -1}, {4, 3}, {4, 3}, {2, -1}} {
-		was, ok := seen.Before(&model.Znode{Path: "/x", Stat: model.Stat{Version: c.version}})
+		was, ok := seen.before(&model.Znode{Path: "/x", Stat: model.Stat{Version: c.version}})
 		if ok != (c.old >= 0) || ok && was.Stat.Version != c.old {
 			t.Errorf("look %d: version %d, %v", i, was.Stat.Version, ok)
 		}

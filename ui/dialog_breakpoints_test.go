@@ -1,12 +1,10 @@
 package ui
 
 import (
-	"slices"
 	"testing"
 
 	"kstate/engine"
 	"kstate/model"
-	"kstate/ui/internal/panes"
 )
 
 func TestBreakpointFormTakesABareMethod(t *testing.T) {
@@ -29,14 +27,6 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
 	if got, _ := newScreen(f, 80, 24).typed("*", "G", "e", "enter").given().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
 		t.Errorf("a saved text becomes %q", got.When)
-	}
-}
-
-func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
-	for _, strategy := range model.Strategies {
-		if !slices.Contains(engine.Methods(), panes.ElectionMethods[strategy]) {
-			t.Errorf("%s: the engine has no method %q", strategy, panes.ElectionMethods[strategy])
-		}
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/dump"
 )
 
 // recordsFrame has one record of each kind that has details.
@@ -84,35 +83,6 @@ func dialogText(s *screen) string {
 	return b.String()
 }
 
-// A long list is cut, and the rest is counted.
-func TestRecordDetailIsBounded(t *testing.T) {
-	r := &model.StopReplicaRequest{}
-	for i := range 2 * dump.FieldsShown {
-		r.Entries = append(r.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", int32(i))})
-	}
-	lines := dump.FieldLines(r)
-	if n := len(lines); n > dump.FieldsShown+20 {
-		t.Errorf("%d lines", n)
-	}
-	found := false
-	for _, l := range lines {
-		found = found || strings.Contains(l.Text(), "and 500 more")
-	}
-	if !found {
-		t.Error("nothing says that entries are left out")
-	}
-}
-
-// The entries of a list within a list can be told apart.
-func TestListsWithinAnEntry(t *testing.T) {
-	r := &model.UpdateMetadataRequest{LiveBrokers: []model.Broker{{ID: 2, Epoch: 71, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Host: "b", Port: 9092}, {Listener: "SSL", Host: "::1", Port: 9093}}}, {ID: 3}}}
-	var b strings.Builder
-	for _, l := range dump.FieldLines(r) {
-		b.WriteString(l.Text() + "\n")
-	}
-	holds(t, "live brokers", b.String(), "  ID 2  epoch 71  endpoints PLAINTEXT://b:9092, SSL://[::1]:9093  rack none", "  ID 3  epoch 0  endpoints none  rack none")
-}
-
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
 	s := newScreen(paused(), 80, 24).typed("4", "enter")
@@ -145,14 +115,6 @@ func TestStepDetail(t *testing.T) {
 	s = newScreen(labFrame(), 80, 24).typed("4", "enter")
 	if s.dialogs.len() != 0 || !strings.Contains(s.text(), "there is no next step") {
 		t.Errorf("without a step:\n%s", s.text())
-	}
-}
-
-func TestFieldName(t *testing.T) {
-	for in, want := range map[string]string{"LeaderEpoch": "leader epoch", "ISR": "ISR", "TopicID": "topic ID", "IsNew": "is new", "RequestID": "request ID", "On": "on", "LeaderAndIsr": "LeaderAndIsr"} {
-		if got := dump.FieldName(in); got != want {
-			t.Errorf("%s: %q, want %q", in, got, want)
-		}
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"unicode"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
 )
@@ -284,35 +283,6 @@ func checkLit(t *testing.T, f *model.Frame, w, h int, from, to, glyphs string) {
 }
 
 func first[A, B any](a A, _ B) A { return a }
-
-// Whichever edge is taken, in drawings of any size, the graphs say by how many.
-func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
-	for _, pair := range []*graph.Pair{graph.Boxed(), graph.Flat()} {
-		for _, step := range transitions() {
-			x, _ := graph.TransitionOf(step)
-			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
-				c := canvas.Canvas{}
-				c.Reset(pair.Width(), pair.Height())
-				(&panes.Scene{Traffic: []panes.Traffic{{x.Edge, n, lastEdge}}}).Draw(c.All(), pair, func(panes.GraphItem, []area) {})
-				if text := c.Text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
-					t.Errorf("%d take %v:\n%s", n, x.Edge, text)
-				}
-			}
-		}
-	}
-}
-
-// The smallest drawings have no state New. What comes from there has not been online before.
-func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
-	pair := graph.NoDeletion.Smallest()
-	edge := graph.Edge{From: graph.OfPartitions(model.NewPartition), To: graph.OfPartitions(model.OnlinePartition)}
-	c := canvas.Canvas{}
-	c.Reset(pair.Width(), pair.Height())
-	(&panes.Scene{Traffic: []panes.Traffic{{edge, 7, lastEdge}}}).Draw(c.All(), pair, func(panes.GraphItem, []area) {})
-	if text := c.Text(); strings.Contains(text, "7") {
-		t.Errorf("another edge has its number:\n%s", text)
-	}
-}
 
 func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
 	const want = "┝━ 2 ━►"

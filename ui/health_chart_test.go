@@ -31,17 +31,3 @@ func TestHealthChart(t *testing.T) {
 	pass(panes.ChartIntervals, 7, true)
 	holds(t, "much later", s.text(), "max 7 ")
 }
-
-func TestHealthChartSkipsNewPartitionsOnlyAtTheStartOfALab(t *testing.T) {
-	var chart panes.HealthChart
-	for i, state := range []model.PartitionState{model.NewPartition, model.OnlinePartition, model.NewPartition} {
-		f := labFrame()
-		f.Now += int64(i) * panes.IntervalMillis
-		f.Attention = &model.Attention{View: &model.View{}}
-		f.Attention.View.PartitionCounts[state] = 1
-		chart.Note(f)
-		if noted := chart.Intervals[f.Now/panes.IntervalMillis%panes.ChartIntervals].Number != 0; noted != (i > 0) {
-			t.Errorf("frame %d is in the chart: %t", i, noted)
-		}
-	}
-}

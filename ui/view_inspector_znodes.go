@@ -130,7 +130,7 @@ func (in *inspector) appendZnode(out []line, z *model.Znode) []line {
 		about += fmt.Sprintf("  ephemeral, session 0x%x", z.Stat.EphemeralOwner)
 	}
 	out = append(out, line{{faint, about}})
-	if was, ok := in.seen.Before(z); ok {
+	if was, ok := in.seen.before(z); ok {
 		out = append(out, line{{faint, "changed since version " + itoa(was.Stat.Version)}})
 		return append(out, in.payloads.Changed(z.Path, was.Data, z.Data)...)
 	}
@@ -141,7 +141,7 @@ func (in *inspector) appendZnode(out []line, z *model.Znode) []line {
 type seenZnodes map[string]struct{ old, now model.Znode }
 
 // before notes a znode, and returns the version that was shown before it, if that is an older one.
-func (s *seenZnodes) Before(z *model.Znode) (model.Znode, bool) {
+func (s *seenZnodes) before(z *model.Znode) (model.Znode, bool) {
 	if *s == nil {
 		*s = seenZnodes{}
 	}

@@ -31,7 +31,9 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 	spare: []string{"epoch", "state", "notes"},
 	short: words.ShortPartition,
 	rank: func(k *rowKind[model.TopicPartition, query.Partition], _ *model.Frame, by *model.Services) {
-		k.source = func(f *model.Frame) rowSource[model.TopicPartition] { return facts.PartitionSource{f.Cluster(), by} }
+		k.source = func(f *model.Frame) rowSource[model.TopicPartition] {
+			return facts.PartitionSource{V: f.Cluster(), By: by}
+		}
 		k.all = func(f *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
 			return facts.AllPartitions(f, by)
 		}

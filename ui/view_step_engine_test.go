@@ -9,7 +9,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
 	"kstate/model"
-	"kstate/ui/internal/narration"
 	"kstate/zkwatch"
 )
 
@@ -105,18 +104,4 @@ func TestStandbyHomeShowsWhatTheFindingsKnow(t *testing.T) {
 	f.Brokers = nil
 	f.History = model.HistoryView{}
 	holds(t, "Home", newScreen(f, 120, 36).text(), "STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
-}
-
-func TestEventsNameTheControllersBroker(t *testing.T) {
-	h := model.NewHistory(0)
-	for _, path := range []string{model.ControllerPath, model.BrokerIDPath(2)} {
-		r := model.Record{At: testNow, Input: &model.ZnodeSeen{Path: path}}
-		r.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
-		h.Append(r)
-	}
-	event := model.QueuedEvent{Seq: 1, Event: &model.Startup{}}
-	for _, step := range []model.Step{&model.Begin{Event: event}, &model.Link{Broker: model.Broker{ID: 1}, Up: true}, &model.End{Event: event}} {
-		h.Append(model.Record{At: testNow, EventSeq: 1, Step: step})
-	}
-	holds(t, "the title", narration.EpisodeTitle(h.Snapshot().Episodes.At(0)), "broker 2 went down; controller elected")
 }

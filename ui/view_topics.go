@@ -38,7 +38,7 @@ var topicRows = &rowKind[string, facts.TopicRow]{
 	spare: []string{"leaderless", "partitions"},
 	short: words.ShortName,
 	rank: func(k *rowKind[string, facts.TopicRow], _ *model.Frame, by *model.Services) {
-		k.source = func(f *model.Frame) rowSource[string] { return facts.TopicSource{f.Cluster(), by} }
+		k.source = func(f *model.Frame) rowSource[string] { return facts.TopicSource{V: f.Cluster(), By: by} }
 	},
 	row: facts.TopicRowOf,
 	bad: func(t facts.TopicRow) bool { return t.Style() != plain },

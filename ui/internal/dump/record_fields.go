@@ -13,8 +13,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// FieldsShown is the most lines of one list. A request may have 100,000 partitions.
-const FieldsShown = 500
+// fieldsShown is the most lines of one list. A request may have 100,000 partitions.
+const fieldsShown = 500
 
 // FieldLines shows the fields of a request, an event or a response, and the entries of its
 // lists, a line each.
@@ -33,7 +33,7 @@ func appendFields(out []line, v reflect.Value, margin string) []line {
 	t := v.Type()
 	for i := range v.NumField() {
 		f := v.Field(i)
-		name := FieldName(t.Field(i).Name)
+		name := fieldName(t.Field(i).Name)
 		text, plainValue := valueText(f)
 		switch {
 		case f.Kind() == reflect.Pointer && f.IsNil(): // not set
@@ -54,7 +54,7 @@ func appendFields(out []line, v reflect.Value, margin string) []line {
 
 func appendEntries(out []line, list reflect.Value, margin string) []line {
 	for i := range list.Len() {
-		if i == FieldsShown {
+		if i == fieldsShown {
 			return append(out, line{{plain, margin}, {faint, fmt.Sprintf("and %d more", list.Len()-i)}})
 		}
 		out = append(out, append(line{{plain, margin}}, entrySpans(nil, list.Index(i))...))
@@ -92,7 +92,7 @@ func entrySpans(out line, v reflect.Value) line {
 			if !ok {
 				text = listText(v.Field(i))
 			}
-			out = append(out, span{faint, gap + FieldName(f.Name) + " "}, span{plain, text})
+			out = append(out, span{faint, gap + fieldName(f.Name) + " "}, span{plain, text})
 		default:
 			out = entrySpans(out, v.Field(i))
 		}
@@ -175,9 +175,9 @@ func mapText(v reflect.Value) string {
 	return words.OrNone(strings.Join(out, " "))
 }
 
-// FieldName is the name of a field in words: LeaderEpoch becomes "leader epoch". Names of
+// fieldName is the name of a field in words: LeaderEpoch becomes "leader epoch". Names of
 // requests stay as they are.
-func FieldName(s string) string {
+func fieldName(s string) string {
 	switch s {
 	case "TopicPartition":
 		return "partition"

@@ -99,7 +99,7 @@ func CallLines(s *model.Call, r *model.Result, p *Payloads) []line {
 		out = append(out, line{{bad, "no response: " + r.Code.String()}})
 	}
 	for i := range s.Ops {
-		if i == FieldsShown {
+		if i == fieldsShown {
 			return append(out, line{{faint, fmt.Sprintf("and %d more operations", len(s.Ops)-i)}})
 		}
 		op := &s.Ops[i]

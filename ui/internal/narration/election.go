@@ -47,7 +47,7 @@ func ElectorateText(e *story.Election, n int) string {
 }
 
 // electionSentence says what a whole election does, without a full stop.
-func electionSentence(e *story.Election, when tense) string {
+func electionSentence(e *story.Election, when Tense) string {
 	verb, elected, written := when.Of("Elected", "Elect"), e.Elected(), e.Elected()
 	if when == DidIt {
 		written -= e.Unwritten

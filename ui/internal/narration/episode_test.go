@@ -32,3 +32,19 @@ func TestANewAddressOfABrokerIsNamed(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestEventsNameTheControllersBroker(t *testing.T) {
+	h := model.NewHistory(0)
+	for _, path := range []string{model.ControllerPath, model.BrokerIDPath(2)} {
+		r := model.Record{Input: &model.ZnodeSeen{Path: path}}
+		r.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
+		h.Append(r)
+	}
+	event := model.QueuedEvent{Seq: 1, Event: &model.Startup{}}
+	for _, step := range []model.Step{&model.Begin{Event: event}, &model.Link{Broker: model.Broker{ID: 1}, Up: true}, &model.End{Event: event}} {
+		h.Append(model.Record{EventSeq: 1, Step: step})
+	}
+	if title := EpisodeTitle(h.Snapshot().Episodes.At(0)); title != "broker 2 went down; controller elected" {
+		t.Error(title)
+	}
+}

@@ -20,7 +20,7 @@ type Narrator struct {
 	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }
 
-func told(p *story.Phase, when tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
+func told(p *story.Phase, when Tense) span { return span{PhaseStyle(p), phaseSentence(p, when)} }
 
 // LastPhase is what the last step has done in a story, by the size of a step: what the row Last names, and the graphs
 // light.
@@ -192,7 +192,7 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 }
 
 // NextSentence says what → would do, in w columns if it can. It is empty if there is no next step.
-func (n *Narrator) NextSentence(when tense, w int) span {
+func (n *Narrator) NextSentence(when Tense, w int) span {
 	if facts.MustDrop(n.Frame) {
 		return span{warn, "Drop the outdated step, and begin a new controller epoch"}
 	}
@@ -259,7 +259,7 @@ func stateDetail(s model.Step) string {
 	return ": leader " + model.LeaderName(l.Leader) + ", ISR " + model.IDsOrNone(l.ISR) + ", leader epoch " + itoa(l.LeaderEpoch)
 }
 
-func (n *Narrator) recordSentence(r *model.Record, when tense) span {
+func (n *Narrator) recordSentence(r *model.Record, when Tense) span {
 	switch p := n.Following.Cluster.Single(r); {
 	case p.Count > 0:
 		return told(&p, when)

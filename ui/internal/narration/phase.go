@@ -11,16 +11,16 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// tense says whether something has happened, or is what the controller does next.
-type tense uint8
+// Tense says whether something has happened, or is what the controller does next.
+type Tense uint8
 
 const (
-	DidIt tense = iota
+	DidIt Tense = iota
 	DoIt
 )
 
 // Of chooses the form of a verb.
-func (t tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
+func (t Tense) Of(did, do string) string { return [...]string{DidIt: did, DoIt: do}[t] }
 
 // phaseWords are the sentences of a phase, by tense. WHO stands for its members, ON for " on" their brokers, and BROKERS
 // for these alone.
@@ -100,7 +100,7 @@ func membersText(p *story.Phase) string {
 }
 
 // phaseSentence says what the phase does, without a full stop.
-func phaseSentence(p *story.Phase, when tense) string {
+func phaseSentence(p *story.Phase, when Tense) string {
 	switch e := p.Election; {
 	case e != nil && !p.Rest:
 		return words.Marked(electionSentence(e, when), e.Inferred)
@@ -141,7 +141,7 @@ func PhaseStyle(p *story.Phase) style {
 }
 
 // stepSentence says a step that is part of no phase.
-func stepSentence(s model.Step, when tense) string {
+func stepSentence(s model.Step, when Tense) string {
 	verb := when.Of
 	switch s := s.(type) {
 	case *model.Begin:
@@ -209,7 +209,7 @@ func callSentence(s *model.Call, verb func(did, do string) string) string {
 }
 
 // PhaseBrief is a phase in the list of a topic, or of all. It names the brokers if w columns have room for them.
-func PhaseBrief(p *story.Phase, when tense, topic string, w int) string {
+func PhaseBrief(p *story.Phase, when Tense, topic string, w int) string {
 	t := p.Member
 	if !p.Moves() || t.Refused || p.Election != nil {
 		return words.WithoutTopic(line{told(p, when)}, topic, w).Text()

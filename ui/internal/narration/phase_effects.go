@@ -11,7 +11,7 @@ import (
 // This file says a phase without members: what its write changes, or what its requests tell the brokers.
 
 // effectSentence says a write, some requests, or an answer.
-func effectSentence(p *story.Phase, when tense) string {
+func effectSentence(p *story.Phase, when Tense) string {
 	switch replicas := "the replicas of " + model.Plural(p.Reorders, "partition"); {
 	case p.Reorders > 0 && p.Rest:
 		return "Finish reordering " + replicas
@@ -54,7 +54,7 @@ var znodeWords = map[model.ZnodeKind][2]string{
 }
 
 // writeSentence names the znode only if it is not known what the write changes.
-func writeSentence(call *model.Call, when tense) string {
+func writeSentence(call *model.Call, when Tense) string {
 	op := firstWrite(call)
 	kind := model.ParsePath(op.Path).Kind
 	switch x := call.Intent; {
@@ -77,7 +77,7 @@ func firstWrite(call *model.Call) *model.Op {
 	return &call.Ops[max(0, slices.IndexFunc(call.Ops, func(o model.Op) bool { return o.Kind.Writes() }))]
 }
 
-func assignmentSentence(x *model.Intent, when tense) string {
+func assignmentSentence(x *model.Intent, when Tense) string {
 	name, target := x.First.String(), model.JoinIDs(x.Is.Target())
 	added, removed := model.Without(x.Is.Replicas, x.Was.Replicas), model.Without(x.Was.Replicas, x.Is.Replicas)
 	switch {
@@ -96,7 +96,7 @@ func assignmentSentence(x *model.Intent, when tense) string {
 }
 
 // isrSentence says the first change of a write of the ISRs of some partitions.
-func isrSentence(x *model.Intent, partitions int, when tense) string {
+func isrSentence(x *model.Intent, partitions int, when Tense) string {
 	c := x.ISRs[0]
 	isrs := model.Plural(c.Count, "ISR")
 	if partitions == 1 {
@@ -115,7 +115,7 @@ func isrSentence(x *model.Intent, partitions int, when tense) string {
 }
 
 // requestsSentence says what the first request of a phase tells.
-func requestsSentence(first *model.Send, p *story.Phase, when tense) string {
+func requestsSentence(first *model.Send, p *story.Phase, when Tense) string {
 	text := when.Of("Told ", "Tell ") + "broker " + itoa(first.Broker)
 	if n := slices.Max(p.Requests[:]); n > 1 {
 		text = when.Of("Told ", "Tell ") + model.Plural(n, "broker")

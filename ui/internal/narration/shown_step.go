@@ -11,7 +11,7 @@ import (
 type ShownStep struct {
 	story.Effects
 	story.Outlook // only of a step that is yet to be taken
-	Source        stepSource
+	Source        StepSource
 	end           int            // the record of the history up to which it has been read
 	Strategy      model.Strategy // 0 unless it is an election
 	Unknown       string         // why it may do more; empty if all is known
@@ -22,9 +22,9 @@ type ShownStep struct {
 	WriteSize [2]int // for which they were made
 }
 
-// stepSource tells one shownStep from another.
-type stepSource struct {
-	When     tense
+// StepSource tells one shownStep from another.
+type StepSource struct {
+	When     Tense
 	forecast *model.Forecast
 	held     model.Step // while there is no forecast yet
 	first    int        // its first record, if it is taken from the history
@@ -43,7 +43,7 @@ func (n *Narrator) Step() *ShownStep {
 	phase := n.LastPhase(n.Following.Story())
 	first, end := n.lastRecords(&phase)
 	last := &n.Shown.last
-	if source := (stepSource{When: DidIt, first: first}); source != last.Source || end < last.end {
+	if source := (StepSource{When: DidIt, first: first}); source != last.Source || end < last.end {
 		*last = ShownStep{Source: source, end: first}
 	}
 	last.readHistory(f.History, end)
@@ -69,7 +69,7 @@ func (n *Narrator) looksAhead() bool {
 func (n *Narrator) NextStep() *ShownStep {
 	f := n.Frame
 	s := &n.Shown.next
-	source := stepSource{When: DoIt, topic: n.Following.Topic()}
+	source := StepSource{When: DoIt, topic: n.Following.Topic()}
 	switch {
 	case !n.looksAhead():
 		*s = ShownStep{}
@@ -77,7 +77,7 @@ func (n *Narrator) NextStep() *ShownStep {
 	case f.Past != nil:
 		source.first = f.Moment()
 	case facts.MustDrop(f):
-		*s = ShownStep{Source: stepSource{When: DoIt, first: model.Now}, Unknown: "the step is dropped, and a new epoch begins"}
+		*s = ShownStep{Source: StepSource{When: DoIt, first: model.Now}, Unknown: "the step is dropped, and a new epoch begins"}
 		s.Origin = f.Origin
 		return s
 	case f.Forecast == nil:

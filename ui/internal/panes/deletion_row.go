@@ -23,8 +23,8 @@ var stageWords = [...][2]string{
 	story.StageUnknown:      {"requested", "requested"},
 }
 
-// deletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
-type deletionColumns struct {
+// DeletionColumns are the widths of a row of the queue. Those that are 0 or false don't fit.
+type DeletionColumns struct {
 	topic, bar, count, stage, waits, age, retries int
 	Fix                                           bool
 }
@@ -34,7 +34,7 @@ const (
 	fixWidth = len("fix: start broker 10")
 )
 
-func FitDeletions(f *model.Frame, rows []story.Deletion, w int) (c deletionColumns) {
+func FitDeletions(f *model.Frame, rows []story.Deletion, w int) (c DeletionColumns) {
 	for i := range rows {
 		x := &rows[i]
 		c.topic, c.count = max(c.topic, canvas.Width(x.Topic)), max(c.count, canvas.Width(countText(x)))
@@ -74,7 +74,7 @@ func waitsText(x *story.Deletion) string {
 	return "waits for " + words.BlockersText(x.Waits)
 }
 
-func (c deletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
+func (c DeletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followed bool) {
 	at := 1
 	put := func(w int, st style, text string) {
 		if w > 0 {
@@ -120,10 +120,10 @@ func (c deletionColumns) Draw(a area, f *model.Frame, x *story.Deletion, followe
 func DrawNarrowDeletion(first, second area, f *model.Frame, x *story.Deletion, followed bool) {
 	room := first.W - canvas.Width(" ► ")
 	count := canvas.Width(countText(x))
-	deletionColumns{topic: room - keyGap - count, count: count}.Draw(first, f, x, followed)
-	progress := deletionColumns{bar: barWidth, waits: room - barWidth - 1}
+	DeletionColumns{topic: room - keyGap - count, count: count}.Draw(first, f, x, followed)
+	progress := DeletionColumns{bar: barWidth, waits: room - barWidth - 1}
 	if canvas.Width(waitsText(x)) > progress.waits { // what it waits for matters more
-		progress = deletionColumns{waits: room}
+		progress = DeletionColumns{waits: room}
 	}
 	progress.Draw(second, f, x, false)
 }

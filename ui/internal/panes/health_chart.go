@@ -8,7 +8,7 @@ import (
 
 // HealthChart keeps the worst counts of each interval of the last minutes. Its size is fixed.
 type HealthChart struct {
-	Intervals [ChartIntervals]healthInterval
+	intervals [ChartIntervals]healthInterval
 	begun     bool // it has seen a partition online
 }
 
@@ -21,7 +21,7 @@ const (
 
 // healthInterval is one column of the chart.
 type healthInterval struct {
-	Number int64 // counted from 1970; another number means that nothing was seen in this interval
+	number int64 // counted from 1970; another number means that nothing was seen in this interval
 	worst  [len(chartSeries)]int
 	gap    bool // the connection was lost in it
 }
@@ -59,7 +59,7 @@ func (c *HealthChart) Note(f *model.Frame) {
 	}
 	now.gap = now.gap || isLost
 	if heard := f.Connection.Heard; isLost && heard > 0 { // a silent server is noticed only after a timeout
-		for n := max(heard/IntervalMillis+1, now.Number-ChartIntervals+1); n < now.Number; n++ {
+		for n := max(heard/IntervalMillis+1, now.number-ChartIntervals+1); n < now.number; n++ {
 			c.open(n).gap = true
 		}
 	}
@@ -67,9 +67,9 @@ func (c *HealthChart) Note(f *model.Frame) {
 
 // open returns an interval, which takes the place of the oldest one if it is new.
 func (c *HealthChart) open(number int64) *healthInterval {
-	x := &c.Intervals[number%ChartIntervals]
-	if x.Number != number {
-		*x = healthInterval{Number: number}
+	x := &c.intervals[number%ChartIntervals]
+	if x.number != number {
+		*x = healthInterval{number: number}
 	}
 	return x
 }
@@ -82,8 +82,8 @@ func (c *HealthChart) Draw(a area, f *model.Frame) {
 	shown := make([]healthInterval, max(0, columns))
 	for x := range shown {
 		number := f.Now/IntervalMillis - int64(columns-1-x)
-		if number > 0 && c.Intervals[number%ChartIntervals].Number == number {
-			shown[x] = c.Intervals[number%ChartIntervals]
+		if number > 0 && c.intervals[number%ChartIntervals].number == number {
+			shown[x] = c.intervals[number%ChartIntervals]
 		}
 	}
 	counts, known := chartCounts(f)
@@ -107,7 +107,7 @@ func (c *HealthChart) Draw(a area, f *model.Frame) {
 		for x, interval := range shown {
 			switch {
 			case interval.gap:
-			case interval.Number == 0:
+			case interval.number == 0:
 				bars.Put(x, bars.H-1, faint, "·")
 			case interval.worst[i] == 0:
 				bars.Put(x, bars.H-1, good, eighths[1])

@@ -15,8 +15,8 @@ var brokerModes = [][2]string{{"zookeeper", "ZooKeeper"}, {"hybrid", "hybrid"}, 
 
 const modeBoxRows = 3
 
-// migrationPane shows a migration to KRaft. Its zero value has no rows.
-type migrationPane struct {
+// MigrationPane shows a migration to KRaft. Its zero value has no rows.
+type MigrationPane struct {
 	*model.Migration
 	info        string
 	phase, next []line
@@ -24,12 +24,12 @@ type migrationPane struct {
 
 // NewMigrationPane is for an area of w columns and h rows, which it shares with a view. The phase gets a row only if
 // the screen isTall.
-func NewMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
+func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
 	m := cmp.Or(f.Attention, &model.Attention{}).Migration
 	if m == nil || !m.Exists {
-		return migrationPane{}
+		return MigrationPane{}
 	}
-	p := migrationPane{Migration: m, info: strings.Join(m.Phases, " or ")}
+	p := MigrationPane{Migration: m, info: strings.Join(m.Phases, " or ")}
 	p.next = canvas.Wrap(line{{faint, "Next: "}, {plain, m.Next}}, w, len("Next: "))
 	if most := max(2, h/4); len(p.next) > most {
 		p.next = append(p.next[:most-1], line{{faint, "      … kstate migrate status says the rest"}})
@@ -45,14 +45,14 @@ func NewMigrationPane(f *model.Frame, w, h int, isTall bool) migrationPane {
 	return p
 }
 
-func (p *migrationPane) Height() int {
+func (p *MigrationPane) Height() int {
 	if p.Migration == nil {
 		return 0
 	}
 	return 1 + len(p.phase) + modeBoxRows + len(p.next)
 }
 
-func (p *migrationPane) Draw(a area) {
+func (p *MigrationPane) Draw(a area) {
 	if p.Migration == nil {
 		return
 	}

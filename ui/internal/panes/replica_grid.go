@@ -11,32 +11,32 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// replicaSign is how a replica is doing, as a symbol and in a word.
-type replicaSign struct {
+// ReplicaSign is how a replica is doing, as a symbol and in a word.
+type ReplicaSign struct {
 	st           style
 	symbol, word string
 }
 
 var (
-	leaderSign    = replicaSign{good, "●", "leader"}
-	inSyncSign    = replicaSign{plain, "○", "in sync"}
-	outOfSyncSign = replicaSign{warn, "◌", "out of sync"}
-	downSign      = replicaSign{bad, "✗", "down"}
-	deletingSign  = replicaSign{warn, "▾", "being deleted"}
-	deletedSign   = replicaSign{good, "✓", "deleted"}
-	unknownSign   = replicaSign{faint, "?", "not known"}
-	absentSign    = replicaSign{faint, "·", "no replica"}
+	leaderSign    = ReplicaSign{good, "●", "leader"}
+	inSyncSign    = ReplicaSign{plain, "○", "in sync"}
+	outOfSyncSign = ReplicaSign{warn, "◌", "out of sync"}
+	downSign      = ReplicaSign{bad, "✗", "down"}
+	deletingSign  = ReplicaSign{warn, "▾", "being deleted"}
+	deletedSign   = ReplicaSign{good, "✓", "deleted"}
+	unknownSign   = ReplicaSign{faint, "?", "not known"}
+	absentSign    = ReplicaSign{faint, "·", "no replica"}
 
-	nextLeaderSign = replicaSign{nextEdge, "►", "next leader"}
-	newLeaderSign  = replicaSign{good, "●", "new leader"}
-	oldLeaderSign  = replicaSign{warn, "◇", "former leader"}
-	deadLeaderSign = replicaSign{bad, "◆", "former leader"}
+	nextLeaderSign = ReplicaSign{nextEdge, "►", "next leader"}
+	newLeaderSign  = ReplicaSign{good, "●", "new leader"}
+	oldLeaderSign  = ReplicaSign{warn, "◇", "former leader"}
+	deadLeaderSign = ReplicaSign{bad, "◆", "former leader"}
 )
 
-var UsualSigns = []replicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
+var UsualSigns = []ReplicaSign{leaderSign, inSyncSign, outOfSyncSign, downSign, deletingSign, deletedSign}
 
 // SignsLegend explains as many of some symbols as fit into w columns.
-func SignsLegend(signs []replicaSign, w int) (l line) {
+func SignsLegend(signs []ReplicaSign, w int) (l line) {
 	for _, s := range signs {
 		w -= canvas.Width(" " + s.symbol + " " + s.word + " ")
 		if w >= -1 {
@@ -46,18 +46,18 @@ func SignsLegend(signs []replicaSign, w int) (l line) {
 	return l
 }
 
-// gridRow is a partition in a grid.
-type gridRow struct {
+// GridRow is a partition in a grid.
+type GridRow struct {
 	query.Partition
 	unknown bool                // how far its replicas are deleted: the znodes don't show that
 	change  *story.LeaderChange // that a request makes; may be nil
 }
 
-func GridRowOf(f *model.Frame, p query.Partition) gridRow {
-	return gridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside()}
+func GridRowOf(f *model.Frame, p query.Partition) GridRow {
+	return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside()}
 }
 
-func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
+func (p GridRow) sign(f *model.Frame, id int32) ReplicaSign {
 	r, _ := p.Replica(id)
 	leader, change := p.Leader(), story.LeaderChange{From: model.NoLeader, To: model.NoLeader}
 	if p.change != nil && p.change.From != p.change.To {
@@ -71,13 +71,13 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 	case r.State == model.ReplicaDeletionSuccessful || r.State == model.NonExistentReplica && p.Deleting:
 		return deletedSign
 	case !slices.Contains(p.Assignment.Replicas, id) && r.State != model.NoReplicaState && r.State != model.NonExistentReplica && p.Reassigning:
-		return replicaSign{warn, "▾", "being removed"}
+		return ReplicaSign{warn, "▾", "being removed"}
 	case !slices.Contains(p.Assignment.Replicas, id):
 		return absentSign
 	case p.IsUnknown() || p.Unreadable != "":
 		return unknownSign
 	case p.Deleting && (down || r.State == model.ReplicaDeletionIneligible):
-		return replicaSign{bad, "✗", "waiting"}
+		return ReplicaSign{bad, "✗", "waiting"}
 	case down && id == change.From:
 		return deadLeaderSign
 	case down:
@@ -85,11 +85,11 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 	case p.unknown:
 		return deletingSign
 	case r.State == model.ReplicaDeletionStarted:
-		return replicaSign{warn, "▾", "deleting"}
+		return ReplicaSign{warn, "▾", "deleting"}
 	case p.Deleting && r.State == model.OfflineReplica:
-		return replicaSign{warn, "▾", "stopped"}
+		return ReplicaSign{warn, "▾", "stopped"}
 	case p.Deleting:
-		return replicaSign{plain, "▾", "online"}
+		return ReplicaSign{plain, "▾", "online"}
 	case id == change.To && change.Elected:
 		return newLeaderSign
 	case id == change.To:
@@ -101,28 +101,28 @@ func (p gridRow) sign(f *model.Frame, id int32) replicaSign {
 	case slices.Contains(p.ISR(), id):
 		return inSyncSign
 	case p.IsObserver(id):
-		return replicaSign{faint, "◌", "observer"}
+		return ReplicaSign{faint, "◌", "observer"}
 	case slices.Contains(p.Assignment.Adding, id):
-		return replicaSign{warn, "◌", "being added"}
+		return ReplicaSign{warn, "◌", "being added"}
 	}
 	return outOfSyncSign
 }
 
-// replicaGrid has a row for each partition and a column for each broker.
-type replicaGrid struct {
+// ReplicaGrid has a row for each partition and a column for each broker.
+type ReplicaGrid struct {
 	Brokers     []model.BrokerStatus // those that fit
 	Names, Cell int                  // widths
 	hasWords    bool                 // beside the symbols
 	numbered    bool                 // the rows are of one topic, whose long name is not repeated
-	signs       []replicaSign        // that have been drawn
+	signs       []ReplicaSign        // that have been drawn
 }
 
 // wordsWidth is that of a cell with a word, if there is room.
 const wordsWidth = len("broker 1001 (down)") + 1
 
 // FitGrid has as many of the brokers as fit beside names of that width, with words if all do.
-func FitGrid(w, names int, brokers []model.BrokerStatus) replicaGrid {
-	g := replicaGrid{Cell: 3}
+func FitGrid(w, names int, brokers []model.BrokerStatus) ReplicaGrid {
+	g := ReplicaGrid{Cell: 3}
 	for i := range brokers {
 		g.Cell = max(g.Cell, len(itoa(brokers[i].ID))+1)
 	}
@@ -134,7 +134,7 @@ func FitGrid(w, names int, brokers []model.BrokerStatus) replicaGrid {
 	return g
 }
 
-func (g *replicaGrid) DrawHeader(a area) {
+func (g *ReplicaGrid) DrawHeader(a area) {
 	if !g.hasWords {
 		a.Fill(g.Names, 0, g.Cell*len(g.Brokers)+1, plain, " ")
 	}
@@ -151,7 +151,7 @@ func (g *replicaGrid) DrawHeader(a area) {
 	}
 }
 
-func (g *replicaGrid) DrawRow(a area, y int, f *model.Frame, p gridRow) {
+func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, p GridRow) {
 	name := "partition " + itoa(p.Name.Partition)
 	if !g.numbered {
 		name = words.ShortPartition(f.Cluster(), p.Name, g.Names-1)

@@ -15,7 +15,7 @@ const GridTitle = "By broker"
 
 // drawGridPane shows the first of some partitions, of which there are total, in a pane that has no keys.
 // Brokers that are down are never the ones that are left out.
-func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []model.BrokerStatus, numbered bool) {
+func drawGridPane(a area, f *model.Frame, rows []GridRow, total int, brokers []model.BrokerStatus, numbered bool) {
 	names := len(GridTitle) + 3
 	for _, p := range rows {
 		names = max(names, canvas.Width(p.Name.String()))
@@ -52,7 +52,7 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 		a.Sub(0, y, a.W, 1).Place(model.PartitionAsSubject(p.Name))
 	}
 	if !g.hasWords {
-		slices.SortStableFunc(g.signs, func(x, y replicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
+		slices.SortStableFunc(g.signs, func(x, y ReplicaSign) int { return int(y.st) - int(x.st) }) // the striking ones first
 		rest = append(rest, SignsLegend(g.signs, a.W-canvas.Width(rest.Text()))...)
 	}
 	a.PutLine(n, rest)
@@ -62,9 +62,9 @@ func drawGridPane(a area, f *model.Frame, rows []gridRow, total int, brokers []m
 // states are not just those that the znodes show.
 func DrawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 	v := f.Cluster()
-	row := func(n int32) gridRow {
+	row := func(n int32) GridRow {
 		p := facts.PartitionRow(f, model.TP(t.Name, n), t.Partition(n), inferred || v.IsQueued(t.Name))
-		return gridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !inferred}
+		return GridRow{Partition: p, unknown: p.Deleting && f.Mode.Beside() && !inferred}
 	}
 	var blocked, others []model.TopicPartition
 	hosts, searched := map[int32]bool{}, 0
@@ -87,7 +87,7 @@ func DrawTopicGrid(a area, f *model.Frame, t *model.Topic, inferred bool) {
 			break
 		}
 	}
-	var rows []gridRow
+	var rows []GridRow
 	for _, tp := range firstDistinct(a.H, troubled(f.Attention, t.Name, a.H), blocked, others) {
 		if p := t.Partition(tp.Partition); p != nil && p.Assignment != nil {
 			rows = append(rows, row(tp.Partition))
@@ -109,7 +109,7 @@ func DrawWorstPartitions(a area, f *model.Frame) {
 	for tp, ok := all.First(); ok && len(first) < a.H; tp, ok = all.After(tp) {
 		first = append(first, tp)
 	}
-	var rows []gridRow
+	var rows []GridRow
 	for _, tp := range firstDistinct(a.H, troubled(f.Attention, "", a.H), first) {
 		if all.Has(tp) {
 			rows = append(rows, GridRowOf(f, facts.PartitionRowOf(f, tp)))

@@ -173,7 +173,7 @@ func reassignmentTitle(r *story.Request) string {
 // DrawRequestGrid shows the replicas of the partitions of a request, with their old and next leaders. The partition that
 // its election explains is never left out; e may be nil.
 func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election) {
-	var rows []gridRow
+	var rows []GridRow
 	for _, p := range r.Partitions {
 		if row, ok := existingRow(f, p.TopicPartition); ok && len(rows) < a.H {
 			row.change = p.Leaders(f)
@@ -181,7 +181,7 @@ func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 		}
 	}
 	if last := a.H - listChrome - 1; e != nil && last >= 0 && last < len(rows) {
-		selected := func(row gridRow) bool { return row.Name == e.Selected.TopicPartition }
+		selected := func(row GridRow) bool { return row.Name == e.Selected.TopicPartition }
 		if at := slices.IndexFunc(rows, selected); at > last {
 			rows[last], rows[at] = rows[at], rows[last]
 		} else if row, ok := existingRow(f, e.Selected.TopicPartition); at < 0 && ok {
@@ -195,9 +195,9 @@ func DrawRequestGrid(a area, f *model.Frame, r *story.Request, e *story.Election
 	drawGridPane(a, f, rows, total, f.Brokers, false)
 }
 
-func existingRow(f *model.Frame, tp model.TopicPartition) (gridRow, bool) {
+func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
 	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
-		return gridRow{}, false
+		return GridRow{}, false
 	}
 	return GridRowOf(f, facts.PartitionRowOf(f, tp)), true
 }

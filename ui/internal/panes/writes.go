@@ -15,11 +15,11 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// writeDetail is how much the pane Writes shows of each znode.
-type writeDetail uint8
+// WriteDetail is how much the pane Writes shows of each znode.
+type WriteDetail uint8
 
 const (
-	wholeJSON     writeDetail = iota // before and after, and the fields that differ
+	wholeJSON     WriteDetail = iota // before and after, and the fields that differ
 	changedFields                    // only those
 	FoldedTopics                     // the same, but the znodes below a deleted topic are only counted
 )
@@ -61,7 +61,7 @@ func fitWrites(x *story.Effects, w, h int) (rows []line) {
 }
 
 // WriteLines returns the znodes that fit into h rows, and whether those are all.
-func WriteLines(x *story.Effects, detail writeDetail, w, h int) (rows []line, complete bool) {
+func WriteLines(x *story.Effects, detail WriteDetail, w, h int) (rows []line, complete bool) {
 	isTopicDeletion := func(c story.Write) bool {
 		return c.Op.Kind == model.OpDelete && model.ParsePath(c.Op.Path).Kind == model.TopicZnode
 	}
@@ -87,7 +87,7 @@ func WriteLines(x *story.Effects, detail writeDetail, w, h int) (rows []line, co
 
 var opStyles = map[model.OpKind]style{model.OpCreate: added, model.OpSet: warn, model.OpDelete: removed}
 
-func znodeLines(c *story.Write, detail writeDetail, w int) []line {
+func znodeLines(c *story.Write, detail WriteDetail, w int) []line {
 	verb := " " + c.Op.Kind.String() + " "
 	path := c.Op.Path
 	if len(verb+path) > w && story.IsBelowTopic(path) {
