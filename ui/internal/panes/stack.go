@@ -134,6 +134,9 @@ var namePart = regexp.MustCompile(`\(.*|.[^A-Z(]*`)
 // wrapName breaks a name that is wider than w columns between its words.
 func wrapName(prefix, name span, w int) []line {
 	const indent = 5
+	if canvas.Width(prefix.Text)+len(name.Text) <= w {
+		return []line{{prefix, name}}
+	}
 	l := line{prefix}
 	for _, part := range namePart.FindAllString(name.Text, -1) {
 		l = append(l, span{name.Style, part})
