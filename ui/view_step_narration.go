@@ -46,9 +46,6 @@ func (d *dashboard) deletionOutcome() line {
 		return nil
 	}
 	text := name + " waits for " + words.BlockersText(x.Waits)
-	if d.narrator().GoesOn() {
-		text = name + " will wait for " + words.BlockersText(x.Waits)
-	}
 	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, x.Topic)
 	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
 		text += ", and is then deleted without a key"
@@ -99,7 +96,9 @@ func (d *dashboard) drawNarration(a area) {
 		}
 		return line{s, {s.Style, "."}}
 	}
-	next, then, loss := narrator.NextSentence(narration.DoIt, a.W-margin), narrator.Consequence(), narrator.Loss()
+	next := narrator.NextSentence(narration.DoIt, a.W-margin)
+	then := narrator.Consequence()
+	loss := narrator.Loss()
 	idle := "Nothing: the controller is idle."
 	switch f := d.frame; {
 	case d.howToStep() != "":
@@ -127,10 +126,8 @@ func (d *dashboard) drawNarration(a area) {
 		a.Sub(1, 2, a.W, 1).PutLine(0, d.graphs.selected.Meaning())
 	case then != "":
 		row(2, strong, "Effect", line{{plain, then + "."}})
-	case ending != nil && !narrator.GoesOn():
-		row(2, strong, "Now", append(ending, span{plain, "."}))
 	case ending != nil:
-		row(2, strong, "Later", append(ending, span{plain, "."}))
+		row(2, strong, "Now", append(ending, span{plain, "."}))
 	}
 	offerKeys(a.Sub(0, 2, a.W, 1))
 }

@@ -178,7 +178,7 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 	}
 	next := func(s *story.Story) story.Phase {
 		_, p := s.Around(n.Frame)
-		if n.StepsWholePhases() || p.Election != nil && !p.Rest { // no size can divide the write of an election
+		if n.StepsWholePhases() || (p.Election != nil && !p.Rest) { // no size can divide the write of an election
 			return p
 		}
 		return s.Single(r)
@@ -268,9 +268,6 @@ func (n *Narrator) recordSentence(r *model.Record, when Tense) span {
 	}
 	return dump.RecordLine(r)
 }
-
-// GoesOn tells that there is a next step, and that it is not about another topic than the followed one.
-func (n *Narrator) GoesOn() bool { return n.Frame.At != nil && !n.NextPhase().Aside }
 
 // AwaitedText says what the request on the screen needs to go on; empty if nothing.
 func (n *Narrator) AwaitedText() string {
