@@ -47,7 +47,11 @@ func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 		return loss, false
 	}
 	nextState := now.PartitionEpoch == was.PartitionEpoch+1
-	if nextState && len(model.Without(was.ISR, now.ISR)) == 0 { // no election keeps the old ISR: an abandoned deletion has restored it
+	// An unclean election leaves the new leader alone in the ISR. Abandoning a deletion restores the former ISR in a
+	// new term, without the brokers that have gone.
+	keepsISR := len(model.Without(was.ISR, now.ISR)) == 0
+	restoresISR := was.Leader == model.NoLeader && len(now.ISR) > 1 && now.ControllerEpoch > was.ControllerEpoch
+	if nextState && (keepsISR || restoresISR) {
 		return loss, false
 	}
 	nextLeader := was.Leader == model.NoLeader && now.LeaderEpoch == was.LeaderEpoch+1
