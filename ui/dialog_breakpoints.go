@@ -162,8 +162,9 @@ func breakpointForm(x model.Breakpoint) *form {
 		fields: []formField{{label: "condition", input: newInput(x.When), hint: "as in a filter"}, newField("from hit", itoa(max(x.Count, 1)), ""), newField("log only", model.YesNo(x.LogOnly), "yes: it never stops")},
 		build: func(d *dashboard, v []string) (model.Command, error) {
 			when := v[0]
-			if when != x.When && methodName.MatchString(when) { // a saved text stays a text
-				when = "method=" + when
+			method := cmp.Or(query.MethodNamed(when, d.frame.Methods), methodName.FindString(when))
+			if when != x.When && method != "" { // a saved text stays a text
+				when = "method=" + method
 			}
 			_, invalid := query.RecordsWith(d.frame.Methods).Compile(when)
 			if invalid != nil && when != v[0] {

@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"kstate/engine"
+	"kstate/internal/app"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/lab"
 	"kstate/model"
 )
 
@@ -13,6 +16,8 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 	for typed, want := range map[string]string{
 		"onPartitionDeletion":   "method=onPartitionDeletion",
 		"KafkaController.elect": "method=KafkaController.elect",
+		"onpartitiondeletion":   "method=onPartitionDeletion",
+		"onPartitionDeletion()": "method=onPartitionDeletion",
 		"elect":                 "elect",
 		"StopReplica":           "StopReplica",
 		`"userEvents"`:          `"userEvents"`,
@@ -39,4 +44,19 @@ func TestBreakpointAtAMethodOfAnElection(t *testing.T) {
 	o.play(`~► leaderForOffline.*PAUSED|right|~► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
 	o.play(`*|~stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit|esc`)
 	o.play(`[|~► leaderForOffline.*PAST`)
+}
+
+func TestBreakpointFlagWithABareMethodGetsAHint(t *testing.T) {
+	t.Parallel()
+	list := &debugger.Breakpoints{}
+	if err := list.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "onPartitionDeletion"}}); err != nil {
+		t.Fatal(err)
+	}
+	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 1}, Time: app.TimeOptions{Breakpoints: list}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	o := newOperator(t, l.Screen(t.Context()))
+	o.play("~did you mean method=onPartitionDeletion")
 }

@@ -63,3 +63,15 @@ func spellings(calls []string) (names []string) {
 	slices.Sort(names)
 	return slices.Compact(names)
 }
+
+// MethodNamed returns the method that a text names, also in lower case or with "()"; or "". A method of one word,
+// such as elect, does not count, because that is more likely meant as text.
+func MethodNamed(text string, methods []string) string {
+	text = strings.TrimSuffix(text, "()")
+	for _, name := range spellings(methods) {
+		if (text == name || text == strings.ToLower(name)) && name != strings.ToLower(name) {
+			return name
+		}
+	}
+	return ""
+}

@@ -57,6 +57,7 @@ func Run(ctx context.Context, opt Options) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	t.presentWorker, t.pastWorker = analysis.Start(ctx, opt.snapshot), analysis.Start(ctx, opt.snapshot)
+	t.warnOfMethodsAsText()
 	var commands <-chan model.Command // they wait for the first frame
 	var answers <-chan struct{}       // so do those of the brokers
 	for {
@@ -99,6 +100,15 @@ func Run(ctx context.Context, opt Options) {
 }
 
 func (t *timeline) say(l model.Level, text string) { t.notices.Add(time.Now().UnixMilli(), l, text) }
+
+// warnOfMethodsAsText is for the breakpoints of flags and files, in which a bare name is a text.
+func (t *timeline) warnOfMethodsAsText() {
+	for _, b := range t.Breakpoints.List() {
+		if method := query.MethodNamed(b.When, t.Breakpoints.Methods()); method != "" && !b.Off {
+			t.say(model.Warn, "a text breakpoint: did you mean method="+method+"?")
+		}
+	}
+}
 
 // setPresent takes a frame of the present.
 func (t *timeline) setPresent(f model.Frame) {
