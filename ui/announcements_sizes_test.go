@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -62,6 +63,8 @@ func (s *randomStepper) chooseSize(size model.Grain) {
 	s.dirty = true
 }
 
+var saysElection = regexp.MustCompile(`Next ═  (Elect |.*then elect leaders)`)
+
 // stepByAnySize takes all steps that there are, each with a random size.
 func (s *randomStepper) stepByAnySize() {
 	for s.hasNextStep() {
@@ -78,7 +81,13 @@ func (s *randomStepper) stepByAnySize() {
 		did := stepEffects{before: &before, after: new(s.lab.Cluster().Store().Znodes())}
 		taken := map[graph.Edge]bool{}
 		sent := map[delivery]bool{}
+		chose := false
+		elects := false
 		for _, r := range s.foreseeableRecords(held) {
+			if decision, ok := r.Step.(*model.Elect); ok && decision.Verdict.Leader != model.NoLeader {
+				chose = true
+			}
+			elects = elects || (chose && isWrite(r.Step))
 			if t, moves := graph.TransitionOf(r.Step); moves && !t.Refused && (topic == "" || t.Subject.Topic == topic) {
 				taken[t.Edge] = true
 			}
@@ -88,6 +97,9 @@ func (s *randomStepper) stepByAnySize() {
 			}
 		}
 		s.checkWarnings(warnings, &did)
+		if s.stepSize != model.EventGrain && elects && !saysElection.MatchString(warnings.screen) {
+			s.t.Fatalf("Next does not name the election:\n%s", warnings.screen)
+		}
 		s.checkEffectRow(warnings.screen, panes)
 		if !maps.EqualFunc(sent, panes.requests, func(bool, int) bool { return true }) {
 			s.t.Fatalf("%v were sent:\n%s", sent, warnings.screen)

@@ -50,6 +50,8 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 	switch {
 	case p.Kind.Deleted:
 		return "The deletion is complete"
+	case !p.Writes && s.Phases == 1 && p.Moves():
+		return "Writes " + s.WriteCount() + " for the next transitions"
 	case !p.Writes:
 		return words.Capitalized(s.WriteVerb()) + s.WriteCount()
 	case p.Member.To.Replica != model.OfflineReplica || s.Unlisted > 0:

@@ -210,17 +210,20 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 		next.Text += short
 	}
 	step := n.NextStep()
-	_, beginsEvent := n.Frame.At.(*model.Begin)
-	hasOtherPhases := step.Phases > 1 || (step.Phases == 1 && !p.Exists())
-	goesFurther := n.StepSize == model.EventGrain && !beginsEvent && hasOtherPhases
-	if when == DoIt && goesFurther {
-		next.Text += ", and finish the event"
+	further := ""
+	if when == DoIt {
+		further = n.furtherPhases(step, &p)
 	}
+	next.Text += further
 	switch written := when == DoIt && n.Following.Cluster.Written(n.Frame); {
 	case when == DoIt && (step.ErasesOffsets || erasesOffsets(n.Frame)):
 		next.Style = bad
-		ending(": this erases the consumers' committed offsets", ": erases committed offsets")
-	case goesFurther:
+		if n.StepsWholePhases() {
+			ending(": this erases the consumers' committed offsets", ": erases committed offsets")
+		} else {
+			ending(": this phase erases the consumers' committed offsets", ": this phase erases offsets")
+		}
+	case further != "":
 	case written && p.Writes && p.Member.To.Replica == model.OfflineReplica && len(p.Brokers) != 1:
 		broker := itoa(p.Member.Subject.Broker)
 		ending(" (already written to ZooKeeper for broker "+broker+")", " (already written for broker "+broker+")")
@@ -237,6 +240,24 @@ func (n *Narrator) NextSentence(when Tense, w int) span {
 		ending("; the rest of the step is not known", "; rest unknown")
 	}
 	return next
+}
+
+// furtherPhases continues the sentence of a step that goes beyond its first phase, which may not exist.
+func (n *Narrator) furtherPhases(step *ShownStep, first *story.Phase) string {
+	more := step.Phases
+	if NextRecord(n.Frame).IsEffect() {
+		more--
+	}
+	_, beginsEvent := n.Frame.At.(*model.Begin)
+	switch {
+	case more <= 0, beginsEvent && n.StepSize == model.EventGrain:
+		return ""
+	case n.StepSize == model.EventGrain:
+		return ", then " + model.Plural(more, "more phase")
+	case step.Elects && first.Election == nil:
+		return ", then elect leaders"
+	}
+	return ", then begin the next phase"
 }
 
 // beginsReorder tells that the next step begins a reassignment with which a change of leaders only reorders replicas.

@@ -115,6 +115,9 @@ func phaseSentence(p *story.Phase, when Tense) string {
 		on = " on " + brokers
 	}
 	says := wordsOf(p)[when]
+	if p.Count == 1 { // otherwise the replicas of one partition would read alike
+		says = strings.Replace(says, "WHO from", "WHOON from", 1)
+	}
 	if strings.HasPrefix(says, "BROKERS") {
 		brokers = words.Capitalized(brokers)
 	}
@@ -160,6 +163,7 @@ func stepSentence(s model.Step, when Tense) string {
 		if answer, ok := s.Response.(*model.ControlledShutdownResponse); ok {
 			return verb("Answered", "Answer") + " the broker that shuts down: " + shutdownAnswer(answer)
 		}
+		return verb("Answered", "Answer") + " the request " + s.Name
 	case *model.Elect:
 		if s.Verdict.Leader == model.NoLeader {
 			return verb("Found", "Find") + " no leader for " + s.TopicPartition.String() + ": " + s.Verdict.Why

@@ -14,11 +14,13 @@ type Outlook struct {
 	TopicMoves      Phase // has those of the followed topic
 	DeletesTopic    bool  // it tells a broker to delete a log of a topic that is being deleted
 	ErasesOffsets   bool  // it removes a partition, whose committed offsets the brokers then erase
+	Elects          bool  // it writes the result of an election
 	ElectsUncleanly bool  // it writes a leader that is not in the ISR
 
 	topic        string
 	view         *model.View     // before the step
 	queued       map[string]bool // the topics that the step itself queues for deletion
+	chose        bool            // the next write is that of an election
 	choseUnclean bool            // the next write is that of an unclean election
 }
 
@@ -26,6 +28,7 @@ type Outlook struct {
 func (w *Following) NewOutlook(f *model.Frame) Outlook {
 	o := Outlook{topic: w.Topic(), view: f.Cluster(), queued: map[string]bool{}}
 	if e := w.elections.newest(); e.isNext(f) {
+		o.chose = e.Elected() > 0
 		o.choseUnclean = e.Tally[model.ChangesUncleanly] > 0
 	}
 	return o
@@ -52,8 +55,10 @@ func (o *Outlook) Count(r *model.Record, times int) {
 			o.queued[s.Topic] = true
 		}
 	case *model.Elect:
+		o.chose = o.chose || s.Verdict.Leader != model.NoLeader
 		o.choseUnclean = o.choseUnclean || s.Verdict.Unclean
 	case *model.Call:
+		o.Elects = o.Elects || (o.chose && s.Writes())
 		o.ElectsUncleanly = o.ElectsUncleanly || (o.choseUnclean && s.Writes())
 	case *model.Send:
 		if stop, ok := s.Request.(*model.StopReplicaRequest); ok && slices.ContainsFunc(stop.Entries, o.deletesTopic) {
