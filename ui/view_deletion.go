@@ -133,7 +133,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	info := l.titleInfo(f, len(rows), hidden)
 	if x, ok := l.following.Deletion(now, followed); ok && a.W >= narrowPane && len(panes.DeletionLines(now, &x)) > details {
 		isAlone := len(rows)+hidden == 1 && l.query == ""
-		info = panes.WithSets(info, x.Sets, isAlone, a.W-canvas.Width("─ "+title+" ─  ─"))
+		info = panes.WithSets(info, &x, isAlone, a.W-canvas.Width("─ "+title+" ─  ─"))
 	}
 	a = a.Title(title, focused, info)
 
@@ -155,7 +155,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 			lines := panes.DeletionLines(now, x)
 			lines = lines[:min(len(lines), details)]
 			if a.W < narrowPane {
-				lines = panes.SetLines(x.Sets, a.H-2*len(rows[i+1:]))
+				lines = panes.SetLines(x, a.H-2*len(rows[i+1:]))
 			}
 			a.Take(len(lines)).PutLines(lines)
 		}

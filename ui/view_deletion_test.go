@@ -37,8 +37,8 @@ func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
 	s.kill(3).run(nil)
 	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).typed("5").text()
 	holds(t, "the log", text,
-		"deletion of orders requested: orders gone, 9 replicas on brokers 1, 2 and 3 deleted",
-		"deletion of clicks requested: blocked, 2 replicas on brokers 1 and 2 deleted")
+		"deletion of orders requested: orders gone, 9 replicas deleted",
+		"deletion of clicks requested: blocked, 2 replicas deleted")
 	if strings.Contains(text, "broker 1 deleted") {
 		t.Errorf("an answer has its own row:\n%s", text)
 	}
@@ -61,4 +61,15 @@ func TestDemosAreNotOfferedWhileAStepIsHeld(t *testing.T) {
 	if s := newScreen(f, 120, 36).typed("enter"); len(s.commands) > 0 || strings.Contains(s.text(), "Step through a deletion") {
 		t.Errorf("enter sends %v:\n%s", s.commands, s.text())
 	}
+}
+
+func TestObserverInfersTheSetsOfABlockedDeletion(t *testing.T) {
+	t.Parallel()
+	_, live := openScenario(t, "live", deadBroker)
+	observeLab(t, live, func(o *operator) {
+		o.resize(120, 36)
+		o.until("that the controller is followed", func() bool { return o.frame.Following != nil && o.frame.Following.On })
+		live.Session().Do(model.DeleteTopic{Topic: "orders"})
+		o.play("~~ in topicsWithDeletionStarted.*~ in topicsIneligibleForDeletion")
+	})
 }

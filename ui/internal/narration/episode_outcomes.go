@@ -154,7 +154,7 @@ func (o *outcomes) addReplicas() {
 	isAnswered := asked.Count > 0 && done.Count > 0 && marks.Count > 0 // a reassignment awaits no answer
 	switch {
 	case isAnswered && done.Count >= asked.Count:
-		add(" deleted", deleted)
+		o.add(done, plain, model.Plural(done.Count, "replica")+" deleted")
 	case isAnswered:
 		o.add(done, plain, itoa(done.Count)+" of "+model.Plural(asked.Count, "replica")+" deleted")
 	case asked.Count > 0:

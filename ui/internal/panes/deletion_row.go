@@ -180,30 +180,38 @@ func DeletionLines(f *model.Frame, x *story.Deletion) []line {
 		lines = append(lines, append(line{margin}, fix...))
 	}
 	if x.Sets != nil {
-		lines = append(lines, line{margin, {faint, "in " + model.FirstOf(x.Sets, len(x.Sets), ", ")}})
+		lines = append(lines, line{margin, {faint, words.Marked("in "+model.FirstOf(x.Sets, len(x.Sets), ", "), x.Inferred)}})
 	}
 	return lines
 }
 
-// WithSets adds Kafka's sets that have the followed topic to the count in the queue's title, within w columns. They
-// replace the count if the topic isAlone. The last set says most, so the first ones give way.
-func WithSets(count string, sets []model.DeletionSet, isAlone bool, w int) string {
-	prefix := count + "; ► in "
+// WithSets adds Kafka's sets that have a topic to the count in the queue's title, within w columns. They replace the
+// count if the topic isAlone. The last set says most, so the first ones give way.
+func WithSets(count string, x *story.Deletion, isAlone bool, w int) string {
+	subject := count + "; ► "
 	if isAlone {
-		prefix = "in "
+		subject = ""
 	}
-	for i := range sets {
-		if text := prefix + model.FirstOf(sets[i:], len(sets), ", "); canvas.Width(text) <= w {
+	lead := "in "
+	for i := range x.Sets {
+		text := subject + words.Marked(lead+model.FirstOf(x.Sets[i:], len(x.Sets), ", "), x.Inferred)
+		if canvas.Width(text) <= w {
 			return text
 		}
+		lead = canvas.Ellipsis + ", "
 	}
 	return count
 }
 
-// SetLines name the last sets that fit into h narrow rows.
-func SetLines(sets []model.DeletionSet, h int) (lines []line) {
-	for _, set := range sets[max(0, len(sets)-max(0, h)):] {
-		lines = append(lines, line{{faint, "   in " + set.String()}})
+// SetLines name the last of a topic's sets that fit into h narrow rows.
+func SetLines(x *story.Deletion, h int) (lines []line) {
+	omitted := max(0, len(x.Sets)-max(0, h))
+	for i, set := range x.Sets[omitted:] {
+		margin := "   "
+		if i == 0 && omitted > 0 {
+			margin = " " + canvas.Ellipsis + " "
+		}
+		lines = append(lines, line{{faint, margin + words.Marked("in "+set.String(), x.Inferred)}})
 	}
 	return lines
 }

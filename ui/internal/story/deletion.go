@@ -20,6 +20,9 @@ type deletionRecords struct {
 	retriedIn       uint64 // the event of the last
 	partitions      int    // that were removed
 	forgotten       []int  // when each replica was
+
+	// toggles are the records at which it has entered and left each of Kafka's sets, by turns.
+	toggles [model.IneligibleForDeletion + 1][]int
 }
 
 // deletionLog finds them for each topic.
@@ -83,6 +86,9 @@ func (l *deletionLog) noteMark(s *model.Mark, r *model.Record, n int) {
 		}
 		l.topics[s.Topic] = x
 	}
+	if x.isIn(s.Set, n) != s.On {
+		x.toggles[s.Set] = append(x.toggles[s.Set], n)
+	}
 	switch {
 	case s.Set == model.ToBeDeleted && !s.On:
 		x.deleted = n
@@ -94,6 +100,11 @@ func (l *deletionLog) noteMark(s *model.Mark, r *model.Record, n int) {
 	case s.Set == model.IneligibleForDeletion && x.blocked == 0:
 		x.blocked = n
 	}
+}
+
+// isIn reports whether the steps before a record have left the topic in a set. x may be nil.
+func (x *deletionRecords) isIn(set model.DeletionSet, n int) bool {
+	return x != nil && countBefore(x.toggles[set], n)%2 == 1
 }
 
 func (x *deletionRecords) retry(r *model.Record, n int) {
@@ -189,7 +200,7 @@ func (x *Deletion) takeNews(f *model.Frame, records *deletionRecords) {
 	v := f.Cluster()
 	for set, has := range []bool{model.ToBeDeleted: v.IsQueued(x.Topic), model.DeletionStarted: v.TopicsWithDeletionStarted.Has(x.Topic),
 		model.IneligibleForDeletion: v.TopicsIneligibleForDeletion.Has(x.Topic)} {
-		if has {
+		if has || (x.Inferred && records.isIn(model.DeletionSet(set), f.Moment())) { // the znodes show only the first set
 			x.Sets = append(x.Sets, model.DeletionSet(set))
 		}
 	}
