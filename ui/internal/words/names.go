@@ -89,7 +89,7 @@ const LeastName = 28
 var longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, LeastName))
 
 // FitNames cuts the long names of a line, but only as far as it is wider than w.
-func FitNames(v *model.View, l line, w int) line {
+func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
 	over := canvas.Width(l.Text()) - w
 	if over <= 0 {
 		return l
@@ -113,7 +113,7 @@ func FitNames(v *model.View, l line, w int) line {
 }
 
 // WithoutTopic fits a line into w columns by not repeating the long name that the title has.
-func WithoutTopic(l line, topic string, w int) line {
+func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 	if canvas.Width(l.Text()) <= w || canvas.Width(topic) <= LeastName {
 		return l
 	}

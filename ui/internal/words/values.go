@@ -2,6 +2,7 @@ package words
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -153,3 +154,5 @@ func BlockersText(b *model.Blockers) string {
 	}
 	return BrokersText(b.Brokers) + ", and " + b.Other
 }
+
+func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
