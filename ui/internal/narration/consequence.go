@@ -10,7 +10,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Consequence says what the next step writes and sends; empty if its sentence says all, or if that is not known.
+// Consequence says what the next step writes and sends; empty if its sentence says all.
 func (n *Narrator) Consequence() string {
 	f := n.Frame
 	if facts.MustDrop(f) {
@@ -21,10 +21,12 @@ func (n *Narrator) Consequence() string {
 	if step.Phases <= 1 {
 		p = n.NextPhase()
 	}
-	isComplete := step.Unknown == "" && !f.Mode.Beside() // not all that another controller does is seen
+	isComplete := !f.Mode.Beside() // not all that another controller does is seen
 	switch {
 	case step.Total == 0:
 		return ""
+	case step.Unknown != "":
+		return "Not known: " + step.Unknown
 	case step.Writes != nil && step.Sends != nil:
 		return step.writtenText(&p) + "; " + step.sentText()
 	case step.Writes != nil:
@@ -39,6 +41,8 @@ func (n *Narrator) Consequence() string {
 		return withoutLeaderText(p.Election)
 	case p.Election != nil && !p.Rest && p.Election.Stage(f) >= story.Written: // Kafka logs an election after its write
 		return "That is already written to ZooKeeper"
+	case isComplete && p.Member.From.Partition == model.OnlinePartition && f.Cluster().IsQueued(p.Topic):
+		return "Only in the controller's memory: clients notice nothing yet"
 	case isComplete && step.Moves.Count > 0:
 		return "Only in the controller's memory; nothing is written or sent"
 	}
