@@ -217,6 +217,9 @@ func TestADeletionByKeys(t *testing.T) {
 	p.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
 	most, last := map[string]int{}, ""
 	p.Await(Timeout, "its end", func(text string) bool {
+		if AwaitsForecast(text) {
+			return false
+		}
 		_, told, _ := strings.Cut(text, "Last ━")
 		if told, _, _ = strings.Cut(told, "Then"); told != last && (last == "" || strings.Contains(text, "PAUSED") && !strings.Contains(told, "idle")) {
 			for state, n := range GraphCounts(text) {

@@ -58,3 +58,8 @@ func (p *Pane) StepDeliberately() {
 	time.Sleep(time.Second)
 	p.Keys("Right")
 }
+
+var withoutForecast = regexp.MustCompile(`worked out|requests not known|; (the )?rest `)
+
+// AwaitsForecast reports whether a screen describes the held step alone. Its sentences will then change without a key.
+func AwaitsForecast(text string) bool { return withoutForecast.MatchString(text) }

@@ -20,16 +20,13 @@ import (
 
 var lastAndNext = regexp.MustCompile(`Last ━ .*\n Next ═ .*`)
 
-// awaitsForecast matches a screen whose sentences will change without a key.
-var awaitsForecast = regexp.MustCompile(`worked out|requests not known|; (the )?rest `)
-
 // stepTo presses → until the next step begins with a text. It calls unchanged at each pause.
 func stepTo(p *Pane, next string, unchanged func()) {
 	p.T.Helper()
 	for seen := ""; ; p.Keys("Right") {
 		before := seen
 		p.Await(2*time.Minute, "another step, on the way to "+next, func(text string) bool {
-			if awaitsForecast.MatchString(text) {
+			if AwaitsForecast(text) {
 				return false
 			}
 			seen = lastAndNext.FindString(text)
