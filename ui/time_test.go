@@ -288,7 +288,8 @@ func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	o, _ := openScenario(t, "silent", text)
 	o.play("L|~COPY.*f get broker 2|f|y|~0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
-	o.play(`~\*1|X|~of the same moment|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L|~discarded`)
+	o.play(`~\*1|X|~of the same moment|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L`)
+	o.until("the original", func() bool { return o.frame.Original == nil })
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")
 	}
