@@ -139,6 +139,10 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 		return
 	}
 	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "The deletion is complete")
+	refuses := strings.Contains(effect, "ZooKeeper refuses")
+	if refuses != strings.Contains(panes.text, "refused") {
+		s.t.Fatalf("only one of Effect and Writes has a refusal:\n%s", screen)
+	}
 	if writes != writeRow.MatchString(panes.text) || saysRequests.MatchString(effect) != (len(panes.requests) > 0) {
 		s.t.Fatalf("the row Effect and the panes differ:\n%s", screen)
 	}

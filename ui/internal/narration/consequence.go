@@ -51,7 +51,11 @@ func (n *Narrator) Consequence() string {
 
 // writtenText says what the step writes. p is its only phase, or zero.
 func (s *ShownStep) writtenText(p *story.Phase) string {
+	// Kafka deletes some znodes without looking whether they exist.
+	refused := slices.IndexFunc(s.Writes, func(w story.Write) bool { return w.Failure != model.CodeOK && w.Failure != model.CodeNoNode })
 	switch {
+	case refused >= 0:
+		return "ZooKeeper refuses a write (" + s.Writes[refused].Failure.String() + ")"
 	case p.Kind.Deleted:
 		return "The deletion is complete"
 	case !p.Writes && s.Phases == 1 && p.Moves():
@@ -68,7 +72,7 @@ func (s *ShownStep) writtenText(p *story.Phase) string {
 	return "The ISR changes in ZooKeeper"
 }
 
-// WriteVerb goes before writeCount.
+// WriteVerb goes before WriteCount.
 func (s *ShownStep) WriteVerb() string {
 	if slices.ContainsFunc(s.Writes, func(w story.Write) bool { return w.Op.Kind != model.OpDelete }) {
 		return s.Source.When.Of("wrote ", "writes ")
