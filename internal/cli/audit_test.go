@@ -13,7 +13,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/shell"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -56,7 +56,7 @@ func holds(want, have any) bool {
 }
 
 func TestAuditOfBrokenTrees(t *testing.T) {
-	files, err := filepath.Glob(Reports + "*.json")
+	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d trees: %v", len(files), err)
 	}
@@ -70,7 +70,7 @@ func TestAuditOfBrokenTrees(t *testing.T) {
 			if err := json.Unmarshal(text, &want); err != nil {
 				t.Fatal(err)
 			}
-			o := Kstate(t, "audit", "--tree", file, "--json")
+			o := clitest.Kstate(t, "audit", "--tree", file, "--json")
 			var have struct {
 				Controller, Topics, Partitions any
 				LiveBrokers                    any `json:"live_brokers"`
@@ -152,7 +152,7 @@ func TestAnswers(t *testing.T) {
 						args[i+1] = filepath.Join(filepath.Dir(file), args[i+1])
 					}
 				}
-				o := Kstate(t, args...)
+				o := clitest.Kstate(t, args...)
 				said += o.Out + o.Err
 			}
 			said = strings.ToLower(strings.Join(strings.Fields(said), " "))
@@ -184,7 +184,7 @@ func TestAnswers(t *testing.T) {
 func sameAsKafka(t *testing.T, want any, args ...string) {
 	t.Helper()
 	var have any
-	if o := Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !holds(want, have) {
+	if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !holds(want, have) {
 		t.Errorf("%v: %s\nwant %v", args, o.Out, want)
 	}
 }
@@ -195,10 +195,10 @@ func TestDescribeWhere(t *testing.T) {
 	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 		t.Fatal(err)
 	}
-	if o := Kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.Out, "Partition: 1") || strings.Contains(o.Out, "Partition: 0") {
+	if o := clitest.Kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.Out, "Partition: 1") || strings.Contains(o.Out, "Partition: 0") {
 		t.Errorf("%+v", o)
 	}
-	Kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").Check(t, exitUsage, "", "isr< needs a value")
+	clitest.Kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").Check(t, exitUsage, "", "isr< needs a value")
 }
 
 func TestDescribeDoesNotGuessMinISR(t *testing.T) {
@@ -211,8 +211,8 @@ func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := []string{"topics", "describe", "--tree", name, "--where", "under-min-isr"}
-	Kstate(t, args...).Check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
-	Kstate(t, append(args, "--override", "min.insync.replicas=2")...).Check(t, 0, "Partition: 0", "")
+	clitest.Kstate(t, args...).Check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is not known")
+	clitest.Kstate(t, append(args, "--override", "min.insync.replicas=2")...).Check(t, 0, "Partition: 0", "")
 }
 
 func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
@@ -231,7 +231,7 @@ func TestACertainProblemBeatsWhatCannotBeListed(t *testing.T) {
 				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1,\"jmx_port\":-1}", "ephemeral": true},
 				{"path": "/controller", "data": "{\"version\":1,\"brokerid\":1}", "ephemeral": true}]}`
 			for _, command := range []string{"audit", "check", "why controller"} {
-				o := KstateWith(t, tree, strings.Fields(command+" --tree -")...)
+				o := clitest.KstateWith(t, tree, strings.Fields(command+" --tree -")...)
 				if o.Code != want || !strings.Contains(o.Out+o.Err, closed) {
 					t.Errorf("%s with epoch %s and without %s: want exit code %d, have %+v", command, epoch, closed, want, o)
 				}

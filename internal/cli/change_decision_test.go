@@ -16,7 +16,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/term"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -76,18 +76,18 @@ func checkDecision(t *testing.T, text string, warnings []string, facts ...string
 }
 
 // asks runs a command on a terminal, and checks its question against the plan of a dry run.
-func asks(c *Changer, line, effect string) {
+func asks(c *clitest.Changer, line, effect string) {
 	c.T.Helper()
 	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
 	var plan, out, errs strings.Builder
-	Execute(c.T.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.Addr, "--audit-log", c.Log),
+	clitest.Execute(c.T.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.Addr, "--audit-log", c.Log),
 		strings.NewReader(""), &plan, &errs)
-	var r ChangeOutput
+	var r clitest.ChangeOutput
 	if json.Unmarshal([]byte(plan.String()), &r) != nil || r.Plan == nil {
 		c.T.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
 	}
 	records := c.Records()
-	Execute(c.T.Context(), append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log),
+	clitest.Execute(c.T.Context(), append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log),
 		strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs)
 	if !strings.HasSuffix(out.String(), "Anything else cancels: ") || c.Records() != records {
 		c.T.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)
@@ -115,7 +115,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	t.Parallel()
 	const topic, doomed = "prod.eu-central-1.inventory.reservation-expired.v1", "prod.eu-west-1.checkout.order-placed.v2"
 	d := productionLab(t)
-	c := NewChanger(t, d.Cluster().Addr())
+	c := clitest.NewChanger(t, d.Cluster().Addr())
 	asks(c, "reassign --replace-broker 5", "replicas from broker 5.")
 	asks(c, "topics delete "+topic, "This deletes 6 partitions with 18 replicas")
 	if !rounds.Thorough() {
@@ -140,7 +140,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	}
 	c.JSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
 	asks(c, "elect restore "+order, "1 reordered partition")
-	d.Cluster().Cluster().Broker(1).SetBehavior(Lagging)
+	d.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
 	c.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
 	d.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
 	asks(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "removes 1 replica from broker 1")
@@ -152,15 +152,15 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	c.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
 	c.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
 	asks(c, "elect run --all", "cannot")
-	busy := StartBusyLab(t, 0)
+	busy := clitest.StartBusyLab(t, 0)
 	asks(busy.Changer, busy.Expand("elect run --strategy unclean --all VIA"), "unclean")
 
-	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f)
-	asks(NewChanger(t, addr+f.Chroot), "migrate back", "epoch from 12 to 13")
+	asks(clitest.NewChanger(t, addr+f.Chroot), "migrate back", "epoch from 12 to 13")
 
 	// With --take-over, starting kstate is the answer, so its plan ends in the same way without a question.
-	control := StartControl(t, "--take-over", "--zookeeper", c.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
+	control := clitest.StartControl(t, "--take-over", "--zookeeper", c.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
 	plan := control.Says(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
 	checkDecision(t, plan, nil, "as the controller", c.Addr, "resumes 1 deletion and 1 reassignment")
 }

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"kstate/internal/term"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
 func TestACommandWithoutATaskIsNotSilent(t *testing.T) {
 	t.Parallel()
 	shown := make(chan struct{})
-	terminal := &term.Terminal{Writer: &Trigger{Text: "working", Do: func() { close(shown) }}}
+	terminal := &term.Terminal{Writer: &clitest.Trigger{Text: "working", Do: func() { close(shown) }}}
 	inv := &invocation{ctx: t.Context(), command: newGroup("topics", ""), console: console{out: io.Discard, err: terminal}}
 	inv.showProgress()
 	defer inv.working.End()

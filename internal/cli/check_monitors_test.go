@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
@@ -27,9 +27,9 @@ func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
 		{"52", []string{"--nonsense"}, 3, "KSTATE UNKNOWN - check has no flag --nonsense"},
 		{"52", []string{"extra"}, 3, "KSTATE UNKNOWN - check takes no arguments"},
 	} {
-		rest := append([]string{"--tree", TreeFile(t, c.tree)}, c.args...)
+		rest := append([]string{"--tree", clitest.TreeFile(t, c.tree)}, c.args...)
 		for _, args := range [][]string{slices.Concat([]string{"check", "--format", "nagios"}, rest), slices.Concat([]string{"check"}, rest, []string{"--format=nagios"})} {
-			r := Kstate(t, args...)
+			r := clitest.Kstate(t, args...)
 			if r.Code != int(c.code) || !strings.HasPrefix(r.Out, c.line) || strings.Count(r.Out, "\n") != 1 {
 				t.Errorf("%q: exit code %d and %q, want %d and one line %q", args, r.Code, r.Out, c.code, c.line)
 			}
@@ -48,13 +48,13 @@ func TestPrometheusAlwaysGetsSamples(t *testing.T) {
 		{"kraft", []string{"--if-down", "2"}, exitUnknown, []string{"kstate_up 0", `kstate_may_stop_broker{broker="2"} 0`}},
 		{"52", []string{"--if-down", "1\"} 1\nx"}, exitUsage, []string{"kstate_up 0"}},
 	} {
-		r := Kstate(t, slices.Concat([]string{"check", "--tree", TreeFile(t, c.tree)}, c.args, []string{"--format", "prometheus"})...)
+		r := clitest.Kstate(t, slices.Concat([]string{"check", "--tree", clitest.TreeFile(t, c.tree)}, c.args, []string{"--format", "prometheus"})...)
 		samples := slices.DeleteFunc(strings.Split(strings.TrimSpace(r.Out), "\n"), func(line string) bool { return strings.HasPrefix(line, "# ") })
 		if r.Code != c.code || !slices.Equal(samples, c.samples) || r.Err == "" {
 			t.Errorf("%s %q: exit code %d, samples %q, error %q; want %d, %q and an error", c.tree, c.args, r.Code, samples, r.Err, c.code, c.samples)
 		}
 	}
-	Kstate(t, "check", "--format", "prometheus", "--tree", TreeFile(t, "35")).Check(t, exitFound, "\nkstate_up 1\n", "")
+	clitest.Kstate(t, "check", "--format", "prometheus", "--tree", clitest.TreeFile(t, "35")).Check(t, exitFound, "\nkstate_up 1\n", "")
 }
 
 func TestCheckIgnores(t *testing.T) {
@@ -76,7 +76,7 @@ func TestCheckIgnores(t *testing.T) {
 		{"41", "--if-down 1 --ignore no-controller", exitFound, "nobody would elect"},
 		{"no-permission", "--ignore no-permission", exitUnknown, ""},
 	} {
-		Kstate(t, append([]string{"check", "--tree", TreeFile(t, c.tree)}, strings.Fields(c.args)...)...).Check(t, c.code, c.out, "")
+		clitest.Kstate(t, append([]string{"check", "--tree", clitest.TreeFile(t, c.tree)}, strings.Fields(c.args)...)...).Check(t, c.code, c.out, "")
 	}
 }
 
@@ -88,12 +88,12 @@ func TestMetricsTellProblemsApart(t *testing.T) {
 		"41":                     {"controller_active 0"},
 		"moved-to-the-only-copy": {"reassignments 1"},
 	} {
-		o := Kstate(t, "check", "--format", "prometheus", "--tree", TreeFile(t, tree))
+		o := clitest.Kstate(t, "check", "--format", "prometheus", "--tree", clitest.TreeFile(t, tree))
 		for _, sample := range samples {
 			o.Check(t, exitFound, "\nkstate_"+sample+"\n", "")
 		}
 	}
-	o := KstateWith(t, reportWithout(t, "20", "/brokers/topics/payments/partitions/1/state"), "check", "--format", "prometheus", "--tree", "-")
+	o := clitest.KstateWith(t, reportWithout(t, "20", "/brokers/topics/payments/partitions/1/state"), "check", "--format", "prometheus", "--tree", "-")
 	o.Check(t, exitFound, "\nkstate_unknown_partitions 1\n", "")
 	if strings.Contains(o.Out, "kstate_topic_deletions_blocked") {
 		t.Errorf("a count that is not known:\n%s", o.Out)
@@ -101,7 +101,7 @@ func TestMetricsTellProblemsApart(t *testing.T) {
 }
 
 func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
-	alerts := string(Contents(t, ProjectRoot+"packaging/monitoring/kstate-alerts.yml"))
+	alerts := string(clitest.Contents(t, clitest.ProjectRoot+"packaging/monitoring/kstate-alerts.yml"))
 	known := rules.Kinds()
 	for _, g := range gauges {
 		known = append(known, g.name)
@@ -116,9 +116,9 @@ func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
 }
 
 func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
-	guide := string(Contents(t, ProjectRoot+"docs/monitoring.md"))
+	guide := string(clitest.Contents(t, clitest.ProjectRoot+"docs/monitoring.md"))
 	for _, format := range []string{formatText, formatNagios} {
-		if out := Kstate(t, "check", "--format", format, "--tree", promised+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
+		if out := clitest.Kstate(t, "check", "--format", format, "--tree", promised+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
 			t.Errorf("docs/monitoring.md lacks %q", out)
 		}
 	}
@@ -131,7 +131,7 @@ func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
 		"prometheus --override min.insync.replicas=2": "\nkstate_assumptions 0\n",
 		"nagios": "critical unless min.insync.replicas is 1",
 	} {
-		if o := Kstate(t, append(check, strings.Fields(flags)...)...); !strings.Contains(o.Out, want) {
+		if o := clitest.Kstate(t, append(check, strings.Fields(flags)...)...); !strings.Contains(o.Out, want) {
 			t.Errorf("%s: %+v", flags, o)
 		}
 	}
@@ -139,7 +139,7 @@ func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
 
 func TestEverySeriesHasTheClusterLabel(t *testing.T) {
 	for _, tree := range []string{"offline", "missing"} {
-		o := Kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `a"b`)
+		o := clitest.Kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `a"b`)
 		for line := range strings.SplitSeq(strings.TrimSpace(o.Out), "\n") {
 			if !strings.HasPrefix(line, "#") && !strings.Contains(line, `{cluster="a\"b"`) {
 				t.Errorf("%s: %q", tree, line)

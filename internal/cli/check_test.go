@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -55,7 +55,7 @@ func TestCheck(t *testing.T) {
    "payments-1"
   ]`, ""},
 	} {
-		Kstate(t, append([]string{"check", "--tree", TreeFile(t, c.tree)}, c.args...)...).Check(t, c.code, c.out, c.in)
+		clitest.Kstate(t, append([]string{"check", "--tree", clitest.TreeFile(t, c.tree)}, c.args...)...).Check(t, c.code, c.out, c.in)
 	}
 }
 
@@ -66,10 +66,10 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "check", "--if-down", "2", "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would refuse producers", "")
-	KstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", "-").Check(t, exitUnknown, "", "is not a broker's server.properties")
+	clitest.Kstate(t, "check", "--if-down", "2", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", properties).Check(t, exitFound, "would refuse producers", "")
+	clitest.KstateWith(t, "clientPort=2181\n", "check", "--if-down", "2", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", "-").Check(t, exitUnknown, "", "is not a broker's server.properties")
 
-	f := labtest.LoadTree(t, TreeFile(t, "52"))
+	f := labtest.LoadTree(t, clitest.TreeFile(t, "52"))
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path, f.Chroot+model.ConfigBrokersPath) })
 	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + model.ConfigBrokersPath, Error: "NoAuth"})
 	var secured strings.Builder
@@ -79,12 +79,12 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	KstateWith(t, secured.String(), "check", "--tree", "-").Check(t, exitOK, "not known: what is in /config/brokers", "")
-	KstateWith(t, secured.String(), "state", "--tree", "-").Check(t, exitOK, "brokers up", "/config/brokers")
-	KstateWith(t, secured.String(), "audit", "--tree", "-").Check(t, exitOK, "no permission to read /config/brokers", "")
-	KstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).Check(t, exitOK, "healthy", "")
-	KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").Check(t, exitUnknown, "", "min.insync.replicas")
-	KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).Check(t, exitOK, "may be stopped", "")
+	clitest.KstateWith(t, secured.String(), "check", "--tree", "-").Check(t, exitOK, "not known: what is in /config/brokers", "")
+	clitest.KstateWith(t, secured.String(), "state", "--tree", "-").Check(t, exitOK, "brokers up", "/config/brokers")
+	clitest.KstateWith(t, secured.String(), "audit", "--tree", "-").Check(t, exitOK, "no permission to read /config/brokers", "")
+	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--properties", properties).Check(t, exitOK, "healthy", "")
+	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2").Check(t, exitUnknown, "", "min.insync.replicas")
+	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).Check(t, exitOK, "may be stopped", "")
 }
 
 // Each change is tried on a copy first. The plan says what comes of it.
@@ -115,22 +115,22 @@ func TestChangesAreForeseen(t *testing.T) {
 		{"deletion-has-begun", keep + "t", exitOK, "these partitions come back empty, because all brokers that had their records may have been told to delete them: t-1"},
 		{"20", keep + "payments", exitError, "NO  nobody asked to delete payments"},
 	} {
-		Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", TreeFile(t, c.tree))...).Check(t, c.code, c.out, "")
+		clitest.Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", clitest.TreeFile(t, c.tree))...).Check(t, c.code, c.out, "")
 	}
 }
 
 // With --severity error, the warning about a znode that can't be read does not count. An outage may lie behind it.
 func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 	for _, failure := range []string{"NoAuth", "ConnectionLoss"} {
-		f := labtest.LoadTree(t, TreeFile(t, "52"))
+		f := labtest.LoadTree(t, clitest.TreeFile(t, "52"))
 		i := slices.IndexFunc(f.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/state") })
 		f.Znodes[i] = state.Znode{Path: f.Znodes[i].Path, Error: failure}
 		var tree strings.Builder
 		if err := state.Write(&tree, f); err != nil {
 			t.Fatal(err)
 		}
-		check := func(more ...string) Output {
-			return KstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
+		check := func(more ...string) clitest.Output {
+			return clitest.KstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
 		}
 		check().Check(t, exitUnknown, "", f.Znodes[i].Path)
 		check("--format", "nagios").Check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
@@ -144,7 +144,7 @@ func healthyWithout(t *testing.T, path string) string { return reportWithout(t, 
 func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
 	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
 		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
-		KstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitUnknown, "", path)
+		clitest.KstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitUnknown, "", path)
 	}
 }
 
@@ -152,7 +152,7 @@ func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
 func TestClosedZnodesOfOthersChangeNoAnswer(t *testing.T) {
 	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
 		tree := healthyWithout(t, path)
-		KstateWith(t, tree, "check", "--tree", "-", "--severity", "error").Check(t, exitOK, "healthy", "")
-		KstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitOK, "may be stopped", "")
+		clitest.KstateWith(t, tree, "check", "--tree", "-", "--severity", "error").Check(t, exitOK, "healthy", "")
+		clitest.KstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitOK, "may be stopped", "")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -16,7 +16,7 @@ import (
 // reportWithout is the tree file of a report, in which one znode may not be read.
 func reportWithout(t *testing.T, report, path string) string {
 	t.Helper()
-	f := labtest.LoadTree(t, TreeFile(t, report))
+	f := labtest.LoadTree(t, clitest.TreeFile(t, report))
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return strings.HasPrefix(z.Path+"/", f.Chroot+path+"/") })
 	f.Znodes = append(f.Znodes, state.Znode{Path: f.Chroot + path, Error: "NoAuth"})
 	var tree strings.Builder
@@ -60,7 +60,7 @@ func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
 		{"52", model.ConfigBrokersPath, "check --if-down 2 --format prometheus --properties " + properties, exitOK, "kstate_assumptions 1\n", "kstate_up 0"},
 	} {
 		t.Run(c.report+c.closed, func(t *testing.T) {
-			o := KstateWith(t, reportWithout(t, c.report, c.closed), append(strings.Fields(c.line), "--tree", "-")...)
+			o := clitest.KstateWith(t, reportWithout(t, c.report, c.closed), append(strings.Fields(c.line), "--tree", "-")...)
 			o.Check(t, c.code, c.says, "")
 			if strings.Contains(o.Out, c.never) {
 				t.Errorf("with %s closed, it says %q:\n%s", c.closed, c.never, o.Out)

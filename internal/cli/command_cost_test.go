@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -69,7 +69,7 @@ func costOfCommand(b *testing.B, code int, args []string) (best commandCost) {
 // sickCluster returns the znodes of 30 brokers, three of which are down, without /controller.
 func sickCluster(b *testing.B, topics, partitions int) []server.Znode {
 	const brokers, down = 30, 3
-	znodes := ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		first, shift := int32(topic+partition), int32(topic/brokers+partition/brokers)%(brokers-2)
 		return []int32{first%brokers + 1, (first+shift+1)%brokers + 1, (first+shift+2)%brokers + 1}, 0
 	})
@@ -108,7 +108,7 @@ func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic
 	if err := store.Load(append(sickCluster(b, topics, partitions), controller)); err != nil {
 		b.Fatal(err)
 	}
-	return ServeStore(b, store), reads
+	return clitest.ServeStore(b, store), reads
 }
 
 // withIDsAndSettings gives each topic what Kafka has written for it since 2.8.

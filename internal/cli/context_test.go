@@ -10,14 +10,14 @@ import (
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
 func writeContexts(t *testing.T, contexts string) (path string) {
-	path = OwnContexts(t)
+	path = clitest.OwnContexts(t)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -141,13 +141,13 @@ func TestWhichClusterIsMeant(t *testing.T) {
 			}
 		})
 	}
-	if o := Kstate(t, "context"); o.Code != exitError || strings.Count(o.Out, "not valid") != 2 || strings.Contains(o.Out+o.Err, "hush") {
+	if o := clitest.Kstate(t, "context"); o.Code != exitError || strings.Count(o.Out, "not valid") != 2 || strings.Contains(o.Out+o.Err, "hush") {
 		t.Errorf("%+v", o)
 	}
 }
 
 func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
-	path, dir := OwnContexts(t), t.TempDir()
+	path, dir := clitest.OwnContexts(t), t.TempDir()
 	const relative = "login"
 	login := filepath.Join(dir, relative)
 	t.Chdir(dir)
@@ -165,35 +165,35 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 		"context save none --zookeeper z": "cannot be called none",
 		"context delete a":                `there is no context "a"`,
 	} {
-		if o := Kstate(t, strings.Fields(line)...); o.Code == exitOK || !strings.Contains(o.Err, want) || strings.Contains(o.Err, "hush") {
+		if o := clitest.Kstate(t, strings.Fields(line)...); o.Code == exitOK || !strings.Contains(o.Err, want) || strings.Contains(o.Err, "hush") {
 			t.Errorf("%s: %+v", line, o)
 		}
 	}
-	Kstate(t, "context").Check(t, exitOK, "There are no contexts", "")
-	Kstate(t, strings.Fields(save+"--zookeeper z --read-only --zookeeper-digest @"+relative)...).Check(t, exitOK, path, "")
-	Kstate(t, strings.Fields(save+"--zookeeper y")...).Check(t, exitError, "", "add --replace")
-	Kstate(t, "context", "show", "a").Check(t, exitOK, "@"+login, "")
+	clitest.Kstate(t, "context").Check(t, exitOK, "There are no contexts", "")
+	clitest.Kstate(t, strings.Fields(save+"--zookeeper z --read-only --zookeeper-digest @"+relative)...).Check(t, exitOK, path, "")
+	clitest.Kstate(t, strings.Fields(save+"--zookeeper y")...).Check(t, exitError, "", "add --replace")
+	clitest.Kstate(t, "context", "show", "a").Check(t, exitOK, "@"+login, "")
 	t.Run("what the environment has", func(t *testing.T) {
 		t.Setenv("KSTATE_READ_RATE", "5")
-		t.Setenv("KAFKA_OPTS", JaasOption+PEMFile(t, "KafkaClient { a.B required; };"))
-		o := Kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
+		t.Setenv("KAFKA_OPTS", clitest.JaasOption+clitest.PEMFile(t, "KafkaClient { a.B required; };"))
+		o := clitest.Kstate(t, strings.Fields(save+"--zookeeper z --replace")...)
 		for _, want := range []string{"KSTATE_READ_RATE is not saved", "the JAAS file in KAFKA_OPTS is not saved", "stays read-only", "does not know its cluster's id"} {
 			o.Check(t, exitOK, "Saved", want)
 		}
 	})
-	if saved := string(Contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
+	if saved := string(clitest.Contents(t, path)); strings.Contains(saved, "hush") || !strings.Contains(saved, `"read_only": true`) {
 		t.Error(saved)
 	}
-	Kstate(t, "__complete", "state", "--context", "").Check(t, exitOK, "a\n", "")
-	Kstate(t, "context", "delete", "a").Check(t, exitOK, "deleted", "")
-	Kstate(t, "context", "list").Check(t, exitOK, "There are no contexts", "")
+	clitest.Kstate(t, "__complete", "state", "--context", "").Check(t, exitOK, "a\n", "")
+	clitest.Kstate(t, "context", "delete", "a").Check(t, exitOK, "deleted", "")
+	clitest.Kstate(t, "context", "list").Check(t, exitOK, "There are no contexts", "")
 }
 
 func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
-	OwnContexts(t)
-	properties := PEMFile(t, "zookeeper.connect=e\n")
-	Kstate(t, "context", "save", "file", "--offline", "--properties", properties).Check(t, exitOK, "Saved", "")
-	Kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").Check(t, exitOK, "Saved", "")
+	clitest.OwnContexts(t)
+	properties := clitest.PEMFile(t, "zookeeper.connect=e\n")
+	clitest.Kstate(t, "context", "save", "file", "--offline", "--properties", properties).Check(t, exitOK, "Saved", "")
+	clitest.Kstate(t, "context", "save", "tunnel", "--offline", "--properties", properties, "--zookeeper", "t").Check(t, exitOK, "Saved", "")
 	if got, said := flagsAfterDefaults(t, "kstate state --context tunnel --properties "+properties); got == "refused" {
 		t.Errorf("the file that the context was saved with: %s", said)
 	}
@@ -225,7 +225,7 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer brokers.Close()
-	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, Timeout)
+	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, clitest.Timeout)
 	if _, stopped := errors.AsType[*client.NotReadingError](err); !stopped {
 		t.Errorf("the election was not stopped: %v", err)
 	}

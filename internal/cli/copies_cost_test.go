@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -21,11 +21,11 @@ import (
 func settledTree(t testing.TB, topics, partitions int) string {
 	const brokers, dead = 30, 2
 	f := &state.File{Config: state.DefaultConfig()}
-	znodes := ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		at := int32(topic + partition)
 		return []int32{at%brokers + 1, (at+1)%brokers + 1, (at+2)%brokers + 1}, 0
 	})
-	for i, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: RoleHolder()}) {
+	for i, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}) {
 		switch model.ParsePath(z.Path).Kind {
 		case model.TopicZnode:
 			a, _, _ := model.DecodeTopic(z.Path, z.Data)
@@ -61,7 +61,7 @@ var onCopies = []struct {
 
 func answerOn(t testing.TB, file, line, says string) {
 	t.Helper()
-	if o := Kstate(t, append(strings.Fields(line), "--tree", file)...); !strings.Contains(o.Out, says) {
+	if o := clitest.Kstate(t, append(strings.Fields(line), "--tree", file)...); !strings.Contains(o.Out, says) {
 		t.Fatalf("%s: %+v", line, o)
 	}
 }

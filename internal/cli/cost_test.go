@@ -21,7 +21,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/whatif/world"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui"
@@ -282,7 +282,7 @@ func newBusyWorld() *busyWorld {
 	b.owner, _ = store.CreateSession(time.Hour)
 	znodes := []server.Znode{{Path: model.DeleteTopicsPath}, {Path: model.IsrChangeNotificationPath}, {Path: model.LogDirEventNotificationPath}}
 	for id := int32(1); id <= 3; id++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: b.owner, Data: Registration(id)})
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: b.owner, Data: clitest.Registration(id)})
 	}
 	for i := range 4 {
 		topic := fmt.Sprintf("orders-%d", i)
@@ -341,7 +341,7 @@ func (b *busyWorld) toggle() []model.Input {
 	defer b.mu.Unlock()
 	op := server.Delete(model.BrokerIDPath(3), -1)
 	if !b.here {
-		op = server.Create(model.BrokerIDPath(3), Registration(3), server.Ephemeral)
+		op = server.Create(model.BrokerIDPath(3), clitest.Registration(3), server.Ephemeral)
 	}
 	b.here = !b.here
 	b.world.Store.Apply(b.owner, op)

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestADoubtAboutTheSettingsHoldsForEverySource(t *testing.T) {
@@ -17,7 +17,7 @@ func TestADoubtAboutTheSettingsHoldsForEverySource(t *testing.T) {
 		"--tree":           "testdata/format5/tree.json",
 		"--zookeeper-data": "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
 	} {
-		if o := Kstate(t, "state", flag, place, "--properties", properties); o.Code != exitUnknown {
+		if o := clitest.Kstate(t, "state", flag, place, "--properties", properties); o.Code != exitUnknown {
 			t.Errorf("%s: exit code %d\n%s", flag, o.Code, o.Err)
 		}
 	}

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
 func TestAMigrationIsExplained(t *testing.T) {
-	f := labtest.LoadTree(t, DualWrite)
+	f := labtest.LoadTree(t, clitest.DualWrite)
 	f.Config.DualWrite = false
 	finalized := filepath.Join(t.TempDir(), "finalized.json")
 	out, err := os.Create(finalized)
@@ -23,15 +23,15 @@ func TestAMigrationIsExplained(t *testing.T) {
 		t.Fatal(err)
 	}
 	out.Close()
-	for _, c := range DuringMigration {
-		Kstate(t, append(c.Args, "--tree", DualWrite)...).Check(t, c.Code, c.Out, "")
-		Kstate(t, append(c.Args, "--tree", finalized)...).Check(t, exitUnknown, c.Unknown, "KRaft controller 3000 owns the cluster, and kstate did not see it write to ZooKeeper")
+	for _, c := range clitest.DuringMigration {
+		clitest.Kstate(t, append(c.Args, "--tree", clitest.DualWrite)...).Check(t, c.Code, c.Out, "")
+		clitest.Kstate(t, append(c.Args, "--tree", finalized)...).Check(t, exitUnknown, c.Unknown, "KRaft controller 3000 owns the cluster, and kstate did not see it write to ZooKeeper")
 	}
 }
 
 func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
-	check := func(args ...string) Output {
-		return Kstate(t, append([]string{"check", "--tree", DualWrite}, args...)...)
+	check := func(args ...string) clitest.Output {
+		return clitest.Kstate(t, append([]string{"check", "--tree", clitest.DualWrite}, args...)...)
 	}
 	check("--if-down", "3").Check(t, exitFound, "4 partitions would go offline", "")
 	check("--if-down-rack", "a").Check(t, exitUnknown, "", "Name the brokers with --if-down")
@@ -39,7 +39,7 @@ func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
 
 func TestDualWriteSuggestsNoFlagThatIsIgnored(t *testing.T) {
 	for _, command := range []string{"check --ignore offline-partition,under-replicated", "audit"} {
-		if o := Kstate(t, append(strings.Fields(command), "--tree", DualWrite)...); strings.Contains(o.Out, "--ask-brokers") || !strings.Contains(o.Out, "not asked while KRaft") {
+		if o := clitest.Kstate(t, append(strings.Fields(command), "--tree", clitest.DualWrite)...); strings.Contains(o.Out, "--ask-brokers") || !strings.Contains(o.Out, "not asked while KRaft") {
 			t.Errorf("%s: %s", command, o.Out)
 		}
 	}
@@ -52,7 +52,7 @@ func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
 		tool + " --topic orders --partition 1":                                     {"--topic", "orders", "--partition", "1"},
 		"for p in $(seq 0 2); do " + tool + " --topic orders --partition $p; done": {"--topic", "orders"},
 	} {
-		o := Kstate(t, append([]string{"elect", "run", "--strategy", "preferred", "--dry-run", "--tree", DualWrite}, scope...)...)
+		o := clitest.Kstate(t, append([]string{"elect", "run", "--strategy", "preferred", "--dry-run", "--tree", clitest.DualWrite}, scope...)...)
 		if o.Code != exitError || !strings.Contains(o.Out+o.Err, want) {
 			t.Errorf("%v: %+v", scope, o)
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -13,24 +13,26 @@ import (
 // The takeover of the copy elects uncleanly. The preview must not hide that.
 func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 	t.Parallel()
-	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", Reports + "21-unclean-enabled-on-topic.json"}
-	o := Kstate(t, args...)
+	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", clitest.Reports + "21-unclean-enabled-on-topic.json"}
+	o := clitest.Kstate(t, args...)
 	o.Check(t, exitFound, "which is not in sync: records that it lacks are LOST", "")
 	if first, _, _ := strings.Cut(o.Out, "\n"); !strings.HasSuffix(first, "lose records.") {
 		t.Errorf("the preview begins with %q", first)
 	}
-	Kstate(t, append(args, "--json")...).Check(t, exitFound, `"loses_records": true`, "")
+	clitest.Kstate(t, append(args, "--json")...).Check(t, exitFound, `"loses_records": true`, "")
 }
 
 func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
 	t.Parallel()
-	snap := labtest.LoadSnapshot(t, Reports+"21-unclean-enabled-on-topic.json").Fork()
+	snap := labtest.LoadSnapshot(t, clitest.Reports+"21-unclean-enabled-on-topic.json").Fork()
 	snap.Apply(model.Znode{Path: model.TopicConfigPath("events"), Err: "NoAuth"})
 	var tree strings.Builder
 	if err := state.Write(&tree, snap.File()); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(line string) Output { return KstateWith(t, tree.String(), strings.Fields(line+" --tree -")...) }
+	ask := func(line string) clitest.Output {
+		return clitest.KstateWith(t, tree.String(), strings.Fields(line+" --tree -")...)
+	}
 	ask("elect preview").Check(t, exitFound, "Otherwise the controller's next election loses records of events-0", "")
 	ask("controller move --dry-run").Check(t, exitOK, "No data loss, assuming that unclean.leader.election.enable is false (no permission to read /config/topics/events", "")
 	ask("controller move --dry-run --json").Check(t, exitOK, `"verdict": "depends-on-assumption"`, "")

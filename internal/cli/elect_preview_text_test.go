@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
@@ -16,7 +16,7 @@ func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
 			paste += fmt.Sprintf("\tTopic: t\tPartition: %d\tLeader: %c\tReplicas: %s\tIsr: 1,2\n", n, first, replicas)
 		}
 		for _, line := range []string{"why leadership", "why topic t", "elect preview"} {
-			o := KstateWith(t, paste, strings.Fields(line+" --tree -")...)
+			o := clitest.KstateWith(t, paste, strings.Fields(line+" --tree -")...)
 			if strings.Contains(o.Out, "kstate elect balance --topic t") != want {
 				t.Errorf("%s, with the first replicas %s:\n%s", line, firsts, o.Out)
 			}

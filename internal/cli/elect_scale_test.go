@@ -18,7 +18,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
@@ -33,12 +33,12 @@ func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 2, Znodes: ledBySecondReplicas(topics, perTopic), SessionTimeout: 20 * time.Minute, TickTime: time.Minute,
 		Setup: func(_ int32, s *broker.Settings) { s.ReplicaLagTime = time.Hour }})
 	d.Online(total, 2*total)
-	c := NewChanger(t, d.Cluster().Addr())
+	c := clitest.NewChanger(t, d.Cluster().Addr())
 	line := fmt.Sprintf("elect run --strategy preferred --all --batch-size %d", rounds.Of(2, 1000))
 
 	self, _ := os.Executable()
 	first := exec.Command(self, append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log)...)
-	first.Env = append(os.Environ(), AsCommand+"=1")
+	first.Env = append(os.Environ(), clitest.AsCommand+"=1")
 	out, _ := first.StdoutPipe()
 	if err := first.Start(); err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
 
 // ledBySecondReplicas has partitions on the brokers 1 and 2, and broker 2 leads all.
 func ledBySecondReplicas(topics, perTopic int) []server.Znode {
-	return ClusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) { return []int32{1, 2}, 2 })
+	return clitest.ClusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) { return []int32{1, 2}, 2 })
 }
 
 // Planning a balance should take at most twice as long as an audit. The lowest id of each partition leads it, so
@@ -68,24 +68,24 @@ func ledBySecondReplicas(topics, perTopic int) []server.Znode {
 func BenchmarkBalance(b *testing.B) {
 	type spent struct{ wall, cpu time.Duration }
 	r, f := rand.New(rand.NewPCG(1, 1)), &state.File{Config: state.DefaultConfig()}
-	znodes := ClusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
+	znodes := clitest.ClusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
 		for _, i := range r.Perm(askBrokers)[:3] {
 			replicas = append(replicas, int32(i+1))
 		}
 		slices.Sort(replicas)
 		return replicas, replicas[0]
 	})
-	for _, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: RoleHolder()}) {
+	for _, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}) {
 		f.Znodes = append(f.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: z.Path == model.ControllerPath || strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
 	}
 	file := filepath.Join(b.TempDir(), "tree.json")
 	if err := writeFile(file, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
 		b.Fatal(err)
 	}
-	for source, name := range map[string]string{"--tree": file, "--zookeeper": Serve(b, f)} {
+	for source, name := range map[string]string{"--tree": file, "--zookeeper": clitest.Serve(b, f)} {
 		measure := func(sum *spent, says string, args ...string) {
 			began, cpu := time.Now(), cpuTime()
-			if o := Kstate(b, append(args, source, name)...); o.Code != exitOK || !strings.Contains(o.Out, says) {
+			if o := clitest.Kstate(b, append(args, source, name)...); o.Code != exitOK || !strings.Contains(o.Out, says) {
 				b.Fatalf("%+v", o)
 			}
 			sum.wall, sum.cpu = sum.wall+time.Since(began), sum.cpu+cpuTime()-cpu

@@ -8,19 +8,19 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 )
 
 // TestFailoverOfEveryReport checks that the JSON tells whether a controller starts, and
 // that the exit code agrees.
 func TestFailoverOfEveryReport(t *testing.T) {
-	files, err := filepath.Glob(Reports + "*.json")
+	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("%d reports: %v", len(files), err)
 	}
 	for _, file := range files {
-		o := Kstate(t, "failover", "--tree", file, "--steps", file, "--json")
+		o := clitest.Kstate(t, "failover", "--tree", file, "--steps", file, "--json")
 		var got struct {
 			Starts bool
 			Steps  []struct{ Active bool }
@@ -36,14 +36,14 @@ func TestFailoverOfEveryReport(t *testing.T) {
 }
 
 func TestFailoverInWords(t *testing.T) {
-	dead := Reports + "02-delete-dead-replica-live-marker.json"
-	o := Kstate(t, "failover", "--tree", dead, "--steps", dead)
+	dead := clitest.Reports + "02-delete-dead-replica-live-marker.json"
+	o := clitest.Kstate(t, "failover", "--tree", dead, "--steps", dead)
 	o.Check(t, exitOK, "a new controller starts, with epoch 8\nbrokers: 1,2\n", "")
 	o.Check(t, exitOK, "after step 1:", "")
 	o.Check(t, exitOK, "deletion stuck: orders", "")
-	Kstate(t, "failover", "--tree", Reports+"07-delete-interrupted-with-reassignment-fields.json").Check(t, exitFound,
+	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"07-delete-interrupted-with-reassignment-fields.json").Check(t, exitFound,
 		"no controller can start on this tree: every broker that takes over fails in the same way\nIllegalStateException: ", "")
-	Kstate(t, "failover", "--tree", Reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
+	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
 }
 
 // Without a limit, a large cluster would fill one line with megabytes.
@@ -54,9 +54,9 @@ func TestFailoverListsAreBounded(t *testing.T) {
 		fmt.Fprintf(&tree, `,{"path":"/brokers/topics/t%02d","data":"{\"version\":1,\"partitions\":{\"0\":[7]}}"}`, i)
 	}
 	tree.WriteString("]}")
-	o := KstateWith(t, tree.String(), "failover", "--tree", "-")
+	o := clitest.KstateWith(t, tree.String(), "failover", "--tree", "-")
 	o.Check(t, exitOK, "  t39-0  NewPartition\n  ... and 10 more: --limit 0 shows all\n", "")
-	o = KstateWith(t, tree.String(), "failover", "--tree", "-", "--limit", "0")
+	o = clitest.KstateWith(t, tree.String(), "failover", "--tree", "-", "--limit", "0")
 	o.Check(t, exitOK, "  t49-0  NewPartition\n", "")
 	if strings.Contains(o.Out, " more") {
 		t.Error(o.Out)
@@ -64,21 +64,21 @@ func TestFailoverListsAreBounded(t *testing.T) {
 }
 
 func TestFailoverThatMeansNothing(t *testing.T) {
-	any := Reports + "01-delete-dead-replica-after-failover.json"
+	any := clitest.Reports + "01-delete-dead-replica-after-failover.json"
 	steps := filepath.Join(t.TempDir(), "steps.json")
 	if err := os.WriteFile(steps, []byte(`{"steps":[{"do":"dance"}]}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "failover", "--tree", any, "--steps", steps).Check(t, exitError, "", "step dance: no such step")
-	Kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").Check(t, exitError, "", "--steps nowhere.json: "+system.NoSuchFile)
-	Kstate(t, "failover").Check(t, exitUsage, "", "which cluster?")
+	clitest.Kstate(t, "failover", "--tree", any, "--steps", steps).Check(t, exitError, "", "step dance: no such step")
+	clitest.Kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").Check(t, exitError, "", "--steps nowhere.json: "+system.NoSuchFile)
+	clitest.Kstate(t, "failover").Check(t, exitUsage, "", "which cluster?")
 }
 
 // TestElectPreview checks that every candidate is explained, and that the exit code says
 // whether all partitions get a leader.
 func TestElectPreview(t *testing.T) {
-	tree := Reports + "26-preferred-election-outcomes.json"
-	o := Kstate(t, "elect", "preview", "--strategy", "preferred", "--topic", "orders", "--partition", "0", "--tree", tree, "--json")
+	tree := clitest.Reports + "26-preferred-election-outcomes.json"
+	o := clitest.Kstate(t, "elect", "preview", "--strategy", "preferred", "--topic", "orders", "--partition", "0", "--tree", tree, "--json")
 	var got struct {
 		Elections map[string]struct {
 			Leader     *int32
@@ -93,17 +93,17 @@ func TestElectPreview(t *testing.T) {
 	if o.Code != exitOK || !ok || len(got.Elections) != 1 || *e.Leader != 1 || e.Error != nil || e.Candidates[0].Broker != 1 {
 		t.Errorf("exit code %d: %s", o.Code, o.Out)
 	}
-	o = Kstate(t, "elect", "preview", "--strategy", "preferred", "--all", "--tree", tree)
+	o = clitest.Kstate(t, "elect", "preview", "--strategy", "preferred", "--all", "--tree", tree)
 	o.Check(t, exitFound, "no election needed: 1\n  orders-1\n", "")
 	o.Check(t, exitFound, "  broker 1 is up and in sync", "")
-	Kstate(t, "elect", "preview", "--strategy", "offline", "--topic", "nowhere", "--tree", tree).Check(t, exitError, "", "topic nowhere does not exist, or has no partitions")
-	Kstate(t, "elect", "preview", "--strategy", "dance", "--all", "--tree", tree).Check(t, exitUsage, "", "must be one of offline, unclean, reassign, preferred, controlled-shutdown")
-	if byDefault := Kstate(t, "elect", "preview", "--tree", tree); byDefault != o {
+	clitest.Kstate(t, "elect", "preview", "--strategy", "offline", "--topic", "nowhere", "--tree", tree).Check(t, exitError, "", "topic nowhere does not exist, or has no partitions")
+	clitest.Kstate(t, "elect", "preview", "--strategy", "dance", "--all", "--tree", tree).Check(t, exitUsage, "", "must be one of offline, unclean, reassign, preferred, controlled-shutdown")
+	if byDefault := clitest.Kstate(t, "elect", "preview", "--tree", tree); byDefault != o {
 		t.Errorf("without a strategy and partitions: %+v", byDefault)
 	}
-	Kstate(t, "elect", "preview", "--partition", "0", "--tree", tree).Check(t, exitUsage, "", "--partition needs --topic")
-	Kstate(t, "elect", "preview").Check(t, exitUsage, "", "kstate: which cluster? Give --zookeeper, --tree or --zookeeper-data")
-	broken := Kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", Reports+"55-topic-znode-null-data.json")
+	clitest.Kstate(t, "elect", "preview", "--partition", "0", "--tree", tree).Check(t, exitUsage, "", "--partition needs --topic")
+	clitest.Kstate(t, "elect", "preview").Check(t, exitUsage, "", "kstate: which cluster? Give --zookeeper, --tree or --zookeeper-data")
+	broken := clitest.Kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", clitest.Reports+"55-topic-znode-null-data.json")
 	if broken.Code != exitError || !strings.Contains(broken.Err, "IllegalArgumentException") {
 		t.Errorf("exit code %d: %s", broken.Code, broken.Err)
 	}

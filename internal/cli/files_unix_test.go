@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestACrashHasNoExitCodeOfAResult(t *testing.T) {
@@ -44,13 +44,13 @@ func zipOf(t *testing.T, dir string) string {
 
 func TestZooKeepersDataInAFolderAboveItOrInAnArchive(t *testing.T) {
 	const clusters = "../../internal/debug/replay/testdata"
-	want := Kstate(t, "topics", "describe", "--zookeeper-data", clusters+"/kafka-3.9.2/zookeeper").Out
+	want := clitest.Kstate(t, "topics", "describe", "--zookeeper-data", clusters+"/kafka-3.9.2/zookeeper").Out
 	for _, place := range []string{clusters + "/kafka-3.9.2", zipOf(t, clusters+"/kafka-3.9.2")} {
-		if got := Kstate(t, "topics", "describe", "--zookeeper-data", place); got.Out != want || want == "" {
+		if got := clitest.Kstate(t, "topics", "describe", "--zookeeper-data", place); got.Out != want || want == "" {
 			t.Errorf("%s: %+v", place, got)
 		}
 	}
-	Kstate(t, "state", "--zookeeper-data", clusters).Check(t, exitError, "", "one server only")
+	clitest.Kstate(t, "state", "--zookeeper-data", clusters).Check(t, exitError, "", "one server only")
 }
 
 func TestAJournalOrABundleInAnotherPacking(t *testing.T) {
@@ -61,7 +61,7 @@ func TestAJournalOrABundleInAnotherPacking(t *testing.T) {
 		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "past"), data, 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := Kstate(t, "replay", zipOf(t, dir)), Kstate(t, "replay", name); got.Out != want.Out || got.Code != exitOK {
+		if got, want := clitest.Kstate(t, "replay", zipOf(t, dir)), clitest.Kstate(t, "replay", name); got.Out != want.Out || got.Code != exitOK {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestDurationsTakeUnits(t *testing.T) {
@@ -33,16 +33,16 @@ func TestSpellingsMeanTheSame(t *testing.T) {
 		reassign + "2,1,":                               reassign + "2,1",
 	} {
 		const tree = " --tree " + promised + "healthy.json"
-		if x, y := Kstate(t, strings.Fields(a+tree)...), Kstate(t, strings.Fields(b+tree)...); x != y || x.Code == exitUsage {
+		if x, y := clitest.Kstate(t, strings.Fields(a+tree)...), clitest.Kstate(t, strings.Fields(b+tree)...); x != y || x.Code == exitUsage {
 			t.Errorf("%s: %+v\n%s: %+v", a, x, b, y)
 		}
 	}
-	Kstate(t, "topics", "list", "--zookeeper", Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))+",/").Check(t, exitOK, "payments", "")
-	Kstate(t, "topics", "delete", "--topic", "a", "b").Check(t, exitUsage, "", "not both")
-	Kstate(t, "topics", "delete", "a", "-y").Check(t, exitUsage, "", "no flag -y")
+	clitest.Kstate(t, "topics", "list", "--zookeeper", clitest.Serve(t, clitest.LoadReport(t, "20-isr-only-member-dead.json"))+",/").Check(t, exitOK, "payments", "")
+	clitest.Kstate(t, "topics", "delete", "--topic", "a", "b").Check(t, exitUsage, "", "not both")
+	clitest.Kstate(t, "topics", "delete", "a", "-y").Check(t, exitUsage, "", "no flag -y")
 }
 
 func TestAuditBySeverity(t *testing.T) {
-	Kstate(t, "audit", "--severity", "error", "--tree", TreeFile(t, "35")).Check(t, exitOK, "No finding reaches", "leaves out")
-	Kstate(t, "audit", "--severity", "error", "--tree", TreeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "leaves out")
+	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "35")).Check(t, exitOK, "No finding reaches", "leaves out")
+	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "leaves out")
 }

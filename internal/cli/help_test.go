@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/term"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func helpOn(t *testing.T, name string) string {
 	t.Helper()
-	o := Kstate(t, strings.Fields("help "+name)...)
+	o := clitest.Kstate(t, strings.Fields("help "+name)...)
 	o.Check(t, exitOK, "", "")
 	return o.Out
 }
@@ -39,7 +39,7 @@ func TestHelpFitsAPipe(t *testing.T) {
 	for _, topic := range helpTopics() {
 		checkWidth(t, helpOn(t, topic.name), "", 80)
 	}
-	if rows := strings.Count(Kstate(t, "check", "--help").Out, "\n"); rows > 50 {
+	if rows := strings.Count(clitest.Kstate(t, "check", "--help").Out, "\n"); rows > 50 {
 		t.Errorf("check --help has %d rows", rows)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 	"kstate/internal/ops/admin"
 	"kstate/internal/progress"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // watching is a context that calls look whenever the work looks at it, so no clock decides where that is.
@@ -36,20 +36,20 @@ func expectInterrupted(t *testing.T, task, line string) {
 	defer stop()
 	ctx, cancel := context.WithCancelCause(limited)
 	defer cancel(nil)
-	var out, errs SharedText
+	var out, errs clitest.SharedText
 	interrupt := func() {
 		if s, _ := board.Current(); strings.HasPrefix(s.What, task) {
 			cancel(errors.New("interrupt signal received"))
 		}
 	}
-	code := Execute(watching{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
+	code := clitest.Execute(watching{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
 	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
 		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
 	}
 }
 
 func TestInterruptedCommandsSaySo(t *testing.T) {
-	_, c := PlainCluster(t)
+	_, c := clitest.PlainCluster(t)
 	live := " --zookeeper " + c.Addr
 	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.Addr} {
 		expectInterrupted(t, "connecting", line)
@@ -98,7 +98,7 @@ func TestABadOutIsRefusedBeforeReading(t *testing.T) {
 	dir := t.TempDir()
 	for _, command := range []string{"bundle", "export"} {
 		for _, out := range []string{dir, filepath.Join(dir, "missing", "x")} {
-			KstateWith(t, "not a tree", command, "--tree", "-", "--out", out).Check(t, exitError, "", "--out "+out+": ")
+			clitest.KstateWith(t, "not a tree", command, "--tree", "-", "--out", out).Check(t, exitError, "", "--out "+out+": ")
 		}
 	}
 }
@@ -145,7 +145,7 @@ func TestWhatCanBeCheckedIsCheckedBeforeReading(t *testing.T) {
 		"elect balance --yes --audit-log " + dir + live:      "audit log " + dir,
 		"elect preview --path-to-json-file " + letter + live: letter,
 	} {
-		KstateWith(t, "not a tree", strings.Fields(line)...).Check(t, exitError, "", why)
+		clitest.KstateWith(t, "not a tree", strings.Fields(line)...).Check(t, exitError, "", why)
 	}
 	if files, _ := os.ReadDir(dir); len(files) != 1 {
 		t.Errorf("left behind: %v", files)

@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -18,14 +18,14 @@ import (
 func TestControlRecords(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", home)
-	l := Keeper(t)
-	c := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	l := clitest.Keeper(t)
+	c := clitest.StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
 	path := c.Says(`recording to (\S+)`)[1]
 	if filepath.Dir(path) != filepath.Join(home, "kstate") || !strings.HasSuffix(path, "_kafka-1000.journal") {
 		t.Error(path)
 	}
 	c.Says(`is the controller, epoch 1`)
-	o := Kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
+	o := clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
 	o.Check(t, exitError, "", "another kstate is writing to this file")
 	c.Cancel()
 	if code := c.End(); code != exitOK {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // neededArguments get a command past its usage errors.
@@ -20,8 +20,8 @@ var neededArguments = map[string]string{
 
 func checkFailure(t *testing.T, line string, exit int, code errorCode) {
 	t.Helper()
-	o := Kstate(t, strings.Fields(line)...)
-	objects := JSONValues[failureJSON](t, o.Out)
+	o := clitest.Kstate(t, strings.Fields(line)...)
+	objects := clitest.JSONValues[failureJSON](t, o.Out)
 	if o.Code != exit || len(objects) != 1 || objects[0].Code != code || objects[0].Error == "" || !strings.Contains(o.Err, objects[0].Error) {
 		t.Errorf("%s: exit code %d and %+v, want %d and %s\n%s", line, o.Code, objects, exit, code, o.Err)
 	}
@@ -29,8 +29,8 @@ func checkFailure(t *testing.T, line string, exit int, code errorCode) {
 
 func TestEveryCommandFailsInJSON(t *testing.T) {
 	t.Parallel()
-	f := LoadReport(t, "20-isr-only-member-dead.json")
-	open := Serve(t, f)
+	f := clitest.LoadReport(t, "20-isr-only-member-dead.json")
+	open := clitest.Serve(t, f)
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
@@ -42,9 +42,9 @@ func TestEveryCommandFailsInJSON(t *testing.T) {
 	}{
 		{"zookeeper", "127.0.0.1:1 --zookeeper-timeout 100ms", exitUnknown, "no-connection"},
 		{"zookeeper", open + "/elsewhere", exitError, "wrong-chroot"},
-		{"zookeeper", Serve(t, f), exitUnknown, "permission-denied"},
+		{"zookeeper", clitest.Serve(t, f), exitUnknown, "permission-denied"},
 		{"tree", missing, exitError, "file-not-found"},
-		{"tree", PEMFile(t, `{"format": 1, "znodes": [`), exitError, "bad-file"},
+		{"tree", clitest.PEMFile(t, `{"format": 1, "znodes": [`), exitError, "bad-file"},
 		{"zookeeper-data", missing, exitError, "file-not-found"},
 		{"properties", missing + " --zookeeper " + open, exitError, "file-not-found"},
 	}
@@ -68,11 +68,11 @@ func TestEveryCommandFailsInJSON(t *testing.T) {
 	checkFailure(t, "run --json "+missing, exitError, "file-not-found")
 	checkFailure(t, "context show missing --json", exitError, "failed")
 	checkFailure(t, "topics delete gone --dry-run --json --zookeeper "+open, exitError, "refused")
-	checkFailure(t, "check --if-down 2 --json --tree "+TreeFile(t, "kraft"), exitUnknown, "undetermined")
+	checkFailure(t, "check --if-down 2 --json --tree "+clitest.TreeFile(t, "kraft"), exitUnknown, "undetermined")
 	checkFailure(t, "check --timeout 200ms --json --zookeeper 127.0.0.1:1", exitUnknown, "timeout")
 	checkFailure(t, "check --format nagios --json --tree "+missing, int(nagiosUnknown), "file-not-found")
 	for _, name := range []string{"state", "audit", "check", "topics list", "topics describe", "why controller"} {
-		checkFailure(t, name+" --json --tree "+PEMFile(t, healthyWithout(t, "/brokers/ids")), exitUnknown, "permission-denied")
+		checkFailure(t, name+" --json --tree "+clitest.PEMFile(t, healthyWithout(t, "/brokers/ids")), exitUnknown, "permission-denied")
 	}
 }
 

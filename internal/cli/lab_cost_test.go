@@ -22,7 +22,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/model"
 	"kstate/ui"
@@ -94,7 +94,7 @@ func bestOf(n int, figure func(labCost) int64, run func() labCost) labCost {
 
 // Copies the same cluster from a ZooKeeper.
 func BenchmarkLargeFork(b *testing.B) {
-	addr := Serve(b, largeLab(true))
+	addr := clitest.Serve(b, largeLab(true))
 	var c labCost
 	for b.Loop() {
 		c = runLabRole(b, "lab 0 0 fork:"+addr)
@@ -115,7 +115,7 @@ func largeLab(states bool) *state.File {
 	f := &state.File{Config: state.DefaultConfig()}
 	put := func(path string, data []byte) { f.Znodes = append(f.Znodes, state.Znode{Path: path, Data: data}) }
 	for id := int32(1); id <= labBrokers; id++ {
-		put(model.BrokerIDPath(id), Registration(id))
+		put(model.BrokerIDPath(id), clitest.Registration(id))
 	}
 	put(model.ControllerEpochPath, []byte("1"))
 	for i := range int32(labTopics) {

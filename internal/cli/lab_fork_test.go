@@ -16,7 +16,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -174,9 +174,9 @@ func TestADeletionIsTriedOnAFork(t *testing.T) {
 
 func TestAForkStartsHeadless(t *testing.T) {
 	src := serveSource(t)
-	p := Launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
+	p := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
 	addr := p.Addr
-	AwaitState(t, addr, "its brokers are there", func(st *ClusterState) bool { return OnlineIn(st, 2, 3) })
+	clitest.AwaitState(t, addr, "its brokers are there", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 3) })
 	if err := p.End(syscall.SIGTERM); err != nil {
 		t.Error(err)
 	}
@@ -196,9 +196,9 @@ func TestWrongForkFlags(t *testing.T) {
 		{"--read-rate 3", "needs --fork"},
 		{"--zookeeper-tls", "needs --fork"},
 	} {
-		Kstate(t, append([]string{"lab", "--headless"}, strings.Fields(c.args)...)...).Check(t, exitUsage, "", c.want)
+		clitest.Kstate(t, append([]string{"lab", "--headless"}, strings.Fields(c.args)...)...).Check(t, exitUsage, "", c.want)
 	}
-	Kstate(t, "lab", "--headless", "--zookeeper-timeout", "200", "--fork", "127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
+	clitest.Kstate(t, "lab", "--headless", "--zookeeper-timeout", "200", "--fork", "127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
 }
 
 // The copy must fail if a znode is missing that a controller needs. Other missing znodes
@@ -226,21 +226,21 @@ func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
 func TestAForkDoesNotCoverAnotherCluster(t *testing.T) {
 	src := serveSource(t)
 	dir := t.TempDir()
-	first := Launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
-	AwaitState(t, first.Addr, "the copy is there", func(st *ClusterState) bool { return OnlineIn(st, 2, 3) })
+	first := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
+	clitest.AwaitState(t, first.Addr, "the copy is there", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 3) })
 	if err := first.End(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).Check(t, exitError, "", "already has a cluster")
+	clitest.Kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).Check(t, exitError, "", "already has a cluster")
 }
 
 func TestAnExportHoldsNoSecrets(t *testing.T) {
 	src := serveSource(t)
-	o := Kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
+	o := clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
 	o.Check(t, exitOK, "/kafka/config/users/u", "")
 	if strings.Contains(o.Out, "hunter2") || strings.Contains(o.Out, "/delegation_token/tokens/t") {
 		t.Errorf("exported was\n%s", o.Out)
 	}
 	file := filepath.Join(t.TempDir(), "tree.json")
-	Kstate(t, "export", "--zookeeper", src.addr, "--out", file).Check(t, exitOK, "", "secrets left out of 3 znodes")
+	clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", file).Check(t, exitOK, "", "secrets left out of 3 znodes")
 }

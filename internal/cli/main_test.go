@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"kstate/internal/lab/script"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 )
 
-func TestMain(m *testing.M) { RunTests(m, Main, Run) }
+func TestMain(m *testing.M) { clitest.RunTests(m, Main, Run) }
 
 func TestCommandLinesThatMeanNothing(t *testing.T) {
 	for _, c := range []struct {
@@ -62,7 +62,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 		{"completion csh", `"csh" is not one of bash, zsh, fish, powershell`},
 		{"help nonsense", `"nonsense" is not a command`},
 	} {
-		Kstate(t, strings.Fields(c.args)...).Check(t, exitUsage, "", c.want)
+		clitest.Kstate(t, strings.Fields(c.args)...).Check(t, exitUsage, "", c.want)
 	}
 }
 
@@ -70,7 +70,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 // for more help.
 func TestErrorsStayOnTheScreen(t *testing.T) {
 	for _, args := range []string{"nonsense", "topics", "lab no-such-scenario", "lab --no-such-flag", "run", "control --zookeeper h:1 --id x"} {
-		o := Kstate(t, strings.Fields(args)...)
+		o := clitest.Kstate(t, strings.Fields(args)...)
 		if n := strings.Count(o.Err, "\n"); o.Code != exitUsage || n > 5 || !strings.Contains(o.Err, "kstate help ") {
 			t.Errorf("%s: exit code %d, %d lines\n%s", args, o.Code, n, o.Err)
 		}
@@ -87,7 +87,7 @@ func TestErrorsHoldNoControlCharacters(t *testing.T) {
 		{"topics", "list", "--tree", "-", "--topic", "(" + odd}, {"failover", "--tree", "-", "--steps", odd},
 		{"elect", "preview", "--tree", "-", "--strategy", "offline", "--topic", odd}, {"help", odd}, {"completion", odd},
 	} {
-		o := KstateWith(t, `{"format":1,"znodes":[]}`, args...)
+		o := clitest.KstateWith(t, `{"format":1,"znodes":[]}`, args...)
 		if o.Code == exitOK || !strings.Contains(o.Err, shown) || visible(o.Err) != o.Err {
 			t.Errorf("%q: exit code %d, error %q", args, o.Code, o.Err)
 		}
@@ -108,7 +108,7 @@ func TestAnswersHoldNoControlCharacters(t *testing.T) {
 				continue
 			}
 			fields := strings.Fields(args + " --tree -" + form)
-			o := KstateWith(t, tree, fields...)
+			o := clitest.KstateWith(t, tree, fields...)
 			if out := strings.ReplaceAll(o.Out, "\t", " "); visible(out) != out || visible(o.Err) != o.Err {
 				t.Errorf("%q: %q\n%q", fields, o.Out, o.Err)
 			}
@@ -127,7 +127,7 @@ func TestErrorsHoldNoPassword(t *testing.T) {
 		"state --zookeeper user:hush@h:1", "admin --zookeeper h:1 --bootstrap-server user:hush@h:1", "observe --zookeeper zk://user:hush@h", "control --listener h:1 --override zookeeper.connect=user:hush@h",
 		"state --zookeeper h:1/a//b --zookeeper-digest user:hush", "observe --zookeeper-digest=user:hush extra",
 	} {
-		if o := Kstate(t, strings.Fields(args)...); o.Code != exitUsage || strings.Contains(o.Out+o.Err, "hush") {
+		if o := clitest.Kstate(t, strings.Fields(args)...); o.Code != exitUsage || strings.Contains(o.Out+o.Err, "hush") {
 			t.Errorf("%s: exit code %d\n%s%s", args, o.Code, o.Out, o.Err)
 		}
 	}
@@ -146,9 +146,9 @@ func TestHelpAndVersion(t *testing.T) {
 		{"--version", "kstate "},
 		{"version", "go1."},
 	} {
-		Kstate(t, strings.Fields(c.args)...).Check(t, exitOK, c.want, "")
+		clitest.Kstate(t, strings.Fields(c.args)...).Check(t, exitOK, c.want, "")
 	}
-	Kstate(t, "topics", "describe", "--tree", Reports+"14-delete-zero-partition-topic.json", "--", "--help").
+	clitest.Kstate(t, "topics", "describe", "--tree", clitest.Reports+"14-delete-zero-partition-topic.json", "--", "--help").
 		Check(t, exitError, "", "no such topic: --help")
 }
 
@@ -166,7 +166,7 @@ func runnable(c *cobra.Command) (list []*cobra.Command) {
 // A line of the help may not end inside a flag: "--" and "solution" are not what to type.
 func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
 	for _, c := range runnable(commands()) {
-		o := Kstate(t, append([]string{"help"}, strings.Fields(nameOf(c))...)...)
+		o := clitest.Kstate(t, append([]string{"help"}, strings.Fields(nameOf(c))...)...)
 		if at := strings.Index(o.Out, "-\n"); at >= 0 {
 			t.Errorf("%s: %q", nameOf(c), o.Out[max(0, at-20):at+20])
 		}
@@ -199,14 +199,14 @@ func TestTheTableOfCommands(t *testing.T) {
 
 func TestStateOfEveryReport(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(Reports + "*.json")
+	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees: %v", len(files), err)
 	}
 	for _, file := range files {
 		for _, args := range [][]string{{"state"}, {"topics", "list"}, {"topics", "describe"}} {
-			Kstate(t, append(args, "--tree", file)...).Check(t, exitOK, "", "")
-			o := Kstate(t, append(args, "--json", "--tree", file)...)
+			clitest.Kstate(t, append(args, "--tree", file)...).Check(t, exitOK, "", "")
+			o := clitest.Kstate(t, append(args, "--json", "--tree", file)...)
 			if o.Code != exitOK || !json.Valid([]byte(o.Out)) {
 				t.Errorf("%v --json --tree %s: exit code %d, valid JSON %t", args, file, o.Code, json.Valid([]byte(o.Out)))
 			}
@@ -221,73 +221,73 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 		"62-state-znode-unparsable.json":     `kstate: znode /brokers/topics/stuck/partitions/0/state: payload is "\x00\x00lost"`,
 		"77-no-auth-on-some-paths.json":      "kstate: znode /config/users cannot be read: NoAuth",
 	} {
-		Kstate(t, "state", "--json", "--tree", Reports+file).Check(t, exitOK, `{"mode": "tree"`, want)
+		clitest.Kstate(t, "state", "--json", "--tree", clitest.Reports+file).Check(t, exitOK, `{"mode": "tree"`, want)
 	}
 	broken := `{"format": 1, "chroot": "", "znodes": [
 		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"},
 		{"path": "/brokers/topics/t/partitions/0/state", "data": "{\"leader\":1,\"leader_epoch\":\"x\",\"isr\":[1],\"controller_epoch\":1}"}]}`
-	KstateWith(t, broken, "state", "--json", "--tree", "-").Check(t, exitOK, `"topic": "t", "partition": 0, "state": "unreadable", "leader": null`,
+	clitest.KstateWith(t, broken, "state", "--json", "--tree", "-").Check(t, exitOK, `"topic": "t", "partition": 0, "state": "unreadable", "leader": null`,
 		"kstate: znode /brokers/topics/t/partitions/0/state: field leader_epoch is \"x\"")
-	KstateWith(t, broken, "state", "--tree", "-").Check(t, exitOK, "znodes that cannot be read: 1, named on standard error", "leader_epoch")
+	clitest.KstateWith(t, broken, "state", "--tree", "-").Check(t, exitOK, "znodes that cannot be read: 1, named on standard error", "leader_epoch")
 }
 
 func TestTreeFilesThatCannotBeRead(t *testing.T) {
-	Kstate(t, "state", "--tree", "testdata/nothing.json").Check(t, exitError, "", "tree file testdata/nothing.json: "+system.NoSuchFile)
-	KstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").Check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
-	KstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").Check(t, exitError, "", "format 99, but this kstate reads format 1")
+	clitest.Kstate(t, "state", "--tree", "testdata/nothing.json").Check(t, exitError, "", "tree file testdata/nothing.json: "+system.NoSuchFile)
+	clitest.KstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").Check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
+	clitest.KstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").Check(t, exitError, "", "format 99, but this kstate reads format 1")
 }
 
 func TestATreeWithoutKafka(t *testing.T) {
-	o := KstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
+	o := clitest.KstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
 	o.Check(t, exitOK, `"brokers": []`, "tree file -: ignored outside the chroot /x: 1 znode\n")
 	o.Check(t, exitOK, `"controller": {"status":"absent","id":null,"epoch":null}`, "")
-	Kstate(t, "state", "--json", "--tree", Reports+"74-wrong-chroot.json").Check(t, exitOK, `"partitions": []`, "")
+	clitest.Kstate(t, "state", "--json", "--tree", clitest.Reports+"74-wrong-chroot.json").Check(t, exitOK, `"partitions": []`, "")
 }
 
 func TestNoPermissionForAnything(t *testing.T) {
-	KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers", "error": "NoAuth"}, {"path": "/controller", "error": "NoAuth"}]}`, "state", "--tree", "-").
+	clitest.KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers", "error": "NoAuth"}, {"path": "/controller", "error": "NoAuth"}]}`, "state", "--tree", "-").
 		Check(t, exitUnknown, "", "no permission to read anything")
-	KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics"}]}`, "state", "--tree", "-").
+	clitest.KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics"}]}`, "state", "--tree", "-").
 		Check(t, exitUnknown, "", "no permission to read /brokers/ids, so the answer is incomplete")
 }
 
 func TestTopicsByName(t *testing.T) {
-	file := Reports + "67-odd-topic-names.json"
-	Kstate(t, "topics", "list", "--tree", file, "--topic", "orders.*,a%2Fb").Check(t, exitOK, "a%2Fb\norders.eu\norders_eu\n", "")
-	if o := Kstate(t, "topics", "list", "--tree", file, "--exclude-internal"); strings.Contains(o.Out, "__transaction_state") {
+	file := clitest.Reports + "67-odd-topic-names.json"
+	clitest.Kstate(t, "topics", "list", "--tree", file, "--topic", "orders.*,a%2Fb").Check(t, exitOK, "a%2Fb\norders.eu\norders_eu\n", "")
+	if o := clitest.Kstate(t, "topics", "list", "--tree", file, "--exclude-internal"); strings.Contains(o.Out, "__transaction_state") {
 		t.Errorf("an internal topic is listed:\n%s", o.Out)
 	}
-	Kstate(t, "topics", "describe", "bad name", "--tree", file).Check(t, exitOK, "\tTopic: bad name\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tState: OnlinePartition\n", "")
-	o := Kstate(t, "topics", "describe", "--tree", file, "orders.eu", "gone")
+	clitest.Kstate(t, "topics", "describe", "bad name", "--tree", file).Check(t, exitOK, "\tTopic: bad name\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\tState: OnlinePartition\n", "")
+	o := clitest.Kstate(t, "topics", "describe", "--tree", file, "orders.eu", "gone")
 	if o.Check(t, exitError, "", "no such topic: gone"); o.Out != "" {
 		t.Errorf("an answer beside the error:\n%s", o.Out)
 	}
-	Kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", Reports+"20-isr-only-member-dead.json").
+	clitest.Kstate(t, "topics", "describe", "--unavailable-partitions", "--tree", clitest.Reports+"20-isr-only-member-dead.json").
 		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down, a leader can be elected now)\n", "")
 }
 
 func TestExportIsReadBack(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "tree.json")
-	file := Reports + "62-state-znode-unparsable.json"
-	Kstate(t, "export", "--tree", file, "--out", out).Check(t, exitOK, "", "znodes written to "+out)
-	SameState(t, Kstate(t, "state", "--json", "--tree", file), Kstate(t, "state", "--json", "--tree", out))
-	Kstate(t, "export", "--tree", out, "--out", "-").Check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
-	Kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).Check(t, exitError, "", "--out")
+	file := clitest.Reports + "62-state-znode-unparsable.json"
+	clitest.Kstate(t, "export", "--tree", file, "--out", out).Check(t, exitOK, "", "znodes written to "+out)
+	clitest.SameState(t, clitest.Kstate(t, "state", "--json", "--tree", file), clitest.Kstate(t, "state", "--json", "--tree", out))
+	clitest.Kstate(t, "export", "--tree", out, "--out", "-").Check(t, exitOK, `"data":"\u0000\u0000lost"`, "")
+	clitest.Kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).Check(t, exitError, "", "--out")
 }
 
 func TestNoZooKeeper(t *testing.T) {
 	t.Parallel()
-	o := Kstate(t, "state", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
+	o := clitest.Kstate(t, "state", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
 	if o.Check(t, exitUnknown, "", "127.0.0.1:1"); o.Out != "" {
 		t.Errorf("an answer without a cluster:\n%s", o.Out)
 	}
-	Kstate(t, "export", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300", "--out", "-").Check(t, exitUnknown, "", "127.0.0.1:1")
+	clitest.Kstate(t, "export", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300", "--out", "-").Check(t, exitUnknown, "", "127.0.0.1:1")
 }
 
 // TestCompletion asks for completions in the same way as the shells' scripts.
 func TestCompletion(t *testing.T) {
-	file := Reports + "04-delete-decommissioned-broker.json"
-	addr := Serve(t, LoadReport(t, filepath.Base(file)))
+	file := clitest.Reports + "04-delete-decommissioned-broker.json"
+	addr := clitest.Serve(t, clitest.LoadReport(t, filepath.Base(file)))
 	for _, c := range []struct {
 		line string // the last word is incomplete
 		want string
@@ -308,7 +308,7 @@ func TestCompletion(t *testing.T) {
 		{"why topic --tree no-such-file ", ""},
 		{"run dead-", strings.Join(slices.DeleteFunc(script.Names(), func(n string) bool { return !strings.HasPrefix(n, "dead-") }), " ")},
 	} {
-		o := Kstate(t, append([]string{"__completeNoDesc"}, strings.Split(c.line, " ")...)...)
+		o := clitest.Kstate(t, append([]string{"__completeNoDesc"}, strings.Split(c.line, " ")...)...)
 		typed := c.line[strings.LastIndex(c.line, " ")+1:]
 		var have []string
 		for word := range strings.Lines(o.Out) {
@@ -326,7 +326,7 @@ func TestCompletion(t *testing.T) {
 // Checks the scripts with the parsers of those shells that are installed.
 func TestCompletionScripts(t *testing.T) {
 	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
-		script := Kstate(t, "completion", shell).Out
+		script := clitest.Kstate(t, "completion", shell).Out
 		if !strings.Contains(script, "__complete") {
 			t.Errorf("%s: the script does not ask kstate", shell)
 		}

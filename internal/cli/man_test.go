@@ -8,17 +8,17 @@ import (
 
 	"github.com/spf13/pflag"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestEveryCommandHasAManPage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
-	Kstate(t, "man", dir).Check(t, exitOK, "", "")
+	clitest.Kstate(t, "man", dir).Check(t, exitOK, "", "")
 	for _, c := range runnable(commands()) {
 		if c.Hidden {
 			continue
 		}
-		page := string(Contents(t, filepath.Join(dir, manName(c)+".1")))
+		page := string(clitest.Contents(t, filepath.Join(dir, manName(c)+".1")))
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if !strings.Contains(page, `\fB\-\-`+strings.ReplaceAll(f.Name, "-", `\-`)+`\fR`) {
 				t.Errorf("%s lacks --%s", manName(c), f.Name)
@@ -37,5 +37,5 @@ func TestTheVersionNamesTheCommit(t *testing.T) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
-	Kstate(t, "version").Check(t, exitOK, "kstate "+release+" (commit ", "")
+	clitest.Kstate(t, "version").Check(t, exitOK, "kstate "+release+" (commit ", "")
 }

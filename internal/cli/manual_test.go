@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
-	readme, help := string(Contents(t, ProjectRoot+"README.md")), Kstate(t, "--help").Out
+	readme, help := string(clitest.Contents(t, clitest.ProjectRoot+"README.md")), clitest.Kstate(t, "--help").Out
 	sentence, _, _ := strings.Cut(help, "\n")
 	if !strings.HasPrefix(readme, "# kstate\n\n"+sentence+"\n") {
 		t.Errorf("README.md does not begin with %q", sentence)

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestOutDoesNotReplaceASavedOrder(t *testing.T) {
@@ -20,7 +20,7 @@ func TestOutDoesNotReplaceASavedOrder(t *testing.T) {
 	}
 	for _, command := range [][]string{{"reassign", "--replace-broker", "3"}, {"export"}, {"bundle"}} {
 		args := append(command, "--tree", "testdata/promised/healthy.json", "--out", file)
-		Kstate(t, args...).Check(t, exitError, "", "kstate elect restore needs that file")
+		clitest.Kstate(t, args...).Check(t, exitError, "", "kstate elect restore needs that file")
 		if now, _ := os.ReadFile(file); !bytes.Equal(now, saved) {
 			t.Fatalf("%s has replaced it", command[0])
 		}

@@ -11,12 +11,12 @@ import (
 
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
 func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
-	exported := KstateWith(t, Pasted, "export", "--tree", "-", "--out", "-").Out
+	exported := clitest.KstateWith(t, clitest.Pasted, "export", "--tree", "-", "--out", "-").Out
 	stored, err := os.ReadFile("testdata/format4/tree.json")
 	if err != nil {
 		t.Fatal(err)
@@ -44,8 +44,8 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 		{"bundle --out -", exitUnknown, "bundle needs the cluster's znodes"},
 		{"topics delete --topic jobs --dry-run", exitUnknown, "topics delete needs the cluster's znodes"},
 	} {
-		for _, in := range []string{Pasted, exported, string(stored)} {
-			o := KstateWith(t, in, append(strings.Fields(c.args), "--tree", "-")...)
+		for _, in := range []string{clitest.Pasted, exported, string(stored)} {
+			o := clitest.KstateWith(t, in, append(strings.Fields(c.args), "--tree", "-")...)
 			said := o.Out + o.Err
 			if o.Code != c.code || !strings.Contains(said, c.want) {
 				t.Errorf("%s: exit code %d, want %d and %q in\n%s", c.args, o.Code, c.code, c.want, said)
@@ -60,21 +60,21 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 }
 
 func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
-	KstateWith(t, PastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
-	KstateWith(t, PastedWell, "audit", "--tree", "-").Check(t, exitOK, "Not known: the other partitions of these topics.", "")
-	KstateWith(t, PastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
+	clitest.KstateWith(t, clitest.PastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and the brokers work")
+	clitest.KstateWith(t, clitest.PastedWell, "audit", "--tree", "-").Check(t, exitOK, "Not known: the other partitions of these topics.", "")
+	clitest.KstateWith(t, clitest.PastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
 }
 
 func TestADeletionInAPasteIsAFinding(t *testing.T) {
-	marked := strings.Replace(Pasted, "\n", "\tMarkedForDeletion: true\n", 1)
-	KstateWith(t, marked, "audit", "--tree", "-").Check(t, exitFound, "jobs is marked for deletion", "")
+	marked := strings.Replace(clitest.Pasted, "\n", "\tMarkedForDeletion: true\n", 1)
+	clitest.KstateWith(t, marked, "audit", "--tree", "-").Check(t, exitFound, "jobs is marked for deletion", "")
 }
 
 func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
-	want := KstateWith(t, Pasted, "state", "--json", "--tree", "-").Out
+	want := clitest.KstateWith(t, clitest.Pasted, "state", "--json", "--tree", "-").Out
 	for _, flags := range [][]string{nil, {"--json"}} {
-		own := KstateWith(t, Pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).Out
-		got := KstateWith(t, own, "state", "--json", "--tree", "-").Out
+		own := clitest.KstateWith(t, clitest.Pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).Out
+		got := clitest.KstateWith(t, own, "state", "--json", "--tree", "-").Out
 		if strings.Replace(got, "kstate topics describe", "kafka-topics --describe", 1) != want {
 			t.Errorf("%s\nis read as\n%s", own, got)
 		}
@@ -84,7 +84,7 @@ func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
 // threeTopics writes a tree in which partition 0 of each topic lacks its preferred leader.
 func threeTopics(t *testing.T) string {
 	t.Helper()
-	read, err := paste.Read(strings.NewReader(PastedHead + PastedWell + strings.ReplaceAll(PastedWell, "jobs", "-x") + strings.ReplaceAll(PastedWell, "jobs", "rest") +
+	read, err := paste.Read(strings.NewReader(clitest.PastedHead + clitest.PastedWell + strings.ReplaceAll(clitest.PastedWell, "jobs", "-x") + strings.ReplaceAll(clitest.PastedWell, "jobs", "rest") +
 		"Topic: jobs Partition: 1 Leader: 1 Replicas: 1,2 Isr: 1"))
 	if err != nil {
 		t.Fatal(err)
@@ -134,7 +134,7 @@ func TestWhatPeopleType(t *testing.T) {
 		{"broker.id=1\nunclean.leader.election.enabled=true", "state --properties -", exitOK, "", "did you mean unclean.leader.election.enable?"},
 	} {
 		t.Run(c.args, func(t *testing.T) {
-			KstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...).Check(t, c.code, c.inOut, c.inErr)
+			clitest.KstateWith(t, c.in, append(strings.Fields(c.args), "--tree", tree)...).Check(t, c.code, c.inOut, c.inErr)
 		})
 	}
 }
@@ -144,7 +144,7 @@ func TestErrorsHaveNoWordsOfGo(t *testing.T) {
 	goWords := regexp.MustCompile(`strconv|json: |Go (struct|value)|invalid character|(open|stat|read|mkdir) /|error parsing|\bEOF\b|parsing time`)
 	for _, c := range [][2]string{{"x", "failover --steps -"}, {`{"steps":5}`, "failover --steps -"}, {"", "failover --steps -"}, {"", "export --out " + gone},
 		{"", "bundle --out - --journal " + gone}, {"", "topics list --topic a["}, {"{x", "reassign --dry-run --reassignment-json-file -"}} {
-		if o := KstateWith(t, c[0], append(strings.Fields(c[1]), "--tree", tree)...); o.Code == exitOK || goWords.MatchString(o.Err) {
+		if o := clitest.KstateWith(t, c[0], append(strings.Fields(c[1]), "--tree", tree)...); o.Code == exitOK || goWords.MatchString(o.Err) {
 			t.Errorf("%s: exit code %d, %s", c[1], o.Code, o.Err)
 		}
 	}
@@ -152,6 +152,6 @@ func TestErrorsHaveNoWordsOfGo(t *testing.T) {
 
 func TestABundleServesAsATree(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "bundle.zip")
-	Kstate(t, "bundle", "--tree", TreeFile(t, "52"), "--out", name).Check(t, exitOK, "", "written")
-	Kstate(t, "topics", "list", "--tree", name).Check(t, exitOK, Kstate(t, "topics", "list", "--tree", TreeFile(t, "52")).Out, "")
+	clitest.Kstate(t, "bundle", "--tree", clitest.TreeFile(t, "52"), "--out", name).Check(t, exitOK, "", "written")
+	clitest.Kstate(t, "topics", "list", "--tree", name).Check(t, exitOK, clitest.Kstate(t, "topics", "list", "--tree", clitest.TreeFile(t, "52")).Out, "")
 }

@@ -15,7 +15,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/ops/migrate"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/compat"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
@@ -27,7 +27,7 @@ const promised = "testdata/promised/"
 
 func checkPromises(t *testing.T, list string, facts []string) {
 	t.Helper()
-	if err := (compat.List{Path: promised + list, Update: *Update}).Check(facts); err != nil {
+	if err := (compat.List{Path: promised + list, Update: *clitest.Update}).Check(facts); err != nil {
 		t.Error(err)
 	}
 }
@@ -61,7 +61,7 @@ func TestPromisedCommands(t *testing.T) {
 			}
 		}
 	}
-	for line := range strings.Lines(Kstate(t, "lab", "--list").Out) {
+	for line := range strings.Lines(clitest.Kstate(t, "lab", "--list").Out) {
 		facts = append(facts, "kstate run "+strings.Fields(line)[0])
 	}
 	checkPromises(t, "commands.txt", facts)
@@ -108,20 +108,20 @@ func TestPromisedFields(t *testing.T) {
 	for _, line := range onEachTree {
 		name, args := commandLine(line)
 		for _, tree := range []string{"healthy", "offline", "stuck", "damaged"} {
-			facts = append(facts, fields(t, name, Kstate(t, append(args, "--tree", promised+tree+".json")...).Out)...)
+			facts = append(facts, fields(t, name, clitest.Kstate(t, append(args, "--tree", promised+tree+".json")...).Out)...)
 		}
 	}
 	for _, line := range onThePast {
 		name, args := commandLine(line)
-		facts = append(facts, fields(t, name, Kstate(t, args...).Out)...)
+		facts = append(facts, fields(t, name, clitest.Kstate(t, args...).Out)...)
 	}
 	for _, tree := range []string{"healthy", "offline"} {
-		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(Kstate(t, "check", "--format", "prometheus", "--tree", promised+tree+".json").Out, -1) {
+		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(clitest.Kstate(t, "check", "--format", "prometheus", "--tree", promised+tree+".json").Out, -1) {
 			facts = append(facts, "check --format prometheus: "+m)
 		}
 	}
-	facts = append(facts, fields(t, "version --json", Kstate(t, "version", "--json").Out)...)
-	simulated := Kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
+	facts = append(facts, fields(t, "version --json", clitest.Kstate(t, "version", "--json").Out)...)
+	simulated := clitest.Kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
 	simulated.Check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
 	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.Out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t), fieldsOfAMigration(t)))
 }
@@ -139,9 +139,9 @@ func fieldsOfAMigration(t *testing.T) []string {
 }
 
 func fieldsOfAContext(t *testing.T) []string {
-	Kstate(t, "context", "save", "promised", "--replace", "--offline", "--zookeeper", "z").Check(t, exitOK, "", "")
-	return slices.Concat(fields(t, "context list --json", Kstate(t, "context", "list", "--json").Out),
-		fields(t, "context show --json", Kstate(t, "context", "show", "promised", "--json").Out))
+	clitest.Kstate(t, "context", "save", "promised", "--replace", "--offline", "--zookeeper", "z").Check(t, exitOK, "", "")
+	return slices.Concat(fields(t, "context list --json", clitest.Kstate(t, "context", "list", "--json").Out),
+		fields(t, "context show --json", clitest.Kstate(t, "context", "show", "promised", "--json").Out))
 }
 
 // fieldsOfAJournal are those of its header, its settings and its steps. What else it has depends on timing.
@@ -160,10 +160,10 @@ func fieldsOfAChange(t *testing.T) []string {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	addr, log := d.Cluster().Addr(), filepath.Join(t.TempDir(), "audit")
-	watching := RunBeside(t, "watch", "--zookeeper", addr)
-	watched := func() string { return string(Contents(t, watching.Out)) }
+	watching := clitest.RunBeside(t, "watch", "--zookeeper", addr)
+	watched := func() string { return string(clitest.Contents(t, watching.Out)) }
 	wait.For(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
-	change := Kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
+	change := clitest.Kstate(t, "topics", "create", "--topic", "new", "--replica-assignment", "1:2", "--zookeeper", addr, "--yes", "--json", "--audit-log", log)
 	wait.For(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
 	watching.End()
 	var ofTheTopic string // what else it reports depends on timing
@@ -172,7 +172,7 @@ func fieldsOfAChange(t *testing.T) []string {
 			ofTheTopic += line
 		}
 	}
-	return slices.Concat(fields(t, "topics create --json", change.Out), fields(t, "the audit log", string(Contents(t, log))), fields(t, "watch", ofTheTopic))
+	return slices.Concat(fields(t, "topics create --json", change.Out), fields(t, "the audit log", string(clitest.Contents(t, log))), fields(t, "watch", ofTheTopic))
 }
 
 // keyedByData matches objects whose keys are data, not fields.
@@ -203,17 +203,17 @@ func fields(t *testing.T, name, text string) (facts []string) {
 			facts = append(facts, fmt.Sprintf("%s: %s %T", name, path, v))
 		}
 	}
-	for _, v := range JSONValues[any](t, text) {
+	for _, v := range clitest.JSONValues[any](t, text) {
 		walk("", v)
 	}
 	return facts
 }
 
 func TestFormerWordsWorkAndAreHidden(t *testing.T) {
-	Kstate(t, "lab", "--headless", "--mend", "nothing").Check(t, exitUsage, "", `there is no fix "nothing"`)
-	Kstate(t, "sim", "--seeds", "2").Check(t, exitOK, "2 seeds", "")
-	Kstate(t, "sim", "--seed", "1", "--seeds", "2").Check(t, exitUsage, "", "--seed plays one seed")
-	if help := Kstate(t, "help").Out + Kstate(t, "help", "lab").Out; regexp.MustCompile(`(?m)--mend|^  sim `).MatchString(help) {
+	clitest.Kstate(t, "lab", "--headless", "--mend", "nothing").Check(t, exitUsage, "", `there is no fix "nothing"`)
+	clitest.Kstate(t, "sim", "--seeds", "2").Check(t, exitOK, "2 seeds", "")
+	clitest.Kstate(t, "sim", "--seed", "1", "--seeds", "2").Check(t, exitUsage, "", "--seed plays one seed")
+	if help := clitest.Kstate(t, "help").Out + clitest.Kstate(t, "help", "lab").Out; regexp.MustCompile(`(?m)--mend|^  sim `).MatchString(help) {
 		t.Errorf("the help shows a former word:\n%s", help)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -15,7 +15,7 @@ import (
 
 // BenchmarkObservingALargeCluster with a real ZooKeeper.
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
-	addr := serveReal(b, largeCluster(), RoleHolder())
+	addr := serveReal(b, largeCluster(), clitest.RoleHolder())
 	for b.Loop() {
 		observeLarge(b, addr)
 	}

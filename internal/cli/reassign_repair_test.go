@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestTheFlagsOfARepairAreChecked(t *testing.T) {
@@ -15,7 +15,7 @@ func TestTheFlagsOfARepairAreChecked(t *testing.T) {
 		"--replication-factor 2", "--topic t --replication-factor 2000000000", "--list --allow-fewer-replicas",
 		"--list --out plan.json", "--replace-broker 3 --out -", "--replace-broker 3 --out plan.json --execute",
 	} {
-		if o := Kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.Code != exitUsage {
+		if o := clitest.Kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.Code != exitUsage {
 			t.Errorf("%s: %+v", flags, o)
 		}
 	}
@@ -34,7 +34,7 @@ func TestTheCommandsForKafkasToolsSayWhatASecuredClusterNeeds(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		o := Kstate(t, "reassign", "--replace-broker", "3", "--tree", file, "--out", filepath.Join(dir, "plan.json"))
+		o := clitest.Kstate(t, "reassign", "--replace-broker", "3", "--tree", file, "--out", filepath.Join(dir, "plan.json"))
 		if strings.Contains(o.Out, "--command-config ...") != want || !strings.Contains(o.Out, "dynamic passwords") {
 			t.Errorf("secured %t: %+v", want, o)
 		}

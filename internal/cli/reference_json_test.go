@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // outputReference generates docs/json.md.
@@ -70,7 +70,7 @@ var foldings = []struct{ from, to string }{
 
 // promisedTypes are the types of the promised fields, by output and path.
 func promisedTypes(t *testing.T) map[string]map[string]string {
-	text := string(Contents(t, promised+"fields.txt"))
+	text := string(clitest.Contents(t, promised+"fields.txt"))
 	for _, f := range foldings {
 		text = regexp.MustCompile("(?m)"+f.from).ReplaceAllString(text, f.to)
 	}
@@ -94,7 +94,7 @@ func promisedTypes(t *testing.T) map[string]map[string]string {
 // writeFields joins the promised fields with testdata/field_meanings.txt.
 func writeFields(t *testing.T, b *strings.Builder) {
 	types, meanings := promisedTypes(t), map[string]string{}
-	for line := range strings.Lines(string(Contents(t, "testdata/field_meanings.txt"))) {
+	for line := range strings.Lines(string(clitest.Contents(t, "testdata/field_meanings.txt"))) {
 		key, meaning, _ := strings.Cut(strings.TrimSpace(line), " = ")
 		if strings.HasPrefix(key, "#") {
 			continue

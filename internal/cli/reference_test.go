@@ -9,19 +9,19 @@ import (
 
 	"github.com/spf13/cobra"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 const generated = "<!-- Made by go test ./internal/cli -run TestTheReferenceIsUpToDate -update -->\n"
 
 func TestTheReferenceIsUpToDate(t *testing.T) {
 	for page, have := range map[string]string{"docs/cli.md": commandReference(commands()), "docs/json.md": outputReference(t)} {
-		if *Update {
-			if err := os.WriteFile(ProjectRoot+page, []byte(have), 0o644); err != nil {
+		if *clitest.Update {
+			if err := os.WriteFile(clitest.ProjectRoot+page, []byte(have), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if have != string(Contents(t, ProjectRoot+page)) {
+		if have != string(clitest.Contents(t, clitest.ProjectRoot+page)) {
 			t.Errorf("%s is out of date: go test ./internal/cli -run %s -update", page, t.Name())
 		}
 	}

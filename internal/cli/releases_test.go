@@ -17,7 +17,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -42,7 +42,9 @@ type storedTree struct {
 	Config map[string]any
 }
 
-func readStoredTree(t *testing.T, text string) storedTree { return JSONValues[storedTree](t, text)[0] }
+func readStoredTree(t *testing.T, text string) storedTree {
+	return clitest.JSONValues[storedTree](t, text)[0]
+}
 
 // hasAll tells whether an object has all fields of another.
 func hasAll(got, want map[string]any) bool {
@@ -56,16 +58,16 @@ func hasAll(got, want map[string]any) bool {
 
 func TestStoredTreeFiles(t *testing.T) {
 	eachStored(t, "tree.json", 9, func(t *testing.T, path string) {
-		want, got := readStoredTree(t, string(Contents(t, path))), readStoredTree(t, Kstate(t, "export", "--tree", path, "--out", "-").Out)
+		want, got := readStoredTree(t, string(clitest.Contents(t, path))), readStoredTree(t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
 		}
-		Kstate(t, "topics", "list", "--tree", path).Check(t, exitOK, "kept", "")
+		clitest.Kstate(t, "topics", "list", "--tree", path).Check(t, exitOK, "kept", "")
 	})
 }
 
 func unzipped(t *testing.T, path string) string {
-	z, err := gzip.NewReader(bytes.NewReader(Contents(t, path)))
+	z, err := gzip.NewReader(bytes.NewReader(clitest.Contents(t, path)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +86,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 		Moves                   int
 		Ops                     []struct{ Op, Path string }
 	}
-	for _, l := range JSONValues[line](t, unzipped(t, path)) {
+	for _, l := range clitest.JSONValues[line](t, unzipped(t, path)) {
 		switch {
 		case l.Moves > 0:
 			texts = append(texts, slices.Repeat([]string{fmt.Sprint(l.From, " -> ", l.Into)}, l.Moves)...)
@@ -103,8 +105,8 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 
 func TestStoredJournals(t *testing.T) {
 	eachStored(t, "*.journal", 27, func(t *testing.T, path string) {
-		Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
-		l := LoadPast(t, path)
+		clitest.Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
+		l := clitest.LoadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
 		if h.N != len(want)+1 || l.Frame.Doubts > 0 { // one more says that it ends
 			t.Fatalf("%d records with %d doubts, want %d", h.N-1, l.Frame.Doubts, len(want))
@@ -119,16 +121,16 @@ func TestStoredJournals(t *testing.T) {
 		}
 	})
 	eachStored(t, "lab.journal", 9, func(t *testing.T, path string) {
-		l := LoadPast(t, path)
+		l := clitest.LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
 		if v := m.View; v.TopicCount != 3 || v.PartitionCounts[model.OnlinePartition] != v.PartitionCount() || len(v.Live()) != 3 || m.Controller.Epoch != 2 {
 			t.Errorf("at the end: %d topics, %v partitions, brokers %v, controller %+v", v.TopicCount, v.PartitionCounts, v.Live(), m.Controller)
 		}
-		Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
+		clitest.Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
 	})
 	eachStored(t, "scenario.journal", 9, func(t *testing.T, path string) {
-		l := LoadPast(t, path)
+		l := clitest.LoadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
 		}
@@ -157,8 +159,8 @@ func TestAJournalOfFormat5(t *testing.T) {
 
 // checkReplaysWhole checks that the engine takes every step of a journal again.
 func checkReplaysWhole(t *testing.T, path, text string) {
-	Kstate(t, "replay", path).Check(t, exitOK, text, "")
-	l := LoadPast(t, path)
+	clitest.Kstate(t, "replay", path).Check(t, exitOK, text, "")
+	l := clitest.LoadPast(t, path)
 	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 || l.Frame.Mode != model.ReplayMode {
 		t.Errorf("%d records with %d doubts in the mode %s, want %d", got, l.Frame.Doubts, l.Frame.Mode, want)
 	}
@@ -167,10 +169,10 @@ func checkReplaysWhole(t *testing.T, path, text string) {
 // checkPartitionZnodes compares assignments and states with the tree file of a release.
 func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 	t.Helper()
-	for _, z := range readStoredTree(t, string(Contents(t, release+"/tree.json"))).Znodes {
+	for _, z := range readStoredTree(t, string(clitest.Contents(t, release+"/tree.json"))).Znodes {
 		path := z["path"].(string)
 		if kind := model.ParsePath(path).Kind; kind == model.TopicZnode || kind == model.PartitionStateZnode {
-			have, want := JSONValues[any](t, string(got.Znode(path).Data)), JSONValues[any](t, z["data"].(string))
+			have, want := clitest.JSONValues[any](t, string(got.Znode(path).Data)), clitest.JSONValues[any](t, z["data"].(string))
 			if !reflect.DeepEqual(have, want) {
 				t.Errorf("%s is %v, want %v", path, have, want)
 			}
@@ -189,8 +191,8 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 			return f.View.TopicCount == 3 && f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount() && labtest.Idle(f)
 		})
 		addr := d.Cluster().Addr()
-		now := readStoredTree(t, Kstate(t, "export", "--zookeeper", addr, "--out", "-").Out)
-		for _, z := range readStoredTree(t, string(Contents(t, dir+"/tree.json"))).Znodes {
+		now := readStoredTree(t, clitest.Kstate(t, "export", "--zookeeper", addr, "--out", "-").Out)
+		for _, z := range readStoredTree(t, string(clitest.Contents(t, dir+"/tree.json"))).Znodes {
 			kind := model.ParsePath(z["path"].(string)).Kind
 			same := func(x map[string]any) bool { return x["path"] == z["path"] && x["data"] == z["data"] }
 			if (kind == model.TopicZnode || kind == model.ConfigEntityZnode || kind == model.ClusterIDZnode) && !slices.ContainsFunc(now.Znodes, same) {
@@ -199,9 +201,9 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		}
 
 		log := dir + "/audit.jsonl"
-		before := string(Contents(t, log))
-		Kstate(t, "topics", "delete", "--topic", "kept", "--zookeeper", addr, "--yes", "--audit-log", log).Check(t, exitOK, "", "")
-		if added, kept := strings.CutPrefix(string(Contents(t, log)), before); !kept || len(JSONValues[map[string]any](t, added)) == 0 {
+		before := string(clitest.Contents(t, log))
+		clitest.Kstate(t, "topics", "delete", "--topic", "kept", "--zookeeper", addr, "--yes", "--audit-log", log).Check(t, exitOK, "", "")
+		if added, kept := strings.CutPrefix(string(clitest.Contents(t, log)), before); !kept || len(clitest.JSONValues[map[string]any](t, added)) == 0 {
 			t.Errorf("the audit log was not continued: %s", added)
 		}
 	})
@@ -209,7 +211,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 9, func(t *testing.T, path string) { Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
+	eachStored(t, "*.kstate", 9, func(t *testing.T, path string) { clitest.Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
@@ -227,10 +229,10 @@ func TestStoredBundles(t *testing.T) {
 			At   int64
 			What string
 		}
-		listed := Kstate(t, "replay", "--json", path)
+		listed := clitest.Kstate(t, "replay", "--json", path)
 		listed.Check(t, exitOK, "", "")
-		got := JSONValues[line](t, listed.Out)
-		for _, want := range JSONValues[line](t, string(past)) {
+		got := clitest.JSONValues[line](t, listed.Out)
+		for _, want := range clitest.JSONValues[line](t, string(past)) {
 			i := slices.IndexFunc(got, func(l line) bool {
 				return l.At == want.At && strings.Contains(l.What, strings.Split(want.What, " with assigned")[0])
 			})
@@ -239,7 +241,7 @@ func TestStoredBundles(t *testing.T) {
 			}
 			got = got[max(i, 0):]
 		}
-		l := LoadPast(t, path)
+		l := clitest.LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
 	})
@@ -247,7 +249,7 @@ func TestStoredBundles(t *testing.T) {
 
 func TestStoredBreakpoints(t *testing.T) {
 	eachStored(t, "breakpoints.json", 8, func(t *testing.T, path string) {
-		saved, copied := Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
+		saved, copied := clitest.Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -268,10 +270,10 @@ func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
 	for id := 1; id <= 3; id++ {
 		want := fmt.Sprintf("broker %d does not hear from the controller: it names broker 1000 as the controller", id)
-		Kstate(t, "audit", "--tree", path).Check(t, exitFound, want, "")
+		clitest.Kstate(t, "audit", "--tree", path).Check(t, exitFound, want, "")
 	}
-	want := JSONValues[map[string]any](t, string(Contents(t, path)))[0]
-	if got := JSONValues[map[string]any](t, Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
+	want := clitest.JSONValues[map[string]any](t, string(clitest.Contents(t, path)))[0]
+	if got := clitest.JSONValues[map[string]any](t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 }

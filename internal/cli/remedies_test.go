@@ -7,18 +7,18 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
 func TestNoFixBeginsWithACommandThatIsRefused(t *testing.T) {
 	t.Parallel()
-	reports, _ := filepath.Glob(filepath.Join(filepath.Dir(TreeFile(t, "01")), "*.json"))
+	reports, _ := filepath.Glob(filepath.Join(filepath.Dir(clitest.TreeFile(t, "01")), "*.json"))
 	incidents, _ := filepath.Glob("../../internal/diagnose/audit/testdata/*/*.json")
 	tried := 0
 	for _, file := range slices.Concat(reports, incidents) {
 		var answer struct{ Problems []model.Finding }
-		if err := json.Unmarshal([]byte(Kstate(t, "audit", "--json", "--tree", file).Out), &answer); err != nil {
+		if err := json.Unmarshal([]byte(clitest.Kstate(t, "audit", "--json", "--tree", file).Out), &answer); err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}
 		commands := map[string]bool{}
@@ -32,7 +32,7 @@ func TestNoFixBeginsWithACommandThatIsRefused(t *testing.T) {
 		delete(commands, "")
 		for command := range commands {
 			tried++
-			if o := Kstate(t, append(strings.Fields(command)[1:], "--dry-run", "--tree", file)...); o.Code != exitOK {
+			if o := clitest.Kstate(t, append(strings.Fields(command)[1:], "--dry-run", "--tree", file)...); o.Code != exitOK {
 				t.Errorf("%s: %s: exit code %d\n%s%s", filepath.Base(file), command, o.Code, o.Err, o.Out)
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func directoryWith(t *testing.T, files map[string]string) string {
@@ -28,11 +28,11 @@ func TestReplayOfARolledLog(t *testing.T) {
 			"[2025-03-04 14:00:02,000] WARN maxCnxns is not configured (org.apache.zookeeper.server.ServerCnxnFactory)\n",
 	})
 	newest := filepath.Join(dir, "server.log")
-	if r := Kstate(t, "replay", newest); !strings.Contains(r.Out, "Not read: "+newest+".2025-03-04-12, "+newest+".2025-03-04-13.") {
+	if r := clitest.Kstate(t, "replay", newest); !strings.Contains(r.Out, "Not read: "+newest+".2025-03-04-12, "+newest+".2025-03-04-13.") {
 		t.Errorf("the rolled files are not named:\n%s", r.Out)
 	}
 	for _, all := range []string{newest + "*", dir} {
-		r := Kstate(t, "replay", all)
+		r := clitest.Kstate(t, "replay", all)
 		if !strings.Contains(r.Out, "- broker 2 ran out of disk space") || strings.Contains(r.Out, "Not read") || strings.Contains(r.Err, "skipped") {
 			t.Errorf("%s:\n%s%s", all, r.Out, r.Err)
 		}
@@ -43,7 +43,7 @@ func TestReplayOfUntimedMessagesKeepsThemApart(t *testing.T) {
 	for _, level := range []string{"", "ERROR "} {
 		dir := directoryWith(t, map[string]string{"paste": level + "[Partition a-1 broker=2] ISR updated to 2,3\n" +
 			level + "[ReplicaManager broker=2] Error processing fetch on partition b-7\norg.apache.kafka.common.errors.CorruptRecordException: size 0\n"})
-		if r := Kstate(t, "replay", filepath.Join(dir, "paste")); !strings.Contains(r.Err, "a damaged record in b-7.") {
+		if r := clitest.Kstate(t, "replay", filepath.Join(dir, "paste")); !strings.Contains(r.Err, "a damaged record in b-7.") {
 			t.Errorf("level %q: %s", level, r.Err)
 		}
 	}

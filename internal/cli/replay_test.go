@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // past is what a real cluster left behind: broker 1 died at 0x4e.
@@ -36,24 +36,24 @@ func TestCommandsReadThePast(t *testing.T) {
 		{"reassign --list", exitOK, "no partition is being reassigned"},
 		{"export --out -", exitOK, `"path":"/kafka/brokers/topics/orders"`},
 	} {
-		o := Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
+		o := clitest.Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
 		if o.Code != c.code || !strings.Contains(o.Out, c.want) {
 			t.Errorf("%s: exit code %d, want %d and %q in\n%s%s", c.args, o.Code, c.code, c.want, o.Out, o.Err)
 		}
 	}
-	Kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
-	Kstate(t, "state", "--zookeeper-data", past, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
-	Kstate(t, "state", "--zookeeper-data", t.TempDir()).Check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
-	Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "kstate only changes live clusters: give --dry-run")
+	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
+	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
+	clitest.Kstate(t, "state", "--zookeeper-data", t.TempDir()).Check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
+	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "kstate only changes live clusters: give --dry-run")
 }
 
 func TestReplay(t *testing.T) {
-	o := Kstate(t, "replay", "--zookeeper-data", past, "--from", "0x4e", "--to", "0x5d")
+	o := clitest.Kstate(t, "replay", "--zookeeper-data", past, "--from", "0x4e", "--to", "0x5d")
 	o.Check(t, exitOK, "  0x57  broker 2  orders-0: leader none -> 2, ISR 2\n", "1 refused request not listed")
 	if lines := strings.Count(o.Out, "\n"); lines != 15 {
 		t.Errorf("%d lines\n%s", lines, o.Out)
 	}
-	o = Kstate(t, "replay", "--zookeeper-data", past, "--json")
+	o = clitest.Kstate(t, "replay", "--zookeeper-data", past, "--json")
 	var first, multi struct {
 		Zxid, Session, Type string
 		At                  int64
@@ -86,11 +86,11 @@ func TestReplayOfDamagedFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	o := Kstate(t, "replay", "--zookeeper-data", dir)
+	o := clitest.Kstate(t, "replay", "--zookeeper-data", dir)
 	o.Check(t, exitUnknown, "! log.1.gz, byte ", "")
 	o.Check(t, exitUnknown, "to 0x54 are missing\n", "")
 	o.Check(t, exitUnknown, "payments-0: leader none -> 2, ISR 2\n", "")
-	o = Kstate(t, "replay", "--zookeeper-data", dir, "--json")
+	o = clitest.Kstate(t, "replay", "--zookeeper-data", dir, "--json")
 	o.Check(t, exitUnknown, `{"doubt":"missing",`, "")
 }
 
@@ -127,23 +127,23 @@ func TestADoubtfulPast(t *testing.T) {
 		{"migrate check --json", `"not_checked": [
   "` + why},
 	} {
-		Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", dir)...).Check(t, exitUnknown, c.want, why)
+		clitest.Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", dir)...).Check(t, exitUnknown, c.want, why)
 	}
 	for _, from := range []string{"0x40", "0x4d", "0x60"} { // the damage may hide what was asked for
-		Kstate(t, "replay", "--from", from, "--zookeeper-data", dir).Check(t, exitUnknown, "! log.1.gz, byte 10232: damaged", "")
+		clitest.Kstate(t, "replay", "--from", from, "--zookeeper-data", dir).Check(t, exitUnknown, "! log.1.gz, byte 10232: damaged", "")
 	}
-	Kstate(t, "replay", "--to", "0x40", "--zookeeper-data", dir).Check(t, exitOK, "  0x40  ", "")
-	Kstate(t, "check", "--at", "0x4b", "--zookeeper-data", dir).Check(t, exitOK, "healthy", "")
-	Kstate(t, "why", "partition", "nowhere-0", "--zookeeper-data", dir).Check(t, exitError, "", why)
+	clitest.Kstate(t, "replay", "--to", "0x40", "--zookeeper-data", dir).Check(t, exitOK, "  0x40  ", "")
+	clitest.Kstate(t, "check", "--at", "0x4b", "--zookeeper-data", dir).Check(t, exitOK, "healthy", "")
+	clitest.Kstate(t, "why", "partition", "nowhere-0", "--zookeeper-data", dir).Check(t, exitError, "", why)
 }
 
 func TestTimesWithoutADay(t *testing.T) {
 	end := time.UnixMilli(1797524736630)
 	clock := func(after time.Duration) string { return end.Add(after).Format("15:04:05") }
-	Kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).Check(t, exitFound, "broker 1 is down",
+	clitest.Kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).Check(t, exitFound, "broker 1 is down",
 		"this is the cluster on "+end.Add(time.Minute).Format("2006-01-02 at 15:04:05")+", after transaction 0x88 ")
-	Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(-time.Second), "--to", clock(time.Minute)).Check(t, exitOK, "  0x88  ", "")
-	Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(time.Minute)).Check(t, exitOK, "",
+	clitest.Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(-time.Second), "--to", clock(time.Minute)).Check(t, exitOK, "  0x88  ", "")
+	clitest.Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(time.Minute)).Check(t, exitOK, "",
 		"no transactions from "+end.Add(time.Minute).Format("2006-01-02 15:04:05")+"; the data ends at 0x88 ")
 }
 
@@ -154,7 +154,7 @@ func TestRangesThatMeanNothing(t *testing.T) {
 		"--from 0x88 --to 0x87":            "--to 0x87 is before --from 0x88",
 		"--from 2030-01-01T00:00 --to 0x7": "--to 0x7 is before --from 2030-01-01 00:00:00",
 	} {
-		Kstate(t, append([]string{"replay", "--zookeeper-data", past}, strings.Fields(args)...)...).Check(t, exitUsage, "", want)
+		clitest.Kstate(t, append([]string{"replay", "--zookeeper-data", past}, strings.Fields(args)...)...).Check(t, exitUsage, "", want)
 	}
 }
 
@@ -168,30 +168,30 @@ func TestReplayFromBeforeTheLogs(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "log.55.gz"), data, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x50").Check(t, exitUnknown, "! the logs begin only at 0x55 (", "")
-	Kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x55").Check(t, exitOK, "  0x55  ", "")
+	clitest.Kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x50").Check(t, exitUnknown, "! the logs begin only at 0x55 (", "")
+	clitest.Kstate(t, "replay", "--zookeeper-data", dir, "--from", "0x55").Check(t, exitOK, "  0x55  ", "")
 }
 
 func TestHistoryAndBundle(t *testing.T) {
 	t.Parallel()
 	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/debug/replay/testdata/kafka-3.9.2/broker-1/"
 	file := filepath.Join(t.TempDir(), "bundle.zip")
-	Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).Check(t, exitOK, change, "")
-	Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").Check(t, exitOK, "at the beginning: leader none", "")
-	Kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).Check(t, exitError, "", "nothing about the leader of orders-9")
-	Kstate(t, "bundle", "--zookeeper-data", past, "--out", file).Check(t, exitOK, "", "kstate replay "+file)
-	Kstate(t, "bundle", "--journal", file, "--out", file).Check(t, exitUsage, "", "would replace")
-	Kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").Check(t, exitOK, "at the beginning: leader 2", "")
-	Kstate(t, "history", "partition", "orders-0", file).Check(t, exitOK, change, "")
-	Kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").Check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
-	Kstate(t, "replay", logs+"controller.log.gz").Check(t, exitOK, "\nSummary of ", "")
+	clitest.Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).Check(t, exitOK, change, "")
+	clitest.Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").Check(t, exitOK, "at the beginning: leader none", "")
+	clitest.Kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).Check(t, exitError, "", "nothing about the leader of orders-9")
+	clitest.Kstate(t, "bundle", "--zookeeper-data", past, "--out", file).Check(t, exitOK, "", "kstate replay "+file)
+	clitest.Kstate(t, "bundle", "--journal", file, "--out", file).Check(t, exitUsage, "", "would replace")
+	clitest.Kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").Check(t, exitOK, "at the beginning: leader 2", "")
+	clitest.Kstate(t, "history", "partition", "orders-0", file).Check(t, exitOK, change, "")
+	clitest.Kstate(t, "replay", "--json", "--from-state-change-log", logs+"state-change.log.gz", logs+"controller.log.gz").Check(t, exitOK, `"subject":"orders-0@2","from":"OfflineReplica","to":"ReplicaDeletionIneligible"`, "")
+	clitest.Kstate(t, "replay", logs+"controller.log.gz").Check(t, exitOK, "\nSummary of ", "")
 }
 
 // With 2>&1, a note must not land inside a line of the list.
 func TestANoteComesAfterTheList(t *testing.T) {
 	var both strings.Builder
 	args := []string{"replay", "../../internal/logs/triage/testdata/outage.log.gz"}
-	code := Execute(t.Context(), args, strings.NewReader(""), &both, &both)
+	code := clitest.Execute(t.Context(), args, strings.NewReader(""), &both, &both)
 	if text := both.String(); code != exitOK || !strings.HasSuffix(text, "\nkstate: skipped (duplicate): 3 lines\n") {
 		t.Errorf("exit code %d, and the output ends with:\n%s", code, text[max(0, len(text)-300):])
 	}

@@ -27,7 +27,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -48,7 +48,7 @@ func largeCluster() []server.Znode { return clusterOfTopics(scaleTopics) }
 func clusterOfTopics(topics int32) []server.Znode { return clusterOfSize(int(topics), scalePartitions) }
 
 func clusterOfSize(topics, partitions int) []server.Znode {
-	return ClusterWith(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	return clitest.ClusterWith(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		at := int32(topic + partition)
 		return []int32{at%scaleBrokers + 1, (at+1)%scaleBrokers + 1, (at+2)%scaleBrokers + 1}, at%scaleBrokers + 1
 	})
@@ -158,7 +158,7 @@ func serveRole(topics, partitions int) error {
 		return err
 	}
 	session, _ := store.CreateSession(time.Hour)
-	if r, _ := store.Apply(session, server.Create(model.ControllerPath, RoleHolder(), server.Ephemeral)); r.Code != server.OK {
+	if r, _ := store.Apply(session, server.Create(model.ControllerPath, clitest.RoleHolder(), server.Ephemeral)); r.Code != server.OK {
 		return fmt.Errorf("create %s: %s", model.ControllerPath, r.Code)
 	}
 	server := server.NewServer(store, server.ServerOptions{})
@@ -372,7 +372,7 @@ func treeWithADeadBroker(t testing.TB, topics int32) string {
 
 func readTreeWith(t testing.TB, command, file string) {
 	t.Helper()
-	if o := Kstate(t, command, "--tree", file); !strings.Contains(o.Out, "artition") {
+	if o := clitest.Kstate(t, command, "--tree", file); !strings.Contains(o.Out, "artition") {
 		t.Fatalf("%+v", o)
 	}
 }

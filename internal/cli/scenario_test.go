@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestRunInJSON(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}
-	out, stderr, code := RunIn(t, "run --json --solution delete-topic")
+	out, stderr, code := clitest.RunIn(t, "run --json --solution delete-topic")
 	if code != exitOK {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}

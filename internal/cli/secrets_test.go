@@ -9,18 +9,18 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // swallowed are ways in which a password ends up in the value of another setting.
-var swallowed = []string{"x ssl.key.password=" + Password, "xssl.key.password:" + Password, "x\rsasl.jaas.config=M required user_a=\"" + Password + "\";",
-	"x vendor.key " + Password, "-----BEGIN PRIVATE KEY----- " + Password}
+var swallowed = []string{"x ssl.key.password=" + clitest.Password, "xssl.key.password:" + clitest.Password, "x\rsasl.jaas.config=M required user_a=\"" + clitest.Password + "\";",
+	"x vendor.key " + clitest.Password, "-----BEGIN PRIVATE KEY----- " + clitest.Password}
 
 func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 	good := map[string]string{"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "ssl.truststore.type": "PEM", "ssl.keystore.type": "PEM"}
 	for _, name := range []string{"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.enabled.protocols", "ssl.cipher.suites",
 		"ssl.endpoint.identification.algorithm", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.location", "ssl.truststore.certificates"} {
-		for _, value := range append(swallowed, "password:"+Password+" required;") {
+		for _, value := range append(swallowed, "password:"+clitest.Password+" required;") {
 			values := maps.Clone(good)
 			if values[name] = value; name == "ssl.truststore.type" {
 				values["ssl.truststore.location"] = "store"
@@ -29,7 +29,7 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 			if err == nil || !strings.HasPrefix(err.Error(), name) {
 				t.Fatalf("%s=%q: %v", name, value, err)
 			}
-			KeepsTheSecret(t, name, err.Error())
+			clitest.KeepsTheSecret(t, name, err.Error())
 		}
 	}
 }
@@ -38,29 +38,29 @@ func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
 	for _, name := range config.Names() {
 		for _, value := range swallowed {
 			if _, err := config.Read(map[string]string{name: value}); err != nil {
-				KeepsTheSecret(t, name, err.Error())
+				clitest.KeepsTheSecret(t, name, err.Error())
 			}
 		}
 	}
 }
 
 func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
-	for _, args := range [][]string{{"ssl.key.password", Password}, {"ssl.key.password=a", Password}, {"ssl.key.password:" + Password}, {"=" + Password}} {
-		r := Kstate(t, append([]string{"check", "--tree", TreeFile(t, "52"), "--override"}, args...)...)
+	for _, args := range [][]string{{"ssl.key.password", clitest.Password}, {"ssl.key.password=a", clitest.Password}, {"ssl.key.password:" + clitest.Password}, {"=" + clitest.Password}} {
+		r := clitest.Kstate(t, append([]string{"check", "--tree", clitest.TreeFile(t, "52"), "--override"}, args...)...)
 		r.Check(t, exitUsage, "", "KEY=VALUE")
-		KeepsTheSecret(t, "--override", r.Out+r.Err)
+		clitest.KeepsTheSecret(t, "--override", r.Out+r.Err)
 	}
 }
 
 func TestACommandConfigWithCRLineEnds(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "client.properties")
 	text := "security.protocol=SASL_PLAINTEXT\rsasl.mechanism=PLAIN\r" +
-		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + Password + "\";\r"
+		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + clitest.Password + "\";\r"
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r := Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", TreeFile(t, "20"),
+	r := clitest.Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", clitest.TreeFile(t, "20"),
 		"--bootstrap-server", "127.0.0.1:1", "--command-config", file)
 	r.Check(t, exitOK, "SASL_PLAINTEXT, PLAIN as ann", "")
-	KeepsTheSecret(t, "--command-config", r.Out+r.Err)
+	clitest.KeepsTheSecret(t, "--command-config", r.Out+r.Err)
 }

@@ -11,7 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/shell"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // ofABroker has settings that change answers, secrets, and what only kstate control must refuse.
@@ -47,29 +47,29 @@ func TestOnlyControlHasLimits(t *testing.T) {
 	properties := brokersProperties(t)
 	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
 		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
-		o := Kstate(t, append(strings.Fields(line), "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
+		o := clitest.Kstate(t, append(strings.Fields(line), "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
 		if o.Code != exitOK && o.Code != exitFound {
 			t.Errorf("%s: exit code %d: %s", line, o.Code, o.Err)
 		}
 	}
-	Kstate(t, "control", "--headless", "--properties", properties).Check(t, exitUsage, "", "authorizer.class.name")
+	clitest.Kstate(t, "control", "--headless", "--properties", properties).Check(t, exitUsage, "", "authorizer.class.name")
 }
 
 func TestAnExportGivesTheSameAnswers(t *testing.T) {
-	tree, properties := TreeFile(t, "two-of-three-in-sync"), brokersProperties(t)
-	saved := Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
+	tree, properties := clitest.TreeFile(t, "two-of-three-in-sync"), brokersProperties(t)
+	saved := clitest.Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
 	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
 		t.Errorf("the export is:\n%s", saved)
 	}
-	KstateWith(t, saved, "audit", "--json", "--tree", "-").Check(t, exitFound, Kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).Out, "")
-	KstateWith(t, saved, "export", "--tree", "-", "--out", "-").Check(t, exitOK, saved, "")
+	clitest.KstateWith(t, saved, "audit", "--json", "--tree", "-").Check(t, exitFound, clitest.Kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).Out, "")
+	clitest.KstateWith(t, saved, "export", "--tree", "-", "--out", "-").Check(t, exitOK, saved, "")
 	for _, flags := range [][]string{{"--override", "min.insync.replicas=2"}, {"--properties", "testdata/format2/defaults.properties"}} {
-		if o := KstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.Code != exitFound || strings.Contains(o.Out, RefusesProducers) {
+		if o := clitest.KstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.Code != exitFound || strings.Contains(o.Out, clitest.RefusesProducers) {
 			t.Errorf("%v does not win over the file: %s%s", flags, o.Out, o.Err)
 		}
 	}
 	broken := strings.Replace(saved, `"min.insync.replicas":"3"`, `"min.insync.replicas":"many"`, 1)
-	KstateWith(t, broken, "audit", "--tree", "-").Check(t, exitError, "", "field broker_settings")
+	clitest.KstateWith(t, broken, "audit", "--tree", "-").Check(t, exitError, "", "field broker_settings")
 }
 
 func inBundle(t *testing.T, bundle, name string) string {
@@ -87,17 +87,17 @@ func inBundle(t *testing.T, bundle, name string) string {
 
 func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
-		flags = append(flags, "--tree", TreeFile(t, "20"), "--out", "-")
-		Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
-		if versions := inBundle(t, Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
+		flags = append(flags, "--tree", clitest.TreeFile(t, "20"), "--out", "-")
+		clitest.Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
+		if versions := inBundle(t, clitest.Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
 			t.Error(versions)
 		}
 	}
 }
 
 func TestABundleHasTheGivenSettings(t *testing.T) {
-	args := []string{"bundle", "--tree", TreeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
-	plain, masked := Kstate(t, args...).Out, Kstate(t, append(args, "--mask", "hosts")...).Out
+	args := []string{"bundle", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
+	plain, masked := clitest.Kstate(t, args...).Out, clitest.Kstate(t, append(args, "--mask", "hosts")...).Out
 	for _, name := range []string{"versions.json", "tree.json"} {
 		if text := inBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
 			t.Errorf("%s: %s", name, text)
@@ -106,15 +106,15 @@ func TestABundleHasTheGivenSettings(t *testing.T) {
 			t.Errorf("%s, masked: %s", name, text)
 		}
 	}
-	if findings := inBundle(t, plain, "findings.json"); !strings.Contains(findings, RefusesProducers) {
+	if findings := inBundle(t, plain, "findings.json"); !strings.Contains(findings, clitest.RefusesProducers) {
 		t.Error(findings)
 	}
 }
 
 // The files in testdata/format2 never change.
 func TestStoredSettings(t *testing.T) {
-	Kstate(t, "audit", "--tree", "testdata/format2/tree.json").Check(t, exitFound, RefusesProducers, "")
-	past := LoadPast(t, "testdata/format2/bundle.zip")
+	clitest.Kstate(t, "audit", "--tree", "testdata/format2/tree.json").Check(t, exitFound, clitest.RefusesProducers, "")
+	past := clitest.LoadPast(t, "testdata/format2/bundle.zip")
 	end := timeline.FrameAt(&past.Frame, past.Frame.History, past.Last)
 	snap := past.Snapshot(end, timeline.Znodes(end), nil)
 	if h := state.ClusterOf(snap).Health(); h.UnderMinISR != 1 || !snap.Config.UncleanElection() {
@@ -123,24 +123,24 @@ func TestStoredSettings(t *testing.T) {
 }
 
 func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
-	o := Kstate(t, "audit", "--tree", TreeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
+	o := clitest.Kstate(t, "audit", "--tree", clitest.TreeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
 	if !strings.Contains(o.Out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.Out, "hunter2") {
 		t.Error(o.Out)
 	}
 }
 
 func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
-	tree := TreeFile(t, "20")
-	o := Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
+	tree := clitest.TreeFile(t, "20")
+	o := clitest.Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
 	o.Check(t, exitFound, "kstate why partition payments-0 --tree "+shell.Quote(tree)+" --override min.insync.replicas=2\n", "")
 
-	tree = TreeFile(t, "67")
-	Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree "+shell.Quote(tree)+"\n", "")
+	tree = clitest.TreeFile(t, "67")
+	clitest.Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree "+shell.Quote(tree)+"\n", "")
 }
 
 func TestStoredAnswers(t *testing.T) {
-	Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
-	if b := LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
+	clitest.Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is refused by its leader, broker 3", "")
+	if b := clitest.LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
 		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
 	}
 }

@@ -3,9 +3,9 @@ package cli
 import (
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestStoredShutdown(t *testing.T) {
-	Kstate(t, "audit", "--tree", Testdata+"format6/shutdown.json").Check(t, exitFound, "broker 2 is shutting down", "")
+	clitest.Kstate(t, "audit", "--tree", clitest.Testdata+"format6/shutdown.json").Check(t, exitFound, "broker 2 is shutting down", "")
 }

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // An export may hold a znode whose read had failed.
@@ -24,7 +24,7 @@ func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
 	const file = `{"format":1,"znodes":[{"path":"/brokers/ids"},{"path":"/controller_epoch","data":"1"},{"path":"/brokers/topics/a","error":"CODE(-127)"}]}`
 	// That there is no controller is certain, whatever the znode holds.
 	for command, code := range map[string]int{"check": exitFound, "audit": exitFound, "topics list": exitUnknown, "state": exitUnknown} {
-		r := KstateWith(t, file, strings.Fields(command+" --tree -")...)
+		r := clitest.KstateWith(t, file, strings.Fields(command+" --tree -")...)
 		r.Check(t, code, "", "")
 		if said := r.Out + r.Err; strings.Contains(said, "permission") || !strings.Contains(said, "/brokers/topics/a cannot be read: CODE(-127)") {
 			t.Errorf("%s does not name the true cause:\n%s%s", command, r.Out, r.Err)
@@ -46,7 +46,7 @@ func frameFrom(c net.Conn) []byte {
 }
 
 func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
-	address := ProxyTo(t, func(client, server net.Conn) net.Conn {
+	address := clitest.ProxyTo(t, func(client, server net.Conn) net.Conn {
 		hello := frameFrom(client)
 		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
 			return nil
@@ -58,15 +58,15 @@ func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
 		return client
 	})
 	const stale = "has no quorum and is in read-only mode, so its data may be stale"
-	Kstate(t, "topics", "list", "--zookeeper", address).Check(t, exitUnknown, "\n", stale)
+	clitest.Kstate(t, "topics", "list", "--zookeeper", address).Check(t, exitUnknown, "\n", stale)
 	for _, command := range []string{"check", "audit"} {
-		r := Kstate(t, command, "--zookeeper", address)
+		r := clitest.Kstate(t, command, "--zookeeper", address)
 		if r.Check(t, exitUnknown, "", "that is not certain, for the reason above"); strings.Count(r.Err, stale) != 1 || strings.Contains(r.Out, "healthy") || strings.Contains(r.Out, "Nothing is wrong") {
 			t.Errorf("%s says %q", command, r.Out)
 		}
 	}
-	Kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).Check(t, exitUnknown, "KSTATE UNKNOWN", stale)
-	Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
+	clitest.Kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).Check(t, exitUnknown, "KSTATE UNKNOWN", stale)
+	clitest.Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "nothing is wrong in what can be read, but`, stale)
 }
 
 // selfSigned makes a certificate with the common name zk1, and a file that has it.
@@ -86,10 +86,10 @@ func selfSigned(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
 
 func TestTheNameInZooKeepersCertificate(t *testing.T) {
 	cert, ca := selfSigned(t)
-	address := ProxyTo(t, func(client, _ net.Conn) net.Conn {
+	address := clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
 	})
-	Kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
+	clitest.Kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
 		"--zookeeper-tls-server-name", "zk0", "--zookeeper-tls-server-name", "zk1").Check(t, exitOK, "healthy", "")
 
 	named, namedCA := selfSigned(t, "zk2")
@@ -106,7 +106,7 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		conn, err := tls.Dial("tcp", ListenWith(t, func(client net.Conn) {
+		conn, err := tls.Dial("tcp", clitest.ListenWith(t, func(client net.Conn) {
 			tls.Server(client, &tls.Config{Certificates: []tls.Certificate{c.cert}}).Handshake()
 		}), opt.TLS)
 		if err == nil {

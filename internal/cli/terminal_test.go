@@ -12,7 +12,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/term"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -55,10 +55,10 @@ func troubledTree() string {
 }
 
 // onTerminal is the output of a command line on a terminal with colours, 80 columns wide.
-func onTerminal(in string, args ...string) Output {
+func onTerminal(in string, args ...string) clitest.Output {
 	var out, errs strings.Builder
-	code := Execute(context.Background(), args, strings.NewReader(in), &term.Terminal{Writer: &out, Width: 80, Colors: colorprofile.ANSI256}, &errs)
-	return Output{Code: code, Out: out.String(), Err: errs.String()}
+	code := clitest.Execute(context.Background(), args, strings.NewReader(in), &term.Terminal{Writer: &out, Width: 80, Colors: colorprofile.ANSI256}, &errs)
+	return clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 var styleSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
@@ -97,7 +97,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 		{"topics delete --topic events --dry-run", []string{"✗ This loses data.", "! WARNING: ", "nothing was written"}, []string{"\nThis loses data.\n", "\nWARNING: "}, "%!"},
 	} {
 		args := strings.Fields(c.args + " --tree -")
-		terminal, pipe := onTerminal(tree, args...), KstateWith(t, tree, args...)
+		terminal, pipe := onTerminal(tree, args...), clitest.KstateWith(t, tree, args...)
 		shown := styleSequence.ReplaceAllString(terminal.Out, "")
 		if shown == terminal.Out || terminal.Code != pipe.Code {
 			t.Errorf("%s: no colours, or exit codes %d and %d: %s", c.args, terminal.Code, pipe.Code, terminal.Err)
@@ -128,7 +128,7 @@ func TestPromisedFormsAreTheSameOnATerminal(t *testing.T) {
 	tree := troubledTree()
 	for _, line := range []string{"state --json", "check --format nagios", "check --format prometheus", "topics list", "topics describe"} {
 		args := strings.Fields(line + " --tree -")
-		terminal, pipe := onTerminal(tree, args...), KstateWith(t, tree, args...)
+		terminal, pipe := onTerminal(tree, args...), clitest.KstateWith(t, tree, args...)
 		if line == "topics describe" { // which alone gets colours
 			terminal.Out = styleSequence.ReplaceAllString(terminal.Out, "")
 		}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -66,7 +66,7 @@ func TestSettingsOfANewTopic(t *testing.T) {
 		{true, "compression.type=zstd --override inter.broker.protocol.version=1.1", exitError, "2.1 or newer, not 1.1"},
 	} {
 		args := strings.Fields("topics create --topic x --partitions 1 --replication-factor 1 --dry-run --config " + x.flags)
-		o := Kstate(t, append(args, "--tree", treeWithSettings(t, x.old, false, "orders", nil))...)
+		o := clitest.Kstate(t, append(args, "--tree", treeWithSettings(t, x.old, false, "orders", nil))...)
 		if o.Code != x.code || !strings.Contains(o.Out+o.Err, x.says) {
 			t.Errorf("%s: exit code %d, want %d and %q\n%s%s", x.flags, o.Code, x.code, x.says, o.Out, o.Err)
 		}
@@ -97,14 +97,14 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 		key, value, _ := strings.Cut(x.setting, "=")
 		args := append(strings.Fields("audit "+x.flags), "--tree", treeWithSettings(t, x.old, x.down, x.topic, map[string]string{key: value}))
 		var report struct{ Problems []model.Finding }
-		if o := Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &report) != nil {
+		if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &report) != nil {
 			t.Fatalf("%+v: %+v", x, o)
 		}
 		var found model.Finding
 		if i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == stops || f.Kind == may }); i >= 0 {
 			found = report.Problems[i]
 		}
-		if text := Kstate(t, args...).Out; found.Kind != x.kind || found.Severity != x.severity || !strings.Contains(text, x.remedy) {
+		if text := clitest.Kstate(t, args...).Out; found.Kind != x.kind || found.Severity != x.severity || !strings.Contains(text, x.remedy) {
 			t.Errorf("%+v: found %+v\n%s", x, found, text)
 		}
 	}

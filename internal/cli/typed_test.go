@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestValuesThatAreRefusedInFewWords(t *testing.T) {
@@ -14,7 +14,7 @@ func TestValuesThatAreRefusedInFewWords(t *testing.T) {
 		"reassign --dry-run --topic a --partition 0 --replicas 1" + strings.Repeat(",2", 1000):  "--replicas: too large",
 		"topics create --dry-run --topic a --replica-assignment 1" + strings.Repeat(":2", 1000): "--replica-assignment: too large",
 	} {
-		o := KstateWith(t, "", append(strings.Fields(args), "--tree", "-")...)
+		o := clitest.KstateWith(t, "", append(strings.Fields(args), "--tree", "-")...)
 		if o.Code != exitUsage || !strings.Contains(o.Err, want) || len(o.Err) > 300 {
 			t.Errorf("%.60s: exit code %d, %.400s", args, o.Code, o.Err)
 		}

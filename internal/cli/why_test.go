@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestWhy(t *testing.T) {
@@ -40,43 +40,43 @@ func TestWhy(t *testing.T) {
 		{"leadership x", "01-delete-dead-replica-after-failover", exitUsage, "", "takes no arguments"},
 	} {
 		args := append([]string{"why"}, strings.Fields(x.args)...)
-		Kstate(t, append(args, "--tree", Reports+x.report+".json")...).Check(t, x.code, x.out, x.err)
+		clitest.Kstate(t, append(args, "--tree", clitest.Reports+x.report+".json")...).Check(t, x.code, x.out, x.err)
 	}
 }
 
 func TestWhyWithoutPermission(t *testing.T) {
 	blind := `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"}]}`
-	KstateWith(t, blind, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "", "no permission to read /brokers/ids")
+	clitest.KstateWith(t, blind, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "", "no permission to read /brokers/ids")
 	state := `{"format": 1, "znodes": [{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1}", "ephemeral": true},
 		{"path": "/brokers/topics/t", "data": "{\"partitions\":{\"0\":[1]}}"}, {"path": "/brokers/topics/t/partitions/0/state", "error": "NoAuth"}]}`
-	KstateWith(t, state, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "It is not known whether t-0 is online", "NoAuth")
-	KstateWith(t, state, "why", "topic", "nothing", "--tree", "-").Check(t, exitError, "", "there is no topic nothing")
+	clitest.KstateWith(t, state, "why", "partition", "t-0", "--tree", "-").Check(t, exitUnknown, "It is not known whether t-0 is online", "NoAuth")
+	clitest.KstateWith(t, state, "why", "topic", "nothing", "--tree", "-").Check(t, exitError, "", "there is no topic nothing")
 }
 
 // A broker that is the controller is registered, too. kstate is not, and says so in
 // /controller.
 func TestWhyOfKstateAsTheController(t *testing.T) {
-	for data, want := range map[string]Output{
+	for data, want := range map[string]clitest.Output{
 		`{\"version\":1,\"brokerid\":1000}`:                   {Code: exitFound, Out: "The controller, broker 1000, is not registered"},
 		`{\"version\":2,\"brokerid\":1000,\"by\":\"kstate\"}`: {Code: exitOK, Out: "Broker 1000 is the controller"},
 	} {
 		tree := `{"format": 1, "znodes": [{"path": "/controller", "data": "` + data + `", "ephemeral": true}, {"path": "/brokers/ids"}, {"path": "/brokers/topics"}]}`
-		KstateWith(t, tree, "why", "controller", "--tree", "-").Check(t, want.Code, want.Out, "")
+		clitest.KstateWith(t, tree, "why", "controller", "--tree", "-").Check(t, want.Code, want.Out, "")
 	}
 }
 
 // Explains every subject of each report's tree. Text and JSON must agree.
 func TestWhyOfEveryReport(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(Reports + "*.json")
+	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d report trees: %v", len(files), err)
 	}
 	for _, file := range files {
 		for _, args := range [][]string{{"leadership"}, {"controller"}} {
 			args = append([]string{"why"}, args...)
-			text := Kstate(t, append(args, "--tree", file)...)
-			o := Kstate(t, append(args, "--json", "--tree", file)...)
+			text := clitest.Kstate(t, append(args, "--tree", file)...)
+			o := clitest.Kstate(t, append(args, "--json", "--tree", file)...)
 			var e struct{ Found, Undecided *bool }
 			if err := json.Unmarshal([]byte(o.Out), &e); err != nil || e.Found == nil || o.Code != text.Code || (o.Code == exitFound) != (*e.Found && !*e.Undecided) || text.Out == "" {
 				t.Errorf("%v --tree %s: exit codes %d and %d, %v", args, file, text.Code, o.Code, err)

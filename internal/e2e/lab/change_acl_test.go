@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -19,13 +19,13 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 	t.Parallel()
 	operator := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("ops:other")}
 	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, TreeFile(t, "52")), operator, everybody)
-	c := NewChanger(t, addr)
+	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, clitest.TreeFile(t, "52")), operator, everybody)
+	c := clitest.NewChanger(t, addr)
 	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.With("", create).Check(t, ExitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
-	c.With("", create+" --zookeeper-digest eve:other").Check(t, ExitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
+	c.With("", create).Check(t, clitest.ExitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, give that user with --zookeeper-digest")
+	c.With("", create+" --zookeeper-digest eve:other").Check(t, clitest.ExitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
 	allowed := c.With("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
-	if allowed.Check(t, ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.Out, "may create") {
+	if allowed.Check(t, clitest.ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.Out, "may create") {
 		t.Errorf("a warning for who has the right:\n%s", allowed.Out)
 	}
 	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
@@ -49,9 +49,9 @@ func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
 
 func TestSetACLOnAnOpenClusterNeedsALogin(t *testing.T) {
 	t.Parallel()
-	c := NewChanger(t, Serve(t, labtest.LoadTree(t, TreeFile(t, "52"))))
+	c := clitest.NewChanger(t, clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "52"))))
 	c.With("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
-		Check(t, ExitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
+		Check(t, clitest.ExitError, "ZooKeeper will refuse this", "INVALIDACL: nothing was written: zookeeper.set.acl in the given settings")
 }
 
 // A controller's znodes get its own identity, which has to be that of the brokers.
@@ -60,10 +60,10 @@ func TestControlNeedsTheBrokersIdentity(t *testing.T) {
 	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
 	_, addr := labtest.ServeTree(t, &state.File{Znodes: []state.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}}}, everybody)
 	control := []string{"--zookeeper", addr, "--listener", "127.0.0.1:0", "--override", "zookeeper.set.acl=true"}
-	refused := func(flags ...string) Output {
-		return Kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
+	refused := func(flags ...string) clitest.Output {
+		return clitest.Kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
 	}
-	refused().Check(t, ExitUsage, "", "there are no credentials for ZooKeeper")
-	refused("--zookeeper-digest", "ops:other").Check(t, ExitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
-	StartControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).Says("listening on")
+	refused().Check(t, clitest.ExitUsage, "", "there are no credentials for ZooKeeper")
+	refused("--zookeeper-digest", "ops:other").Check(t, clitest.ExitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
+	clitest.StartControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).Says("listening on")
 }

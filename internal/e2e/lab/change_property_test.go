@@ -16,7 +16,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/wait"
@@ -86,7 +86,7 @@ var consequences = regexp.MustCompile(`^(all records of the topic are lost|recor
 	`until the new controller has started|\S+ has \d replicas? and will have)`)
 
 type planProperty struct {
-	*Changer
+	*clitest.Changer
 	controller string // its address
 	rand       *rand.Rand
 	live       []int32
@@ -98,10 +98,10 @@ type planProperty struct {
 // newPlanProperty starts a cluster on which one broker has lost its leaderships. With an odd seed
 // that broker is still down, and one partition never had a leader.
 func newPlanProperty(t *testing.T, seed uint64) *planProperty {
-	zookeeper := Keeper(t)
-	p := &planProperty{Changer: NewChanger(t, zookeeper.Addr()+"/kafka"), rand: rand.New(rand.NewPCG(seed, 1)), healthy: seed%2 == 0}
+	zookeeper := clitest.Keeper(t)
+	p := &planProperty{Changer: clitest.NewChanger(t, zookeeper.Addr()+"/kafka"), rand: rand.New(rand.NewPCG(seed, 1)), healthy: seed%2 == 0}
 	protocol := []model.InterBrokerProtocol{model.LatestIBP, model.LatestIBP, model.IBP_2_8_IV1, model.IBP_2_7_IV2}[p.rand.IntN(4)]
-	control := StartControl(t, "--zookeeper", p.Addr, "--listener", "127.0.0.1:0", "--inter-broker-protocol", protocol.String(), "--override", "auto.leader.rebalance.enable=false")
+	control := clitest.StartControl(t, "--zookeeper", p.Addr, "--listener", "127.0.0.1:0", "--inter-broker-protocol", protocol.String(), "--override", "auto.leader.rebalance.enable=false")
 	p.controller = control.Says(`listening on PLAINTEXT://(\S+)`)[1]
 	control.Says(`is the controller, epoch 1`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{zookeeper.Addr()}, Chroot: "/kafka"})
@@ -112,7 +112,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	for i := range 1 + p.rand.IntN(3) {
@@ -123,7 +123,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 		for factor, n := 2+p.rand.IntN(2), 1+p.rand.IntN(3); len(lists) < n; {
 			lists = append(lists, p.replicas(factor, ":"))
 		}
-		p.JSON(ExitOK, "topics create --topic "+name+" --replica-assignment "+strings.Join(lists, ","))
+		p.JSON(clitest.ExitOK, "topics create --topic "+name+" --replica-assignment "+strings.Join(lists, ","))
 	}
 	victim := p.pick(1)[0]
 	session := brokers.Broker(victim).SessionID()
@@ -135,7 +135,7 @@ func newPlanProperty(t *testing.T, seed uint64) *planProperty {
 		})
 	})
 	if p.healthy {
-		if err := brokers.Broker(victim).Start(Soon(t)); err != nil {
+		if err := brokers.Broker(victim).Start(clitest.Soon(t)); err != nil {
 			t.Fatal(err)
 		}
 		p.awaitExport("all replicas are in sync", func(f *state.Snapshot) bool { return state.ClusterOf(f).Health().UnderReplicated == 0 })
@@ -167,7 +167,7 @@ func (p *planProperty) replicas(n int, separator string) string {
 func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool) {
 	p.T.Helper()
 	var f *state.Snapshot
-	reached := wait.Within(Timeout, func() bool {
+	reached := wait.Within(clitest.Timeout, func() bool {
 		_, f = p.export()
 		return holds(f)
 	})
@@ -179,7 +179,7 @@ func (p *planProperty) awaitExport(what string, holds func(*state.Snapshot) bool
 func (p *planProperty) export(flags ...string) (path string, f *state.Snapshot) {
 	p.T.Helper()
 	path = filepath.Join(p.T.TempDir(), "tree.json")
-	Kstate(p.T, append([]string{"export", "--zookeeper", p.Addr, "--out", path}, flags...)...).Check(p.T, ExitOK, "", "")
+	clitest.Kstate(p.T, append([]string{"export", "--zookeeper", p.Addr, "--out", path}, flags...)...).Check(p.T, clitest.ExitOK, "", "")
 	return path, labtest.LoadSnapshot(p.T, path)
 }
 
@@ -193,7 +193,7 @@ func (p *planProperty) check(c writingCommand) {
 	}
 	line += " " + strings.Join(asking, " ")
 	path, before := p.export(asking...)
-	saved := reportOf(t, Kstate(t, append(strings.Fields(line), "--dry-run", "--tree", path)...))
+	saved := reportOf(t, clitest.Kstate(t, append(strings.Fields(line), "--dry-run", "--tree", path)...))
 	live := reportOf(t, p.With("", line+" --yes"))
 	if a, b := planText(saved.Plan), planText(live.Plan); a != b {
 		t.Fatalf("%s: the plan for the export is\n%s\nand for the cluster\n%s", line, a, b)
@@ -210,7 +210,7 @@ func (p *planProperty) check(c writingCommand) {
 	p.awaitExport(line+" has led to\n"+want, func(f *state.Snapshot) bool { return standingOf(f) == want })
 }
 
-func reportOf(t *testing.T, o Output) (r ChangeOutput) {
+func reportOf(t *testing.T, o clitest.Output) (r clitest.ChangeOutput) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(o.Out), &r); err != nil || r.Plan == nil {
 		t.Fatalf("no plan: %v\n%s%s", err, o.Out, o.Err)
@@ -221,16 +221,16 @@ func reportOf(t *testing.T, o Output) (r ChangeOutput) {
 var newTopicID = regexp.MustCompile(`topic_id\\":\\"[^\\]*`)
 
 // planText is a plan without the random id of a new topic, and what depends on its source.
-func planText(plan *PlanOutput) string {
+func planText(plan *clitest.PlanOutput) string {
 	same := *plan
 	same.Source = ""
-	same.Checks = slices.DeleteFunc(slices.Clone(same.Checks), func(c CheckOutput) bool { return c.What == "the brokers belong to this cluster" })
+	same.Checks = slices.DeleteFunc(slices.Clone(same.Checks), func(c clitest.CheckOutput) bool { return c.What == "the brokers belong to this cluster" })
 	text, _ := json.MarshalIndent(same, "", " ")
 	return newTopicID.ReplaceAllString(string(text), "")
 }
 
 // standingAfter is the cluster after a command, on a copy of all of it.
-func standingAfter(t *testing.T, before *state.Snapshot, command writingCommand, r ChangeOutput) string {
+func standingAfter(t *testing.T, before *state.Snapshot, command writingCommand, r clitest.ChangeOutput) string {
 	t.Helper()
 	kinds := map[string]model.OpKind{"create": model.OpCreate, "set": model.OpSet, "delete": model.OpDelete}
 	var ops []model.Op

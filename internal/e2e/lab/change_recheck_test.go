@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -35,7 +35,7 @@ var everyChange = []string{
 	"migrate back --clean",
 }
 
-func readBusyLab(b *BusyLab) *state.Cluster {
+func readBusyLab(b *clitest.BusyLab) *state.Cluster {
 	b.Settled()
 	snap, err := source.Live{ZooKeeper: zkwatch.Options{Servers: b.Changer.Addr}}.Snapshot(b.T.Context(), source.ControllerZnodes)
 	if err != nil {
@@ -48,33 +48,33 @@ func readBusyLab(b *BusyLab) *state.Cluster {
 type disturbance struct {
 	name      string
 	unrelated bool // to every change
-	happen    func(*BusyLab)
+	happen    func(*clitest.BusyLab)
 }
 
 var disturbances = []disturbance{
-	{"a broker dies", false, func(b *BusyLab) { b.Cut(1 + b.Rand.Int32N(3)) }},
-	{"the topic is created again", false, func(b *BusyLab) {
-		b.Changer.JSON(ExitOK, "topics delete --topic t")
+	{"a broker dies", false, func(b *clitest.BusyLab) { b.Cut(1 + b.Rand.Int32N(3)) }},
+	{"the topic is created again", false, func(b *clitest.BusyLab) {
+		b.Changer.JSON(clitest.ExitOK, "topics delete --topic t")
 		lists := strings.TrimSuffix(strings.Repeat("1:2,", len(b.Topic.Assignment)), ",")
-		b.Changer.JSON(ExitOK, "topics create --topic t --replica-assignment "+lists)
+		b.Changer.JSON(clitest.ExitOK, "topics create --topic t --replica-assignment "+lists)
 	}},
-	{"other moves end", false, func(b *BusyLab) {
+	{"other moves end", false, func(b *clitest.BusyLab) {
 		b.Do(model.HealBroker{Broker: 4})
-		b.Changer.JSON(ExitOK, "reassign --topic t --partition 0 --replicas 2,4")
+		b.Changer.JSON(clitest.ExitOK, "reassign --topic t --partition 0 --replicas 2,4")
 		b.Await("the move ends", func(f *model.Frame) bool { return !f.View.IsBeingReassigned(model.TP("moving", 0)) })
 	}},
-	{"the controller changes", false, func(b *BusyLab) { b.Changer.JSON(ExitOK, "controller move") }},
-	{"a log grows, and another topic is created", true, func(b *BusyLab) {
+	{"the controller changes", false, func(b *clitest.BusyLab) { b.Changer.JSON(clitest.ExitOK, "controller move") }},
+	{"a log grows, and another topic is created", true, func(b *clitest.BusyLab) {
 		b.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
-		b.Changer.JSON(ExitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
+		b.Changer.JSON(clitest.ExitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
 	}},
 }
 
 // carryOut returns what a command has changed after its confirmation.
-func carryOut(b *BusyLab, line string, meanwhile func(*BusyLab)) (changes map[string]string, written bool) {
+func carryOut(b *clitest.BusyLab, line string, meanwhile func(*clitest.BusyLab)) (changes map[string]string, written bool) {
 	switch {
 	case strings.HasPrefix(line, "elect restore"):
-		b.Changer.JSON(ExitOK, b.Expand("elect drain --broker 1 --topic t --save FILE"))
+		b.Changer.JSON(clitest.ExitOK, b.Expand("elect drain --broker 1 --topic t --save FILE"))
 	case strings.HasPrefix(line, "migrate"):
 		b.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(`{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`)})
 	}
@@ -87,7 +87,7 @@ func carryOut(b *BusyLab, line string, meanwhile func(*BusyLab)) (changes map[st
 	})
 	b.T.Log(said)
 	written = b.Changer.Records() > records
-	if !written && (code != ExitError || !strings.Contains(said, "nothing was written, because")) {
+	if !written && (code != clitest.ExitError || !strings.Contains(said, "nothing was written, because")) {
 		b.T.Errorf("exit code %d, although nothing was written", code)
 	}
 	return changesBetween(planned, answered, readBusyLab(b)), written
@@ -137,14 +137,14 @@ func TestNothingIsWrittenOrWhatWasConfirmed(t *testing.T) {
 		line := everyChange[int(seed)%len(everyChange)]
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
-			confirmed, _ := carryOut(StartBusyLab(t, seed), line, func(*BusyLab) {})
+			confirmed, _ := carryOut(clitest.StartBusyLab(t, seed), line, func(*clitest.BusyLab) {})
 			if len(confirmed) == 0 {
 				t.Fatalf("%s changes nothing", line)
 			}
 			for i := range rounds.Of(2, len(disturbances)) {
 				d := disturbances[(int(seed)+4*i)%len(disturbances)]
 				t.Run(d.name, func(t *testing.T) {
-					changes, written := carryOut(StartBusyLab(t, seed), line, d.happen)
+					changes, written := carryOut(clitest.StartBusyLab(t, seed), line, d.happen)
 					if (written || d.unrelated || len(changes) > 0) && !maps.Equal(changes, confirmed) {
 						t.Errorf("%s has changed\n%v\nand this was confirmed:\n%v", line, changes, confirmed)
 					}
@@ -159,8 +159,10 @@ func TestARecheckKeepsTheConfirmedChoices(t *testing.T) {
 	t.Parallel()
 	d, c := skewedLab(t, 4)
 	for i, line := range []string{"elect drain --broker 1 --save " + filepath.Join(t.TempDir(), "order.json"), "topics create --topic new --partitions 3 --replication-factor 2"} {
-		code, said := c.ConfirmAfter(line, func() { c.JSON(ExitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i)) })
-		if code != ExitOK {
+		code, said := c.ConfirmAfter(line, func() {
+			c.JSON(clitest.ExitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i))
+		})
+		if code != clitest.ExitOK {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
 	}
@@ -175,17 +177,17 @@ func TestADrainIsDoneOnlyIfItsGoalHolds(t *testing.T) {
 	} {
 		_, c := skewedLab(t, 2)
 		drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + filepath.Join(t.TempDir(), "order.json")
-		code, said := meanwhile(c, drain, "1 of 2 batches", func(func()) { c.JSON(ExitOK, other) })
-		if code != ExitFound || !strings.Contains(said, want) {
+		code, said := meanwhile(c, drain, "1 of 2 batches", func(func()) { c.JSON(clitest.ExitOK, other) })
+		if code != clitest.ExitFound || !strings.Contains(said, want) {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
-		c.JSON(ExitOK, drain)
+		c.JSON(clitest.ExitOK, drain)
 	}
 }
 
 func TestADrainWarnsOfUndoingAnother(t *testing.T) {
 	t.Parallel()
 	_, c := skewedLab(t, 12)
-	c.JSON(ExitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
-	c.With("", "elect drain --broker 2 --dry-run").Check(t, ExitOK, "drain them together: --broker 1,2", "")
+	c.JSON(clitest.ExitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
+	c.With("", "elect drain --broker 2 --dry-run").Check(t, clitest.ExitOK, "drain them together: --broker 1,2", "")
 }

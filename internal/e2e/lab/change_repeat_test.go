@@ -9,7 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/wait"
@@ -17,23 +17,23 @@ import (
 )
 
 // interrupts runs a command, and presses Ctrl-C as soon as it has written its change.
-func interrupts(c *Changer, line string) {
+func interrupts(c *clitest.Changer, line string) {
 	c.T.Helper()
 	ctx, interrupt := context.WithCancel(c.T.Context())
 	defer interrupt()
-	var out, errs SharedText
+	var out, errs clitest.SharedText
 	code := make(chan int, 1)
 	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.Addr, "--audit-log", c.Log)
-	go func() { code <- Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
+	go func() { code <- clitest.Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
 	wait.For(c.T, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
 	interrupt()
-	if code := <-code; code != ExitUnknown && code != ExitFound {
+	if code := <-code; code != clitest.ExitUnknown && code != clitest.ExitFound {
 		c.T.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
 	}
 }
 
 // repeats runs a command whose work is held up. It must not call that done, and must write nothing more.
-func repeats(c *Changer, line string, want int) {
+func repeats(c *clitest.Changer, line string, want int) {
 	c.T.Helper()
 	records := c.Records()
 	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
@@ -55,25 +55,25 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 		goal     string // the replicas and leader of t-0, if the command then exits with 0
 	}
 	changes := []change{
-		{line: "reassign --replace-broker 1 --topic t", copies: true, repeated: ExitUnknown, goal: "3,2 led by 3"},
-		{line: "reassign --replication-factor 3 --topic t", copies: true, repeated: ExitUnknown, goal: "1,2,3 led by 1"},
+		{line: "reassign --replace-broker 1 --topic t", copies: true, repeated: clitest.ExitUnknown, goal: "3,2 led by 3"},
+		{line: "reassign --replication-factor 3 --topic t", copies: true, repeated: clitest.ExitUnknown, goal: "1,2,3 led by 1"},
 	}
 	if rounds.Thorough() {
 		changes = append(changes, []change{
-			{line: "reassign --replace-broker 1 --topic t", repeated: ExitUnknown, goal: "3,2 led by 3"},
-			{line: "reassign --replication-factor 3 --topic t", repeated: ExitUnknown, goal: "1,2,3 led by 1"},
-			{line: "reassign --topic t --partition 0 --replicas 1,3", copies: true, repeated: ExitUnknown, goal: "1,3 led by 1"},
-			{line: "reassign --topic t --partition 0 --replicas 2,1", repeated: ExitUnknown, goal: "2,1 led by 1"},
-			{line: "topics create new --replica-assignment 1:2", repeated: ExitError},
-			{line: "topics alter t --partitions 3", repeated: ExitError},
-			{line: "topics delete t", repeated: ExitError},
-			{line: "topics delete t --cancel", before: "topics delete t --timeout 0", repeated: ExitError},
-			{line: "controller move", repeated: ExitError},
-			{line: "elect run --topic t", before: "reassign --topic t --partition 0 --replicas 2,1", repeated: ExitError, goal: "2,1 led by 2"},
-			{line: "elect run --topic t --leader 2", repeated: ExitError, goal: "2,1 led by 2"},
-			{line: "elect drain --topic t --broker 1", repeated: ExitError, goal: "2,1 led by 2"},
-			{line: "elect balance --topic t", repeated: ExitError},
-			{line: "elect restore ORDER", before: "elect drain --topic t --broker 1 --save ORDER", repeated: ExitError, goal: "1,2 led by 1"},
+			{line: "reassign --replace-broker 1 --topic t", repeated: clitest.ExitUnknown, goal: "3,2 led by 3"},
+			{line: "reassign --replication-factor 3 --topic t", repeated: clitest.ExitUnknown, goal: "1,2,3 led by 1"},
+			{line: "reassign --topic t --partition 0 --replicas 1,3", copies: true, repeated: clitest.ExitUnknown, goal: "1,3 led by 1"},
+			{line: "reassign --topic t --partition 0 --replicas 2,1", repeated: clitest.ExitUnknown, goal: "2,1 led by 1"},
+			{line: "topics create new --replica-assignment 1:2", repeated: clitest.ExitError},
+			{line: "topics alter t --partitions 3", repeated: clitest.ExitError},
+			{line: "topics delete t", repeated: clitest.ExitError},
+			{line: "topics delete t --cancel", before: "topics delete t --timeout 0", repeated: clitest.ExitError},
+			{line: "controller move", repeated: clitest.ExitError},
+			{line: "elect run --topic t", before: "reassign --topic t --partition 0 --replicas 2,1", repeated: clitest.ExitError, goal: "2,1 led by 2"},
+			{line: "elect run --topic t --leader 2", repeated: clitest.ExitError, goal: "2,1 led by 2"},
+			{line: "elect drain --topic t --broker 1", repeated: clitest.ExitError, goal: "2,1 led by 2"},
+			{line: "elect balance --topic t", repeated: clitest.ExitError},
+			{line: "elect restore ORDER", before: "elect drain --topic t --broker 1 --save ORDER", repeated: clitest.ExitError, goal: "1,2 led by 1"},
 		}...)
 	}
 	for _, x := range changes {
@@ -81,20 +81,20 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			t.Parallel()
 			d := labtest.Start(t, lab.Options{Brokers: 3})
 			d.Up()
-			c, follower := NewChanger(t, d.Cluster().Addr()), d.Cluster().Cluster().Broker(3)
+			c, follower := clitest.NewChanger(t, d.Cluster().Addr()), d.Cluster().Cluster().Broker(3)
 			order := strings.NewReplacer("ORDER", filepath.Join(t.TempDir(), "order.json"))
 			line := order.Replace(x.line)
-			c.JSON(ExitOK, "topics create t --replica-assignment 1:2,1:2")
+			c.JSON(clitest.ExitOK, "topics create t --replica-assignment 1:2,1:2")
 			d.Settled()
 			if strings.Contains(line, "--cancel") {
 				d.Cut(2)
 			}
 			if x.before != "" {
-				c.JSON(ExitOK, order.Replace(x.before))
+				c.JSON(clitest.ExitOK, order.Replace(x.before))
 				d.Settled()
 			}
 			if x.copies {
-				follower.SetBehavior(Lagging)
+				follower.SetBehavior(clitest.Lagging)
 			} else {
 				d.Pause()
 			}
@@ -103,8 +103,8 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 				d.Await("the copying", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP("t", 0)) && labtest.Idle(f) })
 			}
 			repeats(c, line, x.repeated)
-			if x.repeated == ExitUnknown {
-				if r := c.JSON(ExitOK, line+" --timeout 0"); r.Plan.Verdict != "in-progress" || r.Written {
+			if x.repeated == clitest.ExitUnknown {
+				if r := c.JSON(clitest.ExitOK, line+" --timeout 0"); r.Plan.Verdict != "in-progress" || r.Written {
 					t.Errorf("told not to wait: %+v", r.Plan)
 				}
 			}
@@ -113,10 +113,10 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 			}
 			follower.SetBehavior(broker.Behavior{})
 			d.Continue()
-			if x.repeated == ExitError {
-				wait.For(t, "the end of the request", func() bool { return c.With("", line+" --dry-run").Code == ExitOK })
+			if x.repeated == clitest.ExitError {
+				wait.For(t, "the end of the request", func() bool { return c.With("", line+" --dry-run").Code == clitest.ExitOK })
 			}
-			c.JSON(ExitOK, line)
+			c.JSON(clitest.ExitOK, line)
 			_, now := (&planProperty{Changer: c}).export()
 			p := state.ClusterOf(now).View().Partition(model.TP("t", 0))
 			if have := model.JoinIDs(p.Assignment.Replicas) + " led by " + model.LeaderName(p.Leader()); have != x.goal {
@@ -128,9 +128,9 @@ func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
 
 func TestARepeatedWayBackIsNotCalledDone(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f) // which has no broker that could become the controller
-	c := NewChanger(t, addr+f.Chroot)
+	c := clitest.NewChanger(t, addr+f.Chroot)
 	interrupts(c, "migrate back")
-	repeats(c, "migrate back", ExitUnknown)
+	repeats(c, "migrate back", clitest.ExitUnknown)
 }

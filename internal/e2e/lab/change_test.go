@@ -13,7 +13,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
@@ -25,10 +25,10 @@ func TestChangesOfALab(t *testing.T) {
 	t.Parallel()
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
-	c := NewChanger(t, d.Cluster().Addr())
-	done := func(line string) ChangeOutput {
+	c := clitest.NewChanger(t, d.Cluster().Addr())
+	done := func(line string) clitest.ChangeOutput {
 		t.Helper()
-		r := c.JSON(ExitOK, line)
+		r := c.JSON(clitest.ExitOK, line)
 		if !r.Written || r.Outcome == nil || r.Outcome.State != "done" {
 			t.Fatalf("%s: %+v %+v", line, r, r.Outcome)
 		}
@@ -52,7 +52,7 @@ func TestChangesOfALab(t *testing.T) {
 	if e := r.Elections["new-0"]; e == nil || e.Leader == nil || *e.Leader != 5-leader || e.Error != nil || len(e.ISR) != 2 {
 		t.Errorf("elections %+v", r.Elections)
 	}
-	if r := c.JSON(ExitOK, "elect run --strategy preferred --all"); r.Written || !strings.Contains(r.Plan.Nothing, "every partition is led by its preferred replica") {
+	if r := c.JSON(clitest.ExitOK, "elect run --strategy preferred --all"); r.Written || !strings.Contains(r.Plan.Nothing, "every partition is led by its preferred replica") {
 		t.Errorf("an election that nobody needs: %+v", r.Plan)
 	}
 	epoch := d.Frame().Controller.Epoch
@@ -67,7 +67,7 @@ func TestChangesOfALab(t *testing.T) {
 		{"reassign --topic orders --partition 0 --replicas 1,9", "broker 9 is down or does not exist; choose from 1,2,3"},
 		{"elect run --strategy preferred --topic nosuch", "there is no topic nosuch"},
 	} {
-		if r := c.JSON(ExitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
+		if r := c.JSON(clitest.ExitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
 			t.Errorf("%s: %+v", refused.line, r)
 		}
 	}
@@ -83,68 +83,68 @@ func TestADeletionThatWaitsByCommand(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	d.Cut(3)
-	c := NewChanger(t, d.Cluster().Addr())
-	r := c.JSON(ExitFound, "topics delete --topic orders --timeout 4000")
+	c := clitest.NewChanger(t, d.Cluster().Addr())
+	r := c.JSON(clitest.ExitFound, "topics delete --topic orders --timeout 4000")
 	if !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), "the deletion of orders waits for broker 3") {
 		t.Errorf("%+v %+v", r, r.Outcome)
 	}
-	if r := c.JSON(ExitError, "topics delete --topic orders"); r.Written || !strings.Contains(r.Error, "topic orders is being deleted") {
+	if r := c.JSON(clitest.ExitError, "topics delete --topic orders"); r.Written || !strings.Contains(r.Error, "topic orders is being deleted") {
 		t.Errorf("deleted twice: %+v", r)
 	}
 }
 
 func TestConsent(t *testing.T) {
-	store, c := PlainCluster(t)
-	topic, marker := TopicOf(t)
+	store, c := clitest.PlainCluster(t)
+	topic, marker := clitest.TopicOf(t)
 	there := func() bool { _, code := store.Exists(marker); return code == server.OK }
 	before := store.Zxid()
-	c.With("", "topics delete --topic "+topic+" --dry-run").Check(t, ExitOK, "--dry-run: nothing was written", "")
+	c.With("", "topics delete --topic "+topic+" --dry-run").Check(t, clitest.ExitOK, "--dry-run: nothing was written", "")
 	if n := store.Zxid() - before; n != 2 || c.Records() != 0 {
 		t.Errorf("%d transactions, want a session's begin and end; %d records", n, c.Records())
 	}
 	for _, typed := range []string{"", "\n", topic + "x\n", "y\n", strings.ToUpper(topic) + "\n"} {
-		c.With(typed, "topics delete --topic "+topic).Check(t, ExitError, "Type "+topic, "nothing was written")
+		c.With(typed, "topics delete --topic "+topic).Check(t, clitest.ExitError, "Type "+topic, "nothing was written")
 	}
 	if there() || c.Records() != 0 {
 		t.Fatal("it was written without consent")
 	}
-	Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.Addr, "--audit-log", belowAFile).Check(t, ExitError, "", "audit log "+belowAFile)
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--yes", "--zookeeper", c.Addr, "--audit-log", belowAFile).Check(t, clitest.ExitError, "", "audit log "+belowAFile)
 	if there() {
 		t.Fatal("it was written without a record")
 	}
-	c.With(topic+"\n", "topics delete --topic "+topic+" --timeout 0").Check(t, ExitOK, "written", "")
+	c.With(topic+"\n", "topics delete --topic "+topic+" --timeout 0").Check(t, clitest.ExitOK, "written", "")
 	if !there() || c.Records() != 2 {
 		t.Errorf("the marker is there: %v; %d records", there(), c.Records())
 	}
-	c.With("", "controller move --yes --timeout 300").Check(t, ExitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
+	c.With("", "controller move --yes --timeout 300").Check(t, clitest.ExitUnknown, "nobody has taken over yet", "written, but not finished within 300ms")
 }
 
 func TestWithoutPermission(t *testing.T) {
-	store, c := PlainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	topic, marker := TopicOf(t)
-	c.With("", "topics delete --topic "+topic+" --yes").Check(t, ExitUnknown, "", "NOAUTH: permission denied; nothing was written")
+	store, c := clitest.PlainCluster(t, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
+	topic, marker := clitest.TopicOf(t)
+	c.With("", "topics delete --topic "+topic+" --yes").Check(t, clitest.ExitUnknown, "", "NOAUTH: permission denied; nothing was written")
 	if _, code := store.Exists(marker); code != server.NoNode || c.Records() != 2 {
 		t.Errorf("the marker: %v; %d records", code, c.Records())
 	}
-	c.With("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").Check(t, ExitOK, "written", "")
+	c.With("", "topics delete --topic "+topic+" --yes --timeout 0 --zookeeper-digest kafka:secret").Check(t, clitest.ExitOK, "written", "")
 }
 
 func TestPlansOnATreeFile(t *testing.T) {
-	topic, _ := TopicOf(t)
-	file := Reports + "35-auto-rebalance-imbalance.json"
-	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").Check(t, ExitOK, "create /admin/delete_topics/"+topic, "")
-	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").Check(t, ExitError, "NO ", "false in --override")
-	Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, ExitUsage, "", "kstate only changes live clusters")
-	Kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").Check(t, ExitOK, `"path": "/admin/preferred_replica_election"`, "")
-	Kstate(t, "topics", "delete", "--topic", topic, "--tree", Reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, ExitError, "", "KRaft controller")
+	topic, _ := clitest.TopicOf(t)
+	file := clitest.Reports + "35-auto-rebalance-imbalance.json"
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run").Check(t, clitest.ExitOK, "create /admin/delete_topics/"+topic, "")
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file, "--dry-run", "--override", "delete.topic.enable=false").Check(t, clitest.ExitError, "NO ", "false in --override")
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", file).Check(t, clitest.ExitUsage, "", "kstate only changes live clusters")
+	clitest.Kstate(t, "elect", "run", "--strategy", "preferred", "--all", "--tree", file, "--dry-run", "--json").Check(t, clitest.ExitOK, `"path": "/admin/preferred_replica_election"`, "")
+	clitest.Kstate(t, "topics", "delete", "--topic", topic, "--tree", clitest.Reports+"40-kraft-controller-left-behind.json", "--dry-run").Check(t, clitest.ExitError, "", "KRaft controller")
 	list := filepath.Join(t.TempDir(), "moves.json")
 	if err := os.WriteFile(list, []byte(`{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[1],"log_dirs":["any"]}]}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--dry-run").Check(t, ExitOK, "create /admin/reassign_partitions", "")
-	Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--verify").Check(t, ExitFound, "not as asked for", "")
-	Kstate(t, "reassign", "--list", "--tree", file).Check(t, ExitOK, "no partition is being reassigned", "")
-	Kstate(t, "reassign", "--list", "--json", "--tree", Reports+"69-reassignment-target-dead.json").Check(t, ExitOK, `"adding": [`, "")
+	clitest.Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--dry-run").Check(t, clitest.ExitOK, "create /admin/reassign_partitions", "")
+	clitest.Kstate(t, "reassign", "--reassignment-json-file", list, "--tree", file, "--verify").Check(t, clitest.ExitFound, "not as asked for", "")
+	clitest.Kstate(t, "reassign", "--list", "--tree", file).Check(t, clitest.ExitOK, "no partition is being reassigned", "")
+	clitest.Kstate(t, "reassign", "--list", "--json", "--tree", clitest.Reports+"69-reassignment-target-dead.json").Check(t, clitest.ExitOK, `"adding": [`, "")
 }
 
 func TestChangesThatMeanNothing(t *testing.T) {
@@ -152,34 +152,34 @@ func TestChangesThatMeanNothing(t *testing.T) {
 		line, want string
 		code       int
 	}{
-		{"topics create --zookeeper h:1", "which topic?", ExitUsage},
-		{"topics create --zookeeper h:1 --topic t", "how many partitions and replicas?", ExitUsage},
-		{"topics create --zookeeper h:1 --topic t --partitions 1 --replica-assignment 1", "leave out --partitions", ExitUsage},
-		{"topics create --zookeeper h:1 --topic t --replica-assignment 1:x", `"x" is not a broker id`, ExitUsage},
-		{"topics create --zookeeper h:1 --topic t --partitions 1 --replication-factor 1 --config a", "must be KEY=VALUE", ExitUsage},
-		{"topics alter --zookeeper h:1 --topic t", "how many partitions", ExitUsage},
-		{"topics delete --topic t", "which cluster?", ExitUsage},
-		{"reassign --zookeeper h:1", "which partitions?", ExitUsage},
-		{"reassign --zookeeper h:1 --topic t --partition 0", "to which brokers?", ExitUsage},
-		{"reassign --zookeeper h:1 --list --verify", "give only one of", ExitUsage},
-		{"reassign --zookeeper h:1 --reassignment-json-file -", "give --yes or --dry-run", ExitUsage},
-		{"reassign --zookeeper h:1 --topic t --partition 0 --cancel", "give --bootstrap-server", ExitError},
-		{"elect run --zookeeper h:1 --strategy preferred", "which partitions?", ExitUsage},
-		{"elect run --zookeeper h:1 --all --strategy offline", "you cannot ask for an offline election", ExitError},
-		{"elect run --zookeeper h:1 --all --strategy reassign", "kstate reassign", ExitError},
-		{"elect run --zookeeper h:1 --all --strategy controlled-shutdown", "stop the broker", ExitError},
-		{"elect run --zookeeper h:1 --all --strategy unclean", "--bootstrap-server", ExitError},
-		{"elect run --zookeeper h:1 --all --strategy offline --bootstrap-server h:1", "you cannot ask for an offline election", ExitError},
+		{"topics create --zookeeper h:1", "which topic?", clitest.ExitUsage},
+		{"topics create --zookeeper h:1 --topic t", "how many partitions and replicas?", clitest.ExitUsage},
+		{"topics create --zookeeper h:1 --topic t --partitions 1 --replica-assignment 1", "leave out --partitions", clitest.ExitUsage},
+		{"topics create --zookeeper h:1 --topic t --replica-assignment 1:x", `"x" is not a broker id`, clitest.ExitUsage},
+		{"topics create --zookeeper h:1 --topic t --partitions 1 --replication-factor 1 --config a", "must be KEY=VALUE", clitest.ExitUsage},
+		{"topics alter --zookeeper h:1 --topic t", "how many partitions", clitest.ExitUsage},
+		{"topics delete --topic t", "which cluster?", clitest.ExitUsage},
+		{"reassign --zookeeper h:1", "which partitions?", clitest.ExitUsage},
+		{"reassign --zookeeper h:1 --topic t --partition 0", "to which brokers?", clitest.ExitUsage},
+		{"reassign --zookeeper h:1 --list --verify", "give only one of", clitest.ExitUsage},
+		{"reassign --zookeeper h:1 --reassignment-json-file -", "give --yes or --dry-run", clitest.ExitUsage},
+		{"reassign --zookeeper h:1 --topic t --partition 0 --cancel", "give --bootstrap-server", clitest.ExitError},
+		{"elect run --zookeeper h:1 --strategy preferred", "which partitions?", clitest.ExitUsage},
+		{"elect run --zookeeper h:1 --all --strategy offline", "you cannot ask for an offline election", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy reassign", "kstate reassign", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy controlled-shutdown", "stop the broker", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy unclean", "--bootstrap-server", clitest.ExitError},
+		{"elect run --zookeeper h:1 --all --strategy offline --bootstrap-server h:1", "you cannot ask for an offline election", clitest.ExitError},
 	} {
-		Kstate(t, strings.Fields(c.line)...).Check(t, c.code, "", c.want)
+		clitest.Kstate(t, strings.Fields(c.line)...).Check(t, c.code, "", c.want)
 	}
 }
 
 // Changes that can't be made with znodes are sent to the controller. Here that is kstate.
 func TestChangesOverTheWire(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
-	control := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	l := clitest.Keeper(t)
+	control := clitest.StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
 	address := control.Says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
 	control.Says(`is the controller, epoch 1`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
@@ -189,19 +189,19 @@ func TestChangesOverTheWire(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
-	c := NewChanger(t, l.Addr()+"/kafka")
-	c.JSON(ExitOK, "topics create --topic t --replica-assignment 1:2,2:3")
+	c := clitest.NewChanger(t, l.Addr()+"/kafka")
+	c.JSON(clitest.ExitOK, "topics create --topic t --replica-assignment 1:2,2:3")
 	wire := " --bootstrap-server " + address
-	if r := c.JSON(ExitOK, "reassign --topic t --partition 0 --replicas 3,2"+wire); r.Outcome == nil || r.Outcome.State != "done" || len(r.Plan.Writes) > 0 || len(r.Plan.Request) == 0 {
+	if r := c.JSON(clitest.ExitOK, "reassign --topic t --partition 0 --replicas 3,2"+wire); r.Outcome == nil || r.Outcome.State != "done" || len(r.Plan.Writes) > 0 || len(r.Plan.Request) == 0 {
 		t.Errorf("reassigned: %+v %+v", r, r.Outcome)
 	}
-	if r := c.JSON(ExitError, "reassign --topic t --partition 0 --cancel"+wire); r.Written || !strings.Contains(r.Error, "t-0 is not being reassigned: it stays on 3,2") {
+	if r := c.JSON(clitest.ExitError, "reassign --topic t --partition 0 --cancel"+wire); r.Written || !strings.Contains(r.Error, "t-0 is not being reassigned: it stays on 3,2") {
 		t.Errorf("cancelled what does not run: %+v", r)
 	}
-	if r := c.JSON(ExitOK, "elect run --strategy unclean --all"+wire); !strings.Contains(r.Plan.Nothing, "not needed") {
+	if r := c.JSON(clitest.ExitOK, "elect run --strategy unclean --all"+wire); !strings.Contains(r.Plan.Nothing, "not needed") {
 		t.Errorf("an unclean election that nobody needs: %+v", r.Plan)
 	}
 	brokers.Broker(2).Kill()
@@ -214,7 +214,7 @@ func TestChangesOverTheWire(t *testing.T) {
 		led, _, err = model.DecodePartitionState(path, data)
 		return err == nil && led.Leader == 3
 	})
-	r := c.JSON(ExitFound, "elect run --strategy preferred --topic t --partition 1"+wire)
+	r := c.JSON(clitest.ExitFound, "elect run --strategy preferred --topic t --partition 1"+wire)
 	if e := r.Elections["t-1"]; e == nil || e.Error == nil || *e.Error != "PREFERRED_LEADER_NOT_AVAILABLE" || e.Leader == nil || *e.Leader != 3 {
 		t.Errorf("elections %+v", r.Elections)
 	}
@@ -222,33 +222,33 @@ func TestChangesOverTheWire(t *testing.T) {
 	if _, err := brokers.Add(4, broker.Settings{CatchUp: time.Hour}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(Soon(t), 4); err != nil {
+	if err := brokers.Start(clitest.Soon(t), 4); err != nil {
 		t.Fatal(err)
 	}
-	c.JSON(ExitUnknown, "reassign --topic t --partition 0 --replicas 4,3 --timeout 3000"+wire)
-	if r := c.JSON(ExitOK, "reassign --topic t --partition 0 --cancel"+wire); r.Outcome == nil || r.Outcome.State != "done" {
+	c.JSON(clitest.ExitUnknown, "reassign --topic t --partition 0 --replicas 4,3 --timeout 3000"+wire)
+	if r := c.JSON(clitest.ExitOK, "reassign --topic t --partition 0 --cancel"+wire); r.Outcome == nil || r.Outcome.State != "done" {
 		t.Errorf("cancelled: %+v %+v", r, r.Outcome)
 	}
-	Kstate(t, "reassign", "--topic", "t", "--partition", "0", "--replicas", "3,2", "--verify", "--zookeeper", c.Addr).Check(t, ExitOK, "done", "")
-	store, other := PlainCluster(t)
-	topic, _ := TopicOf(t)
+	clitest.Kstate(t, "reassign", "--topic", "t", "--partition", "0", "--replicas", "3,2", "--verify", "--zookeeper", c.Addr).Check(t, clitest.ExitOK, "done", "")
+	store, other := clitest.PlainCluster(t)
+	topic, _ := clitest.TopicOf(t)
 	before := store.Zxid()
-	other.With("", "elect run --strategy preferred --topic "+topic+" --yes --bootstrap-server "+address).Check(t, ExitError, "", "belongs to cluster")
+	other.With("", "elect run --strategy preferred --topic "+topic+" --yes --bootstrap-server "+address).Check(t, clitest.ExitError, "", "belongs to cluster")
 	if n := store.Zxid() - before; n != 2 {
 		t.Errorf("%d transactions in the other cluster", n)
 	}
-	c.With("", "elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server 127.0.0.1:1").Check(t, ExitUnknown, "", "127.0.0.1:1")
+	c.With("", "elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server 127.0.0.1:1").Check(t, clitest.ExitUnknown, "", "127.0.0.1:1")
 }
 
 // changedOverSaslSsl makes a change as user ann, with the client settings in a file, and
 // returns all output.
 func changedOverSaslSsl(t *testing.T, zookeeper, address, authority string) string {
 	t.Helper()
-	c := NewChanger(t, zookeeper)
+	c := clitest.NewChanger(t, zookeeper)
 	said := ""
 	ask := func(code int, inOut, inErr string, settings ...string) {
 		t.Helper()
-		o := c.With("", "reassign --topic over-tls --partition 0 --replicas 1 --yes --timeout 20000 --bootstrap-server "+address+" --command-config "+PEMFile(t, strings.Join(settings, "\n")))
+		o := c.With("", "reassign --topic over-tls --partition 0 --replicas 1 --yes --timeout 20000 --bootstrap-server "+address+" --command-config "+clitest.PEMFile(t, strings.Join(settings, "\n")))
 		o.Check(t, code, inOut, inErr)
 		said += o.Out + o.Err
 	}
@@ -256,28 +256,28 @@ func changedOverSaslSsl(t *testing.T, zookeeper, address, authority string) stri
 		return `sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="ann" password="` + password + `";`
 	}
 	secured := []string{"security.protocol=SASL_SSL", "sasl.mechanism=SCRAM-SHA-512", "ssl.truststore.type=PEM", "ssl.truststore.location=" + authority}
-	ask(ExitOK, "1 of 1 partition moved", "", append(secured, jaas("hush hush"))...)
-	ask(ExitUnknown, "", "SASL", append(secured, jaas("hush"))...)
-	ask(ExitError, "", "sasl.jaas.config: it is missing", secured...)
-	ask(ExitError, "", "Convert the store", "security.protocol=SSL", "ssl.truststore.location="+authority, "ssl.truststore.type=BCFKS")
+	ask(clitest.ExitOK, "1 of 1 partition moved", "", append(secured, jaas("hush hush"))...)
+	ask(clitest.ExitUnknown, "", "SASL", append(secured, jaas("hush"))...)
+	ask(clitest.ExitError, "", "sasl.jaas.config: it is missing", secured...)
+	ask(clitest.ExitError, "", "Convert the store", "security.protocol=SSL", "ssl.truststore.location="+authority, "ssl.truststore.type=BCFKS")
 	return said
 }
 
 // Ctrl-C at the question must end the command. What is typed after it doesn't count.
 func TestConsentIsInterrupted(t *testing.T) {
-	store, c := PlainCluster(t)
-	topic, marker := TopicOf(t)
+	store, c := clitest.PlainCluster(t)
+	topic, marker := clitest.TopicOf(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	in, typing := io.Pipe()
-	var out, errs SharedText
+	var out, errs clitest.SharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.Addr, "--audit-log", c.Log}, in, &out, &errs)
+		done <- clitest.Execute(ctx, []string{"topics", "delete", "--topic", topic, "--zookeeper", c.Addr, "--audit-log", c.Log}, in, &out, &errs)
 	}()
 	wait.For(t, "it asks", func() bool { return strings.Contains(out.String(), "Type "+topic) })
 	cancel()
-	if code := <-done; code != ExitError || !strings.Contains(errs.String(), "interrupted: nothing was written") {
+	if code := <-done; code != clitest.ExitError || !strings.Contains(errs.String(), "interrupted: nothing was written") {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 	fmt.Fprintln(typing, topic)
@@ -287,24 +287,24 @@ func TestConsentIsInterrupted(t *testing.T) {
 }
 
 func TestMovesFromStandardInput(t *testing.T) {
-	file := Reports + "35-auto-rebalance-imbalance.json"
-	KstateWith(t, "", "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, ExitError, "", "--reassignment-json-file -: it is empty")
-	KstateWith(t, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`, "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, ExitOK, "topic t exists", "")
+	file := clitest.Reports + "35-auto-rebalance-imbalance.json"
+	clitest.KstateWith(t, "", "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, clitest.ExitError, "", "--reassignment-json-file -: it is empty")
+	clitest.KstateWith(t, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`, "reassign", "--reassignment-json-file", "-", "--tree", file, "--dry-run").Check(t, clitest.ExitOK, "topic t exists", "")
 }
 
 // If Ctrl-C stops a command that follows a change, it must say how far the change is.
 func TestFollowingIsInterrupted(t *testing.T) {
-	_, c := PlainCluster(t)
+	_, c := clitest.PlainCluster(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	var out, errs SharedText
+	var out, errs clitest.SharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log}, strings.NewReader(""), &out, &errs)
+		done <- clitest.Execute(ctx, []string{"controller", "move", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log}, strings.NewReader(""), &out, &errs)
 	}()
 	wait.For(t, "it follows", func() bool { return strings.Contains(out.String(), "nobody has taken over yet") })
 	cancel()
-	if code := <-done; code != ExitUnknown || !strings.Contains(errs.String(), "kstate was stopped before it finished") {
+	if code := <-done; code != clitest.ExitUnknown || !strings.Contains(errs.String(), "kstate was stopped before it finished") {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 }

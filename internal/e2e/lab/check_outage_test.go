@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -17,7 +17,7 @@ import (
 func TestSeveralBrokersStopTogether(t *testing.T) {
 	f := &state.File{Config: state.DefaultConfig()}
 	lists := [][]int32{{1, 2, 3}, {2, 4, 3}, {4}}
-	for _, z := range append(ClusterWith(4, 1, 3, func(_, n int) ([]int32, int32) { return lists[n], lists[n][0] }), server.Znode{Path: model.ControllerPath, Data: RoleHolder()}) {
+	for _, z := range append(clitest.ClusterWith(4, 1, 3, func(_, n int) ([]int32, int32) { return lists[n], lists[n][0] }), server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}) {
 		ref := model.ParsePath(z.Path)
 		if ref.Kind == model.BrokerZnode {
 			z.Data = fmt.Appendf(nil, `{"rack":"%c",%s`, "aabc"[ref.Broker-1], z.Data[1:])
@@ -34,25 +34,25 @@ func TestSeveralBrokersStopTogether(t *testing.T) {
 		code     int
 		out, err string
 	}{
-		{"--if-down 2,1" + one, ExitOK, "brokers 1 and 2 may be stopped", ""},
-		{"--if-down-rack a" + one, ExitOK, "brokers 1 and 2 may be stopped", ""},
-		{"--if-down-rack a", ExitUnknown, "", "cannot tell whether brokers 1 and 2 may be stopped"},
-		{"--if-down-rack a" + two, ExitFound, "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas of " + first, ""},
-		{"--if-down-rack a --if-down 3" + one, ExitFound, "do not stop brokers 1, 2 and 3: 1 partition would go offline: " + first, ""},
-		{"--if-down 4" + one, ExitFound, "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2", ""},
-		{"--if-down 1,2 --format prometheus" + one, ExitOK, "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n", ""},
-		{"--if-down 1,9", ExitError, "", "there is no broker 9"},
-		{"--if-down 1,x", ExitUsage, "", "must be a whole number"},
-		{"--if-down-rack d", ExitError, "", "the racks are a, b, c"},
+		{"--if-down 2,1" + one, clitest.ExitOK, "brokers 1 and 2 may be stopped", ""},
+		{"--if-down-rack a" + one, clitest.ExitOK, "brokers 1 and 2 may be stopped", ""},
+		{"--if-down-rack a", clitest.ExitUnknown, "", "cannot tell whether brokers 1 and 2 may be stopped"},
+		{"--if-down-rack a" + two, clitest.ExitFound, "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas of " + first, ""},
+		{"--if-down-rack a --if-down 3" + one, clitest.ExitFound, "do not stop brokers 1, 2 and 3: 1 partition would go offline: " + first, ""},
+		{"--if-down 4" + one, clitest.ExitFound, "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2", ""},
+		{"--if-down 1,2 --format prometheus" + one, clitest.ExitOK, "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n", ""},
+		{"--if-down 1,9", clitest.ExitError, "", "there is no broker 9"},
+		{"--if-down 1,x", clitest.ExitUsage, "", "must be a whole number"},
+		{"--if-down-rack d", clitest.ExitError, "", "the racks are a, b, c"},
 	} {
-		KstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).Check(t, c.code, c.out, c.err)
+		clitest.KstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).Check(t, c.code, c.out, c.err)
 	}
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
 	tree.Reset()
 	if err := state.Write(&tree, f); err != nil {
 		t.Fatal(err)
 	}
-	if o := KstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.Out, "a broker that is down, so this leaves out broker 2") {
+	if o := clitest.KstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.Out, "a broker that is down, so this leaves out broker 2") {
 		t.Errorf("%+v", o)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -22,23 +22,23 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 		brokers.Broker(id).SetBehavior(broker.Behavior{Mode: model.Refusing})
 	}
 	args := []string{"--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:0", "--inter-broker-protocol", "3.9"}
-	refused := StartControl(t, append(args, "--take-over")...)
+	refused := clitest.StartControl(t, append(args, "--take-over")...)
 	refused.Says(`cannot take over: no broker accepts kstate`)
-	if code := refused.End(); code != ExitError || controllerIn(store) != labController {
+	if code := refused.End(); code != clitest.ExitError || controllerIn(store) != labController {
 		t.Fatalf("exit code %d, controller %d", code, controllerIn(store))
 	}
 
-	standby := StartControl(t, args...)
+	standby := clitest.StartControl(t, args...)
 	standby.Says(`waiting: the controller is 1000`)
 	l.Pause()
 	store.Apply(0, server.Delete(model.ControllerPath, -1))
 	standby.Says(`staying out of the election`)
 	standby.Cancel()
-	if code := standby.End(); code != ExitOK || strings.Contains(standby.Errs.String(), "is the controller, epoch") {
+	if code := standby.End(); code != clitest.ExitOK || strings.Contains(standby.Errs.String(), "is the controller, epoch") {
 		t.Fatalf("exit code %d", code)
 	}
 
 	brokers.Broker(1).SetBehavior(broker.Behavior{Mode: model.Denying})
-	accepted := StartControl(t, append(args, "--take-over")...)
+	accepted := clitest.StartControl(t, append(args, "--take-over")...)
 	accepted.Says(`(?s)some brokers do not accept kstate.*may have an authorizer.*is the controller, epoch 2`)
 }

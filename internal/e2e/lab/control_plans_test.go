@@ -14,7 +14,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -30,14 +30,14 @@ type controlDesk struct {
 func (d controlDesk) await(what string, holds func(*model.Frame) bool) *model.Frame {
 	d.t.Helper()
 	var f model.Frame
-	for timeout := time.After(Timeout); ; {
+	for timeout := time.After(clitest.Timeout); ; {
 		select {
 		case f = <-d.Frames:
 			if holds(&f) {
 				return &f
 			}
 		case <-timeout:
-			d.t.Fatalf("%s: not within %v; %+v", what, Timeout, f.Notices)
+			d.t.Fatalf("%s: not within %v; %+v", what, clitest.Timeout, f.Notices)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func onStandby(t *testing.T, l *labtest.Lab, operate func(controlDesk)) (auditLo
 	if err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "replay", opt.Journal.Path).Check(t, ExitOK, "OperatorTakeover", "")
+	clitest.Kstate(t, "replay", opt.Journal.Path).Check(t, clitest.ExitOK, "OperatorTakeover", "")
 	return opt.AuditLog
 }
 
@@ -127,7 +127,7 @@ func TestEveryChangeInControlModeHasAPlanAndARecord(t *testing.T) {
 			t.Errorf("%s: %s", p.What, end)
 		}
 	})
-	got := AuditedStages(t, log)
+	got := clitest.AuditedStages(t, log)
 	for _, what := range done {
 		if !slices.Contains(got, "end "+what) {
 			t.Errorf("the audit log lacks %q: %q", what, got)
@@ -138,7 +138,7 @@ func TestEveryChangeInControlModeHasAPlanAndARecord(t *testing.T) {
 // The brokers forbid a deletion that kstate had queued before any of them was up.
 func TestControlTakesTheSettingsOfTheFirstBroker(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	for _, z := range [][2]string{{"/brokers"}, {"/brokers/topics"}, {"/brokers/topics/t", `{"version":1,"partitions":{"0":[1]}}`},
 		{"/brokers/topics/t/partitions"}, {"/brokers/topics/t/partitions/0"},
 		{"/brokers/topics/t/partitions/0/state", `{"controller_epoch":0,"leader":-1,"version":1,"leader_epoch":1,"isr":[1]}`},
@@ -147,7 +147,7 @@ func TestControlTakesTheSettingsOfTheFirstBroker(t *testing.T) {
 			t.Fatal(z[0], r.Code)
 		}
 	}
-	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	c.Says(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
 	c.Says(`resumes 1 deletion`)
 	c.Says(`is the controller, epoch 1`)
@@ -157,12 +157,12 @@ func TestControlTakesTheSettingsOfTheFirstBroker(t *testing.T) {
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	c.Says(`settings from broker 1: .*delete.topic.enable=false`)
 	c.Says(`WARNING: the brokers have an authorizer`)
-	AwaitState(t, l.Addr(), "that the topic is online", func(st *ClusterState) bool { return OnlineIn(st, 1, 1) })
+	clitest.AwaitState(t, l.Addr(), "that the topic is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 1, 1) })
 	if _, code := l.Store().Exists(model.DeleteTopicPath("t")); code != server.NoNode {
 		t.Errorf("the request to delete: %v", code)
 	}

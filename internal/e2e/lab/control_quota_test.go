@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -19,8 +19,8 @@ import (
 // affected.
 func TestControlHeedsQuotas(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
-	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	l := clitest.Keeper(t)
+	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	address := c.Says(`listening on PLAINTEXT://(\S+)`)[1]
 	c.Says(`is the controller`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
@@ -28,14 +28,14 @@ func TestControlHeedsQuotas(t *testing.T) {
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	data := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
 	if r, _ := l.Store().Apply(0, server.Create(model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), data, 0)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
-	AwaitState(t, l.Addr(), "the broker", func(st *ClusterState) bool { return len(st.Brokers) == 1 })
+	clitest.AwaitState(t, l.Addr(), "the broker", func(st *clitest.ClusterState) bool { return len(st.Brokers) == 1 })
 	n := 0
 	create := func(client *kgo.Client, partitions int32) (model.KafkaError, int32) {
 		t.Helper()
@@ -45,7 +45,7 @@ func TestControlHeedsQuotas(t *testing.T) {
 		topic := kmsg.NewCreateTopicsRequestTopic()
 		topic.Topic, topic.NumPartitions, topic.ReplicationFactor = fmt.Sprintf("t%d", n), partitions, 1
 		q.Topics = append(q.Topics, topic)
-		a, err := q.RequestWith(Soon(t), client.SeedBrokers()[0])
+		a, err := q.RequestWith(clitest.Soon(t), client.SeedBrokers()[0])
 		if err != nil || len(a.Topics) != 1 {
 			t.Fatalf("%+v, %v", a, err)
 		}

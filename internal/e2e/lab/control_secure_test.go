@@ -17,7 +17,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/testcert"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
@@ -41,7 +41,7 @@ func putUser(t testing.TB, l *lab.Lab, user, password string) {
 // in with credentials from ZooKeeper and creates a topic. No password may ever be printed.
 func TestControlOverSaslSsl(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	ca := testcert.NewAuthority(t)
 	cert, key := ca.Issue(t, pkix.Name{CommonName: "controller"}, "localhost")
 	properties := filepath.Join(t.TempDir(), "server.properties")
@@ -51,10 +51,10 @@ ssl.keystore.location=%s
 ssl.keystore.password=hush
 listener.name.out.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN
 listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_bob="hush";
-`, PEMFile(t, cert+key)), 0o600); err != nil {
+`, clitest.PEMFile(t, cert+key)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--listener", "OUT://localhost:0", "--properties", properties)
+	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--listener", "OUT://localhost:0", "--properties", properties)
 	address := c.Says(`OUT://(\S+)`)[1]
 	c.Says(`anyone who can reach PLAINTEXT can create, change and delete topics`) // and not OUT
 	c.Says(`is the controller`)
@@ -64,7 +64,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	trust := ca.Trust()
@@ -76,24 +76,24 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 		t.Cleanup(cl.Close)
 		return kadm.NewClient(cl)
 	}
-	AwaitState(t, l.Addr(), "the broker", func(st *ClusterState) bool { return len(st.Brokers) == 1 })
+	clitest.AwaitState(t, l.Addr(), "the broker", func(st *clitest.ClusterState) bool { return len(st.Brokers) == 1 })
 	ann := dial("hush")
 	wait.For(t, "a topic", func() bool {
-		made, err := ann.CreateTopic(Soon(t), 2, 1, nil, "over-tls")
+		made, err := ann.CreateTopic(clitest.Soon(t), 2, 1, nil, "over-tls")
 		return err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 	})
-	AwaitState(t, l.Addr(), "the topic", func(st *ClusterState) bool { return OnlineIn(st, 2, 2) })
-	if a, err := ann.AlterUserSCRAMs(Soon(t), nil, []kadm.UpsertSCRAM{{User: "ann", Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "hush hush"}}); err != nil || a["ann"].Err != nil {
+	clitest.AwaitState(t, l.Addr(), "the topic", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 2) })
+	if a, err := ann.AlterUserSCRAMs(clitest.Soon(t), nil, []kadm.UpsertSCRAM{{User: "ann", Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "hush hush"}}); err != nil || a["ann"].Err != nil {
 		t.Errorf("a password: %+v, %v", a, err)
 	}
-	if _, err := dial("hush hush").Metadata(Soon(t)); err != nil {
+	if _, err := dial("hush hush").Metadata(clitest.Soon(t)); err != nil {
 		t.Errorf("with the new password: %v", err)
 	}
-	if _, err := dial("wrong").Metadata(Soon(t)); !errors.Is(err, kerr.SaslAuthenticationFailed) {
+	if _, err := dial("wrong").Metadata(clitest.Soon(t)); !errors.Is(err, kerr.SaslAuthenticationFailed) {
 		t.Errorf("with a wrong password: %v", err)
 	}
 	c.Says(`connection of \S+: authentication with SCRAM-SHA-512 failed`)
-	if said := c.Errs.String() + c.Out.String() + changedOverSaslSsl(t, l.Addr(), address, PEMFile(t, ca.PEM)); strings.Contains(said, "hush") {
+	if said := c.Errs.String() + c.Out.String() + changedOverSaslSsl(t, l.Addr(), address, clitest.PEMFile(t, ca.PEM)); strings.Contains(said, "hush") {
 		t.Errorf("a password was said:\n%s", said)
 	}
 }
@@ -112,7 +112,7 @@ func TestControlAuthorizes(t *testing.T) {
 		"ZooKeeper": {"--override", "authorizer.class.name=kafka.security.authorizer.AclAuthorizer", "--override", "super.users=User:root;User:admin"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := Keeper(t)
+			l := clitest.Keeper(t)
 			put := func(path, data string) {
 				t.Helper()
 				if r, _ := l.Store().Apply(0, server.Create(path, []byte(data), 0)); r.Code != server.OK {
@@ -124,7 +124,7 @@ func TestControlAuthorizes(t *testing.T) {
 			if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 				t.Fatal(err)
 			}
-			c := StartControl(t, append([]string{"--zookeeper", l.Addr(), "--listener", "127.0.0.1:0"}, args...)...)
+			c := clitest.StartControl(t, append([]string{"--zookeeper", l.Addr(), "--listener", "127.0.0.1:0"}, args...)...)
 			address := c.Says(`listening on PLAINTEXT://(\S+)`)[1]
 			c.Says(`is the controller`)
 			if said := c.Errs.String(); strings.Contains(said, "anyone who can reach") {
@@ -138,10 +138,10 @@ func TestControlAuthorizes(t *testing.T) {
 				put("/kafka-acl/Topic/*", `{"version":1,"acls":[{"principal":"User:*","permissionType":"Allow","operation":"Describe","host":"127.0.0.1"}]}`)
 				put("/kafka-acl-changes/acl_changes_0000000000", "Topic:*")
 			}
-			if err := brokers.Start(Soon(t)); err != nil {
+			if err := brokers.Start(clitest.Soon(t)); err != nil {
 				t.Fatal(err)
 			}
-			AwaitState(t, l.Addr(), "the broker", func(st *ClusterState) bool { return len(st.Brokers) == 1 })
+			clitest.AwaitState(t, l.Addr(), "the broker", func(st *clitest.ClusterState) bool { return len(st.Brokers) == 1 })
 			cl, err := kgo.NewClient(kgo.SeedBrokers(address))
 			if err != nil {
 				t.Fatal(err)
@@ -149,16 +149,16 @@ func TestControlAuthorizes(t *testing.T) {
 			t.Cleanup(cl.Close)
 			adm := kadm.NewClient(cl)
 			wait.For(t, "a topic", func() bool {
-				made, err := adm.CreateTopic(Soon(t), 1, 1, nil, "kept")
+				made, err := adm.CreateTopic(clitest.Soon(t), 1, 1, nil, "kept")
 				return err == nil && made.Err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
 			})
-			if a, err := adm.DeleteTopic(Soon(t), "kept"); !errors.Is(a.Err, kerr.TopicAuthorizationFailed) {
+			if a, err := adm.DeleteTopic(clitest.Soon(t), "kept"); !errors.Is(a.Err, kerr.TopicAuthorizationFailed) {
 				t.Errorf("deletion: %+v, %v", a, err)
 			}
-			if a, err := adm.CreatePartitions(Soon(t), 1, "kept"); err != nil || !errors.Is(a["kept"].Err, kerr.TopicAuthorizationFailed) {
+			if a, err := adm.CreatePartitions(clitest.Soon(t), 1, "kept"); err != nil || !errors.Is(a["kept"].Err, kerr.TopicAuthorizationFailed) {
 				t.Errorf("growth: %+v, %v", a, err)
 			}
-			if a, err := adm.ElectLeaders(Soon(t), kadm.ElectPreferredReplica, nil); !errors.Is(err, kerr.ClusterAuthorizationFailed) {
+			if a, err := adm.ElectLeaders(clitest.Soon(t), kadm.ElectPreferredReplica, nil); !errors.Is(err, kerr.ClusterAuthorizationFailed) {
 				t.Errorf("election: %+v, %v", a, err)
 			}
 			if _, code := l.Store().Exists(model.DeleteTopicPath("kept")); code != server.NoNode {
@@ -168,7 +168,7 @@ func TestControlAuthorizes(t *testing.T) {
 				put("/kafka-acl/Topic/kept", `{"version":1,"acls":[{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Delete","host":"*"}]}`)
 				put("/kafka-acl-changes/acl_changes_0000000001", "Topic:kept")
 				wait.For(t, "the deletion, which is allowed now", func() bool {
-					a, err := adm.DeleteTopic(Soon(t), "kept")
+					a, err := adm.DeleteTopic(clitest.Soon(t), "kept")
 					return err == nil && a.Err == nil
 				})
 			}

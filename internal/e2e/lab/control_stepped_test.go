@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -24,7 +24,7 @@ func afterSteppedDeletion(t *testing.T, l *labtest.Lab, end func(controlDesk)) (
 	opt.TakeOver = true
 	opt.Paused = true
 	opt.AllowFaults = true
-	opt.MinTimeout = Timeout
+	opt.MinTimeout = clitest.Timeout
 	opt.Say = func(text string) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -46,12 +46,12 @@ func afterSteppedDeletion(t *testing.T, l *labtest.Lab, end func(controlDesk)) (
 	if err != nil {
 		t.Fatal(err)
 	}
-	if replayed := LoadPast(t, opt.Journal.Path).Frame; replayed.Doubts > 0 || replayed.Mode != model.ReplayMode {
+	if replayed := clitest.LoadPast(t, opt.Journal.Path).Frame; replayed.Doubts > 0 || replayed.Mode != model.ReplayMode {
 		t.Errorf("the journal is replayed with %d doubts, in the mode %s", replayed.Doubts, replayed.Mode)
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	return string(Contents(t, opt.AuditLog)), said.String()
+	return string(clitest.Contents(t, opt.AuditLog)), said.String()
 }
 
 func TestSteppedDeletionIsAbandonedOnExit(t *testing.T) {
@@ -81,7 +81,7 @@ func TestSteppedDeletionIsNotCalledAbandonedIfThatFails(t *testing.T) {
 		d.await("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
 	})
 	claimsSuccess := strings.Contains(audited, "is abandoned") || strings.Contains(audited, `"abandoned`)
-	if claimsSuccess || !Holding("so orders may be deleted", "done: the topic is gone")(audited) {
+	if claimsSuccess || !clitest.Holding("so orders may be deleted", "done: the topic is gone")(audited) {
 		t.Errorf("the audit log has\n%s", audited)
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/requesttest"
 	"kstate/internal/testkit/rounds"
@@ -78,7 +78,7 @@ func (b *borrowedLab) leftovers(topics int32) (names []string) {
 
 func (b *borrowedLab) namesLeftovers(text string) bool {
 	left := b.leftovers(b.created.Load())
-	return len(left) == 0 || Holding(append(left, "kstate reassign --replace-broker 1001")...)(text)
+	return len(left) == 0 || clitest.Holding(append(left, "kstate reassign --replace-broker 1001")...)(text)
 }
 
 func (b *borrowedLab) unregistered() bool {
@@ -145,10 +145,10 @@ func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protoco
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.Up()
 	b := &borrowedLab{store: l.Cluster().Store()}
-	var said SharedText
+	var said clitest.SharedText
 	opt := controlOptions(t, l)
 	opt.TakeOver = true
-	opt.MinTimeout = Timeout
+	opt.MinTimeout = clitest.Timeout
 	opt.Settings.Engine.IBP = protocol
 	opt.Say = func(line string) { fmt.Fprintln(&said, line) }
 	c, err := app.NewControl(t.Context(), opt)

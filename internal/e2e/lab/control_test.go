@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
@@ -28,9 +28,9 @@ func TestControl(t *testing.T) {
 	t.Parallel()
 	for _, release := range []model.InterBrokerProtocol{model.IBP_2_4_IV1, model.IBP_3_9_IV0} {
 		t.Run(release.Release(), func(t *testing.T) {
-			l := Keeper(t)
+			l := clitest.Keeper(t)
 			log := filepath.Join(t.TempDir(), "state-change.log")
-			c := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--state-change-log", log)
+			c := clitest.StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--state-change-log", log)
 			address := c.Says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
 			c.Says(`is the controller, epoch 1`)
 			for _, path := range model.PersistentPaths() {
@@ -48,11 +48,11 @@ func TestControl(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if err := brokers.Start(Soon(t)); err != nil {
+			if err := brokers.Start(clitest.Soon(t)); err != nil {
 				t.Fatal(err)
 			}
 			useAsClient(t, address, release)
-			if how, err := brokers.Broker(3).Stop(Soon(t)); err != nil || !how.Controlled {
+			if how, err := brokers.Broker(3).Stop(clitest.Soon(t)); err != nil || !how.Controlled {
 				t.Errorf("broker 3 stopped %+v, %v", how, err)
 			}
 			_, code := l.Store().Exists("/kafka" + model.BrokerIDPath(1000))
@@ -60,7 +60,7 @@ func TestControl(t *testing.T) {
 				t.Errorf("the controller is registered: %v", registered)
 			}
 			c.Cancel()
-			if code := c.End(); code != ExitOK {
+			if code := c.End(); code != clitest.ExitOK {
 				t.Errorf("exit code %d", code)
 			}
 			c.Says("kstate is not the controller")
@@ -87,7 +87,7 @@ func useAsClient(t *testing.T, address string, release model.InterBrokerProtocol
 	}
 	defer client.Close()
 	admin := kadm.NewClient(client)
-	ctx := Soon(t)
+	ctx := clitest.Soon(t)
 	wait.For(t, "the brokers are known", func() bool {
 		m := askMetadata(t, client)
 		var ids []int32
@@ -136,7 +136,7 @@ func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 	var m *kmsg.MetadataResponse
 	wait.For(t, "metadata, which the controller withholds until it knows a broker", func() bool {
 		var err error
-		m, err = kmsg.NewPtrMetadataRequest().RequestWith(Soon(t), client.SeedBrokers()[0])
+		m, err = kmsg.NewPtrMetadataRequest().RequestWith(clitest.Soon(t), client.SeedBrokers()[0])
 		return err == nil
 	})
 	return m
@@ -146,8 +146,8 @@ func askMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 // notice, and elect leaders for partitions that had none.
 func TestControlFollowsSettings(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
-	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	l := clitest.Keeper(t)
+	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	c.Says(`is the controller`)
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
 	t.Cleanup(brokers.Close)
@@ -156,7 +156,7 @@ func TestControlFollowsSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	put := func(path string, data []byte) {
@@ -169,8 +169,8 @@ func TestControlFollowsSettings(t *testing.T) {
 		put(model.TopicPath(topic), model.EncodeTopic(model.TopicAssignment{Version: 3, ID: model.Uuid{byte(i + 1)},
 			Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2}}}}}))
 	}
-	leads := func(topic string, want int32) func(*ClusterState) bool {
-		return func(st *ClusterState) bool {
+	leads := func(topic string, want int32) func(*clitest.ClusterState) bool {
+		return func(st *clitest.ClusterState) bool {
 			return slices.ContainsFunc(st.Partitions, func(p struct {
 				Topic     string
 				Partition int32
@@ -183,7 +183,7 @@ func TestControlFollowsSettings(t *testing.T) {
 			})
 		}
 	}
-	AwaitState(t, l.Addr(), "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 2, 4) })
+	clitest.AwaitState(t, l.Addr(), "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 4) })
 	gone := func(id int32) {
 		t.Helper()
 		session := brokers.Broker(id).SessionID()
@@ -191,34 +191,34 @@ func TestControlFollowsSettings(t *testing.T) {
 		l.Store().Expire(session)
 	}
 	gone(2)
-	AwaitState(t, l.Addr(), "that broker 1 is alone", func(st *ClusterState) bool {
+	clitest.AwaitState(t, l.Addr(), "that broker 1 is alone", func(st *clitest.ClusterState) bool {
 		return leads("one", 1)(st) && leads("two", 1)(st) && len(st.Partitions[0].ISR)+len(st.Partitions[1].ISR) == 2
 	})
 	gone(1)
-	AwaitState(t, l.Addr(), "that nobody leads", func(st *ClusterState) bool { return leads("one", -1)(st) && leads("two", -1)(st) })
-	if err := brokers.Start(Soon(t), 2); err != nil {
+	clitest.AwaitState(t, l.Addr(), "that nobody leads", func(st *clitest.ClusterState) bool { return leads("one", -1)(st) && leads("two", -1)(st) })
+	if err := brokers.Start(clitest.Soon(t), 2); err != nil {
 		t.Fatal(err)
 	}
 	put(model.TopicConfigPath("one"), model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"}))
 	put(model.ConfigChangePath("0000000000"), model.EncodeConfigChange("topics/one"))
-	AwaitState(t, l.Addr(), "an unclean election for the topic", leads("one", 2))
-	if st, err := LiveState(t, l.Addr()); err != nil || !leads("two", -1)(&st) {
+	clitest.AwaitState(t, l.Addr(), "an unclean election for the topic", leads("one", 2))
+	if st, err := clitest.LiveState(t, l.Addr()); err != nil || !leads("two", -1)(&st) {
 		t.Errorf("the other topic: %+v, %v", st.Partitions, err)
 	}
 	put(model.BrokerDefaultConfigPath(), model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"}))
 	put(model.ConfigChangePath("0000000001"), model.EncodeConfigChange("brokers/<default>"))
-	AwaitState(t, l.Addr(), "an unclean election by default", leads("two", 2))
+	clitest.AwaitState(t, l.Addr(), "an unclean election by default", leads("two", 2))
 }
 
 // If there is another controller, kstate must wait and say which. With --take-over it takes
 // the role. If it loses the role, it must wait again.
 func TestControlWaitsAndTakesOver(t *testing.T) {
-	l := Keeper(t)
-	first := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	l := clitest.Keeper(t)
+	first := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	first.Says(`is the controller, epoch 1`)
-	second := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1001")
+	second := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1001")
 	second.Says(`waiting: the controller is 1000`)
-	third := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1002", "--take-over")
+	third := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1002", "--take-over")
 	third.Says(`is the controller, epoch 2`)
 	first.Says(`no longer the controller: the controller is 1002`)
 	second.Says(`waiting: the controller is 1002`)
@@ -232,29 +232,29 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 // Two kstates that are started in the same way must get different ids, and so different
 // journals. If one is given the other's id, it must say so.
 func TestControlBesideItsLike(t *testing.T) {
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	first := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	first := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	first.Says(`recording to \S+-1000\.journal`)
 	first.Says(`is the controller, epoch 1`)
-	second := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	second := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	second.Says(`recording to \S+-1001\.journal`)
 	second.Says(`waiting: the controller is 1000\n`)
-	third := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1000", "--journal", filepath.Join(t.TempDir(), "third.journal"))
+	third := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "1000", "--journal", filepath.Join(t.TempDir(), "third.journal"))
 	third.Says(`waiting: the controller is 1000: another kstate with this id`)
 }
 
 // If a broker registers with kstate's id, kstate must resign and say why.
 func TestControlMakesWayForABroker(t *testing.T) {
-	l := Keeper(t)
-	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "7")
+	l := clitest.Keeper(t)
+	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--id", "7")
 	c.Says(`is the controller`)
 	session, _ := l.Store().CreateSession(time.Minute)
 	data := model.EncodeBroker(&model.Broker{ID: 7, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}}}, 5, -1, 1)
 	if r, _ := l.Store().Apply(session, server.Create(model.BrokerIDPath(7), data, server.Ephemeral)); r.Code != server.OK {
 		t.Fatal(r.Code)
 	}
-	if code := c.End(); code != ExitError {
+	if code := c.End(); code != clitest.ExitError {
 		t.Errorf("exit code %d", code)
 	}
 	c.Says(`a broker with id 7 has registered`)
@@ -264,7 +264,7 @@ func TestControlMakesWayForABroker(t *testing.T) {
 }
 
 func TestControlRefuses(t *testing.T) {
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	put := func(path string, data []byte) {
 		t.Helper()
 		for i := 1; i <= len(path); i++ {
@@ -293,48 +293,48 @@ func TestControlRefuses(t *testing.T) {
 		code         int
 		want         string
 	}{
-		{"/kraft", "", ExitError, "KRaft controller 3000 leads this cluster"},
-		{"/migrating", "", ExitError, "KRaft controller 3001 is migrating this cluster"},
-		{"/held", "--id 4", ExitUsage, "a broker with this id has replicas, for example of t-0"},
-		{"/held", "--id 5", ExitUsage, "a broker with this id is registered"},
-		{"/held", "--listener OTHER://127.0.0.1:0 --override inter.broker.listener.name=other --override listener.security.protocol.map=OTHER:PLAINTEXT", ExitError, "broker 5 has no listener OTHER"},
-		{"/held", "--listener A://127.0.0.1:0 --override inter.broker.listener.name=A --override listener.security.protocol.map=A:PLAINTEXT", ExitError,
+		{"/kraft", "", clitest.ExitError, "KRaft controller 3000 leads this cluster"},
+		{"/migrating", "", clitest.ExitError, "KRaft controller 3001 is migrating this cluster"},
+		{"/held", "--id 4", clitest.ExitUsage, "a broker with this id has replicas, for example of t-0"},
+		{"/held", "--id 5", clitest.ExitUsage, "a broker with this id is registered"},
+		{"/held", "--listener OTHER://127.0.0.1:0 --override inter.broker.listener.name=other --override listener.security.protocol.map=OTHER:PLAINTEXT", clitest.ExitError, "broker 5 has no listener OTHER"},
+		{"/held", "--listener A://127.0.0.1:0 --override inter.broker.listener.name=A --override listener.security.protocol.map=A:PLAINTEXT", clitest.ExitError,
 			"Give --listener PLAINTEXT://HOST:PORT, and a broker's server.properties"},
-		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", ExitUsage, "map=A:PLAINTEXT,B:PLAINTEXT"},
-		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", ExitUsage, "--override inter.broker.listener.name=NAME"},
-		{"/x", "", ExitError, "is the chroot wrong?"},
-		{"/broken", "", ExitError, "no controller can start on this tree: /broken"},
-		{"/oddid", "", ExitError, `"five" is not a broker id`},
-		{"/noepoch", "", ExitError, "no controller can start on this tree"},
-		{"/x", "--inter-broker-protocol 9.9", ExitUsage, `"9.9" is unknown`},
-		{"/x", "--inter-broker-protocol 4.0", ExitUsage, "the last version with a ZooKeeper controller is 3.9"},
-		{"/x", "--override delete.topic.enable=yes", ExitUsage, "must be true or false"},
-		{"/x", "--override num.partitions=0", ExitUsage, "must be a number from 1"},
-		{"/x", "--override nonsense", ExitUsage, "--override nonsense...: must be KEY=VALUE"},
-		{"/x", "--override =hush", ExitUsage, "must be KEY=VALUE"},
-		{"/x", "--override sasl.jaas:hush", ExitUsage, "--override sasl.jaas...: must be KEY=VALUE"},
-		{"/x", "--override process.roles=broker", ExitUsage, "KRaft"},
-		{"/x", "--override zookeeper.metadata.migration.enable=true", ExitUsage, "cannot take part in a migration"},
-		{"/x", "--properties " + properties, ExitUsage, "delete.topic.enable=maybe: must be true or false"},
-		{"/x", "--listener 127.0.0.1:0 --listener SSL://127.0.0.1:0", ExitUsage, "ssl.keystore.location: a listener with TLS needs a certificate"},
-		{"/x", "--listener 127.0.0.1:0 --listener SASL_PLAINTEXT://127.0.0.1:0", ExitUsage, "gssapi.sasl.jaas.config: it is missing"},
-		{"/x", "--listener INSIDE://127.0.0.1:0", ExitUsage, "listener.security.protocol.map=INSIDE:PLAINTEXT"},
-		{"/x", "--listener 127.0.0.1:0 --override listener.security.protocol.map=PLAINTEXT:TLS", ExitUsage, "is not one of PLAINTEXT, SSL"},
-		{"/x", "--listener 127.0.0.1:0 --override listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT --override sasl.enabled.mechanisms=SCRAM-SHA-256", ExitUsage, "cannot connect to brokers on listener PLAINTEXT (SASL_PLAINTEXT): listener.name.plaintext.scram-sha-256.sasl.jaas.config"},
-		{"/x", "--override authorizer.class.name=my.Authorizer", ExitUsage, "a file for --authorization"},
-		{"/x", "--override super.users=root", ExitUsage, "super.users=root: super users must be TYPE:NAME, separated by semicolons, not \"root\""},
-		{"/x", "--authorization " + properties, ExitUsage, "line 1: \"delete.topic.enable=maybe\" is not a flag"},
-		{"/x", "--override plain.sasl.jaas.config=hush --override sasl.enabled.mechanisms=PLAIN --override listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT", ExitUsage, "plain.sasl.jaas.config"},
-		{"/x", "--listener 0.0.0.0:1", ExitUsage, "a host that they can reach"},
-		{"/x", "--listener PLAINTEXT://h:99999", ExitUsage, "must be NAME://HOST:PORT"},
-		{"/x", "--listener 127.0.0.1:0 --listener 127.0.0.1:0", ExitUsage, "given twice"},
-		{"/x", "--override inter.broker.listener.name=INSIDE", ExitUsage, "give a --listener with that name, not only PLAINTEXT"},
+		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", clitest.ExitUsage, "map=A:PLAINTEXT,B:PLAINTEXT"},
+		{"/x", "--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", clitest.ExitUsage, "--override inter.broker.listener.name=NAME"},
+		{"/x", "", clitest.ExitError, "is the chroot wrong?"},
+		{"/broken", "", clitest.ExitError, "no controller can start on this tree: /broken"},
+		{"/oddid", "", clitest.ExitError, `"five" is not a broker id`},
+		{"/noepoch", "", clitest.ExitError, "no controller can start on this tree"},
+		{"/x", "--inter-broker-protocol 9.9", clitest.ExitUsage, `"9.9" is unknown`},
+		{"/x", "--inter-broker-protocol 4.0", clitest.ExitUsage, "the last version with a ZooKeeper controller is 3.9"},
+		{"/x", "--override delete.topic.enable=yes", clitest.ExitUsage, "must be true or false"},
+		{"/x", "--override num.partitions=0", clitest.ExitUsage, "must be a number from 1"},
+		{"/x", "--override nonsense", clitest.ExitUsage, "--override nonsense...: must be KEY=VALUE"},
+		{"/x", "--override =hush", clitest.ExitUsage, "must be KEY=VALUE"},
+		{"/x", "--override sasl.jaas:hush", clitest.ExitUsage, "--override sasl.jaas...: must be KEY=VALUE"},
+		{"/x", "--override process.roles=broker", clitest.ExitUsage, "KRaft"},
+		{"/x", "--override zookeeper.metadata.migration.enable=true", clitest.ExitUsage, "cannot take part in a migration"},
+		{"/x", "--properties " + properties, clitest.ExitUsage, "delete.topic.enable=maybe: must be true or false"},
+		{"/x", "--listener 127.0.0.1:0 --listener SSL://127.0.0.1:0", clitest.ExitUsage, "ssl.keystore.location: a listener with TLS needs a certificate"},
+		{"/x", "--listener 127.0.0.1:0 --listener SASL_PLAINTEXT://127.0.0.1:0", clitest.ExitUsage, "gssapi.sasl.jaas.config: it is missing"},
+		{"/x", "--listener INSIDE://127.0.0.1:0", clitest.ExitUsage, "listener.security.protocol.map=INSIDE:PLAINTEXT"},
+		{"/x", "--listener 127.0.0.1:0 --override listener.security.protocol.map=PLAINTEXT:TLS", clitest.ExitUsage, "is not one of PLAINTEXT, SSL"},
+		{"/x", "--listener 127.0.0.1:0 --override listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT --override sasl.enabled.mechanisms=SCRAM-SHA-256", clitest.ExitUsage, "cannot connect to brokers on listener PLAINTEXT (SASL_PLAINTEXT): listener.name.plaintext.scram-sha-256.sasl.jaas.config"},
+		{"/x", "--override authorizer.class.name=my.Authorizer", clitest.ExitUsage, "a file for --authorization"},
+		{"/x", "--override super.users=root", clitest.ExitUsage, "super.users=root: super users must be TYPE:NAME, separated by semicolons, not \"root\""},
+		{"/x", "--authorization " + properties, clitest.ExitUsage, "line 1: \"delete.topic.enable=maybe\" is not a flag"},
+		{"/x", "--override plain.sasl.jaas.config=hush --override sasl.enabled.mechanisms=PLAIN --override listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT", clitest.ExitUsage, "plain.sasl.jaas.config"},
+		{"/x", "--listener 0.0.0.0:1", clitest.ExitUsage, "a host that they can reach"},
+		{"/x", "--listener PLAINTEXT://h:99999", clitest.ExitUsage, "must be NAME://HOST:PORT"},
+		{"/x", "--listener 127.0.0.1:0 --listener 127.0.0.1:0", clitest.ExitUsage, "given twice"},
+		{"/x", "--override inter.broker.listener.name=INSIDE", clitest.ExitUsage, "give a --listener with that name, not only PLAINTEXT"},
 	} {
 		args := append([]string{"control", "--headless", "--zookeeper", l.Addr() + c.chroot}, strings.Fields(c.args)...)
 		if !strings.Contains(c.args, "--listener") {
 			args = append(args, "--listener", "127.0.0.1:0")
 		}
-		o := Kstate(t, args...)
+		o := clitest.Kstate(t, args...)
 		if c.chroot == "/broken" {
 			c.want = "no controller can start on this tree"
 		}
@@ -342,8 +342,8 @@ func TestControlRefuses(t *testing.T) {
 			t.Errorf("%s %s: exit code %d, want %d; want %q in\n%s", c.chroot, c.args, o.Code, c.code, c.want, o.Err)
 		}
 	}
-	Kstate(t, "control", "--headless", "--zookeeper", l.Addr()).Check(t, ExitUsage, "", "Give --listener")
-	Kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").Check(t, ExitUsage, "", "Give --zookeeper")
+	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr()).Check(t, clitest.ExitUsage, "", "Give --listener")
+	clitest.Kstate(t, "control", "--headless", "--listener", "127.0.0.1:0").Check(t, clitest.ExitUsage, "", "Give --zookeeper")
 	if _, code := l.Store().Exists("/x"); code != server.NoNode {
 		t.Error("a command line that means nothing made the chroot")
 	}
@@ -351,7 +351,7 @@ func TestControlRefuses(t *testing.T) {
 
 // The id must be the first one from 1000 that no broker has and no replica is assigned to.
 func TestControlChoosesAnID(t *testing.T) {
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	a := model.TopicAssignment{Version: 3}
 	for i, r := range [][]int32{{1000, 1}, {1001}} {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
@@ -360,7 +360,7 @@ func TestControlChoosesAnID(t *testing.T) {
 		l.Store().Apply(0, server.Create(p, nil, 0))
 	}
 	l.Store().Apply(0, server.Create(model.TopicPath("t"), model.EncodeTopic(a), 0))
-	c := StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
+	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
 	c.Says(`id 1002, listening`)
 }
 
@@ -377,11 +377,11 @@ func TestControlEndsWithoutZooKeeper(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { server.Close() })
-	c := StartControl(t, "--zookeeper", addr.String()+"/kafka", "--listener", "127.0.0.1:0")
+	c := clitest.StartControl(t, "--zookeeper", addr.String()+"/kafka", "--listener", "127.0.0.1:0")
 	c.Says("is the controller, epoch 1")
 	silent.Store(true)
 	c.Cancel()
-	if code := c.End(); code != ExitOK {
+	if code := c.End(); code != clitest.ExitOK {
 		t.Errorf("exit code %d", code)
 	}
 	c.Says("was not deleted: ZooKeeper did not answer")

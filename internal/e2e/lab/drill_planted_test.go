@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/drilltest"
 )
@@ -62,19 +62,19 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 		kstate drill.Kstate
 	}{
 		{drill.AuditSees, outage, garbling(`"error"`, `"warning"`)},
-		{drill.CheckSees, outage, lying("check", ExitOK, "")},
-		{drill.WhySees, outage, lying("why", ExitOK, "")},
+		{drill.CheckSees, outage, lying("check", clitest.ExitOK, "")},
+		{drill.WhySees, outage, lying("why", clitest.ExitOK, "")},
 		{drill.NoFalseOutage, degraded, garbling(`"under-replicated"`, `"offline-partition"`)},
-		{drill.HealedIsWell, degraded, lying("audit", ExitFound, `{"advice": []}`)},
+		{drill.HealedIsWell, degraded, lying("audit", clitest.ExitFound, `{"advice": []}`)},
 		{drill.RightCause, degraded, garbling(`"broker:2"`, `"broker:3"`)},
 		{drill.WellFormed, degraded, garbling(`"start"`, `"boot"`)},
 		{drill.CommandsRun, lostDisk, garbling(`"--strategy"`, `"--tactic"`)},
 		{drill.AdviceEnds, degraded, garbling(`"start"`, `"wait"`)},
-		{drill.EndsWritable, outage, lying("audit", ExitOK, `{"advice": []}`)},
+		{drill.EndsWritable, outage, lying("audit", clitest.ExitOK, `{"advice": []}`)},
 		{drill.RecordsKept, outage, garbling(`"start"`, `"start-empty"`)},
-		{drill.SafeToStop, "m1=b | ifdown:b", lying("check --if-down", ExitOK, "")},
-		{drill.KeepsRunning, degraded, lying("observe", ExitError, "")},
-		{drill.NoDivergence, degraded, lying("watch", ExitOK, `{"type": "diverged"}`)},
+		{drill.SafeToStop, "m1=b | ifdown:b", lying("check --if-down", clitest.ExitOK, "")},
+		{drill.KeepsRunning, degraded, lying("observe", clitest.ExitError, "")},
+		{drill.NoDivergence, degraded, lying("watch", clitest.ExitOK, `{"type": "diverged"}`)},
 	} {
 		lines[c.line] = true
 		play(string(c.oracle), c.line, c.kstate, func(r drill.Result) bool { return r.Wrong[c.oracle] != "" })
@@ -87,7 +87,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 
 func TestTheDrillShrinksAWrongRound(t *testing.T) {
 	parallelIfFew(t)
-	d := drilltest.Driller{Kstate: lying("check", ExitOK, ""), Site: drill.OnLab(), AtOnce: labsAtOnce, Package: "./internal/e2e/lab"}
+	d := drilltest.Driller{Kstate: lying("check", clitest.ExitOK, ""), Site: drill.OnLab(), AtOnce: labsAtOnce, Package: "./internal/e2e/lab"}
 	failed := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
 	if small := d.Shrink(t, drilltest.DrillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {
 		t.Errorf("it is shrunk to %v", small)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/drilltest"
 	"kstate/internal/testkit/rounds"
@@ -39,11 +39,11 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 		kstate drill.Kstate
 	}{
 		"no patience":      {drill.WorkIsNoFault, held, stuckAfter(time.Nanosecond)},
-		"a torn reading":   {drill.WorkIsNoFault, running, lying("audit", ExitFound, `{"problems": [{"kind": "partition-not-initialized"}]}`)},
-		"a rash remedy":    {drill.WorkIsNoFault, running, lying("audit", ExitOK, `{"problems": [], "advice": [{"order": [{"action": "restart"}]}]}`)},
+		"a torn reading":   {drill.WorkIsNoFault, running, lying("audit", clitest.ExitFound, `{"problems": [{"kind": "partition-not-initialized"}]}`)},
+		"a rash remedy":    {drill.WorkIsNoFault, running, lying("audit", clitest.ExitOK, `{"problems": [], "advice": [{"order": [{"action": "restart"}]}]}`)},
 		"endless patience": {drill.StallIsFound, held, stuckAfter(time.Hour)},
-		"blind trust":      {drill.StallIsFound, drill.Work{Seed: 1, LeaderDies: true}, lying("check", ExitOK, "")},
-		"useless advice":   {drill.StallIsEnded, held, lying("controller move", ExitOK, "")},
+		"blind trust":      {drill.StallIsFound, drill.Work{Seed: 1, LeaderDies: true}, lying("check", clitest.ExitOK, "")},
+		"useless advice":   {drill.StallIsEnded, held, lying("controller move", clitest.ExitOK, "")},
 	} {
 		playing.Go(func() {
 			t.Run(name, func(t *testing.T) {

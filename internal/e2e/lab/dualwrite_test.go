@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 )
@@ -14,8 +14,8 @@ import (
 // On a live cluster, kstate sees whether the KRaft controller writes, and an export says so.
 func TestAMigrationOfALiveCluster(t *testing.T) {
 	t.Parallel()
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, DualWrite))
-	Kstate(t, "check", "--zookeeper", addr).Check(t, ExitUnknown, "", "What ZooKeeper shows may be old")
+	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, clitest.DualWrite))
+	clitest.Kstate(t, "check", "--zookeeper", addr).Check(t, clitest.ExitUnknown, "", "What ZooKeeper shows may be old")
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)
@@ -30,10 +30,10 @@ func TestAMigrationOfALiveCluster(t *testing.T) {
 		}
 	}()
 	defer func() { close(stop); <-stopped }()
-	for _, c := range DuringMigration[:5] {
-		Kstate(t, append(c.Args, "--zookeeper", addr)...).Check(t, c.Code, c.Out, "")
+	for _, c := range clitest.DuringMigration[:5] {
+		clitest.Kstate(t, append(c.Args, "--zookeeper", addr)...).Check(t, c.Code, c.Out, "")
 	}
 	saved := filepath.Join(t.TempDir(), "tree.json")
-	Kstate(t, "export", "--zookeeper", addr, "--out", saved).Check(t, ExitOK, "", "")
-	Kstate(t, "state", "--tree", saved).Check(t, ExitOK, "OfflinePartition", "")
+	clitest.Kstate(t, "export", "--zookeeper", addr, "--out", saved).Check(t, clitest.ExitOK, "", "")
+	clitest.Kstate(t, "state", "--tree", saved).Check(t, clitest.ExitOK, "OfflinePartition", "")
 }

@@ -12,17 +12,17 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
 // skewedLab has the topic t, of which broker 1 is first in every list.
-func skewedLab(t *testing.T, partitions int) (*labtest.Lab, *Changer) {
+func skewedLab(t *testing.T, partitions int) (*labtest.Lab, *clitest.Changer) {
 	d := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2, 3}}, partitions)}}})
 	d.Online(partitions, 3*partitions)
-	return d, NewChanger(t, d.Cluster().Addr())
+	return d, clitest.NewChanger(t, d.Cluster().Addr())
 }
 
 // leadersAre waits for how many partitions the brokers 1 to 3 lead, and of how many they are first.
@@ -43,16 +43,16 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	t.Parallel()
 	d, c := skewedLab(t, 6)
 	file := filepath.Join(t.TempDir(), "order.json")
-	r := c.JSON(ExitOK, "elect drain --broker 1 --batch-size 4 --pause 0 --save "+file)
+	r := c.JSON(clitest.ExitOK, "elect drain --broker 1 --batch-size 4 --pause 0 --save "+file)
 	if p := r.Partitions["t-0"]; len(r.Partitions) != 6 || p.Replicas[0] != *p.Leader || p.Replicas[2] != 1 || r.OrderFile != file || c.Records() != 9 {
 		t.Errorf("%+v; %d records, want an intent and an outcome for each of four steps, and the end", r, c.Records())
 	}
 	leadersAre(d, "[0 3 3] [0 3 3]")
-	if r := c.JSON(ExitError, "elect balance --save "+file); !strings.Contains(r.Error, "does not overwrite it") {
+	if r := c.JSON(clitest.ExitError, "elect balance --save "+file); !strings.Contains(r.Error, "does not overwrite it") {
 		t.Errorf("%+v", r)
 	}
 	d.Cut(1)
-	if r := c.JSON(ExitFound, "elect restore "+file); !strings.Contains(r.Error, "broker 1 is down") {
+	if r := c.JSON(clitest.ExitFound, "elect restore "+file); !strings.Contains(r.Error, "broker 1 is down") {
 		t.Errorf("%+v", r)
 	}
 	leadersAre(d, "[0 3 3] [6 0 0]")
@@ -60,34 +60,34 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	d.Await("broker 1 is in sync", func(f *model.Frame) bool {
 		return !slices.ContainsFunc([]int32{0, 1, 2, 3, 4, 5}, func(n int32) bool { return f.View.Partition(model.TP("t", n)).IsUnderReplicated() })
 	})
-	c.JSON(ExitOK, "elect restore "+file)
+	c.JSON(clitest.ExitOK, "elect restore "+file)
 	leadersAre(d, "[6 0 0] [6 0 0]")
-	if r := c.JSON(ExitOK, "elect balance --save "+file+"2"); !slices.Contains(r.Plan.Expect, "broker 1: 6 -> 2 leaders") {
+	if r := c.JSON(clitest.ExitOK, "elect balance --save "+file+"2"); !slices.Contains(r.Plan.Expect, "broker 1: 6 -> 2 leaders") {
 		t.Errorf("a balance counts all partitions: %q", r.Plan.Expect)
 	}
 	leadersAre(d, "[2 2 2] [2 2 2]")
-	if r := c.JSON(ExitOK, "elect run --leader 3 --topic t"); !slices.Contains(r.Plan.Expect, "broker 1: 2 -> 0 leaders among the chosen partitions") {
+	if r := c.JSON(clitest.ExitOK, "elect run --leader 3 --topic t"); !slices.Contains(r.Plan.Expect, "broker 1: 2 -> 0 leaders among the chosen partitions") {
 		t.Errorf("this reads like a drain: %q", r.Plan.Expect)
 	}
 	leadersAre(d, "[0 0 6] [0 0 6]")
-	c.JSON(ExitError, "elect drain --broker 2 --save "+file) // nothing to do, but restore would take the older file
-	c.JSON(ExitOK, "elect drain --broker 2 --save "+file+"3")
-	if r := c.JSON(ExitOK, "elect restore "+file+"3"); r.Plan.Nothing != "no partition was reordered" {
+	c.JSON(clitest.ExitError, "elect drain --broker 2 --save "+file) // nothing to do, but restore would take the older file
+	c.JSON(clitest.ExitOK, "elect drain --broker 2 --save "+file+"3")
+	if r := c.JSON(clitest.ExitOK, "elect restore "+file+"3"); r.Plan.Nothing != "no partition was reordered" {
 		t.Errorf("%+v", r.Plan)
 	}
-	other := ProjectRoot + "internal/ops/order/testdata/format-1.json"
-	if r := c.JSON(ExitError, "elect restore "+other); !strings.Contains(r.Error, "was saved on cluster Ppe9KEmQX9qcLzd4XX9U1Q") {
+	other := clitest.ProjectRoot + "internal/ops/order/testdata/format-1.json"
+	if r := c.JSON(clitest.ExitError, "elect restore "+other); !strings.Contains(r.Error, "was saved on cluster Ppe9KEmQX9qcLzd4XX9U1Q") {
 		t.Errorf("%+v", r)
 	}
 }
 
 // meanwhile runs a command, and calls do when that has printed a text.
-func meanwhile(c *Changer, line, text string, do func(interrupt func())) (code int, said string) {
+func meanwhile(c *clitest.Changer, line, text string, do func(interrupt func())) (code int, said string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	out := &Trigger{Text: text, Do: func() { do(cancel) }}
+	out := &clitest.Trigger{Text: text, Do: func() { do(cancel) }}
 	args := append(strings.Fields(line), "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log)
-	return Execute(ctx, args, strings.NewReader(""), out, out), out.String()
+	return clitest.Execute(ctx, args, strings.NewReader(""), out, out), out.String()
 }
 
 func TestAnInterruptedDrainGoesOnAndKeepsTheFirstOrder(t *testing.T) {
@@ -96,13 +96,13 @@ func TestAnInterruptedDrainGoesOnAndKeepsTheFirstOrder(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "order.json")
 	drain := "elect drain --broker 1 --batch-size 2 --pause 0 --save " + file
 	code, said := meanwhile(c, drain, "0 of 3 batches", func(interrupt func()) { interrupt() })
-	if code != ExitFound || !strings.Contains(said, "interrupted; after 1 of 3 batches, 2 of 6 partitions changed") || !strings.Contains(said, "kstate elect restore "+model.QuoteTopic(file)) {
+	if code != clitest.ExitFound || !strings.Contains(said, "interrupted; after 1 of 3 batches, 2 of 6 partitions changed") || !strings.Contains(said, "kstate elect restore "+model.QuoteTopic(file)) {
 		t.Errorf("exit code %d\n%s", code, said)
 	}
 	leadersAre(d, "[4 1 1] [4 1 1]")
-	c.JSON(ExitOK, drain)
+	c.JSON(clitest.ExitOK, drain)
 	leadersAre(d, "[0 3 3] [0 3 3]")
-	c.JSON(ExitOK, "elect restore "+file)
+	c.JSON(clitest.ExitOK, "elect restore "+file)
 	leadersAre(d, "[6 0 0] [6 0 0]")
 }
 
@@ -114,11 +114,11 @@ func TestBatchesHeedWhatHappensMeanwhile(t *testing.T) {
 		d.Do(model.Reassign{TopicPartition: last, Target: []int32{1, 2}})
 		d.Await("it is moved", func(f *model.Frame) bool { return len(f.View.Assignment(last).Replicas) == 2 && labtest.Idle(f) })
 	})
-	if now := d.Frame().View.Assignment(last).Replicas; code != ExitFound || len(now) != 2 || !strings.Contains(said, "not t-3: its replicas have changed since the plan") {
+	if now := d.Frame().View.Assignment(last).Replicas; code != clitest.ExitFound || len(now) != 2 || !strings.Contains(said, "not t-3: its replicas have changed since the plan") {
 		t.Errorf("exit code %d, and %s is on %v\n%s", code, last, now, said)
 	}
 	code, said = meanwhile(c, "elect run --leader 1 --topic t --batch-size 1 --pause 0", "1 of 3 batches", func(func()) { d.Cut(3) })
-	if code != ExitFound || !strings.Contains(said, "broker 3 has gone down; after 1 of 3 batches") || !strings.Contains(said, "kstate can't ask broker 1 between") {
+	if code != clitest.ExitFound || !strings.Contains(said, "broker 3 has gone down; after 1 of 3 batches") || !strings.Contains(said, "kstate can't ask broker 1 between") {
 		t.Errorf("exit code %d\n%s", code, said)
 	}
 }
@@ -132,15 +132,15 @@ func TestANamedLeaderThatIsNotInSync(t *testing.T) {
 	d.Back(2)
 	up := d.Back(3)
 	const line = "elect run --leader 3 --topic t --partition 0"
-	if r := c.JSON(ExitError, line); r.Written || !strings.Contains(r.Error, "give --bootstrap-server") {
+	if r := c.JSON(clitest.ExitError, line); r.Written || !strings.Contains(r.Error, "give --bootstrap-server") {
 		t.Errorf("%+v", r)
 	}
 	e := up.View.Broker(2).Endpoints[0]
 	o := c.With("y\n", fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
-	if o.Code != ExitError || !strings.Contains(o.Out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.Out, "records are LOST: t-0") || !strings.Contains(o.Err, "you did not type t") {
+	if o.Code != clitest.ExitError || !strings.Contains(o.Out, "then ElectLeaders UNCLEAN of 1 partition") || !strings.Contains(o.Out, "records are LOST: t-0") || !strings.Contains(o.Err, "you did not type t") {
 		t.Errorf("%+v", o)
 	}
-	c.JSON(ExitOK, fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
+	c.JSON(clitest.ExitOK, fmt.Sprintf("%s --bootstrap-server %s:%d", line, e.Host, e.Port))
 	leadersAre(d, "[0 0 1] [0 0 1]")
 	if log, _ := os.ReadFile(c.Log); !strings.Contains(string(log), `t-0: replicas 1,2,3 -\u003e 3,1,2`) {
 		t.Errorf("the audit log lacks the orders:\n%s", log)
@@ -163,7 +163,7 @@ func TestNoBatchGoesToABrokerThatHasStoppedAnswering(t *testing.T) {
 			leadersAre(d, "[3 0 0] [0 3 0]")
 		}
 		code, said := meanwhile(c, line+" --batch-size 1 --pause 0 --ask-brokers", when, func(func()) { d.Do(model.KillBroker{Broker: 2}) })
-		if code != ExitFound || !strings.Contains(said, want) || strings.Contains(said, "can't ask") || d.Frame().View.Partition(model.TP("t", 1)).Leader() != 1 {
+		if code != clitest.ExitFound || !strings.Contains(said, want) || strings.Contains(said, "can't ask") || d.Frame().View.Partition(model.TP("t", 1)).Leader() != 1 {
 			t.Errorf("exit code %d\n%s", code, said)
 		}
 	}
@@ -172,19 +172,19 @@ func TestNoBatchGoesToABrokerThatHasStoppedAnswering(t *testing.T) {
 func TestARunSaysWhatIsNotDone(t *testing.T) {
 	t.Parallel()
 	d, c := skewedLab(t, 2)
-	c.JSON(ExitFound, "elect drain --broker 1,2,3 --dry-run")
+	c.JSON(clitest.ExitFound, "elect drain --broker 1,2,3 --dry-run")
 	ctx, interrupt := context.WithCancel(context.Background())
 	go func() {
 		defer interrupt()
-		wait.Within(Timeout, func() bool { return c.Records() > 0 })
+		wait.Within(clitest.Timeout, func() bool { return c.Records() > 0 })
 	}()
 	var out strings.Builder
-	Execute(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.Addr+" --audit-log "+c.Log), strings.NewReader(""), &out, io.Discard)
-	var r ChangeOutput
+	clitest.Execute(ctx, strings.Fields("elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes --zookeeper "+c.Addr+" --audit-log "+c.Log), strings.NewReader(""), &out, io.Discard)
+	var r clitest.ChangeOutput
 	if err := json.Unmarshal([]byte(out.String()), &r); err != nil || len(r.Missed) != 1 || r.Missed["t-1"] == "" {
 		t.Errorf("%v\n%s", err, &out)
 	}
-	c.With("", "elect run --leader 2 --topic t --yes --timeout 0").Check(t, ExitOK, "requested: not followed", "")
+	c.With("", "elect run --leader 2 --topic t --yes --timeout 0").Check(t, clitest.ExitOK, "requested: not followed", "")
 	leadersAre(d, "[0 2 0] [0 2 0]")
 }
 
@@ -197,10 +197,10 @@ func TestADrainThatHasMissedAPartitionCanBeRepeated(t *testing.T) {
 		d.Do(model.Reassign{TopicPartition: last, Target: []int32{1, 3, 2}})
 		d.Await("it is reordered", func(f *model.Frame) bool { return f.View.Assignment(last).Replicas[1] == 3 && labtest.Idle(f) })
 	})
-	if code != ExitFound || !strings.HasSuffix(strings.Split(said[strings.Index(said, "To restore")+1:], "\n")[0], " --ask-brokers") {
+	if code != clitest.ExitFound || !strings.HasSuffix(strings.Split(said[strings.Index(said, "To restore")+1:], "\n")[0], " --ask-brokers") {
 		t.Errorf("exit code %d\n%s", code, said)
 	}
-	c.JSON(ExitOK, drain)
-	c.JSON(ExitOK, "elect restore "+file)
+	c.JSON(clitest.ExitOK, drain)
+	c.JSON(clitest.ExitOK, "elect restore "+file)
 	leadersAre(d, "[2 0 0] [2 0 0]")
 }

@@ -5,24 +5,24 @@ import (
 	"net"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestAZooKeeperServerThatIsOutIsOnlyAWarning(t *testing.T) {
-	lonely := ListenWith(t, func(client net.Conn) {
+	lonely := clitest.ListenWith(t, func(client net.Conn) {
 		word := make([]byte, 4)
 		if io.ReadFull(client, word); string(word) == "srvr" {
 			io.WriteString(client, "This ZooKeeper instance is not currently serving requests\n")
 		}
 	})
-	whole := ProxyTo(t, func(client, _ net.Conn) net.Conn { return client })
+	whole := clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn { return client })
 	both := lonely + "," + whole
-	Kstate(t, "check", "--zookeeper", both).Check(t, ExitFound, lonely+" is not serving requests", "")
+	clitest.Kstate(t, "check", "--zookeeper", both).Check(t, clitest.ExitFound, lonely+" is not serving requests", "")
 	ifDown := func(address string) string {
-		return Kstate(t, "check", "--if-down", "2", "--override", "min.insync.replicas=1", "--zookeeper", address).Out
+		return clitest.Kstate(t, "check", "--if-down", "2", "--override", "min.insync.replicas=1", "--zookeeper", address).Out
 	}
 	if got, want := ifDown(both), ifDown(whole); got != want {
 		t.Errorf("--if-down says %q, want %q", got, want)
 	}
-	Kstate(t, "audit", "--zookeeper", lonely).Check(t, ExitUnknown, "", "ZooKeeper has no quorum")
+	clitest.Kstate(t, "audit", "--zookeeper", lonely).Check(t, clitest.ExitUnknown, "", "ZooKeeper has no quorum")
 }

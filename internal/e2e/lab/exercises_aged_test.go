@@ -13,7 +13,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/lab/script"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 )
 
@@ -90,7 +90,7 @@ func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
 			var asking sync.WaitGroup
 			for _, brokers := range []string{"", " --ask-brokers"} {
 				for _, question := range []string{"why controller", "why topic orders", "check", "check --if-down 2"} {
-					asking.Go(func() { x.ask(Timeout, question+brokers) })
+					asking.Go(func() { x.ask(clitest.Timeout, question+brokers) })
 				}
 				asking.Go(func() { x.audit(brokers) })
 			}
@@ -110,29 +110,29 @@ type agedExercise struct {
 }
 
 // ask runs a command for at most so long, and holds what it says of the controller against the cause.
-func (x agedExercise) ask(limit time.Duration, line string) Output {
+func (x agedExercise) ask(limit time.Duration, line string) clitest.Output {
 	ctx, cancel := context.WithTimeout(state.WithPatience(x.t.Context(), x.patience), limit)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := Execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)
+	code := clitest.Execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)
 	said := out.String() + errs.String()
 	blames := slices.ContainsFunc(blame, func(words string) bool { return strings.Contains(said, words) })
 	switch {
-	case code == ExitUsage:
+	case code == clitest.ExitUsage:
 		x.t.Errorf("%s: %s", line, said)
 	case blames && !x.cause.held:
 		x.t.Errorf("%s blames a controller that works:\n%s", line, said)
-	case x.cause.held && strings.Contains(line, "--if-down") && code == ExitOK:
+	case x.cause.held && strings.Contains(line, "--if-down") && code == clitest.ExitOK:
 		x.t.Errorf("%s relies on a controller that is held:\n%s", line, said)
 	}
-	return Output{Code: code, Out: out.String(), Err: errs.String()}
+	return clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 // awaitWords asks until the answer has the words, and holds that it fails.
 func (x agedExercise) awaitWords(line, words string) {
-	for deadline := time.Now().Add(Timeout); ; {
-		o := x.ask(Timeout, line)
-		if o.Code != ExitOK && strings.Contains(o.Out, words) {
+	for deadline := time.Now().Add(clitest.Timeout); ; {
+		o := x.ask(clitest.Timeout, line)
+		if o.Code != clitest.ExitOK && strings.Contains(o.Out, words) {
 			return
 		}
 		if time.Now().After(deadline) {
@@ -144,9 +144,9 @@ func (x agedExercise) awaitWords(line, words string) {
 
 // audit asks until the answer is right: on a slow machine, a broker may seem silent for a moment.
 func (x agedExercise) audit(brokers string) {
-	for deadline := time.Now().Add(Timeout); ; {
-		var report AuditReport
-		o := x.ask(Timeout, "audit --json"+brokers)
+	for deadline := time.Now().Add(clitest.Timeout); ; {
+		var report clitest.AuditReport
+		o := x.ask(clitest.Timeout, "audit --json"+brokers)
 		err := json.Unmarshal([]byte(o.Out), &report)
 		wrong := slices.DeleteFunc(report.Alarms(), func(kind string) bool { return slices.Contains(x.cause.alarms, rules.Kind(kind)) })
 		missed := brokers != "" && x.cause.named != "" && !slices.Contains(report.Alarms(), string(x.cause.named))

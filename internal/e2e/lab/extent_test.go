@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -21,8 +21,8 @@ var times = regexp.MustCompile(`\n *"since": \d+,|,\s*\{[^{}]*"says": "created [
 // A live cluster is read only in part, and its export is whole. The cause of one topic's trouble can be another topic.
 func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 	t.Parallel()
-	trees := map[string]*state.File{"twins": withTwin(LoadReport(t, "35-auto-rebalance-imbalance.json")), "blocked": withTwoBlockers(t)}
-	files, _ := filepath.Glob(Reports + "*.json")
+	trees := map[string]*state.File{"twins": withTwin(clitest.LoadReport(t, "35-auto-rebalance-imbalance.json")), "blocked": withTwoBlockers(t)}
+	files, _ := filepath.Glob(clitest.Reports + "*.json")
 	for _, file := range files {
 		name := filepath.Base(file)
 		if rounds.All() || slices.Contains([]string{"20", "40", "55", "58", "67"}, name[:2]) { // those about more than one topic
@@ -34,8 +34,8 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 	var runs sync.WaitGroup // they mostly wait, to count elections
 	for name, f := range trees {
 		addr, export := labtest.ServeTreeOfUnknownAge(t, f)+f.Chroot, filepath.Join(t.TempDir(), "tree.json")
-		Kstate(t, "export", "--zookeeper", addr, "--out", export)
-		topics := strings.Fields(Kstate(t, "topics", "list", "--tree", export).Out)
+		clitest.Kstate(t, "export", "--zookeeper", addr, "--out", export)
+		topics := strings.Fields(clitest.Kstate(t, "topics", "list", "--tree", export).Out)
 		if name == "twins" && len(topics) < 3 {
 			t.Fatalf("only %v", topics)
 		}
@@ -43,8 +43,8 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 			runs.Go(func() {
 				for _, question := range [][]string{{"why", "topic", "--json", "--topic"}, {"why", "partition", "--json", "--partition", "0", "--topic"},
 					{"topics", "describe", "--topic"}, {"topics", "list", "--json", "--topic"}} {
-					live := Kstate(t, slices.Concat(question, []string{topic, "--zookeeper", addr})...)
-					saved := Kstate(t, slices.Concat(question, []string{topic, "--tree", export})...)
+					live := clitest.Kstate(t, slices.Concat(question, []string{topic, "--zookeeper", addr})...)
+					saved := clitest.Kstate(t, slices.Concat(question, []string{topic, "--tree", export})...)
 					if out := strings.ReplaceAll(times.ReplaceAllString(live.Out, ""), "--zookeeper "+addr, "--tree "+export); live.Code != saved.Code || withoutSteps(out) != withoutSteps(saved.Out) {
 						t.Errorf("%s: %v %s: live, exit code %d:\n%s\nfrom the export, exit code %d:\n%s", name, question, topic, live.Code, out, saved.Code, saved.Out)
 					}
@@ -57,7 +57,7 @@ func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
 
 // withTwoBlockers has two topics whose first partition is well, and whose second keeps every controller from starting.
 func withTwoBlockers(t *testing.T) *state.File {
-	f := LoadReport(t, "45-wide-cluster-counts.json")
+	f := clitest.LoadReport(t, "45-wide-cluster-counts.json")
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return model.ParsePath(z.Path).Topic > "wide-01" })
 	for i := range f.Znodes {
 		if z := &f.Znodes[i]; strings.HasSuffix(z.Path, "/partitions/1/state") {
@@ -69,15 +69,15 @@ func withTwoBlockers(t *testing.T) *state.File {
 
 func TestARepairHasItsPriceWhileAnotherTopicBlocksToo(t *testing.T) {
 	t.Parallel()
-	Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", Serve(t, withTwoBlockers(t))).Check(t, ExitOK, "brokers refuse the controller for wide-00-1", "wide-00")
+	clitest.Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", clitest.Serve(t, withTwoBlockers(t))).Check(t, clitest.ExitOK, "brokers refuse the controller for wide-00-1", "wide-00")
 }
 
 func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
 	t.Parallel()
-	f := LoadReport(t, "30-broker-out-of-every-isr.json")
+	f := clitest.LoadReport(t, "30-broker-out-of-every-isr.json")
 	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPartitionsPath("a") })
 	f.Znodes = append(f.Znodes, state.Znode{Path: model.TopicPartitionsPath("a"), Error: "NoAuth"})
-	Kstate(t, "why", "partition", "a-0", "--zookeeper", Serve(t, f)).Check(t, ExitUnknown, "It is not known whether a-0 is online", "cannot be read")
+	clitest.Kstate(t, "why", "partition", "a-0", "--zookeeper", clitest.Serve(t, f)).Check(t, clitest.ExitUnknown, "It is not known whether a-0 is online", "cannot be read")
 }
 
 // withTwin adds two copies of a topic, which have its id and names that collide.

@@ -15,7 +15,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -57,7 +57,7 @@ func shippedScenario(name string) string {
 
 // ask runs a command on a tree file with the brokers' answers. That way the test can shorten the pause
 // between the two looks.
-func (x *labIncident) ask(into any, args ...string) Output {
+func (x *labIncident) ask(into any, args ...string) clitest.Output {
 	x.t.Helper()
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: x.Cluster().Addr()}, Brokers: &x.prober, OnUnasked: func(string) {}}
 	snap, err := live.Snapshot(x.t.Context(), source.ControllerZnodes)
@@ -68,7 +68,7 @@ func (x *labIncident) ask(into any, args ...string) Output {
 	if err := state.Write(&tree, snap.File()); err != nil {
 		x.t.Fatal(err)
 	}
-	o := KstateWith(x.t, tree.String(), append(args, "--json", "--tree", "-")...)
+	o := clitest.KstateWith(x.t, tree.String(), append(args, "--json", "--tree", "-")...)
 	if err := json.Unmarshal([]byte(o.Out), into); err != nil {
 		x.t.Fatalf("%v: %v\n%s", args, err, o.Err)
 	}
@@ -76,12 +76,12 @@ func (x *labIncident) ask(into any, args ...string) Output {
 }
 
 // expect audits until all facts hold: with so short a pause, a broker that is only slow may be reported.
-func (x *labIncident) expect(code int, facts ...string) *AuditReport {
+func (x *labIncident) expect(code int, facts ...string) *clitest.AuditReport {
 	x.t.Helper()
-	var a *AuditReport
+	var a *clitest.AuditReport
 	var wrong []string
-	reached := wait.Within(Timeout, func() bool {
-		a = &AuditReport{}
+	reached := wait.Within(clitest.Timeout, func() bool {
+		a = &clitest.AuditReport{}
 		a.Output = x.ask(a, "audit")
 		wrong = slices.DeleteFunc(slices.Clone(facts), a.Has)
 		return len(wrong) == 0 && a.Output.Code == code
@@ -98,7 +98,7 @@ func (x *labIncident) heal(commands ...model.Command) {
 	for _, c := range commands {
 		x.Do(c)
 	}
-	x.expect(ExitOK, "alarms")
+	x.expect(clitest.ExitOK, "alarms")
 }
 
 type labElection struct {

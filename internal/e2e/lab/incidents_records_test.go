@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -23,7 +23,7 @@ func TestIncidentUnreachableLeader(t *testing.T) {
 	x := causeInLab(t, ordersOnTwo+"wait idle")
 	x.broker(2).CutFromLeader(1, true)
 	x.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
-	x.expect(ExitFound, "follower-not-fetching brokers=[2,1] partitions=[orders-0]")
+	x.expect(clitest.ExitFound, "follower-not-fetching brokers=[2,1] partitions=[orders-0]")
 	x.broker(2).CutFromLeader(1, false)
 	x.heal()
 }
@@ -35,7 +35,7 @@ expect eventually isr orders-0 1
 wait idle
 cut broker 1 from controller
 heal broker 2`)
-	x.expect(ExitFound, "isr-not-expanding broker=1 partitions=[orders-0]")
+	x.expect(clitest.ExitFound, "isr-not-expanding broker=1 partitions=[orders-0]")
 	x.heal(model.HealBroker{Broker: 1})
 }
 
@@ -44,7 +44,7 @@ func TestIncidentZombie(t *testing.T) {
 cut broker 1 from zookeeper
 expire session of broker 1
 expect eventually leader orders-0 2`)
-	if a := x.expect(ExitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.Output.Out, "is down") {
+	if a := x.expect(clitest.ExitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.Output.Out, "is down") {
 		t.Error(a.Output.Out)
 	}
 	x.heal(model.HealBroker{Broker: 1})
@@ -63,10 +63,10 @@ func TestIncidentLeaderComesBackEmpty(t *testing.T) {
 				}
 			}
 			x.Do(model.StartBroker{Broker: 1})
-			x.expect(ExitFound, alarms)
+			x.expect(clitest.ExitFound, alarms)
 			x.Settled()
 			x.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
-			if a := x.expect(ExitFound, alarms); strings.Contains(a.Output.Out, "save-logs") != wiped {
+			if a := x.expect(clitest.ExitFound, alarms); strings.Contains(a.Output.Out, "save-logs") != wiped {
 				t.Error(a.Output.Out)
 			}
 		})
@@ -100,12 +100,12 @@ start:
   expect eventually leader orders-0 none
   start broker 2
   wait idle`)
-	x.expect(ExitFound, "broker-down broker=3")
+	x.expect(clitest.ExitFound, "broker-down broker=3")
 	x.Settled()
 	if e := x.preview("unclean"); e.Leader != 2 || e.Furthest != 2 || e.Lost != 200 {
 		t.Errorf("%+v", e)
 	}
-	if a := x.expect(ExitFound); !strings.Contains(a.Only("offline-partition").Commands(), "--leader 1 ") || !strings.Contains(a.Output.Out, "at least 300") {
+	if a := x.expect(clitest.ExitFound); !strings.Contains(a.Only("offline-partition").Commands(), "--leader 1 ") || !strings.Contains(a.Output.Out, "at least 300") {
 		t.Error(a.Output.Out)
 	}
 }
@@ -115,11 +115,11 @@ func TestIncidentZnodeGoesBack(t *testing.T) {
 expect eventually leader orders-0 2
 wait idle
 write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1,2]}"`)
-	if a := x.expect(ExitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.Has("offline-partition") || strings.Contains(a.Output.Out, "controller move") {
+	if a := x.expect(clitest.ExitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.Has("offline-partition") || strings.Contains(a.Output.Out, "controller move") {
 		t.Error(a.Output.Out)
 	}
 }
 
 func TestStoredSymptoms(t *testing.T) {
-	Kstate(t, "audit", "--tree", Testdata+"format5/tree.json").Check(t, ExitFound, "if it had records before", "")
+	clitest.Kstate(t, "audit", "--tree", clitest.Testdata+"format5/tree.json").Check(t, clitest.ExitFound, "if it had records before", "")
 }

@@ -3,7 +3,7 @@ package lab_test
 import (
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
@@ -15,7 +15,7 @@ func TestIncidentBehindForAKnownReason(t *testing.T) {
 		"fail log dir of broker 2": "alarms offline-log-dir under-replicated",
 	} {
 		t.Run(fault, func(t *testing.T) {
-			causeInLab(t, "broker 2 dirs 2\n"+ordersOnTwo+fault+"\nexpect eventually isr orders-0 1").expect(ExitFound, alarms)
+			causeInLab(t, "broker 2 dirs 2\n"+ordersOnTwo+fault+"\nexpect eventually isr orders-0 1").expect(clitest.ExitFound, alarms)
 		})
 	}
 }
@@ -26,6 +26,6 @@ func TestIncidentNoStopBesideABrokenLink(t *testing.T) {
 	x.Do(model.ChangeSetting{Topic: "payments", Name: "min.insync.replicas", Value: "2"})
 	x.broker(2).CutFromLeader(1, true)
 	x.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
-	x.expect(ExitFound, "follower-not-fetching brokers=[2,1]")
-	x.ask(&struct{}{}, "check", "--if-down", "3").Check(t, ExitFound, "broker 2 does not fetch from broker 1", "")
+	x.expect(clitest.ExitFound, "follower-not-fetching brokers=[2,1]")
+	x.ask(&struct{}{}, "check", "--if-down", "3").Check(t, clitest.ExitFound, "broker 2 does not fetch from broker 1", "")
 }

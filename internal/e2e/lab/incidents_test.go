@@ -12,7 +12,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/userfile"
 	"kstate/model"
@@ -32,8 +32,8 @@ func TestIncidentCalm(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"wait idle")
 	for _, flags := range []string{"--ask-brokers", "--bootstrap-server " + x.prober.Bootstrap[0]} {
 		cluster := strings.Fields(flags + " --json --zookeeper " + x.Cluster().Addr())
-		Kstate(t, append([]string{"audit"}, cluster...)...).Check(t, ExitOK, `"problems": []`, "")
-		Kstate(t, append(strings.Fields("elect preview --strategy offline --topic orders"), cluster...)...).Check(t, ExitOK, `"metadata_stale": false`, "")
+		clitest.Kstate(t, append([]string{"audit"}, cluster...)...).Check(t, clitest.ExitOK, `"problems": []`, "")
+		clitest.Kstate(t, append(strings.Fields("elect preview --strategy offline --topic orders"), cluster...)...).Check(t, clitest.ExitOK, `"metadata_stale": false`, "")
 	}
 }
 
@@ -44,8 +44,8 @@ func TestIncidentBusy(t *testing.T) {
 	go func() {
 		var alarms []string
 		for range rounds.Of(1, 10) {
-			var a AuditReport
-			o := Kstate(t, "audit", "--json", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
+			var a clitest.AuditReport
+			o := clitest.Kstate(t, "audit", "--json", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
 			if err := json.Unmarshal([]byte(o.Out), &a); err != nil {
 				t.Errorf("%v: %s", err, o.Err)
 			}
@@ -56,7 +56,7 @@ func TestIncidentBusy(t *testing.T) {
 	for i := int32(0); ; i++ {
 		select {
 		case alarms := <-done:
-			if alarms = slices.DeleteFunc(alarms, PassesByItself); len(alarms) > 0 {
+			if alarms = slices.DeleteFunc(alarms, clitest.PassesByItself); len(alarms) > 0 {
 				t.Errorf("alarms on a healthy cluster: %v", alarms)
 			}
 			return
@@ -77,14 +77,14 @@ func TestIncidentDeafBroker(t *testing.T) {
 cut broker 3 from controller
 reassign orders-0 to 3,1,2
 expect eventually replicas orders-0 3,1,2`)
-	if a := x.expect(ExitFound, "broker-metadata-stale broker=3 partitions=[orders-0]"); strings.Contains(a.Output.Out, "elect run") {
+	if a := x.expect(clitest.ExitFound, "broker-metadata-stale broker=3 partitions=[orders-0]"); strings.Contains(a.Output.Out, "elect run") {
 		t.Errorf("an election towards broker 3 is advised:\n%s", a.Output.Out)
 	}
 	if c := x.preview("preferred").Candidates[0]; c.Broker != 3 || !c.Stale {
 		t.Errorf("the first candidate: %+v", c)
 	}
 	x.Do(model.RunElection{Strategy: model.PreferredStrategy})
-	x.expect(ExitFound, "broker-metadata-stale broker=3 partitions=[orders-0]", "leader-not-serving partition=orders-0 broker=3 severity=error")
+	x.expect(clitest.ExitFound, "broker-metadata-stale broker=3 partitions=[orders-0]", "leader-not-serving partition=orders-0 broker=3 severity=error")
 	x.heal(model.HealBroker{Broker: 3})
 }
 
@@ -92,7 +92,7 @@ func TestIncidentEditedState(t *testing.T) {
 	x := causeInLab(t, healthyOrders+`wait idle
 write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":2,\"version\":1,\"leader_epoch\":1,\"isr\":[1,3,2]}"
 expect writable orders-0`)
-	a := x.expect(ExitFound, "alarms state-differs-from-brokers", "state-differs-from-brokers partition=orders-0 zookeeper_leader=2 brokers_leader=1")
+	a := x.expect(clitest.ExitFound, "alarms state-differs-from-brokers", "state-differs-from-brokers partition=orders-0 zookeeper_leader=2 brokers_leader=1")
 	if commands := a.Only("state-differs-from-brokers").Commands(); !strings.Contains(commands, "controller move") {
 		t.Errorf("no fix moves the controller:\n%s", a.Output.Out)
 	}
@@ -111,9 +111,9 @@ func TestIncidentStuckHighWatermark(t *testing.T) {
 		h, _ := x.Cluster().Cluster().Broker(1).Snapshot().Find(orders0)
 		return h.Pending != nil
 	})
-	x.expect(ExitFound, "high-watermark-stuck partition=orders-0 broker=2 severity=error")
+	x.expect(clitest.ExitFound, "high-watermark-stuck partition=orders-0 broker=2 severity=error")
 	for _, line := range []string{"elect run --leader 2", "reassign --replicas 2,3"} {
-		var r ChangeOutput
+		var r clitest.ChangeOutput
 		x.ask(&r, strings.Fields(line+" --topic orders --partition 0 --dry-run")...)
 		if !strings.Contains(r.Error, "broker 2 counts as in sync, but does not fetch") {
 			t.Errorf("%s: %q", line, r.Error)
@@ -133,7 +133,7 @@ start:
   expect eventually leader solo-0 none
   wait idle`)
 	lost := x.Cluster().Cluster().Broker(2).Status().Lost
-	a := x.expect(ExitFound, "offline-log-dir broker=2 dir=/lab/broker-2/0 severity=error partitions="+strings.ReplaceAll(fmt.Sprint(lost), " ", ","),
+	a := x.expect(clitest.ExitFound, "offline-log-dir broker=2 dir=/lab/broker-2/0 severity=error partitions="+strings.ReplaceAll(fmt.Sprint(lost), " ", ","),
 		"offline-partition partition=solo-0 because=log-dir:2")
 	if commands := a.Only("offline-partition").Commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		t.Errorf("these don't help:\n%s", commands)
@@ -144,13 +144,13 @@ start:
 func TestIncidentFrozenBroker(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"wait idle\nmake broker 3 frozen")
 	x.prober.ContactTimeout = 300 * time.Millisecond
-	x.expect(ExitFound, "alarms broker-not-answering", "broker-not-answering broker=3")
+	x.expect(clitest.ExitFound, "alarms broker-not-answering", "broker-not-answering broker=3")
 	x.heal(model.HealBroker{Broker: 3})
 }
 
 func TestIncidentWrongListener(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"make broker 3 misadvertised")
-	x.expect(ExitFound, "alarms listener-unreachable", "listener-unreachable broker=3 listener=CLIENT address=127.0.0.1:0")
+	x.expect(clitest.ExitFound, "alarms listener-unreachable", "listener-unreachable broker=3 listener=CLIENT address=127.0.0.1:0")
 	x.heal(model.HealBroker{Broker: 3})
 }
 
@@ -171,7 +171,7 @@ start:
 		records, _ := x.Cluster().Cluster().Broker(3).LogEnd(orders0)
 		return float64(records * 1000)
 	}
-	before, a, after := copied(), x.expect(ExitOK, "alarms", "reassignment-in-progress partition=orders-0"), copied()
+	before, a, after := copied(), x.expect(clitest.ExitOK, "alarms", "reassignment-in-progress partition=orders-0"), copied()
 	move, left := a.Only("reassignment-in-progress"), (total-after)/rate
 	done, _ := move["bytes_copied"].(float64)
 	seconds, _ := move["seconds_left"].(float64)
@@ -191,16 +191,16 @@ start:
   expect eventually broker 3 down
   delete topic orders
   expect eventually deletion orders waiting`)
-	x.expect(ExitFound, "deletion-blocked topic=orders")
+	x.expect(clitest.ExitFound, "deletion-blocked topic=orders")
 	for _, path := range []string{"/brokers/topics/orders/partitions/0/state", "/brokers/topics/orders/partitions/0", "/brokers/topics/orders/partitions",
 		"/brokers/topics/orders", "/config/topics/orders", "/admin/delete_topics/orders"} {
 		x.Do(model.WriteZnode{Path: path, Delete: true})
 	}
 	x.Do(model.RestartController{})
 	x.Back(3)
-	x.expect(ExitOK, "stray-replica partition=orders-0 broker=3 bytes=50000")
+	x.expect(clitest.ExitOK, "stray-replica partition=orders-0 broker=3 bytes=50000")
 	x.Do(model.CreateTopic{Topic: "orders", Assignment: [][]int32{{3, 1, 2}}})
-	x.expect(ExitFound, "leader-not-serving partition=orders-0 broker=3 severity=error")
+	x.expect(clitest.ExitFound, "leader-not-serving partition=orders-0 broker=3 severity=error")
 	x.heal(model.DeleteTopic{Topic: "orders"})
 }
 
@@ -208,7 +208,7 @@ func TestUncleanElectionNamesItsLossOnce(t *testing.T) {
 	x := causeInLab(t, shippedScenario("offline-unclean-election"))
 	broker := fmt.Sprint("127.0.0.1:", x.Frame().View.Broker(2).Endpoints[0].Port)
 	for _, line := range []string{"elect preview --strategy unclean", "elect run --strategy unclean --all --dry-run --bootstrap-server " + broker} {
-		o := Kstate(t, strings.Fields(line+" --ask-brokers --zookeeper "+x.Cluster().Addr())...)
+		o := clitest.Kstate(t, strings.Fields(line+" --ask-brokers --zookeeper "+x.Cluster().Addr())...)
 		if !strings.Contains(o.Out, "has a longer log") || regexp.MustCompile(`are lost.*are lost`).MatchString(o.Out) {
 			t.Errorf("%s:\n%s%s", line, o.Out, o.Err)
 		}
@@ -241,16 +241,16 @@ func TestIncidentUncleanChoice(t *testing.T) {
 
 func TestIncidentFullDisk(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"fill disk of broker 2 to 97%")
-	x.expect(ExitFound, "alarms disk-nearly-full", "disk-nearly-full broker=2 dir=/lab/broker-2/0")
+	x.expect(clitest.ExitFound, "alarms disk-nearly-full", "disk-nearly-full broker=2 dir=/lab/broker-2/0")
 	x.heal(model.HealBroker{Broker: 2})
 }
 
 // What a missing ACL hides is not known. It is neither a finding nor healthy.
 func TestIncidentNoACLs(t *testing.T) {
 	x := causeInLab(t, healthyOrders+"wait idle\nmake broker 1 denying\nmake broker 2 denying\nmake broker 3 denying")
-	o := Kstate(t, "audit", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
+	o := clitest.Kstate(t, "audit", "--ask-brokers", "--zookeeper", x.Cluster().Addr())
 	for _, right := range []string{"Describe on the cluster", "DescribeConfigs on the cluster", "Describe on some topics"} {
-		if o.Code == ExitFound || !strings.Contains(o.Out+o.Err, right) {
+		if o.Code == clitest.ExitFound || !strings.Contains(o.Out+o.Err, right) {
 			t.Errorf("exit code %d, want a word about %s:\n%s%s", o.Code, right, o.Out, o.Err)
 		}
 	}
@@ -271,7 +271,7 @@ elect preferred topic news
 expect eventually leader news-0 2
 wait idle`)
 	file := filepath.Join(t.TempDir(), "incident.zip")
-	Kstate(t, "bundle", "--ask-brokers", "--zookeeper", x.Cluster().Addr(), "--out", file).Check(t, ExitOK, "", "")
+	clitest.Kstate(t, "bundle", "--ask-brokers", "--zookeeper", x.Cluster().Addr(), "--out", file).Check(t, clitest.ExitOK, "", "")
 	screen, err := app.ReplayScreen(t.Context(), replay.PastOptions{File: userfile.Path(file)}, app.TimeOptions{HistoryBytes: 1 << 20})
 	if err != nil {
 		t.Fatal(err)
@@ -307,11 +307,11 @@ start:
   fail log dir of broker 2 /lab/broker-2/0
   expect eventually leader orders-0 none
   wait idle`)
-	x.expect(ExitFound, "offline-partition partition=orders-0 because=log-dir:2")
+	x.expect(clitest.ExitFound, "offline-partition partition=orders-0 because=log-dir:2")
 	if e := x.preview("unclean"); e.Leader != 3 || !e.Unclean {
 		t.Errorf("the preview: %+v", e)
 	}
-	var plan ChangeOutput
+	var plan clitest.ChangeOutput
 	x.ask(&plan, "elect", "run", "--strategy", "unclean", "--topic", "orders", "--dry-run", "--bootstrap-server", x.prober.Bootstrap[0])
 	if !strings.HasPrefix(plan.Plan.Expect[0], "orders-0: leader none -> 3, UNCLEAN") {
 		t.Errorf("the plan: %q", plan.Plan.Expect)
@@ -326,5 +326,5 @@ start:
 	if !strings.Contains(why.Answer, "has failed") || election < 0 || removal < election || strings.Contains(advice, "repair or replace") {
 		t.Errorf("%s\n%s", why.Answer, advice)
 	}
-	Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, ExitFound, "that does not help if a log directory has failed", "")
+	clitest.Kstate(t, "audit", "--zookeeper", x.Cluster().Addr()).Check(t, clitest.ExitFound, "that does not help if a log directory has failed", "")
 }

@@ -12,7 +12,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
@@ -21,14 +21,14 @@ import (
 
 // If the controller can't record, it must not start, and must not change ZooKeeper.
 func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	letter := filepath.Join(t.TempDir(), "letter")
 	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): system.NoSuchFile} {
-		o := Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
-		o.Check(t, ExitError, "", why)
+		o := clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
+		o.Check(t, clitest.ExitError, "", why)
 		if !strings.Contains(o.Err, "control mode requires a journal") {
 			t.Error(o.Err)
 		}
@@ -39,22 +39,22 @@ func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", "")
 	t.Setenv("HOME", "")
 	t.Setenv("USERPROFILE", "")
-	Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, ExitError, "", "give --journal FILE")
-	Kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").Check(t, ExitUsage, "", "no controller")
+	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, clitest.ExitError, "", "give --journal FILE")
+	clitest.Kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").Check(t, clitest.ExitUsage, "", "no controller")
 }
 
 // An observer can record, too, but such a recording can't be replayed.
 func TestObserveRecords(t *testing.T) {
-	l := Keeper(t)
-	c := StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
+	l := clitest.Keeper(t)
+	c := clitest.StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
 	c.Says(`is the controller, epoch 1`)
 	path := filepath.Join(t.TempDir(), "seen")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	var errs SharedText
+	var errs clitest.SharedText
 	done := make(chan int, 1)
 	go func() {
-		done <- Execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
+		done <- clitest.Execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
 	}()
 	// An early change would only be part of the first copy, so repeat it until it is
 	// recorded.
@@ -78,7 +78,7 @@ func TestObserveRecords(t *testing.T) {
 		}
 	})
 	cancel()
-	if code := <-done; code != ExitOK {
+	if code := <-done; code != clitest.ExitOK {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 	in, err := journal.Open(path, false)
@@ -94,14 +94,14 @@ func TestObserveRecords(t *testing.T) {
 // After kill -9, everything up to the last half second must be in the journal, and it must
 // be replayable.
 func TestAKilledControllersJournalIsRead(t *testing.T) {
-	l := Keeper(t)
+	l := clitest.Keeper(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(t.TempDir(), "killed")
 	cmd := exec.Command(self, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
-	cmd.Env = append(os.Environ(), AsCommand+"=1")
+	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/system"
@@ -28,8 +28,8 @@ import (
 // Measures from the start of the process until the cluster works. The aim is a second.
 func BenchmarkStartingALab(b *testing.B) {
 	for b.Loop() {
-		p := Launch(b, "lab", "--headless")
-		AwaitState(b, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+		p := clitest.Launch(b, "lab", "--headless")
+		clitest.AwaitState(b, p.Addr, "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
 		b.StopTimer()
 		if err := p.End(syscall.SIGTERM); err != nil {
 			b.Errorf("SIGTERM: %v: %s", err, p.Said())
@@ -48,7 +48,7 @@ func TestSignalsEndTheLab(t *testing.T) {
 		if s == syscall.SIGHUP && hangupIgnored {
 			continue
 		}
-		p := Launch(t, "lab", "--headless")
+		p := clitest.Launch(t, "lab", "--headless")
 		err := p.End(s)
 		if s == syscall.SIGHUP { // kstate doesn't handle this one
 			err = nil
@@ -64,7 +64,7 @@ func TestSignalsEndTheLab(t *testing.T) {
 }
 
 func TestTheZooKeeperServerAlone(t *testing.T) {
-	p := Launch(t, "lab", "--brokers", "0")
+	p := clitest.Launch(t, "lab", "--brokers", "0")
 	c := labtest.Client(t, p.Addr)
 	names, _, err := c.Children("/")
 	if err != nil || !slices.Equal(names, []string{"zookeeper"}) {
@@ -74,13 +74,13 @@ func TestTheZooKeeperServerAlone(t *testing.T) {
 	if err := p.End(syscall.SIGTERM); err != nil {
 		t.Errorf("%v: %s", err, p.Said())
 	}
-	p = Launch(t, "lab", "--brokers", "0", "--tree", Reports+"20-isr-only-member-dead.json")
-	st, err := LiveState(t, p.Addr)
+	p = clitest.Launch(t, "lab", "--brokers", "0", "--tree", clitest.Reports+"20-isr-only-member-dead.json")
+	st, err := clitest.LiveState(t, p.Addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var want ClusterState
-	if err := json.Unmarshal([]byte(Kstate(t, "state", "--json", "--tree", Reports+"20-isr-only-member-dead.json").Out), &want); err != nil {
+	var want clitest.ClusterState
+	if err := json.Unmarshal([]byte(clitest.Kstate(t, "state", "--json", "--tree", clitest.Reports+"20-isr-only-member-dead.json").Out), &want); err != nil {
 		t.Fatal(err)
 	}
 	if fmt.Sprint(st.Counts) != fmt.Sprint(want.Counts) || len(st.Brokers) != len(want.Brokers) {
@@ -96,8 +96,8 @@ func TestTwentyBrokers(t *testing.T) {
 	if n := len(f.View.Live()); n != 20 || len(f.Channels) != 20 {
 		t.Errorf("%d brokers, %d channels", n, len(f.Channels))
 	}
-	st, err := LiveState(t, d.Cluster().Addr())
-	if err != nil || !OnlineIn(&st, 46, 215) || len(st.Brokers) != 20 {
+	st, err := clitest.LiveState(t, d.Cluster().Addr())
+	if err != nil || !clitest.OnlineIn(&st, 46, 215) || len(st.Brokers) != 20 {
 		t.Errorf("state: %v %v, %d brokers", err, st.Counts, len(st.Brokers))
 	}
 }
@@ -127,15 +127,15 @@ func TestTheDataDirectoryIsReadBack(t *testing.T) {
 		}
 	})
 	t.Run("killed", func(t *testing.T) {
-		p := Launch(t, "lab", "--headless", "--zookeeper-data", dir)
-		AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 9, 25) })
-		q := Launch(t, "lab", "--headless", "--zookeeper-data", dir)
-		if err := q.Wait(); err == nil || q.Cmd.ProcessState.ExitCode() != ExitError || !strings.Contains(q.Said(), dir) {
+		p := clitest.Launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		clitest.AwaitState(t, p.Addr, "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 9, 25) })
+		q := clitest.Launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		if err := q.Wait(); err == nil || q.Cmd.ProcessState.ExitCode() != clitest.ExitError || !strings.Contains(q.Said(), dir) {
 			t.Errorf("two labs on one directory: %v: %s", err, q.Said())
 		}
 		p.End(syscall.SIGKILL)
-		p = Launch(t, "lab", "--headless", "--zookeeper-data", dir)
-		AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 9, 25) && len(st.Brokers) == 3 })
+		p = clitest.Launch(t, "lab", "--headless", "--zookeeper-data", dir)
+		clitest.AwaitState(t, p.Addr, "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 9, 25) && len(st.Brokers) == 3 })
 	})
 }
 
@@ -147,7 +147,7 @@ func TestKillingLosesNoAcknowledgedWrite(t *testing.T) {
 	acknowledged := []string{}
 	kills := rounds.Of(3, 50)
 	for round := range kills + 1 {
-		p := Launch(t, "lab", "--headless", "--brokers", "0", "--zookeeper-data", dir)
+		p := clitest.Launch(t, "lab", "--headless", "--brokers", "0", "--zookeeper-data", dir)
 		c := labtest.Client(t, p.Addr)
 		for _, path := range acknowledged {
 			if there, _, err := c.Exists(path); !there || err != nil {
@@ -186,8 +186,8 @@ func TestAPortInUse(t *testing.T) {
 	defer l.Close()
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	for _, more := range [][]string{nil, {"--brokers", "0"}, {"--zookeeper-data", t.TempDir()}} {
-		Kstate(t, append([]string{"lab", "--headless", "--zookeeper-port", port}, more...)...).
-			Check(t, ExitError, "", "cannot listen on port "+port)
+		clitest.Kstate(t, append([]string{"lab", "--headless", "--zookeeper-port", port}, more...)...).
+			Check(t, clitest.ExitError, "", "cannot listen on port "+port)
 	}
 }
 
@@ -198,17 +198,17 @@ func TestWrongLabFlags(t *testing.T) {
 		code int
 		want string
 	}{
-		{"--brokers -1", ExitUsage, "must be a whole number from 0 to 200"},
-		{"--brokers many", ExitUsage, "must be a whole number from 0 to 200"},
-		{"--zookeeper-tick 0", ExitUsage, "--zookeeper-tick 0: must be at least 50ms"},
-		{"--zookeeper-tick 5", ExitUsage, "--zookeeper-tick 5: must be at least 50ms"},
-		{"--zookeeper-port 70000", ExitUsage, "--zookeeper-port 70000: must be a whole number from 0 to 65535"},
-		{"--state-change-log -", ExitUsage, "the dashboard already uses standard output"},
-		{"--tree " + missing, ExitError, "missing"},
-		{"--state-change-log " + filepath.Join(missing, "x") + " --headless", ExitError, "--state-change-log"},
-		{"somewhere", ExitUsage, "neither a file nor one of the built-in scenarios"},
+		{"--brokers -1", clitest.ExitUsage, "must be a whole number from 0 to 200"},
+		{"--brokers many", clitest.ExitUsage, "must be a whole number from 0 to 200"},
+		{"--zookeeper-tick 0", clitest.ExitUsage, "--zookeeper-tick 0: must be at least 50ms"},
+		{"--zookeeper-tick 5", clitest.ExitUsage, "--zookeeper-tick 5: must be at least 50ms"},
+		{"--zookeeper-port 70000", clitest.ExitUsage, "--zookeeper-port 70000: must be a whole number from 0 to 65535"},
+		{"--state-change-log -", clitest.ExitUsage, "the dashboard already uses standard output"},
+		{"--tree " + missing, clitest.ExitError, "missing"},
+		{"--state-change-log " + filepath.Join(missing, "x") + " --headless", clitest.ExitError, "--state-change-log"},
+		{"somewhere", clitest.ExitUsage, "neither a file nor one of the built-in scenarios"},
 	} {
-		Kstate(t, append([]string{"lab"}, strings.Fields(c.args)...)...).Check(t, c.code, "", c.want)
+		clitest.Kstate(t, append([]string{"lab"}, strings.Fields(c.args)...)...).Check(t, c.code, "", c.want)
 	}
 }
 
@@ -217,14 +217,16 @@ var stateChangeLine = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3
 func TestTheStateChangeLog(t *testing.T) {
 	t.Parallel()
 	name := filepath.Join(t.TempDir(), "state-change.log")
-	p := Launch(t, "lab", "--headless", "--state-change-log", name)
-	AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) })
+	p := clitest.Launch(t, "lab", "--headless", "--state-change-log", name)
+	clitest.AwaitState(t, p.Addr, "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 15) })
 	c := labtest.Client(t, p.Addr)
 	if _, err := c.Create(model.DeleteTopicPath("unclean"), nil, 0, nil); err == nil {
 		t.Error("an empty ACL was taken")
 	}
 	labtest.CreateMarker(t, c, "unclean")
-	AwaitState(t, p.Addr, "that the topic is gone", func(st *ClusterState) bool { return OnlineIn(st, 5, 13) && len(st.Deletion.Queued) == 0 })
+	clitest.AwaitState(t, p.Addr, "that the topic is gone", func(st *clitest.ClusterState) bool {
+		return clitest.OnlineIn(st, 5, 13) && len(st.Deletion.Queued) == 0
+	})
 	if err := p.End(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -252,8 +254,8 @@ func TestTheStateChangeLog(t *testing.T) {
 			}
 		}
 	}
-	p = Launch(t, "lab", "--headless", "--state-change-log", "-")
-	AwaitState(t, p.Addr, "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) })
+	p = clitest.Launch(t, "lab", "--headless", "--state-change-log", "-")
+	clitest.AwaitState(t, p.Addr, "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 15) })
 	p.End(syscall.SIGTERM)
 	if !strings.Contains(p.Out.String(), "Changed partition orders-0 from NewPartition to OnlinePartition with state LeaderAndIsr(") {
 		t.Errorf("standard output: %s", p.Out.String())
@@ -265,8 +267,8 @@ func TestALabIsEndedWhileItStarts(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var errs strings.Builder
-	code := Execute(ctx, []string{"lab", "--headless"}, strings.NewReader(""), &strings.Builder{}, &errs)
-	if code != ExitOK && code != ExitUnknown {
+	code := clitest.Execute(ctx, []string{"lab", "--headless"}, strings.NewReader(""), &strings.Builder{}, &errs)
+	if code != clitest.ExitOK && code != clitest.ExitUnknown {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
 }
@@ -277,7 +279,7 @@ func TestALabFromAFileSaysWhatTheFileLacks(t *testing.T) {
 	if err := os.WriteFile(file, []byte(tree), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := Launch(t, "lab", "--brokers", "0", "--tree", file)
+	p := clitest.Launch(t, "lab", "--brokers", "0", "--tree", file)
 	err := p.End(syscall.SIGTERM)
 	if err != nil || !strings.Contains(p.Said(), "/brokers/topics/a is not in the copy: NoAuth") {
 		t.Errorf("%v: %s", err, p.Said())

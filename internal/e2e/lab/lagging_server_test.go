@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -21,12 +21,12 @@ func serveLagging(t *testing.T) string {
 		return server.Verdict{}
 	}})
 	session, _ = store.CreateSession(time.Hour)
-	znodes := ClusterWith(3, 1, 1, func(_, _ int) ([]int32, int32) { return []int32{1, 2}, 0 })
+	znodes := clitest.ClusterWith(3, 1, 1, func(_, _ int) ([]int32, int32) { return []int32{1, 2}, 0 })
 	controller := server.Znode{Path: model.ControllerPath, Data: model.EncodeController(2, 3, 1, -1), Owner: session}
 	if err := store.Load(append(znodes, controller)); err != nil {
 		t.Fatal(err)
 	}
-	return ServeStore(t, store)
+	return clitest.ServeStore(t, store)
 }
 
 func TestDecisionsDoNotTrustALaggingServer(t *testing.T) {
@@ -35,8 +35,8 @@ func TestDecisionsDoNotTrustALaggingServer(t *testing.T) {
 		"check --if-down 1": "do not stop broker 1",
 		"reassign --topic orders-of-the-day-0000 --partition 0 --replicas 2,3 --dry-run": "broker 2 is down",
 	} {
-		o := Kstate(t, append(strings.Fields(line), "--zookeeper", serveLagging(t))...)
-		if o.Code == ExitOK || !strings.Contains(o.Out+o.Err, want) {
+		o := clitest.Kstate(t, append(strings.Fields(line), "--zookeeper", serveLagging(t))...)
+		if o.Code == clitest.ExitOK || !strings.Contains(o.Out+o.Err, want) {
 			t.Errorf("%s: exit code %d, want %q in\n%s%s", line, o.Code, want, o.Out, o.Err)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -71,12 +71,12 @@ var askers = map[string]func(t *testing.T, zooKeeper string) claims{
 
 func askByCommand(args ...string) func(*testing.T, string) claims {
 	return func(t *testing.T, zooKeeper string) claims {
-		o := Kstate(t, slices.Concat(args, []string{"--ask-brokers", "--zookeeper", zooKeeper, "--zookeeper-timeout", "4s"})...)
-		c := claims{complete: o.Code != ExitUnknown, text: fmt.Sprintf("exit code %d\n%s%s", o.Code, o.Out, o.Err)}
-		if o.Code == ExitError || o.Code == ExitUsage {
+		o := clitest.Kstate(t, slices.Concat(args, []string{"--ask-brokers", "--zookeeper", zooKeeper, "--zookeeper-timeout", "4s"})...)
+		c := claims{complete: o.Code != clitest.ExitUnknown, text: fmt.Sprintf("exit code %d\n%s%s", o.Code, o.Out, o.Err)}
+		if o.Code == clitest.ExitError || o.Code == clitest.ExitUsage {
 			t.Errorf("the way is taken for an error: %s", c.text)
 		}
-		for _, answer := range JSONValues[struct {
+		for _, answer := range clitest.JSONValues[struct {
 			Problems, Causes []model.Finding
 			NotKnown         []any `json:"not_known"`
 			Complete         *bool

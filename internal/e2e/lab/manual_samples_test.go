@@ -10,7 +10,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -33,10 +33,10 @@ const noScenario = "none"
 
 // Each sample is what its commands print on a lab with the named scenario.
 func TestTheSamplesOfTheManual(t *testing.T) {
-	pages, _ := filepath.Glob(ProjectRoot + "docs/*.md") // the pattern is valid
+	pages, _ := filepath.Glob(clitest.ProjectRoot + "docs/*.md") // the pattern is valid
 	samples := 0
-	for _, page := range append(pages, ProjectRoot+"README.md") {
-		text := string(Contents(t, page))
+	for _, page := range append(pages, clitest.ProjectRoot+"README.md") {
+		text := string(clitest.Contents(t, page))
 		for _, m := range sampleBlock.FindAllStringSubmatch(text, -1) {
 			samples++
 			block, scenario, shown := m[0], m[1], m[2]
@@ -45,7 +45,7 @@ func TestTheSamplesOfTheManual(t *testing.T) {
 				if varying.ReplaceAllString(printed, "*") == varying.ReplaceAllString(shown, "*") {
 					return
 				}
-				if !*Update {
+				if !*clitest.Update {
 					t.Fatalf("the page shows\n%s\nbut kstate prints (use -update)\n%s", shown, printed)
 				}
 				text = strings.Replace(text, block, strings.Replace(block, shown, printed, 1), 1)
@@ -64,7 +64,7 @@ func TestTheSamplesOfTheManual(t *testing.T) {
 func sampleLab(t *testing.T, name string) string {
 	text := shippedScenario(name)
 	if text == "" {
-		text = string(Contents(t, ProjectRoot+name))
+		text = string(clitest.Contents(t, clitest.ProjectRoot+name))
 	}
 	scenario, err := script.Parse(name, text)
 	if err != nil {
@@ -80,7 +80,7 @@ func sampleLab(t *testing.T, name string) string {
 
 // playSample runs the commands of a sample, and returns them with their output.
 func playSample(t *testing.T, scenario, shown string) string {
-	OwnContexts(t)
+	clitest.OwnContexts(t)
 	addr := "no-lab"
 	if scenario != noScenario {
 		addr = sampleLab(t, scenario)
@@ -88,7 +88,7 @@ func playSample(t *testing.T, scenario, shown string) string {
 	stateHome := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", stateHome)
 	toLab := strings.NewReplacer("zk1:2181/kafka", addr, "host1:9092", "127.0.0.1:0",
-		"/var/lib/zookeeper", AbsolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+		"/var/lib/zookeeper", clitest.AbsolutePath(t, clitest.ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 	toPage := strings.NewReplacer(addr, "zk1:2181/kafka",
 		stateHome, "~/.local/state", os.Getenv("XDG_CONFIG_HOME"), "~/.config", strings.ReplaceAll(addr, ":", "_"), "zk1_2181_kafka")
 	var printed strings.Builder
@@ -96,7 +96,7 @@ func playSample(t *testing.T, scenario, shown string) string {
 		command, excerpt, _ := strings.Cut(part, "\n")
 		excerpt, shortened := strings.CutSuffix(excerpt, ellipsis)
 		length := strings.Count(excerpt, "\n")
-		out := sampleOutput(t, ManualCommand{Line: command}.Arguments(t, toLab), length)
+		out := sampleOutput(t, clitest.ManualCommand{Line: command}.Arguments(t, toLab), length)
 		if lines := strings.SplitAfter(out, "\n"); shortened && len(lines) > length {
 			out = strings.Join(lines[:length], "") + ellipsis
 		}
@@ -108,16 +108,16 @@ func playSample(t *testing.T, scenario, shown string) string {
 // sampleOutput runs a command. Control mode does not end by itself, so it is stopped after some lines.
 func sampleOutput(t *testing.T, args []string, lines int) string {
 	if args[0] != "control" {
-		o := Kstate(t, args...)
-		if o.Code != ExitOK && o.Code != ExitFound {
+		o := clitest.Kstate(t, args...)
+		if o.Code != clitest.ExitOK && o.Code != clitest.ExitFound {
 			t.Fatalf("%v: exit code %d\n%s%s", args, o.Code, o.Out, o.Err)
 		}
 		return o.Out + o.Err
 	}
-	control := RunBeside(t, append(args, "--headless")...)
+	control := clitest.RunBeside(t, append(args, "--headless")...)
 	defer control.End()
-	said := func() string { return string(Contents(t, control.Err)) }
-	if !wait.Within(Timeout, func() bool { return strings.Count(said(), "\n") >= lines }) {
+	said := func() string { return string(clitest.Contents(t, control.Err)) }
+	if !wait.Within(clitest.Timeout, func() bool { return strings.Count(said(), "\n") >= lines }) {
 		t.Fatalf("%v: fewer than %d lines:\n%s", args, lines, said())
 	}
 	return said()

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/ops/migrate"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 )
@@ -20,10 +20,10 @@ func TestMigrateCheck(t *testing.T) {
 		code int
 		out  string
 	}{
-		{"healthy-one-broker", nil, ExitOK, "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n"},
-		{"healthy-one-broker", []string{"--override", "inter.broker.protocol.version=2.3"}, ExitFound, "but 3.4 is needed"},
-		{"deletion-pending", nil, ExitOK, "warning  Topic clicks is being deleted\n"},
-		{"two-broker-gone-and-quota", nil, ExitFound, `The migration would never begin: the new controllers wait, and the old one stays in charge.
+		{"healthy-one-broker", nil, clitest.ExitOK, "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n"},
+		{"healthy-one-broker", []string{"--override", "inter.broker.protocol.version=2.3"}, clitest.ExitFound, "but 3.4 is needed"},
+		{"deletion-pending", nil, clitest.ExitOK, "warning  Topic clicks is being deleted\n"},
+		{"two-broker-gone-and-quota", nil, clitest.ExitFound, `The migration would never begin: the new controllers wait, and the old one stays in charge.
 
 error    Broker 4 is down, and has replicas
          The new controllers wait for every broker that has a replica.
@@ -31,7 +31,7 @@ error    Broker 4 is down, and has replicas
 
 error    A quota in /config/users/alice is not a number: producer_byte_rate
 `},
-		{"two-broker-gone-and-quota", []string{"--json"}, ExitFound, `{
+		{"two-broker-gone-and-quota", []string{"--json"}, clitest.ExitFound, `{
  "outcome": "waits",
  "findings": [
   {
@@ -40,26 +40,26 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
    "severity": "error",
    "text": "Broker 4 is down, and has replicas",
 `},
-		{"healthy-one-broker", []string{"--json"}, ExitOK, `"findings": [],`},
-		{"report-77-no-auth-on-some-paths", nil, ExitUnknown, "Permission denied on /config/users\n"},
-		{"secured-hidden-and-broker-gone", nil, ExitFound, "Broker 4 is down"},
+		{"healthy-one-broker", []string{"--json"}, clitest.ExitOK, `"findings": [],`},
+		{"report-77-no-auth-on-some-paths", nil, clitest.ExitUnknown, "Permission denied on /config/users\n"},
+		{"secured-hidden-and-broker-gone", nil, clitest.ExitFound, "Broker 4 is down"},
 	} {
-		args := append([]string{"migrate", "check", "--tree", MigrationTrees + c.tree + ".json"}, c.args...)
-		Kstate(t, args...).Check(t, c.code, c.out, "")
+		args := append([]string{"migrate", "check", "--tree", clitest.MigrationTrees + c.tree + ".json"}, c.args...)
+		clitest.Kstate(t, args...).Check(t, c.code, c.out, "")
 	}
 }
 
 // A live cluster also shows to whom its znodes belong.
 func TestMigrateCheckOfASecuredCluster(t *testing.T) {
-	f := labtest.LoadTree(t, MigrationTrees+"healthy-one-broker.json")
+	f := labtest.LoadTree(t, clitest.MigrationTrees+"healthy-one-broker.json")
 	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	Kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).Check(t, ExitOK, "note     Znodes belong to digest:kafka\n", "")
+	clitest.Kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).Check(t, clitest.ExitOK, "note     Znodes belong to digest:kafka\n", "")
 }
 
 // A live cluster gives the same answers as its saved tree.
 func TestMigrateCheckOfALiveCluster(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(MigrationTrees + "*.json")
+	files, err := filepath.Glob(clitest.MigrationTrees + "*.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,8 +70,8 @@ func TestMigrateCheckOfALiveCluster(t *testing.T) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			f := labtest.LoadTree(t, file)
 			_, addr := labtest.ServeTree(t, f)
-			live := Kstate(t, "migrate", "check", "--json", "--zookeeper", addr+f.Chroot)
-			saved := Kstate(t, "migrate", "check", "--json", "--tree", file)
+			live := clitest.Kstate(t, "migrate", "check", "--json", "--zookeeper", addr+f.Chroot)
+			saved := clitest.Kstate(t, "migrate", "check", "--json", "--tree", file)
 			if a, b := predicted(t, live), predicted(t, saved); live.Code != saved.Code || !reflect.DeepEqual(a, b) {
 				t.Errorf("live: exit code %d, %v\nsaved: exit code %d, %v", live.Code, a, saved.Code, b)
 			}
@@ -80,7 +80,7 @@ func TestMigrateCheckOfALiveCluster(t *testing.T) {
 }
 
 // predicted is the report in the output, without what only one of the sources can know.
-func predicted(t *testing.T, o Output) migrate.Report {
+func predicted(t *testing.T, o clitest.Output) migrate.Report {
 	t.Helper()
 	var r migrate.Report
 	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
@@ -98,7 +98,7 @@ func TestMigrateStatus(t *testing.T) {
 		code int
 		out  string
 	}{
-		{"healthy-one-broker", nil, ExitOK, `No migration is under way
+		{"healthy-one-broker", nil, clitest.ExitOK, `No migration is under way
 
 Mode not known (give --bootstrap-server): broker 1
 
@@ -107,35 +107,35 @@ Go back:  there is nothing to go back from
 
 Next: see whether a migration would go through: kstate migrate check
 `},
-		{"stale-migration", nil, ExitFound, "Danger: /migration was left behind by an earlier migration."},
-		{"stale-migration", []string{"--json"}, ExitFound, ` "phases": [
+		{"stale-migration", nil, clitest.ExitFound, "Danger: /migration was left behind by an earlier migration."},
+		{"stale-migration", []string{"--json"}, clitest.ExitFound, ` "phases": [
   "rolled-back",
   "waiting"
  ],`},
-		{"fine-migration-begun-never-copied", nil, ExitOK, "The new controllers wait until all brokers are ready, if they are still running\n"},
-		{"healthy-one-broker", []string{"--until", "dual-write"}, ExitUsage, ""},
+		{"fine-migration-begun-never-copied", nil, clitest.ExitOK, "The new controllers wait until all brokers are ready, if they are still running\n"},
+		{"healthy-one-broker", []string{"--until", "dual-write"}, clitest.ExitUsage, ""},
 	} {
-		args := append([]string{"migrate", "status", "--tree", MigrationTrees + c.tree + ".json"}, c.args...)
-		Kstate(t, args...).Check(t, c.code, c.out, "")
+		args := append([]string{"migrate", "status", "--tree", clitest.MigrationTrees + c.tree + ".json"}, c.args...)
+		clitest.Kstate(t, args...).Check(t, c.code, c.out, "")
 	}
 }
 
 // The way back is one transaction, and only what was confirmed is written.
 func TestMigrateBack(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	store, addr := labtest.ServeTree(t, f)
-	back := func(args ...string) Output {
+	back := func(args ...string) clitest.Output {
 		args = append([]string{"migrate", "back", "--zookeeper", addr + f.Chroot, "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--timeout", "0"}, args...)
-		return Kstate(t, args...)
+		return clitest.Kstate(t, args...)
 	}
-	back("--dry-run").Check(t, ExitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
-	back("--clean", "--yes").Check(t, ExitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
+	back("--dry-run").Check(t, clitest.ExitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
+	back("--clean", "--yes").Check(t, clitest.ExitError, "", "/controller belongs to KRaft controller 3000: leave out --clean")
 	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == server.OK }
 	if !there("/migration") {
 		t.Fatal("it was written without consent")
 	}
-	back("--yes").Check(t, ExitOK, "written\n", "")
+	back("--yes").Check(t, clitest.ExitOK, "written\n", "")
 	for _, path := range []string{"/controller", "/migration"} {
 		if there(path) {
 			t.Errorf("%s is still there", path)
@@ -144,13 +144,13 @@ func TestMigrateBack(t *testing.T) {
 	if data, _, _ := store.Get(f.Chroot + "/controller_epoch"); string(data) != "13" {
 		t.Errorf("epoch %s, want 13", data)
 	}
-	back("--yes").Check(t, ExitOK, "there is nothing to roll back", "")
+	back("--yes").Check(t, clitest.ExitOK, "there is nothing to roll back", "")
 }
 
 // Without this, the operator learns of it when the controllers are stopped already.
 func TestADryRunOfTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, MigrationTrees+"two-after-rollback.json")
+	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	Kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).Check(t, ExitError, "", "kstate is not authenticated")
+	clitest.Kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).Check(t, clitest.ExitError, "", "kstate is not authenticated")
 }

@@ -10,27 +10,27 @@ import (
 	"time"
 
 	"kstate/internal/term"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // observeHeadless runs kstate observe --headless for some time.
-func observeHeadless(t *testing.T, span time.Duration, args ...string) Output {
+func observeHeadless(t *testing.T, span time.Duration, args ...string) clitest.Output {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), span)
 	defer cancel()
 	var out, errs bytes.Buffer
-	code := Execute(ctx, append([]string{"observe", "--headless"}, args...), strings.NewReader(""), &out, &errs)
-	return Output{Code: code, Out: out.String(), Err: errs.String()}
+	code := clitest.Execute(ctx, append([]string{"observe", "--headless"}, args...), strings.NewReader(""), &out, &errs)
+	return clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 // observeBriefly observes for two seconds, and for longer if a slow machine was still connecting by then.
-func observeBriefly(t *testing.T, zookeeper string) Output {
+func observeBriefly(t *testing.T, zookeeper string) clitest.Output {
 	t.Helper()
 	for span := 2 * time.Second; ; span *= 2 {
 		o := observeHeadless(t, span, "--zookeeper", zookeeper)
-		if !strings.Contains(o.Err, "interrupted") || span > Timeout {
+		if !strings.Contains(o.Err, "interrupted") || span > clitest.Timeout {
 			return o
 		}
 	}
@@ -39,21 +39,21 @@ func observeBriefly(t *testing.T, zookeeper string) Output {
 // If the chroot is wrong, kstate must not show a healthy, empty cluster.
 func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
 	t.Parallel()
-	f := LoadReport(t, "20-isr-only-member-dead.json")
+	f := clitest.LoadReport(t, "20-isr-only-member-dead.json")
 	for i := range f.Znodes {
 		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
 	}
-	addr := Serve(t, f)
-	observeBriefly(t, addr+"/a/b").Check(t, ExitOK, "", "")
-	observeHeadless(t, Timeout, "--zookeeper", addr).Check(t, ExitError, "", "there is one under /a/b")
-	observeHeadless(t, Timeout, "--zookeeper", addr+"/nowhere").Check(t, ExitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, Timeout, "--zookeeper", Serve(t, LoadReport(t, "74-wrong-chroot.json"))).Check(t, ExitError, "", "there are Kafka trees under /")
-	observeHeadless(t, Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, ExitUnknown, "", "127.0.0.1:1")
-	observeHeadless(t, Timeout).Check(t, ExitUsage, "", "which cluster?")
+	addr := clitest.Serve(t, f)
+	observeBriefly(t, addr+"/a/b").Check(t, clitest.ExitOK, "", "")
+	observeHeadless(t, clitest.Timeout, "--zookeeper", addr).Check(t, clitest.ExitError, "", "there is one under /a/b")
+	observeHeadless(t, clitest.Timeout, "--zookeeper", addr+"/nowhere").Check(t, clitest.ExitError, "", "no Kafka cluster under the chroot /nowhere")
+	observeHeadless(t, clitest.Timeout, "--zookeeper", clitest.Serve(t, clitest.LoadReport(t, "74-wrong-chroot.json"))).Check(t, clitest.ExitError, "", "there are Kafka trees under /")
+	observeHeadless(t, clitest.Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, clitest.ExitUnknown, "", "127.0.0.1:1")
+	observeHeadless(t, clitest.Timeout).Check(t, clitest.ExitUsage, "", "which cluster?")
 	for i := range f.Znodes {
 		f.Znodes[i].Error = "NoAuth"
 	}
-	observeHeadless(t, Timeout, "--zookeeper", Serve(t, f)+"/a/b").Check(t, ExitUnknown, "", "NOAUTH")
+	observeHeadless(t, clitest.Timeout, "--zookeeper", clitest.Serve(t, f)+"/a/b").Check(t, clitest.ExitUnknown, "", "NOAUTH")
 }
 
 // A new cluster without brokers and topics is also valid.
@@ -63,26 +63,26 @@ func TestObserveOfAFreshCluster(t *testing.T) {
 	if err := store.Load([]server.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
 		t.Fatal(err)
 	}
-	addr := ServeStore(t, store)
-	observeBriefly(t, addr+"/kafka").Check(t, ExitOK, "", "")
-	Kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").Check(t, ExitOK, `"partitions": []`, "")
+	addr := clitest.ServeStore(t, store)
+	observeBriefly(t, addr+"/kafka").Check(t, clitest.ExitOK, "", "")
+	clitest.Kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").Check(t, clitest.ExitOK, `"partitions": []`, "")
 }
 
 func TestADashboardNeedsATerminal(t *testing.T) {
-	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
+	addr := clitest.Serve(t, clitest.LoadReport(t, "20-isr-only-member-dead.json"))
 	for _, args := range [][]string{
 		{"lab"},
 		{"observe", "--zookeeper", addr},
 		{"admin", "--zookeeper", addr},
 		{"control", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", filepath.Join(t.TempDir(), "journal")},
 	} {
-		o := Kstate(t, args...)
-		o.Check(t, ExitUsage, "", "")
+		o := clitest.Kstate(t, args...)
+		o.Check(t, clitest.ExitUsage, "", "")
 		if !strings.HasPrefix(o.Err, "kstate: standard output is not a terminal") { // nothing was started before
 			t.Errorf("%s says %s", args[0], o.Err)
 		}
 	}
-	Kstate(t, "lab", "--list").Check(t, ExitOK, "deletion-dead-broker", "")
+	clitest.Kstate(t, "lab", "--list").Check(t, clitest.ExitOK, "deletion-dead-broker", "")
 }
 
 // /dev/null is a character device, too.

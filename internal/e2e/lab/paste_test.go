@@ -7,11 +7,11 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/paste"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func TestALabStartsWithAPaste(t *testing.T) {
-	read, err := paste.Read(strings.NewReader(Pasted))
+	read, err := paste.Read(strings.NewReader(clitest.Pasted))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,5 +21,5 @@ func TestALabStartsWithAPaste(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	Kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).Check(t, ExitFound, "start broker 3", "")
+	clitest.Kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).Check(t, clitest.ExitFound, "start broker 3", "")
 }

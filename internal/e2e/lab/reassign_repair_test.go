@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/shell"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -16,11 +16,11 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	t.Parallel()
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
-	c := NewChanger(t, d.Cluster().Addr())
-	c.JSON(ExitOK, "topics create --topic new --replica-assignment 3:1,2:3")
-	c.JSON(ExitOK, "topics create --topic wide --replica-assignment 3")
-	c.JSON(ExitOK, "reassign --topic wide --replication-factor 3")
-	c.JSON(ExitOK, "topics create --topic lone --replica-assignment 3")
+	c := clitest.NewChanger(t, d.Cluster().Addr())
+	c.JSON(clitest.ExitOK, "topics create --topic new --replica-assignment 3:1,2:3")
+	c.JSON(clitest.ExitOK, "topics create --topic wide --replica-assignment 3")
+	c.JSON(clitest.ExitOK, "reassign --topic wide --replication-factor 3")
+	c.JSON(clitest.ExitOK, "topics create --topic lone --replica-assignment 3")
 	d.Cut(3)
 	hasReplicas := func(topic, want string) {
 		t.Helper()
@@ -31,7 +31,7 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	}
 
 	file := filepath.Join(t.TempDir(), "plan.json")
-	r := c.JSON(ExitOK, "reassign --replace-broker 3 --topic new --out "+file)
+	r := c.JSON(clitest.ExitOK, "reassign --replace-broker 3 --topic new --out "+file)
 	if len(r.Plan.Writes) == 0 || r.Plan.Writes[0].Path != model.ReassignPartitionsPath {
 		t.Errorf("scripts read the moves from plan.writes: %+v", r.Plan)
 	}
@@ -44,15 +44,15 @@ func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
 	} else if strings.Contains(o.Out, "kstate follows") {
 		t.Errorf("kstate starts nothing that it could follow: %s", o.Out)
 	}
-	c.JSON(ExitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
+	c.JSON(clitest.ExitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
 	hasReplicas("new", "1")
-	c.JSON(ExitOK, "reassign --reassignment-json-file "+file)
+	c.JSON(clitest.ExitOK, "reassign --reassignment-json-file "+file)
 	hasReplicas("new", "2,1")
 
-	if o := c.With("", "reassign --replace-broker 3 --topic wide --yes"); o.Code != ExitError || !strings.Contains(o.Err, "too few brokers") {
+	if o := c.With("", "reassign --replace-broker 3 --topic wide --yes"); o.Code != clitest.ExitError || !strings.Contains(o.Err, "too few brokers") {
 		t.Errorf("%+v", o)
 	}
-	r = c.JSON(ExitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
+	r = c.JSON(clitest.ExitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
 	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0: no replica is up to copy from, so no election helps") {
 		t.Errorf("%+v", r.Outcome)
 	}

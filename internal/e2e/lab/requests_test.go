@@ -3,7 +3,7 @@ package lab_test
 import (
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/requesttest"
 )
 
@@ -12,6 +12,6 @@ import (
 func TestControlAsksWhatKafkaAsks(t *testing.T) {
 	t.Parallel()
 	for _, r := range requesttest.RecordedRequests {
-		t.Run(r.Release, func(t *testing.T) { requesttest.AsksAsKafka(t, Keeper(t).Addr(), r.Release, r.Protocol) })
+		t.Run(r.Release, func(t *testing.T) { requesttest.AsksAsKafka(t, clitest.Keeper(t).Addr(), r.Release, r.Protocol) })
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/system"
 	"kstate/model"
@@ -26,13 +26,13 @@ type rollingRestart struct {
 }
 
 // run returns the script's result, and the brokers that it has asked to restart.
-func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, restarted []int32) {
+func (r rollingRestart) run(t *testing.T, brokers ...string) (result clitest.Output, restarted []int32) {
 	t.Helper()
 	system.NeedBash(t)
 	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*Timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*clitest.Timeout)
 	defer cancel()
 
 	// The programs that the script calls are exported functions. The restart program prints
@@ -43,7 +43,7 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, res
 		sleep() { if [[ $condition == "${HOPELESS-}" ]]; then ((SECONDS += WAIT_SECONDS)); else command sleep 0.05; fi; }
 		export -f kstate restart_broker sleep
 		exec bash "$0" restart_broker "$@"`
-	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, AbsolutePath(t, ProjectRoot+"docs/rolling-restart.sh")}, brokers...)...)
+	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, clitest.AbsolutePath(t, clitest.ProjectRoot+"docs/rolling-restart.sh")}, brokers...)...)
 	cmd.Dir = t.TempDir()
 	cmd.Env = slices.Concat(os.Environ(), []string{"IGNORE=", "XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state")}, r.env)
 	var out, errs strings.Builder
@@ -68,7 +68,7 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result Output, res
 		}
 	}
 	_ = cmd.Wait() // the caller checks the exit code
-	return Output{Code: cmd.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}, restarted
+	return clitest.Output{Code: cmd.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}, restarted
 }
 
 // rollingRestartOfLab starts three brokers. Brokers 1 and 2 each lead a partition of the topic t,
@@ -97,7 +97,7 @@ func rollingRestartOfLab(t *testing.T, env ...string) (*labtest.Lab, rollingRest
 		l.Settled()
 		return 0
 	}
-	env = append(env, "TEST_BINARY="+self, AsCommand+"=1", "KSTATE_ZOOKEEPER="+l.Cluster().Addr())
+	env = append(env, "TEST_BINARY="+self, clitest.AsCommand+"=1", "KSTATE_ZOOKEEPER="+l.Cluster().Addr())
 	return l, rollingRestart{kstate: `exec "$TEST_BINARY" "$@"`, env: env, restart: restart}
 }
 

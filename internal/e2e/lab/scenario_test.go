@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/script"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 func writeScript(t *testing.T, text string) string {
@@ -30,18 +30,18 @@ func TestRun(t *testing.T) {
 		out   []string
 		flags string
 	}{
-		"brokers 1\ntopic a 1x1\nstart:\nexpect eventually partition a-0 Online\nsay well\nset x y\n": {ExitError, []string{
+		"brokers 1\ntopic a 1x1\nstart:\nexpect eventually partition a-0 Online\nsay well\nset x y\n": {clitest.ExitError, []string{
 			"      move partition a-0 NewPartition -> OnlinePartition", "ok   expect eventually partition a-0 Online", "# well", "FAIL line 6: set x y: x is not a setting", "not played to its end"}, ""},
-		"brokers 1\nstart:\nexpect topic a exists\nexpect controller other\nwait idle\nexpect controller active": {ExitError, []string{
+		"brokers 1\nstart:\nexpect topic a exists\nexpect controller other\nwait idle\nexpect controller active": {clitest.ExitError, []string{
 			"FAIL line 3: expect topic a exists: found: absent", "checks: 1 passed, 2 failed"}, ""},
-		"brokers 1\nstart:\nwait idle\ncreate topic a 1x1\nexpect eventually leader a-0 1\n": {ExitOK, []string{
+		"brokers 1\nstart:\nwait idle\ncreate topic a 1x1\nexpect eventually leader a-0 1\n": {clitest.ExitOK, []string{
 			"> create topic a 1x1", "! topic a created with 1 partition", "checks: 1 passed, 0 failed"}, " --quiet"},
-		"brokers 1\nstart:\nwait idle\nsolution:\nkill broker 1": {ExitOK, []string{"add --solution"}, ""},
-		"start:\nkil broker 1":          {ExitUsage, []string{`mine:2:1: "kil" is not understood: expected cancel, `}, ""},
-		"set delete.topic.enable maybe": {ExitUsage, []string{"delete.topic.enable=maybe: must be true or false"}, ""},
-		"brokers 1\nsay x":              {ExitUsage, []string{"say belongs after start:"}, ""},
+		"brokers 1\nstart:\nwait idle\nsolution:\nkill broker 1": {clitest.ExitOK, []string{"add --solution"}, ""},
+		"start:\nkil broker 1":          {clitest.ExitUsage, []string{`mine:2:1: "kil" is not understood: expected cancel, `}, ""},
+		"set delete.topic.enable maybe": {clitest.ExitUsage, []string{"delete.topic.enable=maybe: must be true or false"}, ""},
+		"brokers 1\nsay x":              {clitest.ExitUsage, []string{"say belongs after start:"}, ""},
 	} {
-		out, stderr, code := RunIn(t, "run"+want.flags+" "+writeScript(t, text))
+		out, stderr, code := clitest.RunIn(t, "run"+want.flags+" "+writeScript(t, text))
 		if code != want.code {
 			t.Errorf("%q: exit code %d, want %d: %s", text, code, want.code, stderr)
 		}
@@ -65,12 +65,12 @@ func TestWrongRuns(t *testing.T) {
 		"lab delete-topic --brokers 2":     "--brokers: the scenario already describes its cluster",
 		"run delete-topic --seed x":        "--seed x",
 	} {
-		_, stderr, code := RunIn(t, line)
-		if code != ExitUsage || !strings.Contains(stderr, want) {
+		_, stderr, code := clitest.RunIn(t, line)
+		if code != clitest.ExitUsage || !strings.Contains(stderr, want) {
 			t.Errorf("%s: exit code %d, %s", line, code, stderr)
 		}
 	}
-	if _, stderr, code := RunIn(t, "run ./no-such-file.kstate"); code != ExitError || !strings.Contains(stderr, "no-such-file") {
+	if _, stderr, code := clitest.RunIn(t, "run ./no-such-file.kstate"); code != clitest.ExitError || !strings.Contains(stderr, "no-such-file") {
 		t.Errorf("a file that is not there: exit code %d, %s", code, stderr)
 	}
 	for text, want := range map[string]string{
@@ -79,16 +79,16 @@ func TestWrongRuns(t *testing.T) {
 		"topic a 1x3\nbrokers 2\nstart:\n wait idle\n": `mine:1:9: "1x3" is not understood`,
 		"": "the text is empty",
 	} {
-		if _, stderr, code := RunIn(t, "run "+writeScript(t, text)); code != ExitUsage || !strings.Contains(stderr, want) {
+		if _, stderr, code := clitest.RunIn(t, "run "+writeScript(t, text)); code != clitest.ExitUsage || !strings.Contains(stderr, want) {
 			t.Errorf("%q: exit code %d, %s, want %s", text, code, stderr, want)
 		}
 	}
 }
 
 func TestTheListOfScenarios(t *testing.T) {
-	out, _, code := RunIn(t, "lab --list")
+	out, _, code := clitest.RunIn(t, "lab --list")
 	lines := strings.Split(strings.TrimSpace(out), "\n")
-	if code != ExitOK || len(lines) != len(script.Names()) {
+	if code != clitest.ExitOK || len(lines) != len(script.Names()) {
 		t.Fatalf("exit code %d:\n%s", code, out)
 	}
 	for i, name := range script.Names() {
@@ -105,5 +105,5 @@ func TestTheListOfScenarios(t *testing.T) {
 func TestAHeadlessLabEndsIfItsSetupFails(t *testing.T) {
 	t.Parallel()
 	file := writeScript(t, "title t\nbrokers 1\nstart:\n  delete topic nosuch\n")
-	Kstate(t, "lab", file, "--headless").Check(t, ExitError, "", "the setup of scenario mine has failed at line 4")
+	clitest.Kstate(t, "lab", file, "--headless").Check(t, clitest.ExitError, "", "the setup of scenario mine has failed at line 4")
 }

@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -33,6 +33,6 @@ func TestARefusedShutdownIsSeenAndSaved(t *testing.T) {
 		awaitInSync(int32(partition), 1)
 	}
 	file := filepath.Join(t.TempDir(), "tree.json")
-	Kstate(t, "export", "--zookeeper", l.Cluster().Addr(), "--ask-brokers", "--out", file)
-	Kstate(t, "audit", "--tree", file).Check(t, ExitFound, "broker 2 is shutting down, which the controller refuses", "")
+	clitest.Kstate(t, "export", "--zookeeper", l.Cluster().Addr(), "--ask-brokers", "--out", file)
+	clitest.Kstate(t, "audit", "--tree", file).Check(t, clitest.ExitFound, "broker 2 is shutting down, which the controller refuses", "")
 }

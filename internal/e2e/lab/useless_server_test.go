@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -36,8 +36,8 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 	cut, mute := server.Verdict{Cut: server.CutBefore}, server.Verdict{DropReply: true}
 	busy := server.Verdict{Code: model.CodeThrottledOp}
 	for name, listen := range map[string]func(*testing.T) string{
-		"it says nothing":                  func(t *testing.T) string { return ListenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
-		"it talks nonsense":                func(t *testing.T) string { return ListenWith(t, talkNonsense) },
+		"it says nothing":                  func(t *testing.T) string { return clitest.ListenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
+		"it talks nonsense":                func(t *testing.T) string { return clitest.ListenWith(t, talkNonsense) },
 		"it closes at every request":       func(t *testing.T) string { return failingServer(t, 0, cut) },
 		"it closes after some requests":    func(t *testing.T) string { return failingServer(t, 2, cut) },
 		"it throttles every request":       func(t *testing.T) string { return failingServer(t, 0, busy) },
@@ -58,14 +58,14 @@ func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
 				go func() {
 					var errs bytes.Buffer
 					e := end{line: line}
-					code := Execute(context.Background(), args, strings.NewReader(""), io.Discard, &errs)
-					if code != ExitUnknown || !strings.Contains(errs.String(), address) {
+					code := clitest.Execute(context.Background(), args, strings.NewReader(""), io.Discard, &errs)
+					if code != clitest.ExitUnknown || !strings.Contains(errs.String(), address) {
 						e.wrong = fmt.Sprintf("exit code %d: %s", code, errs.String())
 					}
 					ended <- e
 				}()
 			}
-			limit := time.After(Timeout)
+			limit := time.After(clitest.Timeout)
 			for len(running) > 0 {
 				select {
 				case e := <-ended:

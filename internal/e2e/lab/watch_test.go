@@ -14,7 +14,7 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -26,17 +26,17 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	addr := d.Cluster().Addr()
-	log := RunBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
-	log.AwaitSaid(Timeout, "kstate follows the controller")
-	events := RunBeside(t, "watch", "--zookeeper", addr)
-	events.Await(Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
+	log := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
+	log.AwaitSaid(clitest.Timeout, "kstate follows the controller")
+	events := clitest.RunBeside(t, "watch", "--zookeeper", addr)
+	events.Await(clitest.Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
 	// An observer cannot see a state that is over before it reads, so each action waits for it.
 	compared := labtest.Records(new(d.Frame()))
 	compare := func() {
 		t.Helper()
 		f := d.Settled()
 		want := transitionsAfter(&f, compared)
-		if got := log.Transitions(want); len(want) == 0 || !SameSet(got, want) {
+		if got := log.Transitions(want); len(want) == 0 || !clitest.SameSet(got, want) {
 			t.Fatalf("observe printed\n%v\nand the controller did\n%v", got, want)
 		}
 		compared = labtest.Records(&f)
@@ -47,7 +47,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	d.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
 		return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 2
 	})
-	events.Await(Timeout, "deletion that waits", func(e observe.Event) bool {
+	events.Await(clitest.Timeout, "deletion that waits", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
 	})
 	compare()
@@ -57,10 +57,10 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	for _, line := range log.Unmarked() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
-	events.Await(Timeout, "end of the deletion", func(e observe.Event) bool {
+	events.Await(clitest.Timeout, "end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
 	})
-	events.Await(Timeout, "last transition", func(e observe.Event) bool {
+	events.Await(clitest.Timeout, "last transition", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "clicks" && e.To == "NonExistentReplica" && e.Evidence == "inferred"
 	})
 	log.End()
@@ -116,19 +116,19 @@ func (w *refusing) Write(b []byte) (int, error) {
 }
 
 func TestWatchEndsWhenNobodyReads(t *testing.T) {
-	addr := Serve(t, LoadReport(t, "20-isr-only-member-dead.json"))
+	addr := clitest.Serve(t, clitest.LoadReport(t, "20-isr-only-member-dead.json"))
 	for _, c := range []struct {
 		with error
 		code int
 		said string
-	}{{syscall.EPIPE, ExitOK, ""}, {errors.New("the disk is full"), ExitError, "the disk is full"}} {
+	}{{syscall.EPIPE, clitest.ExitOK, ""}, {errors.New("the disk is full"), clitest.ExitError, "the disk is full"}} {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		out, errs := &refusing{with: c.with}, &strings.Builder{}
-		code := Execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), out, errs)
+		code := clitest.Execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), out, errs)
 		if code != c.code || !strings.Contains(errs.String(), c.said) || ctx.Err() != nil {
 			t.Errorf("%v: exit code %d, said %q, %v", c.with, code, errs.String(), ctx.Err())
 		}
 		cancel()
 	}
-	Kstate(t, "watch").Check(t, ExitUsage, "", "which cluster?")
+	clitest.Kstate(t, "watch").Check(t, clitest.ExitUsage, "", "which cluster?")
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -15,16 +15,16 @@ import (
 // write, and a broker's answer is held back and released.
 func TestFaultsInControlMode(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+FreePort(t), "--allow-faults",
+	l := clitest.Keeper(t)
+	p := clitest.OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+clitest.FreePort(t), "--allow-faults",
 		"--inter-broker-protocol", "3.9", "--override", "auto.leader.rebalance.enable=false")
-	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate epoch 1"))
+	p.Await(clitest.Timeout, "that it is the controller", clitest.Holding("CONTROL", "controller kstate epoch 1"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	create := func(topic string) {
@@ -36,30 +36,30 @@ func TestFaultsInControlMode(t *testing.T) {
 	}
 	// Events take their turns, so with this topic online, no write of the takeover is left to meet the fault.
 	create("first")
-	AwaitState(t, l.Addr()+"/kafka", "that the first topic is online", func(st *ClusterState) bool { return OnlineIn(st, 1, 1) })
+	clitest.AwaitState(t, l.Addr()+"/kafka", "that the first topic is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 1, 1) })
 	p.Asked("F", "Faults", "Down", "Down", "Down", "y") // end the session before the next write
-	p.Await(Timeout, "the fault armed", Holding("faults: 1"))
+	p.Await(clitest.Timeout, "the fault armed", clitest.Holding("faults: 1"))
 	create("a")
-	p.Await(Timeout, "the next term", Holding("controller kstate epoch 2"))
-	AwaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *ClusterState) bool { return OnlineIn(st, 2, 2) })
+	p.Await(clitest.Timeout, "the next term", clitest.Holding("controller kstate epoch 2"))
+	clitest.AwaitState(t, l.Addr()+"/kafka", "that a is online all the same", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 2) })
 	p.Asked("F", "Faults", "Down", "Down", "Down", "Down", "y") // hold back the next answer
-	p.Await(Timeout, "the fault armed, or met by a late answer", func(text string) bool {
-		return Holding("faults: 1")(text) || Holding("held responses: 1")(text)
+	p.Await(clitest.Timeout, "the fault armed, or met by a late answer", func(text string) bool {
+		return clitest.Holding("faults: 1")(text) || clitest.Holding("held responses: 1")(text)
 	})
 	create("b")
-	p.Await(Timeout, "the answer held", Holding("held responses: 1"))
+	p.Await(clitest.Timeout, "the answer held", clitest.Holding("held responses: 1"))
 	p.Asked("F", "release those of broker 1", "End", "Up", "Up", "y") // the last two entries clear the faults
-	p.Await(Timeout, "it released", Holding("released 1 answer"))
+	p.Await(clitest.Timeout, "it released", clitest.Holding("released 1 answer"))
 	p.Keys("q")
 }
 
 // Without the flag, the key must say why it does nothing.
 func TestNoFaultsWithoutTheFlag(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+FreePort(t))
-	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate"))
+	l := clitest.Keeper(t)
+	p := clitest.OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+clitest.FreePort(t))
+	p.Await(clitest.Timeout, "that it is the controller", clitest.Holding("CONTROL", "controller kstate"))
 	p.Keys("F")
-	p.Await(Timeout, "why not", Holding("--allow-faults"))
+	p.Await(clitest.Timeout, "why not", clitest.Holding("--allow-faults"))
 	p.Keys("q")
 }

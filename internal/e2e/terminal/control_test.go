@@ -11,7 +11,7 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
@@ -25,10 +25,10 @@ var countdown = regexp.MustCompile(`continues in [1-3] s`)
 // controller must resign.
 func TestAHeldControllerGoesOnByItself(t *testing.T) {
 	t.Parallel()
-	l := Keeper(t)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+FreePort(t), "--dead-man", "3",
+	l := clitest.Keeper(t)
+	p := clitest.OpenPane(t, 120, 40, "control", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:"+clitest.FreePort(t), "--dead-man", "3",
 		"--override", "auto.leader.rebalance.enable=false")
-	p.Await(Timeout, "that it is the controller", Holding("CONTROL", "controller kstate"))
+	p.Await(clitest.Timeout, "that it is the controller", clitest.Holding("CONTROL", "controller kstate"))
 	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}, Chroot: "/kafka"})
 	t.Cleanup(brokers.Close)
 	for id := int32(1); id <= 3; id++ {
@@ -36,7 +36,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := brokers.Start(Soon(t)); err != nil {
+	if err := brokers.Start(clitest.Soon(t)); err != nil {
 		t.Fatal(err)
 	}
 	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1}}
@@ -50,15 +50,15 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 		}
 	}
 	put(model.TopicPath("orders"), model.EncodeTopic(a))
-	AwaitState(t, l.Addr()+"/kafka", "that all is online", func(st *ClusterState) bool { return OnlineIn(st, 3, 9) })
-	p.Await(Timeout, "the findings", Holding("0 offline", "ZooKeeper shows nothing wrong"))
+	clitest.AwaitState(t, l.Addr()+"/kafka", "that all is online", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 3, 9) })
+	p.Await(clitest.Timeout, "the findings", clitest.Holding("0 offline", "ZooKeeper shows nothing wrong"))
 	p.Idle("RUNNING") // otherwise it might pause at a late answer
 	p.Keys("Space")
-	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
+	p.Await(clitest.Timeout, "that it is paused", clitest.Holding("PAUSED"))
 	put(model.DeleteTopicPath("orders"), nil)
-	p.Await(Timeout, "the event, held", Holding("next: Handle the event: the list of deletions changed"))
+	p.Await(clitest.Timeout, "the event, held", clitest.Holding("next: Handle the event: the list of deletions changed"))
 	p.Keys("Right")
-	p.Await(Timeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
+	p.Await(clitest.Timeout, "the time that is left", func(text string) bool { return countdown.MatchString(text) })
 	if _, code := l.Store().Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
 		t.Errorf("it did not hold: %v", code)
 	}
@@ -66,7 +66,7 @@ func TestAHeldControllerGoesOnByItself(t *testing.T) {
 		_, code := l.Store().Exists("/kafka" + model.TopicPath("orders"))
 		return code == server.NoNode
 	})
-	p.Await(Timeout, "that it went on by itself", Holding("RUNNING", "without a command"))
+	p.Await(clitest.Timeout, "that it went on by itself", clitest.Holding("RUNNING", "without a command"))
 	pid, err := strconv.Atoi(strings.TrimSpace(p.Tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		t.Fatal(err)
@@ -86,10 +86,10 @@ func TestThePauseEndsWhenALeaderDies(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.Up()
 	l.Do(model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
-	p := OpenPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+FreePort(t), "--take-over", "--paused")
-	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
+	p := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--take-over", "--paused")
+	p.Await(clitest.Timeout, "that it is paused", clitest.Holding("PAUSED"))
 	l.Do(model.KillBroker{Broker: 2})
-	p.Await(Timeout, "why it continues", Holding("RUNNING", "broker 2 died while it led"))
+	p.Await(clitest.Timeout, "why it continues", clitest.Holding("RUNNING", "broker 2 died while it led"))
 	p.Keys("2")
-	p.Await(Timeout, "the reason after a key", Holding("the pause ended at", "broker 2 died"))
+	p.Await(clitest.Timeout, "the reason after a key", clitest.Holding("the pause ended at", "broker 2 died"))
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
@@ -17,7 +17,7 @@ import (
 // An unclean election needs a request to the controller. The brokers that are being asked take it.
 func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
 	t.Parallel()
-	NeedTmux(t)
+	clitest.NeedTmux(t)
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	tp := model.TP("clicks", 0)
@@ -25,7 +25,7 @@ func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
 	d.Cut(1)
 	d.Back(2)
 	log := filepath.Join(t.TempDir(), "audit.log")
-	p := OpenPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
+	p := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
 	p.Home()
 	p.Follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a, to ask them"}, {"y", "Nothing was done: an unclean election needs"}})
 	p.LeaveDialogs()

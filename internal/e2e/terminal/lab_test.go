@@ -19,7 +19,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/wait"
@@ -27,7 +27,7 @@ import (
 )
 
 // stateCounts puts all counts of kstate state into one map.
-func stateCounts(st *ClusterState) map[string]int {
+func stateCounts(st *clitest.ClusterState) map[string]int {
 	out := map[string]int{}
 	maps.Copy(out, st.Counts.Partitions)
 	maps.Copy(out, st.Counts.Replicas)
@@ -36,12 +36,12 @@ func stateCounts(st *ClusterState) map[string]int {
 }
 
 // openLab starts the lab in a terminal and waits until all partitions are online.
-func openLab(t *testing.T, width, height int, args ...string) (*Pane, string) {
+func openLab(t *testing.T, width, height int, args ...string) (*clitest.Pane, string) {
 	t.Helper()
-	p := OpenPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
+	p := clitest.OpenPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
 	p.Home()
-	p.Await(Timeout, "the cluster", func(text string) bool {
-		n := GraphCounts(text)
+	p.Await(clitest.Timeout, "the cluster", func(text string) bool {
+		n := clitest.GraphCounts(text)
 		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
 	})
 	text, _ := p.Capture()
@@ -54,7 +54,7 @@ func openLab(t *testing.T, width, height int, args ...string) (*Pane, string) {
 
 // sound waits until kstate is idle, and checks the screen: it must have as many
 // lines as the terminal, no line may be too wide, and the first and last must be complete.
-func sound(p *Pane, width, height int) {
+func sound(p *clitest.Pane, width, height int) {
 	p.T.Helper()
 	last := p.Idle()
 	lines := strings.Split(strings.TrimSuffix(last, "\n"), "\n")
@@ -66,7 +66,7 @@ func sound(p *Pane, width, height int) {
 			p.T.Errorf("line %d is %d wide: %s", i+1, w, l)
 		}
 	}
-	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || GraphCounts(last) == nil {
+	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || clitest.GraphCounts(last) == nil {
 		p.T.Errorf("the picture is torn:\n%s", last)
 	}
 }
@@ -81,9 +81,9 @@ func sizes() [][2]int {
 
 // agrees waits until ZooKeeper shows that an action is done, and then until the graphs show
 // the same.
-func agrees(p *Pane, addr, action string, done func(*ClusterState) bool) {
+func agrees(p *clitest.Pane, addr, action string, done func(*clitest.ClusterState) bool) {
 	p.T.Helper()
-	AwaitState(p.T, addr, "the end of: "+action, done)
+	clitest.AwaitState(p.T, addr, "the end of: "+action, done)
 	began := time.Now()
 	var want, have map[string]int
 	for {
@@ -91,15 +91,15 @@ func agrees(p *Pane, addr, action string, done func(*ClusterState) bool) {
 		if err != nil {
 			p.T.Fatal(err)
 		}
-		have = GraphCounts(text)
-		st, err := LiveState(p.T, addr)
+		have = clitest.GraphCounts(text)
+		st, err := clitest.LiveState(p.T, addr)
 		if err != nil {
 			p.T.Fatal(err)
 		}
 		if want = stateCounts(&st); maps.Equal(want, have) {
 			break
 		}
-		if time.Since(began) > Timeout {
+		if time.Since(began) > clitest.Timeout {
 			p.T.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
 			return
 		}
@@ -112,42 +112,46 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
-			check := func(action string, done func(*ClusterState) bool) {
+			check := func(action string, done func(*clitest.ClusterState) bool) {
 				t.Helper()
 				agrees(p, addr, action, done)
 				sound(p, size[0], size[1])
 			}
-			online := func(partitions, replicas int) func(*ClusterState) bool {
-				return func(st *ClusterState) bool { return OnlineIn(st, partitions, replicas) }
+			online := func(partitions, replicas int) func(*clitest.ClusterState) bool {
+				return func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, partitions, replicas) }
 			}
 			check("start", online(6, 15))
-			p.Asked("K", "Kill a broker", ClearLine, "3", "y")
+			p.Asked("K", "Kill a broker", clitest.ClearLine, "3", "y")
 			check("kill broker 3", online(6, 11))
-			p.Asked("S", "Start a broker", ClearLine, "3", "y")
-			check("start broker 3", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3 })
-			p.Asked("C", "Create a topic", "fresh", "Tab", ClearLine, "4", "Tab", ClearLine, "2", "Enter", "y")
+			p.Asked("S", "Start a broker", clitest.ClearLine, "3", "y")
+			check("start broker 3", func(st *clitest.ClusterState) bool {
+				return clitest.OnlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3
+			})
+			p.Asked("C", "Create a topic", "fresh", "Tab", clitest.ClearLine, "4", "Tab", clitest.ClearLine, "2", "Enter", "y")
 			check("create a topic", online(10, 23))
-			p.Asked("A", "Add partitions", ClearLine, "fresh", "Tab", ClearLine, "6", "Enter", "y")
+			p.Asked("A", "Add partitions", clitest.ClearLine, "fresh", "Tab", clitest.ClearLine, "6", "Enter", "y")
 			check("add partitions", online(12, 27))
 			p.Asked("V", "Elect leaders")
-			p.Await(Timeout, "the preview", Holding("preferred]", "will change"))
+			p.Await(clitest.Timeout, "the preview", clitest.Holding("preferred]", "will change"))
 			p.Keys("y")
-			p.Await(Timeout, "the election", Holding("1 leader changed: broker 3 now leads orders-2"))
+			p.Await(clitest.Timeout, "the election", clitest.Holding("1 leader changed: broker 3 now leads orders-2"))
 			p.LeaveDialogs()
 			check("elect", online(12, 27))
-			p.Asked("R", "Reassign a partition", ClearLine, "visits-0", "Tab", ClearLine, "1,2,3", "Enter", "y")
-			check("reassign", func(st *ClusterState) bool { return OnlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3 })
-			p.Asked("d", "Shut a broker down", ClearLine, "2", "y")
-			check("shut broker 2 down", func(st *ClusterState) bool {
+			p.Asked("R", "Reassign a partition", clitest.ClearLine, "visits-0", "Tab", clitest.ClearLine, "1,2,3", "Enter", "y")
+			check("reassign", func(st *clitest.ClusterState) bool {
+				return clitest.OnlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3
+			})
+			p.Asked("d", "Shut a broker down", clitest.ClearLine, "2", "y")
+			check("shut broker 2 down", func(st *clitest.ClusterState) bool {
 				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
 			})
 			p.Asked("X", "Reset the lab", "y")
-			check("reset the lab", func(st *ClusterState) bool { return OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+			check("reset the lab", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
 		})
 	}
 }
 
-func isrOf(st *ClusterState, topic string, partition int32) []int32 {
+func isrOf(st *clitest.ClusterState, topic string, partition int32) []int32 {
 	for i := range st.Partitions {
 		if p := &st.Partitions[i]; p.Topic == topic && p.Partition == partition {
 			return p.ISR
@@ -163,11 +167,11 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			p, addr := openLab(t, size[0], size[1])
-			p.Asked("K", "Kill a broker", ClearLine, "3", "y")
-			agrees(p, addr, "kill broker 3", func(st *ClusterState) bool { return OnlineIn(st, 6, 11) })
+			p.Asked("K", "Kill a broker", clitest.ClearLine, "3", "y")
+			agrees(p, addr, "kill broker 3", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 11) })
 			p.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
-			AwaitState(t, addr, "orders is queued", func(st *ClusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
-			st, err := LiveState(t, addr)
+			clitest.AwaitState(t, addr, "orders is queued", func(st *clitest.ClusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
+			st, err := clitest.LiveState(t, addr)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -190,21 +194,21 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 			want["NonExistentPartition"] += 3
 			want["ReplicaDeletionSuccessful"] += 6
 			want["OfflineReplica"] += 3
-			p.Await(Timeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(GraphCounts(text), want) })
+			p.Await(clitest.Timeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(clitest.GraphCounts(text), want) })
 			sound(p, size[0], size[1])
 			p.Keys("4", "4")
-			p.Await(Timeout, "the reason", Holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
+			p.Await(clitest.Timeout, "the reason", clitest.Holding("6 of 9", "waits for broker 3", "topicsIneligibleForDeletion"))
 			p.Keys("2")
-			p.Await(Timeout, "the topics", Holding("TOPIC"))
+			p.Await(clitest.Timeout, "the topics", clitest.Holding("TOPIC"))
 			p.Keys("Home", "Down", "Right") // the partitions of orders
-			p.Await(Timeout, "the partitions", Holding("orders-0"))
+			p.Await(clitest.Timeout, "the partitions", clitest.Holding("orders-0"))
 			p.Keys("Enter")
-			p.Await(Timeout, "the difference", func(text string) bool {
+			p.Await(clitest.Timeout, "the difference", func(text string) bool {
 				return strings.Contains(text, "NonExistentPartition") && strings.Contains(text, "≠")
 			})
 			p.Keys("1")
-			p.Asked("S", "Start a broker", ClearLine, "3", "y")
-			agrees(p, addr, "the end of the deletion", func(st *ClusterState) bool { return OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+			p.Asked("S", "Start a broker", clitest.ClearLine, "3", "y")
+			agrees(p, addr, "the end of the deletion", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 		})
 	}
 }
@@ -213,16 +217,16 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
-	p.Await(Timeout, "the first screen", Holding("► Step through a deletion"))
+	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
 	p.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
 	most, last := map[string]int{}, ""
-	p.Await(Timeout, "its end", func(text string) bool {
-		if AwaitsForecast(text) {
+	p.Await(clitest.Timeout, "its end", func(text string) bool {
+		if clitest.AwaitsForecast(text) {
 			return false
 		}
 		_, told, _ := strings.Cut(text, "Last ━")
 		if told, _, _ = strings.Cut(told, "Then"); told != last && (last == "" || strings.Contains(text, "PAUSED") && !strings.Contains(told, "idle")) {
-			for state, n := range GraphCounts(text) {
+			for state, n := range clitest.GraphCounts(text) {
 				most[state] = max(most[state], n)
 			}
 			last = told
@@ -236,16 +240,16 @@ func TestADeletionByKeys(t *testing.T) {
 		}
 	}
 	p.Keys("1")
-	agrees(p, addr, "the deletion", func(st *ClusterState) bool { return OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+	agrees(p, addr, "the deletion", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
 }
 
 // The election of the first screen is left to the operator.
 func TestThePlainLabHasNoBalancer(t *testing.T) {
 	t.Parallel()
 	p, _ := openLab(t, 120, 36)
-	p.Await(Timeout, "the first screen", Holding("► Step through a deletion"))
+	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
 	p.Keys("8")
-	p.Await(Timeout, "the controller's settings", Holding("auto.leader.rebalance.enable=false"))
+	p.Await(clitest.Timeout, "the controller's settings", clitest.Holding("auto.leader.rebalance.enable=false"))
 }
 
 // Runs an unclean election by key. The preview must say what it costs, and the result must
@@ -254,24 +258,24 @@ func TestAnElectionByKeys(t *testing.T) {
 	t.Parallel()
 	p, addr := openLab(t, 80, 24)
 	kill := func(id string, replicas int) {
-		p.Asked("K", "Kill a broker", ClearLine, id, "y")
-		AwaitState(t, addr, "broker "+id+" is gone", func(st *ClusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
-		p.Await(Timeout, "the same on the screen", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == replicas })
+		p.Asked("K", "Kill a broker", clitest.ClearLine, id, "y")
+		clitest.AwaitState(t, addr, "broker "+id+" is gone", func(st *clitest.ClusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
+		p.Await(clitest.Timeout, "the same on the screen", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == replicas })
 	}
 	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
 	kill("1", 4) // now none of the ISR is alive
-	p.Asked("S", "Start a broker", ClearLine, "2", "y")
-	p.Await(Timeout, "the offline partitions", func(text string) bool {
-		n := GraphCounts(text)
+	p.Asked("S", "Start a broker", clitest.ClearLine, "2", "y")
+	p.Await(clitest.Timeout, "the offline partitions", func(text string) bool {
+		n := clitest.GraphCounts(text)
 		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
 	})
 	p.Keys("2", "2")
-	p.Await(Timeout, "the partitions", Holding("clicks-0"))
+	p.Await(clitest.Timeout, "the partitions", clitest.Holding("clicks-0"))
 	p.Keys("Home")
 	p.Asked("V", "Elect leaders", "3")
-	p.Await(Timeout, "the preview", Holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
+	p.Await(clitest.Timeout, "the preview", clitest.Holding("[3 unclean]", "none → 2", "clicks-0 loses records"))
 	p.Keys("y")
-	AwaitState(t, addr, "that clicks-0 is led by 2", func(st *ClusterState) bool {
+	clitest.AwaitState(t, addr, "that clicks-0 is led by 2", func(st *clitest.ClusterState) bool {
 		for i := range st.Partitions {
 			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {
 				return x.Leader != nil && *x.Leader == 2 && slices.Equal(x.ISR, []int32{2})
@@ -280,7 +284,7 @@ func TestAnElectionByKeys(t *testing.T) {
 		return false
 	})
 	p.Keys("1")
-	p.Await(Timeout, "the graphs", func(text string) bool { return GraphCounts(text)["OfflinePartition"] == 1 })
+	p.Await(clitest.Timeout, "the graphs", func(text string) bool { return clitest.GraphCounts(text)["OfflinePartition"] == 1 })
 }
 
 func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
@@ -288,19 +292,19 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 	p, addr := openLab(t, 160, 50)
 	c := labtest.Client(t, addr)
 	labtest.CreateMarker(t, c, "orders")
-	p.Await(Timeout, "the deletion", func(text string) bool {
-		n := GraphCounts(text)
+	p.Await(clitest.Timeout, "the deletion", func(text string) bool {
+		n := clitest.GraphCounts(text)
 		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "9 of 9  deleted")
 	})
 	if err := c.Delete(model.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
-	p.Await(Timeout, "the failover", func(text string) bool {
-		n := GraphCounts(text)
+	p.Await(clitest.Timeout, "the failover", func(text string) bool {
+		n := clitest.GraphCounts(text)
 		return strings.Contains(text, "epoch 2") && n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6
 	})
 	p.Keys("v") // the log with its steps
-	p.Await(Timeout, "the steps of the failover", func(text string) bool {
+	p.Await(clitest.Timeout, "the steps of the failover", func(text string) bool {
 		if strings.Contains(text, "begin Reelect") {
 			return true
 		}
@@ -310,16 +314,16 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 }
 
 // openShell starts a shell in a terminal. $KSTATE is the program.
-func openShell(t *testing.T, width, height int, env ...string) *Pane {
+func openShell(t *testing.T, width, height int, env ...string) *clitest.Pane {
 	t.Helper()
-	NeedTmux(t)
+	clitest.NeedTmux(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &Pane{T: t, Socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
+	p := &clitest.Pane{T: t, Socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
 	command := []string{"-f", os.DevNull, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
-		"env", AsCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
+		"env", clitest.AsCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
 	p.Tmux(append(append(command, env...), "sh")...)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -328,29 +332,29 @@ func openShell(t *testing.T, width, height int, env ...string) *Pane {
 		}
 		_ = exec.Command("tmux", "-L", p.Socket, "kill-server").Run()
 	})
-	p.Await(Timeout, "a prompt", Holding("$"))
+	p.Await(clitest.Timeout, "a prompt", clitest.Holding("$"))
 	return p
 }
 
 // labUp waits for the dashboard of a lab.
-func labUp(p *Pane) {
+func labUp(p *clitest.Pane) {
 	p.T.Helper()
 	p.Home()
-	p.Await(Timeout, "the dashboard", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == 15 })
+	p.Await(clitest.Timeout, "the dashboard", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == 15 })
 }
 
 // The terminal must work normally afterwards, whether the operator or a signal ends kstate, or
 // a crash.
 func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 	t.Parallel()
-	key := func(names ...string) func(*Pane, int) error {
-		return func(p *Pane, _ int) error { p.Keys(names...); return nil }
+	key := func(names ...string) func(*clitest.Pane, int) error {
+		return func(p *clitest.Pane, _ int) error { p.Keys(names...); return nil }
 	}
-	toParent := func(s syscall.Signal) func(*Pane, int) error {
-		return func(_ *Pane, pid int) error { return syscall.Kill(pid, s) }
+	toParent := func(s syscall.Signal) func(*clitest.Pane, int) error {
+		return func(_ *clitest.Pane, pid int) error { return syscall.Kill(pid, s) }
 	}
-	toChild := func(s syscall.Signal) func(*Pane, int) error {
-		return func(_ *Pane, pid int) error {
+	toChild := func(s syscall.Signal) func(*clitest.Pane, int) error {
+		return func(_ *clitest.Pane, pid int) error {
 			out, err := exec.Command("pgrep", "-P", strconv.Itoa(pid)).Output()
 			if err != nil {
 				return fmt.Errorf("look for the child of %d: %w", pid, err)
@@ -363,7 +367,7 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		end  func(p *Pane, pid int) error
+		end  func(p *clitest.Pane, pid int) error
 		says []string
 	}{
 		"q":                       {key("q"), []string{"\nended 0"}},
@@ -396,9 +400,9 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 			if err := c.end(p, pid); err != nil {
 				t.Fatal(err)
 			}
-			p.Await(Timeout, "how it has ended", Holding(c.says...))
+			p.Await(clitest.Timeout, "how it has ended", clitest.Holding(c.says...))
 			p.Keys("test \"$before\" = \"$(stty -g)\" && echo sane", "Enter")
-			p.Await(Timeout, "the terminal as it was", Holding("\nsane"))
+			p.Await(clitest.Timeout, "the terminal as it was", clitest.Holding("\nsane"))
 			if got := strings.TrimSpace(p.Tmux("display-message", "-p", "#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{keypad_cursor_flag}")); got != "0 1 0 0" {
 				t.Errorf("alternate screen, cursor, mouse, keypad: %s, want 0 1 0 0", got)
 			}
@@ -427,18 +431,18 @@ func TestTheTerminalIsResized(t *testing.T) {
 	p, _ := openLab(t, 80, 24)
 	for _, size := range [][2]int{{160, 50}, {100, 30}, {80, 24}, {200, 60}, {80, 24}} {
 		p.Tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
-		p.Await(Timeout, "the graphs at that size", func(text string) bool {
+		p.Await(clitest.Timeout, "the graphs at that size", func(text string) bool {
 			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-			return len(lines) == size[1] && GraphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
+			return len(lines) == size[1] && clitest.GraphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
 		})
 		sound(p, size[0], size[1])
 	}
 	p.Tmux("resize-window", "-x", "70", "-y", "20")
-	p.Await(Timeout, "the counts without graphs", Holding("Replicas   15 Online", "q quit"))
+	p.Await(clitest.Timeout, "the counts without graphs", clitest.Holding("Replicas   15 Online", "q quit"))
 	p.Tmux("resize-window", "-x", "40", "-y", "10")
-	p.Await(Timeout, "that it is too small", Holding("Terminal too small.", "this is 40x10"))
+	p.Await(clitest.Timeout, "that it is too small", clitest.Holding("Terminal too small.", "this is 40x10"))
 	p.Tmux("resize-window", "-x", "80", "-y", "24")
-	p.Await(Timeout, "the graphs again", func(text string) bool { return GraphCounts(text)["OnlineReplica"] == 15 })
+	p.Await(clitest.Timeout, "the graphs again", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == 15 })
 	sound(p, 80, 24)
 }
 
@@ -457,7 +461,7 @@ func TestATerminalWithoutColour(t *testing.T) {
 			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
 		}
 		p.Keys("q")
-		p.Await(Timeout, "the shell", func(text string) bool { return GraphCounts(text) == nil })
+		p.Await(clitest.Timeout, "the shell", func(text string) bool { return clitest.GraphCounts(text) == nil })
 	}
 }
 
@@ -468,5 +472,5 @@ func TestADashboardSaysThatItIsConnecting(t *testing.T) {
 	}
 	defer silent.Close()
 	addr := silent.Addr().String()
-	OpenPane(t, 120, 24, "observe", "--zookeeper", addr).Await(time.Minute, "that it connects", Holding("connecting to ZooKeeper at "+addr))
+	clitest.OpenPane(t, 120, 24, "observe", "--zookeeper", addr).Await(time.Minute, "that it connects", clitest.Holding("connecting to ZooKeeper at "+addr))
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
@@ -19,7 +19,7 @@ import (
 func TestTheCommandsOfTheManual(t *testing.T) {
 	for _, page := range []string{"README.md", "docs/tour.md", "docs/examples/README.md"} {
 		t.Run(page, func(t *testing.T) {
-			OwnContexts(t)
+			clitest.OwnContexts(t)
 			d := labtest.Start(t, lab.Options{Brokers: 3})
 			d.Up()
 			addr, properties := d.Cluster().Addr(), filepath.Join(t.TempDir(), "server.properties")
@@ -27,13 +27,13 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
-			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", Keeper(t).Addr(),
+			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", clitest.Keeper(t).Addr(),
 				"/etc/kafka/server.properties", properties,
-				"/etc/kafka/kafka_server_jaas.conf", PEMFile(t, "Client { "+ByPassword(DigestModule, "ann", Password)+"; };"),
-				"server.log", AbsolutePath(t, Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
-				"/var/lib/zookeeper", AbsolutePath(t, ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
+				"/etc/kafka/kafka_server_jaas.conf", clitest.PEMFile(t, "Client { "+clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)+"; };"),
+				"server.log", clitest.AbsolutePath(t, clitest.Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
+				"/var/lib/zookeeper", clitest.AbsolutePath(t, clitest.ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
 			ran := map[string]bool{}
-			for _, c := range CommandsOf(t, page) {
+			for _, c := range clitest.CommandsOf(t, page) {
 				if c.Runner != "" {
 					checkRunner(t, c.Runner)
 				} else if !ran[c.Line] {
@@ -51,13 +51,13 @@ func TestTheCommandsOfTheManual(t *testing.T) {
 // checkRunner makes sure that the script or the test is there, and reads the README.
 func checkRunner(t *testing.T, name string) {
 	t.Helper()
-	files, want := []string{ProjectRoot + name}, "README.md"
+	files, want := []string{clitest.ProjectRoot + name}, "README.md"
 	if strings.HasPrefix(name, "Test") {
-		files, _ = filepath.Glob(ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
+		files, _ = filepath.Glob(clitest.ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
 		want = "func " + name + "("
 	}
 	for _, file := range files {
-		if strings.Contains(string(Contents(t, file)), want) {
+		if strings.Contains(string(clitest.Contents(t, file)), want) {
 			return
 		}
 	}
@@ -67,20 +67,20 @@ func checkRunner(t *testing.T, name string) {
 // runAsReader waits for the screen of a command that has one. Any other must succeed, or find something,
 // and a change is confirmed.
 func runAsReader(t *testing.T, args []string) {
-	if strings.Contains(Kstate(t, append(slices.Clone(args), "--help")...).Out, " --headless ") || len(args) == 0 {
+	if strings.Contains(clitest.Kstate(t, append(slices.Clone(args), "--help")...).Out, " --headless ") || len(args) == 0 {
 		mark := "epoch"
 		if strings.Contains(strings.Join(args, " "), ".log") { // a broker's log may name no controller
 			mark = "Summary of"
 		}
-		p := OpenPane(t, 100, 30, args...)
+		p := clitest.OpenPane(t, 100, 30, args...)
 		if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
-			p.Await(Timeout, "the question", Holding("Type yes"))
+			p.Await(clitest.Timeout, "the question", clitest.Holding("Type yes"))
 			p.Keys("yes", "Enter")
 		}
-		p.Await(Timeout, "the first screen", Holding("1 Home", mark))
+		p.Await(clitest.Timeout, "the first screen", clitest.Holding("1 Home", mark))
 		return
 	}
-	if o := KstateWith(t, "y\n", args...); o.Code != ExitOK && o.Code != ExitFound || o.Out+o.Err == "" {
+	if o := clitest.KstateWith(t, "y\n", args...); o.Code != clitest.ExitOK && o.Code != clitest.ExitFound || o.Out+o.Err == "" {
 		t.Errorf("exit code %d\n%s%s", o.Code, o.Out, o.Err)
 	}
 }

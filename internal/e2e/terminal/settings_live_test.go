@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 )
 
@@ -16,14 +16,14 @@ func TestScreensJudgeByTheGivenSettings(t *testing.T) {
 	t.Parallel()
 	for mode, own := range map[string]func(t *testing.T) []string{
 		"admin":   func(t *testing.T) []string { return []string{"--audit-log", filepath.Join(t.TempDir(), "audit.log")} },
-		"control": func(t *testing.T) []string { return []string{"--listener", "127.0.0.1:" + FreePort(t)} },
+		"control": func(t *testing.T) []string { return []string{"--listener", "127.0.0.1:" + clitest.FreePort(t)} },
 	} {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
-			EachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, flags ...string) {
-				address := Serve(t, labtest.LoadTree(t, TreeFile(t, "two-of-three-in-sync")))
-				p := OpenPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
-				p.Await(Timeout, "the finding", Holding("1 refuses acks=all", RefusesProducers))
+			clitest.EachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, flags ...string) {
+				address := clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "two-of-three-in-sync")))
+				p := clitest.OpenPane(t, 120, 30, slices.Concat([]string{mode, "--zookeeper", address}, own(t), flags)...)
+				p.Await(clitest.Timeout, "the finding", clitest.Holding("1 refuses acks=all", clitest.RefusesProducers))
 			})
 		})
 	}

@@ -1,6 +1,5 @@
 // Package clitest runs kstate's commands in tests: in the test's own process, as a child process, or in a
 // tmux terminal. It also has the clusters and files that the tests of several packages use.
 //
-// A package that uses it calls RunTests from its TestMain. Test files import it with a dot, because nearly
-// every line of such a test uses it.
+// A package that uses it calls RunTests from its TestMain.
 package clitest

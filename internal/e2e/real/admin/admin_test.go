@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -24,17 +24,17 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 	t.Helper()
 	c.StartBroker(1)
 	c.WaitBrokers(1, 2)
-	ch := NewChanger(t, c.Connect())
+	ch := clitest.NewChanger(t, c.Connect())
 	began := time.Now()
-	done := func(line string) ChangeOutput {
+	done := func(line string) clitest.ChangeOutput {
 		t.Helper()
-		r := ch.JSON(ExitOK, line)
+		r := ch.JSON(clitest.ExitOK, line)
 		if !r.Written || r.Outcome == nil || r.Outcome.State != "done" {
 			t.Errorf("%s: %+v %+v", line, r, r.Outcome)
 		}
 		return r
 	}
-	elected := func(r ChangeOutput, tp string, leader int32) {
+	elected := func(r clitest.ChangeOutput, tp string, leader int32) {
 		t.Helper()
 		if e := r.Elections[tp]; e == nil || e.Error != nil || e.Leader == nil || *e.Leader != leader {
 			t.Errorf("%s: elections %+v, want leader %d", tp, e, leader)
@@ -52,10 +52,10 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 	done("reassign --topic changed --partition 1 --replicas 1,2" + wire)
 	// Kafka can elect at once, and still answer only when the request times out.
 	elected(done("elect run --timeout 20s --strategy preferred --topic changed --partition 1"+wire), "changed-1", 1)
-	if r := ch.JSON(ExitError, "reassign --topic changed --partition 1 --cancel"+wire); r.Written || !strings.Contains(r.Error, "is not being reassigned") {
+	if r := ch.JSON(clitest.ExitError, "reassign --topic changed --partition 1 --cancel"+wire); r.Written || !strings.Contains(r.Error, "is not being reassigned") {
 		t.Errorf("taken back what does not run: %+v", r)
 	}
-	if r := ch.JSON(ExitOK, "elect run --strategy unclean --topic changed"+wire); r.Written || !strings.Contains(r.Plan.Nothing, "not needed") {
+	if r := ch.JSON(clitest.ExitOK, "elect run --strategy unclean --topic changed"+wire); r.Written || !strings.Contains(r.Plan.Nothing, "not needed") {
 		t.Errorf("an unclean election that nobody needs: %+v", r)
 	}
 	refusedOnReal(t, c, ch)
@@ -70,7 +70,7 @@ func administered(t *testing.T, c *realkafka.Cluster) {
 
 // uncleanOnReal asks the controller to elect a replica that is not in sync, because the
 // only one in the ISR is dead.
-func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(line string)) {
+func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *clitest.Changer, elect func(line string)) {
 	t.Helper()
 	state := func(what string, leader int32, isr ...int32) {
 		t.Helper()
@@ -84,7 +84,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(l
 			return err == nil && s.LeaderAndIsr.Leader == leader && slices.Equal(s.LeaderAndIsr.ISR, isr)
 		})
 	}
-	ch.JSON(ExitOK, "topics create --topic torn --replica-assignment 1:2")
+	ch.JSON(clitest.ExitOK, "topics create --topic torn --replica-assignment 1:2")
 	c.TermBroker(2)
 	state("broker 2 out of the ISR", 1, 1)
 	c.KillBroker(1)
@@ -96,7 +96,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(l
 	c.StartBroker(2)
 	c.WaitBrokers(2)
 	state("no leader", model.NoLeader, 1)
-	if o := ch.With("", "elect run --strategy unclean --topic torn --yes"); o.Code == ExitOK || !strings.Contains(o.Err, "--bootstrap-server") {
+	if o := ch.With("", "elect run --strategy unclean --topic torn --yes"); o.Code == clitest.ExitOK || !strings.Contains(o.Err, "--bootstrap-server") {
 		t.Errorf("unclean without the wire: %+v", o)
 	}
 	elect("elect run --strategy unclean --topic torn")
@@ -104,7 +104,7 @@ func uncleanOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer, elect func(l
 }
 
 // refusedOnReal tries changes that must be refused, and a deletion that has to wait.
-func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
+func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *clitest.Changer) {
 	t.Helper()
 	for _, refused := range []struct{ line, want string }{
 		{"topics delete --topic nosuch", "there is no topic nosuch"},
@@ -112,7 +112,7 @@ func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
 		{"reassign --topic changed --partition 0 --replicas 1,3", "broker 3 is down or does not exist; choose from 1,2"},
 		{"elect run --strategy preferred --topic nosuch", "there is no topic nosuch"},
 	} {
-		if r := ch.JSON(ExitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
+		if r := ch.JSON(clitest.ExitError, refused.line); r.Written || !strings.Contains(r.Error, refused.want) {
 			t.Errorf("%s: %+v", refused.line, r)
 		}
 	}
@@ -120,47 +120,47 @@ func refusedOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
 	if _, err := c.Conn.SetACL(parent, zk.WorldACL(zk.PermAll&^zk.PermCreate), -1); err != nil {
 		t.Fatal(err)
 	}
-	if r := ch.JSON(ExitUnknown, "topics delete --topic changed"); r.Written || !strings.Contains(r.Error, "NOAUTH") {
+	if r := ch.JSON(clitest.ExitUnknown, "topics delete --topic changed"); r.Written || !strings.Contains(r.Error, "NOAUTH") {
 		t.Errorf("without permission: %+v", r)
 	}
 	if _, err := c.Conn.SetACL(parent, zk.WorldACL(zk.PermAll), -1); err != nil {
 		t.Fatal(err)
 	}
-	if r := ch.JSON(ExitFound, "topics delete --topic unclean --timeout 4000"); !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") {
+	if r := ch.JSON(clitest.ExitFound, "topics delete --topic unclean --timeout 4000"); !r.Written || r.Outcome.State != "waiting" || !strings.Contains(r.Outcome.Text, "broker 3") {
 		t.Errorf("a deletion with a dead broker: %+v %+v", r, r.Outcome)
 	}
-	if r := ch.JSON(ExitError, "topics delete --topic unclean"); r.Written || !strings.Contains(r.Error, "is being deleted") {
+	if r := ch.JSON(clitest.ExitError, "topics delete --topic unclean"); r.Written || !strings.Contains(r.Error, "is being deleted") {
 		t.Errorf("deleted twice: %+v", r)
 	}
 }
 
 // byKeysOnReal elects and deletes with the keys of kstate admin.
-func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *Changer) {
+func byKeysOnReal(t *testing.T, c *realkafka.Cluster, ch *clitest.Changer) {
 	t.Helper()
-	ch.JSON(ExitOK, "reassign --topic changed --partition 2 --replicas 2,1") // only the order changes, and the leader stays
-	p := OpenPane(t, 80, 24, "admin", "--zookeeper", c.Connect(), "--audit-log", ch.Log)
-	p.Await(Timeout, "the dashboard", Holding("ADMIN", "connected"))
+	ch.JSON(clitest.ExitOK, "reassign --topic changed --partition 2 --replicas 2,1") // only the order changes, and the leader stays
+	p := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", c.Connect(), "--audit-log", ch.Log)
+	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("ADMIN", "connected"))
 	p.Keys("2", "/")
-	p.Await(Timeout, "the filter", Holding("enter keeps"))
+	p.Await(clitest.Timeout, "the filter", clitest.Holding("enter keeps"))
 	p.Keys("changed", "Enter")
-	p.Await(Timeout, "one topic", func(text string) bool { return strings.Contains(text, "changed") && !strings.Contains(text, "clicks") })
+	p.Await(clitest.Timeout, "one topic", func(text string) bool { return strings.Contains(text, "changed") && !strings.Contains(text, "clicks") })
 	p.Keys("V")
-	p.Await(Timeout, "the plan", Holding("1 leader will change.", "Tested on a copy: no data loss.", "y elect"))
+	p.Await(clitest.Timeout, "the plan", clitest.Holding("1 leader will change.", "Tested on a copy: no data loss.", "y elect"))
 	p.Keys("y")
-	p.Await(Timeout, "its end", Holding("done: 1 of 1 partition elected"))
+	p.Await(clitest.Timeout, "its end", clitest.Holding("done: 1 of 1 partition elected"))
 	p.LeaveDialogs()
 	p.Asked("D", "Delete a topic", "Enter")
-	p.Await(Timeout, "the plan", Holding("Confirm", "all records of the topic are lost", "type changed"))
+	p.Await(clitest.Timeout, "the plan", clitest.Holding("Confirm", "all records of the topic are lost", "type changed"))
 	p.Keys("changed", "Enter")
-	p.Await(Timeout, "its end", Holding("[4 Step]", "changed is deleted"))
+	p.Await(clitest.Timeout, "its end", clitest.Holding("[4 Step]", "changed is deleted"))
 	p.LeaveDialogs()
 	p.Keys("D")
-	p.Await(Timeout, "the dialog", Holding("Delete a topic"))
+	p.Await(clitest.Timeout, "the dialog", clitest.Holding("Delete a topic"))
 	p.Keys("unclean", "Enter")
-	p.Await(Timeout, "that it is under way", Holding("Not possible:", "is being deleted"))
+	p.Await(clitest.Timeout, "that it is under way", clitest.Holding("Not possible:", "is being deleted"))
 	p.LeaveDialogs()
 	p.Keys("q")
-	p.Await(Timeout, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
+	p.Await(clitest.Timeout, "its end", func(text string) bool { return !strings.Contains(text, "ADMIN") })
 	for _, path := range []string{model.TopicPath("changed"), model.TopicConfigPath("changed"), model.DeleteTopicPath("changed")} {
 		if there, _, err := c.Conn.Exists(c.Chroot + path); err != nil || there {
 			t.Errorf("%s: %v %v", path, there, err)

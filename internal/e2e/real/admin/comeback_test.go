@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
@@ -34,20 +34,20 @@ func TestRealATopicComesBack(t *testing.T) {
 				}
 				return id
 			}
-			w.Await(Timeout, "the whole tree was read", realtest.Synced)
+			w.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
 			old := idOf(new(w.Frame()))
 
-			changer := NewChanger(t, c.Connect())
-			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, ExitOK, "no consumer group reads the topic", "")
+			changer := clitest.NewChanger(t, c.Connect())
+			changer.With("", "topics delete --topic unread --ask-brokers --dry-run").Check(t, clitest.ExitOK, "no consumer group reads the topic", "")
 			plan := changer.With("", "topics delete --topic orders --ask-brokers --yes")
 			for _, words := range []string{"auto.create.topics.enable is true (from the brokers)", "still read the topic: billing\n", "subscribes to it: archive."} {
-				plan.Check(t, ExitOK, words, "")
+				plan.Check(t, clitest.ExitOK, words, "")
 			}
 
-			w.Await(Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
+			w.Await(clitest.Timeout, "it has come back", func(f *model.Frame) bool { return idOf(f) != old && !idOf(f).IsZero() })
 			ids := "its id was " + old.String() + ", and is now " + idOf(new(w.Frame())).String()
-			w.Await(Timeout, "a notice has both ids", func(*model.Frame) bool { return Holding(ids)(w.Said()) })
-			if why := Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !Holding(ids)(why.Out) {
+			w.Await(clitest.Timeout, "a notice has both ids", func(*model.Frame) bool { return clitest.Holding(ids)(w.Said()) })
+			if why := clitest.Kstate(t, "why", "topic", "orders", "--zookeeper-data", c.ZooKeeper.DataDir); !clitest.Holding(ids)(why.Out) {
 				t.Errorf("why lacks %q:\n%s%s", ids, why.Out, why.Err)
 			}
 		})

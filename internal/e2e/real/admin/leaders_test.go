@@ -18,7 +18,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
@@ -35,7 +35,7 @@ func TestRealLeadersOfAMaintenance(t *testing.T) {
 			c := realkafka.StartCluster(t, realkafka.Require(t, x.version), realkafka.Options{Heap: "600m", BrokerConf: map[string]string{
 				"zookeeper.session.timeout.ms": "40000", "replica.lag.time.max.ms": "120000", // no broker drops out on a busy machine
 				"auto.leader.rebalance.enable": "false", "log.index.size.max.bytes": "4096"}})
-			m := &maintenance{t: t, c: c, changer: NewChanger(t, c.Connect())}
+			m := &maintenance{t: t, c: c, changer: clitest.NewChanger(t, c.Connect())}
 			way := " --ask-brokers"
 			if x.requests {
 				way = " --bootstrap-server " + c.Bootstrap()
@@ -48,7 +48,7 @@ func TestRealLeadersOfAMaintenance(t *testing.T) {
 type maintenance struct {
 	t       *testing.T
 	c       *realkafka.Cluster
-	changer *Changer
+	changer *clitest.Changer
 }
 
 const maintained = 1000 // partitions
@@ -97,10 +97,10 @@ func (m *maintenance) change(line, leaders string) {
 	m.t.Helper()
 	before, began := m.snapshot(), time.Now()
 	var out, errs bytes.Buffer
-	var r ChangeOutput
+	var r clitest.ChangeOutput
 	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.Addr, "--audit-log", m.changer.Log)
-	code := Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
-	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != ExitOK {
+	code := clitest.Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
+	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != clitest.ExitOK {
 		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
 	}
 	m.t.Logf("%s: %s in %v", r.Plan.What, r.Outcome.Text, time.Since(began).Round(100*time.Millisecond))
@@ -140,7 +140,7 @@ func (m *maintenance) logs() map[string]fs.FileInfo {
 
 // awaitWhole waits until each replica has its log, and is in sync.
 func (m *maintenance) awaitWhole() {
-	for deadline := time.Now().Add(5 * Timeout); ; time.Sleep(time.Second) {
+	for deadline := time.Now().Add(5 * clitest.Timeout); ; time.Sleep(time.Second) {
 		inSync := 0
 		for _, p := range m.snapshot().Partitions {
 			inSync += len(p.ISR)

@@ -16,7 +16,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 )
@@ -27,19 +27,19 @@ import (
 func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Debuggable: true})
 	w := realtest.Watch(t, c.Connect(), 6*time.Second)
-	p := OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	w.Await(Timeout, "the whole tree was read", realtest.Synced)
+	p := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
+	w.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
 	p.Home()
-	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
+	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	golden := realkafka.Golden(t, "3.9.2")
-	headless := RunBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
-	headless.AwaitSaid(Timeout, "kstate follows the controller")
+	headless := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
+	headless.AwaitSaid(clitest.Timeout, "kstate follows the controller")
 	follower := follow(t, c, w, p)
 	var states, told realkafka.Recording
 	realkafka.Run(t, c, realkafka.Tour(), realkafka.RunOptions{After: func(i int, s realkafka.Step) {
 		follower.catchUp()
-		o := Kstate(t, "state", "--json", "--zookeeper", c.Connect())
-		o.Check(t, ExitOK, `"mode": "observe"`, "")
+		o := clitest.Kstate(t, "state", "--json", "--zookeeper", c.Connect())
+		o.Check(t, clitest.ExitOK, `"mode": "observe"`, "")
 		step := stateAsStep(t, o.Out)
 		step.Name = s.Name
 		if i < len(golden) { // kstate state doesn't show these
@@ -154,14 +154,14 @@ type follower struct {
 	late     []string
 }
 
-func follow(t *testing.T, c *realkafka.Cluster, w *realtest.Watcher, p *Pane) *follower {
+func follow(t *testing.T, c *realkafka.Cluster, w *realtest.Watcher, p *clitest.Pane) *follower {
 	f := &follower{t: t, conn: realkafka.Dial(t, c.ZKAddr), end: make(chan struct{}), done: make(chan struct{})}
 	f.wg.Add(1)
 	go func() { defer f.wg.Done(); f.run(c.Chroot, w, p) }()
 	return f
 }
 
-func (f *follower) run(chroot string, w *realtest.Watcher, p *Pane) {
+func (f *follower) run(chroot string, w *realtest.Watcher, p *clitest.Pane) {
 	var want realtest.Picture
 	var since time.Time // when want appeared in ZooKeeper
 	var inFrame, inPane bool
@@ -205,7 +205,7 @@ func (f *follower) catchUp() {
 	for range 2 { // the first comparison may have begun earlier
 		select {
 		case <-f.done:
-		case <-time.After(2 * Timeout):
+		case <-time.After(2 * clitest.Timeout):
 			f.t.Fatal("the screen is no longer compared with the tree")
 		}
 	}
@@ -220,7 +220,7 @@ func (f *follower) compare(who, have, want string, since time.Time) bool {
 		f.pictures++
 		f.worst = max(f.worst, after)
 		return true
-	case after > Timeout:
+	case after > clitest.Timeout:
 		f.late = append(f.late, fmt.Sprintf("%v after the tree became\n%s\n%s shows\n%s", after.Round(time.Millisecond), want, who, have))
 		return true
 	}
@@ -259,8 +259,8 @@ func graphsOfTree(s realkafka.Step) realtest.Picture {
 // pictureOfPane reads the large graphs and the list of queued topics from the screen.
 func pictureOfPane(text string) string {
 	var p realtest.Picture
-	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = GraphCounts(text)["OnlinePartition"], GraphCounts(text)["OfflinePartition"], GraphCounts(text)["NewPartition"]
-	p.Replicas.Online, p.Replicas.Offline = GraphCounts(text)["OnlineReplica"], GraphCounts(text)["OfflineReplica"]
+	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = clitest.GraphCounts(text)["OnlinePartition"], clitest.GraphCounts(text)["OfflinePartition"], clitest.GraphCounts(text)["NewPartition"]
+	p.Replicas.Online, p.Replicas.Offline = clitest.GraphCounts(text)["OnlineReplica"], clitest.GraphCounts(text)["OfflineReplica"]
 	p.Queued = queuedInPane(text)
 	return p.String()
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -32,7 +32,7 @@ func TestRealWritesBesideKafkasTools(t *testing.T) {
 				"zookeeper.session.timeout.ms": "30000", "replica.lag.time.max.ms": "60000", // no broker drops out on a busy machine
 				"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1",
 			}})
-			w := &twins{t: t, c: c, version: version, tools: tools, changer: NewChanger(t, c.Connect())}
+			w := &twins{t: t, c: c, version: version, tools: tools, changer: clitest.NewChanger(t, c.Connect())}
 			nothingLost := w.produce()
 
 			w.createsTopics()
@@ -231,8 +231,8 @@ func (w *twins) movesLeaders() {
 func (w *twins) reordersWithADeadReplica() {
 	for i, way := range ways {
 		leader := int32(2 - i)
-		w.exits(ExitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
-		w.exits(ExitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,3,%d%s", leader, 3-leader, way.flag))
+		w.exits(clitest.ExitOK, fmt.Sprintf("elect run --leader %d --topic dead-replica%s", leader, way.flag))
+		w.exits(clitest.ExitOK, fmt.Sprintf("reassign --topic dead-replica --partition 0 --replicas %d,3,%d%s", leader, 3-leader, way.flag))
 		s := w.snapshot()
 		moves, err := kadm.NewClient(w.c.Client()).ListPartitionReassignments(realtest.Minutes(w.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
 		if have := s.Topics["dead-replica"].Partitions["0"]; !slices.Equal(have, []int32{leader, 3, 3 - leader}) || s.Partitions["dead-replica-0"].Leader != leader || len(moves) > 0 || err != nil {
@@ -343,9 +343,9 @@ func (w *twins) withBrokerDown() {
 
 	// Kafka has no tool for the rest.
 	w.reordersWithADeadReplica()
-	w.exits(ExitFound, "topics delete --topic spared --timeout 3000")
-	w.takesOver("after-cancel", func() { w.exits(ExitOK, "topics delete --cancel --topic spared") })
-	w.takesOver("after-move", func() { w.exits(ExitOK, "controller move") })
+	w.exits(clitest.ExitFound, "topics delete --topic spared --timeout 3000")
+	w.takesOver("after-cancel", func() { w.exits(clitest.ExitOK, "topics delete --cancel --topic spared") })
+	w.takesOver("after-move", func() { w.exits(clitest.ExitOK, "controller move") })
 	if o, r := w.kstate("migrate back", ""); r.Written || r.Plan == nil { // TestRealMigration has a migration to take back
 		w.t.Errorf("migrate back without a migration: %+v", o)
 	}
@@ -365,7 +365,7 @@ func (w *twins) takesOver(topic string, act func()) {
 	before := w.snapshot().ControllerEpoch
 	act()
 	realtest.AwaitController(w.t, w.c, func(int32) bool { return w.snapshot().ControllerEpoch > before })
-	w.exits(ExitOK, "topics create --partitions 1 --replication-factor 2 --topic "+topic)
+	w.exits(clitest.ExitOK, "topics create --partitions 1 --replication-factor 2 --topic "+topic)
 	if s := w.snapshot(); s.ControllerEpoch != before+1 || s.Controller == nil || s.Preferred != nil {
 		w.t.Errorf("%s: the epoch went from %d to %d; the election that waits is %v", topic, before, s.ControllerEpoch, s.Preferred)
 	}
@@ -400,7 +400,7 @@ func (w *twins) auditKnowsWhatStopsABroker(down int32) {
 
 // commandsWith returns the names of the commands that have a flag.
 func commandsWith(t *testing.T, flag string) (names []string) {
-	for line := range strings.Lines(string(Contents(t, CommandList))) {
+	for line := range strings.Lines(string(clitest.Contents(t, clitest.CommandList))) {
 		if name, ok := strings.CutSuffix(line, " "+flag+"\n"); ok {
 			names = append(names, strings.TrimPrefix(name, "kstate "))
 		}

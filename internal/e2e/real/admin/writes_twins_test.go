@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -30,7 +30,7 @@ type twins struct {
 	c       *realkafka.Cluster
 	version string
 	tools   *realkafka.Toolbox
-	changer *Changer
+	changer *clitest.Changer
 	ran     []string // kstate's command lines
 }
 
@@ -87,10 +87,10 @@ func (w *twins) kafka(line, topic string) (ok bool, printed string) {
 }
 
 // kstate runs a command that writes. The report is empty if the command line was refused.
-func (w *twins) kstate(line, topic string) (o Output, r ChangeOutput) {
+func (w *twins) kstate(line, topic string) (o clitest.Output, r clitest.ChangeOutput) {
 	w.t.Helper()
 	w.ran = append(w.ran, line)
-	o = Kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.Addr, "--audit-log", w.changer.Log, "--json", "--yes")...)
+	o = clitest.Kstate(w.t, append(w.words(line, topic), "--zookeeper", w.changer.Addr, "--audit-log", w.changer.Log, "--json", "--yes")...)
 	if err := json.Unmarshal([]byte(o.Out), &r); err != nil && o.Out != "" {
 		w.t.Fatalf("%s: %v in\n%s", line, err, o.Out)
 	}
@@ -138,7 +138,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 	w.t.Helper()
 	before := w.znodes(topic, false)
 	o, r := w.kstate(x.kstate, topic)
-	if !r.Written || o.Code != ExitOK && (!x.partly || o.Code != ExitFound) {
+	if !r.Written || o.Code != clitest.ExitOK && (!x.partly || o.Code != clitest.ExitFound) {
 		w.t.Errorf("%s: exit code %d\n%s%s", x.kstate, o.Code, o.Out, o.Err)
 		return
 	}
@@ -152,7 +152,7 @@ func (w *twins) sameAsTwin(x accepted, topic string) {
 		w.t.Errorf("%s has changed nothing:\n%s", x.kstate, before)
 	}
 	var have, want string
-	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) { // Kafka's tools don't wait
+	for end := time.Now().Add(clitest.Timeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) { // Kafka's tools don't wait
 		if have, want = w.znodes(topic, x.anyBrokers), w.znodes("kafka-"+x.name, x.anyBrokers); have == want {
 			return
 		}
@@ -240,7 +240,7 @@ func (w *twins) neither(x refused) {
 		if r.Plan == nil || !strings.Contains(strings.Join(r.Plan.Warnings, "\n"), x.says) {
 			w.t.Errorf("%s on %s does not warn of %q:\n%s%s", x.kstate, x.topic, x.says, o.Out, o.Err)
 		}
-	} else if o, r := w.kstate(x.kstate, x.topic); r.Written || o.Code != ExitError && o.Code != ExitUsage || !strings.Contains(o.Err, x.says) {
+	} else if o, r := w.kstate(x.kstate, x.topic); r.Written || o.Code != clitest.ExitError && o.Code != clitest.ExitUsage || !strings.Contains(o.Err, x.says) {
 		w.t.Errorf("%s on %s is not refused with %q: exit code %d, written %t\n%s", x.kstate, x.topic, x.says, o.Code, r.Written, o.Err)
 	}
 	if x.kafka != "" {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -54,8 +54,8 @@ func TestRealDeadEndOfADeletionAndAMove(t *testing.T) {
 	if !there() {
 		t.Fatal("Kafka's controller has deleted the topic: this is no dead end")
 	}
-	o := Kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot)
-	o.Check(t, ExitFound, "kstate controller move", "")
+	o := clitest.Kstate(t, "why", "topic", topic, "--zookeeper", f.zk.Addr+f.chroot)
+	o.Check(t, clitest.ExitFound, "kstate controller move", "")
 	for _, command := range regexp.MustCompile(`zookeeper-shell\.sh (.*)`).FindAllStringSubmatch(o.Out, -1) {
 		args := strings.Fields("-server " + strings.ReplaceAll(command[1], "'", "")) // the quoted JSON has no spaces
 		if out, err := jars.Tool(t, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/requesttest"
@@ -22,7 +22,7 @@ func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
 	r := realtest.TakeControl(t, c, "--take-over", "--override", "authorizer.class.name="+authorizer, "--override", "allow.everyone.if.no.acl.found=true")
 	r.Says(time.Minute, "is the controller, epoch 2")
 	onlyDescribe := kadm.NewACLs().Clusters().Allow("User:ANONYMOUS").Operations(kadm.OpDescribe).ResourcePatternType(kadm.ACLPatternLiteral)
-	created, err := kadm.NewClient(c.Client()).CreateACLs(Soon(t), onlyDescribe)
+	created, err := kadm.NewClient(c.Client()).CreateACLs(clitest.Soon(t), onlyDescribe)
 	if err != nil || created[0].Err != nil {
 		t.Fatalf("%+v, %v", created, err)
 	}

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -21,12 +21,12 @@ import (
 var lastAndNext = regexp.MustCompile(`Last ━ .*\n Next ═ .*`)
 
 // stepTo presses → until the next step begins with a text. It calls unchanged at each pause.
-func stepTo(p *Pane, next string, unchanged func()) {
+func stepTo(p *clitest.Pane, next string, unchanged func()) {
 	p.T.Helper()
 	for seen := ""; ; p.Keys("Right") {
 		before := seen
 		p.Await(2*time.Minute, "another step, on the way to "+next, func(text string) bool {
-			if AwaitsForecast(text) {
+			if clitest.AwaitsForecast(text) {
 				return false
 			}
 			seen = lastAndNext.FindString(text)
@@ -46,9 +46,9 @@ func stepTo(p *Pane, next string, unchanged func()) {
 // until the step that announces the new one.
 func TestRealControlStepsThroughElections(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "18000"}})
-	p := OpenPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--dead-man", "120",
+	p := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--dead-man", "120",
 		"--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--override", "auto.leader.rebalance.enable=false")
-	p.Await(time.Minute, "that it is the controller", Holding("kstate epoch"))
+	p.Await(time.Minute, "that it is the controller", clitest.Holding("kstate epoch"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}}, nil)
 	stop := produceUntilStopped(t, c, "orders")
@@ -60,7 +60,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 				t.Fatalf("%s: broker %d leads before the announced step", strategy, leader)
 			}
 		})
-		p.Await(Timeout, "the reasons", Holding("Election of orders-0", why))
+		p.Await(clitest.Timeout, "the reasons", clitest.Holding("Election of orders-0", why))
 		screen, _ := p.Capture()
 		t.Logf("%s:\n%s", strategy, screen)
 		p.Follow([][]string{{"Right", "Last ━  Elected"}})

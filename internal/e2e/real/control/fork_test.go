@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
@@ -20,10 +20,10 @@ func tryOnAFork(t *testing.T, c *realkafka.Cluster) {
 	t.Helper()
 	txns := c.ZooKeeper.Transactions()
 	last := txns[len(txns)-1].Zxid
-	fork := Launch(t, "lab", "--headless", "--fork", c.Connect())
+	fork := clitest.Launch(t, "lab", "--headless", "--fork", c.Connect())
 	// A headless lab cannot start a broker, so the test continues in a lab of its own with the same znodes.
 	tree := filepath.Join(t.TempDir(), "fork.json")
-	Kstate(t, "export", "--zookeeper", fork.Addr, "--out", tree).Check(t, ExitOK, "", "znodes written")
+	clitest.Kstate(t, "export", "--zookeeper", fork.Addr, "--out", tree).Check(t, clitest.ExitOK, "", "znodes written")
 	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: app.LabZnodes(labtest.LoadSnapshot(t, tree))})
 	d.Await("every partition is online, broker 3 is down", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)

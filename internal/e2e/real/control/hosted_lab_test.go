@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
@@ -25,9 +25,9 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 		ofKafka[txn.Session] = true
 	}
 
-	first, a := OpenHostedLab(t, server.Addr)
-	second, b := OpenHostedLab(t, server.Addr)
-	for _, p := range []*Pane{first, second} {
+	first, a := clitest.OpenHostedLab(t, server.Addr)
+	second, b := clitest.OpenHostedLab(t, server.Addr)
+	for _, p := range []*clitest.Pane{first, second} {
 		p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"},
 			{"K", "Kill a broker"}, {"1"}, {"y", "1 broker down"}, {"X", "y reset"}, {"y", "3 topics", "Nothing is wrong"}})
 	}
@@ -56,7 +56,7 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 		}
 	}
 	t.Logf("%d writes in %d sessions", writes, len(chrootOf))
-	if left := LabsAt(t, server.Addr); len(left) > 0 || writes == 0 {
+	if left := clitest.LabsAt(t, server.Addr); len(left) > 0 || writes == 0 {
 		t.Errorf("%v are left, after %d writes", left, writes)
 	}
 	producer.Succeeds()

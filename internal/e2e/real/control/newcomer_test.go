@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
@@ -22,7 +22,7 @@ type brokerMetadata struct {
 // metadataOf is empty if the broker does not answer.
 func (x *pausing) metadataOf(id int32) brokerMetadata {
 	m := brokerMetadata{map[int32]kmsg.MetadataResponseBroker{}, map[string]kmsg.MetadataResponseTopic{}}
-	answer, err := kmsg.NewPtrMetadataRequest().RequestWith(Soon(x.t), x.c.Client().SeedBrokers()[id-1])
+	answer, err := kmsg.NewPtrMetadataRequest().RequestWith(clitest.Soon(x.t), x.c.Client().SeedBrokers()[id-1])
 	if err != nil {
 		return m
 	}
@@ -53,7 +53,7 @@ func TestRealControlServesABrokerThatStartsDuringAPause(t *testing.T) {
 	c.KillBroker(3)
 	x.startAgain(3)
 	wait.For(t, "the same metadata during the pause", agreeOn(2))
-	x.Await(Timeout, "the same step", Holding("PAUSED", "broker 3 has restarted", "clients notice nothing yet"))
+	x.Await(clitest.Timeout, "the same step", clitest.Holding("PAUSED", "broker 3 has restarted", "clients notice nothing yet"))
 
 	x.continueAndQuit()
 	wait.For(t, "the same metadata after the deletion", agreeOn(1))

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -59,7 +59,7 @@ func stateInZooKeeper(t *testing.T, c *realkafka.Cluster, tp model.TopicPartitio
 	if err != nil {
 		return partitionZnode{Leader: model.NoLeader}
 	}
-	return JSONValues[partitionZnode](t, string(data))[0]
+	return clitest.JSONValues[partitionZnode](t, string(data))[0]
 }
 
 type partitionZnode struct {
@@ -78,15 +78,15 @@ func logsOnDisk(c *realkafka.Cluster, partition string) (n int) {
 }
 
 // nameForDeletion opens the plan of a deletion, and types the topic's name.
-func nameForDeletion(p *Pane, topic string) {
+func nameForDeletion(p *clitest.Pane, topic string) {
 	p.Follow([][]string{{"D", "Delete a topic"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic}})
 }
 
 // stepUntilTheDataGoes steps a deletion from its first effect up to the marked step.
-func stepUntilTheDataGoes(p *Pane) {
+func stepUntilTheDataGoes(p *clitest.Pane) {
 	for _, next := range []string{"can no longer read or write", "Take 3 replicas", "NO WAY BACK"} {
 		p.StepDeliberately()
-		p.Await(Timeout, next, Holding(next))
+		p.Await(clitest.Timeout, next, clitest.Holding(next))
 	}
 }
 
@@ -97,16 +97,16 @@ func TestRealControlByItsHelp(t *testing.T) {
 	c.CreateTopic("doomed", [][]int32{{1, 2, 3}}, nil)
 	skewed, untouched := model.TP("orders", 0), model.TP("orders", 1)
 	stop := produceUntilStopped(t, c, "orders")
-	Kstate(t, "reassign", "--topic", "orders", "--partition", "0", "--replicas", "3,2,1", "--zookeeper", c.Connect(), "--yes").Check(t, ExitOK, "", "")
+	clitest.Kstate(t, "reassign", "--topic", "orders", "--partition", "0", "--replicas", "3,2,1", "--zookeeper", c.Connect(), "--yes").Check(t, clitest.ExitOK, "", "")
 	before, holder := stateInZooKeeper(t, c, untouched), c.ControllerID()
 
 	audit := filepath.Join(t.TempDir(), "audit.log")
-	p := OpenPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--audit-log", audit)
-	p.Await(time.Minute, "the standby", Holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
+	p := clitest.OpenPane(t, 140, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--audit-log", audit)
+	p.Await(time.Minute, "the standby", clitest.Holding("STANDBY", fmt.Sprintf("Broker %d is the controller", holder), "M take over"))
 	p.Follow([][]string{{"M", "changes no leader", fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", holder), "y apply"},
 		{"y", "done: kstate is the controller"}, {"Escape", fmt.Sprintf("kstate took over from broker %d", holder)}})
 	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
-		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(Soon(t), -1, -1, nil, "plain")
+		created, _ := kadm.NewClient(c.Client()).ValidateCreateTopics(clitest.Soon(t), -1, -1, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
 	p.Idle("RUNNING")
@@ -118,7 +118,7 @@ func TestRealControlByItsHelp(t *testing.T) {
 	}
 	p.StepDeliberately()
 	wait.For(t, "the marked step deletes the logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
-	p.Await(Timeout, "the end of the deletion", func(text string) bool {
+	p.Await(clitest.Timeout, "the end of the deletion", func(text string) bool {
 		p.Keys("Right")
 		return strings.Contains(text, "doomed is deleted")
 	})
@@ -128,13 +128,13 @@ func TestRealControlByItsHelp(t *testing.T) {
 		t.Errorf("broker %d became the leader unasked", leader)
 	}
 	p.Follow([][]string{{"y", "RUNNING", "1 of 1 partition elected"}, {"q", "a broker takes over"}, {"y", "is the controller now"}})
-	p.Await(Timeout, "the successor", Holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
+	p.Await(clitest.Timeout, "the successor", clitest.Holding(fmt.Sprintf("broker %d is the controller now", c.ControllerID())))
 	stop()
 
 	if elected, other := stateInZooKeeper(t, c, skewed), stateInZooKeeper(t, c, untouched); elected.Leader != 3 || !reflect.DeepEqual(other, before) {
 		t.Errorf("%s is %+v; %s is %+v, and was %+v", skewed, elected, untouched, other, before)
 	}
-	got := AuditedStages(t, audit)
+	got := clitest.AuditedStages(t, audit)
 	for _, what := range []string{fmt.Sprintf("take over from broker %d as the controller", holder), "delete topic doomed", "elect preferred leaders of all partitions"} {
 		for _, stage := range []string{"intent ", "outcome ", "end "} {
 			if !slices.ContainsFunc(got, func(s string) bool { return strings.HasPrefix(s, stage+what) }) {
@@ -153,15 +153,15 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	c.CreateTopic("orders", [][]int32{{3, 1, 2}, {2, 3, 1}}, nil)
 	c.CreateTopic("doomed", [][]int32{{1, 2, 3}}, nil)
 	stop := produceUntilStopped(t, c, "orders")
-	p := OpenPane(t, 140, 40, "control", "--take-over", "--paused", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t))
+	p := clitest.OpenPane(t, 140, 40, "control", "--take-over", "--paused", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+clitest.FreePort(t))
 	readUntil := func(words ...string) {
-		p.Await(Timeout, words[0], func(text string) bool {
+		p.Await(clitest.Timeout, words[0], func(text string) bool {
 			p.Keys("C-l")
 			time.Sleep(300 * time.Millisecond)
-			return Holding(words...)(text)
+			return clitest.Holding(words...)(text)
 		})
 	}
-	p.Await(time.Minute, "the pause after the takeover", Holding("kstate epoch", "PAUSED"))
+	p.Await(time.Minute, "the pause after the takeover", clitest.Holding("kstate epoch", "PAUSED"))
 	p.Keys("4")
 	nameForDeletion(p, "doomed")
 	p.Follow([][]string{{"Enter", "s step"}, {"s", "clients notice nothing yet", "abandons your deletion in"}})

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
@@ -26,7 +26,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 	x.t.Helper()
 	seen := map[int32]int{}
 	for _, id := range x.c.IDs() {
-		seen[id] = len(Contents(x.t, x.c.LogPath(id)))
+		seen[id] = len(clitest.Contents(x.t, x.c.LogPath(id)))
 	}
 	screen = x.StepAsAnnounced(next, func(path string) string {
 		data, _, err := x.c.Conn.Get(x.c.Chroot + path)
@@ -36,7 +36,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 		return string(data)
 	})
 	announced := map[string]string{}
-	for _, m := range AnnouncedSend.FindAllStringSubmatch(screen, -1) {
+	for _, m := range clitest.AnnouncedSend.FindAllStringSubmatch(screen, -1) {
 		announced[m[1]] = m[2]
 	}
 	for request, receipt := range receipts {
@@ -47,7 +47,7 @@ func (x *pausing) stepOnBrokers(topic, next string) (screen string) {
 		wait.For(x.t, request+" at the brokers "+announced[request], func() bool {
 			var ids []int32
 			for _, id := range x.c.IDs() {
-				if pattern.Match(Contents(x.t, x.c.LogPath(id))[seen[id]:]) {
+				if pattern.Match(clitest.Contents(x.t, x.c.LogPath(id))[seen[id]:]) {
 					ids = append(ids, id)
 				}
 			}
@@ -64,10 +64,10 @@ func TestRealControlPanesAreRight(t *testing.T) {
 	first := c.ControllerID()
 	kept := x.writeTo("kept", first, first%3+1, (first+1)%3+1)
 
-	observer := OpenPane(t, 200, 50, "observe", "--zookeeper", c.Connect())
-	observer.Await(Timeout, "Home", Holding("ZooKeeper shows nothing wrong"))
+	observer := clitest.OpenPane(t, 200, 50, "observe", "--zookeeper", c.Connect())
+	observer.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows nothing wrong"))
 	c.KillBroker(first)
-	observer.Await(2*time.Minute, "the death", Holding(fmt.Sprintf("broker %d went down; ", first), "controller elected"))
+	observer.Await(2*time.Minute, "the death", clitest.Holding(fmt.Sprintf("broker %d went down; ", first), "controller elected"))
 	c.StartBroker(first)
 	x.awaitISR("kept", 1, 2, 3)
 
@@ -76,7 +76,7 @@ func TestRealControlPanesAreRight(t *testing.T) {
 	x.Tmux("resize-window", "-x", "200", "-y", "50")
 	x.Follow([][]string{{"V", "1 leader will change", "p plan"}, {"s"}})
 	screen := x.stepOnBrokers("kept", "Elect broker")
-	if !Holding("PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")(screen) {
+	if !clitest.Holding("PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")(screen) {
 		t.Errorf("the election:\n%s", screen)
 	}
 	x.Follow([][]string{{"Space", "RUNNING"}})
@@ -87,9 +87,9 @@ func TestRealControlPanesAreRight(t *testing.T) {
 	for _, next := range []string{"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask", "Record", "Record", "Record", "Remove 3 replicas", "Remove the znodes"} {
 		all += x.stepOnBrokers("doomed", next)
 	}
-	if !Holding("delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")(all) || logsOnDisk(c, "doomed-0") > 0 {
+	if !clitest.Holding("delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")(all) || logsOnDisk(c, "doomed-0") > 0 {
 		t.Errorf("the deletion:\n%s", all)
 	}
-	x.Await(Timeout, "the end", Holding("doomed is deleted"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed is deleted"))
 	kept.CheckLosses(&model.Remedy{})
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -24,7 +24,7 @@ import (
 
 // pausing is a real cluster whose controller kstate becomes, in a terminal of the usual size.
 type pausing struct {
-	*Pane
+	*clitest.Pane
 	t        *testing.T
 	c        *realkafka.Cluster
 	admin    *kadm.Client
@@ -45,13 +45,13 @@ func (x *pausing) writeTo(topic string, replicas ...int32) *realtest.Writer {
 
 func (x *pausing) takeOver(args ...string) {
 	protocol := "PLAINTEXT"
-	if strings.Contains(string(Contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
+	if strings.Contains(string(clitest.Contents(x.t, x.c.PropertiesPath(1))), "SASL_PLAINTEXT") {
 		protocol = "SASL_PLAINTEXT"
 	}
 	x.auditLog = filepath.Join(x.t.TempDir(), "audit.log")
-	x.Pane = OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
+	x.Pane = clitest.OpenPane(x.t, 80, 24, append([]string{"control", "--take-over", "--properties", x.c.PropertiesPath(1),
 		"--listener", protocol + "://127.0.0.1:0", "--audit-log", x.auditLog}, args...)...)
-	x.Await(time.Minute, "the takeover", Holding("kstate epoch", "RUNNING"))
+	x.Await(time.Minute, "the takeover", clitest.Holding("kstate epoch", "RUNNING"))
 }
 
 func (x *pausing) quit() {
@@ -91,7 +91,7 @@ func (x *pausing) hold(words ...string) {
 	x.Await(2*time.Minute, words[0], func(text string) bool {
 		x.Keys("C-l")
 		time.Sleep(300 * time.Millisecond)
-		return Holding(words...)(text)
+		return clitest.Holding(words...)(text)
 	})
 }
 
@@ -101,21 +101,21 @@ var pauseEndings = []struct {
 	end  func(*pausing)
 }{
 	{"key", func(x *pausing) {
-		x.Await(Timeout, "the trial of the new term", func(text string) bool {
-			return Holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
+		x.Await(clitest.Timeout, "the trial of the new term", func(text string) bool {
+			return clitest.Holding("begins a new controller epoch.")(text) && !strings.Contains(text, "Testing that on a copy")
 		})
 		x.Follow([][]string{{"Right", "The step was dropped", "PAUSED"}})
 		x.quit()
 	}},
 	{"timer", func(x *pausing) {
-		x.Await(Timeout, "the end of the pause", Holding("The step was dropped", "RUNNING"))
+		x.Await(clitest.Timeout, "the end of the pause", clitest.Holding("The step was dropped", "RUNNING"))
 		x.quit()
 	}},
 	{"quit", (*pausing).quit},
 	{"signal", (*pausing).terminate},
 	{"move", func(x *pausing) {
-		Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, ExitOK, "", "")
-		x.Await(Timeout, "the loss of the role", Holding("The step was dropped: kstate has lost the role")) // it may win it again
+		clitest.Kstate(x.t, "controller", "move", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, clitest.ExitOK, "", "")
+		x.Await(clitest.Timeout, "the loss of the role", clitest.Holding("The step was dropped: kstate has lost the role")) // it may win it again
 		x.quit()
 	}},
 }
@@ -165,7 +165,7 @@ func (x *pausing) inSyncBrokerReturns(topic string, end func(*pausing)) {
 // chosenBrokerDies pauses before the preferred election of broker 3, and kills that.
 func (x *pausing) chosenBrokerDies(topic string, end func(*pausing)) {
 	w := x.writeTo(topic, 1, 2, 3)
-	Kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, ExitOK, "", "")
+	clitest.Kstate(x.t, "reassign", "--topic", topic, "--partition", "0", "--replicas", "3,1,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, clitest.ExitOK, "", "")
 	before := x.state(topic)
 
 	x.takeOver("--dead-man", "8s")
@@ -223,7 +223,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 	w := x.writeTo(topic, 1, 2, 3)
 	var offsets kadm.Offsets
 	offsets.AddOffset(topic, 0, 3, -1)
-	wait.For(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(Soon(x.t), "readers", offsets) == nil })
+	wait.For(x.t, "a commit", func() bool { return x.admin.CommitAllOffsets(clitest.Soon(x.t), "readers", offsets) == nil })
 
 	x.Idle("RUNNING")
 	x.Follow([][]string{{"Space", "PAUSED"}, {"D", "Delete a topic"}, {"C-u"}, {topic}, {"Enter", "To confirm, type " + topic}, {topic},
@@ -243,13 +243,13 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 		x.t.Errorf("the loss of the offsets was announced: %v; the question is\n%s", announced, question)
 	}
 	x.confirm(question)
-	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("is abandoned", "PAUSED"))
 	x.Follow([][]string{{"Space", "RUNNING"}})
 
 	w.Succeeds()
 	w.CheckLosses(&model.Remedy{})
 	x.awaitISR(topic, 1, 2, 3)
-	committed, err := x.admin.FetchOffsets(Soon(x.t), "readers")
+	committed, err := x.admin.FetchOffsets(clitest.Soon(x.t), "readers")
 	if offset, has := committed.Lookup(topic, 0); err != nil || (has && offset.At == 3) == announced {
 		x.t.Errorf("after %d steps the group has %+v, %v; the loss of its offsets was announced: %v", steps, committed, err, announced)
 	}
@@ -277,7 +277,7 @@ func (x *pausing) abandonReassignment(topic string) {
 	x.Follow([][]string{{"Q", "abandon the reassignment of " + topic, "returns to the replicas 1,2"}})
 	question, _ := x.Capture()
 	x.confirm(question)
-	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("is abandoned", "PAUSED"))
 	x.Follow([][]string{{"Space", "RUNNING"}})
 
 	x.awaitISR(topic, 1, 2)

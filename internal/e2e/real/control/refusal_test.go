@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -53,7 +53,7 @@ func TestRealControlForgetsNoRestart(t *testing.T) {
 func (x *pausing) cutPower(topic string) {
 	x.c.KillBroker(1)
 	segment := filepath.Join(x.c.DataDir(1), topic+"-0", "00000000000000000000.log")
-	if err := os.Truncate(segment, int64(len(Contents(x.t, segment))/3)); err != nil {
+	if err := os.Truncate(segment, int64(len(clitest.Contents(x.t, segment))/3)); err != nil {
 		x.t.Fatal(err)
 	}
 }
@@ -72,7 +72,7 @@ func (x *pausing) startAgain(id int32) {
 func (x *pausing) restartDuringFailover(topic string, flags []string) {
 	x.takeOver(append(flags, "--break", "event=BrokerChange")...)
 	x.cutPower(topic)
-	x.Await(Timeout, "the breakpoint", Holding("PAUSED"))
+	x.Await(clitest.Timeout, "the breakpoint", clitest.Holding("PAUSED"))
 	x.Keys("4")
 	stepTo(x.Pane, "Elect ", func() {})
 	x.startAgain(1)
@@ -81,19 +81,19 @@ func (x *pausing) restartDuringFailover(topic string, flags []string) {
 func (x *pausing) restartDuringElection(topic string, flags []string) {
 	other := topic + "-other"
 	x.c.CreateTopic(other, [][]int32{{2, 3}}, nil)
-	Kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, ExitOK, "", "")
+	clitest.Kstate(x.t, "reassign", "--topic", other, "--partition", "0", "--replicas", "3,2", "--zookeeper", x.c.Connect(), "--yes").Check(x.t, clitest.ExitOK, "", "")
 	x.takeOver(flags...)
 	x.Follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
 	x.c.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})))
 	stepTo(x.Pane, "Elect broker 3 for "+other, func() {})
 	x.cutPower(topic)
 	x.startAgain(1)
-	x.Await(Timeout, "the news", Holding("broker 1 has restarted"))
+	x.Await(clitest.Timeout, "the news", clitest.Holding("broker 1 has restarted"))
 }
 
 // continueAndQuit passes the breakpoint, which the broker's return hits again.
 func (x *pausing) continueAndQuit() {
-	x.Await(Timeout, "a running controller", func(text string) bool {
+	x.Await(clitest.Timeout, "a running controller", func(text string) bool {
 		if strings.Contains(text, "PAUSED") {
 			x.Keys("Space")
 		}
@@ -104,7 +104,7 @@ func (x *pausing) continueAndQuit() {
 }
 
 func (x *pausing) awaitTimerAndQuit() {
-	x.Await(Timeout, "the end of the pause", Holding("RUNNING"))
+	x.Await(clitest.Timeout, "the end of the pause", clitest.Holding("RUNNING"))
 	x.quit()
 }
 
@@ -116,15 +116,15 @@ func (x *pausing) abandonAndQuit() {
 
 // confirmAbandonment answers the question of Q, and waits until the controller is paused again.
 func (x *pausing) confirmAbandonment() {
-	x.Await(Timeout, "the question", Holding("─ Confirm ─", "esc cancel"))
+	x.Await(clitest.Timeout, "the question", clitest.Holding("─ Confirm ─", "esc cancel"))
 	question, _ := x.Capture()
 	x.confirm(question)
-	x.Await(Timeout, "the end", Holding("is abandoned", "PAUSED"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("is abandoned", "PAUSED"))
 }
 
 // awaitRequest steps through a tool's questions, up to the request that can be abandoned.
 func (x *pausing) awaitRequest() {
-	x.Await(Timeout, "the request", func(text string) bool {
+	x.Await(clitest.Timeout, "the request", func(text string) bool {
 		if strings.Contains(text, "Q abandon") {
 			return true
 		}
@@ -174,7 +174,7 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	}, reassignTool, move...)
 	abandon("the deletion of tooled", func() { stepTo(x.Pane, "Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
 
-	Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, ExitOK, "", "")
+	clitest.Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, clitest.ExitOK, "", "")
 	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
 
 	x.awaitISR("tooled", 1, 2)

@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"kstate/internal/kafka/security"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
@@ -45,9 +45,9 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 		"authorizer.class.name":                               "kafka.security.authorizer.AclAuthorizer",
 		"super.users":                                         "User:admin",
 		"ssl.keystore.type":                                   "PEM",
-		"ssl.keystore.location":                               PEMFile(t, key+cert),
+		"ssl.keystore.location":                               clitest.PEMFile(t, key+cert),
 		"ssl.truststore.type":                                 "PEM",
-		"ssl.truststore.location":                             PEMFile(t, ca.PEM),
+		"ssl.truststore.location":                             clitest.PEMFile(t, ca.PEM),
 	}
 	var properties strings.Builder
 	for k, v := range conf {
@@ -57,7 +57,7 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 	if err := os.WriteFile(file, []byte(properties.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Hold: true, Brokers: 1, BrokerConf: conf, Listener: "SECURE://localhost:" + FreePort(t)})
+	c := realkafka.StartCluster(t, jars, realkafka.Options{Hold: true, Brokers: 1, BrokerConf: conf, Listener: "SECURE://localhost:" + clitest.FreePort(t)})
 	r := realtest.TakeControl(t, c, "--listener", "SECURE://localhost:0", "--properties", file)
 	r.Says(time.Minute, "is the controller")
 	credential, err := security.DeriveScram(security.ScramSHA512, "hush", []byte("salt"), security.MinScramIterations)
@@ -125,7 +125,7 @@ ssl.truststore.location=%s
 	q.Resources[0].ResourceName = "secure"
 	q.Resources[0].Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "retention.ms", Value: &value}}
 	wait.For(t, "her rule holds", func() bool {
-		a, err := q.RequestWith(Soon(t), kstate)
+		a, err := q.RequestWith(clitest.Soon(t), kstate)
 		if err != nil || len(a.Resources) != 2 {
 			t.Fatalf("settings: %+v, %v", a, err)
 		}
@@ -133,7 +133,7 @@ ssl.truststore.location=%s
 	})
 	quotas := kmsg.NewPtrAlterClientQuotasRequest()
 	quotas.Entries = []kmsg.AlterClientQuotasRequestEntry{{Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "user"}}}}
-	if a, err := quotas.RequestWith(Soon(t), kstate); err != nil || a.Entries[0].ErrorCode != kerr.ClusterAuthorizationFailed.Code {
+	if a, err := quotas.RequestWith(clitest.Soon(t), kstate); err != nil || a.Entries[0].ErrorCode != kerr.ClusterAuthorizationFailed.Code {
 		t.Errorf("quotas: %+v, %v", a, err)
 	}
 }
@@ -142,12 +142,12 @@ ssl.truststore.location=%s
 // must show the time that is left, and the deletion must then finish.
 func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	c.CreateTopic("held", [][]int32{{1, 2}, {2, 3}}, nil)
-	p := OpenPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
+	p := clitest.OpenPane(t, 120, 40, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--take-over", "--id", "1001", "--journal", filepath.Join(t.TempDir(), "held.journal"),
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
-	p.Await(time.Minute, "that it is the controller", Holding("CONTROL", "kstate epoch", "RUNNING"))
+	p.Await(time.Minute, "that it is the controller", clitest.Holding("CONTROL", "kstate epoch", "RUNNING"))
 	p.Idle()
 	p.Keys("Space")
-	p.Await(Timeout, "that it is paused", Holding("PAUSED"))
+	p.Await(clitest.Timeout, "that it is paused", clitest.Holding("PAUSED"))
 	c.Put(model.DeleteTopicPath("held"), "")
 	seen := "" // the takeover may not be finished yet, so step through it first
 	p.Await(time.Minute, "the event, held", func(text string) bool {
@@ -161,7 +161,7 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 		return false
 	})
 	p.Keys("Right")
-	p.Await(Timeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
+	p.Await(clitest.Timeout, "the time that is left", func(text string) bool { return regexp.MustCompile(`continues in (20|1?[0-9]) s`).MatchString(text) })
 	stopped := time.Now()
 	if there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("held")); err != nil || !there {
 		t.Errorf("it did not hold: %v, %v", there, err)
@@ -170,5 +170,5 @@ func heldInDeletion(t *testing.T, c *realkafka.Cluster) {
 	if waited := time.Since(stopped); waited < 15*time.Second { // the timer has 20 s
 		t.Errorf("it went on after %v", waited)
 	}
-	p.Await(Timeout, "that it went on by itself", Holding("RUNNING", "without a command"))
+	p.Await(clitest.Timeout, "that it went on by itself", clitest.Holding("RUNNING", "without a command"))
 }

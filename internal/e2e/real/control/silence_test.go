@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -46,13 +46,13 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 	}{
 		{"reads-help", func() {
 			x.Follow([][]string{{"?", "─ Help ─", "abandons your deletion in"}})
-			x.Await(timeToRead+Timeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
+			x.Await(timeToRead+clitest.Timeout, "the timer", func(text string) bool { return !strings.Contains(text, "abandons your") })
 			x.Follow([][]string{{"Escape", "is abandoned", "RUNNING"}})
 			x.quit()
 		}},
 		{"reads-dialog", func() {
 			x.Follow([][]string{{"Q", "every record stays", "abandons your deletion in"}})
-			x.Await(timeToRead+Timeout, "the timer", Holding("is abandoned", "RUNNING"))
+			x.Await(timeToRead+clitest.Timeout, "the timer", clitest.Holding("is abandoned", "RUNNING"))
 			x.quit()
 		}},
 		{"loses-terminal", func() { x.Tmux("kill-server") }},
@@ -62,7 +62,7 @@ func TestRealControlKeepsASteppedDeletion(t *testing.T) {
 		}},
 		{"gets-sigterm", func() {
 			x.terminate()
-			x.Await(Timeout, "the result on standard error", Holding("gets-sigterm is abandoned"))
+			x.Await(clitest.Timeout, "the result on standard error", clitest.Holding("gets-sigterm is abandoned"))
 		}},
 		{"leader-dies", func() {
 			c.KillBroker(4)
@@ -97,7 +97,7 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 		x.Keys("s")
 		x.Idle("PAUSED")
 	}
-	x.Await(Timeout, "the end", Holding("doomed is deleted", "PAUSED"))
+	x.Await(clitest.Timeout, "the end", clitest.Holding("doomed is deleted", "PAUSED"))
 	if n := logsOnDisk(c, "doomed-0"); n != 0 {
 		t.Errorf("%d logs are left", n)
 	}
@@ -117,14 +117,14 @@ func TestRealControlReportsAFailedAbandonment(t *testing.T) {
 		t.Fatal(err)
 	}
 	x.Keys("y")
-	x.Await(Timeout, "the warning", Holding("has not confirmed"))
+	x.Await(clitest.Timeout, "the warning", clitest.Holding("has not confirmed"))
 	wait.For(t, "the deletion by the next controller", func() bool { return !x.isMarked("doomed") })
 	link.Repair()
-	x.Await(Timeout, "the standby", Holding("STANDBY"))
+	x.Await(clitest.Timeout, "the standby", clitest.Holding("STANDBY"))
 	screen, _ := x.Capture()
 	x.terminate()
 
-	audited := string(Contents(t, x.auditLog))
+	audited := string(clitest.Contents(t, x.auditLog))
 	if strings.Contains(screen+audited, "is abandoned") || !strings.Contains(audited, "doomed may be deleted") {
 		t.Errorf("the screen has\n%s\nand the audit log\n%s", screen, audited)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -62,8 +62,8 @@ func (x *pausing) stepDeletion() {
 	time.Sleep(time.Second)
 	x.c.KillBroker(3)
 	x.Keys("Right") // before its session has ended
-	x.Await(2*time.Minute, "the failover", Holding("RUNNING", "waits for broker 3", "without a key"))
+	x.Await(2*time.Minute, "the failover", clitest.Holding("RUNNING", "waits for broker 3", "without a key"))
 	x.c.StartBroker(3)
-	x.Await(2*time.Minute, "the end of the deletion", Holding("doomed is deleted"))
+	x.Await(2*time.Minute, "the end of the deletion", clitest.Holding("doomed is deleted"))
 	x.awaitISR("orders", 1, 2, 3)
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/requesttest"
@@ -166,10 +166,10 @@ func (f *field) kstate(t testing.TB, times int) takeover {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "takeover.journal")
-	var said SharedText
+	var said clitest.SharedText
 	cmd := exec.Command(self, "control", "--headless", "--zookeeper", f.zk.Addr+f.chroot, "--listener", "127.0.0.1:0", "--inter-broker-protocol", "3.9",
 		"--override", "auto.leader.rebalance.enable=false", "--journal", file)
-	cmd.Env = append(os.Environ(), AsCommand+"=1")
+	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
 	cmd.Stdout, cmd.Stderr = &said, &said
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -200,9 +200,9 @@ func (f *field) looks(t testing.TB, self string) {
 	for _, name := range []string{"state", "audit", "check"} {
 		cmd := exec.Command(self, name, "--json", "--zookeeper", f.zk.Addr+f.chroot)
 		file := filepath.Join(t.TempDir(), "peak")
-		cmd.Env = append(os.Environ(), AsCommand+"=1", PeakTo+"="+file)
+		cmd.Env = append(os.Environ(), clitest.AsCommand+"=1", clitest.PeakTo+"="+file)
 		began := time.Now()
-		if out, err := cmd.Output(); cmd.ProcessState.ExitCode() > ExitFound || len(out) == 0 {
+		if out, err := cmd.Output(); cmd.ProcessState.ExitCode() > clitest.ExitFound || len(out) == 0 {
 			t.Fatalf("%s: %v", name, err)
 		}
 		took := time.Since(began)

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -37,10 +37,10 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	if err := r.Ends(); err != nil {
 		t.Fatal(err)
 	}
-	Kstate(t, "history", "partition", "orders-2", journal).Check(t, ExitOK, "the controller  leader 3 -> 1", "")
+	clitest.Kstate(t, "history", "partition", "orders-2", journal).Check(t, clitest.ExitOK, "the controller  leader 3 -> 1", "")
 
-	p := OpenPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
-	p.Await(Timeout, "the hang", Holding("REPLAY", "the deletion of orders waits for broker 3"))
+	p := clitest.OpenPane(t, 160, 50, "replay", journal, "--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
+	p.Await(clitest.Timeout, "the hang", clitest.Holding("REPLAY", "the deletion of orders waits for broker 3"))
 	p.Follow([][]string{
 		{"[", "next: Mark 3 replicas on broker 3 ineligible"}, {"[", "next: Link down broker 3"}, {"]", "next: Mark 3 replicas on broker 3 ineligible"},
 		{"L", "COPY", "paused before the same step"}, {"Space", "RUNNING", "f start broker 3"}, {"f", "Fix"}, {"y", "0 topics"}, {"=", "is being deleted", "does not exist"},
@@ -50,13 +50,13 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 // A deletion on real brokers stops at a breakpoint, is stepped in both directions, and ends in slow motion.
 func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Hold: true})
-	p := OpenPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+FreePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
-	p.Await(time.Minute, "that it is the controller", Holding("kstate epoch"))
+	p := clitest.OpenPane(t, 160, 50, "control", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:"+clitest.FreePort(t), "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
+	p.Await(time.Minute, "that it is the controller", clitest.Holding("kstate epoch"))
 	c.StartAll()
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	p.Await(time.Minute, "the topic", Holding("3 partitions", "ZooKeeper shows nothing wrong"))
+	p.Await(time.Minute, "the topic", clitest.Holding("3 partitions", "ZooKeeper shows nothing wrong"))
 	c.Put("/admin/delete_topics/orders", "")
-	p.Await(time.Minute, "the breakpoint", Holding("PAUSED", "stopped at breakpoint 1"))
+	p.Await(time.Minute, "the breakpoint", clitest.Holding("PAUSED", "stopped at breakpoint 1"))
 	p.Follow([][]string{
 		{"4", "0 of 9", "Remove 3 partitions"}, {"Right", "PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline"}, {"Left", "PAST", "Remove 3 partitions"},
 		{"L", "COPY", "paused before the same step; F", "the real controller is held"}, {"Space", "COPY", "0 topics"}, {"L", "PAST"}, {".", "PAUSED"},

@@ -15,7 +15,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/requesttest"
 	"kstate/internal/testkit/wait"
@@ -115,9 +115,9 @@ func observeTransitions(t *testing.T, zookeeper string) *transitionTail {
 	log := filepath.Join(t.TempDir(), "observed.log")
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan int)
-	var said SharedText
+	var said clitest.SharedText
 	go func() {
-		done <- Execute(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, strings.NewReader(""), io.Discard, &said)
+		done <- clitest.Execute(ctx, []string{"observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log}, strings.NewReader(""), io.Discard, &said)
 	}()
 	t.Cleanup(func() {
 		cancel()
@@ -137,7 +137,7 @@ func TestRealControlInLockstepWithKafka(t *testing.T) {
 			c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 1, Hold: true,
 				BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "30000"}})
 			log := filepath.Join(t.TempDir(), "state-change.log")
-			StartControl(t, "--zookeeper", c.ZKAddr+"/twin", "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", "3.9",
+			clitest.StartControl(t, "--zookeeper", c.ZKAddr+"/twin", "--listener", "127.0.0.1:0", "--id", "1", "--inter-broker-protocol", "3.9",
 				"--state-change-log", log).Says(`is the controller, epoch 1`)
 			c.StartAll()
 			kafka := newControllerTwin(t, c, c.Chroot, c.LogPath(1))
@@ -174,7 +174,7 @@ func compareTwins(t *testing.T, kafka, ours *controllerTwin, observer *transitio
 		if slices.Equal(want, got) && slices.Equal(want, before) && slices.Equal(did, inferred) {
 			break
 		}
-		if time.Since(start) > Timeout {
+		if time.Since(start) > clitest.Timeout {
 			t.Fatalf("Kafka, not kstate: %q\nkstate, not Kafka: %q\nKafka, not the observer: %q\nthe observer, not Kafka: %q",
 				requesttest.Only(want, got), requesttest.Only(got, want), requesttest.Only(did, inferred), requesttest.Only(inferred, did))
 		}

@@ -16,7 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -62,13 +62,13 @@ func (x *realIncident) mark(id int32) logMark {
 	return logMark{id, strings.LastIndexByte(string(x.logOf(id)), '\n') + 1}
 }
 
-func (x *realIncident) replaySince(m logMark) Output {
+func (x *realIncident) replaySince(m logMark) clitest.Output {
 	x.t.Helper()
 	file := filepath.Join(x.t.TempDir(), "server.log")
 	if err := os.WriteFile(file, x.logOf(m.broker)[m.offset:], 0o600); err != nil {
 		x.t.Fatal(err)
 	}
-	return Kstate(x.t, "replay", file)
+	return clitest.Kstate(x.t, "replay", file)
 }
 
 // logs plays an incident, and holds the summaries of all that the brokers log meanwhile against its causes: each is
@@ -119,7 +119,7 @@ func (x *realIncident) failedStart(id int32) logMark {
 // leaveBehind writes until the leader is alone in sync. With acks=all, Kafka 2.8 would not answer even then.
 func (x *realIncident) leaveBehind(topic string) {
 	x.t.Helper()
-	if err := x.produce(Soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
+	if err := x.produce(clitest.Soon(x.t), topic, 5, 100, kgo.LeaderAck()); err != nil {
 		x.t.Fatal(err)
 	}
 	wait.For(x.t, "the ISR shrinks", func() bool { l, _ := x.state(topic); return len(l.ISR) == 1 })
@@ -133,7 +133,7 @@ func (x *realIncident) truncation() {
 	x.leaveBehind("lossy")
 	x.c.TermBroker(3)
 	x.c.Link(3).Repair()
-	x.ch.JSON(ExitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
+	x.ch.JSON(clitest.ExitOK, "elect run --strategy unclean --topic lossy --bootstrap-server "+x.c.Bootstrap())
 	x.write("lossy", 1, 100)
 	m := x.mark(3)
 	x.start(3)
@@ -148,7 +148,7 @@ func (x *realIncident) cutLink() {
 	x.c.Link(2).CutFollower(3)
 	x.leaveBehind("cut")
 	x.expect("follower-not-fetching broker=3")
-	x.says(ExitFound, "audit", "find the cause in the server.log of broker 3")
+	x.says(clitest.ExitFound, "audit", "find the cause in the server.log of broker 3")
 	x.summarySince(m, firstProblem+`could not fetch from broker 2`)
 	x.c.Link(2).Repair()
 	x.heal("cut")
@@ -160,10 +160,10 @@ func (x *realIncident) killedBroker() {
 	x.start(3)
 	x.expect("alarms")
 	x.c.KillBroker(3)
-	x.says(ExitFound, "audit", "kstate replay server.log")
+	x.says(clitest.ExitFound, "audit", "kstate replay server.log")
 	x.summarySince(m, `killed`)
 	x.expect("broker-down broker=3")
-	x.says(ExitFound, "audit", "why it stopped")
+	x.says(clitest.ExitFound, "audit", "why it stopped")
 }
 
 func (x *realIncident) damagedCheckpoint() {

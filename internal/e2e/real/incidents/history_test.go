@@ -15,7 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
@@ -107,7 +107,7 @@ func (x *loggedCluster) summary(ids ...int32) string {
 	for _, id := range ids {
 		args = append(args, x.Cluster.LogPath(id))
 	}
-	_, summary, _ := strings.Cut(Kstate(x.T, args...).Out, "\nSummary")
+	_, summary, _ := strings.Cut(clitest.Kstate(x.T, args...).Out, "\nSummary")
 	x.T.Logf("brokers %v:%s", ids, summary)
 	return summary
 }

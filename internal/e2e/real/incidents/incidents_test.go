@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -28,7 +28,7 @@ import (
 type realIncident struct {
 	t     *testing.T
 	c     *realkafka.Cluster
-	ch    *Changer
+	ch    *clitest.Changer
 	disks [2]string // of broker 2
 
 	version string // of Kafka
@@ -42,19 +42,19 @@ func startRealIncidents(t *testing.T, version string, conf map[string]string) *r
 		options.ZooKeeper = realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0])).Addr
 	}
 	x.c = realkafka.StartCluster(t, realkafka.Require(t, version), options)
-	x.ch = NewChanger(t, x.c.Connect())
+	x.ch = clitest.NewChanger(t, x.c.Connect())
 	x.create("steady", []int32{1, 2, 3})
 	x.keepAsking()
 	return x
 }
 
-func (x *realIncident) run(args string) Output {
-	return Kstate(x.t, append(strings.Fields(args), "--zookeeper", x.c.Connect(), "--bootstrap-server", x.c.Bootstrap())...)
+func (x *realIncident) run(args string) clitest.Output {
+	return clitest.Kstate(x.t, append(strings.Fields(args), "--zookeeper", x.c.Connect(), "--bootstrap-server", x.c.Bootstrap())...)
 }
 
-func (x *realIncident) audit() *AuditReport {
+func (x *realIncident) audit() *clitest.AuditReport {
 	x.t.Helper()
-	a := &AuditReport{Output: x.run("audit --json")}
+	a := &clitest.AuditReport{Output: x.run("audit --json")}
 	if err := json.Unmarshal([]byte(a.Output.Out), a); err != nil {
 		x.t.Fatalf("%v: %s", err, a.Output.Err)
 	}
@@ -62,9 +62,9 @@ func (x *realIncident) audit() *AuditReport {
 }
 
 // expect audits until all facts hold. See AuditReport.Has.
-func (x *realIncident) expect(facts ...string) *AuditReport {
+func (x *realIncident) expect(facts ...string) *clitest.AuditReport {
 	x.t.Helper()
-	for limit := time.Now().Add(Timeout); ; time.Sleep(200 * time.Millisecond) {
+	for limit := time.Now().Add(clitest.Timeout); ; time.Sleep(200 * time.Millisecond) {
 		a := x.audit()
 		wrong := slices.DeleteFunc(slices.Clone(facts), a.Has)
 		if len(wrong) == 0 {
@@ -95,7 +95,7 @@ func (x *realIncident) create(topic string, partitions ...[]int32) {
 // heal deletes a topic, after which there must be no alarm.
 func (x *realIncident) heal(topic string) {
 	x.t.Helper()
-	x.ch.JSON(ExitOK, "topics delete --topic "+topic)
+	x.ch.JSON(clitest.ExitOK, "topics delete --topic "+topic)
 	x.expect("alarms")
 }
 
@@ -103,7 +103,7 @@ func (x *realIncident) heal(topic string) {
 func (x *realIncident) produce(ctx context.Context, topic string, count, size int, acks kgo.Acks) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(x.c.Bootstrap(), ",")[0]), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerBatchMaxBytes(50_000), kgo.RequiredAcks(acks), kgo.DisableIdempotentWrite(),
-		kgo.ProduceRequestTimeout(Timeout), kgo.MetadataMinAge(100*time.Millisecond))
+		kgo.ProduceRequestTimeout(clitest.Timeout), kgo.MetadataMinAge(100*time.Millisecond))
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (x *realIncident) produce(ctx context.Context, topic string, count, size in
 
 func (x *realIncident) write(topic string, count, size int) {
 	x.t.Helper()
-	if err := x.produce(Soon(x.t), topic, count, size, kgo.AllISRAcks()); err != nil {
+	if err := x.produce(clitest.Soon(x.t), topic, count, size, kgo.AllISRAcks()); err != nil {
 		x.t.Fatalf("write to %s: %v", topic, err)
 	}
 }
@@ -169,10 +169,10 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			x := startRealIncidents(t, version, map[string]string{"min.insync.replicas": "2",
 				"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer", "allow.everyone.if.no.acl.found": "true"})
-			x.says(ExitOK, "why broker 2", "runs Kafka "+version[:3]+"\n")
+			x.says(clitest.ExitOK, "why broker 2", "runs Kafka "+version[:3]+"\n")
 			x.deafBroker()
 			x.c.TermBroker(3)
-			x.says(ExitFound, "check --if-down 2", "would refuse producers with acks=all") // only the brokers know min.insync.replicas
+			x.says(clitest.ExitFound, "check --if-down 2", "would refuse producers with acks=all") // only the brokers know min.insync.replicas
 			x.start(3)
 			x.withoutRights()
 		})
@@ -180,7 +180,7 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 }
 
 func (x *realIncident) calm() {
-	x.says(ExitOK, "audit", "Nothing is wrong")
+	x.says(clitest.ExitOK, "audit", "Nothing is wrong")
 	x.create("busy", []int32{1, 2, 3})
 	ctx, stop := context.WithCancel(x.t.Context())
 	alarms := make(chan []string)
@@ -192,7 +192,7 @@ func (x *realIncident) calm() {
 	go func() {
 		var all []string
 		for ctx.Err() == nil {
-			var a AuditReport
+			var a clitest.AuditReport
 			if o := x.run("audit --json"); json.Unmarshal([]byte(o.Out), &a) != nil {
 				all = append(all, o.Err)
 			}
@@ -202,14 +202,14 @@ func (x *realIncident) calm() {
 	}()
 	defer func() {
 		stop()
-		if left := slices.DeleteFunc(<-alarms, PassesByItself); len(left) > 0 {
+		if left := slices.DeleteFunc(<-alarms, clitest.PassesByItself); len(left) > 0 {
 			x.t.Errorf("alarms while leaders move: %q", left)
 		}
 		x.heal("busy")
 	}()
 	for _, order := range []string{"2,3,1", "3,1,2", "1,2,3", "2,3,1"} {
-		x.ch.JSON(ExitOK, "reassign --topic busy --partition 0 --replicas "+order)
-		if e := x.ch.JSON(ExitOK, "elect run --strategy preferred --topic busy --ask-brokers").Elections["busy-0"]; !e.Verified {
+		x.ch.JSON(clitest.ExitOK, "reassign --topic busy --partition 0 --replicas "+order)
+		if e := x.ch.JSON(clitest.ExitOK, "elect run --strategy preferred --topic busy --ask-brokers").Elections["busy-0"]; !e.Verified {
 			x.t.Errorf("the election of %s is not verified: %+v", order, e)
 		}
 	}
@@ -218,20 +218,20 @@ func (x *realIncident) calm() {
 func (x *realIncident) deafBroker() {
 	x.create("deaf", []int32{1, 3, 2}, []int32{1, 2, 3})
 	x.c.Link(3).CutController(1)
-	x.ch.JSON(ExitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
+	x.ch.JSON(clitest.ExitOK, "reassign --topic deaf --partition 0 --replicas 3,1,2")
 	x.expect("alarms broker-metadata-stale", "broker-metadata-stale broker=3 partitions=[deaf-0]")
-	x.says(ExitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 does not hear from the controller")
-	x.ch.JSON(ExitError, "elect run --strategy preferred --all --ask-brokers")
+	x.says(clitest.ExitFound, "elect preview --strategy preferred --topic deaf", "NOT ADVISED: broker 3 does not hear from the controller")
+	x.ch.JSON(clitest.ExitError, "elect run --strategy preferred --all --ask-brokers")
 
-	x.ch.JSON(ExitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
-	r := x.ch.JSON(ExitFound, "elect run --strategy preferred --all --ask-brokers")
+	x.ch.JSON(clitest.ExitOK, "reassign --topic deaf --partition 1 --replicas 2,1,3")
+	r := x.ch.JSON(clitest.ExitFound, "elect run --strategy preferred --all --ask-brokers")
 	if len(r.Elections) != 1 || !r.Elections["deaf-1"].Verified || !strings.Contains(r.Plan.Warnings[0], "does not hear from the controller): deaf-0") {
 		x.t.Errorf("only deaf-1 must be elected: %+v, %+v", r.Elections, r.Plan)
 	}
 
-	x.ch.JSON(ExitOK, "elect run --strategy preferred --topic deaf") // without asking
+	x.ch.JSON(clitest.ExitOK, "elect run --strategy preferred --topic deaf") // without asking
 	x.expect("leader-not-serving partition=deaf-0 broker=3 severity=error")
-	x.says(ExitFound, "why partition deaf-0", "it has not heard of its election")
+	x.says(clitest.ExitFound, "why partition deaf-0", "it has not heard of its election")
 	x.c.Link(3).Repair()
 	x.write("deaf", 1, 100)
 	x.heal("deaf")
@@ -240,7 +240,7 @@ func (x *realIncident) deafBroker() {
 func (x *realIncident) frozenBroker() {
 	x.c.PauseBroker(3)
 	x.expect("alarms broker-not-answering", "broker-not-answering broker=3")
-	x.says(ExitFound, "check --if-down 2", "broker 3 accepts connections, but does not answer")
+	x.says(clitest.ExitFound, "check --if-down 2", "broker 3 accepts connections, but does not answer")
 	x.c.ResumeBroker(3)
 	x.expect("alarms")
 }
@@ -250,11 +250,11 @@ func (x *realIncident) stuckHighWatermark() {
 	x.create("stuck", []int32{3, 1, 2})
 	x.editState("stuck", func(*model.LeaderIsrAndControllerEpoch) {})
 	x.c.Link(3).CutFollower(2)
-	if err := x.produce(Soon(x.t), "stuck", 5, 100, kgo.LeaderAck()); err != nil {
+	if err := x.produce(clitest.Soon(x.t), "stuck", 5, 100, kgo.LeaderAck()); err != nil {
 		x.t.Fatal(err)
 	}
 	x.expect("high-watermark-stuck partition=stuck-0 broker=2 severity=error")
-	x.says(ExitFound, "why partition stuck-0", "does not fetch the last 5 records")
+	x.says(clitest.ExitFound, "why partition stuck-0", "does not fetch the last 5 records")
 	x.c.Link(3).Repair()
 	x.write("stuck", 1, 100)
 	x.heal("stuck")
@@ -265,19 +265,19 @@ func (x *realIncident) slowMove() {
 	admin := kadm.NewClient(x.c.Client())
 	throttle := func(op kadm.IncrementalOp) {
 		change := kadm.AlterConfig{Op: op, Name: "follower.replication.throttled.rate", Value: new(fmt.Sprint(rate))}
-		if _, err := admin.AlterBrokerConfigs(Soon(x.t), []kadm.AlterConfig{change}, 3); err != nil {
+		if _, err := admin.AlterBrokerConfigs(clitest.Soon(x.t), []kadm.AlterConfig{change}, 3); err != nil {
 			x.t.Fatal(err)
 		}
 	}
 	throttle(kadm.SetConfig)
 	x.c.CreateTopic("big", [][]int32{{1}}, nil)
 	// Brokers take the list only from a change, not from the creation.
-	if _, err := admin.AlterTopicConfigs(Soon(x.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.replicas", Value: new("*")}}, "big"); err != nil {
+	if _, err := admin.AlterTopicConfigs(clitest.Soon(x.t), []kadm.AlterConfig{{Name: "follower.replication.throttled.replicas", Value: new("*")}}, "big"); err != nil {
 		x.t.Fatal(err)
 	}
 	x.write("big", 30_000, 1000)
-	x.ch.JSON(ExitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
-	var move AuditFinding
+	x.ch.JSON(clitest.ExitOK, "reassign --topic big --partition 0 --replicas 3 --timeout 0")
+	var move clitest.AuditFinding
 	number := func(field string) float64 { n, _ := move[field].(float64); return n }
 	wait.For(x.t, "2 MB are copied", func() bool {
 		move = x.expect("alarms", "reassignment-in-progress partition=big-0").Only("reassignment-in-progress")
@@ -287,7 +287,7 @@ func (x *realIncident) slowMove() {
 	if total := number("bytes_total"); total < 30e6 || total > 31e6 || number("seconds_left") < left/2 || number("seconds_left") > left*2 {
 		x.t.Errorf("%v", move)
 	}
-	x.says(ExitOK, "reassign --list", " left\n")
+	x.says(clitest.ExitOK, "reassign --list", " left\n")
 	throttle(kadm.DeleteConfig)
 	wait.For(x.t, "the move ends", func() bool { return x.audit().Only("reassignment-in-progress") == nil })
 	x.heal("big")
@@ -304,9 +304,9 @@ func (x *realIncident) uncleanChoice() {
 	x.c.Link(3).Repair()
 	x.expect("offline-partition partition=far-0")
 	const loss = "at least 300 offsets lost: broker 2 is furthest, at offset 400"
-	x.says(ExitOK, "elect preview --strategy unclean --topic far", "unclean: records that it lacks are lost; "+loss)
-	x.says(ExitOK, "elect run --strategy unclean --topic far --dry-run", loss)
-	x.says(ExitFound, "why partition far-0", "ending at offset 400")
+	x.says(clitest.ExitOK, "elect preview --strategy unclean --topic far", "unclean: records that it lacks are lost; "+loss)
+	x.says(clitest.ExitOK, "elect run --strategy unclean --topic far --dry-run", loss)
+	x.says(clitest.ExitFound, "why partition far-0", "ending at offset 400")
 	x.start(3)
 	x.heal("far")
 }
@@ -328,7 +328,7 @@ func (x *realIncident) failedLogDir() {
 	if commands := a.Only("offline-partition").Commands(); strings.Contains(commands, "controller move") || strings.Contains(commands, "elect run") {
 		x.t.Errorf("these don't help:\n%s", commands)
 	}
-	x.says(ExitFound, "audit", "log directory "+disk+" of broker 2 has failed")
+	x.says(clitest.ExitFound, "audit", "log directory "+disk+" of broker 2 has failed")
 	x.summarySince(m, failedDirComesFirst)
 	x.c.TermBroker(2)
 	if err := errors.Join(os.Remove(disk), os.Rename(disk+".away", disk)); err != nil {
@@ -357,7 +357,7 @@ func (x *realIncident) lostLogDir() {
 	if x.t.Log(o.Out); command == nil {
 		x.t.Fatal("no election comes first")
 	}
-	Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.Log)...).Check(x.t, ExitOK, "leader 3", "")
+	clitest.Kstate(x.t, append(strings.Fields(command[1]), "--yes", "--audit-log", x.ch.Log)...).Check(x.t, clitest.ExitOK, "leader 3", "")
 	x.c.TermBroker(2)
 	if err := os.Remove(disk); err != nil { // the broker makes it anew, empty
 		x.t.Fatal(err)
@@ -365,7 +365,7 @@ func (x *realIncident) lostLogDir() {
 	x.start(2)
 	x.expect("alarms")
 	x.write("pair", 1, 100)
-	x.says(ExitOK, "why partition pair-0", "ending at offset 101")
+	x.says(clitest.ExitOK, "why partition pair-0", "ending at offset 101")
 	x.heal("pair")
 }
 
@@ -386,7 +386,7 @@ func (x *realIncident) wrongListener() {
 	x.c.TermBroker(3)
 	x.start(3)
 	x.expect("alarms listener-unreachable", "listener-unreachable broker=3 listener=CLIENT address="+address)
-	x.says(ExitOK, "audit --listener-name internal", "3 brokers")
+	x.says(clitest.ExitOK, "audit --listener-name internal", "3 brokers")
 	undo()
 	x.c.TermBroker(3)
 	x.start(3)
@@ -396,26 +396,26 @@ func (x *realIncident) wrongListener() {
 func (x *realIncident) strayReplica() {
 	x.create("old", []int32{3, 1})
 	x.c.TermBroker(3)
-	x.ch.JSON(ExitFound, "topics delete --topic old --timeout 2000")
-	x.says(ExitFound, "why topic old", "asked broker 2: it lists no log of old")
+	x.ch.JSON(clitest.ExitFound, "topics delete --topic old --timeout 2000")
+	x.says(clitest.ExitFound, "why topic old", "asked broker 2: it lists no log of old")
 	for _, path := range []string{"/brokers/topics/old/partitions/0/state", "/brokers/topics/old/partitions/0", "/brokers/topics/old/partitions",
 		"/brokers/topics/old", "/config/topics/old", "/admin/delete_topics/old"} {
 		if err := x.c.Conn.Delete(x.c.Chroot+path, -1); err != nil {
 			x.t.Fatal(err)
 		}
 	}
-	x.ch.JSON(ExitOK, "controller move")
+	x.ch.JSON(clitest.ExitOK, "controller move")
 	x.start(3)
 	wait.For(x.t, "the stray log", func() bool {
-		return slices.ContainsFunc(x.audit().Problems, func(f AuditFinding) bool {
+		return slices.ContainsFunc(x.audit().Problems, func(f clitest.AuditFinding) bool {
 			return f["kind"] == "stray-replica" && f["partition"] == "old-0" && f["broker"] == 3.0 && f["bytes"].(float64) > 100
 		})
 	})
-	x.says(ExitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
+	x.says(clitest.ExitOK, "topics create --topic old --replica-assignment 3:2 --dry-run", "broker 3 still has logs of an earlier topic old")
 	created := x.mark(3)
 	x.c.CreateTopic("old", [][]int32{{3, 2}}, nil)
 	x.expect("leader-not-serving partition=old-0 broker=3 severity=error")
-	x.says(ExitFound, "why partition old-0", "its log is of an earlier topic with this name")
+	x.says(clitest.ExitFound, "why partition old-0", "its log is of an earlier topic with this name")
 	x.summarySince(created, `To act on:\n  - broker 3 refused old-0`)
 	x.heal("old")
 }
@@ -425,12 +425,12 @@ func (x *realIncident) editedState() {
 	x.editState("edited", func(l *model.LeaderIsrAndControllerEpoch) { l.Leader, l.LeaderEpoch = 2, l.LeaderEpoch+1 })
 	a := x.expect("alarms state-differs-from-brokers", "state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1")
 	x.write("edited", 1, 100)
-	x.says(ExitFound, "audit", "ZooKeeper has leader 2, and they have 1")
+	x.says(clitest.ExitFound, "audit", "ZooKeeper has leader 2, and they have 1")
 	command, _, _ := strings.Cut(a.Only("state-differs-from-brokers").Commands(), "\n")
 	if command != "kstate controller move" {
 		x.t.Fatalf("the fix is %q", command)
 	}
-	x.ch.JSON(ExitOK, strings.TrimPrefix(command, "kstate "))
+	x.ch.JSON(clitest.ExitOK, strings.TrimPrefix(command, "kstate "))
 	x.expect("alarms")
 	x.write("edited", 1, 100)
 }
@@ -443,13 +443,13 @@ func (x *realIncident) withoutRights() {
 		kadm.NewACLs().Topics("steady").Allow("User:other").Operations(kadm.OpRead),
 		kadm.NewACLs().Clusters().Allow("User:ANONYMOUS").Operations(kadm.OpClusterAction),
 	} {
-		if _, err := admin.CreateACLs(Soon(x.t), acls.ResourcePatternType(kadm.ACLPatternLiteral)); err != nil {
+		if _, err := admin.CreateACLs(clitest.Soon(x.t), acls.ResourcePatternType(kadm.ACLPatternLiteral)); err != nil {
 			x.t.Fatal(err)
 		}
 	}
 	wait.For(x.t, "that the ACLs hold", func() bool {
 		return strings.Contains(x.run("audit").Out, "Not known: the logs and directories of brokers 1, 2 and 3: kstate lacks Describe on the cluster")
 	})
-	x.says(ExitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
-	x.says(ExitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")
+	x.says(clitest.ExitOK, "audit", "the settings of brokers 1, 2 and 3: kstate lacks DescribeConfigs on the cluster")
+	x.says(clitest.ExitOK, "check", "brokers 1, 2 and 3: kstate lacks Describe on some topics")
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/logoracle"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
@@ -103,7 +103,7 @@ func (x *randomHistory) move() string {
 	}
 	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	request.Topics = append(request.Topics, topic)
-	_, _ = request.RequestWith(Soon(x.T), x.Cluster.Client())
+	_, _ = request.RequestWith(clitest.Soon(x.T), x.Cluster.Client())
 	return fmt.Sprint("move ", topic.Topic, " to ", targets)
 }
 
@@ -119,7 +119,7 @@ func (x *randomHistory) elect() string {
 	request := kmsg.NewPtrElectLeadersRequest()
 	request.ElectionType = int8(x.random.IntN(2))
 	request.TimeoutMillis = 2000
-	_, _ = request.RequestWith(Soon(x.T), x.Cluster.Client())
+	_, _ = request.RequestWith(clitest.Soon(x.T), x.Cluster.Client())
 	return []string{"preferred", "unclean"}[request.ElectionType] + " election"
 }
 
@@ -162,7 +162,7 @@ func (x *randomHistory) check(action string) {
 			}
 		}
 	}
-	m.Clean = len(s.Brokers) == 3 && Kstate(x.T, "audit", "--zookeeper", x.Cluster.Connect()).Code == ExitOK
+	m.Clean = len(s.Brokers) == 3 && clitest.Kstate(x.T, "audit", "--zookeeper", x.Cluster.Connect()).Code == clitest.ExitOK
 	x.deletions += len(m.Deletions)
 	x.moves += len(m.Moves)
 	x.offline += len(m.Offline)

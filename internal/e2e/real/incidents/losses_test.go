@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 )
 
@@ -27,16 +27,16 @@ func (x *realIncident) drainPastAStalledFollower() {
 	drain := "elect drain --broker 1 --topic stalled --listener-name CLIENT --save " + filepath.Join(x.t.TempDir(), "order.json")
 	code, said := x.ch.ConfirmAfter(drain, func() {
 		x.c.Link(1).CutFollower(2)
-		if err := x.produce(Soon(x.t), "stalled", 100, 100, kgo.LeaderAck()); err != nil {
+		if err := x.produce(clitest.Soon(x.t), "stalled", 100, 100, kgo.LeaderAck()); err != nil {
 			x.t.Fatal(err)
 		}
 		x.expect("high-watermark-stuck partition=stalled-0 broker=2")
 	})
-	if code != ExitError || !strings.Contains(said, "with leader 2, and now it would be") {
+	if code != clitest.ExitError || !strings.Contains(said, "with leader 2, and now it would be") {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
-	x.says(ExitError, "elect run --leader 2 --topic stalled --dry-run", "does not fetch")
-	x.ch.JSON(ExitOK, drain)
+	x.says(clitest.ExitError, "elect run --leader 2 --topic stalled --dry-run", "does not fetch")
+	x.ch.JSON(clitest.ExitOK, drain)
 	x.c.Link(1).Repair()
 	x.hasRecords("stalled", 110)
 }
@@ -46,7 +46,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 	x.write("moving", 50, 100)
 	x.c.Link(3).CutFollower(1)
 	x.c.Link(2).CutFollower(1)
-	x.ch.JSON(ExitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
+	x.ch.JSON(clitest.ExitOK, "reassign --topic moving --partition 0 --replicas 2,1 --timeout 0")
 	wait.For(x.t, "broker 2 has caught up", func() bool {
 		l, _ := x.state("moving")
 		return len(l.ISR) == 2
@@ -55,7 +55,7 @@ func (x *realIncident) cancelAfterTheOldReplicaHasDied() {
 		x.c.TermBroker(3)
 		x.write("moving", 100, 100)
 	})
-	if code != ExitError || !strings.Contains(said, "no data loss") || !strings.Contains(said, "nothing was written, because the cluster has changed") {
+	if code != clitest.ExitError || !strings.Contains(said, "no data loss") || !strings.Contains(said, "nothing was written, because the cluster has changed") {
 		x.t.Errorf("exit code %d\n%s", code, said)
 	}
 	x.hasRecords("moving", 150)
@@ -66,7 +66,7 @@ func (x *realIncident) hasRecords(topic string, count int64) {
 	x.t.Helper()
 	admin := kadm.NewClient(x.c.Client())
 	wait.For(x.t, topic+" has all acknowledged records", func() bool {
-		ends, err := admin.ListEndOffsets(Soon(x.t), topic)
+		ends, err := admin.ListEndOffsets(clitest.Soon(x.t), topic)
 		return err == nil && ends[topic][0].Offset == count
 	})
 }

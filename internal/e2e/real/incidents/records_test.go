@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 )
@@ -57,7 +57,7 @@ func (x *realIncident) hangingTransaction() {
 		q := kmsg.NewPtrProduceRequest()
 		q.TransactionID = new("late")
 		q.Topics = []kmsg.ProduceRequestTopic{{Topic: "hung", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: lateBatch()}}}}
-		_, err := q.RequestWith(Soon(x.t), client.Broker(2))
+		_, err := q.RequestWith(clitest.Soon(x.t), client.Broker(2))
 		return err
 	}))
 	x.expect("alarms hanging-transaction", "hanging-transaction partition=hung-0")
@@ -77,20 +77,20 @@ func (x *realIncident) hiddenTransaction() {
 	x.must(err)
 	defer producer.Close()
 	x.must(producer.BeginTransaction())
-	x.must(producer.ProduceSync(Soon(x.t), &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}).FirstErr())
+	x.must(producer.ProduceSync(clitest.Soon(x.t), &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}).FirstErr())
 	hidden := func() bool { return strings.Contains(x.run("audit").Out, "lacks Describe on some transactional ids") }
 
 	admin := kadm.NewClient(x.c.Client())
 	acl := kadm.NewACLs().TransactionalIDs("*").Allow("User:other").AllowHosts("*").Operations(kadm.OpAll).ResourcePatternType(kadm.ACLPatternLiteral)
-	_, err = admin.CreateACLs(Soon(x.t), acl)
+	_, err = admin.CreateACLs(clitest.Soon(x.t), acl)
 	x.must(err)
 	wait.For(x.t, "that the transaction is not known", hidden)
 	x.expect("alarms")
 
-	_, err = admin.DeleteACLs(Soon(x.t), acl)
+	_, err = admin.DeleteACLs(clitest.Soon(x.t), acl)
 	x.must(err)
 	wait.For(x.t, "that the transaction is known", func() bool { return !hidden() })
-	x.must(producer.EndTransaction(Soon(x.t), kgo.TryCommit))
+	x.must(producer.EndTransaction(clitest.Soon(x.t), kgo.TryCommit))
 }
 
 // offsetFromElsewhere is what MirrorMaker may leave on its target.
@@ -99,9 +99,9 @@ func (x *realIncident) offsetFromElsewhere() {
 	admin := kadm.NewClient(x.c.Client())
 	var commit kadm.Offsets
 	commit.AddOffset("mirrored", 0, 5000, -1)
-	wait.For(x.t, "a commit", func() bool { return admin.CommitAllOffsets(Soon(x.t), "idle", commit) == nil })
+	wait.For(x.t, "a commit", func() bool { return admin.CommitAllOffsets(clitest.Soon(x.t), "idle", commit) == nil })
 	x.expect("committed-offset-beyond-log-end partition=mirrored-0 severity=warning")
-	_, err := admin.DeleteGroup(Soon(x.t), "idle")
+	_, err := admin.DeleteGroup(clitest.Soon(x.t), "idle")
 	x.must(err)
 	x.expect("alarms")
 }
@@ -124,15 +124,15 @@ func (x *realIncident) damagedLog() {
 	x.write("intact", 1, 100)
 	x.expect("log-not-replicating brokers=[2,3] partitions=[damaged-0]")
 	const cure = "elect run --leader 1 --topic damaged --partition 0"
-	x.says(ExitFound, "audit", cure)
-	x.says(ExitOK, cure+" --yes", "")
+	x.says(clitest.ExitFound, "audit", cure)
+	x.says(clitest.ExitOK, cure+" --yes", "")
 	x.expect("alarms")
 }
 
 func (x *realIncident) emptyLeader() {
 	x.create("ledger", []int32{3, 2})
 	x.write("ledger", 99, 100)
-	x.must(x.consume(Soon(x.t), "billing", "ledger"))
+	x.must(x.consume(clitest.Soon(x.t), "billing", "ledger"))
 	x.c.TermBroker(2)
 	x.c.TermBroker(3)
 	x.must(os.RemoveAll(x.c.DataDir(3)))
@@ -140,8 +140,8 @@ func (x *realIncident) emptyLeader() {
 	x.c.WaitBrokers(1, 3)
 	x.write("ledger", 1, 100)
 	x.expect("committed-offset-beyond-log-end partition=ledger-0 past=true", "leader-started-empty partition=ledger-0")
-	x.says(ExitFound, "audit", "a copy of the logs of ledger-0 on broker 2")
+	x.says(clitest.ExitFound, "audit", "a copy of the logs of ledger-0 on broker 2")
 	x.start(2)
 	x.expect("alarms committed-offset-beyond-log-end")
-	x.says(ExitFound, "check", "lost records")
+	x.says(clitest.ExitFound, "check", "lost records")
 }

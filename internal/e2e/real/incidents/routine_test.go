@@ -21,7 +21,7 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -117,7 +117,7 @@ func (x *realIncident) monitor(ctx context.Context) {
 func (x *realIncident) repeat(ctx context.Context, name string, work func(context.Context, int) error) {
 	rounds, succeeded := 0, 0
 	for ; ctx.Err() == nil; rounds++ {
-		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), Timeout) // a round is not cut off
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), clitest.Timeout) // a round is not cut off
 		if err := work(limited, rounds); err != nil {
 			x.t.Logf("%s: %v", name, err)
 		} else {
@@ -189,9 +189,9 @@ func (x *realIncident) rotateLeader(_ context.Context, round int) error {
 	command := fmt.Sprintf("elect run --yes --topic steady --partition 0 --leader %d", (round+1)%3+1)
 	run := x.run
 	if x.version < "2.4" { // these brokers take no reassignment
-		run = func(command string) Output { return x.ch.With("", command+" --ask-brokers") }
+		run = func(command string) clitest.Output { return x.ch.With("", command+" --ask-brokers") }
 	}
-	if o := run(command); o.Code != ExitOK {
+	if o := run(command); o.Code != clitest.ExitOK {
 		return errors.New(o.Err)
 	}
 	return nil

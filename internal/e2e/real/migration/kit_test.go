@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/ops/migrate"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
@@ -33,7 +33,7 @@ type migration struct {
 	t *testing.T
 	c *realkafka.Cluster
 	q *realkafka.Quorum
-	p *Pane // of kstate observe
+	p *clitest.Pane // of kstate observe
 
 	logins         map[realkafka.User]string // the files for --command-config
 	mistakes       *regexp.Regexp            // matches what the brokers log of them; nil if the test makes none
@@ -46,7 +46,7 @@ func startMigration(t *testing.T) *migration {
 		"min.insync.replicas": "2", "replica.lag.time.max.ms": "15000", "zookeeper.session.timeout.ms": "18000"}})
 	m := &migration{t: t, c: c, logins: map[realkafka.User]string{
 		realkafka.Operator: c.CommandConfig(realkafka.Operator), realkafka.BrokerUser: c.CommandConfig(realkafka.BrokerUser)}}
-	m.p = OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.BrokerUser)...)...)
+	m.p = clitest.OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.BrokerUser)...)...)
 	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	m.produce()
 	return m
@@ -57,7 +57,7 @@ func (m *migration) flags(as realkafka.User) []string {
 }
 
 // run runs a command line of kstate on the cluster.
-func (m *migration) run(as realkafka.User, line string) Output {
+func (m *migration) run(as realkafka.User, line string) clitest.Output {
 	m.t.Helper()
 	ctx, cancel := context.WithTimeout(m.t.Context(), migrationTimeout)
 	defer cancel()
@@ -66,9 +66,9 @@ func (m *migration) run(as realkafka.User, line string) Output {
 	if strings.HasPrefix(line, "topics describe") { // it reads only ZooKeeper
 		flags = flags[:2]
 	}
-	code := Execute(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), strings.NewReader(""), &out, &errs)
+	code := clitest.Execute(ctx, slices.Concat(strings.Fields(line), flags, m.zooKeeperLogin), strings.NewReader(""), &out, &errs)
 	m.t.Logf("kstate %s, as %s: exit code %d\n%s%s", line, as, code, out.String(), errs.String())
-	return Output{Code: code, Out: out.String(), Err: errs.String()}
+	return clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
 }
 
 // await repeats a command until it has this exit code, and its output matches. It returns the submatches.
@@ -76,7 +76,7 @@ func (m *migration) await(as realkafka.User, line string, code int, pattern stri
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(as, line)
-		if o.Code == ExitUsage {
+		if o.Code == clitest.ExitUsage {
 			m.t.FailNow()
 		}
 		if match := regexp.MustCompile(pattern).FindStringSubmatch(o.Out); o.Code == code && match != nil {
@@ -105,7 +105,7 @@ func (m *migration) shows(phase migrate.Phase, mode migrate.Mode) {
 // active waits for dual-write, and returns the active controller and the others.
 func (m *migration) active() (id int32, followers []int32) {
 	m.t.Helper()
-	name := m.await(realkafka.BrokerUser, "migrate status", ExitOK, `(?s)keep ZooKeeper up to date.*Controller (\d+): active`)[1]
+	name := m.await(realkafka.BrokerUser, "migrate status", clitest.ExitOK, `(?s)keep ZooKeeper up to date.*Controller (\d+): active`)[1]
 	return idsIn(name)[0], model.Without(m.q.IDs(), idsIn(name))
 }
 
@@ -121,10 +121,10 @@ func idsIn(text string) (ids []int32) {
 var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1 --replication-factor (\d)`)
 
 // prove creates the topic that an output asks for, unless that exists. It reports whether there was such a request.
-func (m *migration) prove(o Output) bool {
+func (m *migration) prove(o clitest.Output) bool {
 	match := proofCommand.FindStringSubmatch(o.Out + o.Err)
 	if match != nil {
-		_, err := kadm.NewClient(m.c.Client()).CreateTopic(Soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
+		_, err := kadm.NewClient(m.c.Client()).CreateTopic(clitest.Soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
 		m.t.Logf("created %s: %v", match[1], err)
 	}
 	return match != nil
@@ -135,7 +135,7 @@ func (m *migration) awaitWithProof(line, text string) {
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, line)
-		if !m.prove(o) && o.Code == ExitOK && strings.Contains(o.Out, text) {
+		if !m.prove(o) && o.Code == clitest.ExitOK && strings.Contains(o.Out, text) {
 			return
 		}
 	}
@@ -149,7 +149,7 @@ func (m *migration) roll(mode realkafka.Mode, ids ...int32) {
 		m.awaitWithProof("check --override min.insync.replicas=2 --if-down "+strconv.Itoa(int(id)), "")
 		m.c.Restart(id, mode)
 		m.c.AwaitListening(id)
-		m.await(realkafka.Operator, "topics describe orders", ExitOK, `(?s)(Isr: \d,\d,\d.*){3}`)
+		m.await(realkafka.Operator, "topics describe orders", clitest.ExitOK, `(?s)(Isr: \d,\d,\d.*){3}`)
 	}
 }
 
@@ -159,7 +159,7 @@ func (m *migration) toDualWrite() {
 	m.q = m.c.NewQuorum()
 	m.shows(migrate.Waiting, migrate.ZooKeeperMode)
 	m.roll(realkafka.HybridMode, m.c.IDs()...)
-	m.run(realkafka.Operator, "migrate status --until dual-write").Check(m.t, ExitOK, "", "")
+	m.run(realkafka.Operator, "migrate status --until dual-write").Check(m.t, clitest.ExitOK, "", "")
 	m.shows(migrate.DualWrite, migrate.HybridMode)
 }
 
@@ -232,7 +232,7 @@ func (m *migration) readBack() {
 func (m *migration) checkLogs() {
 	m.t.Helper()
 	for _, id := range m.c.IDs() {
-		for _, claim := range drill.Claims(Kstate(m.t, "replay", m.c.LogPath(id)).Out) {
+		for _, claim := range drill.Claims(clitest.Kstate(m.t, "replay", m.c.LogPath(id)).Out) {
 			done := strings.Contains(claim, "started again and again") || m.mistakes != nil && m.mistakes.MatchString(claim)
 			if !done && !realtest.Lasting.MatchString(claim) {
 				m.t.Errorf("the log of broker %d: %s", id, claim)

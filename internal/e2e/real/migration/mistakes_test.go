@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/ops/migrate"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
@@ -30,8 +30,8 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m := startSecuredMigration(t)
 	const operator = realkafka.Operator
 	m.mistakes = regexp.MustCompile(`lacks the ClusterAction ACL`)
-	m.checks(nil, ExitOK, "The migration goes through")
-	m.checks(map[string]string{"zookeeper.set.acl": "false"}, ExitFound, "lacks zookeeper.set.acl")
+	m.checks(nil, clitest.ExitOK, "The migration goes through")
+	m.checks(map[string]string{"zookeeper.set.acl": "false"}, clitest.ExitFound, "lacks zookeeper.set.acl")
 
 	// A new cluster id.
 	m.q.FormatAs("MkU3OEVBNTcwNTJENDM2Qk")
@@ -39,37 +39,37 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.alarm(`(?s)another cluster id.*Next: check whether.*format them`)
 	m.q.Kill(m.q.IDs()...)
 	m.q.Format()
-	m.run(operator, "migrate back --clean --yes").Check(t, ExitOK, "", "")
+	m.run(operator, "migrate back --clean --yes").Check(t, clitest.ExitOK, "", "")
 
 	// No leader.
 	noSuperUser := map[string]string{"ssl.keystore.location": m.keyStore("stranger")}
-	m.checks(noSuperUser, ExitFound, "would never begin")
+	m.checks(noSuperUser, clitest.ExitFound, "would never begin")
 	m.restartControllers(noSuperUser)
 	m.alarm(`(?s)none is active.*super\.users`)
 	anonymous := map[string]string{"ssl.client.auth": "none"}
-	m.checks(anonymous, ExitFound, "Set ssl.client.auth=required")
+	m.checks(anonymous, clitest.ExitFound, "Set ssl.client.auth=required")
 	m.restartControllers(anonymous)
 	m.alarm(`(?s)none is active.*ssl\.client\.auth`)
 
 	// No ZooKeeper login from the start.
 	m.withoutZooKeeperLogin(m.q.IDs()...)
-	m.await(operator, m.statusLine(), ExitOK, `Controller \d+: active`)
+	m.await(operator, m.statusLine(), clitest.ExitOK, `Controller \d+: active`)
 	m.roll(realkafka.HybridMode, m.c.IDs()...)
 	m.alarm(`ZooKeeper login \(NoAuth\)`)
 
 	// The brokers refuse the controllers' user.
 	stranger := map[string]string{"ssl.keystore.location": m.keyStore("stranger"), "super.users": superUsers + ";User:CN=stranger"}
-	m.checks(stranger, ExitFound, "super.users lack User:CN=stranger")
+	m.checks(stranger, clitest.ExitFound, "super.users lack User:CN=stranger")
 	m.restartControllers(stranger)
 	m.alarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
 	m.allowsNoStop()
-	m.p.Await(migrationTimeout, "the danger", Holding("Next: stop no broker"))
+	m.p.Await(migrationTimeout, "the danger", clitest.Holding("Next: stop no broker"))
 
 	// The controllers can't connect to the brokers.
 	oneKeyStore := map[string]string{"ssl.keystore.location": "", "listener.name.controller.ssl.keystore.location": m.keyStore("controller")}
-	m.checks(oneKeyStore, ExitFound, "no key store for SSL")
+	m.checks(oneKeyStore, clitest.ExitFound, "no key store for SSL")
 	m.restartControllers(oneKeyStore)
-	m.await(operator, m.statusLine(), ExitOK, `Next: wait, and stop no broker`)
+	m.await(operator, m.statusLine(), clitest.ExitOK, `Next: wait, and stop no broker`)
 	m.allowsNoStop()
 	m.alarm(`(?s)do not hear.*key store`)
 	m.mend()
@@ -88,9 +88,9 @@ func TestRealMigrationWithMistakes(t *testing.T) {
 	m.mend()
 
 	// A broker's file for KRaft mode loses the TLS of a listener.
-	plain := strings.Replace(string(Contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
+	plain := strings.Replace(string(clitest.Contents(t, m.c.FileFor(1, realkafka.KRaftMode))), "=SSL:SSL", "=SSL:PLAINTEXT", 1)
 	files := " --properties " + m.c.FileFor(1, realkafka.HybridMode) + " --properties " + realkafka.WriteFile(t, m.dir, "plain.properties", plain)
-	m.run(operator, "migrate check"+files).Check(t, ExitFound, "SSL is PLAINTEXT there", "")
+	m.run(operator, "migrate check"+files).Check(t, clitest.ExitFound, "SSL is PLAINTEXT there", "")
 
 	// A controller without the ZooKeeper login becomes active.
 	before, followers = m.active()
@@ -123,10 +123,10 @@ type securedMigration struct {
 func startSecuredMigration(t *testing.T) *securedMigration {
 	s := realtest.NewSecuredSetup(t, "3.9.2")
 	m := &securedMigration{migration: &migration{t: t}, jars: s.Jars, authority: testcert.NewAuthority(t), dir: s.Dir}
-	serverJAAS := s.JAAS("zookeeper.jaas", "Server", DigestModule+` user_kafka="`+realtest.LoginSecret+`"`)
-	clientJAAS := s.JAAS("kafka.jaas", "Client", ByPassword(DigestModule, "kafka", realtest.LoginSecret))
-	m.withLogin, m.zooKeeperLogin = s.Jars.With(JaasOption+clientJAAS), []string{"--jaas", clientJAAS}
-	server := realkafka.StartZooKeeper(t, s.Jars.With(JaasOption+serverJAAS), map[string]string{"authProvider.1": SaslProvider})
+	serverJAAS := s.JAAS("zookeeper.jaas", "Server", clitest.DigestModule+` user_kafka="`+realtest.LoginSecret+`"`)
+	clientJAAS := s.JAAS("kafka.jaas", "Client", clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret))
+	m.withLogin, m.zooKeeperLogin = s.Jars.With(clitest.JaasOption+clientJAAS), []string{"--jaas", clientJAAS}
+	server := realkafka.StartZooKeeper(t, s.Jars.With(clitest.JaasOption+serverJAAS), map[string]string{"authProvider.1": clitest.SaslProvider})
 
 	stores := map[string]string{"ssl.keystore.type": "PEM", "ssl.truststore.type": "PEM",
 		"ssl.truststore.location": realkafka.WriteFile(t, s.Dir, "ca.pem", m.authority.PEM)}
@@ -148,7 +148,7 @@ func startSecuredMigration(t *testing.T) *securedMigration {
 	m.logins = map[realkafka.User]string{realkafka.Operator: login, realkafka.BrokerUser: login}
 	m.q = m.c.PlanQuorum()
 	m.configure(nil)
-	m.p = OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.Operator)...)...)
+	m.p = clitest.OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.Operator)...)...)
 	m.c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	m.produce()
 	return m
@@ -217,7 +217,7 @@ func (m *securedMigration) alarm(pattern string) {
 	m.t.Helper()
 	for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, m.statusLine())
-		if o.Code == ExitFound && regexp.MustCompile(pattern).MatchString(o.Out) {
+		if o.Code == clitest.ExitFound && regexp.MustCompile(pattern).MatchString(o.Out) {
 			return
 		}
 		if strings.Contains(o.Out, "Next: restart broker") {
@@ -227,10 +227,10 @@ func (m *securedMigration) alarm(pattern string) {
 	m.t.Fatalf("the status did not exit with 2 and say %s", pattern)
 }
 
-func (m *securedMigration) allowsNoStop() Output {
+func (m *securedMigration) allowsNoStop() clitest.Output {
 	m.t.Helper()
 	o := m.run(realkafka.Operator, "check --override min.insync.replicas=2 --if-down 1")
-	if o.Code == ExitOK {
+	if o.Code == clitest.ExitOK {
 		m.t.Error("broker 1 may be stopped")
 	}
 	return o
@@ -250,9 +250,9 @@ func (m *securedMigration) mend() {
 func (m *securedMigration) createSecrets() {
 	m.t.Helper()
 	admin := kadm.NewClient(m.c.Client())
-	_, aclErr := admin.CreateACLs(Soon(m.t), kadm.NewACLs().Allow("User:CN=app").AllowHosts().Topics("fresh").
+	_, aclErr := admin.CreateACLs(clitest.Soon(m.t), kadm.NewACLs().Allow("User:CN=app").AllowHosts().Topics("fresh").
 		Operations(kadm.OpRead).ResourcePatternType(kadm.ACLPatternLiteral))
-	_, userErr := admin.AlterUserSCRAMs(Soon(m.t), nil, []kadm.UpsertSCRAM{{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: realtest.LoginSecret}})
+	_, userErr := admin.AlterUserSCRAMs(clitest.Soon(m.t), nil, []kadm.UpsertSCRAM{{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: realtest.LoginSecret}})
 	if err := errors.Join(aclErr, userErr); err != nil {
 		m.t.Fatal(err)
 	}
@@ -289,10 +289,10 @@ func (m *securedMigration) rollBack() {
 	m.t.Helper()
 	login := m.zooKeeperLogin
 	m.zooKeeperLogin = nil
-	m.run(realkafka.Operator, "migrate status").Check(m.t, ExitOK, "only with the brokers' ZooKeeper login", "")
+	m.run(realkafka.Operator, "migrate status").Check(m.t, clitest.ExitOK, "only with the brokers' ZooKeeper login", "")
 	m.q.Kill(m.q.IDs()...)
-	m.run(realkafka.Operator, "migrate back --dry-run").Check(m.t, ExitError, "", "kstate is not authenticated")
+	m.run(realkafka.Operator, "migrate back --dry-run").Check(m.t, clitest.ExitError, "", "kstate is not authenticated")
 	m.zooKeeperLogin = login
-	m.run(realkafka.Operator, "migrate back --yes").Check(m.t, ExitOK, "every partition has a leader", "")
-	m.run(realkafka.Operator, "migrate status").Check(m.t, ExitOK, "Next: restart broker 1 without the migration flag", "")
+	m.run(realkafka.Operator, "migrate back --yes").Check(m.t, clitest.ExitOK, "every partition has a leader", "")
+	m.run(realkafka.Operator, "migrate status").Check(m.t, clitest.ExitOK, "Next: restart broker 1 without the migration flag", "")
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -22,10 +22,10 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	c := realkafka.StartSecured(t, s.Jars, s.Security)
 	c.StartBroker()
 	check := []string{"migrate", "check", "--properties", c.Properties}
-	o := Kstate(t, check...)
+	o := clitest.Kstate(t, check...)
 	t.Logf("%s%s", o.Out, o.Err)
 
-	address := "127.0.0.1:" + FreePort(t)
+	address := "127.0.0.1:" + clitest.FreePort(t)
 	conf := map[string]string{"process.roles": "controller", "node.id": "3000", "listeners": "CONTROLLER://" + address, "log.dirs": t.TempDir(),
 		"zookeeper.metadata.migration.enable": "true", "controller.quorum.voters": "3000@" + address, "controller.listener.names": "CONTROLLER",
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "zookeeper.connect": c.Connect, "inter.broker.listener.name": "PLAINTEXT"}
@@ -39,10 +39,10 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 	withoutNetty := maps.Clone(conf)
 	delete(withoutNetty, "zookeeper.clientCnxnSocket")
 	file := realkafka.WriteProperties(t, s.Dir, "wrong.properties", withoutNetty)
-	Kstate(t, append(check, "--properties", file)...).Check(t, ExitFound, "missing: zookeeper.clientCnxnSocket", "")
+	clitest.Kstate(t, append(check, "--properties", file)...).Check(t, clitest.ExitFound, "missing: zookeeper.clientCnxnSocket", "")
 
 	file = realkafka.WriteProperties(t, s.Dir, "controller.properties", conf)
-	Kstate(t, append(check, "--properties", file)...).Check(t, ExitOK, "kafka-storage.sh info --config FILE", "")
+	clitest.Kstate(t, append(check, "--properties", file)...).Check(t, clitest.ExitOK, "kafka-storage.sh info --config FILE", "")
 	refused := realkafka.WriteProperties(t, s.Dir, "refused.properties", merged(conf, map[string]string{"zookeeper.session.timeout.ms": "18s"}))
 	if out, errs, _ := s.Jars.Run(t, "", "kafka.tools.StorageTool", "info", "--config", refused); !strings.Contains(out+errs, "zookeeper.session.timeout.ms") {
 		t.Errorf("Kafka's own check does not name the setting:\n%s%s", out, errs)
@@ -50,6 +50,6 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 
 	c.StartController(conf)
 	wait.For(t, "the controller creates /migration", func() bool {
-		return strings.Contains(Kstate(t, "migrate", "status", "--properties", c.Properties).Out, "The new controllers wait")
+		return strings.Contains(clitest.Kstate(t, "migrate", "status", "--properties", c.Properties).Out, "The new controllers wait")
 	})
 }

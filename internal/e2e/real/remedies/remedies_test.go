@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/diagnose/rules"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -279,7 +279,7 @@ func proveOffsetsMarked(p *realtest.Prover) {
 	w := p.Topic("read", nil, 1, 2, 3)
 	var commit kadm.Offsets
 	commit.AddOffset(w.Topic, 0, 3, -1)
-	wait.For(p.T, "a commit", func() bool { return p.Admin.CommitAllOffsets(Soon(p.T), group, commit) == nil })
+	wait.For(p.T, "a commit", func() bool { return p.Admin.CommitAllOffsets(clitest.Soon(p.T), group, commit) == nil })
 	p.Stop(3)
 	var r model.Remedy
 	for _, kind := range []model.RemedyKind{rules.CancelDeletion, cancelThenStart} {
@@ -293,7 +293,7 @@ func proveOffsetsMarked(p *realtest.Prover) {
 	}
 	p.ChangeLeader(offsets)
 	wait.For(p.T, "the committed offset", func() bool {
-		fetched, err := p.Admin.FetchOffsets(Soon(p.T), group)
+		fetched, err := p.Admin.FetchOffsets(clitest.Soon(p.T), group)
 		at, _ := fetched.Lookup(w.Topic, 0)
 		return err == nil && at.At == 3
 	})

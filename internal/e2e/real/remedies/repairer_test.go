@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/cluster/state"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
@@ -47,16 +47,16 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 	audit := func(more ...string) string {
 		var out strings.Builder
 		args := append([]string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.Cluster.Connect()}, more...)
-		Execute(state.WithPatience(Soon(r.T), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
+		clitest.Execute(state.WithPatience(clitest.Soon(r.T), shortPatience), args, strings.NewReader(""), &out, new(strings.Builder))
 		return out.String()
 	}
-	for end := time.Now().Add(Timeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
+	for end := time.Now().Add(clitest.Timeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
 		var report adviceReport
 		if json.Unmarshal([]byte(audit("--json")), &report) == nil && report.Problems != nil && wanted(&report) {
 			return
 		}
 	}
-	r.T.Fatalf("%s: not within %v\n%s", what, Timeout, audit())
+	r.T.Fatalf("%s: not within %v\n%s", what, clitest.Timeout, audit())
 }
 
 func (r *repairer) awaitHealth() {
@@ -134,8 +134,8 @@ func (r *repairer) runLine(line string) {
 	switch args := argv[1:]; {
 	case argv[0] == "kstate" && args[0] == "replay": // it only tells the cause, which the row has staged
 	case argv[0] == "kstate":
-		o := Kstate(r.T, append(args, "--yes", "--audit-log", filepath.Join(r.T.TempDir(), "audit.log"))...)
-		if o.Code != ExitOK {
+		o := clitest.Kstate(r.T, append(args, "--yes", "--audit-log", filepath.Join(r.T.TempDir(), "audit.log"))...)
+		if o.Code != clitest.ExitOK {
 			err = fmt.Errorf("%s: exit code %d\n%s%s", line, o.Code, o.Out, o.Err)
 		}
 	case argv[0] == "kafka-configs.sh":
@@ -203,7 +203,7 @@ func (r *repairer) write() {
 func (r *repairer) readBack() {
 	consumer := r.newClient(kgo.ConsumeTopics(r.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	defer consumer.Close()
-	realtest.Consume(Soon(r.T), r.T, consumer, func(seen map[string]int) bool {
+	realtest.Consume(clitest.Soon(r.T), r.T, consumer, func(seen map[string]int) bool {
 		return !slices.ContainsFunc(r.acked, func(value string) bool { return seen[value] == 0 })
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 )
 
 // unstagedRepairs are the remedies without a row in repairs, each with its reason.
@@ -73,7 +73,7 @@ func kindOfRule(literal *ast.CompositeLit) string {
 // It reads the source, because no set of test clusters is known to raise every remedy.
 func TestEveryRemedyThatEditsHasARow(t *testing.T) {
 	edits := map[string]bool{}
-	files, _ := filepath.Glob(ProjectRoot + "internal/diagnose/rules/*.go")
+	files, _ := filepath.Glob(clitest.ProjectRoot + "internal/diagnose/rules/*.go")
 	for _, name := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -83,7 +83,7 @@ func restartEverything(p *realtest.Prover) {
 		r.awaitHealth()
 	}
 	wait.For(p.T, "that the brokers delete old records", func() bool {
-		starts, err := p.Admin.ListStartOffsets(Soon(p.T), r.topic)
+		starts, err := p.Admin.ListStartOffsets(clitest.Soon(p.T), r.topic)
 		own := starts[r.topic]
 		return err == nil && min(own[0].Offset, own[1].Offset, own[2].Offset) > 0
 	})
@@ -117,7 +117,7 @@ var settingRepairs = []repair{
 	}},
 	{name: "throttle", covers: "removeLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
 		realtest.ProduceMegabytes(r.T, r.Cluster, r.topic, 0, 8)
-		_, err := r.Admin.AlterBrokerConfigs(Soon(r.T), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
+		_, err := r.Admin.AlterBrokerConfigs(clitest.Soon(r.T), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
 		r.must(err)
 		r.write()
 		r.Reassign(r.topic, 3, 1)
@@ -125,7 +125,7 @@ var settingRepairs = []repair{
 		r.repair("remove follower.replication.throttled.replicas")
 	}},
 	{name: "minimum-too-high", covers: "lowerMinISR", run: func(r *repairer) {
-		_, err := r.Admin.AlterTopicConfigs(Soon(r.T), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
+		_, err := r.Admin.AlterTopicConfigs(clitest.Soon(r.T), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
 		r.must(err)
 		r.repair("set min.insync.replicas=3")
 	}},

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -76,10 +76,10 @@ func wideTopic(p *realtest.Prover, broker int32, partitions int32) (check func()
 			records = append(records, &kgo.Record{Topic: "wide", Partition: n, Value: fmt.Append(nil, written)})
 			written++
 		}
-		if err := client.ProduceSync(Soon(p.T), records...).FirstErr(); err != nil {
+		if err := client.ProduceSync(clitest.Soon(p.T), records...).FirstErr(); err != nil {
 			p.T.Fatal(err)
 		}
-		realtest.Consume(Soon(p.T), p.T, client, func(seen map[string]int) bool { return len(seen) == written })
+		realtest.Consume(clitest.Soon(p.T), p.T, client, func(seen map[string]int) bool { return len(seen) == written })
 		awaitHealthy(p)
 	}
 	check()
@@ -97,11 +97,11 @@ func retire(p *realtest.Prover, condition string) {
 }
 
 func awaitHealthy(p *realtest.Prover) {
-	var o Output
+	var o clitest.Output
 	defer func() { p.T.Log(o.Out, o.Err) }()
 	wait.For(p.T, "a healthy cluster", func() bool {
-		o = Kstate(p.T, "check", "--ask-brokers", "--zookeeper", p.Cluster.Connect())
-		return o.Code == ExitOK
+		o = clitest.Kstate(p.T, "check", "--ask-brokers", "--zookeeper", p.Cluster.Connect())
+		return o.Code == clitest.ExitOK
 	})
 }
 
@@ -120,7 +120,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 		c.Link(2).CutFollower(3)
 		p.AwaitISR("lagging", model.Without(liveReplicas(p, "lagging"), []int32{3})...)
 		if x.beside != "" {
-			NewChanger(t, c.Connect()).JSON(ExitOK, x.beside)
+			clitest.NewChanger(t, c.Connect()).JSON(clitest.ExitOK, x.beside)
 			p.AwaitReplicas("moving", 2, 3, 4)
 		}
 		verify := startWithKafkasTool(p, 4, x.topic)
@@ -162,7 +162,7 @@ func throttles(p *realtest.Prover) (paths []string) {
 
 // startWithKafkasTool runs the commands of a saved plan. verify repeats the last one until it removes the throttle.
 func startWithKafkasTool(p *realtest.Prover, id int32, topic string) (verify func()) {
-	o := Kstate(p.T, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
+	o := clitest.Kstate(p.T, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
 		"--out", filepath.Join(p.T.TempDir(), "plan.json"), "--zookeeper", p.Cluster.Connect())
 	p.T.Log(o.Out, o.Err)
 	classes := map[string]string{

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/script"
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
@@ -21,23 +21,23 @@ func TestRealHostedLab(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			servers := start(t)
-			t.Run("demos", func(t *testing.T) { PlayDemosAt(t, servers) })
-			PlayScenariosAt(t, servers, script.Names())
+			t.Run("demos", func(t *testing.T) { clitest.PlayDemosAt(t, servers) })
+			clitest.PlayScenariosAt(t, servers, script.Names())
 		})
 	}
 }
 
 func TestRealHostedLabOutlastsItsServer(t *testing.T) {
 	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
-	p, chroot := OpenHostedLab(t, server.Addr)
+	p, chroot := clitest.OpenHostedLab(t, server.Addr)
 	server.Stop()
-	p.Await(Timeout, "the loss", Holding("no connection", "health not known"))
+	p.Await(clitest.Timeout, "the loss", clitest.Holding("no connection", "health not known"))
 	p.Follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
 	server.Start()
 	// A broker that connects while the server starts may get no answer and lose its session, so leaders may have moved.
-	p.Await(Timeout, "the return", Holding("0 offline  0 under-replicated", "controller kstate"))
+	p.Await(clitest.Timeout, "the return", clitest.Holding("0 offline  0 under-replicated", "controller kstate"))
 	p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"}})
 	server.Stop()
 	p.Keys("q")
-	p.Await(Timeout, "the command", Holding("deleteall", chroot))
+	p.Await(clitest.Timeout, "the command", clitest.Holding("deleteall", chroot))
 }

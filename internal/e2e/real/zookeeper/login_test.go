@@ -16,7 +16,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
@@ -52,8 +52,8 @@ func TestRealLogins(t *testing.T) {
 // runSecured runs a command with the operator's flags. It must succeed without a word on standard error.
 func runSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, inOut string, args ...string) {
 	s.T.Helper()
-	r := Kstate(s.T, slices.Concat(args, []string{"--properties", c.Properties}, s.Flags)...)
-	r.Check(s.T, ExitOK, inOut, "")
+	r := clitest.Kstate(s.T, slices.Concat(args, []string{"--properties", c.Properties}, s.Flags)...)
+	r.Check(s.T, clitest.ExitOK, inOut, "")
 	if strings.Contains(r.Err, "log in") || strings.Contains(r.Err, "cannot authenticate") {
 		s.T.Errorf("%s: %s", args, r.Err)
 	}
@@ -142,7 +142,7 @@ func controlSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster) {
 	if s.BrokerJAAS != "" {
 		args = append(args, "--jaas", s.BrokerJAAS)
 	}
-	controller := StartControl(s.T, args...)
+	controller := clitest.StartControl(s.T, args...)
 	controller.Says("is the controller")
 	c.AwaitBrokerLog("from controller 1000")
 	createTopic(s, c, "served")
@@ -150,12 +150,12 @@ func controlSecured(s *realtest.SecuredSetup, c *realkafka.SecuredCluster) {
 	c.TermBroker()
 	c.AwaitBrokerLog("Controlled shutdown request returned successfully")
 	controller.Cancel()
-	if code := controller.End(); code != ExitOK {
+	if code := controller.End(); code != clitest.ExitOK {
 		s.T.Errorf("exit code %d: %s", code, controller.Errs.String())
 	}
 	keptSecret(s, "what control says", controller.Errs.String())
-	replayed := Kstate(s.T, "replay", journal, "--json")
-	replayed.Check(s.T, ExitOK, "served", "")
+	replayed := clitest.Kstate(s.T, "replay", journal, "--json")
+	replayed.Check(s.T, clitest.ExitOK, "served", "")
 	keptSecret(s, "the journal", replayed.Out)
 }
 
@@ -170,15 +170,15 @@ func kafkaTree(t *testing.T, c *realkafka.SecuredCluster) {
 }
 
 // refusedLogin tries a login that can't work. Asked for, it is an error; from KAFKA_OPTS, a warning.
-func refusedLogin(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, login string, says ...string) Output {
+func refusedLogin(s *realtest.SecuredSetup, c *realkafka.SecuredCluster, login string, says ...string) clitest.Output {
 	s.T.Helper()
 	file := s.JAAS("tried.jaas", "Client", login)
-	asked := Kstate(s.T, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
-	s.T.Setenv("KAFKA_OPTS", JaasOption+file)
-	unasked := Kstate(s.T, "topics", "list", "--zookeeper", c.Connect)
+	asked := clitest.Kstate(s.T, "topics", "list", "--zookeeper", c.Connect, "--jaas", file)
+	s.T.Setenv("KAFKA_OPTS", clitest.JaasOption+file)
+	unasked := clitest.Kstate(s.T, "topics", "list", "--zookeeper", c.Connect)
 	for _, text := range append(says, "section Client of "+file) {
-		asked.Check(s.T, ExitUnknown, "", text)
-		unasked.Check(s.T, ExitOK, "there", text)
+		asked.Check(s.T, clitest.ExitUnknown, "", text)
+		unasked.Check(s.T, clitest.ExitOK, "there", text)
 	}
 	keptSecret(s, "an error", asked.Err+unasked.Err)
 	return asked
@@ -193,10 +193,10 @@ func TestRealDigestLoginsThatFail(t *testing.T) {
 			s.ZooKeeperOptions = append(s.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
 			c := realkafka.StartSecured(t, s.Jars, s.Security)
 			kafkaTree(t, c)
-			if r := Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.JAAS("ann.jaas", "Client", ByPassword(DigestModule, "ann", "päss"))); r.Code != ExitOK || r.Err != "" {
+			if r := clitest.Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.JAAS("ann.jaas", "Client", clitest.ByPassword(clitest.DigestModule, "ann", "päss"))); r.Code != clitest.ExitOK || r.Err != "" {
 				t.Errorf("a password that is not ASCII: %+v", r)
 			}
-			refusedLogin(s, c, ByPassword(DigestModule, "kafka", realtest.LoginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
+			refusedLogin(s, c, clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret+"x"), "as kafka with DIGEST-MD5", "the password is wrong")
 			kdc := realkafka.StartKDC(t)
 			kdc.AddPrincipal("zookeeper/localhost")
 			t.Setenv("KRB5_CONFIG", kdc.Config)
@@ -213,14 +213,14 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 	kafkaTree(t, c)
 	works := func(what, address, login string) {
 		t.Helper()
-		if r := Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.JAAS("works.jaas", "Client", login)); r.Code != ExitOK || r.Err != "" {
+		if r := clitest.Kstate(t, "topics", "list", "--zookeeper", address, "--jaas", s.JAAS("works.jaas", "Client", login)); r.Code != clitest.ExitOK || r.Err != "" {
 			t.Errorf("%s: %+v", what, r)
 		}
 	}
-	broker, cached := realtest.ByKeytab("kafka/localhost", s.Keytab), KerberosModule+" useTicketCache=true"
+	broker, cached := realtest.ByKeytab("kafka/localhost", s.Keytab), clitest.KerberosModule+" useTicketCache=true"
 	works("by IP address", c.ZooKeepers[0].Addr+"/kafka", broker)
 	works("an empty cache and a keytab", c.Connect, broker+" useTicketCache=true")
-	refusedLogin(s, c, ByPassword(DigestModule, "kafka", realtest.LoginSecret), "probably wants Kerberos")
+	refusedLogin(s, c, clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret), "probably wants Kerberos")
 
 	keytab := s.KDC.AddPrincipal("ann")
 	s.KDC.Run("kadmin.local", "change_password", "-pw", realtest.LoginSecret, "ann")
@@ -234,12 +234,12 @@ func TestRealKerberosLoginsThatFail(t *testing.T) {
 	s.KDC.Run("sh", "-c", "echo "+realtest.LoginSecret+" | "+advice[1])
 	works("after the advised kinit", c.Connect, cached)
 
-	Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
-		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").Check(t, ExitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
+	clitest.Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS, "--listener", "SASL_PLAINTEXT://other:0",
+		"--override", "security.inter.broker.protocol=SASL_PLAINTEXT").Check(t, clitest.ExitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
 	for property, says := range map[string]string{"zookeeper.sasl.client.username=other": "does not know the service other/localhost@KSTATE.TEST",
 		"zookeeper.server.principal=kafka/localhost": "the ticket is for kafka/localhost@KSTATE.TEST"} {
 		t.Setenv("KAFKA_OPTS", "-D"+property)
-		Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS).Check(t, ExitUnknown, "", says)
+		clitest.Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", s.BrokerJAAS).Check(t, clitest.ExitUnknown, "", says)
 	}
 }
 
@@ -252,25 +252,25 @@ func TestRealKerberosScreensOutliveTicketsAndServers(t *testing.T) {
 	s.Servers, s.ZooKeeper["sessionRequireClientSASLAuth"] = 3, "true"
 	c := s.Start()
 	keytab := s.KDC.AddPrincipal("ann", "-maxlife", lifetime.String())
-	withKeytab := OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", s.JAAS("ann.jaas", "Client", realtest.ByKeytab("ann", keytab)))
+	withKeytab := clitest.OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", s.JAAS("ann.jaas", "Client", realtest.ByKeytab("ann", keytab)))
 	s.KDC.Run("kinit", "-c", s.UseCache(), "-r", "1h", "-k", "-t", keytab, "ann")
 	expired := time.Now().Add(lifetime + time.Second)
-	withCache := OpenPane(t, 120, 40, "observe", "--properties", c.Properties)
-	screens := []*Pane{withKeytab, withCache}
+	withCache := clitest.OpenPane(t, 120, 40, "observe", "--properties", c.Properties)
+	screens := []*clitest.Pane{withKeytab, withCache}
 	for _, p := range screens {
-		p.Await(time.Minute, "the cluster", Holding("OBSERVE", "1 broker"))
+		p.Await(time.Minute, "the cluster", clitest.Holding("OBSERVE", "1 broker"))
 	}
 	time.Sleep(time.Until(expired))
 	for i, z := range c.ZooKeepers {
 		z.Stop()
 		z.Start()
 		topic := fmt.Sprintf("after-restart-%d", i+1)
-		Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.BrokerJAAS).Check(t, ExitOK, "written", "")
+		clitest.Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1", "--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", s.BrokerJAAS).Check(t, clitest.ExitOK, "written", "")
 		for _, p := range screens {
-			p.Await(2*time.Minute, topic, Holding(topic))
+			p.Await(2*time.Minute, topic, clitest.Holding(topic))
 		}
 	}
-	Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, ExitUnknown, "", "requires authentication") // the cache itself has expired
-	Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").Check(t, ExitUnknown, "", "requires SASL authentication")
-	Kstate(t, "lab", "--headless", "--yes", "--zookeeper", strings.Split(c.Connect, "/")[0]).Check(t, ExitUnknown, "", "simulated brokers have no login")
+	clitest.Kstate(t, "topics", "list", "--properties", c.Properties).Check(t, clitest.ExitUnknown, "", "requires authentication") // the cache itself has expired
+	clitest.Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none").Check(t, clitest.ExitUnknown, "", "requires SASL authentication")
+	clitest.Kstate(t, "lab", "--headless", "--yes", "--zookeeper", strings.Split(c.Connect, "/")[0]).Check(t, clitest.ExitUnknown, "", "simulated brokers have no login")
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 )
@@ -20,15 +20,15 @@ func TestRealReadmeOnKerberos(t *testing.T) {
 	t.Setenv("KRB5_CONFIG", s.KDC.Config) // stands in for /etc/krb5.conf
 	examples := strings.NewReplacer("/etc/kafka/server.properties", c.Properties, "/etc/kafka/kafka_server_jaas.conf", s.BrokerJAAS)
 	ran := false
-	for _, command := range CommandsOf(t, "README.md") {
+	for _, command := range clitest.CommandsOf(t, "README.md") {
 		if command.Runner != t.Name() {
 			continue
 		}
 		ran = true
-		p := OpenPane(t, 120, 30, command.Arguments(t, examples)...)
-		p.Await(Timeout, "a healthy cluster", Holding("OBSERVE", "1 broker", "nothing wrong"))
+		p := clitest.OpenPane(t, 120, 30, command.Arguments(t, examples)...)
+		p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("OBSERVE", "1 broker", "nothing wrong"))
 		p.Keys("a")
-		p.Await(Timeout, "the broker's answer", Holding("Nothing is wrong"))
+		p.Await(clitest.Timeout, "the broker's answer", clitest.Holding("Nothing is wrong"))
 	}
 	if !ran {
 		t.Error("README.md has no block for this test")

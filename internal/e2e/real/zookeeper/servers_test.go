@@ -14,7 +14,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	. "kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
@@ -101,7 +101,7 @@ func (r *realTree) picture() string {
 func (r *realTree) shown(w *realtest.Watcher) {
 	r.t.Helper()
 	want := r.picture()
-	w.Await(Timeout, want, func(f *model.Frame) bool { return realtest.PictureOf(f).String() == want })
+	w.Await(clitest.Timeout, want, func(f *model.Frame) bool { return realtest.PictureOf(f).String() == want })
 }
 
 // ZooKeeper 3.8 has recursive watches and multiRead. With 3.5, one-shot watches and single
@@ -117,7 +117,7 @@ func TestRealObserveAcrossZooKeeperReleases(t *testing.T) {
 		t.Run("ZooKeeper of Kafka "+c.kafka, func(t *testing.T) {
 			r := plant(t, c.kafka, 0)
 			w := realtest.Watch(t, r.addr, 4*time.Second)
-			w.Await(Timeout, "the whole tree was read", realtest.Synced)
+			w.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
 			if w.Conn.State().MultiRead != c.multiRead {
 				t.Errorf("multiRead: %v, want %v", w.Conn.State().MultiRead, c.multiRead)
 			}
@@ -156,10 +156,10 @@ func followsChanges(t *testing.T, r *realTree, w *realtest.Watcher) {
 // sameAsState checks that kstate state and the dashboard show the same counts.
 func sameAsState(t *testing.T, r *realTree, w *realtest.Watcher) {
 	t.Helper()
-	o := Kstate(t, "state", "--json", "--zookeeper", r.addr)
+	o := clitest.Kstate(t, "state", "--json", "--zookeeper", r.addr)
 	f := w.Frame()
 	p := realtest.PictureOf(&f)
-	o.Check(t, ExitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
+	o.Check(t, clitest.ExitOK, fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`, p.Partitions.Online, p.Partitions.Offline, p.Partitions.New), "")
 }
 
 // namesWhatCannotBeRead checks that the observer and the commands report invalid and
@@ -167,89 +167,89 @@ func sameAsState(t *testing.T, r *realTree, w *realtest.Watcher) {
 func namesWhatCannotBeRead(t *testing.T, r *realTree, w *realtest.Watcher) {
 	notice := func(words ...string) {
 		t.Helper()
-		w.Await(Timeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return Holding(words...)(w.Said()) })
+		w.Await(clitest.Timeout, fmt.Sprint("a notice tells of ", words), func(*model.Frame) bool { return clitest.Holding(words...)(w.Said()) })
 	}
 	r.set("/brokers/topics/clicks/partitions/1/state", `{"leader":1}`)
 	notice("/brokers/topics/clicks/partitions/1/state", "leader_epoch")
 	r.create("/brokers/topics/broken", "{oops")
 	notice("/brokers/topics/broken", "{oops")
 	for _, args := range []string{"state --json", "state", "topics list", "topics list --json", "topics describe", "topics describe --json"} {
-		o := Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		o.Check(t, ExitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
+		o := clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
+		o.Check(t, clitest.ExitOK, "clicks", "kstate: znode /brokers/topics/broken: ")
 		if !strings.HasPrefix(args, "topics list") { // that reads no states
-			o.Check(t, ExitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
+			o.Check(t, clitest.ExitOK, "", "kstate: znode /brokers/topics/clicks/partitions/1/state: ")
 		}
 	}
-	Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, ExitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
-	w.Await(Timeout, "the partition is unreadable", func(f *model.Frame) bool {
+	clitest.Kstate(t, "state", "--json", "--zookeeper", r.addr).Check(t, clitest.ExitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
+	w.Await(clitest.Timeout, "the partition is unreadable", func(f *model.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
 
 	r.close("/brokers/topics/clicks/partitions/0/state")
-	Kstate(t, "state", "--zookeeper", r.addr).Check(t, ExitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
-	Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, ExitOK,
+	clitest.Kstate(t, "state", "--zookeeper", r.addr).Check(t, clitest.ExitOK, "clicks-0", "kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
+	clitest.Kstate(t, "state", "--json", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, clitest.ExitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
 	closed := realtest.Watch(t, r.addr, 4*time.Second)
-	closed.Await(Timeout, "the whole tree was read", realtest.Synced)
-	closed.Await(Timeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.Said(), "3 znodes cannot be read") })
+	closed.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
+	closed.Await(clitest.Timeout, "a notice tells of it", func(*model.Frame) bool { return strings.Contains(closed.Said(), "3 znodes cannot be read") })
 	for _, path := range []string{"/brokers/ids/1", "/brokers/ids/3", "/brokers/ids", "/brokers/topics", "/brokers"} {
 		r.close(path)
 	}
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless"} {
-		o := Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
-		o.Check(t, ExitUnknown, "", "NOAUTH")
+		o := clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...)
+		o.Check(t, clitest.ExitUnknown, "", "NOAUTH")
 		if strings.HasSuffix(args, "--json") {
-			o.Check(t, ExitUnknown, `"code":"permission-denied"`, "NOAUTH")
+			o.Check(t, clitest.ExitUnknown, `"code":"permission-denied"`, "NOAUTH")
 		} else if o.Out != "" {
 			t.Errorf("%s answers although it may read nothing:\n%s", args, o.Out)
 		}
 	}
-	Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, ExitOK, "clicks-0", "")
+	clitest.Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret").Check(t, clitest.ExitOK, "clicks-0", "")
 }
 
 // survivesAbsence makes ZooKeeper hang, stop, and come back.
 func survivesAbsence(t *testing.T, r *realTree, w *realtest.Watcher) {
 	const sessionTimeout = 4 * time.Second
 	digest := realtest.WatchAs(t, r.addr, sessionTimeout, "kafka:secret")
-	digest.Await(Timeout, "the whole tree was read", realtest.Synced)
-	p := OpenPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
-	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "READ-ONLY", "connected"))
+	digest.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
+	p := clitest.OpenPane(t, 80, 24, "observe", "--zookeeper", r.addr, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
+	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "READ-ONLY", "connected"))
 	p.Keys("2")
-	p.Await(Timeout, "the topics", Holding("orders"))
+	p.Await(clitest.Timeout, "the topics", clitest.Holding("orders"))
 	p.Keys("Enter", "Enter") // inspecting a partition must not hang
-	p.Await(Timeout, "its znodes", Holding("/brokers/topics/", "czxid"))
+	p.Await(clitest.Timeout, "its znodes", clitest.Holding("/brokers/topics/", "czxid"))
 
 	before := time.Now()
 	r.zk.Pause()
 	paused := time.Now()
-	digest.Await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	digest.Await(clitest.Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
 	f := digest.Frame()
 	// The gap begins with ZooKeeper's last answer, and not when kstate notices it.
 	since := time.UnixMilli(f.Connection.Since)
 	if since.Before(before.Add(-sessionTimeout)) || since.After(paused.Add(time.Second)) || f.Connection.Text == "" {
 		t.Errorf("stale since %v (%q), paused at %v", since, f.Connection.Text, before)
 	}
-	p.Await(Timeout, "that it is stale", Holding("STALE", "connection"))
+	p.Await(clitest.Timeout, "that it is stale", clitest.Holding("STALE", "connection"))
 	p.Keys("3", "Enter") // nor may changing to another view
-	p.Await(Timeout, "the brokers' view", Holding("Inspector", "broker"))
+	p.Await(clitest.Timeout, "the brokers' view", clitest.Holding("Inspector", "broker"))
 	r.zk.Resume()
-	digest.Await(Timeout, "it is up to date again", realtest.Synced)
-	p.Await(Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
+	digest.Await(clitest.Timeout, "it is up to date again", realtest.Synced)
+	p.Await(clitest.Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 	r.set("/controller_epoch", "7")
-	digest.Await(Timeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
+	digest.Await(clitest.Timeout, "the change after the pause is shown", func(f *model.Frame) bool { return f.Controller.Epoch == 7 })
 
 	r.zk.Stop()
-	digest.Await(Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
-	o := Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
-	o.Check(t, ExitUnknown, "", r.zk.Addr)
+	digest.Await(clitest.Timeout, "it is stale", func(f *model.Frame) bool { return !f.Connection.Connected })
+	o := clitest.Kstate(t, "state", "--zookeeper", r.addr, "--zookeeper-timeout", "500")
+	o.Check(t, clitest.ExitUnknown, "", r.zk.Addr)
 	r.zk.Start()
 	if _, err := realkafka.Dial(t, r.zk.Addr).Create(realChroot+"/admin/delete_topics/unclean", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
-	digest.Await(Timeout, "it is up to date again", realtest.Synced)
-	digest.Await(Timeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
-	p.Await(Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
+	digest.Await(clitest.Timeout, "it is up to date again", realtest.Synced)
+	digest.Await(clitest.Timeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
+	p.Await(clitest.Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
 }
 
 // If the chroot is wrong, every command must say so and name the right ones. observe must
@@ -267,23 +267,23 @@ func TestRealWrongPlaces(t *testing.T) {
 	}
 	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless", "export --out -"} {
 		for _, chroot := range []string{"", "/empty", "/kafka/brokers", "/nowhere"} {
-			o := Kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
-			o.Check(t, ExitError, "", "/kafka")
+			o := clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
+			o.Check(t, clitest.ExitError, "", "/kafka")
 			if strings.HasSuffix(args, "--json") {
-				o.Check(t, ExitError, `"code":"wrong-chroot"`, "")
+				o.Check(t, clitest.ExitError, `"code":"wrong-chroot"`, "")
 			} else if o.Out != "" {
 				t.Errorf("%s of %q answers:\n%s", args, chroot, o.Out)
 			}
 		}
 		if !strings.HasPrefix(args, "export") {
-			Kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).Check(t, ExitError, "", "there are Kafka trees under /kafka")
+			clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).Check(t, clitest.ExitError, "", "there are Kafka trees under /kafka")
 		}
-		Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, ExitUnknown, "", "127.0.0.1:1")
+		clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, clitest.ExitUnknown, "", "127.0.0.1:1")
 	}
-	p := OpenPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
-	p.Await(Timeout, "why it ended", Holding("/empty/brokers/ids does not exist", "/kafka"))
-	small := OpenPane(t, 40, 10, "observe", "--zookeeper", addr+"/kafka")
-	small.Await(Timeout, "that it is too small", Holding("too small", "40x10"))
+	p := clitest.OpenPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
+	p.Await(clitest.Timeout, "why it ended", clitest.Holding("/empty/brokers/ids does not exist", "/kafka"))
+	small := clitest.OpenPane(t, 40, 10, "observe", "--zookeeper", addr+"/kafka")
+	small.Await(clitest.Timeout, "that it is too small", clitest.Holding("too small", "40x10"))
 }
 
 // Presses many keys. ZooKeeper's own log must then only contain the beginning and end of
@@ -291,8 +291,8 @@ func TestRealWrongPlaces(t *testing.T) {
 func TestRealReadOnly(t *testing.T) {
 	r := plant(t, "3.9.2", 2)
 	before := r.lastZxid()
-	p := OpenPane(t, 160, 50, "observe", "--zookeeper", r.addr)
-	p.Await(Timeout, "the dashboard", Holding("OBSERVE", "connected", "orders"))
+	p := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", r.addr)
+	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "connected", "orders"))
 	for k := '!'; k <= '~'; k++ {
 		if k == 'q' || k == 'L' || k >= '1' && k <= '8' {
 			continue
@@ -301,29 +301,29 @@ func TestRealReadOnly(t *testing.T) {
 		if k == ';' {
 			key = `\;` // tmux uses a plain ; to separate commands
 		}
-		p.Keys("1", "2", "2", key, "Enter", EscapeKey)
+		p.Keys("1", "2", "2", key, "Enter", clitest.EscapeKey)
 		p.LeaveDialogs()
 	}
 	p.Keys("1", "L")
-	p.Await(Timeout, "the copy", Holding(" LAB ", "COPY of"))
+	p.Await(clitest.Timeout, "the copy", clitest.Holding(" LAB ", "COPY of"))
 	p.Asked("C", "Create a topic", "rehearsed", "Enter", "y")
-	p.Await(Timeout, "the topic in the copy", Holding("topic rehearsed created"))
+	p.Await(clitest.Timeout, "the topic in the copy", clitest.Holding("topic rehearsed created"))
 	p.Keys("L")
-	p.Await(Timeout, "the cluster again", Holding("OBSERVE"))
+	p.Await(clitest.Timeout, "the cluster again", clitest.Holding("OBSERVE"))
 	p.Keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
-	p.Await(Timeout, "that it lives", Holding("OBSERVE", "connected"))
+	p.Await(clitest.Timeout, "that it lives", clitest.Holding("OBSERVE", "connected"))
 	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
-		Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, ExitOK, "", "")
+		clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, clitest.ExitOK, "", "")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	var out, errs bytes.Buffer
-	if code := Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != ExitOK {
+	if code := clitest.Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != clitest.ExitOK {
 		t.Errorf("observe --headless: exit code %d: %s", code, errs.String())
 	}
 	p.LeaveDialogs()
 	p.Keys("q")
-	p.Await(Timeout, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
+	p.Await(clitest.Timeout, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
 
 	own := uint64(r.conn.SessionID())
 	opened := 0
