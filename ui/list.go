@@ -69,8 +69,13 @@ type list[K any] struct {
 
 // settle puts the cursor on a row that exists. It is false if there is none.
 func (l *list[K]) settle(s rowSource[K]) bool {
-	if last, ok := s.Last(); ok && l.follows && (!l.moved || !l.set) {
-		l.cursor, l.top, l.set, l.moved = last, last, true, false
+	if l.follows && (!l.moved || !l.set) { // in other lists, the last row can be costly to find
+		if last, ok := s.Last(); ok {
+			l.cursor = last
+			l.top = last
+			l.set = true
+			l.moved = false
+		}
 	}
 	if l.set && s.Has(l.cursor) {
 		return true

@@ -19,6 +19,55 @@ func shown(l *partitionList, v *model.View, h int) []string {
 	return out
 }
 
+// walkPartitions returns all rows, which must be the same forwards, backwards and in a search.
+func walkPartitions(t *testing.T, f *model.Frame, by *facts.PartitionRanking) []model.TopicPartition {
+	t.Helper()
+	s := facts.PartitionSource{V: f.View, By: by}
+	var forwards, backwards, searched []model.TopicPartition
+	for tp, ok := s.Last(); ok; tp, ok = s.Before(tp) {
+		backwards = append(backwards, tp)
+	}
+	slices.Reverse(backwards)
+	for tp, ok := s.First(); ok; tp, ok = s.After(tp) {
+		forwards = append(forwards, tp)
+	}
+	for tp := range facts.AllPartitions(f, by) {
+		searched = append(searched, tp)
+	}
+	if !slices.Equal(forwards, backwards) || !slices.Equal(forwards, searched) {
+		t.Fatalf("forwards %v\nbackwards %v\nsearched %v", forwards, backwards, searched)
+	}
+	if len(forwards) != f.View.PartitionCount() || !slices.IsSortedFunc(forwards, s.Compare) {
+		t.Fatalf("want %d sorted rows, got %d: %v", f.View.PartitionCount(), len(forwards), forwards)
+	}
+	return forwards
+}
+
+func TestPartitionsAreWorstFirst(t *testing.T) {
+	stage := productionStage(t)
+	f := stage.kill(5).run(nil)
+	by := facts.RankPartitions(f)
+	rows := walkPartitions(t, f, by)
+	var kinds []string
+	for _, tp := range rows {
+		p := facts.PartitionRowOf(f, tp)
+		kind := facts.Serves(p)
+		if facts.PartitionStyle(p) == warn {
+			kind = "under-replicated"
+		}
+		kinds = append(kinds, kind)
+	}
+	if got := slices.Compact(kinds); !slices.Equal(got, []string{"no", "no acks=all", "under-replicated", "yes"}) {
+		t.Errorf("the order is %q", got)
+	}
+	if !slices.Equal(walkPartitions(t, stage.kill(1).run(nil), by), rows) {
+		t.Error("a second failure has moved the rows of an earlier ranking")
+	}
+	deleting := stage.deleteTopic(cartTopic).run(nil)
+	walkPartitions(t, deleting, facts.RankPartitions(deleting))
+	walkPartitions(t, many(), by) // every ranked topic is gone, and all others are new
+}
+
 func TestPartitionWindow(t *testing.T) {
 	v := many().View
 	l := &partitionList{}

@@ -30,7 +30,11 @@ var partitionRows = &rowKind[model.TopicPartition, query.Partition]{
 		{"EPOCH", "epoch", facts.LeaderEpoch}, {"ISR", "isr", nil}, replicasColumn: {"REPLICAS", "replicas", nil}, {"NOTES", "notes", nil}},
 	spare: []string{"epoch", "state", "notes"},
 	short: words.ShortPartition,
-	rank: func(k *rowKind[model.TopicPartition, query.Partition], _ *model.Frame, by *model.Services) {
+	rank: func(k *rowKind[model.TopicPartition, query.Partition], f *model.Frame, services *model.Services) {
+		var by *facts.PartitionRanking
+		if services != nil {
+			by = facts.RankPartitions(f)
+		}
 		k.source = func(f *model.Frame) rowSource[model.TopicPartition] {
 			return facts.PartitionSource{V: f.Cluster(), By: by}
 		}

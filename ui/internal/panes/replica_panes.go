@@ -104,7 +104,7 @@ func DrawWorstPartitions(a area, f *model.Frame) {
 		drawTroubledTopics(a, f)
 		return
 	}
-	all := facts.PartitionSource(facts.WorstFirst(f))
+	all := facts.PartitionSource{V: f.Cluster(), By: facts.RankPartitions(f)}
 	var first []model.TopicPartition
 	for tp, ok := all.First(); ok && len(first) < a.H; tp, ok = all.After(tp) {
 		first = append(first, tp)
