@@ -128,7 +128,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 	text, worst := s.typed("2").text(), 0
 	same("topics", len(s.topics.visible), s.frame.View.TopicCount)
 	for _, name := range s.topics.visible {
-		h := harmsIn(regexp.MustCompile(`(?m)^` + name + ` .*`).FindString(text))
+		h := harmsIn(regexp.MustCompile(`(?m)^│ ` + name + ` .*`).FindString(text))
 		same(name, h, byTopic[name])
 		level := slices.Index([]bool{h[0] > 0, h[1] > 0, true}, true)
 		same(name+" comes after a better topic", level < worst, false)

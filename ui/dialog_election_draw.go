@@ -29,13 +29,13 @@ func (e *election) draw(a area, d *dashboard) {
 			lines = append(lines, line{e.remark(d)})
 		}
 		a.PutLines(lines)
-		panes.DrawBrokerBars(body(len(lines)+1), d.frame)
+		panes.DrawBrokerBars(framed(body(len(lines)+1)), d.frame)
 		return
 	case e.asked == nil && c == nil && !e.lacksTarget(): // the cause has gone while its dialog is open
 		return
 	case e.lacksTarget():
 		a.PutLine(0, line{{plain, "Press "}, {keyName, "b"}, {plain, " to name the broker."}})
-		panes.DrawLeaders(body(2), d.frame, panes.NowAndAfter, panes.LeadersNow(d.frame))
+		panes.DrawLeaders(framed(body(2)), d.frame, panes.NowAndAfter, panes.LeadersNow(d.frame))
 		return
 	case c == nil:
 		d.drawAwaited(a, "computing the preview …", e.asked.notice)
@@ -142,7 +142,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 		c.leaders = panes.LeadersNow(d.frame)
 	}
 	if len(c.groups) == 0 {
-		panes.DrawLeaders(a, d.frame, panes.NowAndAfter, c.leaders)
+		panes.DrawLeaders(framed(a), d.frame, panes.NowAndAfter, c.leaders)
 		return
 	}
 	e.group = min(e.group, len(c.groups)-1)
@@ -152,7 +152,7 @@ func (e *election) drawForecast(a area, d *dashboard) {
 	switch {
 	case d.w >= electionWide:
 		var side area
-		a, side = a.Split(a.W * 11 / 20)
+		a, side = framedColumns(a, a.W*11/20)
 		brokers = min(brokers, side.H-reasonsRows)
 		panes.DrawLeaders(side.Sub(0, 0, side.W, brokers-1), d.frame, panes.NowAndAfter, c.leaders)
 		drawReasons(side.Below(brokers), &row)

@@ -390,7 +390,7 @@ func (l *finder[K, R]) drawEmpty(a area, why string) {
 	case l.scope != nil:
 		why = "there are none now (esc goes back)"
 	}
-	a.Put(1, 0, faint, why)
+	a.Put(0, 0, faint, why)
 }
 
 // rank keeps the worst row first, and the cursor on it. Once the operator has moved the cursor, the rows stay

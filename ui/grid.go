@@ -69,7 +69,7 @@ func (l *finder[K, R]) sortBy(column int) {
 // row its style; it may also change the texts.
 func (l *finder[K, R]) drawGrid(a area, f *model.Frame, focused bool, name string, n int, dress func(R, []string) style) {
 	s, f := l.shown(f)
-	a = a.Title(name, focused, l.info(n)+l.rankInfo(f))
+	a = a.Pane(name, focused, l.info(n)+l.rankInfo(f))
 	var texts [][]string
 	var styles []style
 	for _, key := range l.rows(s, a.H-1) {
@@ -118,7 +118,7 @@ func (l *finder[K, R]) fit(rows [][]string, w int) canvas.Table {
 	widths := slices.Clone(l.widths)
 	for _, field := range l.kind.spare {
 		i := slices.IndexFunc(l.kind.columns, func(c gridColumn[R]) bool { return c.field == field })
-		if over > 0 && widths[i] > 0 && l.kind.fields.Find(field) != l.by {
+		if over > canvas.Margin && widths[i] > 0 && l.kind.fields.Find(field) != l.by { // the margin is not worth a column
 			over -= widths[i] + 1
 			widths[i] = 0
 		}

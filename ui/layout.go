@@ -112,39 +112,93 @@ func (d *dashboard) drawBody(a area) {
 	if d.frame.Past != nil && !d.showsSteps() {
 		d.drawTimeline(a.TakeLast(1))
 	}
-	a = d.drawMigration(a)
-	if d.view == &d.brokers && !d.zoomed {
-		a = panes.DrawEnsemble(a, d.frame.Connection.Ensemble)
-	}
 	switch {
-	case d.zoomed && d.view == &d.graphs:
-		d.drawGraphs(a, graph.AllStates.Fitting(a.W, a.H))
-	case d.zoomed:
+	case d.view == &d.inspector:
 		d.drawView(a, d.view)
+	case d.zoomed && d.view == &d.graphs:
+		d.drawZoomedGraphs(a)
+	case d.zoomed:
+		d.drawView(framed(a), d.view)
 	case d.view == &d.home:
-		d.drawHomeOfLogs(a)
+		d.drawHomeOfLogs(framed(a))
 	case d.view == &d.topics:
 		d.drawTopics(a)
-	case d.view == &d.brokers && !d.frame.Mode.Beside() && a.H >= 2*len(d.frame.Brokers)+2*listChrome+2:
-		d.drawView(a.Take(len(d.frame.Brokers)+listChrome+1), &d.brokers)
-		d.drawView(a, &d.requests)
+	case d.view == &d.brokers:
+		d.drawBrokers(framed(a))
+	case d.view == &d.episodes:
+		d.drawEvents(framed(a))
 	default:
-		d.drawView(a, d.view)
+		d.drawView(framed(a), d.view)
+	}
+}
+
+// hasRoomForFrames reports whether an area as wide as the screen gets frames, as Home and Step do at that width.
+func hasRoomForFrames(a area) bool { return a.W >= sideBySide && a.H > listChrome }
+
+// framed returns the room for panes that lie above each other. Each takes its rows, and begins with its title.
+func framed(a area) area {
+	if hasRoomForFrames(a) {
+		return a.Stack()
+	}
+	return a
+}
+
+// framedColumns is framed for two columns, of which the left one has the width w.
+func framedColumns(a area, w int) (left, right area) {
+	if !hasRoomForFrames(a) {
+		return a.Split(w)
+	}
+	left = a.TakeLeft(w)
+	return left.Stack(), a.Stack()
+}
+
+// drawZoomedGraphs prefers larger graphs to a frame.
+func (d *dashboard) drawZoomedGraphs(a area) {
+	const borders = 2
+	pair := graph.AllStates.Fitting(a.W, a.H)
+	if hasRoomForFrames(a) && pair != nil && pair.Height()+borders <= a.H {
+		d.drawGraphsPane(framed(a), pair, "")
+	} else {
+		d.drawGraphs(a, pair)
 	}
 }
 
 // drawTopics shows the replicas of the selected topic below a short list, or beside a long one.
 func (d *dashboard) drawTopics(a area) {
 	var grid area
-	if n := d.frame.Cluster().TopicCount + listChrome + 1; n+panes.LeastGrid <= a.H {
-		grid = a.TakeLast(a.H - n)
-	} else if a.W >= roomy+wideSide {
-		a, grid = a.Split(a.W - wideSide)
+	switch n := d.frame.Cluster().TopicCount + listChrome + 1; {
+	case n+panes.LeastGrid <= a.H:
+		grid = framed(a)
+		a = grid.Take(n)
+	case a.W >= roomy+wideSide:
+		a, grid = framedColumns(a, a.W-wideSide-1)
+	default:
+		a = framed(a)
 	}
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.View == d.frame.View {
 		panes.DrawTopicGrid(grid, d.frame, t.Topic, false)
 	}
+}
+
+// drawBrokers shows a migration above the list, and the requests and ZooKeeper's servers below it.
+func (d *dashboard) drawBrokers(a area) {
+	a = d.drawMigration(a)
+	a = panes.DrawEnsemble(a, d.frame.Connection.Ensemble)
+	if n := len(d.frame.Brokers) + listChrome + 1; !d.frame.Mode.Beside() && a.H >= 2*n {
+		d.drawView(a.TakeLast(a.H-n), &d.requests)
+	}
+	d.drawView(a, &d.brokers)
+}
+
+// drawEvents shows the entries of the selected event below a list that leaves half of the area blank.
+func (d *dashboard) drawEvents(a area) {
+	const rowsPerEvent = 2 // most take one or two
+	fitsInHalf := a.H/2 > max(effectsHeight, rowsPerEvent*d.frame.History.Episodes.Len())
+	if e, ok := d.episodes.current(d.frame); ok && fitsInHalf {
+		d.drawEntries(a.TakeLast(a.H/2), e)
+	}
+	d.drawView(a, &d.episodes)
 }
 
 func (d *dashboard) drawView(a area, v view) {

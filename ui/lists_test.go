@@ -224,3 +224,21 @@ func TestATopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
 	o, _ := openScenario(t, "broken", "brokers 1\nstart:\n wait idle\n write znode /brokers/topics/broken nonsense\n wait idle\n")
 	o.play("2|~TOPIC.*broken|enter|~/brokers/topics/broken.*czxid")
 }
+
+func TestListsHaveTheFramesOfHome(t *testing.T) {
+	f := troubleFrame()
+	for w, edge := range map[int]string{minWidth: " ", sideBySide - 1: " ", sideBySide: "│ ", 200: "│ "} {
+		for page, first := range map[string]string{"Home": "✗", "Topics": "TOPIC", "Partitions": "PARTITION", "Map": "PARTITION",
+			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {
+			s := newScreen(f, w, 30).at(page)
+			holds(t, page, s.text(), "\n"+edge+first)
+			holds(t, page+", zoomed", s.typed("z").text(), "\n"+edge+first)
+		}
+	}
+}
+
+func TestShortLogShowsTheSelectedEvent(t *testing.T) {
+	s := newScreen(productionFrame(t), 120, 30).at("Events")
+	holds(t, "the last event", s.text(), "begin BrokerChange", "enter unfolds")
+	holds(t, "the first event", s.typed("home").text(), "begin Startup")
+}

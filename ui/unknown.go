@@ -54,7 +54,7 @@ func (d *dashboard) unknown(v view) string {
 func (d *dashboard) drawUnknown(a area, v view, why string) {
 	for _, p := range d.pages() {
 		if p.view == v {
-			a = a.Title(p.name, d.view == v, "not known")
+			a = a.Pane(p.name, d.view == v, "not known")
 		}
 	}
 	a.PutText(warn, why)

@@ -161,7 +161,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 		}
 	}
 	if len(rows) == 0 && l.query != "" {
-		l.drawEmpty(a, "")
+		l.drawEmpty(a.Indented(), "")
 	} else if len(rows)+hidden == 0 && f.View != nil {
 		a.Put(1, 0, faint, "No topic is being deleted.")
 	}

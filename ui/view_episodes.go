@@ -130,6 +130,24 @@ func unfold(d *dashboard) {
 	d.records.choose(e.First)
 }
 
+// drawEntries shows the first entries of an event, in a pane that has no keys.
+func (d *dashboard) drawEntries(a area, e episodeRow) {
+	first := max(e.First, e.history.First)
+	kept := max(0, e.Last+1-first)
+	shown := min(kept, a.H-1)
+	info := itoa(shown) + " of " + itoa(e.Last+1-e.First)
+	if first > e.First {
+		info += ", entries were dropped"
+	}
+	if shown < kept {
+		info += "; enter unfolds"
+	}
+	a = a.Pane("Selected event's entries", false, info)
+	for y := range shown {
+		d.records.drawRecord(a, y, query.RecordAt(e.history, first+y).Record, 0, ahead(d.frame, first+y))
+	}
+}
+
 func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }
 
 // effectsHeight is the least height at which the outcomes of an event may take several rows.
@@ -143,17 +161,14 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 	if f.History.Episodes.Dropped > 0 {
 		info += ", " + itoa(f.History.Episodes.Dropped) + " older ones dropped"
 	}
-	a = a.Title("Recent events", focused, info+l.scrolledBack())
-	if a.X > 0 { // it keeps its distance from the frame
-		a = a.Sub(1, 0, a.W, a.H)
-	}
+	a = a.Pane("Recent events", focused, info+l.scrolledBack())
 	l.drawBlocks(a, s, focused, func(first int) []line {
 		e := l.kind.row(f, first)
 		clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
 		if ahead(shown, first) {
 			return []line{{clock, {faint, "later: " + narration.EpisodeTitle(e.Episode)}}}
 		}
-		if a.W < narrowPane { // beside other panes
+		if canvas.Margin+a.W < narrowPane { // beside other panes
 			const mostRows = 3
 			text := words.FitNames(f.Cluster(), e.summary(), a.W)
 			return canvas.CutLines(canvas.Wrap(append(line{clock}, text...), a.W, keyGap), mostRows)

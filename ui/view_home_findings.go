@@ -89,7 +89,7 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 	linesOf := func(key string) []line { return pane.lines(f.Attention.Find(key)) }
 	h.drawBlocks(list, rows, focused, linesOf)
 	offerKeys(list)
-	h.drawEmpty(list, "")
+	h.drawEmpty(list.Indented(), "")
 
 	hidden := 0
 	for key, ok := rows.First(); ok; key, ok = rows.After(key) {

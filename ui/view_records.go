@@ -74,7 +74,7 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 	if f.History.First > 0 {
 		info += ", the first " + itoa(f.History.First) + " dropped"
 	}
-	a = a.Title("Entries", focused, info+h.scrolledBack())
+	a = a.Pane("Entries", focused, info+h.scrolledBack())
 	known := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0 // the queue of another controller is unknown
 	if a.H >= 8 && known && h.scope == nil {
 		a = h.drawQueue(a, f)
@@ -87,7 +87,7 @@ func (h *recordList) draw(a area, f *model.Frame, focused bool) {
 		}
 		h.x = max(0, min(h.x, longest-(a.W-recordMargin)))
 	}
-	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record, ahead(f, n)) })
+	h.drawRows(a, s, focused, func(y, n int) { h.drawRecord(a, y, h.kind.row(of, n).Record, h.x, ahead(f, n)) })
 	h.drawEmpty(a, "nothing has happened yet")
 }
 
@@ -152,7 +152,7 @@ func eventOrigin(e *model.QueuedEvent, now int64) string {
 // recordMargin is the width of the time, the position and the mark before a record.
 const recordMargin = 23
 
-func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
+func (h *recordList) drawRecord(a area, y int, r *model.Record, scrolled int, ahead bool) {
 	var clock [16]byte
 	x := a.Put(0, y, faint, string(time.UnixMilli(r.At).In(h.zone).AppendFormat(clock[:0], "15:04:05.000")))
 	mark := "»"
@@ -169,7 +169,7 @@ func (h *recordList) drawRecord(a area, y int, r *model.Record, ahead bool) {
 	x = putNumber(a, x+1, y, 7, faint, r.Position)
 	x = a.Put(x+1, y, faint, mark)
 	rest := a.Sub(x+1, y, a.W-x-1, 1)
-	x = rest.Put(0, 0, l.Style, canvas.CutLeft(l.Text, h.x))
+	x = rest.Put(0, 0, l.Style, canvas.CutLeft(l.Text, scrolled))
 	if s := h.outcome(r.Result); s != "" {
 		rest.Put(x+1, 0, outcomeStyle(r), s)
 	}

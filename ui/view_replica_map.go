@@ -54,6 +54,6 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 			body.Put(x, y, faint, p.StateName())
 		}
 	})
-	m.drawEmpty(body, "no partitions")
+	m.drawEmpty(body.Indented(), "no partitions")
 	a.PutLine(a.H-1, panes.SignsLegend(panes.UsualSigns, a.W))
 }

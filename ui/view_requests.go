@@ -99,7 +99,7 @@ func (r *requests) draw(a area, f *model.Frame, focused bool) {
 	for i := range f.Channels {
 		queued += f.Channels[i].Depth
 	}
-	a = channelTable.Header(a.Title("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
+	a = channelTable.Header(a.Pane("Requests", focused, itoa(queued)+" queued to "+r.info(len(f.Channels))))
 	r.drawRows(a, s, focused, func(y, i int) {
 		switch row, a := requestAt(f, i), a.Sub(0, y, a.W, 1); {
 		case row.channel != nil:

@@ -49,6 +49,17 @@ func (a Area) Title(name string, focused bool, info string) Area {
 	return a.Below(1)
 }
 
+// Margin is the blank column between a pane's left edge and its text.
+const Margin = 1
+
+// Indented is the area without the Margin.
+func (a Area) Indented() Area { return a.Sub(Margin, 0, a.W, a.H) }
+
+// Pane draws a Title, and returns the area below it without the Margin.
+func (a Area) Pane(name string, focused bool, info string) Area {
+	return a.Title(name, focused, info).Indented()
+}
+
 // join connects the first row to a vertical border in the column x, which is just outside the area.
 func (a Area) join(x int, junction string) {
 	isOnCanvas := a.H > 0 && a.X+x >= 0 && a.X+x < a.c.w

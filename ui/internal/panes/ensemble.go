@@ -20,7 +20,7 @@ func DrawEnsemble(a area, e *model.Ensemble) area {
 	for _, s := range e.Servers {
 		t[0].Width = max(t[0].Width, min(len(s.Address), a.W/2))
 	}
-	rows := t.Header(a.TakeLast(height).Title("ZooKeeper", false, info))
+	rows := t.Header(a.TakeLast(height).Pane("ZooKeeper", false, info))
 	for y, s := range e.Servers {
 		switch {
 		case s.State == model.ServerServing && s.Role == "": // only kstate's own session shows that

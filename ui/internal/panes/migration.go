@@ -29,6 +29,7 @@ func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
 	if m == nil || !m.Exists {
 		return MigrationPane{}
 	}
+	w -= canvas.Margin
 	p := MigrationPane{Migration: m, info: strings.Join(m.Phases, " or ")}
 	p.next = canvas.Wrap(line{{faint, "Next: "}, {plain, m.Next}}, w, len("Next: "))
 	if most := max(2, h/4); len(p.next) > most {
@@ -56,7 +57,7 @@ func (p *MigrationPane) Draw(a area) {
 	if p.Migration == nil {
 		return
 	}
-	a = a.Title("Migration to KRaft", false, p.info)
+	a = a.Pane("Migration to KRaft", false, p.info)
 	a.Take(len(p.phase)).PutLines(p.phase)
 	if a.H >= modeBoxRows {
 		drawModes(a.Take(modeBoxRows), p.Migration)
