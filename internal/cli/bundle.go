@@ -22,7 +22,7 @@ func bundleCommand() *cobra.Command {
 		Short: "Save a cluster and its recent history in one file to share",
 		Long: `A bundle is a zip archive of text files: the ZooKeeper tree, the findings, the versions, the broker configs that affect the result, and the last minutes of --journal or --zookeeper-data. Open it with kstate replay.
 
-It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics those of topics. A masked bundle has no free text, and only numeric and boolean configs, whose names are kept. The findings describe the bundle's own contents.`,
+It never contains secrets, users, tokens or ACLs. --mask hosts replaces the names of hosts, racks and listeners, and --mask topics those of topics. A masked bundle has no free text, and only numeric and boolean configs, whose names are kept. The findings are computed from the data in the bundle.`,
 		Example: `  kstate bundle --zookeeper zk1:2181/kafka --journal incident.journal --out incident.zip
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: running(bundle),

@@ -20,7 +20,7 @@ func failoverCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "failover",
 		Short: "Show what a new controller would do if it took over now",
-		Long: `kstate lets its own controller take over a copy of the tree, with brokers that never answer. The cluster itself is not touched. You see whether the controller starts, what it remembers, what it writes and which requests it sends. If /controller is ephemeral, it is treated as deleted.
+		Long: `kstate lets its own controller take over a copy of the tree, with brokers that never answer. The cluster itself is not touched. You see whether the controller starts, what it remembers, what it writes and how many requests it sends. If /controller is ephemeral, it is treated as deleted.
 
 A tree file can say which broker takes over, and with which settings. With --steps, kstate then performs the steps in that file and shows the outcome of each.`,
 		Annotations: exits{
