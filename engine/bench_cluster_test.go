@@ -1,0 +1,124 @@
+package engine
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file sets up small clusters on a bench, and checks what was done to them.
+
+var (
+	t0 = model.TP("t", 0)
+	t1 = model.TP("t", 1)
+	u0 = model.TP("u", 0)
+)
+
+// smallCluster has the brokers 1 to 3, and no topic. Any other broker is down.
+func smallCluster(t *testing.T) *bench {
+	b := newBench(t, DefaultConfig(9))
+	b.fence(1)
+	b.brokers([]int32{1, 2, 3}, nil)
+	return b
+}
+
+// led adds an online partition whose leader is the first of its ISR.
+func (b *bench) led(tp model.TopicPartition, replicas []int32, isr ...int32) {
+	r := &record{Leader: isr[0], ISR: isr, ControllerEpoch: 1}
+	b.plantPartition(tp.String(), machinePartition{Replicas: replicas, State: "Online", Znode: r, Cached: r})
+	b.putReplicas(tp, model.OnlineReplica)
+}
+
+// unled adds a new partition.
+func (b *bench) unled(tp model.TopicPartition, replicas ...int32) {
+	b.plantPartition(tp.String(), machinePartition{Replicas: replicas, State: "New"})
+}
+
+func (b *bench) putReplicas(tp model.TopicPartition, state model.ReplicaState) {
+	for _, id := range b.e.ctx.Assignment(tp).Replicas {
+		b.e.ctx.PutReplicaState(replicaOn(id, tp), state)
+	}
+}
+
+func replicaOn(broker int32, tp model.TopicPartition) model.Replica {
+	return model.Replica{TopicPartition: tp, Broker: broker}
+}
+
+// succeed is run for a function that must not fail. It forgets the earlier steps.
+func (b *bench) succeed(f func() error) {
+	b.t.Helper()
+	b.steps = nil
+	if err := b.run(f); err != nil {
+		b.t.Fatal(err)
+	}
+}
+
+func (b *bench) movePartitions(to model.PartitionState, s model.Strategy, tps ...model.TopicPartition) (results outcomes) {
+	b.t.Helper()
+	b.succeed(func() (err error) {
+		results, err = b.e.changePartitions(tps, to, s, "a test")
+		return err
+	})
+	return results
+}
+
+func (b *bench) moveReplicas(to model.ReplicaState, rs ...model.Replica) {
+	b.t.Helper()
+	b.succeed(func() error { return b.e.changeReplicas(rs, to, "a test") })
+}
+
+// answerOnce replaces the first result of the next call with this purpose. The other operations are performed.
+func (b *bench) answerOnce(purpose string, first model.OpResult) {
+	b.call = func(c *model.Call) *model.Result {
+		if c.Purpose != purpose {
+			return nil
+		}
+		b.call = nil
+		rest := *c
+		rest.Ops = c.Ops[1:]
+		return &model.Result{Ops: append([]model.OpResult{first}, b.world.Perform(&rest).Ops...)}
+	}
+}
+
+// loseFence makes every fenced write fail, as after the election of another controller.
+func (b *bench) loseFence() {
+	b.store.Apply(0, server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(2), server.AnyVersion))
+}
+
+func stepsOf[S model.Step](b *bench) (found []S) {
+	for _, step := range b.steps {
+		if s, ok := step.(S); ok {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+func requestsOf[R model.ControlRequest](b *bench) (found []R) {
+	for _, send := range stepsOf[*model.Send](b) {
+		if r, ok := send.Request.(R); ok {
+			found = append(found, r)
+		}
+	}
+	return found
+}
+
+// wantLogged checks how many lines of the log have a phrase.
+func (b *bench) wantLogged(phrase string, times int) {
+	b.t.Helper()
+	lines := stepsOf[*model.Log](b)
+	matching := keep(lines, func(l *model.Log) bool { return strings.Contains(l.Text, phrase) })
+	if len(matching) != times {
+		b.t.Errorf("%q is logged %d times, want %d: %v", phrase, len(matching), times, lines)
+	}
+}
+
+func wantEqual[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%s: got %+v, want %+v", what, got, want)
+	}
+}
