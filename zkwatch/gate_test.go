@@ -307,3 +307,29 @@ func TestOutsiderGate(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Only a create has flags in its frame.
+func TestOutsiderGateLetsItChangeAndEndItsRegistration(t *testing.T) {
+	for _, op := range []int32{opSetData, opDelete} {
+		if err := Outsider(1000).admit(op, frameBody(op, model.BrokerIDPath(1000)), ""); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// Kafka: ZkData.PersistentZkPaths.
+func TestControllerGateAllowsEveryPersistentPath(t *testing.T) {
+	for _, path := range model.PersistentPaths() {
+		if err := Controller().Allow(model.Op{Kind: model.OpCreate, Path: path}); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestGateNamesWhatItRefuses(t *testing.T) {
+	for want, ops := range map[string][]model.Op{"/second": {remove("/first", 0), remove("/second", 0)}, "an empty transaction": nil} {
+		if err := Admin().Allow(ops...); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("error %v, want %q", err, want)
+		}
+	}
+}

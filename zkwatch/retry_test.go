@@ -178,3 +178,38 @@ func TestRepeatedReadAnswersItsOwnZnode(t *testing.T) {
 		}
 	})
 }
+
+// Its caller reads again on the next connection.
+func TestLostReadIsNoFailure(t *testing.T) {
+	r := read{kind: readData, path: model.ControllerPath}
+	if err := r.failure(&value{lost: true, code: model.CodeConnectionLoss}); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestReadsShareARequestIfTheServerCan(t *testing.T) {
+	l := newLab(t)
+	l.seed("/brokers/topics/a=a", "/brokers/topics/b=b")
+	c := hurried(l)
+	l.asked()
+	_, err := c.ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+	must(t, err)
+	if asked := l.asked(); slices.Contains(asked, "getData "+model.TopicPath("b")) {
+		t.Errorf("the server was asked: %q", asked)
+	}
+}
+
+// A multiRead sets no watch, so a mirror without recursive watches would miss every change.
+func TestReadsAreSingleIfEachMustSetAWatch(t *testing.T) {
+	l := newLab(t)
+	l.seed("/brokers/topics/a=a")
+	c := hurried(l)
+	b := newBulk(c, c.session())
+	b.single = true
+	answers := newStream[[]value]()
+	b.fetch(&link{multiRead: true}, []read{{kind: readData, path: model.TopicPath("a")}}, 1, answers.put)
+	answers.next(t, "the answer")
+	if asked := l.asked(); !slices.Contains(asked, "getData "+model.TopicPath("a")) {
+		t.Errorf("the server was asked: %q", asked)
+	}
+}
