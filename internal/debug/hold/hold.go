@@ -74,6 +74,7 @@ func New(opt Options) *Hold {
 
 // Adopt is for a controller that is a copy of a running one. begun is its memory when its current event began.
 func (h *Hold) Adopt(begun *model.View, linked []model.Broker) {
+	h.revision++
 	if current := h.engine.Current(); current != nil {
 		h.work.begun = begun
 		if r := h.requestOf(*current); r.is(reassignmentRequest) && begun != nil {
