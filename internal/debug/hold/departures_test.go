@@ -96,3 +96,55 @@ func TestTheDeathOfAFollowerEndsTheHold(t *testing.T) {
 		t.Errorf("the dead broker is %d", dead)
 	}
 }
+
+func TestDepartureOfABrokerThatWasToldNothingIsIgnored(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.accept(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
+	r.wantGone()
+}
+
+func TestDepartureIsNotAChangeOfARegistration(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	data, _, _ := r.store.Get(model.BrokerIDPath(1))
+	r.put(model.BrokerIDPath(1), data)
+	r.wantGone()
+}
+
+func TestDepartureIsNotTheEndOfATerm(t *testing.T) {
+	r := newRig(t)
+	r.usurp()
+	r.holdAt("end ControllerChange")
+	r.wantGone()
+}
+
+func TestDepartureThatOnlyTheControllerFindsIsKept(t *testing.T) {
+	r := newRig(t)
+	r.start(5)
+	r.runTo("send") // its watch is not set yet
+	r.kill(5)
+	r.runTo("begin BrokerChange")
+	r.runTo("send")
+	r.wantGone(5)
+}
+
+func TestBrokerThatGoesTwiceIsListedOnce(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.restart(3)
+	r.holdAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
+	wantEqual(t, "dead after its return is known", r.DeadBroker(), model.NoBroker)
+	r.kill(3)
+	r.wantGone(3)
+	wantEqual(t, "dead", r.DeadBroker(), 3)
+}
+
+func TestDepartureIsNotHandledByADroppedEvent(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.holdAt(stateWrite)
+	wantEqual(t, "the refusal", r.Ask(model.DropStep{Abandon: true}), nil)
+	r.runTo("begin NewTerm")
+	r.wantGone(1)
+}

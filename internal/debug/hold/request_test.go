@@ -62,3 +62,32 @@ func TestRequestIsTooLateIfAnEarlierTermHasRemovedTheStates(t *testing.T) {
 		t.Errorf("the request is %+v", held)
 	}
 }
+
+func TestRequestBehindOtherWorkIsFound(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 1)
+	r.admit(1, 2)
+	r.holdAt("end AlterPartition") // has written a state, but elected nobody
+	r.wantNoRequest()
+	askMove(r)
+	r.notice()
+	r.markStepped("u")
+	r.wantUnwritten("the reassignment of t-0")
+
+	r = newRig(t)
+	r.mark("typo")
+	r.notice()
+	askMove(r)
+	r.wantUnwritten("the reassignment of t-0")
+}
+
+func TestRequestInAZnodeThatCannotBeReadIsNoPremise(t *testing.T) {
+	for _, result := range []model.Result{{Code: model.CodeConnectionLoss}, {Ops: []model.OpResult{{Code: model.CodeNoNode}}}} {
+		r := newRig(t)
+		askPreferredByZnode(r)
+		r.holdAt("call get " + model.PreferredReplicaElectionPath)
+		r.remove(model.PreferredReplicaElectionPath)
+		r.Take(r.engine.At(), result)
+		r.wantCurrent()
+	}
+}

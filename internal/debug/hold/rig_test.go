@@ -30,7 +30,7 @@ type rig struct {
 	outcome  *hold.Outcome // of the last drop
 }
 
-func newRig(t *testing.T) *rig {
+func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	r := &rig{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), sessions: map[int32]int64{}}
 	r.world = world.New(world.Options{Store: r.store, Respond: world.Obey})
 	for _, path := range append(model.PersistentPaths(), model.ParentPath(model.TopicConfigPath("t"))) {
@@ -40,14 +40,18 @@ func newRig(t *testing.T) *rig {
 	r.assign([]int32{1, 2, 3})
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
-	r.engine = engine.New(cfg)
-	t.Cleanup(r.engine.Close)
-	r.Hold = hold.New(hold.Options{
-		Engine:   r.engine,
+	opt := hold.Options{
 		Protects: true,
 		IsHeld:   func() bool { return r.held && !r.IsDropping() },
 		Znodes:   func() model.Znodes { return new(r.store.Znodes()) },
-	})
+	}
+	for _, option := range options {
+		option(&cfg, &opt)
+	}
+	r.engine = engine.New(cfg)
+	t.Cleanup(r.engine.Close)
+	opt.Engine = r.engine
+	r.Hold = hold.New(opt)
 	r.world.Push(&model.Started{Session: r.world.Session})
 	r.run()
 	return r

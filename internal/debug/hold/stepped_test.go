@@ -99,3 +99,64 @@ func TestAbandoningAnElectionSparesACancellation(t *testing.T) {
 		t.Errorf("the election is answered with %+v", results)
 	}
 }
+
+func TestOnlyADeletionRequestedDuringAPauseIsStepped(t *testing.T) {
+	marker := model.DeleteTopicPath("t")
+	r := newRig(t)
+	r.OperatorWrites([]string{model.ReassignPartitionsPath}, true)
+	r.OperatorWrites([]string{marker}, false)
+	wantEqual(t, "stepped", r.Stepped(), nil)
+	r.OperatorWrites([]string{marker}, true)
+	r.Disown(model.TopicConfigPath("t"))
+	if stepped := r.Stepped(); stepped == nil || !stepped.Own {
+		t.Errorf("the stepped deletion is %+v", stepped)
+	}
+	r.Disown(marker)
+	wantEqual(t, "stepped without its marker", r.Stepped(), nil)
+}
+
+func TestSteppedDeletionIsCarriedOutUnlessADropIsDue(t *testing.T) {
+	r := steppedUpTo(t, stateWrite)
+	wantEqual(t, "carried out", r.CarryOutStepped() != nil, true)
+	wantEqual(t, "still stepped", r.HasStepped(), false)
+
+	r = steppedUpTo(t, stateWrite)
+	r.Release(hold.Unattended)
+	wantEqual(t, "carried out", r.CarryOutStepped(), nil)
+	r.run()
+	r.wantState(1, 1, 2, 3)
+}
+
+func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
+	r := steppedUpTo(t, "begin")
+	askMove(r)
+	wantEqual(t, "what", r.request().What, "the deletion of t")
+}
+
+func TestKeyIsNeededOnlyToEraseATopic(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 4)
+	r.mark("t")
+	r.holdAt(stateWrite)
+	wantEqual(t, "between the erasures", r.NeedsKey(true), false)
+	r.markStepped("u")
+	r.holdAt(beforeLogsGo)
+	wantEqual(t, "a client's deletion, at full speed", r.NeedsKey(false), false)
+	wantEqual(t, "a client's deletion, step by step", r.NeedsKey(true), true)
+	r.holdAt("end")
+	wantEqual(t, "after the erasures", r.NeedsKey(true), false)
+
+	r = newRig(t)
+	completeMove(r)
+	r.holdAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
+	wantEqual(t, "the old replica of a move", r.NeedsKey(true), false)
+}
+
+func TestOneKeyErasesAllLogsOfAPhase(t *testing.T) {
+	r := steppedUpTo(t, "move replica")
+	wantEqual(t, "a replica only stops", r.NeedsKey(true), false)
+	r.holdAt(beforeLogsGo)
+	r.PermitErasure()
+	r.holdAt("send")
+	wantEqual(t, "a second key is needed", r.NeedsKey(true), false)
+}

@@ -3,6 +3,7 @@ package hold_test
 import (
 	"testing"
 
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -24,4 +25,46 @@ func TestDelayedRequestIsNamed(t *testing.T) {
 			t.Errorf("%T: got %q, want %q", request, got, want)
 		}
 	}
+}
+
+func TestDelayedRequestIsNeverTheOperators(t *testing.T) {
+	r := newRig(t)
+	r.move(1|hold.OperatorRequestBit, 4)
+	r.markStepped("t")
+	r.holdAt("begin")
+	wantPhrase(t, "delayed", r.DelayedRequest(), "")
+}
+
+func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
+	r := newRig(t)
+	r.mark("t")
+	r.holdAt(stateWrite)
+	wantPhrase(t, "delayed", r.DelayedRequest(), "to delete t")
+}
+
+func TestHoldIsForTheOperatorUntilTheControllerRunsFreely(t *testing.T) {
+	r := newRig(t)
+	r.move(1|hold.OperatorRequestBit, 4)
+	r.holdAt("begin")
+	r.abandon()
+	wantEqual(t, "after a drop by key", r.IsForOperator(), true)
+	r.move(2, 4)
+	r.end(hold.ByKey)
+	wantEqual(t, "after the hold", r.IsForOperator(), false)
+}
+
+func TestISRChangeIsUrgentUnlessItsTopicIsBeingDeleted(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 1)
+	r.mark("t")
+	r.holdAt(stateWrite)
+	for tp, urgent := range map[model.TopicPartition]bool{t0: false, u0: true} {
+		for _, entry := range []model.AlterPartitionEntry{{TopicPartition: tp}, {TopicID: r.engine.View().Topic(tp.Topic).ID}} {
+			event := &model.AlterPartitionReceived{Request: &model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}}}
+			wantEqual(t, "a request for "+tp.Topic, r.ChangesLiveISR(event), urgent)
+		}
+		r.put(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tp}))
+		wantEqual(t, "a notification for "+tp.Topic, r.ChangesLiveISR(&model.IsrChangeNotification{}), urgent)
+	}
+	wantEqual(t, "an unknown notification", newRig(t, withoutZnodes).ChangesLiveISR(&model.IsrChangeNotification{}), true)
 }

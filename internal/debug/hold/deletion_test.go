@@ -1,0 +1,133 @@
+package hold_test
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+func TestDeletionCanBeAbandonedUntilALogIsDeleted(t *testing.T) {
+	r := newRig(t)
+	r.mark("t")
+	for _, next := range []string{"begin", "move partition", beforeLogsGo, "send to broker 1 StopReplica"} {
+		r.holdAt(next)
+		held := r.request()
+		wantEqual(t, next, held.Withdrawal.Deletions, []string{"t"})
+		wantPhrase(t, next, held.Returns, "The request is removed")
+		wantEqual(t, next+": own", held.Own, false)
+	}
+	for _, next := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
+		r.holdAt(next)
+		wantPhrase(t, next, r.request().TooLate, "brokers have been told to delete the logs")
+	}
+}
+
+func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 1)
+	r.create("v", 1)
+	r.mark("t", "typo", "u", "v")
+	r.holdAt(beforeLogsGo)
+	wantEqual(t, "what", r.request().What, "the deletion of 3 topics")
+	wantPhrase(t, "returns", r.request().Returns, "t, u, v")
+	r.kill(1)
+	r.notice()
+	wantPhrase(t, "cost", r.Outdated().Cost, "some logs of 3 topics")
+}
+
+func TestDeletionOfAnOfflineTopicCanBeAbandoned(t *testing.T) {
+	r := newRig(t)
+	r.loseISR()
+	r.mark("t")
+	r.holdAt("move partition")
+	wantPhrase(t, "too late", r.request().TooLate, "")
+}
+
+func TestDeletionOfAnEarlierTermIsJudgedByItsStates(t *testing.T) {
+	for lostAt, tooLate := range map[string]string{"begin": "", beforeLogsGo: "an earlier controller may have"} {
+		r := newRig(t)
+		r.mark("t")
+		r.holdAt(lostAt)
+		r.remove(model.ControllerPath)
+		r.notice()
+		r.Release(hold.ByLosingRole)
+		r.holdAt("begin Reelect")
+		r.holdAt("move replica")
+		wantPhrase(t, lostAt, r.request().TooLate, tooLate)
+	}
+}
+
+func TestRescuePromisesTheFormerLeadersOnlyIfNoBrokerHasGone(t *testing.T) {
+	r := steppedUpTo(t, beforeLogsGo)
+	wantPhrase(t, "returns", r.request().Returns, "former leaders")
+	r.restart(1)
+	wantEqual(t, "promised after a restart", strings.Contains(r.request().Returns, "former leaders"), false)
+	r.abandon()
+	r.wantState(2, 2, 3)
+}
+
+func TestRescueRestoresWhatTheFirstSuccessfulWriteReplaced(t *testing.T) {
+	r := steppedUpTo(t, stateWrite)
+	shrunk := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 3}}, ControllerEpoch: 1}
+	r.put(model.TopicPartitionStatePath(t0), model.EncodePartitionState(shrunk)) // so the held write fails
+	r.holdAt(beforeLogsGo)
+	r.abandon()
+	r.wantState(1, 1, 3)
+}
+
+func TestDeletionThatResumesComesBeforeQueuedRequests(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 1)
+	r.kill(3)
+	r.mark("t")
+	r.run()
+	r.start(3)
+	r.holdAt("move replica t-0@3 OfflineReplica -> ReplicaDeletionStarted")
+	r.moveAll(1, moveTo(u0, 2))
+	wantEqual(t, "what", r.request().What, "the deletion of t")
+	r.remove(model.DeleteTopicPath("t"))
+	r.wantCurrent() // the other brokers have deleted their logs
+}
+
+func TestDeletionAfterARescueStartsAfresh(t *testing.T) {
+	r := steppedUpTo(t, beforeLogsGo)
+	r.abandon()
+	r.mark("t")
+	r.holdAt("move partition")
+	wantPhrase(t, "lost", r.request().Lost, "")
+}
+
+func TestDeletionIsAcceptedOnlyByASuccessForItsTopic(t *testing.T) {
+	r := newRig(t)
+	r.mark("t")
+	r.holdAt("move partition")
+	r.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
+		{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut},
+		{TopicOrID: model.TopicOrID{Topic: "u"}},
+	}}})
+	wantEqual(t, "told yes", strings.Contains(r.request().Done, saysToldYes), false)
+}
+
+func TestDeletionIsNotHeldByTheEventThatHaltsIt(t *testing.T) {
+	r := newRig(t)
+	r.mark("t")
+	r.runTo("move partition")
+	r.kill(3)
+	r.runTo("end BrokerChange")
+	r.wantNoRequest()
+}
+
+func TestDeletionInAFailoverComesAfterItsElections(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 4)
+	r.remove(model.ControllerPath)
+	r.mark("u")
+	r.kill(1)
+	r.holdAt("elect t-0")
+	r.holdAt(stateWrite)
+	r.wantUnwritten("the offline election of t-0")
+	r.holdAt("move partition u-0")
+	wantEqual(t, "states to restore", r.request().Withdrawal.Leaders, nil)
+}

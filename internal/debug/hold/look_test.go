@@ -1,0 +1,116 @@
+package hold_test
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+func afterHeldDeath(t *testing.T) *rig {
+	r := newRig(t)
+	r.held = true
+	r.kill(4)
+	r.notice()
+	return r
+}
+
+func TestLooksArePaced(t *testing.T) {
+	r := afterHeldDeath(t)
+	look, wait := r.NextLook(r.now)
+	if look != nil || wait <= 0 {
+		t.Fatalf("right after a look: %+v in %v", look, wait)
+	}
+	r.now = r.now.Add(wait)
+	look, _ = r.NextLook(r.now)
+	if look == nil {
+		t.Fatal("no look is due after the wait")
+	}
+	second, _ := r.NextLook(r.now)
+	wantEqual(t, "while one is under way", second, nil)
+	look.Read(r.world.Perform)
+	r.Saw(look, r.now)
+
+	r.held = false
+	look, _ = r.NextLook(r.now.Add(time.Hour))
+	wantEqual(t, "without a hold", look, nil)
+	r.Release(hold.ByKey)
+	if look, _ := r.NextLook(r.now); look == nil {
+		t.Error("a step waits for a look that is not due")
+	}
+}
+
+func TestLookIsNotNeededWhileNothingIsWatched(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	look, _ := r.NextLook(r.now.Add(time.Hour))
+	wantEqual(t, "the look", look, nil)
+}
+
+func TestLookThatBeganBeforeAChangeIsIgnored(t *testing.T) {
+	r := afterHeldDeath(t)
+	r.start(5)
+	look, _ := r.NextLook(r.now.Add(time.Second))
+	look.Read(r.world.Perform)
+	r.kill(3)
+	r.notice()
+	r.Saw(look, r.now)
+	wantEqual(t, "verdict", r.Judge(), hold.Wait)
+	wantEqual(t, "brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+}
+
+func TestLookThatFailsTakesNoBrokerForGone(t *testing.T) {
+	for name, c := range map[string]struct {
+		op     model.OpKind
+		result model.Result
+	}{
+		"the list":          {model.OpChildren, model.Result{Code: model.CodeConnectionLoss}},
+		"all registrations": {model.OpGet, model.Result{Code: model.CodeConnectionLoss}},
+		"one registration":  {model.OpGet, model.Result{Ops: []model.OpResult{{}, {Code: model.CodeNoAuth}, {}}}},
+	} {
+		r := afterHeldDeath(t)
+		r.world.Fault = func(call *model.Call) *model.Result {
+			if call.Ops[0].Kind == c.op {
+				return &c.result
+			}
+			return nil
+		}
+		r.wantGone(4)
+		wantEqual(t, name+": verdict", r.Judge(), hold.Wait)
+		wantEqual(t, name+": last known", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+	}
+}
+
+func TestLookLeavesOutWhatIsNoRegistration(t *testing.T) {
+	r := afterHeldDeath(t)
+	r.world.Fault = func(call *model.Call) *model.Result {
+		if call.Ops[0].Kind == model.OpChildren {
+			return &model.Result{Ops: []model.OpResult{{Children: []string{"1", "2", "3", "4", "typo"}}}}
+		}
+		wantEqual(t, "registrations read", len(call.Ops), 4)
+		return nil
+	}
+	r.notice()
+	wantEqual(t, "registered", slices.Sorted(maps.Keys(r.Registered())), []int32{1, 2, 3})
+}
+
+func TestLookIsAwaitedFromTheFirstSignOfADeath(t *testing.T) {
+	r := newRig(t)
+	askPreferred(r)
+	r.holdAt(stateWrite)
+	r.accept(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+	wantEqual(t, "verdict", r.Judge(), hold.Wait)
+}
+
+func TestLookIsRepeatedOnceTheControllerHasListedTheBrokers(t *testing.T) {
+	r := afterHeldDeath(t)
+	for _, want := range []hold.Verdict{hold.Wait, hold.Proceed} { // after the list, and after the registrations
+		r.holdAt("call")
+		step := r.engine.At()
+		r.Take(step, r.perform(step))
+		wantEqual(t, "after "+step.String(), r.Judge(), want)
+	}
+}
