@@ -6,24 +6,19 @@ import (
 	"kstate/model"
 )
 
-// watchGroups are all watches that a controller can have, with the events that they lead
-// to. They are in the order in which a failover sets them.
-var watchGroups = []struct {
-	kind         model.ZnodeKind
-	path, events string
-	child        bool
-}{
-	{model.ControllerZnode, model.ControllerPath, "ControllerChange, Reelect", false},
-	{model.BrokerIDsZnode, model.BrokerIDsPath, "BrokerChange", true},
-	{model.TopicsZnode, model.TopicsPath, "TopicChange", true},
-	{model.DeleteTopicsZnode, model.DeleteTopicsPath, "TopicDeletion", true},
-	{model.LogDirEventsZnode, model.LogDirEventNotificationPath, "LogDirEventNotification", true},
-	{model.IsrChangesZnode, model.IsrChangeNotificationPath, "IsrChangeNotification", true},
-	{model.PreferredReplicaElectionZnode, model.PreferredReplicaElectionPath, "ReplicaLeaderElection", false},
-	{model.ReassignPartitionsZnode, model.ReassignPartitionsPath, "ZkPartitionReassignment", false},
-	{model.TopicZnode, model.TopicPath("<topic>"), "PartitionModifications", false},
-	{model.BrokerZnode, model.BrokerIDsPath + "/<id>", "BrokerModifications", false},
-	{model.PartitionStateZnode, model.TopicPartitionsPath("<topic>") + "/<n>/state", "PartitionReassignmentIsrChange", false},
+// watchedKinds are all znodes that a controller can watch, in the order in which a failover sets the watches.
+var watchedKinds = []model.ZnodeKind{
+	model.ControllerZnode,
+	model.BrokerIDsZnode,
+	model.TopicsZnode,
+	model.DeleteTopicsZnode,
+	model.LogDirEventsZnode,
+	model.IsrChangesZnode,
+	model.PreferredReplicaElectionZnode,
+	model.ReassignPartitionsZnode,
+	model.TopicZnode,
+	model.BrokerZnode,
+	model.PartitionStateZnode,
 }
 
 // Term lists the settings and watches of this controller. Watches are counted by group,
@@ -44,9 +39,11 @@ func (e *Engine) Term() *model.Term {
 	if on := c.Fix.String(); on != "" {
 		out.Settings = append(out.Settings, "--fix "+on)
 	}
-	for _, g := range watchGroups {
-		if n := e.watching[g.kind]; n > 0 {
-			out.Watches = append(out.Watches, model.WatchGroup{Path: g.path, Child: g.child, Events: g.events, Count: n})
+	for _, kind := range watchedKinds {
+		if n := e.watching[kind]; n > 0 {
+			group := kind.Watch()
+			group.Count = n
+			out.Watches = append(out.Watches, group)
 		}
 	}
 	return out

@@ -284,13 +284,26 @@ type Znode struct {
 	Err     string // why it could not be read
 }
 
-// Inspection is what the inspector shows of the chosen subject: its znodes at a time. The
-// rest comes from the frame's View.
+// Inspection is the answer to the command Inspect.
 type Inspection struct {
 	Subject Subject
-	Znodes  []Znode
+	Znodes  []Znode  // of the subject
 	Dirs    []LogDir // of a lab's broker
 	At      int64
+
+	// The other fields are set only for Inspect.Tree. They name a row of the inspector's tree by its path.
+
+	// Now is the moment that was inspected, which may be a little older than the frame. Before is the one before the
+	// last step, or nil if that is not known. Their znodes have no secrets.
+	Now, Before *Moment
+	Record      int    // the one that follows Now
+	Since       int64  // the time of Before, in ms since 1970
+	NoZnodes    string // why Now has none
+	// Changed lists the children in or below which the two moments differ, for the rows that take long to compare.
+	Changed map[string][]string
+	Find    string   // as in the command
+	Found   []string // the first rows that match it
+	Matches int      // how many there are in all
 }
 
 // Term is what a controller knows besides the cluster.
@@ -486,8 +499,8 @@ type Frame struct {
 
 	Inspection  *Inspection
 	Explanation *Explanation // see the command Explain; nil until it is ready
-	StepZnodes  *StepZnodes
-	Forecast    *Forecast // of the paused step; nil until it is ready
+	StepZnodes  *StepZnodes  // is not used: Forecast has the writes of the next step
+	Forecast    *Forecast    // of the paused step; nil until it is ready
 	Preview     *ElectionPreview
 	Drop        *DropPlan     // for PreviewDrop, or else for an outdated step in control mode; nil until it is ready
 	Plan        *Plan         // the last one; nil before the first
@@ -509,7 +522,7 @@ type Frame struct {
 	Copying    string         // how far such a copy is, while it is being made; Rehearse without On cancels it
 	ForkedAt   int            // the record of the Original before which the copy was made
 	ForkedView *View          // the View of the Original then
-	Znodes     Znodes         // for such a copy; nil in the past, or if the controller is not kstate's own
+	Znodes     Znodes         // at the time of View; nil in the past, or if they are not known
 	// Term is nil if the controller is not kstate's own.
 	Term *Term
 }

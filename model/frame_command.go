@@ -93,7 +93,12 @@ type (
 		Scope    Scope
 	}
 	// Inspect chooses what the inspector shows.
-	Inspect struct{ Subject Subject }
+	Inspect struct {
+		Subject Subject
+		Tree    bool   // also asks for all of the controller's memory and all znodes, and for what the last step has changed
+		Grain   Grain  // the size of that step; 0 for EffectGrain
+		Find    string // a text to search the tree for
+	}
 	// Explain chooses what Frame.Explanation explains; NoSubject ends it.
 	Explain struct{ Subject Subject }
 	// AskBrokers starts or stops asking the brokers; see Frame.Asking.

@@ -1,0 +1,18 @@
+package model
+
+var watchGroups = map[ZnodeKind]WatchGroup{
+	ControllerZnode:               {Path: ControllerPath, Events: "ControllerChange, Reelect"},
+	BrokerIDsZnode:                {Path: BrokerIDsPath, Child: true, Events: "BrokerChange"},
+	TopicsZnode:                   {Path: TopicsPath, Child: true, Events: "TopicChange"},
+	DeleteTopicsZnode:             {Path: DeleteTopicsPath, Child: true, Events: "TopicDeletion"},
+	LogDirEventsZnode:             {Path: LogDirEventNotificationPath, Child: true, Events: "LogDirEventNotification"},
+	IsrChangesZnode:               {Path: IsrChangeNotificationPath, Child: true, Events: "IsrChangeNotification"},
+	PreferredReplicaElectionZnode: {Path: PreferredReplicaElectionPath, Events: "ReplicaLeaderElection"},
+	ReassignPartitionsZnode:       {Path: ReassignPartitionsPath, Events: "ZkPartitionReassignment"},
+	TopicZnode:                    {Path: TopicPath("<topic>"), Events: "PartitionModifications"},
+	BrokerZnode:                   {Path: BrokerIDsPath + "/<id>", Events: "BrokerModifications"},
+	PartitionStateZnode:           {Path: TopicPartitionsPath("<topic>") + "/<n>/state", Events: "PartitionReassignmentIsrChange"},
+}
+
+// Watch describes the watch that a controller sets on such a znode, without a Count. It is zero if there is none.
+func (k ZnodeKind) Watch() WatchGroup { return watchGroups[k] }
