@@ -116,3 +116,29 @@ func (c *children) without(gen uint64, name string) *children {
 	c.many.Remove(gen, name)
 	return c
 }
+
+// NameAfter returns the name of the next child, or with "" that of the first. It returns "" if there is none.
+func (n *Node) NameAfter(name string) (next string) {
+	switch c := n.kids; {
+	case c == nil:
+	case c.many != nil:
+		next, _, _ = c.many.After(name)
+	case c.name > name:
+		next = c.name
+	}
+	return next
+}
+
+// NameBefore returns the name of the previous child, or with "" that of the last. It returns "" if there is none.
+func (n *Node) NameBefore(name string) (previous string) {
+	switch c := n.kids; {
+	case c == nil:
+	case c.many != nil && name == "":
+		previous, _, _ = c.many.Last()
+	case c.many != nil:
+		previous, _, _ = c.many.Before(name)
+	case c.name < name || name == "":
+		previous = c.name
+	}
+	return previous
+}
