@@ -36,7 +36,7 @@ func dropSecrets(t *znodes.Tree) (dropped int) {
 				dropped++
 			}
 		}
-		if mayHaveSecrets(n) && !below(model.ConfigPath, path) {
+		if beginsCluster(path, n) {
 			root = whole
 		}
 		for name, child := range n.Children() {
@@ -46,6 +46,29 @@ func dropSecrets(t *znodes.Tree) (dropped int) {
 	before := t.Fork()
 	visit("", "", before.Find("/"))
 	return dropped
+}
+
+// PathInCluster returns the path of a znode in the nearest cluster above it, which decides what in it is secret.
+func PathInCluster(t *znodes.Tree, whole string) string {
+	root := 0 // the length of that cluster's chroot
+	end := 0
+	n := t.Find("/")
+	for name := range strings.SplitSeq(strings.TrimPrefix(whole, "/"), "/") {
+		if n == nil {
+			break
+		}
+		if beginsCluster(whole[root:end], n) {
+			root = end
+		}
+		n = n.Child(name)
+		end += len("/") + len(name)
+	}
+	return whole[root:]
+}
+
+// beginsCluster takes the node's path in the cluster above it. Below /config, users choose the names.
+func beginsCluster(path string, n *znodes.Node) bool {
+	return mayHaveSecrets(n) && !below(model.ConfigPath, path)
 }
 
 // mayHaveSecrets finds the root of a cluster, also if little is left of it.
