@@ -24,6 +24,9 @@ func (o *Observer) sendFrame() {
 		o.shownTree.Store(new(o.tree.Fork()))
 	}
 	f := o.frame()
+	if o.conn.isLoaded() {
+		f.Znodes = o.shownTree.Load()
+	}
 	o.out.noteFrameSent()
 	select {
 	case <-o.frames:
