@@ -5,7 +5,7 @@ package tidy
 var groups = []string{"app", "debug", "logs", "ops", "lab", "diagnose", "cluster", "config", "kafka", "zk"}
 
 // foundation are the packages below all groups.
-var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay", "internal/oserr", "internal/shell"}
+var foundation = []string{"model", "engine", "zkwatch", "internal/clock", "internal/query", "internal/statetree", "internal/spell", "internal/cow", "internal/jsonout", "internal/term", "internal/userfile", "internal/filelock", "internal/limit", "internal/progress", "internal/permute", "internal/spool", "internal/relay", "internal/oserr", "internal/shell"}
 
 // rule says what the non-test files of a package may import in addition to the standard
 // library. For test files, see TestTestsDoNotImportUpwards.
@@ -27,7 +27,8 @@ var packages = map[string]rule{
 	"engine":  {own: []string{"model", "internal/cow", "internal/permute"}},
 	"zkwatch": {own: []string{"model", "internal/cow", "internal/oserr", "internal/progress"}, modules: []string{zookeeper}},
 	"ui": {own: []string{"model", "internal/query", "internal/term", "ui/internal/canvas", "ui/internal/graph", "ui/internal/story",
-		"ui/internal/words", "ui/internal/facts", "ui/internal/dump", "ui/internal/narration", "ui/internal/panes", "ui/internal/compare"}, modules: []string{
+		"ui/internal/words", "ui/internal/facts", "ui/internal/dump", "ui/internal/narration", "ui/internal/panes", "ui/internal/compare",
+		"ui/internal/inspect", "internal/statetree"}, modules: []string{
 		"charm.land/bubbletea/v2", "charm.land/bubbles/v2", "charm.land/lipgloss/v2",
 		"github.com/alecthomas/chroma/v2", "github.com/sahilm/fuzzy",
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/colorprofile", // what lipgloss itself measures and colours with
@@ -40,24 +41,26 @@ var packages = map[string]rule{
 	"ui/internal/dump":      {own: []string{"model", "ui/internal/canvas", "ui/internal/graph", "ui/internal/words"}, modules: []string{"github.com/alecthomas/chroma/v2"}},
 	"ui/internal/narration": {own: []string{"model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/story", "ui/internal/words"}},
 	"ui/internal/panes":     {own: []string{"internal/query", "internal/term", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/graph", "ui/internal/narration", "ui/internal/story", "ui/internal/words"}},
+	"ui/internal/inspect":   {own: []string{"internal/statetree", "model", "ui/internal/canvas", "ui/internal/dump", "ui/internal/facts", "ui/internal/words"}},
 	"ui/internal/compare":   {own: []string{"model"}},
 	"cmd/kstate":            {own: []string{"internal/cli"}},
 	"internal/cli":          {anything: true},
 
-	"internal/permute":  {},
-	"internal/spell":    {},
-	"internal/shell":    {},
-	"internal/oserr":    {},
-	"internal/spool":    {},
-	"internal/relay":    {},
-	"internal/clock":    {},
-	"internal/cow":      {},
-	"internal/progress": {own: []string{"model"}},
-	"internal/limit":    {},
-	"internal/filelock": {modules: []string{"golang.org/x/sys"}},
-	"internal/userfile": {own: []string{"internal/filelock", "internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
-	"internal/jsonout":  {own: []string{"model"}},
-	"internal/query":    {own: []string{"model", "internal/limit", "internal/spell"}, modules: []string{"github.com/expr-lang/expr"}},
+	"internal/permute":   {},
+	"internal/spell":     {},
+	"internal/shell":     {},
+	"internal/oserr":     {},
+	"internal/spool":     {},
+	"internal/relay":     {},
+	"internal/clock":     {},
+	"internal/cow":       {},
+	"internal/progress":  {own: []string{"model"}},
+	"internal/limit":     {},
+	"internal/filelock":  {modules: []string{"golang.org/x/sys"}},
+	"internal/userfile":  {own: []string{"internal/filelock", "internal/limit", "internal/progress"}, modules: []string{"github.com/klauspost/compress", "golang.org/x/text"}},
+	"internal/statetree": {own: []string{"model"}},
+	"internal/jsonout":   {own: []string{"model"}},
+	"internal/query":     {own: []string{"model", "internal/limit", "internal/spell"}, modules: []string{"github.com/expr-lang/expr"}},
 	"internal/term": {own: []string{"model", "internal/progress"}, modules: []string{
 		"github.com/charmbracelet/colorprofile",                              // which colours a terminal has
 		"github.com/charmbracelet/x/ansi", "github.com/charmbracelet/x/term", // what Bubble Tea itself restores the terminal with

@@ -1,0 +1,90 @@
+package statetree
+
+import (
+	"iter"
+
+	"kstate/model"
+)
+
+// Tree has the rows of a moment, and those that the last step has removed. It is for one goroutine.
+type Tree struct {
+	// Pinned is a row that is listed even if it does not exist, so that a cursor can stay on it.
+	Pinned ID
+
+	now     *moment
+	before  *moment             // nil if it is not known
+	changed map[string][]string // see model.Inspection.Changed
+	changes map[ID]Change       // that have been asked for
+	indexes bool                // adds to changed
+}
+
+// New returns the tree of an inspection that has a moment. Without an inspection, it has only the frame's memory.
+func New(f *model.Frame, in *model.Inspection) *Tree {
+	if in == nil {
+		return &Tree{now: newMoment(f, &model.Moment{View: f.View, Controller: f.Controller})}
+	}
+	t := &Tree{now: newMoment(f, in.Now), changed: in.Changed, changes: map[ID]Change{}}
+	if in.Before != nil {
+		t.before = newMoment(f, in.Before)
+	}
+	return t
+}
+
+// Has reports whether a row exists now.
+func (t *Tree) Has(id ID) bool { return t.now.has(id) }
+
+// IsKnown is false for all rows of the memory, or all znodes, if the moment lacks them.
+func (t *Tree) IsKnown(id ID) bool {
+	if id.IsZnode() {
+		return t.now.znodes != nil
+	}
+	return !t.now.unaware
+}
+
+// First returns the child of a row that one meets first in a direction, or Root if it has none.
+func (t *Tree) First(parent ID, d Direction) ID { return t.nextChild(parent, "", d) }
+
+// Sibling returns the next row with the same parent, or Root if there is none.
+func (t *Tree) Sibling(id ID, d Direction) ID { return t.nextChild(id.Parent(), id.key(), d) }
+
+// Children yields the children of a row.
+func (t *Tree) Children(parent ID) iter.Seq[ID] {
+	return func(yield func(ID) bool) {
+		for id := t.First(parent, Down); id != Root && yield(id); {
+			id = t.Sibling(id, Down)
+		}
+	}
+}
+
+func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
+	nearest := t.now.children(parent).Next(from, d)
+	consider := func(c Children) {
+		key := c.Next(from, d)
+		if key != "" && key != nearest && (nearest == "" || parent.isBeyond(nearest, key, d)) {
+			nearest = key
+		}
+	}
+	if t.IsCompared(parent) {
+		consider(t.before.children(parent))
+	}
+	for id := t.Pinned; len(id) > len(parent); id = id.Parent() {
+		if id.Parent() == parent {
+			consider(few{parent, []string{id.key()}})
+		}
+	}
+	if nearest == "" {
+		return Root
+	}
+	return parent.child(nearest)
+}
+
+// Summary is the value of a row that exists, in a few words.
+func (t *Tree) Summary(id ID) string {
+	switch {
+	case !t.IsKnown(id):
+		return unknown
+	case id.IsZnode():
+		return t.now.znodeSummary(id)
+	}
+	return t.now.summary(id)
+}

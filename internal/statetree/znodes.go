@@ -1,0 +1,80 @@
+package statetree
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"unicode/utf8"
+
+	"kstate/model"
+)
+
+// Znode is one with all that is known about it.
+type Znode struct {
+	model.Znode
+	Masked bool
+	Change Change
+	Former model.Znode // if it is Modified or Removed
+}
+
+// Znode takes a row that IsKnown.
+func (t *Tree) Znode(id ID) Znode {
+	path := string(id)
+	z := Znode{Znode: t.now.znodes.Znode(path), Masked: t.now.znodes.IsMasked(path), Change: t.Change(id)}
+	if z.Change != Unchanged {
+		z.Former = t.before.znodes.Znode(path)
+	}
+	return z
+}
+
+// IsImplied reports whether a znode was never read, and is known only as the parent of others.
+func IsImplied(z *model.Znode) bool { return z.Data == nil && z.Stat.Czxid == 0 && z.Stat.Ctime == 0 }
+
+// isSameZnode allows for a missing zxid: of a znode that the controller has just created, a mirror learns it later.
+func isSameZnode(a, b model.Znode) bool {
+	wasReplaced := a.Stat.Czxid != b.Stat.Czxid && a.Stat.Czxid != 0 && b.Stat.Czxid != 0
+	return !wasReplaced && a.Stat.Version == b.Stat.Version && a.Err == b.Err && bytes.Equal(a.Data, b.Data)
+}
+
+// shortData is the most bytes that a row quotes. The details have all.
+const shortData = 512
+
+// znodeValues has each field of a short JSON object.
+func znodeValues(z model.Znode) (v values) {
+	var object map[string]json.RawMessage
+	if len(z.Data) <= shortData && json.Unmarshal(z.Data, &object) == nil {
+		for _, name := range slices.Sorted(maps.Keys(object)) {
+			v.add(name, string(object[name]))
+		}
+	} else {
+		v.add("data", dataText(z.Data))
+	}
+	v.addIf(z.Err != "", "unreadable", z.Err)
+	v.add("dataVersion", itoa(z.Stat.Version))
+	v.addIf(z.Stat.Czxid != 0, "cZxid", fmt.Sprintf("%#x", z.Stat.Czxid))
+	return v
+}
+
+func dataText(data []byte) string {
+	if len(data) > shortData || !utf8.Valid(data) {
+		return model.Plural(len(data), "byte")
+	}
+	return string(data)
+}
+
+func (m *moment) znodeSummary(id ID) string {
+	switch z := m.znodes.Znode(string(id)); {
+	case z.Err != "":
+		return "cannot be read"
+	case id != ZooKeeper && IsImplied(&z):
+		return "in part"
+	case len(z.Data) > 0 || z.Stat.NumChildren == 0:
+		return dataText(z.Data)
+	case z.Stat.NumChildren == 1:
+		return "1 child"
+	default:
+		return itoa(z.Stat.NumChildren) + " children"
+	}
+}
