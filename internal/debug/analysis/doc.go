@@ -1,5 +1,5 @@
 // Package analysis works out what a screen shows beyond its frame: the findings, the answer to "why?",
-// the znodes of the inspector, and the preview of an election. A Worker does that in the background,
+// the tree of the inspector, and the preview of an election. A Worker does that in the background,
 // from a frame and a snapshot of the cluster, in the same way for every mode and for present and past.
 // It reads nothing from ZooKeeper. A Poller asks the brokers, so that the snapshots of the present can
 // have their answers.

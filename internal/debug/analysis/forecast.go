@@ -23,10 +23,12 @@ func (w *Worker) PreviewStep(c model.PreviewStep) {
 	w.wake(true)
 }
 
-// holdsStep reports whether a frame is paused before a step of kstate's own controller.
-func holdsStep(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil && !f.Mode.Beside() }
+// holdsStep reports whether the present is paused before a step of kstate's own controller.
+func holdsStep(f *model.Frame) bool {
+	return f.Past == nil && f.Run == model.Paused && f.At != nil && !f.Mode.Beside()
+}
 
-// updateForecast works out what the held step overwrites and, in the present, all that one key would do.
+// updateForecast works out all that one key would do.
 func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	f := j.frame
 	basis := forecastBasis{step: model.StepBy{Grain: cmp.Or(j.grain, model.EffectGrain), Position: f.Position}, records: f.History.End()}
@@ -38,34 +40,12 @@ func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	if basis == j.forecastBasis {
 		return
 	}
-	overwritten := overwrites(f, s.reader(f))
-	var forecast *model.Forecast
-	if f.Past == nil {
-		if tree != nil && IsMirrored(f) {
-			CatchUp(tree, f.History, f.History.End(), f.Now, f.Connection.Session)
-		}
-		forecast = debugger.Forecast(f, basis.step.Grain, tree)
+	if tree != nil && IsMirrored(f) {
+		CatchUp(tree, f.History, f.History.End(), f.Now, f.Connection.Session)
 	}
+	forecast := debugger.Forecast(f, basis.step.Grain, tree)
 	w.publish(j, func(newest *job) {
-		newest.answers.StepZnodes = overwritten
 		newest.answers.Forecast = forecast
 		newest.forecastBasis = basis
 	})
-}
-
-const mostOverwrites = 32
-
-// overwrites lists the first writes of the held step, each with its znode as it is. It is nil if the step is no write.
-func overwrites(f *model.Frame, read func(path string) model.Znode) *model.StepZnodes {
-	call, ok := f.At.(*model.Call)
-	if !ok || !call.Writes() {
-		return nil
-	}
-	out := &model.StepZnodes{Position: f.Position}
-	for _, op := range call.Ops {
-		if op.Kind.Writes() && len(out.Changes) < mostOverwrites {
-			out.Changes = append(out.Changes, model.ZnodeChange{Op: op, Before: read(op.Path)})
-		}
-	}
-	return out
 }

@@ -3,7 +3,6 @@ package analysis
 import (
 	"cmp"
 	"errors"
-	"reflect"
 	"slices"
 
 	"kstate/engine"
@@ -15,7 +14,7 @@ import (
 // lookUp gives the answers that need no rules: they only read znodes.
 func (w *Worker) lookUp(j *job) {
 	f := j.frame
-	inspects := j.Inspect.Kind != model.NoSubject
+	inspects := j.Inspect != model.Inspect{}
 	previews := j.election != nil && j.answers.Preview == nil
 	hasPreview := j.answers.Preview != nil && f.Asking != nil
 	plansLeaders := j.leaders != nil && j.answers.Leaders == nil
@@ -26,9 +25,6 @@ func (w *Worker) lookUp(j *job) {
 	s := w.snapshot(f)
 	if errors.Is(s.Err, ErrLoading) {
 		return
-	}
-	if inspects {
-		w.updateInspection(j, &s)
 	}
 	if previews || hasPreview && j.previewedWith != s.Brokers.At {
 		w.updatePreview(j, &s)
@@ -46,6 +42,9 @@ func (w *Worker) lookUp(j *job) {
 	}
 	if holdsStep(f) {
 		w.updateForecast(j, &s)
+	}
+	if inspects { // last, because no decision waits for it
+		w.updateInspection(j, &s)
 	}
 }
 
@@ -109,26 +108,6 @@ func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartitio
 		all[r.TopicPartition] = ends
 	}
 	return all
-}
-
-// updateInspection keeps the last inspection if nothing has changed: the screen decodes each new one.
-func (w *Worker) updateInspection(j *job, s *Snapshot) {
-	in := &model.Inspection{Subject: j.Inspect, At: j.frame.Now}
-	read := s.reader(j.frame)
-	for _, path := range j.Inspect.Paths() {
-		in.Znodes = append(in.Znodes, read(path))
-	}
-	if s.Disk != nil && j.Inspect.Kind == model.BrokerSubject {
-		in.Dirs = s.Disk(j.Inspect.Broker)
-	}
-	if last := j.answers.Inspection; last != nil && reflect.DeepEqual(last.Znodes, in.Znodes) && reflect.DeepEqual(last.Dirs, in.Dirs) {
-		return
-	}
-	w.publish(j, func(newest *job) {
-		if newest.Inspect == in.Subject {
-			newest.answers.Inspection = in
-		}
-	})
 }
 
 func preview(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {

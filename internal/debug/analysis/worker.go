@@ -17,7 +17,8 @@ const (
 
 // Subjects are what the operator has chosen. The zero value asks only for findings.
 type Subjects struct {
-	Inspect, Explain model.Subject
+	Inspect model.Inspect
+	Explain model.Subject
 }
 
 // Answers belong to the moment and the subjects that were submitted last. Each is nil until it is ready.
@@ -28,7 +29,6 @@ type Answers struct {
 	Preview     *model.ElectionPreview
 	Leaders     *model.LeaderPlan
 	Drop        *model.DropPlan
-	StepZnodes  *model.StepZnodes
 	Forecast    *model.Forecast
 }
 
@@ -39,7 +39,6 @@ func (a Answers) Attach(f *model.Frame) {
 	if a.Drop != nil && a.Drop.Command.Position == f.Position {
 		f.Drop = a.Drop
 	}
-	f.StepZnodes = a.StepZnodes
 	f.Forecast = nil
 	if a.Forecast != nil && a.Forecast.Step.Position == f.Position {
 		f.Forecast = a.Forecast
@@ -60,6 +59,9 @@ type job struct {
 	forecastBasis forecastBasis // of answers.Forecast
 	dropBasis     dropBasis     // of answers.Drop
 	previewedWith int64         // the time of the brokers' answers in answers.Preview
+
+	// inspectedInFlight is set if a step awaited its result in answers.Inspection. That changes the memory, but adds no record.
+	inspectedInFlight bool
 }
 
 // Worker answers for one series of frames. Its methods never wait for its work.
@@ -122,7 +124,7 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	j := &w.job
-	urgent := s != j.Subjects
+	urgent := s.Explain != j.Explain
 	if !sameMoment(j.frame, f) {
 		*j, urgent = job{moment: j.moment + 1}, true
 	} else if hasReconnected(j.frame, f) { // the questions stand, but the answers are about the cluster before the gap
@@ -132,6 +134,10 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 	}
 	if s.Inspect != j.Inspect {
 		j.answers.Inspection = nil
+	}
+	hasStepped := j.frame != nil && f.Run == model.Paused && f.Position != j.frame.Position
+	if s.Inspect != j.Inspect || (s.Inspect.Tree && hasStepped) {
+		w.lanes[0].urgent.raise()
 	}
 	if s.Explain != j.Explain {
 		j.answers.Explanation = nil

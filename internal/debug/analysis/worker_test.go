@@ -100,7 +100,7 @@ func (b *bench) settled() analysis.Answers {
 
 func TestAnswersFollowTheZnodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, subjects := newBench(t, model.ObserveMode), analysis.Subjects{Inspect: topicT, Explain: topicT}
+		b, subjects := newBench(t, model.ObserveMode), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT}
 		a := b.ask(subjects)
 		if a.Explanation.State != "not-deleting" || a.Attention.BrokersDown != 0 || len(a.Inspection.Znodes) != 3 || !a.Inspection.Znodes[2].Missing {
 			t.Errorf("at first: %+v, %+v, %+v", a.Explanation, a.Attention, a.Inspection)
@@ -122,7 +122,7 @@ func TestAnswersFollowTheZnodes(t *testing.T) {
 
 func TestIdleStaysIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, subjects := newBench(t, model.ObserveMode), analysis.Subjects{Inspect: topicT, Explain: topicT}
+		b, subjects := newBench(t, model.ObserveMode), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT}
 		first := b.ask(subjects)
 		<-b.Changed()
 		before := b.snapshots.Load()
@@ -138,16 +138,16 @@ func TestIdleStaysIdle(t *testing.T) {
 func TestALateAnswerIsDropped(t *testing.T) {
 	for name, move := range map[string]func(*bench){
 		"another subject": func(b *bench) {
-			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: brokerOne, Explain: brokerOne})
+			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: model.Inspect{Subject: brokerOne}, Explain: brokerOne})
 		},
 		"another moment": func(b *bench) {
-			b.Submit(b.frame(&model.Past{Record: 2}), analysis.Subjects{Inspect: topicT, Explain: topicT})
+			b.Submit(b.frame(&model.Past{Record: 2}), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT})
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b, first, second := newBench(t, model.ObserveMode), make(chan struct{}), make(chan struct{})
 			b.change(func() { b.hold = first })
-			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: topicT, Explain: topicT})
+			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT})
 			synctest.Wait()
 			b.change(func() { b.hold = second })
 			move(b)
@@ -184,7 +184,7 @@ func TestMemoryIsExplainedWithoutZnodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBench(t, model.ControlMode)
 		b.change(func() { b.err = errors.New("kstate is missing changes") })
-		a := b.ask(analysis.Subjects{Inspect: brokerOne, Explain: brokerOne})
+		a := b.ask(analysis.Subjects{Inspect: model.Inspect{Subject: brokerOne}, Explain: brokerOne})
 		if a.Attention.Unknown != b.err.Error() || a.Inspection.Znodes[0].Err != b.err.Error() || !a.Explanation.Memory {
 			t.Errorf("%+v, %+v, %+v", a.Attention, a.Inspection, a.Explanation)
 		}

@@ -250,7 +250,7 @@ func (t *timeline) command(c model.Command) (pass bool) {
 	case model.AskBrokers:
 		t.askBrokers(c.On)
 	case model.Inspect:
-		t.subjects.Inspect = c.Subject
+		t.subjects.Inspect = c
 		t.submit()
 	case model.Explain:
 		t.subjects.Explain = c.Subject

@@ -1,0 +1,143 @@
+package analysis
+
+import (
+	"cmp"
+	"reflect"
+
+	"kstate/internal/statetree"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// updateInspection keeps the last inspection if nothing has changed: the screen reads each new one.
+func (w *Worker) updateInspection(j *job, s *Snapshot) {
+	last := j.answers.Inspection
+	if j.inspectedInFlight {
+		last = nil
+	}
+	in := Inspect(j.frame, s, j.Inspect, last)
+	if in == last {
+		return
+	}
+	w.publish(j, func(newest *job) {
+		if newest.Inspect == j.Inspect {
+			newest.answers.Inspection = in
+			newest.inspectedInFlight = j.frame.Run == model.Waiting
+		}
+	})
+}
+
+// Inspect answers a command. last is the previous answer to the same command, or nil. It is returned if it still holds.
+func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, last *model.Inspection) *model.Inspection {
+	in := &model.Inspection{Subject: c.Subject, At: f.Now}
+	read := s.reader(f)
+	for _, path := range c.Subject.Paths() {
+		in.Znodes = append(in.Znodes, read(path))
+	}
+	if s.Disk != nil && c.Subject.Kind == model.BrokerSubject {
+		in.Dirs = s.Disk(c.Subject.Broker)
+	}
+	if c.Tree {
+		addMoments(in, f, s, cmp.Or(c.Grain, model.EffectGrain))
+	}
+	if last != nil && isSameInspection(in, last) {
+		return last
+	}
+	if c.Tree {
+		in.Changed = statetree.Compare(f, in)
+	}
+	if c.Tree && c.Find != "" {
+		in.Find = c.Find
+		in.Found, in.Matches = statetree.New(f, in).Find(c.Find)
+	}
+	return in
+}
+
+func isSameInspection(a, b *model.Inspection) bool {
+	if !reflect.DeepEqual(a.Znodes, b.Znodes) || !reflect.DeepEqual(a.Dirs, b.Dirs) {
+		return false
+	}
+	if a.Now == nil {
+		return true
+	}
+	isSameMemory := a.Record == b.Record && a.Now.Controller == b.Now.Controller
+	return isSameMemory && a.Since == b.Since && a.NoZnodes == b.NoZnodes && rootOf(a.Now) == rootOf(b.Now)
+}
+
+// rootOf returns the root of a moment's znodes, which any change replaces; nil if they are not known.
+func rootOf(m *model.Moment) *znodes.Node {
+	if z, ok := m.Znodes.(*maskedZnodes); ok {
+		return z.tree.Find("/")
+	}
+	return nil
+}
+
+// addMoments adds the moment of a frame, and the one before its last step.
+func addMoments(in *model.Inspection, f *model.Frame, s *Snapshot, g model.Grain) {
+	h := f.History
+	in.Record = f.Moment()
+	now := model.Moment{View: f.View, Controller: f.Controller, Znodes: f.Znodes}
+	if now.Znodes == nil && s.Err == nil { // those of the frame are better: a snapshot of the present is a little newer
+		now.Znodes = &s.Znodes
+	} else if now.Znodes == nil {
+		in.NoZnodes = s.Err.Error()
+	}
+	in.Now = masked(f, &now, in.Record, f.Now)
+
+	start := lastStepStart(f, g)
+	if start < h.First {
+		return
+	}
+	before, differs := h.Moment(start)
+	if before == nil || differs != "" {
+		return
+	}
+	tookOver := f.Controller.Self && !before.Controller.Self // which would mark every row of a cluster at rest
+	if !tookOver || f.Run == model.Paused {
+		in.Since = h.Record(start).At
+		in.Before = masked(f, before, start, in.Since)
+	}
+}
+
+// masked returns what the screen may see of the moment before record n, which has the time at.
+func masked(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
+	shown := &model.Moment{View: m.View, Controller: m.Controller}
+	if tree, known := znodes.Of(m); known {
+		if IsMirrored(f) {
+			CatchUp(&tree, f.History, n, at, f.Connection.Session)
+		}
+		shown.Znodes = &maskedZnodes{tree}
+	}
+	return shown
+}
+
+// lastStepStart returns the record at which the last step began, or -1. That is where the controller was last paused, or
+// where a step back would lead, whichever is later. If nobody steps the controller, a whole event counts as one step.
+func lastStepStart(f *model.Frame, g model.Grain) int {
+	if statetree.FollowsZnodes(f) { // inferred steps change nothing there
+		return lastEpisodeStart(f, func(e *model.Episode) bool { return e.Seen > 0 })
+	}
+	isStepped := f.Run == model.Paused || f.Pace > 0
+	event := lastEpisodeStart(f, func(e *model.Episode) bool { return e.Event != nil })
+	for n := f.Moment() - 1; n >= f.History.First; n-- {
+		r := f.History.Record(n)
+		begins := n == event
+		if isStepped {
+			begins = !r.Passed && g.StopsAt(r, model.Phase{})
+		}
+		if begins || r.Stop {
+			return n
+		}
+	}
+	return -1
+}
+
+func lastEpisodeStart(f *model.Frame, counts func(*model.Episode) bool) int {
+	all := f.History.Episodes
+	for i := all.Search(f.Moment()) - 1; i >= 0; i-- {
+		if counts(all.At(i)) {
+			return all.At(i).First
+		}
+	}
+	return -1
+}

@@ -1,0 +1,90 @@
+package analysis_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/statetree"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+func treeOf(data map[string]string) znodes.Tree {
+	tree := znodes.New()
+	for path, text := range data {
+		tree.Apply(&model.Znode{Path: path, Data: []byte(text), Stat: model.Stat{Czxid: 1, Mzxid: 1}})
+	}
+	return tree
+}
+
+// afterStep is a frame of a controller that has taken one step since it was paused.
+func afterStep(mode model.Mode, r model.Record, before, now znodes.Tree) *model.Frame {
+	h := model.NewHistory(1 << 20)
+	r.Stop = true
+	r.Before = &model.Moment{View: &model.View{}, Znodes: &before}
+	h.Append(r)
+	return &model.Frame{Mode: mode, Run: model.Paused, View: &model.View{}, History: h.Snapshot(), Znodes: &now}
+}
+
+func inspectTree(f *model.Frame, find string) *model.Inspection {
+	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}, model.Inspect{Tree: true, Find: find}, nil)
+}
+
+func TestInspectionHasNoSecrets(t *testing.T) {
+	for _, chroot := range []string{"", "/kafka", "/brokers/inner", "/a/config/b"} {
+		with := func(secret string) znodes.Tree {
+			return treeOf(map[string]string{
+				chroot + "/config/brokers/1":                                       `{"version":1,"config":{"ssl.key.password":"` + secret + `","num.io.threads":"12"}}`,
+				chroot + "/config/brokers/2":                                       `{"config":{"plugin.key":"` + secret,
+				chroot + "/config/users/ann":                                       `{"version":1,"config":{"SCRAM-SHA-256":"salt=` + secret + `"}}`,
+				chroot + "/config/users/brokers/ids":                               `{"version":1,"config":{"SCRAM-SHA-256":"` + secret + `"}}`,
+				chroot + "/delegation_token/tokens/" + secret:                      secret,
+				chroot + "/delegation_token/token_changes/token_change_0000000000": secret,
+			})
+		}
+		f := afterStep(model.LabMode, model.Record{Step: &model.Call{}}, with("hunter1"), with("hunter2"))
+		in := inspectTree(f, "hunter")
+		tree := statetree.New(f, in)
+		var seen strings.Builder
+		var visit func(id statetree.ID)
+		visit = func(id statetree.ID) {
+			fmt.Fprintf(&seen, "%s %s %s\n", id, in.Before.Znodes.Znode(string(id)).Data, in.Now.Znodes.Znode(string(id)).Data)
+			for child := range tree.Children(id) {
+				visit(child)
+			}
+		}
+		visit(statetree.ZooKeeper)
+		visit(statetree.ID(chroot + "/delegation_token/token_changes/token_change_0000000000"))
+		text := seen.String()
+		if strings.Contains(text, "hunter") || !strings.Contains(text, `"num.io.threads":"12"`) || !strings.Contains(text, "/delegation_token 1 token") {
+			t.Errorf("below %q, the tree has\n%s", chroot, text)
+		}
+		if in.Matches > 0 || tree.HasChangesBelow(statetree.ZooKeeper) {
+			t.Errorf("below %q, secrets were searched or compared: %v, %v", chroot, in.Found, in.Changed)
+		}
+	}
+}
+
+func TestInspectionHasAWriteThatTheMirrorStillLacks(t *testing.T) {
+	mirror := treeOf(map[string]string{"/controller_epoch": "1"})
+	write := model.Record{
+		Step:   &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: "/controller_epoch", Data: []byte("2")}}},
+		Result: &model.Result{Ops: []model.OpResult{{Stat: model.Stat{Czxid: 1, Mzxid: 2, Version: 1}}}},
+	}
+	f := afterStep(model.ControlMode, write, mirror.Fork(), mirror.Fork())
+	z := statetree.New(f, inspectTree(f, "")).Znode("/controller_epoch")
+	if string(z.Data) != "2" || string(z.Former.Data) != "1" {
+		t.Errorf("it has %q, and had %q", z.Data, z.Former.Data)
+	}
+}
+
+func TestInspectionOfASubjectHasNoTree(t *testing.T) {
+	f := afterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+	in := analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}, model.Inspect{Subject: brokerOne}, nil)
+	if len(in.Znodes) != 1 || in.Now != nil || in.Before != nil || in.Changed != nil {
+		t.Errorf("%+v", in)
+	}
+}

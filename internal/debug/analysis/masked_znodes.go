@@ -1,0 +1,77 @@
+package analysis
+
+import (
+	"bytes"
+	"cmp"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/statetree"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// maskedZnodes is the only way from the inspector to the znodes, so no secret is shown, compared, found or copied.
+// It hides what state.Snapshot.WithoutSecrets drops, but only when a znode is read.
+type maskedZnodes struct{ tree znodes.Tree }
+
+var _ statetree.Znodes = (*maskedZnodes)(nil)
+
+func (m *maskedZnodes) Copied() int64 { return 0 }
+
+// find returns a node and its path in its cluster. The name of a delegation token is a part of the credential, so
+// nothing is found below /delegation_token.
+func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
+	if !strings.Contains(path, model.ConfigPath) && !strings.Contains(path, model.DelegationTokenPath) {
+		return m.tree.Find(path), path // no cluster has a secret there
+	}
+	inCluster = state.PathInCluster(&m.tree, path)
+	if strings.HasPrefix(inCluster, model.DelegationTokenPath+"/") {
+		return nil, inCluster
+	}
+	return m.tree.Find(path), inCluster
+}
+
+func (m *maskedZnodes) Znode(path string) model.Znode {
+	n, inCluster := m.find(path)
+	if n == nil {
+		return model.Znode{Path: path, Missing: true}
+	}
+	z := n.Znode(path)
+	z.Stat.NumChildren = int32(n.Len())
+	z.Data = model.MaskedData(inCluster, z.Data)
+	if inCluster == model.DelegationTokenPath {
+		tokens := cmp.Or(n.Child("tokens"), &znodes.Node{})
+		z.Data = []byte(model.Plural(tokens.Len(), "token"))
+	}
+	return z
+}
+
+func (m *maskedZnodes) IsMasked(path string) bool {
+	n, _ := m.find(path)
+	return n != nil && !bytes.Equal(n.Data, m.Znode(path).Data)
+}
+
+func (m *maskedZnodes) Shares(other statetree.Znodes, path string) bool {
+	o, ok := other.(*maskedZnodes)
+	return ok && m.tree.Find(path) == o.tree.Find(path)
+}
+
+func (m *maskedZnodes) Children(path string) statetree.Children {
+	n, inCluster := m.find(path)
+	if n == nil || inCluster == model.DelegationTokenPath {
+		return statetree.NoChildren
+	}
+	return childNames{n}
+}
+
+type childNames struct{ *znodes.Node }
+
+func (c childNames) Has(name string) bool { return c.Child(name) != nil }
+
+func (c childNames) Next(name string, d statetree.Direction) string {
+	if d == statetree.Up {
+		return c.NameBefore(name)
+	}
+	return c.NameAfter(name)
+}
