@@ -38,12 +38,14 @@ type wrapper struct {
 
 // addWord takes a word with the space that follows it. At the end of a row, that space is dropped.
 func (w *wrapper) addWord(st Style, word string) {
-	for Width(word) > w.width-w.used {
-		room := w.width - w.used
+	for {
 		bare := strings.TrimRight(word, " ")
-		head := CutRight(word, room)
+		head := CutRight(word, w.width-w.used) // a word may have a megabyte, so the rest is never measured
 		switch {
-		case Width(bare) <= room:
+		case len(head) == len(word):
+			w.add(st, word)
+			return
+		case len(head) >= len(bare):
 			w.add(st, bare)
 			return
 		case w.used > w.indent:
@@ -57,7 +59,6 @@ func (w *wrapper) addWord(st Style, word string) {
 			word = word[len(head):]
 		}
 	}
-	w.add(st, word)
 }
 
 func (w *wrapper) add(st Style, text string) {
