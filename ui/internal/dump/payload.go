@@ -25,7 +25,7 @@ const payloadsKept = 64
 // Lines shows a payload: JSON indented, text as it is, anything else in hexadecimal.
 func (p *Payloads) Lines(data []byte) []line {
 	if data == nil {
-		return []line{{{faint, "null"}}}
+		return LayOut(nil) // its key would be that of an empty payload
 	}
 	if out, ok := p.known[string(data)]; ok {
 		return out
@@ -33,7 +33,7 @@ func (p *Payloads) Lines(data []byte) []line {
 	if p.known == nil || len(p.known) >= payloadsKept {
 		p.known = map[string][]line{}
 	}
-	out := layOut(data)
+	out := LayOut(data)
 	p.known[string(data)] = out
 	return out
 }
@@ -44,8 +44,12 @@ func (p *Payloads) OfZnode(path string, data []byte) []line {
 }
 
 // Changed shows a payload with what has changed in it: - for a line that is gone, + for a new one.
-func (p *Payloads) Changed(path string, old, new []byte) (out []line) {
-	before, after := p.OfZnode(path, old), p.OfZnode(path, new)
+func (p *Payloads) Changed(path string, old, new []byte) []line {
+	return Diff(p.OfZnode(path, old), p.OfZnode(path, new))
+}
+
+// Diff is Changed for payloads that are laid out already. Either may be nil.
+func Diff(before, after []line) (out []line) {
 	key := func(l line) string { return strings.TrimSuffix(l.Text(), ",") } // the last field has no comma
 	ahead := map[string]int{}                                               // the lines of after that are still to come
 	for _, l := range after {
@@ -75,16 +79,37 @@ func (p *Payloads) Signed(path string, data []byte, sign span) (out []line) {
 	return out
 }
 
-func layOut(data []byte) []line {
+// LayOut is Payloads.Lines without a cache.
+func LayOut(data []byte) []line {
 	switch {
+	case data == nil:
+		return []line{{{faint, "null"}}}
 	case len(data) == 0:
 		return []line{{{faint, "empty"}}}
-	case json.Valid(data):
+	case json.Valid(data) && !isDeeplyNested(data):
 		return Colour(JSONLexer, indentJSON(data))
 	case isText(data):
 		return Colour(JSONLexer, string(data))
 	}
 	return Colour(hexLexer, hex.Dump(data))
+}
+
+// isDeeplyNested reports whether indentation could make JSON many times as large.
+func isDeeplyNested(data []byte) bool {
+	const mostLevels = 32
+	depth := 0
+	for _, b := range data {
+		switch b {
+		case '[', '{':
+			depth++
+		case ']', '}':
+			depth = max(0, depth-1)
+		}
+		if depth > mostLevels {
+			return true
+		}
+	}
+	return false
 }
 
 func isText(data []byte) bool {
@@ -181,4 +206,12 @@ func KafkaPath(path string) string {
 		}
 	}
 	return path
+}
+
+// Verbatim shows text as it is, and anything else in hexadecimal.
+func Verbatim(data []byte) []line {
+	if isText(data) {
+		return plainLines(string(data))
+	}
+	return plainLines(hex.EncodeToString(data))
 }
