@@ -1,0 +1,102 @@
+package inspect
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"kstate/internal/statetree"
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/words"
+)
+
+// This file has the details that are neither in the controller's memory nor in ZooKeeper.
+
+// brokerValues is empty for any other subject.
+func brokerValues(f *model.Frame, s model.Subject) (values []statetree.Value) {
+	if s.Kind != model.BrokerSubject {
+		return nil
+	}
+	add := func(name, text string) { values = append(values, statetree.Value{Name: name, Text: text}) }
+	if f.IsRegistered(s.Broker) && !f.Cluster().IsLiveOrShuttingDown(s.Broker) {
+		add("not live yet", "it has registered since the pause")
+	}
+	if b := facts.BrokerOf(f, s.Broker); b != nil {
+		add("process", b.State.Text())
+		if b.Behavior != "" {
+			add("behavior", b.Behavior)
+		}
+	}
+	if gone, seen := facts.DepartureOf(f, s.Broker); seen {
+		add("went down", gone.At.Format(time.DateTime))
+		add("last endpoints", words.EndpointText(gone.Broker.Endpoints))
+	}
+	for _, c := range f.Channels {
+		if c.Broker != s.Broker {
+			continue
+		}
+		add("requests queued", strconv.Itoa(c.Depth))
+		add("in flight", words.OrNone(c.Head))
+		if c.Depth > 0 {
+			add("waited in queue", words.Duration(c.Waited))
+		}
+	}
+	return values
+}
+
+// termLines shows the settings and watches of kstate's own controller. They are known only in the present.
+func termLines(f *model.Frame, w int) []line {
+	if f.Term == nil {
+		return nil
+	}
+	lines := valueLines([]statetree.Value{{Name: "unclean elections", Text: strconv.Itoa(f.Term.UncleanElections)}}, w)
+	lines = append(lines, section("Configuration", w))
+	for _, setting := range f.Term.Settings {
+		lines = append(lines, canvas.WrapText(plain, setting, w, 2)...)
+	}
+	lines = append(lines, section("Watches, and their events", w))
+	for _, g := range f.Term.Watches {
+		path := g.Path
+		if g.Child {
+			path = "children of " + path
+		}
+		if g.Count > 1 {
+			path += fmt.Sprintf(" x %d", g.Count)
+		}
+		lines = append(lines, canvas.Wrap(line{{plain, path + "  "}, {faint, g.Events}}, w, 2)...)
+	}
+	return lines
+}
+
+// diskLines shows the log directories of a broker of the lab: its partitions, and those that are being deleted.
+func diskLines(dirs []model.LogDir, w int) []line {
+	if dirs == nil {
+		return nil
+	}
+	lines := []line{section("Log directories", w)}
+	for _, d := range dirs {
+		head := line{{plain, d.Path}}
+		if d.Failed {
+			head = append(head, span{bad, " failed"})
+		}
+		if len(d.Logs)+len(d.Deleting) == 0 {
+			head = append(head, span{faint, " empty"})
+		}
+		lines = slices.Concat(lines, []line{head}, logLines(d.Logs, plain, w), logLines(d.Deleting, canvas.Removed, w))
+	}
+	return lines
+}
+
+func logLines[Name string | model.TopicPartition](logs []Name, st canvas.Style, w int) (lines []line) {
+	const mostLogs = 100
+	for i, name := range logs {
+		if i == mostLogs {
+			return append(lines, line{{faint, fmt.Sprintf("  and %d more", len(logs)-i)}})
+		}
+		lines = append(lines, canvas.WrapText(st, fmt.Sprint("  ", name), w, 4)...)
+	}
+	return lines
+}

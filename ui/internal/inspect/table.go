@@ -1,0 +1,69 @@
+package inspect
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/internal/statetree"
+	"kstate/ui/internal/canvas"
+)
+
+const (
+	leastValueColumn = len("controller epoch *")
+	widestValue      = len("NonExistentPartition ")
+)
+
+// valueLines is a table of what the controller has, and what ZooKeeper has.
+func valueLines(values []statetree.Value, w int) (lines []line) {
+	valueColumn := leastValueColumn
+	for _, v := range values {
+		if needed := len(v.Name + " *"); needed <= w/2 {
+			valueColumn = max(valueColumn, needed)
+		}
+	}
+	storedColumn := min(valueColumn+widestValue+len(" "), w-len("ZooKeeper"))
+	header := strings.Repeat(" ", valueColumn) + "memory"
+	if slices.ContainsFunc(values, func(v statetree.Value) bool { return v.Stored != "" }) && len(header) < storedColumn {
+		lines = []line{{{faint, canvas.Pad(header, storedColumn) + "ZooKeeper"}}}
+	}
+	for _, v := range values {
+		for _, l := range valueRows(v, valueColumn, storedColumn, w) {
+			lines = append(lines, canvas.Wrap(l, w, 2)...)
+		}
+	}
+	return lines
+}
+
+// valueRows puts a former or differing value below if it does not fit beside. An equal one is then left out.
+func valueRows(v statetree.Value, valueColumn, storedColumn, w int) []line {
+	name := span{faint, canvas.Pad(v.Name, valueColumn-len("*"))}
+	first := line{name, {plain, " " + v.Text}}
+	var rest []line
+	beside := func(column int, s span) bool {
+		gap := column - canvas.Width(first.Text())
+		fits := gap > 0 && column+canvas.Width(s.Text) <= w
+		if fits {
+			first = append(first, span{plain, strings.Repeat(" ", gap)}, s)
+		}
+		return fits
+	}
+	below := func(s span) {
+		column := max(2, min(valueColumn, w-canvas.Width(s.Text)))
+		rest = append(rest, line{{plain, strings.Repeat(" ", column)}, s})
+	}
+	if v.Former != "" {
+		first = line{name, {changed, "*" + v.Text}}
+		former := span{faint, "(was " + v.Former + ")"}
+		if !beside(canvas.Width(first.Text())+1, former) {
+			below(former)
+		}
+	}
+	switch {
+	case v.Stored == "":
+	case v.Stored == v.Text:
+		beside(max(storedColumn, canvas.Width(first.Text())+canvas.Gap), span{faint, v.Stored})
+	case !beside(storedColumn-len("  "), span{warn, "≠ " + v.Stored}):
+		below(span{warn, "≠ znodes: " + v.Stored})
+	}
+	return append([]line{first}, rest...)
+}

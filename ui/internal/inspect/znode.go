@@ -1,0 +1,150 @@
+package inspect
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"kstate/internal/statetree"
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
+)
+
+// isPartial reports whether ZooKeeper may have znodes that the tree lacks.
+func isPartial(f *model.Frame) bool { return f.Mode != model.LabMode }
+
+// omissions says what the tree leaves out.
+func omissions(f *model.Frame) string {
+	const secrets = "Secrets are masked, and delegation tokens are only counted."
+	switch {
+	case f.Mode.Replays():
+		return "The tree has only the znodes that were recorded. " + secrets
+	case isPartial(f):
+		return "The tree has only the znodes that kstate follows. It leaves out the rest, such as ACLs, " +
+			"/config/users, /config/changes, /consumers and /delegation_token. Secrets are masked."
+	}
+	return "The tree has all znodes of the lab. " + secrets
+}
+
+// znodeLines shows a znode's data, its stat, and its watch.
+func (in *Inspector) znodeLines(id statetree.ID, w int) (lines []line) {
+	say := func(st canvas.Style, text string) { lines = append(lines, canvas.WrapText(st, text, w, 0)...) }
+	switch {
+	case in.inspection == nil:
+		return []line{{{faint, "reading …"}}}
+	case !in.tree.IsKnown(id):
+		return canvas.WrapText(warn, "Unknown: "+in.inspection.NoZnodes+".", w, 0)
+	case id == statetree.ZooKeeper:
+		say(plain, cmp.Or(in.frame.Address, in.frame.Source))
+		say(faint, omissions(in.frame))
+		return lines
+	}
+	z := in.tree.Znode(id)
+	switch {
+	case z.Change == statetree.Removed:
+		say(warn, "It has been deleted.")
+		lines = append(lines, in.payloads.of(&z, w)...)
+	case z.Missing && in.frame.Mode == model.ReplayMode:
+		say(faint, "It is not in the journal at this moment.")
+	case z.Missing:
+		say(faint, "It does not exist.")
+	case z.Err != "":
+		say(bad, "It cannot be read: "+z.Err)
+	case statetree.IsImplied(&z.Znode):
+		say(faint, "Its data and its stat are not known, and it may have more children.")
+	default:
+		lines = append(lines, in.payloads.of(&z, w)...)
+		if z.Masked {
+			say(warn, "Secrets are masked.")
+		}
+		lines = append(lines, in.statLines(&z, w)...)
+	}
+	if watch := watchText(z.Path); watch != "" {
+		say(faint, watch)
+	}
+	return lines
+}
+
+// statLines has the names and formats of zkCli, and only the fields that are known.
+func (in *Inspector) statLines(z *statetree.Znode, w int) (lines []line) {
+	add := func(known bool, name string, text func(*model.Stat) string) {
+		if !known {
+			return
+		}
+		l := line{{faint, name + " = "}, {plain, text(&z.Stat)}}
+		if former := text(&z.Former.Stat); z.Change == statetree.Modified && z.Former.Stat.Czxid != 0 && former != l[1].Text {
+			l[1].Style = changed
+			l = append(l, span{faint, " (was " + former + ")"})
+		}
+		lines = append(lines, canvas.Wrap(l, w, 2)...)
+	}
+	hex := func(n int64) string { return fmt.Sprintf("%#x", uint64(n)) }
+	date := func(ms int64) string { return time.UnixMilli(ms).In(in.zone).Format("Mon Jan 02 15:04:05 MST 2006") }
+	wasRead := z.Stat.Czxid != 0 // the answer to a create has no stat
+	add(wasRead, "cZxid", func(s *model.Stat) string { return hex(s.Czxid) })
+	add(wasRead && z.Stat.Ctime != 0, "ctime", func(s *model.Stat) string { return date(s.Ctime) })
+	add(z.Stat.Mzxid != 0, "mZxid", func(s *model.Stat) string { return hex(s.Mzxid) })
+	add(wasRead && z.Stat.Mtime != 0, "mtime", func(s *model.Stat) string { return date(s.Mtime) })
+	add(true, "dataVersion", func(s *model.Stat) string { return fmt.Sprint(s.Version) })
+	add(wasRead, "ephemeralOwner", func(s *model.Stat) string { return hex(s.EphemeralOwner) })
+	add(!z.Masked, "dataLength", func(*model.Stat) string { return fmt.Sprint(len(z.Data)) })
+	add(!in.frame.Mode.Replays(), "numChildren", func(s *model.Stat) string { return fmt.Sprint(s.NumChildren) })
+	return lines
+}
+
+// watchText says which events a znode causes in a controller. It is empty if none.
+func watchText(path string) string {
+	kind := model.ParsePath(path).Kind
+	var texts []string
+	switch own := kind.Watch(); {
+	case own.Child:
+		texts = append(texts, "A new or deleted child causes "+own.Events+".")
+	case kind == model.PartitionStateZnode:
+		texts = append(texts, "During a reassignment, a change causes "+own.Events+".")
+	case own.Events != "":
+		texts = append(texts, "Its watch causes "+own.Events+".")
+	}
+	if parent := model.ParsePath(model.ParentPath(path)).Kind.Watch(); parent.Child {
+		texts = append(texts, "Creating or deleting it causes "+parent.Events+".")
+	}
+	return strings.Join(texts, " ")
+}
+
+// payloads keeps the lines of the last few znodes from tree to tree, because a large one takes long to lay out.
+type payloads struct{ kept []payload }
+
+type payload struct {
+	znode statetree.Znode
+	width int
+	lines []line
+}
+
+func (p *payloads) of(z *statetree.Znode, w int) []line {
+	const mostKept = 4 // a subject has three znodes at most
+	for _, k := range p.kept {
+		if k.width == w && reflect.DeepEqual(&k.znode, z) {
+			return k.lines
+		}
+	}
+	lines := dump.LayOut(z.Data)
+	switch {
+	case z.Missing && z.Former.Err != "":
+		return nil
+	case z.Change == statetree.Unchanged, z.Former.Err != "":
+	case z.Change == statetree.Added:
+		lines = dump.Diff(nil, lines)
+	case z.Change == statetree.Removed:
+		lines = dump.Diff(dump.LayOut(z.Former.Data), nil)
+	default:
+		lines = dump.Diff(dump.LayOut(z.Former.Data), lines)
+	}
+	var wrapped []line
+	for _, l := range lines {
+		wrapped = append(wrapped, canvas.Wrap(l, w, canvas.OwnIndent)...)
+	}
+	p.kept = append([]payload{{*z, w, wrapped}}, p.kept[:min(len(p.kept), mostKept-1)]...)
+	return wrapped
+}
