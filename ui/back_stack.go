@@ -9,12 +9,9 @@ import (
 // place records what the screen showed when the operator left a view (a page, such as the list of topics), so that
 // esc can restore it.
 type place struct {
-	view   view
-	zoomed bool // the view filled the whole screen
-
-	// All details are shown by a single view, the inspector, so its content has to be saved as well.
-	subject    model.Subject // the topic, partition, replica or broker in the inspector
-	explaining bool          // the inspector explained the subject's state, instead of showing its data
+	view      view
+	zoomed    bool          // the view filled the whole screen
+	explained model.Subject // if the view is the explanation
 
 	// undo, if not nil, reverts what the move did to its destination, such as narrowing a list to one topic.
 	undo func()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/statetree"
 	"kstate/model"
 )
 
@@ -36,7 +37,7 @@ func busyFrames(n int) []*model.Frame {
 func benchmarkFrame(b *testing.B, w, h int, v string) {
 	frames := busyFrames(64)
 	s := newScreen(frames[0], w, h)
-	s.inspector.choose(ordersOne)
+	s.inspector.Reveal(statetree.IDOf(ordersOne))
 	s.at(v)
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {

@@ -22,7 +22,7 @@ func TestCommandsHaveTheFlagsOfTheCommandLine(t *testing.T) {
 		if got := fmt.Sprint(s.typed("y", "j", "j").press(keyPress("enter"))()); got != remedy.Command+want {
 			t.Errorf("%s copies %q", mode, got)
 		}
-		if got := s.inspector.withFlags(&model.Explanation{}, f).Flags; got != want {
+		if got := s.why.withFlags(&model.Explanation{}, f).Flags; got != want {
 			t.Errorf("%s explains with %q", mode, got)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dump"
+	"kstate/ui/internal/inspect"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
@@ -48,7 +50,8 @@ type dashboard struct {
 	brokers    brokerList
 	deletion   deletionList // the topics that are queued for deletion
 	requests   requests     // from the controller to the brokers
-	inspector  inspector    // the details of one topic, partition, replica or broker
+	inspector  inspectView  // the tree of the controller's memory and the znodes
+	why        whyView
 
 	// Where the operator is.
 	view      view      // the focused view: a pointer to one of the fields above
@@ -74,7 +77,8 @@ type dashboard struct {
 	pauseReminder pauseReminder
 	seenDrop      *model.Notice // the last Frame.Dropped at which a key was pressed
 	terminal      terminalControl
-	w, h          int // the size of the terminal, in cells
+	payloads      dump.Payloads // for the dialogs
+	w, h          int           // the size of the terminal, in cells
 	canvas        canvas.Canvas
 	front         area   // of the view or dialog that has the keyboard, as last drawn
 	content       string // the canvas as last encoded for the terminal
@@ -100,6 +104,7 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 		zone:      zone,
 		records:   recordList{zone: zone},
 		episodes:  episodeList{zone: zone},
+		inspector: inspectView{Inspector: inspect.New(zone)},
 		stepSize:  model.EffectGrain,
 		canvas:    canvas.Canvas{Theme: canvas.NewTheme("", false)},
 		dirty:     true,
@@ -118,8 +123,7 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 	// A view is drawn without access to the dashboard, so it gets pointers to the state that it shares.
 	d.graphs.Following = &d.following
 	d.deletion.following = &d.following
-	d.inspector.pace = &d.pace
-	d.inspector.flags = &d.flags
+	d.why.flags = &d.flags
 
 	d.tabs = tabTable(d)
 	d.commonKeys = keyTable(d)
@@ -142,6 +146,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	d.pace.Note(f)
 	d.following.Update(f)
 	d.noteMotion()
+	d.syncInspector()
 	d.notices.receive(f)
 	if switched && openDialog != nil {
 		d.notify(model.Warn, `"`+openDialog.title()+`" was closed, because the dashboard has switched between copy and original`)
@@ -181,7 +186,9 @@ func (d *dashboard) resetForNewCluster() {
 			v.forget() // drop cached search results
 		}
 	}
-	d.look(d.inspector.subject, d.inspector.why) // request the inspector's content from the new cluster
+	d.inspector.Release()
+	d.sendCommand(d.inspector.requested) // a copy and its original each remember what they were asked last
+	d.requestExplanation(d.why.subject)
 }
 
 // liveFrame returns the present state of the original cluster, even if f shows the past or a copy.

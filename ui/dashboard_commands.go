@@ -43,9 +43,9 @@ func (d *dashboard) sendCommand(c model.Command) {
 	d.onCommand(c)
 }
 
-// showDeletion opens the Step view for a deletion that has begun. Home has the queue and the graphs itself.
+// showDeletion opens the Step view for a deletion that has begun. Home and Inspect show its progress themselves.
 func (d *dashboard) showDeletion() {
-	if d.view != &d.home || d.frame.Run == model.Paused {
+	if !d.showsInspect() && (d.view != &d.home || d.frame.Run == model.Paused) {
 		d.show(&d.graphs)
 	}
 }

@@ -9,6 +9,12 @@ import (
 // This file handles searching in the current view (the page on the screen). A view that is a list implements
 // searchable, and keeps its own filter. The prompt is the text field in the last row where that filter is edited.
 
+// filterable is a view that takes the text of the prompt: a list, or Inspect.
+type filterable interface {
+	filter() (text string, invalid error)
+	setFilter(text string)
+}
+
 // isFiltered reports whether the current view has a filter.
 func isFiltered(d *dashboard) bool {
 	text, _ := d.filter()
@@ -16,16 +22,16 @@ func isFiltered(d *dashboard) bool {
 }
 
 // filter returns the text of the current view's filter, and the error if it does not parse. The text is empty if the
-// view is not a list.
+// view is not filterable.
 func (d *dashboard) filter() (text string, invalid error) {
-	if v, ok := d.view.(searchable); ok {
+	if v, ok := d.view.(filterable); ok {
 		return v.filter()
 	}
 	return "", nil
 }
 
-// setFilter replaces the filter of the current view, which must be a list.
-func (d *dashboard) setFilter(text string) { d.view.(searchable).setFilter(text) }
+// setFilter replaces the filter of the current view, which must be filterable.
+func (d *dashboard) setFilter(text string) { d.view.(filterable).setFilter(text) }
 
 // goToNextProblem moves the cursor to the next row that has a problem. The current view must be a list.
 func (d *dashboard) goToNextProblem() {

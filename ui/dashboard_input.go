@@ -13,6 +13,7 @@ import (
 // press handles a key. It goes to the top dialog if one is open, else to the filter prompt if that is open, else to
 // the current view (the page on the screen).
 func (d *dashboard) press(k tea.KeyPressMsg) {
+	defer d.syncInspector()
 	d.dirty = true
 	d.notices.dismiss()
 	d.dialogs.forgetSubmitted()
@@ -77,6 +78,7 @@ func (d *dashboard) pressView(k tea.KeyPressMsg) {
 // paste inserts text into the focused text field. Pasted text never counts as keys, so it cannot start or confirm a
 // change.
 func (d *dashboard) paste(text string) {
+	defer d.syncInspector()
 	d.dirty = true
 	switch target, acceptsText := d.dialogs.top().(pasted); {
 	case d.tooSmall():

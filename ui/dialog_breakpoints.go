@@ -59,6 +59,10 @@ func (d *dashboard) conditions() (out []string) {
 		if d.graphs.hasSelection() {
 			out = append(out, d.graphs.selected.Condition())
 		}
+	case &d.inspector:
+		if id := d.inspector.Cursor(); id.IsZnode() {
+			paths = []string{string(id)}
+		}
 	case &d.home:
 		add("finding", cmp.Or(d.home.concern(d.frame), &model.Concern{}).Kind, "")
 	case &d.requests:

@@ -14,17 +14,22 @@ func newCopy(d *dashboard) dialog {
 	f, m := d.frame, &menu{name: "Copy", yes: "copy", terse: true}
 	add := func(what, text string) {
 		if first, _, _ := strings.Cut(text, "\n"); text != "" {
-			m.items = append(m.items, menuItem{text: what, note: first, do: outcome{close: 1, then: copyText(text)}})
+			m.items = append(m.items, menuItem{text: what, note: canvas.CutRight(first, d.w), do: outcome{close: 1, then: copyText(text)}})
 		}
 	}
-	if e := d.inspector.explanation(f); e != nil && d.view == &d.inspector && d.inspector.why {
+	if e := d.why.explanation(f); e != nil && d.view == &d.why {
 		var lines []string
-		for _, l := range d.inspector.withFlags(e, f).Lines(0) {
+		for _, l := range d.why.withFlags(e, f).Lines(0) {
 			lines = append(lines, canvas.Clean(l.Text))
 		}
 		add("explanation", strings.Join(lines, "\n"))
 	}
 	add("name", canvas.Clean(d.chosen().Name()))
+	if d.showsInspect() {
+		for _, c := range d.inspector.Copyables() {
+			add(c.Name, c.Text)
+		}
+	}
 	if v, ok := d.view.(searchable); ok {
 		cells := v.cells(f)
 		add("row", canvas.Clean(strings.TrimSpace(strings.Join(cells, "  "))))

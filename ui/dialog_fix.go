@@ -17,7 +17,7 @@ import (
 // the one that Home has selected. It is nil if that has no remedy.
 func (d *dashboard) fixable() *model.Concern {
 	f, s := d.frame, d.chosen()
-	if e := d.inspector.explanation(f); e != nil && d.view == &d.inspector && d.inspector.why {
+	if e := d.why.explanation(f); e != nil && d.view == &d.why {
 		if c := advised(e); c.Fix != nil {
 			return c
 		}
@@ -89,7 +89,7 @@ func (d *dashboard) fix() {
 // explainFix is for a remedy that the operator has to carry out. The explanation has its steps and its other cases.
 func (d *dashboard) explainFix(c *model.Concern, x *model.Fix) {
 	d.explainSubject(c.About)
-	d.inspector.unfolded = mayFold(&x.Remedy)
+	d.why.unfolded = mayFold(&x.Remedy)
 	if d.frame.Past != nil {
 		d.notify(model.Info, inPast(d))
 	} else if facts.BeginsByAbandoning(&x.Remedy) {

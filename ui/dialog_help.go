@@ -28,7 +28,7 @@ type helpEntry struct{ keys, does string }
 
 var (
 	lookHelp = helpGroup{"Look", []helpEntry{
-		{"1-5", "go to a view, or its pages"},
+		{"1-6", "go to a view, or its pages"},
 		{"enter", "open the selected row"},
 		{"w", "explain what is wrong"},
 		{"f", "fix it"},
@@ -45,7 +45,7 @@ var (
 	stepHelp = helpGroup{"Step", []helpEntry{
 		{"space", "pause or continue; c continues"},
 		{"→ l", "step forward; in Step also s n"},
-		{"← h", "step back"},
+		{"← h", "step back; Inspect has s and b"},
 		{"Q", "abandon what is being stepped"},
 		{"u", "change the size of a step"},
 		{"*", "set a breakpoint"},
@@ -134,7 +134,7 @@ func symbolLines() (lines []line) {
 	explain(plain, "▾ …", "a replica that is to be deleted; text that is cut short")
 	explain(plain, "┌ │ └", "in the log entries: an event begins, takes a step, ends")
 	explain(plain, "» · ~", "an input, a step outside of events, something inferred")
-	explain(plain, "= ≠", "in the inspector: the znode says the same, or not")
+	explain(plain, "* + - ≠", "in Inspect: changed, added, removed; ZooKeeper differs")
 	return lines
 }
 

@@ -36,7 +36,7 @@ func (h *pages) size(d *dashboard) (int, int) {
 	return h.width, len(h.broken(min(h.width, d.w-frameWidth))) + 1
 }
 
-func (h *pages) draw(a area, _ *dashboard) { h.scroll.Draw(a, canvas.Columns{Left: h.broken(a.W)}) }
+func (h *pages) draw(a area, _ *dashboard) { h.scroll.Draw(a, h.broken(a.W)) }
 
 func (h *pages) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {

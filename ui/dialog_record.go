@@ -23,7 +23,7 @@ func newRecordDetail(d *dashboard) dialog {
 	}
 	p.lines = append(p.lines, line{{faint, at}}, nil)
 	if r.Number >= d.frame.History.First { // a search may show an older frame
-		p.lines = append(p.lines, oldAndNew(d.frame.History, r.Number, &d.inspector.payloads)...)
+		p.lines = append(p.lines, oldAndNew(d.frame.History, r.Number, &d.payloads)...)
 	}
 	switch r.Step.(type) {
 	case nil:
@@ -37,6 +37,6 @@ func newRecordDetail(d *dashboard) dialog {
 			p.lines = append(p.lines, line{{warn, "no response yet"}})
 		}
 	}
-	p.lines = append(p.lines, dump.WithOrigin(dump.StepLines(r.Step, r.Result, &d.inspector.payloads), r.Origin)...)
+	p.lines = append(p.lines, dump.WithOrigin(dump.StepLines(r.Step, r.Result, &d.payloads), r.Origin)...)
 	return p
 }

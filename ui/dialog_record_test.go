@@ -146,3 +146,15 @@ func TestWrap(t *testing.T) {
 		}
 	}
 }
+
+func TestCandidatesOfTheElectionAtHand(t *testing.T) {
+	f := paused()
+	f.At = &model.Elect{TopicPartition: model.TP("orders", 1), Verdict: model.Verdict{Strategy: model.OfflineStrategy, Leader: 3,
+		Candidates: []model.Candidate{{Broker: 2, InISR: true}, {Broker: 3, Registered: true, Online: true, InISR: true}, {Broker: 1, Registered: true, ShuttingDown: true}}}}
+	text := newScreen(f, 100, 50).typed("4", "enter").text()
+	for _, want := range []string{"broker 3 is elected", "  broker 2 is down", "► broker 3 is up and in sync", "  broker 1 is shutting down"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is not shown:\n%s", want, text)
+		}
+	}
+}

@@ -168,19 +168,3 @@ func (s *screen) given() model.Command {
 	}
 	return s.commands[len(s.commands)-1]
 }
-
-// The inspector shows the disk of a broker of the lab.
-func TestTheDiskOfABroker(t *testing.T) {
-	f := labFrame()
-	f.Inspection = &model.Inspection{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}, At: testNow, Dirs: []model.LogDir{
-		{Path: "/lab/broker-2/0", Logs: []model.TopicPartition{model.TP("clicks", 0)}, Deleting: []string{"orders-0.00000000000000000000000000000001-delete"}},
-		{Path: "/lab/broker-2/1", Failed: true}}}
-	s := newScreen(f, 160, 50)
-	s.inspector.choose(f.Inspection.Subject)
-	s.at("Inspector")
-	for _, want := range []string{"log directories", "/lab/broker-2/0", "  clicks-0", "orders-0.00000000000000000000000000000001-delete", "/lab/broker-2/1 failed"} {
-		if !strings.Contains(s.text(), want) {
-			t.Errorf("%q is not there:\n%s", want, s.text())
-		}
-	}
-}

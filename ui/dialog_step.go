@@ -91,8 +91,8 @@ func (o outcome) stepped() outcome {
 	return o
 }
 
-// stepThrough pauses the controller, and sends a command that gives it work. The Step view opens, and stops before the
-// first effect of that work: until then, the controller only reads and decides.
+// stepThrough pauses the controller, and sends a command that gives it work. The Step view opens, unless Inspect is
+// open. The controller stops before the first effect of that work: until then, it only reads and decides.
 func (d *dashboard) stepThrough(c model.Command) {
 	d.sendCommand(model.Pause{})
 	d.pausedForStep = true
@@ -101,12 +101,14 @@ func (d *dashboard) stepThrough(c model.Command) {
 	switch topic := d.topicDeletedBy(c); {
 	case topic != "":
 		d.following.AwaitDeletion(d.frame, topic)
-	case !isRequest && d.showsSteps() && d.frame.Cluster().IsQueued(d.following.Topic()): // it may unblock that deletion
+	case !isRequest && d.narratesSteps() && d.frame.Cluster().IsQueued(d.following.Topic()): // it may unblock that deletion
 		d.following.Follow(d.frame, d.following.Topic(), false)
 	default:
 		d.following.Follow(d.frame, "", true) // all topics, as the operator's own choice
 	}
-	d.show(&d.graphs)
+	if !d.showsInspect() {
+		d.show(&d.graphs)
+	}
 	d.graphs.selected = panes.GraphItem{}
 	d.steps = newFastForwardQueue()
 	if d.inAct(brokerIsBack) {

@@ -44,13 +44,13 @@ func (s *stepDetail) follow(d *dashboard) {
 		s.lines = append(s.lines, line{{alarm, narration.NoReturn}, {bad, " " + loss + "."}})
 	}
 	if step.Total > 0 && (!narrator.StepsWholePhases() || !step.Records[0].IsEffect()) {
-		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.inspector.payloads))
+		s.section("It begins with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
 	}
 	if step.Origin != nil {
 		s.section(panes.StackTitle, panes.StackLines(*step.Origin, step.Strategy, detailWidth))
 	}
 	s.section("Requests", slices.Concat(requestLines(step), panes.SenderLines(step, detailWidth), panes.NoteLines(step.SendsNote(f), detailWidth)))
-	s.section("Znodes, before and after", znodeChangeLines(step, &d.inspector.payloads))
+	s.section("Znodes, before and after", znodeChangeLines(step, &d.payloads))
 	s.section("In order", orderLines(step))
 }
 

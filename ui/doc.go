@@ -1,7 +1,7 @@
 // Package ui is the screen: it draws frames and turns keys into commands. It decides
 // nothing about a cluster.
 //
-// The dashboard (dashboard.go) is the only Bubble Tea model. It has five tabs, whose pages are views.
+// The dashboard (dashboard.go) is the only Bubble Tea model. It has six tabs, whose pages are views.
 // Each view has a file of its own (view_*.go) and a place in the table in views.go.
 // Over them lie dialogs (dialog_*.go), whose answer is a command. The footer, the palette and
 // docs/keys.md are made from the table of keys (keys_common.go) and from the keys of each view. Whatever
@@ -18,12 +18,13 @@
 //   - panes draws the panes of Step and Home, and graph has the state machines and their drawings.
 //   - facts looks up brokers, topics and partitions, and words formats single values.
 //   - dump lays out records and znodes in full.
+//   - inspect is the Inspect tab, and the details below a list.
 //   - compare holds a copy against its original.
 //
 // Everything is drawn into a canvas of cells (ui/internal/canvas, with short names in drawing.go). That is why only the
 // text fields and key bindings are from Bubbles: the rest of it draws text.
 //
-// Package ui may import model, internal/query, internal/term and modules for terminals, and
+// Package ui may import model, internal/query, internal/statetree, internal/term and modules for terminals, and
 // never engine or internal/debug/debugger.
 //
 // The caller of Run must know:

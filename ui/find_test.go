@@ -76,7 +76,7 @@ func TestAKeyWaitsForTheSearch(t *testing.T) {
 	s := newScreen(many(), 80, 24)
 	s.partitions.wake = func() {}
 	s.typed(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
-	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); s.given() != model.Command(model.Inspect{Subject: want}) {
+	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
 		t.Errorf("enter gives %v", s.given())
 	}
 	holds(t, "the list", s.typed("esc").text(), "499 of 200000")
@@ -98,8 +98,8 @@ func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
 func TestTheMouse(t *testing.T) {
 	f := troubleFrame()
 	for clicks, want := range map[string]string{
-		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|Partitions,|orders-1|orders-1": "Inspector ─ partition orders-1",
-		"2 Topics|Partitions,|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
+		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|Partitions|orders-1|orders-1": "[6 Inspect]",
+		"2 Topics|Partitions|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
 		"Online": "OnlinePartition: it has a leader", "Online|Online": "partitions: OnlinePartition", "───►[Online": "New → Online: the partition gets its first leader",
 		"4 Step|DeletionSuccessful|DeletionSuccessful": "with ReplicaDeletionSuccessful",
 	} {

@@ -248,8 +248,7 @@ func (s *search[K, R]) sort(kind *rowKind[K, R]) {
 
 // searchable is what the keys can do with the finder of any view.
 type searchable interface {
-	filter() (text string, invalid error)
-	setFilter(text string)
+	filterable
 	await(f *model.Frame)
 	fieldHelp() [][2]string
 	titles() []string

@@ -28,9 +28,12 @@ func (d *dashboard) drawFooter(a area) {
 func (d *dashboard) drawPrompt(a area) {
 	x, w := a.Put(0, 0, keyName, "/"), min(max(canvas.Width(d.prompt.value())+1, 20), a.W*2/3)
 	d.prompt.draw(a.Sub(x, 0, w, 1), true)
-	hint := span{faint, "enter keeps, esc clears; fields:"}
-	for _, f := range d.view.(searchable).fieldHelp()[1:] {
-		hint.Text += " " + f[0]
+	hint := span{faint, "a topic, partition or path; enter keeps, esc clears"}
+	if list, ok := d.view.(searchable); ok {
+		hint.Text = "enter keeps, esc clears; fields:"
+		for _, f := range list.fieldHelp()[1:] {
+			hint.Text += " " + f[0]
+		}
 	}
 	if _, invalid := d.filter(); invalid != nil {
 		hint = span{warn, invalid.Error()}
@@ -82,7 +85,8 @@ func (d *dashboard) ranked() *[rankEnd][]key.Help {
 // drawKeys shows the keys that matter in this view, group by group, as many as fit.
 func (d *dashboard) drawKeys(a area) {
 	keys := d.ranked()
-	if !d.showsSteps() && d.frame.Past == nil { // elsewhere, what the view offers matters more
+	isStepping := d.showsSteps() || (d.showsInspect() && d.pace.Held)
+	if !isStepping && d.frame.Past == nil { // elsewhere, what the view offers matters more
 		keys[stepping], keys[viewing] = keys[viewing], keys[stepping]
 	}
 	room, x := a.W-keysWidth(keys[always]), 0

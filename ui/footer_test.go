@@ -25,7 +25,8 @@ func TestFooterByView(t *testing.T) {
 		{"Requests", nil, []string{"enter inspect", "w why"}},
 		{"Events", nil, []string{"enter unfold", "w why", "/ filter"}},
 		{"Entries", nil, []string{"enter entry", "w why", "/ filter"}},
-		{"Inspector", nil, []string{"esc back", "→ scroll right"}},
+		{"Inspect", nil, []string{"enter details", "s step"}},
+		{"Why", nil, []string{"esc back", "→ scroll right"}},
 	} {
 		s := newScreen(paused(), 80, 24)
 		s.at(c.view)
@@ -45,12 +46,12 @@ func TestAMessageLeavesTheKeys(t *testing.T) {
 // A digit opens its view, and pressed again goes from page to page.
 func TestTabs(t *testing.T) {
 	s := newScreen(labFrame(), 60, 16)
-	holds(t, "the least width", s.text(), " kstate  [1 Home] 2 Topics 3 Brokers 4 Step 5 Log\n")
+	holds(t, "the least width", s.text(), " [1 Home] 2 Topics 3 Brokers 4 Step 5 Log 6 Inspect\n")
 	s.resize(80, 24)
-	for _, c := range [][2]string{{"─ Topics ─", "press 2 for Partitions, Map"}, {"─ Partitions ─", "press 2 for Map, Topics"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
+	for _, c := range [][2]string{{"─ Topics ─", "2 for Partitions"}, {"─ Partitions ─", "2 for Map"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
 		holds(t, "2", s.typed("2").text(), c[0], c[1])
 	}
-	holds(t, "the inspector", s.typed("enter", "enter").text(), "─ Inspector ─", "[2 Topics]")
+	holds(t, "an explanation", s.typed("w").text(), "─ Why ─", "[2 Topics]")
 }
 
 // Every key in the footer works.
@@ -96,7 +97,7 @@ func TestWaiting(t *testing.T) {
 	says("PAUSED")
 	s.setFrame(waits(4712, testNow))
 	says("WAITING")
-	if s.typed("8"); !strings.Contains(s.text(), "Next step") {
+	if s.typed("8"); strings.Contains(s.text(), "idle") {
 		t.Errorf("the step that was asked for is gone:\n%s", s.text())
 	}
 }

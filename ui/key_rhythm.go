@@ -14,6 +14,7 @@ type keyRhythm struct {
 	lastStep  time.Time
 	hurried   bool
 	ignored   bool
+	held      bool      // every key since expectRelease has been hurried
 	lateUntil time.Time // keys before then were meant for a dialog that has closed by itself
 }
 
@@ -26,7 +27,12 @@ func (r *keyRhythm) pressed(key string, now time.Time) {
 		r.hurried = now.Sub(r.lastStep) < deliberateGap
 		r.lastStep = now
 	}
+	r.held = r.held && r.hurried
 }
+
+// expectRelease makes isStillHeld true until a key is pressed on purpose.
+func (r *keyRhythm) expectRelease()    { r.held = true }
+func (r *keyRhythm) isStillHeld() bool { return r.held }
 
 // isHurried reports whether the last key was a stepping key that closely followed another.
 func (r *keyRhythm) isHurried() bool { return r.hurried }

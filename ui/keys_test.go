@@ -66,10 +66,6 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"reassign the chosen partition", running, []string{">Partitions", "down", "R", "ctrl+u", "'3, 1", "enter", "y"}, model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}}},
 		{"take a move back", offlineFrame(), []string{"R", "'orders-0", "enter", "y"}, model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true}},
 		{"reset", running, []string{"X", "y"}, model.ResetLab{}},
-		{"drill down from a topic", running, []string{"2", "down", "enter", "home", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "orders"}}},
-		{"inspect a partition", running, []string{">Partitions", "j", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "clicks", Partition: 1}}},
-		{"inspect a replica", running, []string{">Partitions", "end", "right", "right", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.ReplicaSubject, Topic: "unclean", Broker: 2}}},
-		{"inspect a broker", running, []string{"3", "end", "enter"}, model.Inspect{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).typed(c.keys...)
@@ -148,7 +144,7 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"graphs", []string{"2"}, "4", "DeletionSuccessful"},
 		{"topics", nil, "2", "─ Topics ─"}, {"partitions", nil, ">Partitions", "─ Partitions ─"}, {"brokers", nil, "3", "─ Brokers ─"},
 		{"deletion", nil, ">Queue", "a replica is offline"}, {"requests", nil, ">Requests", "request batch of ReplicaStateMachine"},
-		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Entries ─"}, {"inspector", nil, "8", "Select a topic"},
+		{"log", nil, "5", "1 replica on broker 1 went offline"}, {"records", nil, "v", "─ Entries ─"}, {"inspector", nil, "8", "─ Controller ─"}, {"inspect", nil, "6", "─ State ─"},
 		{"next view", nil, "tab", "─ Topics ─"}, {"previous view", []string{"3"}, "shift+tab", "─ Topics ─"}, {"around the end", []string{"shift+tab"}, "tab", "Needs attention"},
 		{"help", nil, "?", "filter the list"},
 		{"messages", []string{"Y"}, "N", "Y does nothing here"},

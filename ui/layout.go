@@ -7,6 +7,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/inspect"
 	"kstate/ui/internal/panes"
 )
 
@@ -77,12 +78,14 @@ func (d *dashboard) drawFrame(a area) {
 		a.Take(1).PutLine(0, hint)
 	}
 	status := a.TakeLast(1)
-	if !d.showsSteps() || !d.isLow() { // there, the Step view needs every row
+	if !d.narratesSteps() || !d.isLow() { // there, these views need every row
 		d.drawStrip(a.Take(1))
 	}
 	switch {
 	case d.frame.Progress != nil: // of half a cluster, every count and state would be wrong
 		a.Put(1, 1, faint, "The cluster is shown when all of it has been read.")
+	case d.showsInspect():
+		d.drawInspect(a)
 	case d.zoomed:
 		d.drawBody(a)
 	case d.showsSteps():
@@ -113,7 +116,7 @@ func (d *dashboard) drawBody(a area) {
 		d.drawTimeline(a.TakeLast(1))
 	}
 	switch {
-	case d.view == &d.inspector:
+	case d.view == &d.why: // without a frame, so that the mouse can select its commands
 		d.drawView(a, d.view)
 	case d.zoomed && d.view == &d.graphs:
 		d.drawZoomedGraphs(a)
@@ -123,6 +126,10 @@ func (d *dashboard) drawBody(a area) {
 		d.drawHomeOfLogs(framed(a))
 	case d.view == &d.topics:
 		d.drawTopics(a)
+	case d.view == &d.partitions:
+		a = framed(a)
+		d.drawView(a, d.view)
+		d.drawDetailsBelow(&a, len(d.partitions.visible)+listChrome+1)
 	case d.view == &d.brokers:
 		d.drawBrokers(framed(a))
 	case d.view == &d.episodes:
@@ -177,6 +184,7 @@ func (d *dashboard) drawTopics(a area) {
 	}
 	d.drawView(a, &d.topics)
 	if t, ok := d.topics.current(d.frame); ok && grid.H > 0 && t.View == d.frame.View {
+		d.drawDetailsBelow(&grid, max(panes.LeastGrid, t.PartitionCount()+listChrome))
 		panes.DrawTopicGrid(grid, d.frame, t.Topic, false)
 	}
 }
@@ -185,10 +193,24 @@ func (d *dashboard) drawTopics(a area) {
 func (d *dashboard) drawBrokers(a area) {
 	a = d.drawMigration(a)
 	a = panes.DrawEnsemble(a, d.frame.Connection.Ensemble)
-	if n := len(d.frame.Brokers) + listChrome + 1; !d.frame.Mode.Beside() && a.H >= 2*n {
+	n := len(d.frame.Brokers) + listChrome + 1
+	if !d.frame.Mode.Beside() && a.H >= 2*n {
+		d.drawDetailsBelow(&a, 2*n)
 		d.drawView(a.TakeLast(a.H-n), &d.requests)
+	} else {
+		d.drawDetailsBelow(&a, n)
 	}
 	d.drawView(a, &d.brokers)
+}
+
+// drawDetailsBelow takes the rows that a list does not need for the details of the selected row, if they are enough.
+func (d *dashboard) drawDetailsBelow(a *area, needed int) {
+	const leastDetails = 6
+	if s := d.chosen(); s.Kind != model.NoSubject && a.H-needed >= leastDetails && !d.frame.Unaware() {
+		details := a.TakeLast(a.H - needed)
+		inspect.DrawSubject(details, d.frame, s)
+		onClick(details, (*dashboard).inspect)
+	}
 }
 
 // drawEvents shows the entries of the selected event below a list that leaves half of the area blank.

@@ -5,12 +5,14 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/inspect"
 )
 
-// spot is what the mouse finds over a cell. Either part may be nil.
+// spot is what the mouse finds over a cell. Any part may be nil.
 type spot struct {
 	view  view // that has drawn the cell
 	click action
+	wheel func(canvas.Movement) // for a view with several panes
 }
 
 // keyHint is a key whose name is on the screen.
@@ -58,6 +60,11 @@ func (d *dashboard) spotAt(x, y int) (s spot) {
 			if s.click == nil {
 				s.click = reveal(target)
 			}
+		case inspect.Target:
+			if s.click == nil {
+				s.click = func(d *dashboard) { d.inspector.Click(target) }
+				s.wheel = func(m canvas.Movement) { d.inspector.Wheel(target, m) }
+			}
 		case view:
 			s.view = target
 			return s
@@ -67,6 +74,7 @@ func (d *dashboard) spotAt(x, y int) (s spot) {
 }
 
 func (d *dashboard) click(x, y int) {
+	defer d.syncInspector()
 	d.extendPause()
 	if d.tooSmall() || !d.hasFrame() || d.prompt != nil {
 		return
@@ -76,7 +84,7 @@ func (d *dashboard) click(x, y int) {
 	d.notices.dismiss()
 	s := d.spotAt(x, y)
 	switch s.view {
-	case &d.home, &d.episodes, &d.records, &d.inspector: // in other lists, a name stands for its row
+	case &d.home, &d.episodes, &d.records, &d.why: // in other lists, a name stands for its row
 		for _, m := range mentions(d.canvas.All().Sub(0, y, d.w, 1), d.frame) {
 			if m.Has(x, y) {
 				d.reveal(m.subject)
@@ -93,15 +101,23 @@ const wheelRows = 3
 
 // wheel scrolls the dialog, or else the view under the pointer.
 func (d *dashboard) wheel(x, y int, up bool) {
+	defer d.syncInspector()
 	d.extendPause()
 	m, k := canvas.MoveDown, tea.KeyDown
 	if up {
 		m, k = canvas.MoveUp, tea.KeyUp
 	}
-	switch v := d.spotAt(x, y).view; {
+	s := d.spotAt(x, y)
+	switch v := s.view; {
 	case d.tooSmall() || !d.hasFrame():
 	case d.dialogs.len() > 0:
 		d.press(tea.KeyPressMsg{Code: k})
+	case v == &d.inspector && !d.showsInspect(): // a key has closed it since it was drawn
+	case s.wheel != nil:
+		for range wheelRows {
+			s.wheel(m)
+		}
+		d.dirty = true
 	case v != nil && v != &d.graphs:
 		for range wheelRows {
 			v.move(d.frame, m)

@@ -2,11 +2,11 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 )
 
-// This file moves the focus between views. A view is one page of the screen, such as the list of topics. The
-// inspector is the view that shows the details of one topic, partition or broker, or an explanation of its state.
+// This file moves the focus between views. A view is one page of the screen, such as the list of topics.
 
 // show opens v as the key of its tab does. If v is a list that was narrowed to some rows, it shows all rows again,
 // freshly sorted.
@@ -34,7 +34,7 @@ func (d *dashboard) activate(v view) {
 
 // goTo gives the focus to v, and saves the current place for esc. If undo is not nil, it is called on the way back.
 func (d *dashboard) goTo(v view, undo func()) {
-	d.backStack.push(place{view: d.view, zoomed: d.zoomed, subject: d.inspector.subject, explaining: d.inspector.why, undo: undo})
+	d.backStack.push(place{view: d.view, zoomed: d.zoomed, explained: d.why.subject, undo: undo})
 	d.focus(v)
 }
 
@@ -43,6 +43,10 @@ func (d *dashboard) focus(v view) {
 	d.view, d.keys, d.zoomed = v, keysIn(v, d.commonKeys), false
 	d.deletion.detailed = d.showsSteps()
 	d.noteMotion()
+	if v != &d.why && d.why.subject.Kind != model.NoSubject { // it would otherwise keep being computed
+		d.requestExplanation(model.Subject{})
+	}
+	d.syncInspector()
 }
 
 // back handles esc. It undoes one thing: the first in the switch that applies.
@@ -54,6 +58,8 @@ func (d *dashboard) back() {
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
 		d.graphs.selected = panes.GraphItem{}
+	case d.showsInspect() && d.inspector.IsReading():
+		d.inspector.Move(canvas.MoveLeft)
 	case d.zoomed:
 		d.zoomed = false
 	case d.leavesTopic(): // the Step view shows one topic: show all again
@@ -74,10 +80,8 @@ func (d *dashboard) leaveView() {
 	if p.undo != nil {
 		p.undo()
 	}
-	if p.view == &d.inspector {
-		d.look(p.subject, p.explaining)
-	} else if d.inspector.why { // cancel the explanation, which would otherwise keep being computed
-		d.look(model.Subject{}, false)
+	if p.view == &d.why {
+		d.requestExplanation(p.explained)
 	}
 	d.focus(p.view)
 	d.zoomed = p.zoomed

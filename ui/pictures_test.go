@@ -33,6 +33,7 @@ func TestPictures(t *testing.T) {
 	home.setFrame(s.kill(3).run(nil))
 	picture("broker-down", home)
 
+	picture("inspect", inspectedDeletion(120, 38))
 	save("election-step", electionFilm()...)
 	save("deletion", deletionFilm()...)
 }

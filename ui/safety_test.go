@@ -67,7 +67,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 	past := replayed(t, "0xa1")
 	past.play("~tested on a copy")
 	frames[1].Original = troubleFrame()
-	keys := []string{"left", "right", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
+	keys := []string{"left", "right", "b", "6", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
 	for i, b := range newDashboard(nil, nil, nil).commonKeys {
 		keys = append(keys, b.Keys()...)
 		if i%6 == 0 {

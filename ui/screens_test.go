@@ -9,7 +9,9 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"kstate/internal/statetree"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
@@ -43,21 +45,26 @@ var ordersOne = model.Subject{Kind: model.PartitionSubject, Topic: "orders", Par
 func inspectedFrame() *model.Frame {
 	f := offlineFrame()
 	state := model.Znode{Path: "/brokers/topics/orders/partitions/1/state", Data: []byte(`{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2,3,1]}`), Stat: model.Stat{Czxid: 88, Mzxid: 90}}
-	f.Inspection = &model.Inspection{Subject: ordersOne, At: testNow, Znodes: []model.Znode{
+	list := []model.Znode{
 		state,
 		{Path: "/brokers/topics/orders", Data: []byte(`{"removing_replicas":{},"partitions":{"2":[3,1,2],"1":[2,3],"0":[1,2,3]},"adding_replicas":{},"version":2}`), Stat: model.Stat{Version: 4, Czxid: 80}},
 		{Path: "/admin/delete_topics/orders", Data: []byte{}, Stat: model.Stat{Czxid: 93}},
 		{Path: "/config/topics/orders", Data: []byte("\x00\x01binary\xff")},
 		{Path: "/brokers/ids/2", Missing: true},
 		{Path: "/controller", Err: "NOAUTH"},
-	}}
+	}
+	tree := znodes.New()
+	for i := range list {
+		tree.Apply(&list[i])
+	}
+	f.Inspection = inspection(f, tree, model.Inspect{Tree: true})
 	f.Run = model.Paused
 	call := &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{
 		{Kind: model.OpSet, Path: state.Path, Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`)},
 		{Kind: model.OpDelete, Path: "/admin/delete_topics/orders", Version: model.AnyVersion}}}
 	f.At = call
-	f.StepZnodes = &model.StepZnodes{Position: f.Position, Changes: []model.ZnodeChange{{Op: call.Ops[0], Before: state}, {Op: call.Ops[1], Before: f.Inspection.Znodes[2]}}}
-	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain, Position: f.Position}, Records: []model.Record{{Step: call, Changed: f.StepZnodes}}}
+	changed := &model.StepZnodes{Position: f.Position, Changes: []model.ZnodeChange{{Op: call.Ops[0], Before: state}, {Op: call.Ops[1], Before: list[2]}}}
+	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain, Position: f.Position}, Records: []model.Record{{Step: call, Changed: changed}}}
 	return f
 }
 
@@ -68,11 +75,11 @@ func TestScreens(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%dx%d", name, size.w, size.h), func(t *testing.T) {
 				var b strings.Builder
 				for _, v := range viewNames() {
-					if size.w > 80 && v != "Inspector" && (v != "Step" || name != "deletion" && name != "odd") {
+					if size.w > 80 && v != "Inspect" && (v != "Step" || name != "deletion" && name != "odd") {
 						continue
 					}
 					s := newScreen(f, size.w, size.h)
-					s.inspector.choose(ordersOne)
+					s.inspector.Reveal(statetree.IDOf(ordersOne))
 					s.at(v)
 					fmt.Fprintf(&b, "%s\n%s\n", v, s.text())
 				}
@@ -89,7 +96,7 @@ func TestEverySize(t *testing.T) {
 		var b strings.Builder
 		for _, v := range viewNames() {
 			s := newScreen(f, size[0], size[1])
-			s.inspector.choose(ordersOne)
+			s.inspector.Reveal(statetree.IDOf(ordersOne))
 			fmt.Fprintf(&b, "%s\n%s\n", v, s.at(v).text())
 		}
 		golden(t, fmt.Sprintf("screens/trouble_%dx%d", size[0], size[1]), b.String())
@@ -150,7 +157,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 		}
 		name := names[r.IntN(len(names))]
 		s := newScreen(all[name], w, h)
-		s.inspector.choose(ordersOne)
+		s.inspector.Reveal(statetree.IDOf(ordersOne))
 		s.show(s.pages()[r.IntN(len(s.pages()))].view)
 		var pressed []string
 		for range r.IntN(3) {

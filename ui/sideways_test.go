@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// To the right, the log and the inspector stop at the end of their longest line, and one step
+// To the right, the log and the partitions stop at the end of their longest line, and one step
 // to the left goes back at once.
 func TestSidewaysStopsAtTheEnd(t *testing.T) {
-	for name, keys := range map[string][]string{"the log": {"v"}, "the inspector": {"2", "enter"}, "the controller": {"8"}} {
+	for name, keys := range map[string][]string{"the log": {"v"}, "the partitions": {"2", "enter"}} {
 		s := newScreen(deletionFrame(), 80, 24).typed(keys...)
 		view := func() string { return strings.Join(strings.Split(s.text(), "\n")[:22], "\n") } // the status row says that it is the end
 		before := view()

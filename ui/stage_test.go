@@ -160,7 +160,7 @@ func (s *stage) take(paused func()) {
 func (s *stage) takeUntil(wanted func(at model.Step) bool) {
 	for !wanted(s.engine.At()) {
 		var before *model.Moment
-		if isWrite(s.engine.At()) {
+		if at := s.engine.At(); isWrite(at) || (at != nil && s.history.BeginsPhase(at)) {
 			before = debugger.MomentOf(s.engine)
 			before.Znodes = new(s.Store.Znodes())
 		}

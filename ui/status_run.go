@@ -113,7 +113,7 @@ func (d *dashboard) pauseWarnings() (out []span) {
 	if f.ContinuesAt > 0 && d.dialogs.len() == 0 { // it comes first, because the row may be short; a dialog has it itself
 		out = append(out, d.countdown())
 	}
-	if (f.Erases || f.Stepped != nil) && d.keyRhythm.wasIgnored() {
+	if (f.Erases || f.Stepped != nil || d.keyRhythm.isStillHeld()) && d.keyRhythm.wasIgnored() {
 		out = append(out, span{warn, "key ignored: too soon; wait 1 s "})
 	}
 	if f.Urgent != "" {
@@ -138,12 +138,12 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		return a.Put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
 		return a.Put(x, 0, faint, new(model.ReplayEnd).String())
-	case d.showsSteps() && f.Past != nil:
+	case d.narratesSteps() && f.Past != nil:
 		x = d.drawSizes(a, x)
 		d.drawTimeline(a.Sub(x, 0, a.W-x-canvas.Width(f.StopReason)-reasonGap, 1))
 		return x
-	case d.showsSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
-		return d.drawSizes(a, x)
+	case d.narratesSteps() && f.Alert == "" && f.Progress == nil && !f.Mode.Beside() && !f.OnStandby():
+		return d.drawTreeKeys(a, d.drawSizes(a, x))
 	case f.At != nil:
 		when := narration.DoIt
 		if f.Mode.Beside() && f.Origin != nil { // derived from writes that the picture has already

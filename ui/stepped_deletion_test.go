@@ -53,7 +53,7 @@ func advancingKeys() (words []string) {
 func TestNoWayBackIsPassedOnlyByTheKeysInTheHelp(t *testing.T) {
 	f := noWayBackFrame()
 	holds(t, "Step", newScreen(f, 80, 24).typed("4").text(), "NO WAY BACK")
-	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}} {
+	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}, {"6"}} {
 		for _, key := range everyKey() {
 			s := newScreen(f, 80, 24).typed(place...)
 			inStep := s.showsSteps()

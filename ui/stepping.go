@@ -66,7 +66,7 @@ var sizeKey = binding{Binding: bind("size", "u"), does: "change the size of a st
 
 func (d *dashboard) cycleStepSize() {
 	d.adoptStepSize(stepSizes[(slices.Index(stepSizes, d.stepSize)+1)%len(stepSizes)])
-	if !d.showsSteps() || d.stepSize == model.EffectGrain {
+	if !d.narratesSteps() || d.stepSize == model.EffectGrain {
 		d.notify(model.Info, "step size: "+sizeName(d.stepSize))
 	}
 }
@@ -74,6 +74,9 @@ func (d *dashboard) cycleStepSize() {
 // showsSteps reports whether the Step view is open. It has two parts: the graphs of the state machines, and the
 // deletion queue.
 func (d *dashboard) showsSteps() bool { return d.view == &d.graphs || d.view == &d.deletion }
+
+// narratesSteps reports whether the view has the rows Last and Next.
+func (d *dashboard) narratesSteps() bool { return d.showsSteps() || d.showsInspect() }
 
 // cannotStepForward returns why → is disabled, or "" if it works. If the deletion on the screen has come to an end,
 // that is given as the reason.
@@ -127,7 +130,9 @@ func (d *dashboard) stepForward(g model.Grain) {
 	case f.Past != nil || q.hasBackSteps(): // the screen shows the past, or is about to
 		q.removeBackStep()
 		d.travel(g, false)
-	case f.Erases && d.keyRhythm.isHurried():
+	case d.needsStepView(g):
+		d.leadToStepView()
+	case f.Erases && d.keyRhythm.isHurried(), d.keyRhythm.isStillHeld():
 		d.keyRhythm.ignore()
 	case f.At == nil && !d.expectsStep(): // the key is queued in case a step comes after all
 		d.notifyIdle()

@@ -47,12 +47,12 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
 	o, l := openScenario(t, "log", deadBroker)
-	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~\"leader\": ?3")
+	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~│ leader +3 +3")
 	o.onCommand(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done, because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
 	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
-	o.play(".|~RUNNING.*|~\"leader\": ?1")
+	o.play(".|~RUNNING.*|~│ leader +.1 [^≠\n]* 1\n")
 	if o.frame.View.IsQueued("orders") {
 		t.Error("a command from the past has reached the cluster")
 	}
@@ -76,7 +76,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	open(newStepDetail)(o.dashboard)
 	o.play("~elect b-0.*enable=true, set for the topic|esc|:next note|before PAUSED elect a-0")
 	open(newStepDetail)(o.dashboard)
-	o.play("~elect a-0.*config is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean +0 elections")
+	o.play("~elect a-0.*config is not read|esc|v|/|'controllerId|enter|~ReplicaStateMachine controllerId=1000.*PartitionStateMachine controllerId=1000|esc|8|~unclean elections +0")
 }
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {

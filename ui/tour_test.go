@@ -26,8 +26,8 @@ func TestTheTour(t *testing.T) {
 	}
 	o, _ := openScenario(t, "tour", read("tour.kstate"))
 	tables := tourTable.FindAllStringSubmatch(read("tour.md"), -1)
-	if len(tables) != 3 {
-		t.Fatalf("%d tables of keys, want one for each use", len(tables))
+	if len(tables) != 4 {
+		t.Fatalf("%d tables of keys, want one for each use, and one for Inspect", len(tables))
 	}
 	for _, table := range tables {
 		for row := range strings.Lines(table[1]) {

@@ -34,7 +34,7 @@ func asObserved(f *model.Frame) *model.Frame {
 // unknown says why a view can't show what there is. It is empty if the view can.
 func (d *dashboard) unknown(v view) string {
 	switch v {
-	case &d.home, &d.episodes, &d.graphs, &d.records, &d.inspector:
+	case &d.home, &d.episodes, &d.graphs, &d.records, &d.inspector, &d.why:
 		return ""
 	case &d.requests:
 		if d.frame.Mode.Beside() {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 )
@@ -104,5 +103,5 @@ func (h *home) drawFindings(a area, f *model.Frame, focused bool) {
 
 func (h *home) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "of the whole log, the present first")
-	h.summary.Draw(a, canvas.Columns{Left: panes.SummaryLines(f.Summary, a.W)})
+	h.summary.Draw(a, panes.SummaryLines(f.Summary, a.W))
 }

@@ -19,7 +19,7 @@ func (d *dashboard) narrator() *narration.Narrator {
 		Following:  &d.following,
 		Pace:       &d.pace,
 		StepSize:   d.stepSize,
-		ShowsSteps: d.showsSteps(),
+		ShowsSteps: d.narratesSteps(),
 		Request:    d.request(),
 		Shown:      &d.shown,
 	}
@@ -78,7 +78,11 @@ func (d *dashboard) wayBack() string {
 	if last := d.narrator().LastPhase(d.following.Story()); !last.Exists() && last.Edges == nil {
 		return "5 lists what has happened"
 	}
-	return d.canvas.KeyNames("←") + " goes back through what the controller did"
+	key := d.canvas.KeyNames("←")
+	if d.showsInspect() {
+		key = stepBackKey
+	}
+	return key + " goes back through what the controller did"
 }
 
 // drawNarration says the steps in sentences. A selected state or edge takes the place of what comes of them.

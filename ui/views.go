@@ -22,7 +22,7 @@ type view interface {
 	keys() []binding
 }
 
-// tab is one of the five views. Its key goes from page to page.
+// tab is one of the six views. Its key goes from page to page.
 type tab struct {
 	key, name string
 	does      string // for the help
@@ -44,15 +44,16 @@ func tabTable(d *dashboard) []tab {
 		{"3", "Brokers", "all brokers; again: the requests of kstate's own controller to them", []page{{"Brokers", &d.brokers}, {"Requests", &d.requests}}},
 		{"4", "Step", "the graphs, the deletion queue and the steps; again: choose a topic in the queue", []page{{"Step", &d.graphs}, {"Queue", &d.deletion}}},
 		{"5", "Log", "what happened, with its effects; again: every entry", []page{{"Events", &d.episodes}, {"Entries", &d.records}}},
+		{"6", "Inspect", "the controller's memory and the znodes as a tree, with what the last step has changed", []page{{"Inspect", &d.inspector}}},
 	}
 }
 
-// pages are those of all tabs, and the inspector, which opens over any of them.
+// pages are those of all tabs, and the explanation, which opens over any of them.
 func (d *dashboard) pages() (all []page) {
 	for _, t := range d.tabs {
 		all = append(all, t.pages...)
 	}
-	return append(all, page{"Inspector", &d.inspector})
+	return append(all, page{"Why", &d.why})
 }
 
 // index is the place of a view among the pages, or -1.
@@ -73,10 +74,10 @@ func (t *tab) open(d *dashboard) {
 	d.show(append(t.following(d), t.pages[0])[0].view)
 }
 
-// currentTab is the index of the open tab, or of the one under the inspector.
+// currentTab is the index of the open tab, or of the one under the explanation.
 func (d *dashboard) currentTab() int {
 	v := d.view
-	if v == &d.inspector {
+	if v == &d.why {
 		v = d.backStack.lastViewExcept(v)
 	}
 	return max(0, slices.IndexFunc(d.tabs, func(t tab) bool { return t.index(v) >= 0 }))
@@ -93,7 +94,10 @@ func (d *dashboard) drawTabs(a area) {
 	if a.W >= roomy {
 		gap = 2
 	}
-	x := a.Put(1, 0, heading, "kstate") + 2
+	x := 1
+	if a.W >= usualWidth { // on a narrower screen, the tabs need the room
+		x = a.Put(x, 0, heading, "kstate") + 2
+	}
 	for i := range d.tabs {
 		t, from := &d.tabs[i], x
 		if i == open {
@@ -117,13 +121,20 @@ func (d *dashboard) drawPages(a area, t *tab) {
 	for i, p := range others {
 		names[i] = p.name
 	}
-	x := a.W - len("press "+t.key+" for "+strings.Join(names, ", "))
+	before := "press "
+	const after = " for "
+	if len(before+t.key+after+strings.Join(names, ", ")) > a.W { // then only the next page
+		others = others[:1]
+		names = names[:1]
+		before = ""
+	}
+	x := a.W - len(before+t.key+after+strings.Join(names, ", "))
 	if x < 0 {
 		return
 	}
-	x = a.Put(x, 0, faint, "press ")
+	x = a.Put(x, 0, faint, before)
 	x = a.Put(x, 0, keyName, t.key)
-	x = a.Put(x, 0, faint, " for ")
+	x = a.Put(x, 0, faint, after)
 	for i, p := range others {
 		end := a.Put(x, 0, plain, names[i])
 		onClick(a.Sub(x, 0, end-x, 1), show(p.view))
@@ -135,9 +146,10 @@ func (d *dashboard) drawPages(a area, t *tab) {
 func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
 
 // row is the chosen subject for keys that change something. Home and the graphs have none: a finding, or
-// the topic that is followed, comes under the cursor by itself.
+// the topic that is followed, comes under the cursor by itself. Nor has a row that has vanished in Inspect.
 func (d *dashboard) row() model.Subject {
-	if d.view == &d.home || d.view == &d.graphs {
+	hasVanished := d.showsInspect() && !d.inspector.CursorExists()
+	if d.view == &d.home || d.view == &d.graphs || hasVanished {
 		return model.Subject{}
 	}
 	return d.chosen()

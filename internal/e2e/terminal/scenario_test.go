@@ -42,7 +42,7 @@ func TestSettingsAndDisksInATerminal(t *testing.T) {
 	})
 	p.Keys("3")
 	p.Keys("Enter")
-	p.Await(clitest.Timeout, "the disk", clitest.Holding("log directories", "/lab/broker-1/0", "orders-0"))
+	p.Await(clitest.Timeout, "the disk", clitest.Holding("Log directories", "/lab/broker-1/0", "orders-0"))
 	p.Asked("O", "Configuration", "Down", "y") // delete.topic.enable
 	p.Await(clitest.Timeout, "the restart", clitest.Holding("the controller was restarted, because Kafka"))
 	p.Await(clitest.Timeout, "the controller again", clitest.Holding("kstate epoch 2"))

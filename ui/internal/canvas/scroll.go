@@ -1,5 +1,7 @@
 package canvas
 
+import "fmt"
+
 // Movement is a way to move a cursor or to scroll.
 type Movement uint8
 
@@ -16,9 +18,8 @@ const (
 
 // Scroll is a window over numbered lines.
 type Scroll struct {
-	Y, X   int // first line, first column
-	page   int // lines of one movement by a page
-	Hidden int // columns that can be scrolled to besides those of its own lines
+	Y, X int // first line, first column
+	page int // lines of one movement by a page
 }
 
 const (
@@ -50,16 +51,26 @@ func (s *Scroll) Move(m Movement) {
 }
 
 // Draw shows the lines from Y on. If not all fit, the last row counts the missing ones.
-func (s *Scroll) Draw(a Area, c Columns) {
-	n := c.Height(a.W)
-	s.fit(n, a.H)
+func (s *Scroll) Draw(a Area, lines []Line) {
+	s.fit(len(lines), a.H)
 	if s.X > 0 {
-		s.X = max(0, min(s.X, max(c.Hidden(a.W), s.Hidden)))
+		s.X = max(0, min(s.X, longest(lines)-a.W))
 	}
-	if n > a.H {
+	if len(lines) > a.H {
 		s.page--
 	}
-	c.Draw(a, *s)
+	if rest := len(lines) - s.Y - a.H; rest > 0 {
+		a.TakeLast(1).Put(0, 0, Faint, fmt.Sprintf("↓ %d more lines", rest+1))
+	}
+	drawLines(a, lines, *s)
+}
+
+func longest(lines []Line) int {
+	n := 0
+	for _, l := range lines {
+		n = max(n, Width(l.Text()))
+	}
+	return n
 }
 
 // fit keeps a window of h lines within n lines.

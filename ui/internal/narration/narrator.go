@@ -15,7 +15,7 @@ type Narrator struct {
 	Following  *story.Following
 	Pace       *Pace
 	StepSize   model.Grain
-	ShowsSteps bool           // the Step view is open
+	ShowsSteps bool           // Step or Inspect is open
 	Request    *story.Request // the one that heads the Step view; may be nil
 	Shown      *ShownSteps    // must be kept from one frame to the next, and reset when stepSize changes
 }

@@ -217,8 +217,8 @@ func survivesAbsence(t *testing.T, r *realTree, w *realtest.Watcher) {
 	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "READ-ONLY", "connected"))
 	p.Keys("2")
 	p.Await(clitest.Timeout, "the topics", clitest.Holding("orders"))
-	p.Keys("Enter", "Enter") // inspecting a partition must not hang
-	p.Await(clitest.Timeout, "its znodes", clitest.Holding("/brokers/topics/", "czxid"))
+	p.Keys("Enter", "Enter", "/", "/0/state", "Enter") // inspecting must not hang
+	p.Await(clitest.Timeout, "its znodes", clitest.Holding("/brokers/topics/", "cZxid"))
 
 	before := time.Now()
 	r.zk.Pause()
@@ -232,7 +232,7 @@ func survivesAbsence(t *testing.T, r *realTree, w *realtest.Watcher) {
 	}
 	p.Await(clitest.Timeout, "that it is stale", clitest.Holding("STALE", "connection"))
 	p.Keys("3", "Enter") // nor may changing to another view
-	p.Await(clitest.Timeout, "the brokers' view", clitest.Holding("Inspector", "broker"))
+	p.Await(clitest.Timeout, "the brokers' view", clitest.Holding("[6 Inspect]", "Broker "))
 	r.zk.Resume()
 	digest.Await(clitest.Timeout, "it is up to date again", realtest.Synced)
 	p.Await(clitest.Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })

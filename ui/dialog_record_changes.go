@@ -5,29 +5,9 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/story"
 )
-
-// stepColumns shows the next step: what it writes, before and after, or else its fields. It
-// is empty while the controller runs, because nobody could read it.
-func (in *inspector) stepColumns(f *model.Frame) canvas.Columns {
-	if !in.pace.Held {
-		in.stepRows = 0
-	}
-	if f.At == nil || !in.pace.Held {
-		return canvas.Columns{}
-	}
-	if z := f.StepZnodes; z != nil && z.Position == f.Position {
-		return canvas.Columns{Left: changeLines(z.Changes, &in.payloads)}
-	}
-	var c canvas.Columns
-	for _, l := range dump.StepLines(f.At, nil, &in.payloads) {
-		c.Left = append(c.Left, canvas.Wrap(l, in.stepWidth, canvas.OwnIndent)...)
-	}
-	return c
-}
 
 const changesShown = 40
 

@@ -63,8 +63,8 @@ func foldedCase(l model.ExplanationLine) model.ExplanationLine {
 
 // nothingFolds is empty if the explanation on the screen has a remedy to fold.
 func nothingFolds(d *dashboard) string {
-	if e := d.inspector.explanation(d.frame); e != nil && d.inspector.why {
-		if lines := d.inspector.withFlags(e, d.frame).Lines(causesShown); len(withRetreatsFolded(lines)) < len(lines) {
+	if e := d.why.explanation(d.frame); e != nil {
+		if lines := d.why.withFlags(e, d.frame).Lines(causesShown); len(withRetreatsFolded(lines)) < len(lines) {
 			return ""
 		}
 	}
@@ -72,10 +72,10 @@ func nothingFolds(d *dashboard) string {
 }
 
 func foldLabel(d *dashboard) string {
-	if d.inspector.unfolded {
+	if d.why.unfolded {
 		return "fold"
 	}
 	return "all steps"
 }
 
-func (d *dashboard) toggleFolds() { d.inspector.unfolded = !d.inspector.unfolded }
+func (d *dashboard) toggleFolds() { d.why.unfolded = !d.why.unfolded }

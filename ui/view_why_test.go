@@ -66,6 +66,7 @@ func TestWhyPane(t *testing.T) {
 }
 
 func TestWhyKeys(t *testing.T) {
+	tree := model.Inspect{Tree: true, Grain: model.EffectGrain}
 	topic := model.Subject{Kind: model.TopicSubject, Topic: "clicks"}
 	for _, c := range []struct {
 		keys []string
@@ -73,13 +74,12 @@ func TestWhyKeys(t *testing.T) {
 		has  string
 	}{
 		{[]string{"2", "w"}, []model.Command{model.Explain{Subject: topic}}, "─ Why ─ topic clicks"},
-		{[]string{"2", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, model.Inspect{Subject: topic}}, "─ Inspector ─ topic clicks"},
-		{[]string{"2", "w", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, model.Inspect{Subject: topic}, model.Explain{Subject: topic}}, "─ Why ─"},
+		{[]string{"2", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, tree}, "─ Topic clicks ─"},
+		{[]string{"2", "w", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, tree, model.Inspect{}, model.Explain{Subject: topic}}, "─ Why ─"},
 		{[]string{"w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}}, "─ Why ─ controller"},
-		{[]string{"w", "w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}, model.Explain{}, model.Inspect{}}, "Needs attention"},
+		{[]string{"w", "w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}, model.Explain{}}, "Needs attention"},
 		{[]string{"3", "W"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}}, "─ Why ─ leadership"},
-		{[]string{"3", "w", "esc"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}, model.Explain{}, model.Inspect{}}, "─ Brokers ─"},
-		{[]string{"8", "w"}, []model.Command{model.Inspect{}}, "is selected"},
+		{[]string{"3", "w", "esc"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}, model.Explain{}}, "─ Brokers ─"},
 	} {
 		s := newScreen(deletionFrame(), 100, 30).typed(c.keys...)
 		if !reflect.DeepEqual(s.commands, c.want) || !strings.Contains(s.text(), c.has) {
@@ -102,8 +102,8 @@ func TestFromTheExplanationOfTheController(t *testing.T) {
 	if got := footer(newScreen(deletionFrame(), 160, 50).typed("2", "w")); !strings.Contains(got, "w inspect") {
 		t.Errorf("of a topic: %q", got)
 	}
-	if text := s.typed("8").text(); strings.Contains(text, "─ Why ─") || s.inspector.subject.Kind != model.NoSubject {
-		t.Errorf("8 in the inspector leaves %v:\n%s", s.inspector.subject, text)
+	if text := s.typed("8").text(); strings.Contains(text, "─ Why ─") || s.why.subject.Kind != model.NoSubject {
+		t.Errorf("8 in the inspector leaves %v:\n%s", s.why.subject, text)
 	}
 }
 
@@ -112,11 +112,11 @@ func TestLeavingAnExplanation(t *testing.T) {
 	for _, size := range sizes {
 		for _, keys := range [][]string{{"w"}, {"2", "w"}, {">Queue", "w"}, {"3", "W"}, {"2", "enter", "w"}} {
 			s := newScreen(deletionFrame(), size.w, size.h).typed(keys...).typed("esc")
-			if text := s.text(); strings.Contains(text, "─ Why ─") || s.view == &s.inspector {
+			if text := s.text(); strings.Contains(text, "─ Why ─") || s.view == &s.why {
 				t.Errorf("%v esc at %dx%d leaves the explanation there:\n%s", keys, size.w, size.h, text)
 			}
-			if text := s.typed("8").text(); !strings.Contains(text, "─ Inspector ─") || s.inspector.why || s.inspector.subject.Kind != model.NoSubject {
-				t.Errorf("%v esc 8 at %dx%d shows %v:\n%s", keys, size.w, size.h, s.inspector.subject, text)
+			if text := s.typed("8").text(); !strings.Contains(text, "─ Controller ─") || s.why.subject.Kind != model.NoSubject {
+				t.Errorf("%v esc 8 at %dx%d shows %v:\n%s", keys, size.w, size.h, s.why.subject, text)
 			}
 		}
 		s := newScreen(deletionFrame(), size.w, size.h).typed("2", "enter", "esc")

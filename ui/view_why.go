@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"kstate/internal/statetree"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
@@ -11,37 +12,56 @@ import (
 // causesShown is the most causes of an explanation on the screen.
 const causesShown = 200
 
-func (in *inspector) title(a area, f *model.Frame, focused bool) area {
-	name := words.FitNames(f.Cluster(), line{{plain, words.SubjectName(in.subject)}}, a.W-canvas.Width("─ Inspector ─  ─")).Text()
-	if !in.why {
-		return a.Title("Inspector", focused, name)
+// whyView explains what is wrong with a subject. It opens over any tab.
+type whyView struct {
+	scroll   canvas.Scroll
+	subject  model.Subject
+	unfolded bool // shows the steps of long remedies
+	flags    *words.ClusterFlags
+}
+
+func (v *whyView) keys() []binding {
+	return []binding{
+		{Binding: bind("inspect", "w"), does: "go from the explanation to its subject in Inspect, or back",
+			footer: viewing, label: turnOverLabel, run: (*dashboard).turnOver},
+		{Binding: bind("steps", "enter"), does: "show or fold the steps of a long remedy that loses data",
+			footer: viewing, label: foldLabel, disabled: nothingFolds, run: (*dashboard).toggleFolds},
+		scrollLeft, scrollRight,
 	}
-	info := name
-	if e := in.explanation(f); e != nil && e.Memory {
+}
+
+func (v *whyView) move(_ *model.Frame, m canvas.Movement) { v.scroll.Move(m) }
+
+func (v *whyView) chosen(*model.Frame) model.Subject { return v.subject }
+
+func (v *whyView) draw(a area, f *model.Frame, focused bool) {
+	info := words.FitNames(f.Cluster(), line{{plain, words.SubjectName(v.subject)}}, a.W-canvas.Width("─ Why ─  ─")).Text()
+	if e := v.explanation(f); e != nil && e.Memory {
 		info += ", from the controller's memory"
 	} else if e != nil {
 		info += ", from the znodes"
 	}
-	return a.Title("Why", focused, info)
+	a = a.Title("Why", focused, info)
+	v.scroll.Draw(a, v.whyLines(f, a.W))
 }
 
 // explanation is the one of the subject, nil until it is ready.
-func (in *inspector) explanation(f *model.Frame) *model.Explanation {
-	if f.Explanation == nil || f.Explanation.Subject != in.subject {
+func (v *whyView) explanation(f *model.Frame) *model.Explanation {
+	if f.Explanation == nil || f.Explanation.Subject != v.subject {
 		return nil
 	}
 	return f.Explanation
 }
 
 // whyLines shows the explanation.
-func (in *inspector) whyLines(f *model.Frame, w int) []line {
-	e := in.explanation(f)
+func (v *whyView) whyLines(f *model.Frame, w int) []line {
+	e := v.explanation(f)
 	if e == nil {
 		return []line{{{faint, "looking for the cause …"}}}
 	}
 	var out []line
-	lines := in.withFlags(e, f).Lines(causesShown)
-	if !in.unfolded {
+	lines := v.withFlags(e, f).Lines(causesShown)
+	if !v.unfolded {
 		lines = withRetreatsFolded(lines)
 	}
 	for _, l := range lines {
@@ -100,23 +120,18 @@ func (d *dashboard) explain() {
 	d.explainSubject(s)
 }
 
-// turnOver switches between the explanation of the subject and its memory and znodes.
+// turnOver replaces the explanation with its subject in Inspect.
 func (d *dashboard) turnOver() {
-	switch {
-	case !d.inspector.why:
-		d.explainSubject(d.inspector.subject)
-	case onlyExplained(d.inspector.subject):
+	if onlyExplained(d.why.subject) || d.backStack.lastViewExcept(&d.why) == &d.inspector {
 		d.leaveView()
-	default:
-		d.inspect()
+		return
 	}
+	d.inspector.Reveal(statetree.IDOf(d.why.subject))
+	d.focus(&d.inspector)
 }
 
 func turnOverLabel(d *dashboard) string {
-	switch {
-	case !d.inspector.why:
-		return "why"
-	case onlyExplained(d.inspector.subject):
+	if onlyExplained(d.why.subject) {
 		return "back"
 	}
 	return "inspect"
@@ -133,13 +148,19 @@ func (d *dashboard) explainLeadership() {
 }
 
 func (d *dashboard) explainSubject(s model.Subject) {
-	d.show(&d.inspector)
-	d.look(s, true)
+	d.show(&d.why)
+	d.requestExplanation(s)
+}
+
+// requestExplanation gives the view its subject. Without one, it ends the work on the last.
+func (d *dashboard) requestExplanation(s model.Subject) {
+	d.why = whyView{subject: s, flags: &d.flags}
+	d.sendCommand(model.Explain{Subject: s})
 }
 
 // withFlags names the cluster in the commands of an explanation.
-func (in *inspector) withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
+func (v *whyView) withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
 	named := *e
-	named.Flags = in.flags.Of(f)
+	named.Flags = v.flags.Of(f)
 	return &named
 }

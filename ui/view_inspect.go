@@ -1,0 +1,137 @@
+package ui
+
+import (
+	"kstate/internal/statetree"
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/inspect"
+)
+
+// inspectView connects the Inspect tab (package inspect) to the dashboard's keys and commands.
+type inspectView struct {
+	*inspect.Inspector
+	requested model.Inspect // zero while the tab is closed
+}
+
+// stepBackKey replaces ← here, where the arrows move in the tree.
+const stepBackKey = "b"
+
+func (v *inspectView) keys() []binding {
+	return []binding{
+		{Binding: bind("step", "s"), does: "take the next step; in control mode, go to Step for one that cannot be undone",
+			steps: true, group: runGroup, footer: stepping, disabled: cannotStepForward, run: func(d *dashboard) { d.stepForward(d.stepSize) }},
+		{Binding: bind("step back", stepBackKey), does: "step back through the history; the cluster is not affected",
+			steps: true, group: runGroup, footer: stepping, run: func(d *dashboard) { d.stepBack(d.stepSize) }},
+		{Binding: bind("open", "right", "l"), does: "open the row, or go to its first child", run: move(canvas.MoveRight)},
+		{Binding: bind("close", "left", "h"), does: "close the row, or go to its parent", run: move(canvas.MoveLeft)},
+		{Binding: bind("details", "enter"), does: "open the row; then move between the tree and the details, to scroll them",
+			footer: viewing, label: inspectEnterLabel, run: func(*dashboard) { v.Enter() }},
+		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker; on any other row, the controller",
+			footer: changing, run: (*dashboard).explain},
+		{Binding: bind("find", "/"), does: "find a topic, partition, broker or path", footer: viewing, run: (*dashboard).openPrompt},
+		{Binding: bind("next change", "n"), does: "go to the next row that the last step has changed", footer: viewing,
+			disabled: nothingChanged, run: func(*dashboard) { v.NextChange() }},
+	}
+}
+
+func inspectEnterLabel(d *dashboard) string {
+	switch v := &d.inspector; {
+	case v.IsReading() || v.Query() != "":
+		return "tree"
+	case v.CanOpen():
+		return "open"
+	}
+	return "details"
+}
+
+func nothingChanged(d *dashboard) string {
+	if !d.inspector.HasChanges() {
+		return "no row is marked as changed"
+	}
+	return ""
+}
+
+func (v *inspectView) draw(a area, _ *model.Frame, _ bool) { v.Draw(a, hasRoomForFrames(a)) }
+
+func (v *inspectView) move(_ *model.Frame, m canvas.Movement) { v.Move(m) }
+
+func (v *inspectView) chosen(*model.Frame) model.Subject {
+	if !v.IsSelected() {
+		return model.Subject{}
+	}
+	return v.Cursor().Subject()
+}
+
+func (v *inspectView) filter() (string, error) { return v.Query(), nil }
+func (v *inspectView) setFilter(text string)   { v.SetQuery(text) }
+
+func (d *dashboard) showsInspect() bool { return d.view == &d.inspector }
+
+// inspect opens the tree at the selected row.
+func (d *dashboard) inspect() { d.inspectSubject(d.chosen()) }
+
+func (d *dashboard) inspectController() { d.inspectSubject(model.Subject{}) }
+
+func (d *dashboard) inspectSubject(s model.Subject) {
+	d.inspector.Reveal(statetree.IDOf(s))
+	d.show(&d.inspector)
+}
+
+// syncInspector follows each frame and input. While the tab is closed, nothing is worked out or kept for it.
+func (d *dashboard) syncInspector() {
+	v := &d.inspector
+	var wanted model.Inspect
+	if d.showsInspect() {
+		v.SetFrame(d.frame)
+		wanted = v.Request(d.stepSize)
+	} else {
+		v.Release()
+	}
+	if wanted != v.requested && d.hasFrame() {
+		v.requested = wanted
+		d.sendCommand(wanted)
+	}
+}
+
+// drawInspect has the same last rows as the Step view.
+func (d *dashboard) drawInspect(a area) {
+	d.drawNarration(a.TakeLast(narrationHeight))
+	remarks := d.heldStepLines(a.W)
+	a.TakeLast(len(remarks)).PutLines(remarks)
+	d.drawView(a, &d.inspector)
+}
+
+// drawTreeKeys uses the status row from column x on, where the keys for stepping fill a narrow footer.
+func (d *dashboard) drawTreeKeys(a area, x int) int {
+	if !d.showsInspect() || !d.pace.Held || a.W >= sideBySide || d.frame.StopReason != "" {
+		return x
+	}
+	for _, h := range d.ranked()[viewing] {
+		if x+helpWidthOf(h) <= a.W {
+			x = drawKey(a, x, h)
+		}
+	}
+	return x
+}
+
+// needsStepView reports whether a step of size g may not be taken in Inspect, because it may erase something on real
+// brokers. Only phases and calls show that without a forecast.
+func (d *dashboard) needsStepView(g model.Grain) bool {
+	f := d.frame
+	if !d.showsInspect() || f.Mode != model.ControlMode || f.At == nil || facts.MustDrop(f) {
+		return false
+	}
+	narrator := d.narrator()
+	next := narrator.NextStep()
+	isForecast := g == d.stepSize && f.Forecast != nil && next.Unknown == ""
+	isKnown := isForecast || g == model.EffectGrain || g == model.IOGrain
+	return !isKnown || f.Erases || next.ErasesOffsets || narrator.Loss() != ""
+}
+
+// leadToStepView opens the Step view in place of a step. The same key steps there, so it must be released first.
+func (d *dashboard) leadToStepView() {
+	d.show(&d.graphs)
+	d.keyRhythm.expectRelease()
+	d.notify(model.Warn, "not taken: it may erase data; s takes it here, and 6 returns")
+}

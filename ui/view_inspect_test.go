@@ -1,0 +1,196 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/lab/script"
+	"kstate/internal/statetree"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+	"kstate/ui/internal/facts"
+)
+
+// inspection does the work of the analysis worker.
+func inspection(f *model.Frame, tree znodes.Tree, c model.Inspect) *model.Inspection {
+	f.Znodes = new(tree.Fork())
+	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree, nil)}, c, nil)
+}
+
+// inspected shows a frame with the answer to what Inspect has asked for.
+func (s *screen) inspected(f *model.Frame, tree znodes.Tree) *screen {
+	f = new(*f)
+	f.Inspection = inspection(f, tree, s.inspector.requested)
+	s.setFrame(f)
+	return s
+}
+
+// inspectedDeletion shows orders-0 after the step that takes its replicas offline.
+func inspectedDeletion(w, h int) *screen {
+	st := newStage()
+	defer st.engine.Close()
+	s := newScreen(st.frame(), w, h)
+	s.inspectSubject(model.PartitionAsSubject(model.TP("orders", 0)))
+	st.deleteTopic("orders").takeUntil(func(at model.Step) bool {
+		move, moves := at.(*model.MoveReplica)
+		return moves && move.To == model.ReplicaDeletionStarted
+	})
+	s.inspected(st.frame(), st.Store.Znodes()).draw()
+	return s.typed("right", "home", "n")
+}
+
+func TestInspectAtEachSize(t *testing.T) {
+	var b strings.Builder
+	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 30}, {200, 50}} {
+		s := inspectedDeletion(size[0], size[1])
+		b.WriteString(s.text() + "\n")
+		s.inspector.Reveal("/brokers/topics/orders/partitions/0/state")
+		s.dirty = true
+		b.WriteString(s.text() + "\n")
+	}
+	golden(t, "inspect", b.String())
+}
+
+func TestInspectOpensAtTheRowOfAList(t *testing.T) {
+	for _, c := range []struct {
+		keys []string
+		want statetree.ID
+	}{
+		{[]string{"2", "down", "enter", "home"}, "Controller/allTopics/orders/0"},
+		{[]string{">Partitions", "j"}, "Controller/allTopics/clicks/1"},
+		{[]string{">Partitions", "end", "right", "right"}, "Controller/allTopics/unclean/0/2"},
+		{[]string{"3", "end"}, "Controller/liveBrokers/3"},
+	} {
+		s := newScreen(labFrame(), 80, 24).typed(c.keys...)
+		list := s.text()
+		s.typed("enter")
+		if !s.showsInspect() || s.inspector.Cursor() != c.want {
+			t.Errorf("%v leads to %s, want %s", c.keys, s.inspector.Cursor(), c.want)
+		}
+		if got := s.typed("esc").text(); got != list {
+			t.Errorf("%v: esc leads to\n%s", c.keys, got)
+		}
+		if s.given() != model.Command(model.Inspect{}) {
+			t.Errorf("%v: the closed tab still asks for %#v", c.keys, s.given())
+		}
+	}
+}
+
+func TestInspectNeverStepsByArrows(t *testing.T) {
+	s := inspectedDeletion(80, 24)
+	s.commands = nil
+	s.typed("right", "l", "left", "h", "up", "down", "n", "enter")
+	if len(s.commands) > 0 {
+		t.Errorf("it sends %#v", s.commands)
+	}
+	holds(t, "the keys", s.text(), "s step", "b step back", "/ find", "n next change")
+}
+
+func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
+	for id, want := range map[statetree.ID]string{
+		"Controller/allTopics/clicks":         "clicks",
+		"Controller/topicsToBeDeleted/orders": "orders",
+		"Controller/topicsToBeDeleted/clicks": "",
+		"Controller/allTopics/clicks/7":       "",
+		"/admin/delete_topics/orders":         "",
+		"/brokers/topics/clicks":              "",
+	} {
+		s := inspectedDeletion(80, 24)
+		s.inspector.Reveal(id)
+		if got := s.row().Topic; got != want {
+			t.Errorf("on %s, D and V take %q, want %q", id, got, want)
+		}
+	}
+}
+
+// lossFrames are control mode before each kind of loss, with and without a forecast.
+func lossFrames() map[string]*model.Frame {
+	offsets := ordersStage([]int32{1, 2, 3})
+	defer offsets.engine.Close()
+	offsets.deleteTopic("orders").takeUntil(func(at model.Step) bool {
+		move, moves := at.(*model.MovePartition)
+		return moves && move.To == model.NonExistentPartition
+	})
+	unclean := ordersStage([]int32{1, 2})
+	defer unclean.engine.Close()
+	unclean.kill(2).rest()
+	unclean.kill(1).rest()
+	unclean.start(2).rest()
+	unclean.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
+	unclean.takeUntil(isWrite)
+
+	all := map[string]*model.Frame{}
+	for name, f := range map[string]*model.Frame{"logs": noWayBackFrame(), "offsets": offsets.frame(), "records": unclean.frame()} {
+		f.Mode = model.ControlMode
+		f.Erases = name != "records"
+		all[name] = f
+		late := *f
+		late.Forecast = nil
+		all[name+" without a forecast"] = &late
+	}
+	return all
+}
+
+func TestInspectErasesNothingInControlMode(t *testing.T) {
+	for name, f := range lossFrames() {
+		var tries [][]string
+		for _, key := range everyKey() {
+			tries = append(tries, []string{key, key, key}) // as if it were held down
+		}
+		for _, step := range namedSteps {
+			tries = append(tries, []string{":", "'next " + sizeName(step.grain), "enter"})
+		}
+		synctest.Test(t, func(t *testing.T) {
+			for _, keys := range tries {
+				s := newScreen(f, 80, 24).typed("6")
+				if len(keys[1]) == 1 {
+					for _, key := range keys {
+						s.press(keyPress(key))
+					}
+				} else {
+					s.typed(keys...)
+				}
+				continues := keys[0] == "space" || keys[0] == "c"
+				if slices.ContainsFunc(s.commands, facts.LetsRun) != continues {
+					t.Errorf("%s: %v sends %#v", name, keys, s.commands)
+				}
+			}
+			s := newScreen(f, 80, 24).typed("6", "s")
+			holds(t, name, s.text(), "[4 Step]", "not taken")
+			time.Sleep(deliberateGap)
+			if s.typed("s").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
+				t.Errorf("%s: in Step, s sends %#v", name, s.given())
+			}
+		})
+	}
+}
+
+func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
+	st := ordersStage([]int32{1, 2, 3})
+	defer st.engine.Close()
+	st.kill(1).takeUntil(isWrite)
+	f := st.frame()
+	f.Mode = model.ControlMode
+	if s := newScreen(f, 80, 24).typed("6", "s"); !s.showsInspect() || !facts.LetsRun(s.given()) {
+		t.Errorf("s sends %#v:\n%s", s.given(), s.text())
+	}
+	if s := newScreen(f, 80, 24).typed("6", "u", "s"); s.showsInspect() || facts.LetsRun(s.given()) {
+		t.Errorf("a step by transitions without its forecast sends %#v:\n%s", s.given(), s.text())
+	}
+}
+
+func TestInspectOfABlockedDeletion(t *testing.T) {
+	t.Parallel()
+	text, _ := script.Text("deletion-dead-broker")
+	o, _ := openScenario(t, "blocked", text)
+	o.resize(120, 50)
+	o.play("6|~topicsIneligibleForDeletion +orders|~delete.topic.enable=true.*children of /admin/delete_topics +TopicDeletion")
+	o.play("/|'broker 1|enter|~Log directories.*/lab/broker-1/0|esc")
+	o.play("/|'orders|enter|~─ Topic orders.*ineligible +.yes: |w|~Fix: start broker 3|w|~─ Topic orders|esc")
+	o.play("3|~─ Broker 3|enter|~It is not in liveBrokers")
+}
