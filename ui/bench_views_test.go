@@ -1,0 +1,105 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"kstate/internal/statetree"
+	"kstate/model"
+)
+
+// BenchmarkHome100000 draws Home for 100,000 partitions on 30 brokers, of which three are down. A deletion waits for them.
+func BenchmarkHome100000(b *testing.B) {
+	const brokers = 30
+	s := stageOf(func(s *stage) {
+		for id := range int32(brokers) {
+			s.start(id + 1)
+		}
+		for t := range int32(1000) {
+			lists := make([][]int32, 100)
+			for n := range int32(len(lists)) {
+				lists[n] = []int32{(t+n)%brokers + 1, (t+n+1)%brokers + 1, (t+n+2)%brokers + 1}
+			}
+			s.topic(fmt.Sprintf("topic-%04d", t), lists...)
+		}
+	})
+	defer s.engine.Close()
+	s.kill(1).kill(2).kill(3).rest()
+	f := s.deleteTopic("topic-0000").run(nil)
+	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
+		b.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(b *testing.B) {
+			screen := newScreen(f, size[0], size[1])
+			b.ReportAllocs()
+			for b.Loop() {
+				next := *f
+				screen.setFrame(&next)
+				screen.draw()
+			}
+		})
+	}
+}
+
+// BenchmarkInspect100000 draws the frames of a broker's death in 10,000 topics of ten partitions, all of them unfolded.
+// Each third frame has a new inspection, which is the most that the worker makes. "worker" is its time for one.
+func BenchmarkInspect100000(b *testing.B) {
+	const topics = 10_000
+	name := func(i int) string { return fmt.Sprintf("topic-%05d", i) }
+	st := stageOf(func(s *stage) {
+		s.tape.off = true
+		for id := range int32(3) {
+			s.start(id + 1)
+		}
+		for i := range topics {
+			s.topic(name(i), slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}}, 5)...)
+		}
+	})
+	defer st.engine.Close()
+	st.history = model.NewHistory(1 << 30)
+	found := st.frame().Attention
+	request := model.Inspect{Tree: true}
+	before := inspection(st.bareFrame(), st.Store.Znodes(), request).Now
+	var frames []*model.Frame
+	first := st.steps
+	st.kill(1).takeUntil(func(model.Step) bool {
+		if (st.steps-first)%25_000 != 24_999 {
+			return false
+		}
+		f := st.bareFrame()
+		f.Run = model.Running
+		f.Attention = found
+		f.Inspection = inspection(f, st.Store.Znodes(), request)
+		f.Inspection.Before = before
+		f.Inspection.Changed = statetree.Compare(f, f.Inspection)
+		frames = append(frames, f, new(*f), new(*f))
+		return false
+	})
+	last := frames[len(frames)-1]
+	for _, v := range []string{"Topics", "Inspect"} {
+		b.Run(v, func(b *testing.B) {
+			s := newScreen(last, 160, 50).at(v)
+			for i := range topics {
+				s.inspector.Reveal(statetree.IDOf(model.PartitionAsSubject(model.TP(name(topics-1-i), 0))))
+			}
+			s.inspector.Reveal(statetree.IDOf(model.PartitionAsSubject(model.TP(name(100), 0))))
+			for _, f := range frames {
+				f.History = last.History // reading the history costs every view the same, and would hide their difference
+			}
+			b.ReportAllocs()
+			for i := 0; b.Loop(); i++ {
+				s.setFrame(frames[i%len(frames)])
+				s.draw()
+			}
+		})
+	}
+	b.Run("worker", func(b *testing.B) {
+		for b.Loop() {
+			statetree.Compare(last, last.Inspection)
+		}
+	})
+	b.Run("find", func(b *testing.B) {
+		for b.Loop() {
+			statetree.New(last, last.Inspection).Find("topic-0999")
+		}
+	})
+}

@@ -1,0 +1,219 @@
+package ui
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/statetree"
+	"kstate/internal/testkit/rounds"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+	"kstate/ui/internal/words"
+)
+
+// Random operations are stepped in Inspect, by random sizes, and then back. After each key, the marked rows are those
+// that differ between two pictures of the engine and the server, which are taken without package statetree.
+func TestInspectMarksWhatAStepHasChanged(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(rounds.Tiered(2, 6, 60)) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			random := rand.New(rand.NewPCG(seed, 98))
+			o, l := openScenario(t, "inspected", randomLab(random))
+			o.resize(200, 40)
+			o.play("6|space|~PAUSED")
+			s := &randomStepper{operator: o, lab: l, random: random}
+			for _, c := range s.riskyCommands(seed) {
+				s.cause(c)
+				s.inspectSteps()
+			}
+			for i := range 4 {
+				s.operate(i)
+				s.inspectSteps()
+			}
+		})
+	}
+}
+
+// rowValues has the contents of each row, in any notation.
+type rowValues map[statetree.ID]string
+
+func valuesOf(v *model.View, tree *znodes.Tree) rowValues {
+	rows := rowValues{"Controller": fmt.Sprint(v.Epoch, v.EpochZkVersion), "Controller/replicasOnOfflineDirs": ""}
+	add := func(path string, values ...any) { rows[statetree.ID("Controller/"+path)] = fmt.Sprintln(values...) }
+	for name, ids := range map[string][]int32{"liveBrokers": v.LiveOrShuttingDown(), "shuttingDownBrokerIds": v.ShuttingDown()} {
+		add(name, ids)
+		for _, id := range ids {
+			add(name + "/" + itoa(id))
+		}
+	}
+	for name, set := range map[string]*model.TopicSet{"topicsToBeDeleted": &v.TopicsToBeDeleted,
+		"topicsWithDeletionStarted": &v.TopicsWithDeletionStarted, "topicsIneligibleForDeletion": &v.TopicsIneligibleForDeletion} {
+		add(name, set.Slice())
+		for topic := range set.All() {
+			add(name + "/" + topic)
+		}
+	}
+	for _, b := range v.Brokers() {
+		add("liveBrokers/"+itoa(b.ID), b)
+	}
+	for topic := range v.TopicsIneligibleForDeletion.All() {
+		add("topicsIneligibleForDeletion/"+topic, v.IneligibleReason(topic))
+	}
+	add("partitionsBeingReassigned", v.ReassigningCount())
+	add("allTopics", v.TopicCount)
+	for t := range v.Topics() {
+		add("allTopics/"+t.Name, t.ID, t.PartitionCount())
+		for n, p := range t.Partitions() {
+			path := "allTopics/" + t.Name + "/" + itoa(n)
+			add(path, p.State, p.Reassigning, fmt.Sprint(p.Assignment.Replicas, p.Assignment.Adding, p.Assignment.Removing), leadershipOf(p))
+			for _, r := range p.Replicas {
+				add(path+"/"+itoa(r.Broker), r)
+			}
+			if p.Reassigning {
+				add("partitionsBeingReassigned/" + t.Name + "-" + itoa(n))
+			}
+		}
+	}
+	tree.Walk("/", func(path string, n *znodes.Node) bool {
+		if !strings.HasPrefix(path, model.DelegationTokenPath+"/") {
+			rows[statetree.ID(path)] = fmt.Sprint(n.Mzxid)
+		}
+		return true
+	})
+	return rows
+}
+
+func leadershipOf(p *model.Partition) string {
+	if p.Leadership == nil {
+		return ""
+	}
+	return words.RecordText(p.Leadership)
+}
+
+// valuesBefore returns those that the session took from the engine and the server right before a record.
+func (s *randomStepper) valuesBefore(record int) rowValues {
+	m, _ := s.frame.History.Moment(record)
+	tree, _ := znodes.Of(m)
+	return valuesOf(m.View, &tree)
+}
+
+func (s *randomStepper) isInspected() bool {
+	in := s.frame.Inspection
+	return s.frame.Run == model.Paused && in != nil && in.Record == s.frame.Moment()
+}
+
+// awaitServersZnodes waits until each znode of the tree equals the server's. The brokers may write at any time.
+func (s *randomStepper) awaitServersZnodes() rowValues {
+	var tree znodes.Tree
+	s.until("the server's znodes", func() bool {
+		tree = s.lab.Cluster().Store().Znodes()
+		equal := s.isInspected()
+		tree.Walk("/", func(path string, n *znodes.Node) bool {
+			want := n.Znode(path)
+			want.Stat.NumChildren = int32(n.Len())
+			equal = equal && reflect.DeepEqual(s.frame.Inspection.Now.Znodes.Znode(path), want)
+			return equal
+		})
+		return equal
+	})
+	return valuesOf(s.frame.View, &tree)
+}
+
+func (s *randomStepper) inspectSteps() {
+	size := pick(s.random, []model.Grain{model.EventGrain, model.EffectGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain})
+	steps := 0
+	for ; s.hasNextStep(); steps++ {
+		if steps == 8 { // small steps would take long
+			size = model.EffectGrain
+		}
+		s.chooseSize(size)
+		cursor := pick(s.random, slices.Sorted(maps.Keys(s.awaitServersZnodes())))
+		s.inspector.Reveal(cursor)
+		taken := s.frame.History.End()
+		step := s.frame.At
+		s.typed("s")
+		s.until("the step", func() bool {
+			for taken < s.frame.History.End() && s.frame.History.Record(taken).Step != step { // inputs may come first
+				taken++
+			}
+			return taken < s.frame.History.End()
+		})
+		now := s.awaitServersZnodes()
+		s.checkMarks(s.valuesBefore(taken), now)
+		s.checkCursor(cursor, now)
+	}
+	for range min(steps, 4) {
+		from := s.frame.Moment()
+		s.typed("b")
+		s.until("the step before", func() bool { return s.frame.Past != nil && s.frame.Moment() < from && s.isInspected() })
+		start := s.frame.Moment() - 1
+		for r := s.frame.History.Record(start); !r.Stop && (r.Passed || !size.StopsAt(r, model.Phase{})); r = s.frame.History.Record(start) {
+			start--
+		}
+		s.checkMarks(s.valuesBefore(start), s.valuesBefore(s.frame.Moment()))
+	}
+	s.typed(".")
+	s.until("the present", func() bool { return s.frame.Past == nil })
+}
+
+func (s *randomStepper) checkMarks(before, now rowValues) {
+	s.t.Helper()
+	want := map[statetree.ID]statetree.Change{}
+	for id := range before {
+		want[id] = statetree.Removed
+	}
+	for id, value := range now {
+		switch former, existed := before[id]; {
+		case !existed:
+			want[id] = statetree.Added
+		case former != value:
+			want[id] = statetree.Modified
+		default:
+			want[id] = statetree.Unchanged
+		}
+	}
+	tree := statetree.New(s.frame, s.frame.Inspection)
+	var visit func(parent statetree.ID) (changed bool)
+	visit = func(parent statetree.ID) (changed bool) {
+		for id := range tree.Children(parent) {
+			change, expected := want[id]
+			delete(want, id)
+			below := visit(id)
+			if !expected || tree.Change(id) != change || tree.HasChangesBelow(id) != below {
+				s.t.Fatalf("%s went from %q to %q, and has the mark %d, below it %t:\n%s", id, before[id], now[id], tree.Change(id), tree.HasChangesBelow(id), s.text())
+			}
+			changed = changed || below || change != statetree.Unchanged
+		}
+		return changed
+	}
+	visit(statetree.Root)
+	if len(want) > 0 {
+		s.t.Fatalf("the tree lacks %v", want)
+	}
+}
+
+// checkCursor reads the selected row from the screen.
+func (s *randomStepper) checkCursor(want statetree.ID, now rowValues) {
+	s.t.Helper()
+	lines := strings.Split(s.text(), "\n")
+	row := ""
+	for y := range s.h {
+		if s.canvas.All().At(2, y).Style&selected != 0 {
+			row = strings.Split(lines[y], "│")[1]
+		}
+	}
+	_, exists := now[want]
+	saysGone := strings.Contains(row, "removed") || strings.Contains(row, "not there")
+	if s.inspector.Cursor() != want || !strings.Contains(row, want.Name()) || saysGone == exists {
+		s.t.Fatalf("the cursor has left %s for %q:\n%s", want, row, s.text())
+	}
+	if change := statetree.New(s.frame, s.frame.Inspection).Change(want); change != statetree.Unchanged && row[0] != " *+-"[change] {
+		s.t.Fatalf("%q lacks the mark %d", row, change)
+	}
+}
