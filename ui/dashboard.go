@@ -140,6 +140,10 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	if switched || d.hasFrame() && d.frame.Resets != f.Resets {
 		d.resetForNewCluster()
 	}
+	wasPlaying := d.frame.Past != nil && d.frame.Run == model.Running
+	if wasPlaying && f.Past == nil && f.Mode == model.ControlMode {
+		d.keyRhythm.expectLatePause()
+	}
 	d.syncLogCursors(f)
 	d.noteHealth(d.frame, f)
 	d.frame, d.dirty = f, true

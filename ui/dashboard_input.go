@@ -24,6 +24,10 @@ func (d *dashboard) press(k tea.KeyPressMsg) {
 		d.notify(model.Warn, "key ignored: the question has closed; press esc")
 		return
 	}
+	if d.keyRhythm.takeLatePause(k.String()) && d.frame.Run == model.Paused {
+		d.notify(model.Warn, "key ignored: the playback is over")
+		return
+	}
 	d.pauseReminder.keyPressed(liveFrame(d.frame))
 	d.noteDropSeen()
 	switch s := k.String(); {

@@ -16,6 +16,7 @@ type keyRhythm struct {
 	ignored   bool
 	held      bool      // every key since expectRelease has been hurried
 	lateUntil time.Time // keys before then were meant for a dialog that has closed by itself
+	played    bool      // no key has come since a playback reached the present
 }
 
 // pressed takes every key.
@@ -54,5 +55,15 @@ func (r *keyRhythm) takeLate(key string, now time.Time) bool {
 	if isLate && key != "enter" {
 		r.expectLateKeys(now)
 	}
+	return isLate
+}
+
+// expectLatePause is called when a playback ends by itself. The key that would have paused it now continues the controller.
+func (r *keyRhythm) expectLatePause() { r.played = true }
+
+// takeLatePause takes every key, and reports whether it may have been meant to pause that playback.
+func (r *keyRhythm) takeLatePause(key string) bool {
+	isLate := r.played && key == "space"
+	r.played = false
 	return isLate
 }

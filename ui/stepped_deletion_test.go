@@ -154,3 +154,21 @@ func TestNoRescueIsPromisedWithoutZooKeeper(t *testing.T) {
 		t.Errorf("q promises too much:\n%s", text)
 	}
 }
+
+func TestSpaceThatComesTooLateForAPlaybackDeletesNothing(t *testing.T) {
+	present := noWayBackFrame()
+	playing := *present
+	playing.Run = model.Running
+	playing.Past = &model.Past{Record: present.History.End() - 1, Present: present}
+	synctest.Test(t, func(t *testing.T) {
+		s := newScreen(&playing, 80, 24).typed("6")
+		s.setFrame(present)
+		for _, continues := range []bool{false, true} {
+			time.Sleep(10 * time.Second)
+			s.typed("space")
+			if slices.ContainsFunc(s.commands, facts.LetsRun) != continues {
+				t.Fatalf("it sends %#v:\n%s", s.commands, s.text())
+			}
+		}
+	})
+}
