@@ -29,8 +29,8 @@ func (t *Tree) Details(id ID) (d Details) {
 	if t.before != nil && t.before.has(IDOf(s)) {
 		all = withFormer(all, t.before.facts(s))
 	}
-	if topic := t.now.view.Topic(s.Topic); topic != nil && !topic.Known {
-		d.Notes = append(d.Notes, "The topic is gone, but Kafka still remembers states of it.")
+	if topic := t.now.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
+		d.Notes = append(d.Notes, "The topic is gone, but the controller still remembers states of it, as Kafka's does.")
 	}
 	if t.now.hidesStates(s.Topic) {
 		d.Notes = append(d.Notes, "ZooKeeper does not show the states of a deletion. Step (4) infers them.")
@@ -75,6 +75,9 @@ func (m *moment) facts(s model.Subject) (v values) {
 		v.addAssignment(p.Assignment)
 		v.add("broker", m.brokerState(s.Broker))
 	}
+	if m.isOfLogs() && !m.view.IsQueued(s.Topic) {
+		return v
+	}
 	return append(v, m.deletionValues(s.Topic)...)
 }
 
@@ -98,11 +101,11 @@ func (m *moment) topicCounts(t *model.Topic) (v values) {
 	for _, n := range t.ReplicaCounts {
 		replicas += n
 	}
-	v.add("replicas", itoa(replicas))
+	v.addIf(!m.isOfLogs(), "replicas", itoa(replicas))
 	for _, state := range model.ReplicaStates {
 		count(state, t.ReplicaCounts[state])
 	}
-	v.add("reassigning", itoa(t.Reassigning))
+	v.addIf(!m.isOfLogs() || t.Reassigning > 0, "reassigning", itoa(t.Reassigning))
 	return v
 }
 
@@ -137,7 +140,7 @@ func (m *moment) brokerState(id int32) string {
 		return "live"
 	case m.view.IsLiveOrShuttingDown(id):
 		return "shutting down"
-	case !m.view.ShowsWhoIsDown():
+	case m.isOfLogs(), !m.view.ShowsWhoIsDown():
 		return unknown
 	}
 	return "down"

@@ -93,12 +93,16 @@ func (m *moment) values(id ID) (v values) {
 }
 
 func (m *moment) controllerValues() (v values) {
-	v.add("activeControllerId", itoa(m.controller.ID))
+	if m.inferred && m.controller.Status != model.ControllerActive && m.controller.ID <= 0 {
+		v.add("activeControllerId", unknown)
+	} else {
+		v.add("activeControllerId", itoa(m.controller.ID))
+	}
 	if m.unaware {
 		return v
 	}
 	if m.inferred {
-		v.addIf(m.controller.Epoch >= 0, "epoch", itoa(m.controller.Epoch))
+		v.addIf(m.controller.Epoch > 0, "epoch", itoa(m.controller.Epoch))
 		return v
 	}
 	v.add("epoch", itoa(m.view.Epoch))
@@ -111,6 +115,8 @@ func (m *moment) subjectValues(s model.Subject) (v values) {
 	const partitionValues = 9 // usually
 	p := m.partition(s)
 	switch t := m.topic(s.Topic); {
+	case s.Kind == model.BrokerSubject && m.isOfLogs() && m.view.Broker(s.Broker) == nil:
+		v.add("registered", unknown)
 	case s.Kind == model.BrokerSubject:
 		return brokerValues(m.view.Broker(s.Broker))
 	case s.Kind == model.TopicSubject && t != nil:
@@ -126,7 +132,7 @@ func (m *moment) subjectValues(s model.Subject) (v values) {
 			v.add("leader", unknown)
 		}
 		v.addAssignment(p.Assignment)
-		v.add("reassigning", model.YesNo(p.Reassigning))
+		v.addIf(!m.isOfLogs() || p.Reassigning, "reassigning", model.YesNo(p.Reassigning))
 		v.addIf(p.Unreadable != "", "unreadable", p.Unreadable)
 	default:
 		r, _ := p.Replica(s.Broker)
@@ -162,10 +168,18 @@ func (v *values) addLeadership(l *model.LeaderIsrAndControllerEpoch) {
 	}
 	v.add("leader", itoa(l.Leader))
 	v.add("ISR", model.JoinIDs(l.ISR))
-	v.add("leader epoch", itoa(l.LeaderEpoch))
-	v.add("partition epoch", itoa(l.PartitionEpoch))
-	v.add("controller epoch", itoa(l.ControllerEpoch))
+	v.add("leader epoch", epochText(l.LeaderEpoch))
+	v.add("partition epoch", epochText(l.PartitionEpoch))
+	v.add("controller epoch", epochText(l.ControllerEpoch))
 	v.add("recovery", l.Recovery.String())
+}
+
+// epochText takes -1 for an epoch that a log does not name.
+func epochText(epoch int32) string {
+	if epoch == -1 {
+		return unknown
+	}
+	return itoa(epoch)
 }
 
 func (v *values) addAssignment(a *model.ReplicaAssignment) {

@@ -1,0 +1,35 @@
+package statetree
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+func TestValuesThatALogDoesNotNameAreUnknown(t *testing.T) {
+	c := model.NewCluster()
+	c.AddTopic("orders")
+	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{1}})
+	tree := New(&model.Frame{Mode: model.TraceMode, Past: &model.Past{NoZnodes: true}, View: c.Freeze()}, nil)
+	for _, c := range []struct {
+		row        ID
+		name, want string
+	}{
+		{Controller, "activeControllerId", unknown},
+		{Controller, "epoch", ""},
+		{"Controller/liveBrokers/1", "registered", unknown},
+		{"Controller/liveBrokers/1", State, unknown},
+		{"Controller/allTopics/orders", "replicas", ""},
+		{"Controller/allTopics/orders", toBeDeleted, ""},
+		{"Controller/allTopics/orders/0", State, unknown},
+		{"Controller/allTopics/orders/0", "leader", unknown},
+		{"Controller/allTopics/orders/0", "assignment", "1"},
+	} {
+		if got := values(tree.Details(c.row).Values).text(c.name); got != c.want {
+			t.Errorf("%s of %s is %q, want %q", c.name, c.row, got, c.want)
+		}
+	}
+	if got := tree.Summary("Controller/liveBrokers"); got != unknown {
+		t.Errorf("liveBrokers is %q", got)
+	}
+}
