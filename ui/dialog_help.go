@@ -82,6 +82,13 @@ func newHelp(d *dashboard) dialog {
 	add := func(name string, indent int, lines []line) {
 		h.add(name, &pages{indent: indent, width: 2 * helpColumn, lines: lines})
 	}
+	if d.showsInspect() { // it gives many keys another meaning
+		var lines []line
+		for _, b := range d.view.keys() {
+			lines = append(lines, line{{keyName, canvas.Pad(d.canvas.KeyNames(b.Help().Key), helpKey)}, {plain, b.does}})
+		}
+		add("Inspect", helpKey, lines)
+	}
 	add("Keys", helpKey, keyLines(d))
 	if v, ok := d.view.(searchable); ok {
 		lines := []line{{{faint, "Press / and type: word  field:value  field<3  field~regex  not  or  ( )"}}, nil}

@@ -29,6 +29,7 @@ func (v *inspectView) keys() []binding {
 			footer: viewing, label: inspectEnterLabel, run: func(*dashboard) { v.Enter() }},
 		{Binding: bind("why", "w"), does: "explain the selected topic, partition, replica or broker; on any other row, the controller",
 			footer: changing, run: (*dashboard).explain},
+		{Binding: bind("copy", "y"), does: "copy the row's name, path, data or details", footer: changing, run: open(newCopy)},
 		{Binding: bind("find", "/"), does: "find a topic, partition, broker or path", footer: viewing, run: (*dashboard).openPrompt},
 		{Binding: bind("next change", "n"), does: "go to the next row that the last step has changed", footer: viewing,
 			disabled: nothingChanged, run: func(*dashboard) { v.NextChange() }},
@@ -133,5 +134,5 @@ func (d *dashboard) needsStepView(g model.Grain) bool {
 func (d *dashboard) leadToStepView() {
 	d.show(&d.graphs)
 	d.keyRhythm.expectRelease()
-	d.notify(model.Warn, "not taken: it may erase data; s takes it here, and 6 returns")
+	d.notify(model.Warn, "not taken: it may erase data")
 }

@@ -89,6 +89,7 @@ func TestInspectNeverStepsByArrows(t *testing.T) {
 		t.Errorf("it sends %#v", s.commands)
 	}
 	holds(t, "the keys", s.text(), "s step", "b step back", "/ find", "n next change")
+	holds(t, "the help", s.typed("?").text(), "→ l    open the row")
 }
 
 func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {

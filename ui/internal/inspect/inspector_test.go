@@ -109,7 +109,7 @@ func TestDetails(t *testing.T) {
 		{"a broken state", put(statePath, `{"leader":"one"}`), partition, `state: `, `≠`},
 		{"an unreadable state", unreadable, partition, `cannot be read: NOAUTH`, `≠`},
 		{"no state", func(w *world) { w.tree.Remove(statePath) }, partition, `leader +1 +≠ none`, `cannot`},
-		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `OnlineReplica +≠ OfflineReplica`, `leads .*≠`},
+		{"a dead broker's replica", func(w *world) { w.tree.Remove("/brokers/ids/1") }, partition + "/1", `≠ znodes imply OfflineReplica`, `leads .*≠`},
 		{"a new marker", put("/admin/delete_topics/orders", ""), "Controller/allTopics/orders", `to be deleted +no +≠ yes`, `partitions .*≠`},
 		{"another assignment", put("/brokers/topics/orders", `{"version":1,"partitions":{"0":[1],"1":[2]}}`), "Controller/allTopics/orders", `partition 1 +1 +≠ 2`, `partition 0`},
 		{"a restarted broker", put("/x", ""), "Controller/liveBrokers/1", `broker epoch +7 +≠ 93`, `registered .*≠`},

@@ -49,13 +49,18 @@ func (in *Inspector) drawTree(a area) {
 		a.PutRight(a.W, a.H-1, faint, " ↓")
 	}
 	if len(rows) == 0 && in.hasMatches() {
-		a.Sub(1, 0, a.W, a.H).PutText(warn, "No topic, partition, broker or path matches. "+omissions(in.frame))
+		why := omissions(in.frame)
+		if !in.tree.IsKnown(statetree.ZooKeeper) {
+			why = "The znodes are unknown: " + in.inspection.NoZnodes + "."
+		}
+		a.Indented().PutText(warn, "No name or path matches; values are not searched. "+why)
 	}
 }
 
 // status says what the tree lists, and what its marks mean.
 func (in *Inspector) status() string {
 	x := in.inspection
+	comparesEvents := statetree.FollowsZnodes(in.frame) || (in.frame.Run == model.Running && in.frame.Pace == 0)
 	switch {
 	case in.query != "" && !in.hasMatches():
 		return "searching …"
@@ -67,6 +72,8 @@ func (in *Inspector) status() string {
 		return "updating …"
 	case x.Before == nil:
 		return "no step to compare"
+	case in.HasChanges() && comparesEvents:
+		return "* changed in the last event"
 	case in.HasChanges():
 		return "* changed since " + time.UnixMilli(x.Since).In(in.zone).Format(time.TimeOnly)
 	case !in.tree.IsCompared(statetree.ZooKeeper):

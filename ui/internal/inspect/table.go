@@ -61,7 +61,12 @@ func valueRows(v statetree.Value, valueColumn, storedColumn, w int) []line {
 	switch {
 	case v.Stored == "":
 	case v.Stored == v.Text:
-		beside(max(storedColumn, canvas.Width(first.Text())+canvas.Gap), span{faint, v.Stored})
+		column := max(storedColumn, canvas.Width(first.Text())+canvas.Gap)
+		if !beside(column, span{faint, v.Stored}) {
+			beside(column, span{faint, "same"})
+		}
+	case v.Name == statetree.State: // no znode has one
+		below(span{warn, "≠ znodes imply " + v.Stored})
 	case !beside(storedColumn-len("  "), span{warn, "≠ " + v.Stored}):
 		below(span{warn, "≠ znodes: " + v.Stored})
 	}

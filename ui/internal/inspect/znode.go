@@ -21,7 +21,9 @@ func omissions(f *model.Frame) string {
 	const secrets = "Secrets are masked, and delegation tokens are only counted."
 	switch {
 	case f.Mode.Replays():
-		return "The tree has only the znodes that were recorded. " + secrets
+		return "The tree has only the recorded znodes that matter to a controller. " + secrets
+	case f.ForkOf != nil:
+		return "This is a copy. It has no secrets, and may lack znodes that no controller reads."
 	case isPartial(f):
 		return "The tree has only the znodes that kstate follows. It leaves out the rest, such as ACLs, " +
 			"/config/users, /config/changes, /consumers and /delegation_token. Secrets are masked."
