@@ -66,8 +66,8 @@ func TestWhyPane(t *testing.T) {
 }
 
 func TestWhyKeys(t *testing.T) {
-	tree := model.Inspect{Tree: true, Grain: model.EffectGrain}
 	topic := model.Subject{Kind: model.TopicSubject, Topic: "clicks"}
+	tree := model.Inspect{Subject: topic, Tree: true, Grain: model.EffectGrain}
 	for _, c := range []struct {
 		keys []string
 		want []model.Command

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"iter"
 	"math"
 	"slices"
@@ -46,8 +47,11 @@ func (in *Inspector) details(id statetree.ID, w int) []line {
 		s.Kind = model.ControllerSubject
 		lines = append(lines, termLines(in.frame, w)...)
 	}
-	if in.inspection != nil && in.inspection.Subject == s {
-		lines = append(lines, diskLines(in.inspection.Dirs, w)...)
+	if x := cmp.Or(in.inspection, in.frame.Inspection); x != nil && x.Subject == s {
+		lines = append(lines, diskLines(x.Dirs, w)...)
+		if x.Now == nil {
+			return append(lines, in.linesWithoutTree(x.Znodes, w)...)
+		}
 	}
 	for _, path := range s.Paths() {
 		lines = append(lines, section(path, w))

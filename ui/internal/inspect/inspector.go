@@ -41,7 +41,9 @@ func New(zone *time.Location) *Inspector {
 // Request returns the command whose answers the inspector needs in its frames.
 func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 	c := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
-	if s := in.cursor.Subject(); s.Kind == model.BrokerSubject && in.frame.Mode == model.LabMode { // for its disk
+	s := in.cursor.Subject()
+	hasDisk := s.Kind == model.BrokerSubject && in.frame.Mode == model.LabMode
+	if hasDisk || in.inspection == nil { // a caller of ui.Run may know only how to inspect a subject
 		c.Subject = s
 	}
 	return c

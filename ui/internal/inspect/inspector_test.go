@@ -290,3 +290,15 @@ func TestMouseSelectsAndOpens(t *testing.T) {
 		t.Errorf("at %s:\n%s", w.in.Cursor(), w.show())
 	}
 }
+
+func TestInspectionWithoutATreeShowsItsSubject(t *testing.T) {
+	w := newWorld()
+	f := &model.Frame{Mode: model.ObserveMode, View: w.Freeze()}
+	w.in.Reveal("Controller/allTopics/orders")
+	w.in.SetFrame(f)
+	config := model.Znode{Path: "/config/topics/orders", Data: []byte(`{"version":1,"config":{"a.password":"hunter1"}}`)}
+	f.Inspection = &model.Inspection{Subject: w.in.Request(0).Subject, Znodes: []model.Znode{config}}
+	if text := w.copied(); !strings.Contains(text, `"a.password": "***"`) {
+		t.Errorf("the details are\n%s", text)
+	}
+}

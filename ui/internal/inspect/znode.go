@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"reflect"
@@ -32,19 +33,33 @@ func omissions(f *model.Frame) string {
 }
 
 // znodeLines shows a znode's data, its stat, and its watch.
-func (in *Inspector) znodeLines(id statetree.ID, w int) (lines []line) {
-	say := func(st canvas.Style, text string) { lines = append(lines, canvas.WrapText(st, text, w, 0)...) }
+func (in *Inspector) znodeLines(id statetree.ID, w int) []line {
 	switch {
 	case in.inspection == nil:
 		return []line{{{faint, "reading …"}}}
 	case !in.tree.IsKnown(id):
 		return canvas.WrapText(warn, "Unknown: "+in.inspection.NoZnodes+".", w, 0)
 	case id == statetree.ZooKeeper:
-		say(plain, cmp.Or(in.frame.Address, in.frame.Source))
-		say(faint, omissions(in.frame))
-		return lines
+		address := canvas.WrapText(plain, cmp.Or(in.frame.Address, in.frame.Source), w, 0)
+		return append(address, canvas.WrapText(faint, omissions(in.frame), w, 0)...)
 	}
-	z := in.tree.Znode(id)
+	return in.contentLines(in.tree.Znode(id), w)
+}
+
+// linesWithoutTree shows the znodes of an inspection that has only those of its subject. They are not masked yet.
+func (in *Inspector) linesWithoutTree(znodes []model.Znode, w int) (lines []line) {
+	for _, z := range znodes {
+		shown := statetree.Znode{Znode: z}
+		shown.Data = model.MaskedData(dump.KafkaPath(z.Path), z.Data)
+		shown.Masked = !bytes.Equal(shown.Data, z.Data)
+		lines = append(lines, section(z.Path, w))
+		lines = append(lines, in.contentLines(shown, w)...)
+	}
+	return lines
+}
+
+func (in *Inspector) contentLines(z statetree.Znode, w int) (lines []line) {
+	say := func(st canvas.Style, text string) { lines = append(lines, canvas.WrapText(st, text, w, 0)...) }
 	switch {
 	case z.Change == statetree.Removed:
 		say(warn, "It has been deleted.")
