@@ -85,6 +85,7 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 		x.Follow([][]string{step})
 	}
 	x.agreesWithZkCli(both, doomed, "/admin/delete_topics")
+	time.Sleep(time.Second) // the search has ended with an s, after which space would count as hurried
 	x.Follow([][]string{{"Space", "doomed is deleted", "RUNNING"}})
 	x.agreesWithZkCli(both, "/brokers/topics", "/admin/delete_topics")
 }
