@@ -13,7 +13,7 @@ import (
 func TestHostedLabIsNamedByControl(t *testing.T) {
 	t.Parallel()
 	at := clitest.Keeper(t).Addr()
-	p := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:"+clitest.FreePort(t))
+	p := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:0")
 	p.Await(clitest.Timeout, "the way out", clitest.Holding("[1 Home]", "kstate lab --zookeeper "+at))
 	if said := clitest.Kstate(t, "audit", "--zookeeper", at).Err; !strings.Contains(said, "kstate lab --zookeeper "+at) {
 		t.Errorf("audit says %q", said)
