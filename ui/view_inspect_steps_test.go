@@ -75,6 +75,10 @@ func valuesOf(v *model.View, tree *znodes.Tree) rowValues {
 			for _, r := range p.Replicas {
 				add(path+"/"+itoa(r.Broker), r)
 			}
+		}
+	}
+	for t := range v.Entries() { // a deleted topic's partition can stay in this set
+		for n, p := range t.Entries() {
 			if p.Reassigning {
 				add("partitionsBeingReassigned/" + t.Name + "-" + itoa(n))
 			}

@@ -31,7 +31,7 @@ func towards[T any](list []T, d Direction) iter.Seq[T] {
 	}
 }
 
-// Children are the keys of a row's children, in order. There may be very many, so they are never listed.
+// Children are the keys of a row's children, in order. There may be very many, so callers ask only for neighbours.
 type Children interface {
 	Len() int
 	Has(key string) bool
@@ -152,31 +152,48 @@ func (c replicas) Next(key string, d Direction) string {
 	return ""
 }
 
-type reassignedPartitions struct{ view *model.View }
+// reassignedPartitions are sorted. The controller keeps no list of them, and they may belong to a deleted topic.
+type reassignedPartitions []model.TopicPartition
 
-func (c reassignedPartitions) Len() int { return c.view.ReassigningCount() }
+func listReassigned(v *model.View) Children {
+	var list reassignedPartitions
+	for t := range v.Entries() {
+		if len(list) == v.ReassigningCount() {
+			break
+		}
+		if t.Reassigning == 0 {
+			continue
+		}
+		for n, p := range t.Entries() {
+			if p.Reassigning {
+				list = append(list, model.TP(t.Name, n))
+			}
+		}
+	}
+	return list
+}
+
+func (c reassignedPartitions) search(key string) (i int, found bool) {
+	return slices.BinarySearchFunc(c, partitionNamed(key), model.TopicPartition.Compare)
+}
+
+func (c reassignedPartitions) Len() int { return len(c) }
+
 func (c reassignedPartitions) Has(key string) bool {
-	return c.view.IsBeingReassigned(partitionNamed(key))
+	_, found := c.search(key)
+	return found
 }
 
 func (c reassignedPartitions) Next(key string, d Direction) string {
-	topics := knownTopics(c)
-	topic := topics.Next("", d)
-	from := ""
-	if key != "" {
-		topic = partitionNamed(key).Topic
-		from = itoa(partitionNamed(key).Partition)
+	i, found := c.search(key)
+	switch {
+	case d == Up && key == "":
+		i = len(c) - 1
+	case d == Up || found:
+		i += int(d)
 	}
-	for ; topic != "" && c.Len() > 0; topic = topics.Next(topic, d) {
-		if t := c.view.Topic(topic); t != nil && t.Reassigning > 0 {
-			all := partitions{t}
-			for n := all.Next(from, d); n != ""; n = all.Next(n, d) {
-				if t.Partition(number(n)).Reassigning {
-					return topic + "-" + n
-				}
-			}
-		}
-		from = ""
+	if i < 0 || i >= len(c) {
+		return ""
 	}
-	return ""
+	return c[i].String()
 }

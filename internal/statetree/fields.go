@@ -51,7 +51,7 @@ var fields = []field{{
 }, {
 	name: "partitionsBeingReassigned", kind: model.PartitionSubject, source: model.TopicsPath,
 	about:   "The partitions whose replicas are being moved.",
-	members: func(v *model.View) Children { return reassignedPartitions{v} },
+	members: listReassigned,
 }, {
 	name: allTopics, kind: model.TopicSubject, source: model.TopicsPath,
 	about:   "Each topic with its partitionAssignments, partitionLeadershipInfo, partitionStates and replicaStates.",
@@ -76,9 +76,8 @@ func fieldKeys() Children {
 }
 
 // membersText names a few members, or counts many.
-func (f *field) membersText(v *model.View) string {
+func (f *field) membersText(members Children) string {
 	const mostNamed = 5
-	members := f.members(v)
 	switch n := members.Len(); {
 	case n == 0:
 		return none

@@ -21,7 +21,8 @@ type moment struct {
 	ofZnodes   bool   // the view follows from the znodes alone
 	unaware    bool   // kstate is not the controller, and so remembers nothing
 
-	lastTopic *model.Topic // most rows are about the same topic as the one before
+	lastTopic *model.Topic        // most rows are about the same topic as the one before
+	sets      map[*field]Children // that have been asked for
 }
 
 // FollowsZnodes reports whether the view of a frame was made from znodes, and not from a controller's memory or logs.
@@ -39,6 +40,7 @@ func newMoment(f *model.Frame, m *model.Moment) *moment {
 		inferred:   f.Mode.Beside(),
 		ofZnodes:   FollowsZnodes(f),
 		unaware:    then.Unaware(),
+		sets:       map[*field]Children{},
 	}
 }
 
@@ -57,13 +59,20 @@ func (m *moment) children(id ID) Children {
 	}
 	switch s := id.Subject(); {
 	case s.Kind == model.NoSubject:
-		return id.field().members(m.view)
+		return m.members(id.field())
 	case s.Kind == model.TopicSubject && m.knowsTopic(s.Topic):
 		return partitions{m.topic(s.Topic)}
 	case s.Kind == model.PartitionSubject && m.knowsTopic(s.Topic) && isAssigned(m.partition(s)):
 		return replicas{m.partition(s)}
 	}
 	return NoChildren
+}
+
+func (m *moment) members(f *field) Children {
+	if m.sets[f] == nil {
+		m.sets[f] = f.members(m.view)
+	}
+	return m.sets[f]
 }
 
 func (m *moment) partition(s model.Subject) *model.Partition {
@@ -96,7 +105,7 @@ func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
 // whyUnknown is empty unless a field lacks members only because kstate cannot see them.
 func (m *moment) whyUnknown(f *field) string {
 	switch {
-	case !m.inferred || f.members(m.view).Len() > 0:
+	case !m.inferred || m.members(f).Len() > 0:
 	case m.isOfLogs():
 		return "the records name no member"
 	case f.source == "":

@@ -81,7 +81,7 @@ func (m *moment) values(id ID) (v values) {
 	case s.Kind == model.NoSubject && m.whyUnknown(f) != "":
 		v.add("", unknown)
 	case s.Kind == model.NoSubject:
-		v.add("", f.membersText(m.view))
+		v.add("", f.membersText(m.members(f)))
 	case f.name == ineligible:
 		v.add("", m.view.IneligibleReason(s.Topic).Text())
 	case f.name == offlineDirs:

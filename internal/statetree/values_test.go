@@ -1,6 +1,7 @@
 package statetree
 
 import (
+	"slices"
 	"testing"
 
 	"kstate/model"
@@ -31,5 +32,18 @@ func TestValuesThatALogDoesNotNameAreUnknown(t *testing.T) {
 	}
 	if got := tree.Summary("Controller/liveBrokers"); got != unknown {
 		t.Errorf("liveBrokers is %q", got)
+	}
+}
+
+func TestReassignedPartitionOfADeletedTopicIsListed(t *testing.T) {
+	c := model.NewCluster()
+	c.AddTopic("orders")
+	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{1}})
+	c.SetReassigning(model.TP("orders", 0), true)
+	c.RemoveTopic("orders")
+	tree := New(&model.Frame{Mode: model.LabMode, Controller: model.ControllerStatus{Self: true}, View: c.Freeze()}, nil)
+	const set = "Controller/partitionsBeingReassigned"
+	if got := slices.Collect(tree.Children(set)); !slices.Equal(got, []ID{set + "/orders-0"}) {
+		t.Errorf("it has %s, and lists %v", tree.Summary(set), got)
 	}
 }
