@@ -39,7 +39,13 @@ func (t *Tree) Details(id ID) (d Details) {
 		d.Notes = append(d.Notes, "This is only what the records have mentioned so far.")
 	}
 	d.Values = all
-	if t.now.znodes != nil && !t.now.unaware && !t.now.ofZnodes { // a view that was made of the znodes would be compared with itself
+	switch {
+	case t.now.znodes == nil:
+	case t.now.unaware, t.now.ofZnodes: // there is no memory to compare, but a znode may still be malformed
+		var stored Details
+		t.now.compare(s, &stored)
+		d.Errors = stored.Errors
+	default:
 		t.now.compare(s, &d)
 	}
 	return d

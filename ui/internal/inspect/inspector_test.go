@@ -121,6 +121,10 @@ func TestDetails(t *testing.T) {
 			w.mode = model.ObserveMode
 			w.tree.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
 		}, "Controller/topicsToBeDeleted", `Unknown: /admin/delete_topics cannot be read`, `ToBeDeleted +~none`},
+		{"an observed broker's malformed znode", func(w *world) {
+			w.mode = model.ObserveMode
+			w.put("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)
+		}, "Controller/liveBrokers/1", `jmx_port is missing`, `≠`},
 		{"a mirror", observed, "/", `leaves out`, `all znodes`},
 		{"no znodes", func(w *world) { w.noZnodes = analysis.ErrNoZnodes }, "/brokers", `Unknown: the znodes of this moment were not recorded`, `removed|exist`},
 	} {
