@@ -81,9 +81,6 @@ func (m *moment) facts(s model.Subject) (v values) {
 		v.addAssignment(p.Assignment)
 		v.add("broker", m.brokerState(s.Broker))
 	}
-	if m.isOfLogs() && !m.view.IsQueued(s.Topic) {
-		return v
-	}
 	return append(v, m.deletionValues(s.Topic)...)
 }
 
@@ -126,9 +123,14 @@ func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
 const toBeDeleted = "to be deleted"
 
 func (m *moment) deletionValues(topic string) (v values) {
+	mayMissRequest := m.isOfLogs() || (m.inferred && m.isUnreadable(model.DeleteTopicsPath))
+	if mayMissRequest && !m.view.IsQueued(topic) {
+		v.add(toBeDeleted, unknown)
+		return v
+	}
 	v.add(toBeDeleted, model.YesNo(m.view.IsQueued(topic)))
 	started := model.YesNo(m.view.TopicsWithDeletionStarted.Has(topic))
-	if m.hidesStates(topic) {
+	if m.inferred && m.view.IsQueued(topic) && !m.view.TopicsWithDeletionStarted.Has(topic) {
 		started = unknown
 	}
 	v.add("deletion started", started)

@@ -102,6 +102,10 @@ func (m *moment) hidesStates(topic string) bool { return m.ofZnodes && m.view.Is
 // isOfLogs reports whether the view has only what a controller has happened to mention.
 func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
 
+func (m *moment) isUnreadable(path string) bool {
+	return m.znodes != nil && m.znodes.Znode(path).Err != ""
+}
+
 // whyUnknown is empty unless a field lacks members only because kstate cannot see them.
 func (m *moment) whyUnknown(f *field) string {
 	switch {
@@ -110,7 +114,7 @@ func (m *moment) whyUnknown(f *field) string {
 		return "the records name no member"
 	case f.source == "":
 		return "only the cluster's own controller has this"
-	case m.znodes != nil && m.znodes.Znode(f.source).Err != "":
+	case m.isUnreadable(f.source):
 		return f.source + " cannot be read"
 	}
 	return ""

@@ -28,7 +28,7 @@ func (m *moment) compare(s model.Subject, d *Details) {
 	default:
 		stored.addPartition(s, m.view.Assignment(model.TP(s.Topic, s.Partition)))
 	}
-	if s.Topic != "" {
+	if s.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
 		stored.add(toBeDeleted, model.YesNo(stored.exists(model.DeleteTopicPath(s.Topic))))
 	}
 	d.Values = values(d.Values).including(stored.values)

@@ -21,7 +21,7 @@ func TestValuesThatALogDoesNotNameAreUnknown(t *testing.T) {
 		{"Controller/liveBrokers/1", "registered", unknown},
 		{"Controller/liveBrokers/1", State, unknown},
 		{"Controller/allTopics/orders", "replicas", ""},
-		{"Controller/allTopics/orders", toBeDeleted, ""},
+		{"Controller/allTopics/orders", toBeDeleted, unknown},
 		{"Controller/allTopics/orders/0", State, unknown},
 		{"Controller/allTopics/orders/0", "leader", unknown},
 		{"Controller/allTopics/orders/0", "assignment", "1"},

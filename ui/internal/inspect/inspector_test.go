@@ -125,6 +125,10 @@ func TestDetails(t *testing.T) {
 			w.mode = model.ObserveMode
 			w.put("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)
 		}, "Controller/liveBrokers/1", `jmx_port is missing`, `≠`},
+		{"a topic whose marker may be hidden", func(w *world) {
+			w.mode = model.ObserveMode
+			w.tree.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
+		}, partition, `to be deleted +unknown`, `ineligible +no`},
 		{"a mirror", observed, "/", `leaves out`, `all znodes`},
 		{"no znodes", func(w *world) { w.noZnodes = analysis.ErrNoZnodes }, "/brokers", `Unknown: the znodes of this moment were not recorded`, `removed|exist`},
 	} {
