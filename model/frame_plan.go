@@ -62,7 +62,7 @@ func (p *Plan) RiskText() string {
 	case p.DeletedAnyway != nil:
 		return "A pending request deletes " + strings.Join(p.DeletedAnyway, ", ") + ", whether you " + p.Confirm + " or continue."
 	case p.Rescues && p.Risk == NoDataLoss:
-		return "This is a rescue: it saves the records, but cannot put everything back."
+		return "This is a rescue: it saves the logs, but cannot put everything back."
 	case assumed == "":
 		return p.Risk.String()
 	case p.Risk == NoDataLossAssumed:

@@ -136,6 +136,6 @@ func TestARescueNamesWhatItCannotPutBack(t *testing.T) {
 			t.Errorf("with remote.storage.enable=%s: %s", tiered, lost)
 		}
 		r.abandon()
-		r.wantTold("every record stays", "Not put back: the consumers' committed offsets", "hanging-transaction")
+		r.wantTold("the logs stay", "Not put back: the consumers' committed offsets", "the outcome of transactions", "hanging-transaction")
 	}
 }

@@ -141,9 +141,9 @@ func (h *Hold) describeKept(kept []string) *description {
 	r := newDescription(h.deletionRequestOf(kept))
 	r.What = "the deletion of " + nameFew(kept, "topic")
 	r.Done = "No log has been deleted, and the brokers have not been told."
-	r.Returns = "The request is removed, and every record stays."
+	r.Returns = "The request is removed, and the logs stay."
 	if len(kept) > namesShown {
-		r.Returns = "The requests are removed, and every record stays: " + model.FirstOf(kept, topicsListed, ", ") + "."
+		r.Returns = "The requests are removed, and the logs stay: " + model.FirstOf(kept, topicsListed, ", ") + "."
 	}
 	r.Withdrawal.Deletions = kept
 	for _, topic := range kept {
@@ -179,8 +179,11 @@ func (h *Hold) describeRescue(r *description) {
 	}
 	r.Lost = "The consumers' committed offsets for " + nameFew(forgotten, "topic") +
 		" have been deleted. Each group starts at its auto.offset.reset, unless it commits again first." +
-		" A transaction that ends meanwhile can hang, and stop read_committed consumers: look for the finding hanging-transaction."
-	r.unrestored = []string{"the consumers' committed offsets", "the markers of transactions that ended meanwhile (finding hanging-transaction)"}
+		" A transaction that ends meanwhile takes the outcome of its producer's next one:" +
+		" read_committed consumers can miss committed records, and get aborted ones." +
+		" Without a next one, it hangs (finding hanging-transaction)."
+	r.unrestored = []string{"the consumers' committed offsets",
+		"the outcome of transactions that ended meanwhile, which can be reversed, or hang (finding hanging-transaction)"}
 
 	tiered := slices.DeleteFunc(forgotten, func(topic string) bool { return !h.deletionOf(topic).stopped || !h.isTiered(topic) })
 	if len(tiered) > 0 {

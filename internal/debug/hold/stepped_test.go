@@ -22,7 +22,7 @@ func TestSteppedDeletionIsAbandonedWithoutAKey(t *testing.T) {
 			r := steppedUpTo(t, next)
 			r.end(exit)
 			r.wantState(1, 1, 2, 3)
-			r.wantTold("the deletion of t is abandoned, because", "every record stays")
+			r.wantTold("the deletion of t is abandoned, because", "the logs stay")
 		}
 	}
 }

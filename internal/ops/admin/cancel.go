@@ -42,6 +42,9 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		d.keep(topic, &a, &kept)
 		d.delete(marker)
 	}
+	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
+	d.warnOf(lossOfService, "a transaction that has ended during the deletion takes the outcome of its producer's next one, or hangs: "+
+		"read_committed consumers can miss committed records, and get aborted ones")
 	d.plan.Outcome = kept.String()
 	d.moveController()
 	d.checkSize(splitTheChange)

@@ -237,7 +237,7 @@ func (x *pausing) abandonDeletion(topic string, steps int) (last bool) {
 		announced = announced || strings.Contains(screen, "erases the consumers' committed offsets")
 		x.StepDeliberately()
 	}
-	x.Follow([][]string{{"Q", "abandon the deletion of " + topic, "every record stays"}})
+	x.Follow([][]string{{"Q", "abandon the deletion of " + topic, "the logs stay"}})
 	question, _ := x.Capture()
 	if strings.Contains(question, "WARNING: The consumers' committed offsets") != announced {
 		x.t.Errorf("the loss of the offsets was announced: %v; the question is\n%s", announced, question)
