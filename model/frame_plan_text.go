@@ -189,8 +189,8 @@ func MaskedPayload(path string, data []byte) *string {
 }
 
 // MaskedData is a payload without secrets. Settings that may be secrets have *** instead
-// of their values. If settings cannot be read and may contain a secret, all of them are
-// left out.
+// of their values. If the data cannot be read as settings and may contain a secret, all of
+// it is left out.
 func MaskedData(path string, data []byte) []byte {
 	config, secret, readable := SecretSettings(path, data)
 	switch {

@@ -56,12 +56,31 @@ func isSecretSetting(entity, name, value string) bool {
 	return !slices.Contains(plainQuotas, name)
 }
 
+// foreignSecretWords suggest that another application's znode has a secret. They match too much for Kafka's settings.
+var foreignSecretWords = []string{"pass", "pwd", "secret", "token", "credential", "jaas",
+	"privatekey", "private key", "private_key", "private-key", "private.key"}
+
+func mentionsSecret(text string) bool {
+	text = strings.ToLower(text)
+	return slices.ContainsFunc(foreignSecretWords, func(w string) bool { return strings.Contains(text, w) })
+}
+
 // SecretSettings reads the settings in a znode of /config, and lists those whose values may
 // be secrets. If the data cannot be read as settings and may contain a secret, readable is
-// false. For other znodes, nothing is secret.
+// false. Kafka's other znodes have no secrets.
+//
+// A znode that Kafka would not write counts as a broker's config if it is below /config. Elsewhere,
+// readable is false if its path or its data mentions a secret.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
 	ref := ParsePath(path)
-	if ref.Kind != ConfigEntityZnode || len(data) == 0 {
+	switch {
+	case len(data) == 0:
+		return nil, nil, true
+	case ref.Kind == UnknownZnode && strings.HasPrefix(path, ConfigPath+"/"):
+		ref.Entity = ConfigTypeBrokers
+	case ref.Kind == UnknownZnode, ref.Kind == RootZnode:
+		return nil, nil, !mentionsSecret(path) && !mentionsSecret(string(data))
+	case ref.Kind != ConfigEntityZnode:
 		return nil, nil, true
 	}
 	root, ok, _ := readLenientJSON(path, data)

@@ -78,3 +78,20 @@ func TestPayloadsAreMasked(t *testing.T) {
 		t.Error("null data has a text")
 	}
 }
+
+func TestMaskedDataOfUnknownZnodes(t *testing.T) {
+	for _, c := range []struct {
+		path, data string
+		isMasked   bool
+	}{
+		{"/app/login", "PassWd=x", true},
+		{"/app/tokens/a", "x", true},
+		{"/config/cluster-links/a", `{"version":1,"config":{"api.key":"x"}}`, true},
+		{"/app/owner", "x", false},
+		{"/config/topics/passes", `{"version":1,"config":{"bypass":"x"}}`, false},
+	} {
+		if got := string(MaskedData(c.path, []byte(c.data))); (got != c.data) != c.isMasked {
+			t.Errorf("%s: %s", c.path, got)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"strings"
 
 	"kstate/internal/zk/znodes"
@@ -10,7 +11,8 @@ import (
 // WithoutSecrets returns a snapshot that can be copied. It has no delegation tokens and no
 // notifications about them. Below /config, it lacks every setting that may be a secret: SCRAM
 // credentials, passwords, keys, and settings of brokers that Kafka doesn't know. If such a config
-// can't be decoded, its data is null. dropped is how many znodes were removed or changed.
+// can't be decoded, its data is null. So is that of another application's znode that looks like a secret.
+// dropped is how many znodes were removed or changed.
 func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
 	clean = s.Fork()
 	dropped = dropSecrets(&clean.Znodes)
@@ -30,11 +32,9 @@ func dropSecrets(t *znodes.Tree) (dropped int) {
 			t.Remove(whole)
 			return
 		}
-		if below(model.ConfigPath, path) && n.Data != nil {
-			if clean, changed := withoutSecrets(path, n.Data); changed {
-				t.Edit(whole).Data = clean
-				dropped++
-			}
+		if clean, changed := withoutSecrets(path, n.Data); changed {
+			t.Edit(cmp.Or(whole, "/")).Data = clean
+			dropped++
 		}
 		if beginsCluster(path, n) {
 			root = whole
@@ -78,7 +78,7 @@ func mayHaveSecrets(n *znodes.Node) bool {
 
 func below(root, path string) bool { return strings.HasPrefix(path, root+"/") }
 
-// withoutSecrets removes the secret settings from a config znode's data. If there are none,
+// withoutSecrets removes the secrets from a znode's data. If there are none,
 // it returns the same bytes.
 func withoutSecrets(path string, data []byte) (clean []byte, changed bool) {
 	config, secret, readable := model.SecretSettings(path, data)

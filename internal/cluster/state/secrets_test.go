@@ -70,3 +70,34 @@ func TestDropSecretsOfEveryCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestDropSecretsOfOtherApplications(t *testing.T) {
+	const assignment = `{"partitions":{"0":[1]}}`
+	cases := []struct{ path, data, want string }{
+		{"/", "password=hunter2", ""},
+		{"/kafka-manager/configs/prod", `{"jmxPass":"hunter2"}`, ""},
+		{"/kafka-manager/configs/test", `{"jaasConfig":"hunter2"}`, ""},
+		{"/kafka-manager/clusters/prod", `{"name":"prod"}`, `{"name":"prod"}`},
+		{"/app/DB_PWD/current", "hunter2", ""},
+		{"/app/tls", "-----BEGIN PRIVATE KEY-----hunter2", ""},
+		{"/app/private", "10.0.0.0/8", "10.0.0.0/8"},
+		{"/config/cluster-links/a", `{"version":1,"config":{"sasl.jaas.config":"hunter2","num.replica.fetchers":"2"}}`,
+			`{"version":1,"config":{"num.replica.fetchers":"2"}}`},
+		{"/config/application/key", "hunter2", ""},
+		{"/passenger/brokers/topics/tokens", assignment, assignment},
+		{"/passenger/brokers/topics/tokens/partitions/0/state", `{"leader":1}`, `{"leader":1}`},
+		{"/passenger/config/cluster-links/b", `{"version":1,"config":{"api.key":"hunter2"}}`, `{"version":1,"config":{}}`},
+		{"/passenger/owner", "team", "team"},
+		{"/passenger/Credentials", "hunter2", ""},
+	}
+	f := &File{}
+	for _, c := range cases {
+		f.Znodes = append(f.Znodes, Znode{Path: c.path, Data: []byte(c.data)})
+	}
+	clean, _ := f.Snapshot().WithoutSecrets()
+	for _, c := range cases {
+		if z := clean.Znodes.Znode(c.path); z.Missing || string(z.Data) != c.want {
+			t.Errorf("%s has %q, want %q; missing: %v", c.path, z.Data, c.want, z.Missing)
+		}
+	}
+}

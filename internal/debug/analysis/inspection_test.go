@@ -88,3 +88,25 @@ func TestInspectionOfASubjectHasNoTree(t *testing.T) {
 		t.Errorf("%+v", in)
 	}
 }
+
+func TestInspectionMasksWhatAnExportDrops(t *testing.T) {
+	data := map[string]string{}
+	for _, chroot := range []string{"", "/kafka", "/secret/kafka"} {
+		data[chroot+"/brokers/topics/tokens"] = `{"partitions":{"0":[1]}}`
+		data[chroot+"/brokers/topics/tokens/partitions/0/state"] = `{"leader":1}`
+		data[chroot+"/owner"] = "team"
+		data[chroot+"/kafka-manager/prod"] = `{"jmxPass":"hunter2"}`
+		data[chroot+"/app/pwd"] = "hunter2"
+		data[chroot+"/config/cluster-links/a"] = `{"version":1,"config":{"sasl.jaas.config":"hunter2"}}`
+	}
+	shown := inspectTree(afterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data)), "").Now.Znodes
+	exported, _ := state.SnapshotOf(treeOf(data), nil).WithoutSecrets()
+	for path, original := range data {
+		isSecret := strings.Contains(original, "hunter2")
+		for _, got := range []string{string(shown.Znode(path).Data), string(exported.Znodes.Znode(path).Data)} {
+			if strings.Contains(got, "hunter2") || (!isSecret && got != original) {
+				t.Errorf("%s has %q", path, got)
+			}
+		}
+	}
+}

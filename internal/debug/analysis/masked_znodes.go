@@ -22,8 +22,8 @@ func (m *maskedZnodes) Copied() int64 { return 0 }
 // find returns a node and its path in its cluster. The name of a delegation token is a part of the credential, so
 // nothing is found below /delegation_token.
 func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
-	if !strings.Contains(path, model.ConfigPath) && !strings.Contains(path, model.DelegationTokenPath) {
-		return m.tree.Find(path), path // no cluster has a secret there
+	if kind := model.ParsePath(path).Kind; kind == model.TopicPartitionZnode || kind == model.PartitionStateZnode {
+		return m.tree.Find(path), path // these are most znodes, and have no secrets
 	}
 	inCluster = state.PathInCluster(&m.tree, path)
 	if strings.HasPrefix(inCluster, model.DelegationTokenPath+"/") {

@@ -3,6 +3,7 @@ package journal
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -11,8 +12,8 @@ import (
 // masked replaces a secret. It is valid base64, so it also works for fields with bytes.
 const masked = "/masked/"
 
-// plainRoots are the parts of Kafka's tree that contain no secrets. All other data is
-// searched for secrets, or masked completely.
+// plainRoots are the parts of Kafka's tree in which Kafka keeps no secrets. Data outside them
+// and /config is masked completely.
 var plainRoots = []string{model.BrokersPath, model.AdminPath, model.ControllerPath, model.IsrChangeNotificationPath, model.LogDirEventNotificationPath,
 	model.ClusterPath, model.ProducerIDBlockPath, model.FeaturePath, model.ConsumersPath, model.ConfigChangesPath, model.MigrationPath, model.ACLPath}
 
@@ -22,12 +23,8 @@ func maskData(path string, data []byte) []byte {
 	if len(data) == 0 {
 		return data
 	}
-	for _, root := range plainRoots {
-		if strings.HasPrefix(path, root) {
-			return data
-		}
-	}
-	if !strings.HasPrefix(path, model.ConfigPath+"/") {
+	isPlain := slices.ContainsFunc(plainRoots, func(root string) bool { return strings.HasPrefix(path, root) })
+	if !isPlain && !strings.HasPrefix(path, model.ConfigPath+"/") {
 		return []byte(masked)
 	}
 	config, secret, readable := model.SecretSettings(path, data)

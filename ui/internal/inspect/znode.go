@@ -24,7 +24,7 @@ func omissions(f *model.Frame) string {
 	case f.Mode.Replays():
 		return "The tree has only the recorded znodes that matter to a controller. " + secrets
 	case f.ForkOf != nil:
-		return "This is a copy. It has no secrets, and may lack znodes that no controller reads."
+		return "This is a copy. It lacks what looks like a secret, and may lack znodes that no controller reads."
 	case isPartial(f):
 		return "The tree has only the znodes that kstate follows. It leaves out the rest, such as ACLs, " +
 			"/config/users, /config/changes, /consumers and /delegation_token. Secrets are masked."
