@@ -120,3 +120,17 @@ type Outdated struct {
 	Change string // broker 4 is back
 	Cost   string // what the step would do now: lose records of ledger-0
 }
+
+// SteppedTopics returns the topics of f.Stepped, sorted.
+func (f *Frame) SteppedTopics() []string {
+	if f.Stepped == nil {
+		return nil
+	}
+	return f.Stepped.Withdrawal.Deletions
+}
+
+// StopsToErase reports whether a controller that continues will stop before each further phase that erases something of a
+// stepped deletion. It does in slow motion, and while a breakpoint is armed.
+func (f *Frame) StopsToErase() bool {
+	return f.Pace > 0 || slices.ContainsFunc(f.Breakpoints, Breakpoint.Stops)
+}

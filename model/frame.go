@@ -456,7 +456,8 @@ type Frame struct {
 	// drop abandons them. Request is the same pointer unless the controller holds another request.
 	Stepped *HeldRequest
 	// Erases reports whether the next step belongs to a phase that erases offsets or logs on real brokers.
-	Erases bool
+	Erases     bool
+	ErasesLogs bool // that phase deletes the logs
 	// Registered has the broker epochs in ZooKeeper while brokers have come or gone and a held controller has not
 	// handled that; otherwise it is nil.
 	Registered map[int32]int64

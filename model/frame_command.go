@@ -13,7 +13,11 @@ type (
 		AtBreakpoint bool   `json:"-"`          // a breakpoint on a finding asks for it
 	}
 	// Continue runs until something pauses it.
-	Continue struct{}
+	Continue struct {
+		// Seen is the frame that the operator saw, or nil. If it is set, the command erases no more of the stepped
+		// deletions than that frame has shown. If that is a frame of the past, the command only plays.
+		Seen *Frame `json:"-"`
+	}
 	// StepBy takes the next step, and pauses before the following one of that grain (see
 	// Grain.StopsAt). Position is the step that the operator saw: the command is refused if the
 	// engine has moved on.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/config"
@@ -71,11 +72,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 			}
 		}
 	case model.Continue:
-		s.releaseByKey()
-		s.carryOutStepped()
-		s.resume()
-		s.role.cancelPause()
-		s.autoResumed = resumption{}
+		s.continueFrom(c.Seen)
 	case model.KeepPaused:
 	case model.ChangePace:
 		s.release(hold.ByKey)
@@ -119,6 +116,24 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		return s.forwardToLab(ctx, cmd)
 	}
 	return false
+}
+
+// continueFrom ends a pause. seen is the frame on the operator's screen, or nil.
+func (s *Session) continueFrom(seen *model.Frame) {
+	if seen != nil && !s.hasShownStepped(seen) {
+		s.notice(model.Warn, "not continued: the screen was behind")
+		return
+	}
+	if seen != nil && s.stepper.isManual() { // the marker of a deletion that was confirmed with s may be on its way
+		s.pauseEndedAt = time.Now()
+	}
+	s.releaseByKey()
+	if seen == nil || !seen.StopsToErase() {
+		s.carryOutStepped()
+	}
+	s.resume()
+	s.role.cancelPause()
+	s.autoResumed = resumption{}
 }
 
 // stepBy performs the pending step, and lets the controller run on to the next boundary of the size c.Grain, such as

@@ -22,7 +22,7 @@ func (s *Session) holds() bool {
 // release ends a hold. The caller then lets the controller run.
 func (s *Session) release(by hold.Exit) {
 	if by != hold.ByKey {
-		s.unattendedAt = time.Now()
+		s.pauseEndedAt = time.Now()
 	}
 	if s.hasEngine() {
 		s.hold.Release(by)

@@ -89,6 +89,7 @@ func (s *Session) frame() model.Frame {
 	}
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
+	f.ErasesLogs = s.hold.ErasesLogs()
 	if f.Run == model.Paused && s.holds() {
 		f.Outdated = s.hold.Outdated()
 		f.Request, f.Stepped = s.hold.Requests()

@@ -103,7 +103,7 @@ type Session struct {
 
 	// What becomes of a held step.
 	hold         *hold.Hold
-	unattendedAt time.Time     // when a hold last ended without a key
+	pauseEndedAt time.Time     // when a hold last ended, by itself or from the dashboard; see admitWrite
 	dropNotice   *model.Notice // about the last drop; may be nil
 
 	// What has happened.

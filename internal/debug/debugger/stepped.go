@@ -39,7 +39,7 @@ func (s *Session) admitWrite(created []string, planned time.Time) error {
 	case !slices.ContainsFunc(created, isMarker):
 	case isPaused && s.onStandby():
 		return errTakingOver
-	case !isPaused && s.unattendedAt.After(planned):
+	case !isPaused && s.pauseEndedAt.After(planned):
 		return errPauseEnded
 	}
 	s.hold.OperatorWrites(created, isPaused)
@@ -53,6 +53,15 @@ func (s *Session) RetractWrite(created []string) {
 			s.hold.Disown(path)
 		}
 	})
+}
+
+// hasShownStepped reports whether a frame has the deletions that are stepped now and, if there are any, the held step.
+func (s *Session) hasShownStepped(seen *model.Frame) bool {
+	stepped := s.hold.Stepped()
+	if stepped == nil {
+		return seen.Stepped == nil
+	}
+	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics(), stepped.Withdrawal.Deletions)
 }
 
 // carryOutStepped is called when the operator continues. Slow motion or a breakpoint shows that they still want to watch.

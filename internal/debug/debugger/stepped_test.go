@@ -89,6 +89,24 @@ func TestSteppedDeletionStopsBeforeItErases(t *testing.T) {
 	scripts{"the lab takes the event": {pause, markDeleted, stepBy(model.EventGrain), wantAt("end TopicDeletion")}}.run(t, model.LabMode)
 }
 
+func TestContinueErasesNoMoreThanItsFrameHasShown(t *testing.T) {
+	var seen model.Frame
+	see := func(r *rig) { seen = look(r.t, r.front) }
+	confirm := command(model.Continue{Seen: &seen})
+	isRefused := inOrder(wantRefusal("the screen was behind"), wantHeld)
+	stepSecond := inOrder(announce(model.DeleteTopicPath("late"), 0), deleteLate)
+	scripts{
+		"a current frame":      {atNoWayBack, see, confirm, noticed, isDeleted("t0")},
+		"before the deletion":  {pause, see, deleteOwn, confirm, isRefused},
+		"before a second one":  {addTopic, stepDeletion, see, stepSecond, confirm, isRefused},
+		"before a step":        {stepDeletion, see, toNoWayBack, confirm, isRefused},
+		"before the rescue":    {atNoWayBack, see, walkAway, confirm, wantRefusal("the screen was behind")},
+		"still in slow motion": {stepDeletion, slowMotion, see, command(model.SetPace{}), confirm, noticed, offsetsAreNext},
+		"before the marker":    {pause, see, confirm, announce(t0Marker, time.Second), wantRefusal("the pause has ended")},
+		"nothing is stepped":   {pause, see, markDeleted, stepBy(model.EventGrain), confirm, noticed, isDeleted("t0")},
+	}.run(t, model.ControlMode)
+}
+
 func TestWithdrawalThatIsNotConfirmed(t *testing.T) {
 	giveUp := func(r *rig) {
 		ctx, cancel := context.WithTimeout(r.t.Context(), 5*time.Second)

@@ -128,6 +128,9 @@ func (h *Hold) Erases() bool {
 	return h.opt.Protects && len(h.work.erasure.topics) > 0 && !h.IsDropping()
 }
 
+// ErasesLogs reports whether that phase deletes the logs.
+func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.of == replicaLogs }
+
 // PermitErasure is called for a key that takes the step on the screen. It is good for that step's phase only.
 func (h *Hold) PermitErasure() { h.work.erasure.permitted = true }
 

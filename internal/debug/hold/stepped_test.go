@@ -35,6 +35,7 @@ func TestSteppedDeletionNeedsAKeyForEachErasure(t *testing.T) {
 		if !r.NeedsKey(false) {
 			t.Errorf("%s needs no key", next)
 		}
+		wantEqual(t, "it erases logs", r.ErasesLogs(), next == beforeLogsGo)
 		r.PermitErasure()
 		if r.NeedsKey(true) {
 			t.Errorf("%s needs a second key", next)

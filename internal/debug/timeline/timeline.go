@@ -245,6 +245,11 @@ func (t *timeline) command(c model.Command) (pass bool) {
 		if err := t.Breakpoints.Set(c); err != nil {
 			t.say(model.Error, err.Error())
 		}
+	case model.Continue:
+		if t.past == nil { // the screen may not have shown the present yet
+			return c.Seen == nil || c.Seen.Past == nil
+		}
+		t.play()
 	case model.KeepPaused:
 		return true
 	case model.AskBrokers:
@@ -276,8 +281,6 @@ func (t *timeline) commandInPast(c model.Command) {
 	switch c := c.(type) {
 	case model.Pause:
 		t.playing = nil
-	case model.Continue:
-		t.play()
 	case model.StepBy: // the screen had not shown the past yet
 		t.command(model.Travel{Grain: c.Grain})
 	case model.ChangePace:
