@@ -127,7 +127,9 @@ func (o *Options) teaOptions(ctx context.Context, out io.Writer) []tea.ProgramOp
 	if o.In != nil {
 		options = append(options, tea.WithInput(o.In))
 	}
-	if o.NoColor {
+	// For an unknown terminal, Bubble Tea would also drop reverse video, which marks the selected row.
+	isUnknownTerminal := term.IsTerminal(out) && colorprofile.Env(os.Environ()) == colorprofile.NoTTY
+	if o.NoColor || isUnknownTerminal {
 		options = append(options, tea.WithColorProfile(colorprofile.ASCII))
 	}
 	if o.Width > 0 && o.Height > 0 {

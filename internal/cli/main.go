@@ -61,7 +61,7 @@ type console struct {
 
 // run runs the command line in args and returns the exit code.
 func run(ctx context.Context, args []string, c console) int {
-	if len(args) == 0 && !term.IsTerminal(c.out) {
+	if len(args) == 0 && !term.IsInteractive(c.out) {
 		return reportError(printDemos(ctx, c.out), c.err)
 	}
 	root := commands()

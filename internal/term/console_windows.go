@@ -2,6 +2,8 @@ package term
 
 import "golang.org/x/sys/windows"
 
+const keyboardDevice = "CONIN$"
+
 // enableEscapes reports whether a terminal interprets escape sequences. The classic console does so only on request.
 func enableEscapes(fd uintptr) bool {
 	console := windows.Handle(fd)

@@ -47,6 +47,22 @@ func IsTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(f.Fd())
 }
 
+// IsInteractive reports whether w is a terminal that can show a dashboard, and there is a keyboard to read from.
+func IsInteractive(w io.Writer) bool {
+	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" {
+		return false
+	}
+	if IsTerminal(os.Stdin) {
+		return true
+	}
+	keyboard, err := os.Open(keyboardDevice) // as Bubble Tea does
+	if err != nil {
+		return false
+	}
+	keyboard.Close()
+	return true
+}
+
 // terminalOf is nil for a file or a pipe. A dumb terminal counts as one of those.
 func terminalOf(w io.Writer) *Terminal {
 	if t, ok := w.(*Terminal); ok {
