@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 )
 
+// StateDirHint is for the error of a file that cannot be written to StateDir. Unlike a flag, it helps with all such files.
+const StateDirHint = "set XDG_STATE_HOME to a writable directory"
+
 // StateDir is the directory for kstate's files: $XDG_STATE_HOME/kstate, by default
 // ~/.local/state/kstate.
 func StateDir() (string, error) {

@@ -33,19 +33,21 @@ const (
 // OpenAudit opens the file. If there is none, it creates it and its directory.
 // The default path is a file in config.StateDir.
 func OpenAudit(path string) (*Audit, error) {
+	advice := "choose another file with --audit-log"
 	if path == "" {
+		advice = config.StateDirHint + ", or give --audit-log FILE"
 		dir, err := config.StateDir()
 		if err != nil {
-			return nil, fmt.Errorf("there is no home directory for the audit log: %w; give --audit-log FILE", err)
+			return nil, fmt.Errorf("there is no home directory for the audit log: %w; %s", err, advice)
 		}
 		path = filepath.Join(dir, "audit.log")
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, fmt.Errorf("audit log %s: %w; choose another file with --audit-log", path, err)
+		return nil, fmt.Errorf("audit log %s: %w; %s", path, err, advice)
 	}
 	f, err := userfile.OpenLog(path)
 	if err != nil {
-		return nil, fmt.Errorf("audit log %s: %w; choose another file with --audit-log", path, err)
+		return nil, fmt.Errorf("audit log %s: %w; %s", path, err, advice)
 	}
 	write := func(lines []byte) error {
 		if _, err := f.Write(lines); err != nil {

@@ -105,11 +105,13 @@ func inStateDir(clusterID, prefix string) (paths []string) {
 
 func ending(name string) string { return name[max(0, len(name)-len(nameEnding)):] }
 
+const elsewhere = config.StateDirHint + ", or give --save FILE"
+
 // newInStateDir takes a time that no other file of the cluster has, so that the newest is known.
 func newInStateDir(clusterID, what string) (*File, error) {
 	dir, err := dirOf(clusterID)
 	if err != nil {
-		return nil, fmt.Errorf("there is no home directory for the earlier order: %w; give --save FILE", err)
+		return nil, fmt.Errorf("there is no home directory for the earlier order: %w; %s", err, elsewhere)
 	}
 	at := time.Now().UTC()
 	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
@@ -137,6 +139,14 @@ func (f *File) Save(order model.SavedOrder) error {
 	if f.Order = &order; f.exists {
 		return f.replace()
 	}
+	err := f.create()
+	if dir, _ := dirOf(f.ClusterID); err != nil && dir == filepath.Dir(f.Path) {
+		return fmt.Errorf("%w; %s", err, elsewhere)
+	}
+	return err
+}
+
+func (f *File) create() error {
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
